@@ -45,6 +45,7 @@ pub use replay::{ReplayError, Replayed};
 pub use terminal::{Chunk, Terminal, TerminalId};
 pub use timeline::{Branch, Entered, Forked, Shown, Timeline, TravelError};
 
+use crate::collections::SortedMap;
 use crate::docker::TERMINAL;
 #[cfg(any(test, feature = "mutants"))]
 use crate::engine::Seed;
@@ -55,7 +56,6 @@ use crate::swarm::world::event::ClientId;
 use crate::swarm::world::record::What;
 use crate::swarm::world::{DataCentre, Told, World};
 use shell::{Dialect, ShellError};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use terminal::Process;
 
@@ -67,7 +67,7 @@ pub struct Session {
     /// Terminals that are not at their prompt, in ascending order.
     busy: Vec<TerminalId>,
     /// Whose process a client is.
-    clients: BTreeMap<ClientId, TerminalId>,
+    clients: SortedMap<ClientId, TerminalId>,
     next_client: u32,
     start: Arc<DataCentre>,
     inputs: Arc<Vec<Entry>>,
@@ -117,7 +117,7 @@ impl Session {
             world: World::new(spec),
             terminals: Vec::new(),
             busy: Vec::new(),
-            clients: BTreeMap::new(),
+            clients: SortedMap::new(),
             next_client: 1,
             start: Arc::new(spec.clone()),
             inputs: Arc::default(),

@@ -5,6 +5,7 @@
 use super::script::{Context, Stop};
 use super::template::Template;
 use super::{json, tabwriter};
+use crate::collections::Sort;
 use serde_json::{Map, Value};
 
 /// Go's type of a table's header: what it lacks prints as `<no value>`.
@@ -30,7 +31,7 @@ pub fn row(fields: impl IntoIterator<Item = (&'static str, Value)>) -> Value {
 }
 
 fn sorted_row(mut fields: Vec<(&'static str, Value)>) -> Value {
-    fields.sort_by_key(|field| field.0);
+    fields.stable_sort_by_key(|field| field.0);
     Value::Object(fields.into_iter().map(|(key, value)| (key.to_owned(), value)).collect::<Map<_, _>>())
 }
 

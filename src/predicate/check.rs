@@ -2,8 +2,6 @@
 //!
 //! Names of objects are data and are not checked. It holds the names against the table of `observe`. It evaluates nothing.
 
-use std::collections::BTreeMap;
-
 use cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 use regex::RegexBuilder;
 
@@ -12,12 +10,13 @@ use super::syntax::{Scope, first_world_access, macro_named, operator};
 use super::types::{Type, with_article};
 use super::value::Value;
 use super::{ConditionError, parse};
+use crate::collections::SortedMap;
 use crate::observe::{Object, REQUESTS, nearest, roots};
 
 type Checked = Result<(Node, Type), ConditionError>;
 
 struct Checker<'a> {
-    ranges: &'a BTreeMap<u64, Range>,
+    ranges: &'a SortedMap<u64, Range>,
     source: &'a str,
     /// The variables of the macros around, innermost last.
     locals: Vec<(String, Type)>,

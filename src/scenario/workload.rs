@@ -11,6 +11,7 @@ use super::problem::Problem;
 use super::read::{File, Table};
 use super::text::Placed;
 use super::{HostRole, Scenario, Step, expect};
+use crate::collections::Sort;
 use crate::docker;
 use crate::engine::limits::{LINE_BYTES, STEPS};
 use crate::engine::{Duration, Seed};
@@ -152,7 +153,7 @@ impl Workload {
                 }
             }
         }
-        steps.sort_by_key(|step| step.at);
+        steps.stable_sort_by_key(|step| step.at);
         steps
     }
 }

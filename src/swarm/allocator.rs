@@ -24,11 +24,12 @@ use super::object::{
     Attachment, Guest, Network, NetworkKey, Node, NodeKey, PortConfig, Service, ServiceKey, TaskKey, TaskState,
 };
 use super::store::{Event, State, Transaction, Why};
+use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use network::Networks;
 use node::Users;
 use port::Ports;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// What could not be allocated is tried again after so long, or when something was freed.
@@ -47,17 +48,17 @@ pub struct Allocator {
     ingress: Option<NetworkKey>,
     /// Objects to look at, in the order of their events.
     work: VecDeque<Work>,
-    waiting: BTreeSet<Work>,
+    waiting: SortedSet<Work>,
     /// Networks whose subnets are not to be had.
-    unallocated_networks: BTreeSet<NetworkKey>,
+    unallocated_networks: SortedSet<NetworkKey>,
     /// Services whose ports or addresses are not to be had.
-    unallocated: BTreeSet<ServiceKey>,
+    unallocated: SortedSet<ServiceKey>,
     /// New tasks.
-    tasks: BTreeSet<TaskKey>,
+    tasks: SortedSet<TaskKey>,
     /// Tasks that wait for something, by what they wait for: when the first of them cannot go on, the others cannot.
-    kept_aside: BTreeMap<Blocker, BTreeSet<TaskKey>>,
+    kept_aside: SortedMap<Blocker, SortedSet<TaskKey>>,
     /// By task, where it is kept.
-    kept: BTreeMap<TaskKey, Blocker>,
+    kept: SortedMap<TaskKey, Blocker>,
     /// Something was given back since the last retry.
     freed: bool,
     last_retry: Time,
@@ -89,12 +90,12 @@ impl Allocator {
             users: Users::default(),
             ingress: state.ingress().map(|network| network.key),
             work: VecDeque::new(),
-            waiting: BTreeSet::new(),
-            unallocated_networks: BTreeSet::new(),
-            unallocated: BTreeSet::new(),
-            tasks: BTreeSet::new(),
-            kept_aside: BTreeMap::new(),
-            kept: BTreeMap::new(),
+            waiting: SortedSet::new(),
+            unallocated_networks: SortedSet::new(),
+            unallocated: SortedSet::new(),
+            tasks: SortedSet::new(),
+            kept_aside: SortedMap::new(),
+            kept: SortedMap::new(),
             freed: false,
             last_retry: now,
         };
@@ -102,7 +103,7 @@ impl Allocator {
         // The ingress network comes before the others.
         let mut networks: Vec<&Arc<Network>> =
             state.networks.values().filter(|network| network.allocated.is_none()).collect();
-        networks.sort_by_key(|network| !network.spec.ingress);
+        networks.stable_sort_by_key(|network| !network.spec.ingress);
         for network in networks {
             allocator.push(Work::Network(network.key));
         }

@@ -8,8 +8,8 @@
 //! Source: control-plane.md §0, §11.
 
 use super::object::{ContainerId, FileKind, Id, NodeKey, ServiceKey, TaskKey};
+use crate::collections::SortedMap;
 use crate::engine::{Seed, Time};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Who may ask for the turn to write.
@@ -115,7 +115,7 @@ pub struct Ids {
     seed: Seed,
     /// How often an id was drawn for the same thing: by the thing's hash, in [`SHARDS`] parts by the hash's first bits, so
     /// that the first draw after a copy copies only a small part.
-    drawn: Arc<Vec<Arc<BTreeMap<u64, u32>>>>,
+    drawn: Arc<Vec<Arc<SortedMap<u64, u32>>>>,
 }
 
 /// Parts of what was drawn.

@@ -22,10 +22,10 @@ use super::ca::{IssuanceState, RootCa, RootId};
 use super::component::{Alarm, Outbox, Writer};
 use super::object::{FileKey, Node, NodeDescription, NodeKey, NodeState, Role, Task, TaskKey, TaskState};
 use super::store::{Event, State, Transaction, Why};
+use crate::collections::SortedMap;
 use crate::engine::{Duration, Key, Seed, Time};
 use crate::net::HostId;
 use dependencies::Dependencies;
-use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -57,11 +57,11 @@ pub struct Dispatcher {
     started_at: Time,
     flush_armed: bool,
     next_session: u64,
-    sessions: BTreeMap<NodeKey, Session>,
+    sessions: SortedMap<NodeKey, Session>,
     /// Nodes are to be marked "unknown" first of all.
     mark_unknown: bool,
-    node_updates: BTreeMap<NodeKey, NodeUpdate>,
-    task_updates: BTreeMap<TaskKey, Report>,
+    node_updates: SortedMap<NodeKey, NodeUpdate>,
+    task_updates: SortedMap<TaskKey, Report>,
     /// Registrations that wait for the batch with their node's update to be written.
     registering: Vec<NodeKey>,
     /// Those whose batch is being written.
@@ -70,7 +70,7 @@ pub struct Dispatcher {
     /// What nodes want for containers of their own, in the order of asking.
     guests: Vec<(NodeKey, GuestOrder)>,
     /// Since when nodes are down, as far as this leader knows.
-    down: BTreeMap<NodeKey, Time>,
+    down: SortedMap<NodeKey, Time>,
     /// Whom all trust.
     root: RootCa,
     /// To be sent.
@@ -90,7 +90,7 @@ struct Session {
     registrations: u32,
     last_registration: Time,
     /// Changes that the agent must hear of; `None`: forget the task.
-    pending: BTreeMap<TaskKey, Option<Arc<Task>>>,
+    pending: SortedMap<TaskKey, Option<Arc<Task>>>,
     /// Secrets and configs that it has.
     dependencies: Dependencies,
     /// Those that it is to forget.
@@ -138,15 +138,15 @@ impl Dispatcher {
             started_at: now,
             flush_armed: false,
             next_session: 1,
-            sessions: BTreeMap::new(),
+            sessions: SortedMap::new(),
             mark_unknown: false,
-            node_updates: BTreeMap::new(),
-            task_updates: BTreeMap::new(),
+            node_updates: SortedMap::new(),
+            task_updates: SortedMap::new(),
             registering: Vec::new(),
             registered: Vec::new(),
             orphaned: Vec::new(),
             guests: Vec::new(),
-            down: BTreeMap::new(),
+            down: SortedMap::new(),
             root: state.cluster.as_ref().map(|cluster| cluster.root).unwrap_or_default(),
             outgoing: Vec::new(),
         };
@@ -176,7 +176,7 @@ impl Dispatcher {
             draw_key,
             registrations: 0,
             last_registration: Time::MIN,
-            pending: BTreeMap::new(),
+            pending: SortedMap::new(),
             dependencies: Dependencies::default(),
             gone: Vec::new(),
             due: now,

@@ -26,6 +26,7 @@ pub use members::MembersView;
 pub use peers::{Peer, Peers};
 
 use super::store::{LineageId, Proposal, State};
+use crate::collections::SortedMap;
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
 use crate::raft::{
@@ -136,7 +137,7 @@ pub struct Manager {
     /// It has learned that it is no member any more.
     removed: bool,
     /// The serial of the certificate last refused for each host, so that the trace reports it once.
-    denied: BTreeMap<HostId, u64>,
+    denied: SortedMap<HostId, u64>,
 }
 
 impl Manager {
@@ -163,7 +164,7 @@ impl Manager {
             checks: 0,
             led_until: None,
             removed: false,
-            denied: BTreeMap::new(),
+            denied: SortedMap::new(),
         };
         let members = manager.state.members.clone();
         manager.meet(&members);

@@ -1,6 +1,7 @@
 //! `docker node ls`, `ps`, `inspect`, `update`, `promote`, `demote`, `rm`. cli.md §5.2.
 
 use super::{inspect, service_ps};
+use crate::collections::{Sort, SortedMap};
 use crate::docker::format::{self, pretty};
 use crate::docker::lookup::{node_reference, task_filters};
 use crate::docker::rows::{self, Listing, row};
@@ -43,7 +44,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
         own = info.swarm.node_id.clone();
         wanted = info.swarm.cluster.as_ref().map(|cluster| cluster.tls_info.clone()).unwrap_or_default();
     }
-    nodes.sort_by(|a, b| format::natural(&a.description.hostname, &b.description.hostname));
+    nodes.stable_sort_by(|a, b| format::natural(&a.description.hostname, &b.description.hostname));
     let rows: Vec<_> = nodes
         .iter()
         .map(|node| {
@@ -182,7 +183,7 @@ fn describe(node: &Node) -> String {
         description.resources.nano_cpus / 1_000_000_000,
         format::bytes_size(description.resources.memory_bytes)
     );
-    let mut plugins: std::collections::BTreeMap<&str, Vec<&str>> = std::collections::BTreeMap::new();
+    let mut plugins: SortedMap<&str, Vec<&str>> = SortedMap::new();
     for plugin in &description.engine.plugins {
         plugins.entry(&plugin.kind).or_default().push(&plugin.name);
     }

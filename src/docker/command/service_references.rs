@@ -3,6 +3,7 @@
 //!
 //! cli.md §7.4, §8.
 
+use crate::collections::Sort;
 use crate::docker::flags::Parsed;
 use crate::docker::script::{Context, Stop};
 use crate::docker::value;
@@ -46,7 +47,7 @@ pub fn create_networks(context: &mut Context) -> Result<Vec<NetworkAttachmentCon
     for network in &mut wanted {
         network.target = network_id(context, &network.target)?;
     }
-    wanted.sort_by(|a, b| a.target.cmp(&b.target));
+    wanted.stable_sort_by(|a, b| a.target.cmp(&b.target));
     Ok(wanted)
 }
 
@@ -68,7 +69,7 @@ pub fn update_networks(context: &mut Context, task: &mut TaskSpec) -> Result<(),
         network.target = id;
         task.networks.push(network);
     }
-    task.networks.sort_by(|a, b| a.target.cmp(&b.target));
+    task.networks.stable_sort_by(|a, b| a.target.cmp(&b.target));
     Ok(())
 }
 

@@ -7,6 +7,7 @@ use super::*;
 use crate::swarm::object::testing::{plain_service, plain_task, plain_task_spec, service_of};
 use crate::swarm::object::{Cluster, Id, Meta, NetworkSpec, Protocol, ServiceSpec, Task, TaskSpec};
 use proptest::prelude::*;
+use std::collections::BTreeSet;
 
 fn port(target: u16, published: u16) -> PortConfig {
     PortConfig { protocol: Protocol::Tcp, target, published, ingress: true }

@@ -12,10 +12,12 @@ mod logs;
 mod redraw;
 
 use super::context::{Audit, Context, Output, Trace};
+use crate::collections::{SortedMap, SortedSet};
 use crate::swarm::invariants::{LeaderChecks, broken_at_rest, broken_whole};
 use crate::swarm::rpc::Body;
 use call::lost_leadership;
 pub use call::{LeaderCall, ReplyTo};
+use std::collections::VecDeque;
 
 use super::members::{Members, MembersView};
 use super::roles::Roles;
@@ -33,7 +35,6 @@ use crate::swarm::orchestrator::{Orchestrators, Reaper, UpdatePause, Waits};
 use crate::swarm::rebalancer::{self, Rebalancer};
 use crate::swarm::scheduler::{Scheduler, Ties};
 use crate::swarm::store::{Change, Event as StoreEvent, Proposal, ProposalKind, State, Transaction, Why};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// Changes in one proposal of a batch writer, at most.
@@ -47,7 +48,7 @@ pub struct Leader {
     /// Since when.
     pub since: Time,
     waiting: VecDeque<Writer>,
-    queued: BTreeSet<Writer>,
+    queued: SortedSet<Writer>,
     turn: Option<Turn>,
     /// Every agent's other end.
     pub dispatcher: Dispatcher,
@@ -57,7 +58,7 @@ pub struct Leader {
     ca: CaServer,
     /// The loops that SwarmKit starts with the leader.
     loops: Option<Loops>,
-    calls: BTreeMap<u64, LeaderCall>,
+    calls: SortedMap<u64, LeaderCall>,
     next_call: u64,
     /// Changes of the set of Raft members.
     pub(super) members: Members,
@@ -161,13 +162,13 @@ impl Manager {
             term,
             since: now,
             waiting: VecDeque::new(),
-            queued: BTreeSet::new(),
+            queued: SortedSet::new(),
             turn: None,
             dispatcher,
             broker: LogBroker::default(),
             ca: CaServer::start(&self.state, now, cx.loops),
             loops: None,
-            calls: BTreeMap::new(),
+            calls: SortedMap::new(),
             next_call: 1,
             members: Members::default(),
             checks: LeaderChecks::default(),

@@ -8,6 +8,7 @@
 
 use super::context::Context;
 use super::{Input, Manager, MembersView};
+use crate::collections::SortedSet;
 use crate::engine::{Duration, Time};
 use crate::raft::MemberId;
 use crate::swarm::component::{Alarm, Outbox, Writer};
@@ -36,12 +37,12 @@ enum Step {
 /// The role manager.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Roles {
-    pending: BTreeSet<NodeKey>,
+    pending: SortedSet<NodeKey>,
     armed: bool,
     /// Leadership is being handed on; until then nothing else is done.
     handing_on: Option<Time>,
     /// Nodes that were deleted: if one of them is a member still, it is homeless.
-    deleted: BTreeSet<NodeKey>,
+    deleted: SortedSet<NodeKey>,
     /// Members whose node is gone.
     homeless: BTreeSet<MemberId>,
 }

@@ -9,13 +9,14 @@
 use super::MAX_CHANGES;
 use super::slot::SlotId;
 use super::task::{self, is_of};
+use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Alarm, Ids, Kind, Outbox, Writer};
 use crate::swarm::object::{
     Availability, NodeKey, NodeState, RestartCondition, Service, ServiceKey, Task, TaskKey, TaskState,
 };
 use crate::swarm::store::{Event, State, Transaction, Why};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// How long a delayed start waits for the old task to stop, counted from the start of the delay.
@@ -27,19 +28,19 @@ pub(super) struct Supervisor {
     /// Whose.
     kind: Kind,
     /// Delayed starts, by the task that is to start.
-    delays: BTreeMap<TaskKey, Delay>,
+    delays: SortedMap<TaskKey, Delay>,
     /// (the old task, the task that waits for it to stop)
-    waits_for_task: BTreeSet<(TaskKey, TaskKey)>,
+    waits_for_task: SortedSet<(TaskKey, TaskKey)>,
     /// (the old task's node, the task that waits)
-    waits_for_node: BTreeSet<(NodeKey, TaskKey)>,
+    waits_for_node: SortedSet<(NodeKey, TaskKey)>,
     /// Delayed starts that are over and wait for the turn to write.
-    due: BTreeSet<TaskKey>,
+    due: SortedSet<TaskKey>,
     /// Those being written.
     starting: Vec<TaskKey>,
     /// Tasks that failed before they were released; their delay is over now.
-    retries: BTreeSet<TaskKey>,
+    retries: SortedSet<TaskKey>,
     /// Restarts of each service's slots. Only for policies with a limit.
-    history: BTreeMap<ServiceKey, BTreeMap<SlotId, History>>,
+    history: SortedMap<ServiceKey, SortedMap<SlotId, History>>,
 }
 
 /// One delayed start.
@@ -93,13 +94,13 @@ impl Supervisor {
     pub(super) fn new(kind: Kind) -> Self {
         Self {
             kind,
-            delays: BTreeMap::new(),
-            waits_for_task: BTreeSet::new(),
-            waits_for_node: BTreeSet::new(),
-            due: BTreeSet::new(),
+            delays: SortedMap::new(),
+            waits_for_task: SortedSet::new(),
+            waits_for_node: SortedSet::new(),
+            due: SortedSet::new(),
             starting: Vec::new(),
-            retries: BTreeSet::new(),
-            history: BTreeMap::new(),
+            retries: SortedSet::new(),
+            history: SortedMap::new(),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::mount::{Wanted, mount};
 use super::{IMAGE, Network, is_user_defined, labelled, scoped};
+use crate::collections::Sort;
 use crate::docker::compose::{Project, read};
 use crate::docker::value;
 use crate::swarm::api::{
@@ -385,7 +386,7 @@ fn networks(
         }
         networks.push(NetworkAttachmentConfig { target, aliases, driver_opts: attachment.driver_opts });
     }
-    networks.sort_by(|a, b| a.target.cmp(&b.target));
+    networks.stable_sort_by(|a, b| a.target.cmp(&b.target));
     Ok(networks)
 }
 
@@ -432,7 +433,7 @@ fn environment(variables: BTreeMap<String, Option<String>>) -> Vec<String> {
         None => name,
     };
     let mut lines: Vec<String> = variables.into_iter().map(line).collect();
-    lines.sort();
+    lines.stable_sort();
     lines
 }
 
@@ -494,6 +495,6 @@ fn ports(ports: Vec<Port>) -> Vec<PortConfig> {
         .collect();
     let key =
         |port: &PortConfig| (port.published_port, port.target_port, port.protocol.clone(), port.publish_mode.clone());
-    ports.sort_by_key(key);
+    ports.stable_sort_by_key(key);
     ports
 }

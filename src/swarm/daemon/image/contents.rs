@@ -2,11 +2,11 @@
 
 use super::built_in::{self, is_listed, text};
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
+use crate::collections::SortedMap;
 use crate::engine::Time;
 use crate::swarm::daemon::official::{FOLDERS, ITSELF, PATH};
 use crate::swarm::daemon::tree::{Change, Tree, above};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 
 /// Maximum number of references whose contents are cached per thread.
@@ -75,7 +75,7 @@ impl Contents {
         static UNKNOWN: LazyLock<Arc<Contents>> = LazyLock::new(|| Arc::new(Contents::default().for_tag("")));
         thread_local! {
             // Lets thousands of containers share one copy.
-            static CACHE: RefCell<[BTreeMap<String, Arc<Contents>>; 2]> = RefCell::default();
+            static CACHE: RefCell<[SortedMap<String, Arc<Contents>>; 2]> = RefCell::default();
         }
         let name = familiar(without_registry(without_digest(reference)));
         let Some(entry) = built_in::repositories().get(repository(name)) else { return UNKNOWN.clone() };
