@@ -75,11 +75,13 @@ impl ServiceTasks {
     pub(super) fn in_slots(&self, slots: &[u32]) -> Vec<TaskKey> {
         let (Some(&first), Some(&last)) = (slots.first(), slots.last()) else { return Vec::new() };
         let mut keys = Vec::new();
-        self.iter().for_each(|(key, slot)| {
-            if (first..=last).contains(slot) && slots.binary_search(slot).is_ok() {
-                keys.push(*key);
+        for chunk in self.older.iter().map(Arc::as_ref).chain([&self.newest]) {
+            for (key, slot) in chunk {
+                if (first..=last).contains(slot) && slots.binary_search(slot).is_ok() {
+                    keys.push(*key);
+                }
             }
-        });
+        }
         keys
     }
 }

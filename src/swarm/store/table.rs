@@ -97,25 +97,54 @@ impl<K: Key, T: Clone> Table<K, T> {
 
     /// All rows, by key.
     pub fn iter(&self) -> impl Iterator<Item = (K, &T)> {
-        self.chunks().flat_map(|(first, rows)| {
-            let rows = rows.iter().enumerate();
-            rows.filter_map(move |(row, value)| Some((K::from_index(first + row), value.as_ref()?)))
-        })
+        let mut rows = Rows::new(&self.blocks);
+        std::iter::from_fn(move || rows.next().map(|value| (K::from_index(rows.index()), value)))
     }
 
     /// All values, by key.
     pub fn values(&self) -> impl Iterator<Item = &T> {
-        self.chunks().flat_map(|(_, rows)| rows.iter().flatten())
+        Rows::new(&self.blocks)
+    }
+}
+
+/// The rows of a table. Nested `flat_map`s would be optimised anew in each of the hundreds of loops over a table.
+struct Rows<'a, T> {
+    blocks: &'a [Option<Arc<Block<T>>>],
+    /// How many chunks have been entered or skipped.
+    chunks: usize,
+    /// The rest of the current chunk.
+    rest: std::slice::Iter<'a, Option<T>>,
+}
+
+impl<'a, T> Rows<'a, T> {
+    fn new(blocks: &'a [Option<Arc<Block<T>>>]) -> Self {
+        Self { blocks, chunks: 0, rest: [].iter() }
     }
 
-    /// The chunks that have rows, each with the index of its first.
-    fn chunks(&self) -> impl Iterator<Item = (usize, &Chunk<T>)> {
-        self.blocks.iter().enumerate().filter_map(|(place, block)| Some((place, block.as_deref()?))).flat_map(
-            |(block, chunks)| {
-                let chunks = chunks.iter().enumerate();
-                chunks.filter_map(move |(chunk, rows)| Some(((block * FAN + chunk) * FAN, rows.as_deref()?)))
-            },
-        )
+    /// The index of the row that was returned last.
+    fn index(&self) -> usize {
+        self.chunks * FAN - self.rest.len() - 1
+    }
+}
+
+impl<'a, T> Iterator for Rows<'a, T> {
+    type Item = &'a T;
+
+    #[inline(never)]
+    fn next(&mut self) -> Option<&'a T> {
+        loop {
+            if let Some(row) = self.rest.find_map(Option::as_ref) {
+                return Some(row);
+            }
+            let Some(block) = self.blocks.get(self.chunks / FAN)? else {
+                self.chunks += FAN;
+                continue;
+            };
+            if let Some(chunk) = &block[self.chunks % FAN] {
+                self.rest = chunk.iter();
+            }
+            self.chunks += 1;
+        }
     }
 }
 
@@ -163,7 +192,7 @@ mod tests {
             table.remove(TaskKey(key));
         }
         assert_eq!(table.iter().collect::<Vec<_>>(), [(TaskKey(999), &999)]);
-        assert_eq!(table.chunks().count(), 1);
+        assert_eq!(table.blocks.iter().flatten().flat_map(|block| block.iter().flatten()).count(), 1);
         table.remove(TaskKey(999));
         table.put(table.next_key(), 7);
         assert_eq!((table.len(), table.get(TaskKey(1000))), (1, Some(&7)));
