@@ -14,7 +14,7 @@ pub struct Heap {
 }
 
 impl EventQueue for Heap {
-    #[inline]
+    #[inline(never)]
     fn push(&mut self, entry: Entry) {
         let mut hole = self.entries.len();
         self.entries.push(entry);
@@ -29,7 +29,7 @@ impl EventQueue for Heap {
         self.entries[hole] = entry;
     }
 
-    #[inline]
+    #[inline(never)]
     fn pop(&mut self) -> Option<Entry> {
         let last = self.entries.pop()?;
         let Some(first) = self.entries.first().copied() else {

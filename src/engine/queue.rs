@@ -216,6 +216,20 @@ mod tests {
         }
     }
 
+    /// More entries than the wheel's sorted list holds, with many ties.
+    #[test]
+    fn they_agree_on_long_queues() {
+        let mut random = crate::engine::Seed(1).stream("test", &());
+        for spread in [1, 20, 1 << 40] {
+            let mut act = |step: u64| match random.below(10) {
+                0 => Act::Peek,
+                pick if pick < [3, 8][(step / 1_000 % 2) as usize] => Act::Pop,
+                _ => Act::Push(random.below(spread) as i64),
+            };
+            agree(0, &(0..6_000).map(&mut act).collect::<Vec<_>>());
+        }
+    }
+
     #[test]
     fn an_entry_is_small() {
         assert_eq!(size_of::<Entry>(), 24);

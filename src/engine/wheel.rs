@@ -9,6 +9,9 @@
 //! higher one, slots of a level come in order, and a slot of the lowest level holds one single moment. When the first
 //! entry stands higher, `current` moves to it and its slot is dealt out to the levels below, in order, which is why
 //! equal moments stay first in, first out: two entries of one moment stand in the same slot at any time.
+//!
+//! Entries that are due before all of those in the slots wait in a short sorted list instead. A packet usually is, and
+//! the events of a small cluster all fit.
 
 use super::queue::{Entry, EventQueue, key, time};
 use super::time::Time;
@@ -16,6 +19,8 @@ use super::time::Time;
 const DIGIT_BITS: u32 = 6;
 const SLOTS: usize = 1 << DIGIT_BITS;
 const LEVELS: usize = 64_usize.div_ceil(DIGIT_BITS as usize);
+/// Entries in the sorted list, at most.
+const NEAR: usize = 128;
 /// The end of a list.
 const NONE: u32 = u32::MAX;
 
@@ -37,8 +42,55 @@ struct List {
 const EMPTY: List = List { head: NONE, tail: NONE };
 
 /// The wheel.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Wheel {
+    /// Entries that are due before all of those in `slots`, the first one last.
+    near: Vec<Entry>,
+    slots: Slots,
+}
+
+impl EventQueue for Wheel {
+    #[inline]
+    fn push(&mut self, entry: Entry) {
+        if self.slots.peek().is_some_and(|first| first <= entry.at) {
+            self.slots.push(entry);
+        } else if self.near.len() == NEAR {
+            self.near.drain(..).rev().chain([entry]).for_each(|entry| self.slots.push(entry));
+        } else if self.near.last().is_none_or(|first| entry.at < first.at) {
+            self.near.push(entry);
+        } else {
+            self.near.insert(self.near.partition_point(|other| entry.at < other.at), entry);
+        }
+    }
+
+    #[inline]
+    fn pop(&mut self) -> Option<Entry> {
+        self.near.pop().or_else(|| self.slots.pop())
+    }
+
+    #[inline]
+    fn peek(&mut self) -> Option<Time> {
+        self.near.last().map(|first| first.at).or_else(|| self.slots.peek())
+    }
+
+    fn each(&self, mut look: impl FnMut(Entry)) {
+        self.near.iter().copied().for_each(&mut look);
+        self.slots.each(look);
+    }
+
+    #[inline]
+    fn len(&self) -> usize {
+        self.near.len() + self.slots.len()
+    }
+
+    fn weight(&self) -> usize {
+        self.near.len() * size_of::<Entry>() + self.slots.weight()
+    }
+}
+
+/// The levels and their slots.
+#[derive(Clone, Debug)]
+struct Slots {
     /// Every entry, wherever it stands, and the free nodes: flat, so that a copy is two runs of memory.
     nodes: Vec<Node>,
     free: u32,
@@ -55,9 +107,9 @@ pub struct Wheel {
     len: usize,
 }
 
-impl Default for Wheel {
-    fn default() -> Wheel {
-        Wheel {
+impl Default for Slots {
+    fn default() -> Slots {
+        Slots {
             nodes: Vec::new(),
             free: NONE,
             lists: vec![EMPTY; LEVELS * SLOTS],
@@ -70,7 +122,7 @@ impl Default for Wheel {
     }
 }
 
-impl Wheel {
+impl Slots {
     /// Puts a node at the end of the list where its key belongs.
     #[inline]
     fn place(&mut self, index: u32, key: u64) {
@@ -116,6 +168,13 @@ impl Wheel {
         least
     }
 
+    /// Looks without dealing: `current` must not pass a moment for which something may still be pushed.
+    #[inline(never)]
+    fn find_first(&mut self) {
+        let (level, slot) = self.front();
+        self.first = Some(self.least(self.lists[level * SLOTS + slot].head));
+    }
+
     /// Moves `current` to `to`, the first key of that slot, and deals its entries out to the levels below.
     fn deal(&mut self, level: usize, slot: usize, to: u64) {
         let mut next = self.lists[level * SLOTS + slot].head;
@@ -132,8 +191,7 @@ impl Wheel {
     }
 }
 
-impl EventQueue for Wheel {
-    #[inline]
+impl EventQueue for Slots {
     fn push(&mut self, entry: Entry) {
         let key = key(entry.at);
         debug_assert!(key >= self.current, "an entry before the last one popped");
@@ -156,7 +214,6 @@ impl EventQueue for Wheel {
         self.len += 1;
     }
 
-    #[inline]
     fn pop(&mut self) -> Option<Entry> {
         if self.len == 0 {
             return None;
@@ -194,9 +251,7 @@ impl EventQueue for Wheel {
             return None;
         }
         if self.first.is_none() {
-            // It looks without dealing: `current` must not pass a moment for which something may still be pushed.
-            let (level, slot) = self.front();
-            self.first = Some(self.least(self.lists[level * SLOTS + slot].head));
+            self.find_first();
         }
         self.first.map(time)
     }
