@@ -332,12 +332,14 @@ impl Net {
     }
 
     /// Both ends of the connection from `client` to `server`; an end that is gone is `None` (the other is half-open).
+    #[inline]
     pub fn connection(&self, client: HostId, server: HostId) -> Option<Ends> {
         self.connections.get(client, server)
     }
 
     /// Whether this process of `client` holds an end of a connection to `server`. (What is left of one that an earlier
     /// process held is not its own.)
+    #[inline]
     pub fn holds(&self, client: HostId, client_boot: Boot, server: HostId) -> bool {
         self.connections.get(client, server).is_some_and(|ends| ends.client == Some(client_boot))
     }

@@ -79,9 +79,11 @@ impl Addresses {
     /// Whether both interfaces let a packet from `a` reach a port of `b`.
     #[inline]
     pub(super) fn pass(&self, a: HostId, b: HostId, port: u16) -> bool {
-        if self.faulty == 0 {
-            return true;
-        }
+        self.faulty == 0 || self.interfaces_pass(a, b, port)
+    }
+
+    #[cold]
+    fn interfaces_pass(&self, a: HostId, b: HostId, port: u16) -> bool {
         let (from, to) = (&self.interfaces[a.index()], &self.interfaces[b.index()]);
         let uses_advertised = to.advertised_ports.contains(&port) && !to.direct.contains(&(a, port));
         !(from.is_offline() || to.is_offline() || uses_advertised && to.unreachable_address().is_some())

@@ -67,9 +67,12 @@ fn set(row: &mut [u64], host: HostId) {
 impl Faults {
     #[inline]
     pub(super) fn pass(&self, a: HostId, b: HostId, port: u16) -> bool {
-        self.cuts.as_ref().is_none_or(|cuts| !cuts.has(a, b))
-            && (self.blocked.is_empty() || !self.blocked.contains(&(b, port)))
-            && (self.blocked_out.is_empty() || !self.blocked_out.contains(&(a, port)))
+        (self.cuts.is_none() && self.blocked.is_empty() && self.blocked_out.is_empty()) || !self.stops(a, b, port)
+    }
+
+    #[inline(never)]
+    fn stops(&self, a: HostId, b: HostId, port: u16) -> bool {
+        self.is_cut(a, b) || self.blocked.contains(&(b, port)) || self.blocked_out.contains(&(a, port))
     }
 
     fn cuts_mut(&mut self, hosts: usize) -> &mut Cuts {

@@ -126,10 +126,12 @@ pub(super) struct Wire {
     key: Key,
 }
 
+#[inline]
 fn one_in_a_million(key: &Key, counter: u64, per_million: u32) -> bool {
     per_million > 0 && key.below(counter, MILLION) < u64::from(per_million)
 }
 
+#[inline]
 fn latency(key: &Key, counter: u64, spec: &LinkSpec) -> Duration {
     let jitter = spec.jitter.max(Duration::ZERO).as_nanos() as u64;
     spec.latency + Duration::from_nanos(key.below(counter, jitter) as i64)

@@ -55,6 +55,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
 
     /// Campaigns, if the member may. Not while a committed configuration change waits to be applied: it could make
     /// this member one that must not lead.
+    #[inline(never)]
     pub(super) fn hup(&mut self, transfer: bool) {
         if self.role == Role::Leader || !self.promotable() || self.has_unapplied_conf_change() {
             return;
@@ -90,6 +91,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     }
 
     /// Answers a vote request of the current term.
+    #[inline(never)]
     pub(super) fn handle_vote(&mut self, message: &Message<D>) {
         let free =
             self.vote == message.from || (self.vote == NONE && self.leader == NONE) || self.has(Mutant::VoteTwice);
@@ -105,6 +107,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     }
 
     /// Counts an answer to the running campaign; the first of each member counts.
+    #[inline(never)]
     pub(super) fn handle_vote_response(&mut self, from: MemberId, granted: bool) {
         if self.votes.iter().all(|&(voter, _)| voter != from) {
             self.votes.push((from, granted));

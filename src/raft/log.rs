@@ -93,6 +93,7 @@ impl<D> Log<D> {
     }
 
     /// The entry at an index that the log holds.
+    #[inline]
     fn held(&self, index: Index) -> &Entry<D> {
         let chunk = &self.chunks[self.chunk_of(index)];
         &chunk[(index - chunk[0].index) as usize]
@@ -134,6 +135,7 @@ impl<D> Log<D> {
     }
 
     /// The place of the chunk that holds an index of the log.
+    #[inline]
     fn chunk_of(&self, index: Index) -> usize {
         (index / CHUNK - self.chunks[0][0].index / CHUNK) as usize
     }

@@ -203,8 +203,9 @@ impl<D: Payload, T> Raft<D, T> {
     }
 
     /// The place of a member in the list.
+    #[inline]
     pub(super) fn position(&self, id: MemberId) -> Option<usize> {
-        self.members.binary_search_by_key(&id, |progress| progress.id).ok()
+        self.members.iter().position(|progress| progress.id == id)
     }
 
     /// The number of voters that make a majority.

@@ -4,6 +4,7 @@
 //! what a member says of itself counts only after that.
 
 use std::sync::Arc;
+use std::vec::Drain;
 
 use super::mutant::Mutant;
 use super::{Entry, HardState, Index, MemberId, Message, Payload, Raft, Role, Snapshot, Term, Timeouts};
@@ -43,15 +44,29 @@ pub(super) struct Outstanding<D: Payload> {
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Whether there is something to do. Never while a Ready is being worked on.
+    #[inline]
     pub fn has_ready(&self) -> bool {
-        self.outstanding.is_none()
-            && (!self.messages.is_empty()
-                || !self.messages_after_append.is_empty()
-                || self.stable < self.log.last_index()
-                || self.can_apply()
-                || self.unstable_snapshot.is_some()
-                || self.hard_state() != self.told_hard_state
-                || (self.role, self.leader) != self.told_soft_state)
+        self.outstanding.is_none() && (!self.messages.is_empty() || self.has_more_than_messages())
+    }
+
+    /// Whether there is something to write, to restore, to apply or to announce.
+    #[inline]
+    fn has_more_than_messages(&self) -> bool {
+        !self.messages_after_append.is_empty()
+            || self.stable < self.log.last_index()
+            || self.can_apply()
+            || self.unstable_snapshot.is_some()
+            || self.hard_state() != self.told_hard_state
+            || (self.role, self.leader) != self.told_soft_state
+    }
+
+    /// Hands out the messages if the next Ready would hold nothing else, as after most ticks and heartbeats. No
+    /// [`Raft::advance`] follows.
+    #[inline]
+    pub(crate) fn only_messages(&mut self) -> Option<Drain<'_, Message<D>>> {
+        // A snapshot's voters are filled in by `ready`.
+        let plain = self.outstanding.is_none() && self.messages.iter().all(|message| message.snapshot.is_none());
+        (plain && !self.has_more_than_messages()).then(|| self.messages.drain(..))
     }
 
     /// Whether committed entries wait to be applied and may be: a snapshot goes first.
@@ -79,7 +94,9 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         };
         let (hard_state, soft_state) = (self.hard_state(), (self.role, self.leader));
         let told = self.told_hard_state;
-        let mut messages = std::mem::take(&mut self.messages);
+        // The buffer keeps its capacity.
+        let mut messages = Vec::new();
+        messages.append(&mut self.messages);
         let mut own_answers = Vec::new();
         for message in self.messages_after_append.drain(..) {
             if message.to == self.config.id { own_answers.push(message) } else { messages.push(message) }

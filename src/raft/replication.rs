@@ -174,7 +174,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     }
 
     /// A follower takes entries, or says where its log differs.
-    pub(super) fn handle_append_entries(&mut self, message: Message<D>) {
+    #[inline(never)]
+    pub(super) fn handle_append_entries(&mut self, message: &Message<D>) {
         let answer = Message::new(MessageKind::AppendResponse, message.from);
         if message.index < self.commit {
             self.send(Message { index: self.commit, ..answer });
@@ -216,6 +217,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     }
 
     /// The leader hears how a member took an append.
+    #[inline(never)]
     pub(super) fn handle_append_response(&mut self, message: &Message<D>) {
         let Some(at) = self.position(message.from) else { return };
         self.members[at].recent_active = true;

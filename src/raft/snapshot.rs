@@ -65,8 +65,9 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     }
 
     /// A follower receives a snapshot.
-    pub(super) fn handle_snapshot(&mut self, message: Message<D>) {
-        let Some(snapshot) = message.snapshot else { return };
+    #[inline(never)]
+    pub(super) fn handle_snapshot(&mut self, message: &Message<D>) {
+        let Some(snapshot) = message.snapshot.clone() else { return };
         self.restore(snapshot);
         // After a restore this is the end of the new log; otherwise it tells the leader how far this member is.
         self.send(Message { index: self.commit, ..Message::new(MessageKind::AppendResponse, message.from) });

@@ -9,16 +9,21 @@ use super::{MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Timeouts}
 impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Takes a message that was sent to this member.
     pub fn step(&mut self, message: Message<D>) {
+        self.receive(&message);
+    }
+
+    /// [`Raft::step`] for a message that the owner keeps.
+    pub(crate) fn receive(&mut self, message: &Message<D>) {
         if message.is_response() && self.position(message.from).is_none() {
             return;
         }
         if message.term > self.term {
-            if self.is_leased_against(&message) {
+            if self.is_leased_against(message) {
                 return;
             }
             let leader = if speaks_as_leader(message.kind) { message.from } else { NONE };
             self.become_follower(message.term, leader);
-        } else if message.term < self.term && !self.counts_anyway(&message) {
+        } else if message.term < self.term && !self.counts_anyway(message) {
             let late_leader = matches!(message.kind, MessageKind::Append | MessageKind::Heartbeat);
             if late_leader && self.config.check_quorum {
                 // The sender leads an older term. It hears of the newer one by this answer and steps down; without
@@ -29,7 +34,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             return;
         }
         if message.kind == MessageKind::Vote {
-            self.handle_vote(&message);
+            self.handle_vote(message);
             return;
         }
         match self.role {
@@ -43,16 +48,16 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         message.kind == MessageKind::VoteResponse && self.has(Mutant::CountOldVotes)
     }
 
-    fn step_leader(&mut self, message: Message<D>) {
+    fn step_leader(&mut self, message: &Message<D>) {
         match message.kind {
-            MessageKind::AppendResponse => self.handle_append_response(&message),
+            MessageKind::AppendResponse => self.handle_append_response(message),
             MessageKind::HeartbeatResponse => self.handle_heartbeat_response(message.from),
             MessageKind::TransferLeader => self.transfer_leader(message.from),
             _ => {}
         }
     }
 
-    fn step_candidate(&mut self, message: Message<D>) {
+    fn step_candidate(&mut self, message: &Message<D>) {
         match message.kind {
             kind if speaks_as_leader(kind) => {
                 self.become_follower(message.term, message.from);
@@ -63,7 +68,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    fn step_follower(&mut self, message: Message<D>) {
+    fn step_follower(&mut self, message: &Message<D>) {
         match message.kind {
             kind if speaks_as_leader(kind) => {
                 self.election_elapsed = 0;
@@ -76,7 +81,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    fn hear_leader(&mut self, message: Message<D>) {
+    fn hear_leader(&mut self, message: &Message<D>) {
         match message.kind {
             MessageKind::Append => self.handle_append_entries(message),
             MessageKind::Heartbeat => self.handle_heartbeat(message.from, message.commit),

@@ -193,19 +193,24 @@ impl Agent {
         self.own_manager.or_else(|| self.remotes.choose(&mut self.stream))
     }
 
+    /// Whether an alarm belongs to a call or a session that is over. Every answered heartbeat leaves one behind.
+    pub(crate) fn ignores(&self, alarm: AgentAlarm) -> bool {
+        use AgentAlarm::{CallTimeout, Connect, Heartbeat, RegisterTimeout};
+        matches!(alarm, Connect(stamp) | RegisterTimeout(stamp) | Heartbeat(stamp) | CallTimeout(stamp) if stamp != self.stamp)
+    }
+
     /// An alarm.
     pub fn alarm(&mut self, alarm: AgentAlarm, now: Time, out: &mut AgentOutbox) {
         match alarm {
-            AgentAlarm::Connect(stamp) if stamp == self.stamp && self.session == Session::Waiting => {
-                self.connect(now, out);
-            }
-            AgentAlarm::RegisterTimeout(stamp) if stamp == self.stamp => {
+            _ if self.ignores(alarm) => {}
+            AgentAlarm::Connect(_) if self.session == Session::Waiting => self.connect(now, out),
+            AgentAlarm::RegisterTimeout(_) => {
                 if let Session::Registering { manager } = self.session {
                     self.end_session(manager, now, out);
                 }
             }
-            AgentAlarm::Heartbeat(stamp) if stamp == self.stamp => self.beat(now, out),
-            AgentAlarm::CallTimeout(stamp) if stamp == self.stamp => {
+            AgentAlarm::Heartbeat(_) => self.beat(now, out),
+            AgentAlarm::CallTimeout(_) => {
                 if let Session::Open { manager, beating: true, .. } = self.session {
                     self.end_session(manager, now, out);
                 }
@@ -398,6 +403,7 @@ impl Agent {
         }
     }
 
+    #[inline(never)]
     fn assign(&mut self, complete: bool, tasks: &[Arc<Task>], removed: &[TaskKey], now: Time, out: &mut AgentOutbox) {
         for task in tasks {
             // After a force-new-cluster one row may hold another task than the one known.

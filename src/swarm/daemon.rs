@@ -41,6 +41,7 @@ pub use call::{Call, CallAlarm};
 pub use credentials::NotStarted;
 pub use engine::{Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Happened, Surroundings};
 pub use events::EventLog;
+pub(super) use recover::pending_recovery;
 pub use role::{RoleAlarm, RoleChange};
 pub use service_logs::LogStream;
 

@@ -248,6 +248,7 @@ impl Dispatcher {
     }
 
     #[allow(clippy::too_many_arguments, reason = "a registration is what it is")]
+    #[inline(never)]
     fn register(
         &mut self,
         key: NodeKey,

@@ -193,6 +193,7 @@ impl Manager {
     }
 
     /// What others may see of it now.
+    #[inline]
     pub fn outlook(&self) -> Outlook {
         Outlook {
             leads: self.leads(),
@@ -253,22 +254,33 @@ impl Manager {
         self.pass(cx);
     }
 
+    /// The same for [`Input::Tick`].
+    pub(crate) fn tick(&mut self, cx: &mut Context<'_>) {
+        if self.writing.is_some() {
+            return self.inbox.push_back(Input::Tick);
+        }
+        self.advance_clock(cx);
+        self.pass(cx);
+    }
+
+    fn advance_clock(&mut self, cx: &mut Context<'_>) {
+        if self.raft.leader() == crate::raft::NONE {
+            self.leaderless_ticks += 1;
+        } else {
+            self.leaderless_ticks = 0;
+        }
+        self.raft.tick();
+        self.ticks += 1;
+        if let Some(silent) = self.silent_majority() {
+            cx.audit(Audit::SilentMajority(silent));
+        }
+        self.leader_unwedge(cx);
+    }
+
     fn handle(&mut self, input: Input, cx: &mut Context<'_>) {
         match input {
-            Input::Tick => {
-                if self.raft.leader() == crate::raft::NONE {
-                    self.leaderless_ticks += 1;
-                } else {
-                    self.leaderless_ticks = 0;
-                }
-                self.raft.tick();
-                self.ticks += 1;
-                if let Some(silent) = self.silent_majority() {
-                    cx.audit(Audit::SilentMajority(silent));
-                }
-                self.leader_unwedge(cx);
-            }
-            Input::Message(message) => self.step(message, cx),
+            Input::Tick => self.advance_clock(cx),
+            Input::Message(message) => self.step(&message, cx),
             Input::Propose(proposal) => {
                 if self.raft.propose(proposal.clone()).is_err() {
                     self.leader_proposal_lost(proposal.id, cx);
@@ -322,21 +334,32 @@ impl Manager {
             if self.writing.is_some() || !self.raft.has_ready() {
                 break;
             }
-            let ready = self.raft.ready();
-            if ready.must_sync && (cx.storage.latency > Duration::ZERO || cx.storage.full) {
-                self.writing = Some(ready);
-                cx.emit(Output::Flush);
-                break;
-            }
-            self.finish(ready, cx);
+            let Some(messages) = self.raft.only_messages() else {
+                self.start_ready(cx);
+                continue;
+            };
+            messages.for_each(|message| links::send(message, &self.peers, &mut self.inbox, cx));
+            self.end_pass(cx);
         }
         self.leader_grant(cx);
+    }
+
+    /// Takes the next Ready. It is finished at once unless it has to be flushed.
+    #[inline(never)]
+    fn start_ready(&mut self, cx: &mut Context<'_>) {
+        let ready = self.raft.ready();
+        if ready.must_sync && (cx.storage.latency > Duration::ZERO || cx.storage.full) {
+            self.writing = Some(ready);
+            cx.emit(Output::Flush);
+        } else {
+            self.finish(ready, cx);
+        }
     }
 
     fn finish(&mut self, ready: Ready<Arc<Proposal>>, cx: &mut Context<'_>) {
         disk::write(&ready, cx);
         for message in ready.messages {
-            self.send(message, cx);
+            links::send(message, &self.peers, &mut self.inbox, cx);
         }
         if let Some(snapshot) = &ready.snapshot {
             self.restore(snapshot, cx);
@@ -351,6 +374,10 @@ impl Manager {
             self.update_disk_keys(cx.storage.credentials);
         }
         self.raft.advance();
+        self.end_pass(cx);
+    }
+
+    fn end_pass(&mut self, cx: &mut Context<'_>) {
         if self.raft.role() == Role::Leader && self.leader.is_none() && self.raft.applied() >= self.raft.last_index() {
             self.leader_start(cx);
         }

@@ -5,7 +5,7 @@ use super::ca::{Certificate, Credentials, Renewed};
 use super::dispatcher::{Route, ToAgent, ToDispatcher};
 use super::object::{Id, Member, NodeDescription, NodeKey, Role};
 use super::store::Proposal;
-use crate::net::HostId;
+use crate::net::{Boot, HostId};
 use crate::raft::{MemberId, Message};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -199,4 +199,46 @@ pub struct MemberGrant {
 pub struct JoinError {
     /// What `docker swarm join` prints after its daemon's prefix.
     pub message: String,
+}
+
+/// A packet between two daemons: a segment of a connection on port 2377.
+#[derive(Clone, Debug)]
+pub struct Packet {
+    /// Sender.
+    pub from: HostId,
+    /// The sending process.
+    pub from_boot: Boot,
+    /// Receiver.
+    pub to: HostId,
+    /// The process that it is meant for; a new connection takes any.
+    pub to_boot: Option<Boot>,
+    /// What it says.
+    pub body: Body,
+}
+
+/// Delivered packets, whose memory is used again: most allocations of an idle cluster are heartbeats.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PacketPool(Vec<Arc<Packet>>);
+
+impl PacketPool {
+    const CAPACITY: usize = 16;
+
+    #[inline]
+    pub(crate) fn allocate(&mut self, packet: Packet) -> Arc<Packet> {
+        // A checkpoint may still hold the packet.
+        if let Some(mut spare) = self.0.pop()
+            && let Some(place) = Arc::get_mut(&mut spare)
+        {
+            *place = packet;
+            return spare;
+        }
+        Arc::new(packet)
+    }
+
+    #[inline]
+    pub(crate) fn recycle(&mut self, packet: Arc<Packet>) {
+        if self.0.len() < Self::CAPACITY {
+            self.0.push(packet);
+        }
+    }
 }

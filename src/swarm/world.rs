@@ -4,11 +4,13 @@
 //! proposals, records); nothing in here can see the real machine, and a clone of a world is a world.
 
 mod activity;
+mod agent;
 mod asking;
 mod assumptions;
 pub mod check;
 mod disk;
 mod distribution;
+mod engine;
 pub mod event;
 pub mod fault;
 mod gossip;
@@ -16,6 +18,7 @@ mod host;
 pub mod load;
 mod manager;
 pub mod record;
+mod routing;
 mod scheduling;
 mod setup;
 mod tls;
@@ -37,24 +40,21 @@ pub use setup::{DataCentre, HostSpec};
 use crate::collections::SortedMap;
 use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace};
 use crate::i18n::Text;
-use crate::net::{Boot, EPHEMERAL, HostId, HostState, Net, Transit};
-use crate::raft::Role;
-use crate::swarm::agent::{AgentAlarm, AgentOutbox};
+use crate::net::{Boot, HostId, Net};
+use crate::swarm::agent::AgentOutbox;
 use crate::swarm::api::{Answer, Request};
 use crate::swarm::component::{Ids, Outbox};
+use crate::swarm::daemon::EngineOutbox;
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::daemon::mounts::Paths;
 use crate::swarm::daemon::registry::Registry;
-use crate::swarm::daemon::{EngineAlarm, EngineOutbox};
-use crate::swarm::dispatcher::ToAgent;
-use crate::swarm::manager::Manager;
 use crate::swarm::manager::context::Output;
 use crate::swarm::network::connection::Outcome;
-use crate::swarm::network::spread::Timer;
+use crate::swarm::rpc::PacketPool;
 use crate::swarm::scheduler::Policy;
 use crate::swarm::store::Lineage;
 use check::Checks;
-use event::{Body, ClientId, Event, Packet, SEND_TIMEOUT};
+use event::{ClientId, Event, Packet};
 use record::What;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -119,6 +119,7 @@ pub struct Env {
     /// Empty between events: their memory serves again.
     outbox: Outbox,
     manager_outputs: VecDeque<Output>,
+    packets: PacketPool,
     agent_outbox: Option<Box<AgentOutbox>>,
     engine_outbox: Option<Box<EngineOutbox>>,
     checks: Arc<Checks>,
@@ -241,8 +242,9 @@ impl Env {
     }
 
     /// The port on which a host's manager listens.
+    #[inline]
     pub fn swarm_port(&self, host: HostId) -> u16 {
-        self.ports.get(&host).map_or(SWARM_PORT, |(own, _)| *own)
+        if self.ports.is_empty() { SWARM_PORT } else { self.ports.get(&host).map_or(SWARM_PORT, |(own, _)| *own) }
     }
 
     /// Where others are told to find it: `ADDRESS:PORT`.
@@ -257,13 +259,6 @@ impl Env {
     }
 }
 
-impl Body {
-    /// It tells an agent what to do.
-    fn assigns(&self) -> bool {
-        matches!(self, Body::ToAgent { message, .. } if matches!(message, ToAgent::Assignments { .. }))
-    }
-}
-
 impl World {
     /// Virtual time.
     pub fn now(&self) -> Time {
@@ -271,6 +266,7 @@ impl World {
     }
 
     /// When the next event is due.
+    #[inline]
     pub fn next_time(&mut self) -> Option<Time> {
         self.env.kernel.next_time()
     }
@@ -291,6 +287,7 @@ impl World {
     }
 
     /// What broke a promise of the model, if anything did: a bug in the model (or a mutant).
+    #[inline]
     pub fn violation(&self) -> Option<&Violation> {
         self.env.checks.violation.as_ref()
     }
@@ -304,6 +301,7 @@ impl World {
     }
 
     /// The limit at which the run has to stop, if it is reached.
+    #[inline]
     pub fn limit_reached(&self) -> Option<LimitReached> {
         self.env.kernel.limit_reached()
     }
@@ -312,6 +310,15 @@ impl World {
     pub fn step(&mut self) -> bool {
         let Some(happening) = self.env.kernel.pop() else { return false };
         self.handle(happening.event);
+        if self.env.kernel.handled().is_multiple_of(check::LOOK_SPACING_PER_HOST) {
+            self.look_if_due();
+        }
+        true
+    }
+
+    #[cold]
+    fn look_if_due(&mut self) {
+        const { assert!(check::LOOK_SPACING.is_multiple_of(check::LOOK_SPACING_PER_HOST)) };
         let spacing = check::LOOK_SPACING + check::LOOK_SPACING_PER_HOST * self.hosts.len() as u64;
         if self.env.kernel.handled().is_multiple_of(spacing) {
             // A full check reads every task, so its interval also grows with their number.
@@ -320,7 +327,6 @@ impl World {
                 self.look();
             }
         }
-        true
     }
 
     /// Looks at the newest store as a whole, and at its leader's loops if they are at rest.
@@ -385,6 +391,7 @@ impl World {
         &mut host.engine.paths
     }
 
+    #[inline]
     fn host_mut(&mut self, host: HostId) -> (&mut Host, &mut Env) {
         self.env.activity.touch(host);
         (Arc::make_mut(&mut self.hosts[host.index()]), &mut self.env)
@@ -394,137 +401,6 @@ impl World {
     #[cfg(any(test, feature = "mutants"))]
     pub(in crate::swarm) fn each_host(&mut self, act: impl Fn(&mut Host, &mut Env)) {
         self.hosts.iter_mut().for_each(|host| act(Arc::make_mut(host), &mut self.env));
-    }
-
-    fn handle(&mut self, event: Event) {
-        match &event {
-            // A request, or a call that goes on, may end or remove containers at once; what else it changes shows in its
-            // host's manager.
-            Event::Engine(..) | Event::Agent(_, _, AgentAlarm::Task(..)) | Event::Request { .. } | Event::Call(..) => {
-                self.env.changes.containers += 1
-            }
-            Event::Packet(packet) if packet.body.assigns() => self.env.changes.containers += 1,
-            Event::DaemonUp(..) | Event::SwarmUp(..) | Event::Flap(..) | Event::Reset { .. } => self.env.changes.all(),
-            _ => {}
-        }
-        match event {
-            Event::Packet(packet) => self.packet(packet),
-            Event::Resend { stream, attempt } => self.env.resend(stream, attempt),
-            Event::Answer { client, number, answer } => {
-                self.env.told.push(Told::Answer { client, number, answer });
-            }
-            Event::ClientTimer { client, number } => self.env.told.push(Told::Timer { client, number }),
-            Event::Flap(a, b, number) => {
-                self.flap(a, b, number);
-                self.gossip_disturbed();
-            }
-            Event::News { from, to } => self.gossip_timer(Timer::Deliver { from, to }),
-            Event::Silent { host, peer, since } => self.gossip_timer(Timer::Suspicion { host, peer, since }),
-            Event::Keys => self.gossip_disturbed(),
-            Event::Gossip(event) => self.gossiped(event),
-            Event::Asking(number) => self.asking_goes_on(number),
-            Event::Client(load) => self.client_comes(load),
-            Event::DaemonUp(host, _) => {
-                self.on_host(host, |host, env| host.handle(event, env));
-                self.gossip_disturbed();
-            }
-            Event::Engine(host, EngineAlarm::Exec(number)) => self.inside(host, number),
-            Event::Request { .. } | Event::Engine(..) if self.distribute(&event) => {}
-            Event::Tick(host, _)
-            | Event::DiskDone(host, _)
-            | Event::Leader(host, ..)
-            | Event::Agent(host, ..)
-            | Event::Renewer(host, ..)
-            | Event::TlsFailed { host, .. }
-            | Event::Engine(host, _)
-            | Event::Call(host, ..)
-            | Event::Role(host, ..)
-            | Event::Network(host, ..)
-            | Event::SwarmUp(host, _)
-            | Event::Reset { host, .. }
-            | Event::SendFailed { host, .. }
-            | Event::SendDone { host, .. }
-            | Event::Request { host, .. } => {
-                self.on_host(host, |host, env| host.handle(event, env));
-            }
-        }
-    }
-
-    /// Lets something happen on a host, and notes whether its manager looks different after it.
-    pub(in crate::swarm) fn on_host(&mut self, host: HostId, happen: impl FnOnce(&mut Host, &mut Env)) {
-        let (host, env) = self.host_mut(host);
-        let before = host.manager.as_ref().map(Manager::outlook);
-        happen(host, env);
-        let after = host.manager.as_ref().map(Manager::outlook);
-        if before == after {
-            return;
-        }
-        env.changes.raft += 1;
-        if [before, after].into_iter().flatten().any(|outlook| outlook.leads) {
-            env.changes.belief += 1;
-        }
-        if let Some(manager) = &host.manager {
-            let id = host.id;
-            env.check_reached(id, host.boot, manager);
-            if manager.raft.role() == Role::Leader
-                && before.is_none_or(|before| before.commit() != manager.raft.commit())
-            {
-                self.check_commit(id, before.map_or(0, |before| before.commit()));
-            }
-        }
-    }
-
-    fn packet(&mut self, packet: Arc<Packet>) {
-        let (from, to) = (packet.from, packet.to);
-        let to_server = packet.body.is_request();
-        let port = if to_server { self.env.swarm_port(to) } else { EPHEMERAL };
-        if !self.env.net.passable(from, to, port) {
-            return self.env.vanished(packet);
-        }
-        let receiver = &self.hosts[to.index()];
-        // A worker's daemon has nothing on Swarm's port.
-        let serves = !to_server || from == to || receiver.serves_raft();
-        let serves = serves && receiver.daemon == DaemonState::Running && !receiver.has_ended();
-        let listens = serves && !receiver.is_paused();
-        if !listens {
-            if self.env.net.host(to) == HostState::Paused && serves {
-                if matches!(packet.body, Body::Raft(_)) {
-                    // Its kernel takes the segment and the process says nothing: the sender waits as for a dead one.
-                    let failed = Event::SendFailed { host: from, boot: packet.from_boot, peer: to };
-                    self.env.kernel.schedule_in(SEND_TIMEOUT, failed);
-                }
-                let (receiver, _) = self.host_mut(to);
-                receiver.defer(Event::Packet(packet));
-            } else if to_server {
-                // The kernel lives, nobody listens.
-                self.env.net.close(from, to);
-                self.env.reset(to, from, packet.from_boot, true);
-            }
-            return;
-        }
-        if packet.to_boot.is_some_and(|boot| boot != receiver.boot) {
-            return;
-        }
-        if to_server && from != to && self.env.net.connection(from, to).is_some_and(|ends| ends.server.is_none()) {
-            // The process that held the other end is gone: the kernel of today knows nothing of this connection.
-            self.env.net.close(from, to);
-            self.env.reset(to, from, packet.from_boot, true);
-            return;
-        }
-        self.check_silence(&packet);
-        if to_server && !self.handshake(&packet) {
-            return;
-        }
-        let snapshot = matches!(&packet.body, Body::Raft(message) if message.snapshot.is_some());
-        if matches!(packet.body, Body::Raft(_)) && (snapshot || self.hosts[from.index()].manager_misses(to)) {
-            // The acknowledgement of a send that worked. It is an event only where it changes something.
-            if let Transit::Arrives(at) = self.env.net.stream(self.env.kernel.now(), to, from, EPHEMERAL) {
-                let done = Event::SendDone { host: from, boot: packet.from_boot, peer: to, snapshot };
-                self.env.kernel.schedule(at, done);
-            }
-        }
-        let packet = Arc::unwrap_or_clone(packet);
-        self.on_host(to, |receiver, env| receiver.receive(packet, env));
     }
 }
 

@@ -20,6 +20,7 @@ use crate::swarm::store::LineageId;
 use crate::swarm::world::event::{ClientId, Event};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Env, Host};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What stopping the old node and starting the new one takes.
@@ -108,10 +109,7 @@ impl Host {
 
     /// The settings that the request names are merged into the cluster object, which is there already.
     pub fn recover_settings(&self) -> Option<Arc<SwarmInitRequest>> {
-        self.calls.values().find_map(|call| match &call.kind {
-            CallKind::Recover(recover) if recover.started => Some(recover.init.clone()),
-            _ => None,
-        })
+        pending_recovery(&self.calls).cloned()
     }
 
     /// A daemon that has started serves its API when its node is in, but does not wait for that for ever.
@@ -135,4 +133,12 @@ impl Host {
             env.kernel.follow(started);
         }
     }
+}
+
+/// The request of a `--force-new-cluster` in progress among a daemon's calls.
+pub(in crate::swarm) fn pending_recovery(calls: &BTreeMap<u64, super::Call>) -> Option<&Arc<SwarmInitRequest>> {
+    calls.values().find_map(|call| match &call.kind {
+        CallKind::Recover(recover) if recover.started => Some(&recover.init),
+        _ => None,
+    })
 }

@@ -130,6 +130,12 @@ impl Manager {
         if !(due || forced) || self.state.index != applied {
             return;
         }
+        self.take_snapshot(applied, cx);
+    }
+
+    #[cold]
+    fn take_snapshot(&mut self, applied: u64, cx: &mut Context<'_>) {
+        let Some(disk) = &mut cx.storage.raft else { return };
         let voters = self.state.members.iter().map(|member| member.raft).collect();
         let Some(snapshot) = self.raft.create_snapshot(applied, voters, self.state.clone()) else { return };
         disk.stored.put_snapshot(snapshot);

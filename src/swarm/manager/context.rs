@@ -12,8 +12,8 @@ use crate::swarm::controlapi::Setup;
 use crate::swarm::dispatcher::{Refusal, Route, ToAgent};
 use crate::swarm::object::{Cluster, Id, Role};
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::rpc::{Body, JoinRequest};
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::rpc::{Body, JoinRequest, Packet, PacketPool};
+use crate::swarm::scheduler::{Policy, Strategy};
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{Event, Lineage, LineageId, Proposal, State};
 use std::collections::VecDeque;
@@ -27,15 +27,17 @@ pub(crate) struct Context<'a> {
     pub(crate) clock: &'a Clock,
     pub(crate) seed: Seed,
     pub(crate) settings: &'a Settings,
-    pub(crate) strategy: Strategy,
-    pub(crate) rebalancing: Rebalancing,
+    pub(crate) policy: Policy,
+    /// The exact choice within the policy's family, if one was made.
+    pub(crate) strategy: Option<&'a Strategy>,
+    pub(crate) rebalancing: &'a Rebalancing,
     /// For the state of its own connections. Messages are outputs.
     pub(crate) net: &'a Net,
     pub(crate) names: &'a [Arc<str>],
     /// The first objects of a cluster that this host has created.
     pub(crate) setup: Option<&'a Setup>,
     /// The request of a `--force-new-cluster` in progress.
-    pub(crate) recovery: Option<Arc<SwarmInitRequest>>,
+    pub(crate) recovery: Option<&'a SwarmInitRequest>,
     pub(crate) storage: Storage<'a>,
     pub(crate) ids: &'a mut Ids,
     pub(crate) last_proposal: &'a mut u64,
@@ -43,6 +45,7 @@ pub(crate) struct Context<'a> {
     pub(crate) lineages: &'a mut [Lineage],
     /// Scratch space for the leader's loops, empty between steps.
     pub(crate) loops: &'a mut Outbox,
+    pub(crate) packets: &'a mut PacketPool,
     pub(crate) outputs: &'a mut VecDeque<Output>,
 }
 
@@ -59,7 +62,7 @@ pub(crate) struct Storage<'a> {
 /// What a manager asks of its host, to be carried out in order.
 #[derive(Clone, Debug)]
 pub(crate) enum Output {
-    Send(HostId, Body),
+    Send(Arc<Packet>),
     /// Set an alarm for the leader of a term, by the host's monotonic clock.
     Alarm(Term, Alarm, Time),
     /// Flush the pending Raft write, and report when that is done.
@@ -147,16 +150,23 @@ pub(crate) enum Audit {
 }
 
 impl Context<'_> {
+    #[inline]
     pub(super) fn monotonic(&self) -> Time {
         self.clock.monotonic(self.now)
     }
 
+    pub(super) fn strategy(&self) -> Strategy {
+        Strategy::within(self.policy, self.strategy)
+    }
+
+    #[inline]
     pub(super) fn emit(&mut self, output: Output) {
         self.outputs.push_back(output);
     }
 
     pub(super) fn send(&mut self, to: HostId, body: Body) {
-        self.emit(Output::Send(to, body));
+        let packet = self.packets.allocate(Packet { from: self.host, from_boot: self.boot, to, to_boot: None, body });
+        self.emit(Output::Send(packet));
     }
 
     pub(super) fn send_to_agent(&mut self, route: Route, message: ToAgent) {

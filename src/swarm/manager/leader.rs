@@ -116,6 +116,27 @@ impl Leader {
             self.waiting.push_back(writer);
         }
     }
+
+    fn send_to_agents(&mut self, cx: &mut Context<'_>) {
+        let mut outgoing = std::mem::take(&mut self.dispatcher.outgoing);
+        for (route, message) in outgoing.drain(..) {
+            if let ToAgent::Registered { session, .. } = message
+                && let Some(node) = self.dispatcher.node_of(session)
+            {
+                self.broker.connect(node, session, route);
+            }
+            cx.send_to_agent(route, message);
+        }
+        self.dispatcher.outgoing = outgoing;
+    }
+
+    #[cold]
+    fn send_certificates(&mut self, cx: &mut Context<'_>) {
+        for (call, renewed) in self.ca.outgoing.drain(..) {
+            let body = Body::RenewDone { number: call.number, host: call.host, result: Arc::new(renewed) };
+            cx.send(call.via.unwrap_or(call.host), body);
+        }
+    }
 }
 
 impl Leader {
@@ -152,6 +173,7 @@ impl Leader {
 
 impl Manager {
     /// The member has been elected and has applied its log: the leader's work begins.
+    #[inline(never)]
     pub(super) fn leader_start(&mut self, cx: &mut Context<'_>) {
         let now = cx.monotonic();
         let term = self.raft.term();
@@ -179,6 +201,7 @@ impl Manager {
         self.leader_drain(cx);
     }
 
+    #[inline(never)]
     fn leader_loops(&mut self, cx: &mut Context<'_>) {
         let (state, now) = (self.state.clone(), cx.monotonic());
         cx.report(broken_whole(&state));
@@ -190,7 +213,7 @@ impl Manager {
         };
         let allocator = Allocator::start(&state, now, cx.loops);
         let mut scheduler = Scheduler::start(ties, &state, now, cx.loops);
-        scheduler.set_strategy(cx.strategy.clone());
+        scheduler.set_strategy(cx.strategy());
         scheduler.set_draws(cx.seed.stream("scheduler.random", &(cx.host, leader.term)));
         let reaper = Reaper::start(&state, now, cx.loops);
         let wall = cx.clock.wall(cx.now);
@@ -200,7 +223,7 @@ impl Manager {
         }
         let roles = Roles::start(&state, now, cx.loops);
         let mut rebalancer = Rebalancer::default();
-        rebalancer.configure(cx.rebalancing, now, cx.loops);
+        rebalancer.configure(*cx.rebalancing, now, cx.loops);
         #[allow(unused_mut, reason = "only mutants change them")]
         let mut loops = Loops { roles, allocator, scheduler, reaper, orchestrators, rebalancer };
         #[cfg(any(test, feature = "mutants"))]
@@ -222,11 +245,12 @@ impl Manager {
         let Some(loops) = self.leader.as_mut().and_then(|leader| leader.loops.as_mut()) else {
             return;
         };
-        loops.rebalancer.configure(cx.rebalancing, cx.monotonic(), cx.loops);
+        loops.rebalancer.configure(*cx.rebalancing, cx.monotonic(), cx.loops);
         self.leader_drain(cx);
     }
 
     /// Leadership is lost: the loops stop, and what they had in memory is gone.
+    #[inline(never)]
     pub(crate) fn leader_stop(&mut self, cx: &mut Context<'_>) {
         let Some(mut leader) = self.leader.take() else { return };
         self.led_until = Some(cx.now);
@@ -257,25 +281,18 @@ impl Manager {
     /// Turns what the loops have asked for into outputs.
     pub(super) fn leader_drain(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
-        for writer in cx.loops.turns.drain(..) {
-            leader.ask(writer);
+        if !cx.loops.turns.is_empty() {
+            cx.loops.turns.drain(..).for_each(|writer| leader.ask(writer));
         }
-        for (at, alarm) in cx.loops.alarms.drain(..) {
+        for &(at, alarm) in &cx.loops.alarms {
             cx.outputs.push_back(Output::Alarm(leader.term, alarm, at));
         }
-        let mut outgoing = std::mem::take(&mut leader.dispatcher.outgoing);
-        for (route, message) in outgoing.drain(..) {
-            if let ToAgent::Registered { session, .. } = message
-                && let Some(node) = leader.dispatcher.node_of(session)
-            {
-                leader.broker.connect(node, session, route);
-            }
-            cx.send_to_agent(route, message);
+        cx.loops.alarms.clear();
+        if !leader.dispatcher.outgoing.is_empty() {
+            leader.send_to_agents(cx);
         }
-        leader.dispatcher.outgoing = outgoing;
-        for (call, renewed) in leader.ca.outgoing.drain(..) {
-            let body = Body::RenewDone { number: call.number, host: call.host, result: Arc::new(renewed) };
-            cx.send(call.via.unwrap_or(call.host), body);
+        if !leader.ca.outgoing.is_empty() {
+            leader.send_certificates(cx);
         }
         self.leader_log_drain(cx);
     }
@@ -350,76 +367,75 @@ impl Manager {
     }
 
     /// Gives the turn to the next who waits for it, again and again until somebody really writes.
+    #[inline]
     pub(super) fn leader_grant(&mut self, cx: &mut Context<'_>) {
-        loop {
-            let Some(leader) = &mut self.leader else { return };
-            if leader.turn.is_some() || leader.waiting.is_empty() {
-                return;
-            }
-            // Only requests look at it.
-            let asks = matches!(leader.waiting.front(), Some(Writer::Api(_)));
-            let view = if asks { self.members_view() } else { MembersView::default() };
-            let Some(leader) = &mut self.leader else { return };
-            let Some(writer) = leader.waiting.pop_front() else { return };
-            leader.queued.remove(&writer);
-            let now = cx.now;
-            let mut tx = Transaction::new(&self.state, cx.clock.monotonic(now)).shown(cx.clock.wall(now));
-            match (writer, &mut leader.loops) {
-                (Writer::Setup, _) => controlapi::setup(&mut tx, cx.setup, cx.recovery.as_deref(), cx.ids),
-                (Writer::Dispatcher, _) => leader.dispatcher.write(&mut tx),
-                (Writer::Authority, _) => {
-                    leader.ca.write(&mut tx, cx.ids);
-                    for (host, certificate) in leader.ca.signed.drain(..) {
-                        let node = tx.state().nodes.values().find(|node| node.id == certificate.node);
-                        let role = node.map(|node| node.role);
-                        cx.audit(Audit::Signed { certificate: Box::new(certificate), role, to: host });
-                    }
-                }
-                (Writer::Api(number) | Writer::Join(number), _) => {
-                    if let Some(call) = leader.calls.get_mut(&number) {
-                        call.carry_out(&mut tx, &view, cx);
-                    }
-                }
-                (Writer::Roles, Some(loops)) => loops.roles.write(&mut tx),
-                (Writer::Allocator, Some(loops)) => loops.allocator.write(&mut tx),
-                (Writer::Scheduler, Some(loops)) => {
-                    cx.trace(Trace::SchedulerTurn);
-                    loops.scheduler.set_strategy(cx.strategy.clone());
-                    loops.scheduler.write(&mut tx);
-                }
-                (Writer::Reaper, Some(loops)) => loops.reaper.write(&mut tx),
-                (rebalancer::WRITER, Some(Loops { scheduler, orchestrators, rebalancer, .. })) => {
-                    orchestrators.write(writer, &mut tx, cx.ids, cx.loops);
-                    scheduler.set_strategy(cx.strategy.clone());
-                    rebalancer.write(scheduler, orchestrators, &mut tx, cx.ids, cx.loops);
-                }
-                (_, Some(loops)) => loops.orchestrators.write(writer, &mut tx, cx.ids, cx.loops),
-                (_, None) => {}
-            }
-            if let Some(loops) = &leader.loops {
-                let found = leader.checks.look(&self.state, &tx, writer, &loops.orchestrators);
-                cx.report(found);
-            }
-            let changes = tx.into_changes();
-            let mut rest: VecDeque<Vec<(Change, Why)>> = VecDeque::new();
-            if matches!(writer, Writer::Api(_) | Writer::Join(_) | Writer::Setup) {
-                rest.push_back(changes);
-            } else {
-                let mut changes = changes.into_iter().peekable();
-                while changes.peek().is_some() {
-                    rest.push_back(changes.by_ref().take(BATCH).collect());
+        while self.leader.as_ref().is_some_and(|leader| leader.turn.is_none() && !leader.waiting.is_empty()) {
+            self.grant_next(cx);
+        }
+    }
+
+    #[inline(never)]
+    fn grant_next(&mut self, cx: &mut Context<'_>) {
+        let Some(leader) = &self.leader else { return };
+        // Only requests look at it.
+        let asks = matches!(leader.waiting.front(), Some(Writer::Api(_)));
+        let view = if asks { self.members_view() } else { MembersView::default() };
+        let Some(leader) = &mut self.leader else { return };
+        let Some(writer) = leader.waiting.pop_front() else { return };
+        leader.queued.remove(&writer);
+        let now = cx.now;
+        let mut tx = Transaction::new(&self.state, cx.clock.monotonic(now)).shown(cx.clock.wall(now));
+        match (writer, &mut leader.loops) {
+            (Writer::Setup, _) => controlapi::setup(&mut tx, cx.setup, cx.recovery, cx.ids),
+            (Writer::Dispatcher, _) => leader.dispatcher.write(&mut tx),
+            (Writer::Authority, _) => {
+                leader.ca.write(&mut tx, cx.ids);
+                for (host, certificate) in leader.ca.signed.drain(..) {
+                    let node = tx.state().nodes.values().find(|node| node.id == certificate.node);
+                    let role = node.map(|node| node.role);
+                    cx.audit(Audit::Signed { certificate: Box::new(certificate), role, to: host });
                 }
             }
-            self.leader_drain(cx);
-            match rest.pop_front().filter(|changes| !changes.is_empty()) {
-                Some(first) => {
-                    let asked_by = self.asked_by(writer);
-                    let turn = Turn { writer, proposal: 0, since: cx.now, asked_by, rest };
-                    self.leader_propose(turn, first, cx);
+            (Writer::Api(number) | Writer::Join(number), _) => {
+                if let Some(call) = leader.calls.get_mut(&number) {
+                    call.carry_out(&mut tx, &view, cx);
                 }
-                None => self.leader_written(writer, cx),
+            }
+            (Writer::Roles, Some(loops)) => loops.roles.write(&mut tx),
+            (Writer::Allocator, Some(loops)) => loops.allocator.write(&mut tx),
+            (Writer::Scheduler, Some(loops)) => {
+                cx.trace(Trace::SchedulerTurn);
+                loops.scheduler.set_strategy(cx.strategy());
+                loops.scheduler.write(&mut tx);
+            }
+            (Writer::Reaper, Some(loops)) => loops.reaper.write(&mut tx),
+            (rebalancer::WRITER, Some(Loops { scheduler, orchestrators, rebalancer, .. })) => {
+                orchestrators.write(writer, &mut tx, cx.ids, cx.loops);
+                scheduler.set_strategy(cx.strategy());
+                rebalancer.write(scheduler, orchestrators, &mut tx, cx.ids, cx.loops);
+            }
+            (_, Some(loops)) => loops.orchestrators.write(writer, &mut tx, cx.ids, cx.loops),
+            (_, None) => {}
+        }
+        if let Some(loops) = &leader.loops {
+            let found = leader.checks.look(&self.state, &tx, writer, &loops.orchestrators);
+            cx.report(found);
+        }
+        let mut first = tx.into_changes();
+        let mut rest: VecDeque<Vec<(Change, Why)>> = VecDeque::new();
+        if first.len() > BATCH && !matches!(writer, Writer::Api(_) | Writer::Join(_) | Writer::Setup) {
+            let mut changes = first.split_off(BATCH).into_iter().peekable();
+            first.shrink_to_fit();
+            while changes.peek().is_some() {
+                rest.push_back(changes.by_ref().take(BATCH).collect());
             }
         }
+        self.leader_drain(cx);
+        if first.is_empty() {
+            return self.leader_written(writer, cx);
+        }
+        let turn = Turn { writer, proposal: 0, since: cx.now, asked_by: self.asked_by(writer), rest };
+        self.leader_propose(turn, first, cx);
     }
 
     /// The notable event that led to a request.

@@ -3,13 +3,14 @@
 //! Source: raft-and-security.md §1.5, §1.6.
 
 use super::context::{Audit, Context, Output, Trace};
-use super::{Input, Manager};
+use super::{Input, Manager, Peers};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::raft::{Message, MessageKind, Role};
 use crate::swarm::object::NodeKey;
 use crate::swarm::rpc::Body;
 use crate::swarm::store::Proposal;
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Whoever asks for a vote must answer a health check within so long.
@@ -23,26 +24,26 @@ pub(super) struct VoteCheck {
     message: Message<Arc<Proposal>>,
 }
 
-impl Manager {
-    /// Sends a Raft message on its way. While the pause after a failed dial lasts, it fails at once.
-    pub(super) fn send(&mut self, message: Message<Arc<Proposal>>, cx: &mut Context<'_>) {
-        let now = cx.now;
-        let Some(peer) = self.peers.get(message.to) else { return };
-        let connected = cx.net.holds(cx.host, cx.boot, peer.host);
-        if !peer.may_send(connected, now) {
-            if message.kind == MessageKind::Snapshot {
-                self.inbox.push_back(Input::SnapshotSent(message.to, false));
-            }
-            return;
+/// Sends a Raft message on its way. While the pause after a failed dial lasts, it fails at once.
+pub(super) fn send(message: Message<Arc<Proposal>>, peers: &Peers, inbox: &mut VecDeque<Input>, cx: &mut Context<'_>) {
+    let now = cx.now;
+    let Some(peer) = peers.get(message.to) else { return };
+    let connected = cx.net.holds(cx.host, cx.boot, peer.host);
+    if !peer.may_send(connected, now) {
+        if message.kind == MessageKind::Snapshot {
+            inbox.push_back(Input::SnapshotSent(message.to, false));
         }
-        if let Some(snapshot) = &message.snapshot {
-            cx.trace(Trace::SnapshotSent { peer: peer.host, index: snapshot.index });
-        }
-        cx.send(peer.host, Body::Raft(message));
+        return;
     }
+    if let Some(snapshot) = &message.snapshot {
+        cx.trace(Trace::SnapshotSent { peer: peer.host, index: snapshot.index });
+    }
+    cx.send(peer.host, Body::Raft(message));
+}
 
+impl Manager {
     /// A Raft message arrived.
-    pub(crate) fn receive(&mut self, message: Message<Arc<Proposal>>, from: HostId, cx: &mut Context<'_>) {
+    pub(crate) fn receive(&mut self, message: &Message<Arc<Proposal>>, from: HostId, cx: &mut Context<'_>) {
         if self.state.removed_members.contains(&message.from) {
             let body = Body::RemovedMember { member: message.from };
             return cx.send(from, body);
@@ -51,17 +52,21 @@ impl Manager {
             return;
         }
         if message.kind == MessageKind::Vote {
-            return self.check_vote(message, cx);
+            return self.check_vote(message.clone(), cx);
         }
         let last = self.raft.last_index();
         if message.kind == MessageKind::Heartbeat && message.term >= self.raft.term() && message.commit > last {
             return cx.emit(Output::Failed(super::disk::log_lost(message.commit, last)));
         }
-        self.input(Input::Message(message), cx);
+        if self.writing.is_some() {
+            return self.inbox.push_back(Input::Message(message.clone()));
+        }
+        self.step(message, cx);
+        self.pass(cx);
     }
 
     /// Raft takes a message; the lease is watched from outside.
-    pub(super) fn step(&mut self, message: Message<Arc<Proposal>>, cx: &mut Context<'_>) {
+    pub(super) fn step(&mut self, message: &Message<Arc<Proposal>>, cx: &mut Context<'_>) {
         let ticks = self.ticks;
         if let Some(peer) = self.peers.get_mut(message.from) {
             peer.heard = ticks;
@@ -73,7 +78,7 @@ impl Manager {
             && raft.leader() != crate::raft::NONE
             && elapsed < raft.config().election_tick;
         let is_transfer = message.kind == MessageKind::TimeoutNow;
-        self.raft.step(message);
+        self.raft.receive(message);
         if is_transfer && self.raft.term() > term {
             cx.trace(Trace::TransferElection { term: self.raft.term() });
         }
@@ -84,6 +89,7 @@ impl Manager {
 
     /// A vote is given only to a known member that answers a health check: one that can speak but not hear would win
     /// elections and lead nobody.
+    #[cold]
     fn check_vote(&mut self, message: Message<Arc<Proposal>>, cx: &mut Context<'_>) {
         let now = cx.now;
         let Some(peer) = self.peers.get(message.from) else { return };
@@ -123,13 +129,12 @@ impl Manager {
     /// A send to a peer failed: refused, reset or silent for the send time-out.
     pub(crate) fn peer_failed(&mut self, host: HostId, refused: bool, cx: &mut Context<'_>) {
         let (own, now) = (cx.host, cx.now);
-        let key = cx.seed.key("raft.dial", &(own.0, cx.boot, host.0));
         let mut members = Vec::new();
         let mut news = false;
         for (member, peer) in self.peers.on_mut(host) {
             news |= peer.lost();
             if refused {
-                peer.refused(now, key);
+                peer.refused(now, cx.seed.key("raft.dial", &(own.0, cx.boot, host.0)));
             }
             members.push(member);
         }
@@ -167,17 +172,20 @@ impl Manager {
             return None;
         }
         let limit = 2 * u64::from(self.raft.config().election_tick);
-        let mut silent: Vec<_> = self
-            .raft
-            .voters()
-            .map(|member| {
+        let silences = || {
+            self.raft.voters().map(|member| {
                 let heard = self.peers.get(member).map_or(self.ticks, |peer| peer.heard);
                 self.ticks - heard.max(self.leads_since)
             })
-            .collect();
+        };
+        let majority = self.raft.voters().len() / 2 + 1;
+        if self.ticks - self.leads_since <= limit || silences().filter(|ticks| *ticks <= limit).count() >= majority {
+            return None;
+        }
+        let mut silent: Vec<u64> = silences().collect();
         silent.sort_unstable();
         // The longest silence among the best majority.
-        silent.get(silent.len() / 2).copied().filter(|&ticks| ticks > limit)
+        silent.get(majority - 1).copied()
     }
 
     /// The member that a host serves: the newest node of those that it has been. (What was on the host before is a member

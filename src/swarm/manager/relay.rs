@@ -13,14 +13,17 @@ impl Manager {
     }
 
     /// Handles an agent's message, or relays it to the leader.
-    pub(crate) fn agent_message(&mut self, from: HostId, route: Route, message: ToDispatcher, cx: &mut Context<'_>) {
+    pub(crate) fn agent_message(&mut self, from: HostId, route: Route, message: &ToDispatcher, cx: &mut Context<'_>) {
         if self.leads() {
-            return self.leader_from_agent(route, &message, cx);
+            return self.leader_from_agent(route, message, cx);
         }
         match self.remote_leader(cx.host) {
             Some(leader) if route.via.is_none() => {
-                self.relayed.insert(from, leader);
-                cx.send(leader, Body::ToDispatcher { route: Route { host: from, via: Some(cx.host) }, message });
+                if self.relayed.get(&from) != Some(&leader) {
+                    self.relayed.insert(from, leader);
+                }
+                let route = Route { host: from, via: Some(cx.host) };
+                cx.send(leader, Body::ToDispatcher { route, message: message.clone() });
             }
             _ => {
                 let sender = route.via.unwrap_or(route.host);

@@ -53,6 +53,11 @@ pub(crate) struct ScoreInput<'a> {
 }
 
 impl Strategy {
+    /// The exact strategy if it belongs to the policy's family, or else the policy itself.
+    pub(crate) fn within(policy: Policy, exact: Option<&Self>) -> Self {
+        exact.filter(|strategy| strategy.family() == policy).map_or(Self::Docker(policy), Self::clone)
+    }
+
     /// The built-in policies, the default first.
     pub(crate) fn built_in() -> impl Iterator<Item = Self> {
         let later = [Self::LeastAllocated, Self::MostAllocated, Self::Balanced, Self::PowerOfTwo, Self::ZoneAware];

@@ -11,7 +11,7 @@ use crate::swarm::dispatcher::{ToAgent, ToDispatcher};
 use crate::swarm::network::NetworkAlarm;
 use crate::swarm::network::gossip::plane;
 use crate::swarm::network::record::Record;
-pub use crate::swarm::rpc::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest, MemberGrant};
+pub use crate::swarm::rpc::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest, MemberGrant, Packet};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
@@ -148,21 +148,6 @@ pub enum Event {
     Keys,
     /// Where nodes gossip packet by packet: something happens there; or what they have heard is to be told.
     Gossip(Option<Arc<plane::Event<Record>>>),
-}
-
-/// A packet between two daemons: a segment of a connection on port 2377.
-#[derive(Clone, Debug)]
-pub struct Packet {
-    /// Sender.
-    pub from: HostId,
-    /// The sending process.
-    pub from_boot: Boot,
-    /// Receiver.
-    pub to: HostId,
-    /// The process that it is meant for; a new connection takes any.
-    pub to_boot: Option<Boot>,
-    /// What it says.
-    pub body: Body,
 }
 
 /// Why a handshake failed.

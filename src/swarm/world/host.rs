@@ -8,18 +8,14 @@ use crate::collections::SortedMap;
 use crate::engine::{Duration, EventId, Time};
 use crate::net::{Boot, HostId};
 use crate::raft::Config;
-use crate::swarm::agent::{Agent, AgentAlarm, AgentOutbox, Remotes};
+use crate::swarm::agent::{Agent, AgentOutbox, Remotes};
 use crate::swarm::api::Request;
 use crate::swarm::ca::Renewer;
 use crate::swarm::clock::Clock;
 use crate::swarm::controlapi::Setup;
-use crate::swarm::daemon::{
-    Call, Engine, EngineAlarm, EngineOutbox, EventLog, Happened, LogStream, NotStarted, RoleChange, Surroundings,
-};
-use crate::swarm::dispatcher::{Route, ToAgent, ToDispatcher};
+use crate::swarm::daemon::{Call, Engine, EngineAlarm, EventLog, LogStream, NotStarted, RoleChange};
 use crate::swarm::logbroker::Subscriber;
-use crate::swarm::manager::context::no_leader;
-use crate::swarm::manager::{Broken, ElectionDraws, Input, Manager, ReplyTo};
+use crate::swarm::manager::{Broken, ElectionDraws, Manager, ReplyTo};
 use crate::swarm::network::NetworkAlarm;
 use crate::swarm::network::view::View;
 use crate::swarm::object::{Member, NodeDescription, Role};
@@ -178,7 +174,7 @@ impl Host {
     }
 
     /// Whether the daemon's process of this boot is there.
-    fn runs(&self, boot: Boot) -> bool {
+    pub(super) fn runs(&self, boot: Boot) -> bool {
         self.boot == boot && self.daemon == DaemonState::Running
     }
 
@@ -188,10 +184,7 @@ impl Host {
             return self.defer(event);
         }
         match event {
-            Event::Tick(_, boot) if self.runs(boot) && self.manager.is_some() => {
-                env.kernel.schedule_in(self.clock.timer(env.settings.tick), Event::Tick(self.id, boot));
-                self.manager_input(Input::Tick, env);
-            }
+            Event::Tick(_, boot) => self.tick(boot, env),
             Event::DiskDone(_, boot) if self.runs(boot) => self.manager_disk_done(env),
             Event::Leader(_, term, alarm, at) if self.daemon == DaemonState::Running => {
                 self.leader_alarm(term, alarm, at, env);
@@ -199,7 +192,7 @@ impl Host {
             Event::SwarmUp(_, boot) if self.runs(boot) => self.swarm_up(env),
             Event::Renewer(_, boot, alarm) if self.runs(boot) => self.renewer_alarm(alarm, env),
             Event::TlsFailed { boot, peer, failure, .. } if self.runs(boot) => self.tls_failed(peer, &failure, env),
-            Event::Agent(_, boot, alarm) if self.runs(boot) => self.agent_alarm(alarm, env),
+            Event::Agent(_, boot, alarm) => self.agent_alarm(boot, alarm, env),
             Event::Engine(_, EngineAlarm::EventsOver) => self.events_over(env),
             Event::Engine(_, alarm) => {
                 if let (EngineAlarm::Prepared(task, _), Some(node)) = (alarm, &self.disk.node) {
@@ -241,16 +234,35 @@ impl Host {
         }
     }
 
+    pub(super) fn tick(&mut self, boot: Boot, env: &mut Env) {
+        if self.paused {
+            self.defer(Event::Tick(self.id, boot));
+        } else if self.runs(boot) && self.manager.is_some() {
+            env.kernel.schedule_in(self.clock.timer(env.settings.tick), Event::Tick(self.id, boot));
+            self.manager_do(env, Manager::tick);
+        }
+    }
+
+    /// [`Host::receive`] for a packet that the caller keeps.
+    pub(super) fn deliver(&mut self, packet: &Packet, env: &mut Env) {
+        let from = packet.from;
+        match &packet.body {
+            Body::Raft(message) => self.manager_do(env, |manager, cx| manager.receive(message, from, cx)),
+            Body::ToDispatcher { route, .. } if self.manager.is_none() => self.refuse_agent(route.host, env),
+            Body::ToDispatcher { route, message } => {
+                self.manager_do(env, |manager, cx| manager.agent_message(from, *route, message, cx))
+            }
+            Body::ToAgent { route, message } => self.relay_down(from, *route, message, env),
+            _ => self.receive(packet.clone(), env),
+        }
+    }
+
     /// A packet for this host's daemon.
+    #[inline(never)]
     pub fn receive(&mut self, packet: Packet, env: &mut Env) {
         let from = packet.from;
         match packet.body {
-            Body::Raft(message) => self.manager_receive(message, from, env),
-            Body::ToDispatcher { route, .. } if self.manager.is_none() => self.refuse_agent(route.host, env),
-            Body::ToDispatcher { route, message } => {
-                self.manager_do(env, |manager, cx| manager.agent_message(from, route, message, cx))
-            }
-            Body::ToAgent { route, message } => self.relay_down(from, route, message, env),
+            Body::Raft(_) | Body::ToDispatcher { .. } | Body::ToAgent { .. } => self.deliver(&packet, env),
             Body::Call { call, request } => self.leader_call(request, ReplyTo::Follower { host: from, call }, env),
             Body::CallDone { call, answer } => self.call_done(call, Arc::unwrap_or_clone(answer), env),
             Body::Logs { stream, request } => {
@@ -285,171 +297,6 @@ impl Host {
                 }
             }
         }
-    }
-
-    /// Tells an agent that this manager has no leader to relay to.
-    pub fn refuse_agent(&mut self, agent: HostId, env: &mut Env) {
-        env.send(self.id, self.boot, agent, None, no_leader(agent));
-    }
-
-    fn relay_down(&mut self, from: HostId, route: Route, message: ToAgent, env: &mut Env) {
-        if route.host != self.id {
-            env.send(self.id, self.boot, route.host, None, Body::ToAgent { route, message });
-            return;
-        }
-        // A late word of a manager that the agent has left does not concern it.
-        let by = route.via.unwrap_or(from);
-        if let Some(agent) = self.agent.as_ref().filter(|agent| agent.speaks_with(by) || from == by) {
-            let first = !agent.has_registered();
-            self.agent_do(env, |agent, now, out| agent.receive(&message, now, out));
-            match &message {
-                ToAgent::Registered { news, .. } => {
-                    self.certificate_news(news, env);
-                    self.node_has_places(first, env);
-                }
-                ToAgent::Certificate { news, .. } => self.certificate_news(news, env),
-                ToAgent::Attachments { .. } => self.places_told(false, env),
-                ToAgent::NotAttached { container, network, error, .. } => {
-                    self.place_refused(*container, network, error, env);
-                }
-                _ => {}
-            }
-        }
-    }
-
-    fn agent_alarm(&mut self, alarm: AgentAlarm, env: &mut Env) {
-        self.agent_do(env, |agent, now, out| agent.alarm(alarm, now, out));
-    }
-
-    /// Lets the agent do something, and carries out what it asks for.
-    pub fn agent_do(&mut self, env: &mut Env, act: impl FnOnce(&mut Agent, Time, &mut AgentOutbox)) {
-        let Some(agent) = &mut self.agent else { return };
-        let session = agent.session();
-        let had_session = session.is_some();
-        let mut out = env.agent_outbox.take().unwrap_or_default();
-        act(agent, env.kernel.now(), &mut out);
-        let registered = !had_session && agent.session().is_some();
-        if had_session && agent.session() != session {
-            self.engine.close_logs();
-        }
-        self.agent_outputs(&mut out, env);
-        env.agent_outbox = Some(out);
-        if registered {
-            self.node_is_in(env);
-        }
-    }
-
-    /// Carries out what the agent asks for.
-    pub fn agent_drain(&mut self, mut out: AgentOutbox, env: &mut Env) {
-        self.agent_outputs(&mut out, env);
-    }
-
-    /// Empties the outbox, which keeps its capacity for the next event.
-    fn agent_outputs(&mut self, out: &mut AgentOutbox, env: &mut Env) {
-        let AgentOutbox { sends, alarms, actions, managers_changed, desired_role, logs } = out;
-        let now = env.kernel.now();
-        for (at, alarm) in alarms.drain(..) {
-            env.kernel.schedule_in(self.clock.timer(at - now), Event::Agent(self.id, self.boot, alarm));
-        }
-        for (manager, mut message) in sends.drain(..) {
-            if let ToDispatcher::Register { shown, .. } = &mut message {
-                *shown = self.disk.credentials.as_ref().map(|credentials| credentials.certificate);
-            }
-            if let (ToDispatcher::Reports { reports, .. }, false) = (&mut message, self.clock.is_right()) {
-                for (_, report) in reports {
-                    report.timestamp = self.clock.wall(report.timestamp);
-                }
-            }
-            let route = Route { host: self.id, via: None };
-            env.send(self.id, self.boot, manager, None, Body::ToDispatcher { route, message });
-        }
-        if std::mem::take(managers_changed)
-            && let (Some(agent), Some(node)) = (&self.agent, &mut self.disk.node)
-        {
-            node.managers = agent.remotes.managers().collect();
-        }
-        for action in actions.drain(..) {
-            if let crate::swarm::agent::Action::Start { task, .. } = &action {
-                env.check_start(self.id, task);
-            }
-            self.engine_do(env, |engine, around, out| engine.act(action, around, out));
-        }
-        for order in logs.drain(..) {
-            self.engine_do(env, |engine, around, out| engine.log_order(&order, around, out));
-        }
-        if let Some(role) = desired_role.take() {
-            self.role_wanted(role, env);
-        }
-    }
-
-    /// Lets the engine do something, and carries out what it asks for.
-    pub fn engine_do(
-        &mut self,
-        env: &mut Env,
-        act: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
-    ) {
-        let mut out = env.engine_outbox.take().unwrap_or_default();
-        self.engine.ahead = self.clock_ahead(env.kernel.now());
-        let mut around = Surroundings {
-            now: env.kernel.now(),
-            seed: env.seed,
-            ids: &mut env.ids,
-            catalogue: &env.catalogue,
-            registry: &env.registry,
-            host: self.id,
-            description: &self.description,
-            node_id: self.disk.node.as_ref().map(|node| node.id).unwrap_or_default(),
-            mesh: self.network.ingress().filter(|_| env.settings.ipvs),
-            disk_full: self.disk.full,
-            daemon: self.daemon == DaemonState::Running,
-            asked: None,
-        };
-        act(&mut self.engine, &mut around, &mut out);
-        self.engine.assumptions.drain(..).for_each(|message| env.assume(message));
-        self.engine.tell_provision(env.kernel.now(), &mut out);
-        for (at, alarm) in out.alarms.drain(..) {
-            // A daemon that was frozen learns late of what has ended meanwhile.
-            let at = at.max(env.kernel.now());
-            env.kernel.schedule(at, Event::Engine(self.id, alarm));
-        }
-        for happened in out.happened.drain(..) {
-            env.record(match happened {
-                Happened::Started(name, ports) => What::ContainerStarted { host: self.id, name, ports },
-                Happened::Ended { name, code, oom, asked } => {
-                    What::ContainerEnded { host: self.id, name, code, oom, asked }
-                }
-                Happened::Health(name, healthy) => What::ContainerHealth { host: self.id, name, healthy },
-            });
-        }
-        for (client, number, answer) in out.answers.drain(..) {
-            env.answer(client, number, answer.map_err(Into::into));
-        }
-        for (subscription, lines, done) in std::mem::take(&mut out.published) {
-            self.publish_logs(subscription, lines, done, env);
-        }
-        self.follow_networks(env);
-        for (container, step) in out.sandboxes.drain(..) {
-            self.sandbox(container, step, env);
-        }
-        let happened = std::mem::take(&mut out.events);
-        self.events_happened(happened, env);
-        for (task, operation, outcome) in out.outcomes.drain(..) {
-            self.agent_do(env, |agent, now, out| agent.outcome(task, operation, outcome, now, out));
-        }
-        env.engine_outbox = Some(out);
-    }
-
-    /// The same for a client's request: what ends by it will say so.
-    pub fn engine_do_for_client(
-        &mut self,
-        env: &mut Env,
-        act: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
-    ) {
-        let asked = Some(env.kernel.origin().landmark);
-        self.engine_do(env, |engine, around, out| {
-            around.asked = asked;
-            act(engine, around, out);
-        });
     }
 
     /// The power is gone, and every container's process with it.

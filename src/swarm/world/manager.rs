@@ -9,7 +9,7 @@ use crate::raft::{Message, Term};
 use crate::swarm::api::Request;
 use crate::swarm::ca::{Certificate, RenewCall};
 use crate::swarm::component::Alarm;
-use crate::swarm::daemon::events;
+use crate::swarm::daemon::{events, pending_recovery};
 use crate::swarm::dispatcher::{Route, ToDispatcher};
 use crate::swarm::logbroker::Subscriber;
 use crate::swarm::manager::context::{Audit, Context, Output, Storage, Trace};
@@ -26,11 +26,14 @@ impl Host {
         if let Some((manager, context)) = &mut self.manager_context(env) {
             step(manager, context);
         }
-        self.manager_outputs(env);
+        if !env.manager_outputs.is_empty() {
+            self.manager_outputs(env);
+        }
     }
 
+    #[inline]
     fn manager_context<'a>(&'a mut self, env: &'a mut Env) -> Option<(&'a mut Manager, Context<'a>)> {
-        let recovery = if self.calls.is_empty() { None } else { self.recover_settings() };
+        let recovery = if self.calls.is_empty() { None } else { pending_recovery(&self.calls).map(Arc::as_ref) };
         let manager = self.manager.as_mut()?;
         let Disk { raft, unsynced_commit, credentials, latency, full, .. } = &mut self.disk;
         let context = Context {
@@ -40,8 +43,9 @@ impl Host {
             clock: &self.clock,
             seed: env.seed,
             settings: &env.settings,
-            strategy: env.strategy(),
-            rebalancing: env.scheduling.rebalancing,
+            policy: env.policy,
+            strategy: env.scheduling.strategy.as_ref(),
+            rebalancing: &env.scheduling.rebalancing,
             net: &env.net,
             names: &env.names,
             setup: self.setup.as_deref(),
@@ -51,6 +55,7 @@ impl Host {
             last_proposal: &mut env.proposals,
             lineages: &mut env.lineages,
             loops: &mut env.outbox,
+            packets: &mut env.packets,
             outputs: &mut env.manager_outputs,
         };
         Some((manager, context))
@@ -60,11 +65,11 @@ impl Host {
     fn manager_outputs(&mut self, env: &mut Env) {
         while let Some(output) = env.manager_outputs.pop_front() {
             match output {
-                Output::Send(to, body) => {
-                    if let (Body::Raft(message), Some(disk)) = (&body, &self.disk.raft) {
+                Output::Send(packet) => {
+                    if let (Body::Raft(message), Some(disk)) = (&packet.body, &self.disk.raft) {
                         env.check_sent(self.id, disk.member, message, &disk.stored);
                     }
-                    env.send(self.id, self.boot, to, None, body);
+                    env.send_packet(packet);
                 }
                 Output::Alarm(term, alarm, at) => {
                     env.kernel.schedule(self.clock.real(at, env.kernel.now()), Event::Leader(self.id, term, alarm, at));
@@ -101,7 +106,7 @@ impl Host {
 
     /// A Raft message has arrived.
     pub fn manager_receive(&mut self, message: Message<Arc<Proposal>>, from: HostId, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.receive(message, from, cx));
+        self.manager_do(env, |manager, cx| manager.receive(&message, from, cx));
     }
 
     /// A peer reports that `member` has been removed from the cluster.
@@ -230,6 +235,7 @@ impl Host {
     }
 }
 
+#[inline(never)]
 fn trace(source: &Host, event: Trace, env: &mut Env) {
     let host = source.id;
     let what = match event {
@@ -262,6 +268,7 @@ fn trace(source: &Host, event: Trace, env: &mut Env) {
     env.record(what);
 }
 
+#[inline(never)]
 fn audit(source: &Host, evidence: Audit, env: &mut Env) {
     let host = source.id;
     match evidence {

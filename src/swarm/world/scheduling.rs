@@ -31,8 +31,7 @@ impl Scheduling {
 impl Env {
     /// The current scheduling policy.
     pub(crate) fn strategy(&self) -> Strategy {
-        let exact = self.scheduling.strategy.clone().filter(|strategy| strategy.family() == self.policy);
-        exact.unwrap_or(Strategy::Docker(self.policy))
+        Strategy::within(self.policy, self.scheduling.strategy.as_ref())
     }
 
     /// Records the policy of a scheduler turn that begins now, for [`Scheduling::decided_by`].

@@ -12,7 +12,7 @@ use crate::raft::Stored;
 use crate::swarm::ca::Credentials;
 use crate::swarm::component::Ids;
 use crate::swarm::controlapi::{Setup, new_cluster, new_node};
-use crate::swarm::daemon::image::Catalogue;
+use crate::swarm::daemon::image::{Catalogue, Hosts};
 use crate::swarm::manager::{Input, RaftDisk, member_context};
 use crate::swarm::object::{Availability, Generic, Labels, NodeDescription, NodeKey, Plugin, Role};
 use crate::swarm::settings::Settings;
@@ -128,7 +128,13 @@ const BOOT: Duration = Duration::from_secs(30);
 impl World {
     /// Switches a data centre on and lets it come to rest; the clock then shows zero.
     pub fn new(spec: &DataCentre) -> Self {
+        Self::with_trace(spec, true)
+    }
+
+    /// The same, with or without a trace from the first event on.
+    pub(crate) fn with_trace(spec: &DataCentre, trace: bool) -> Self {
         let mut world = Self::at_boot(spec);
+        world.env.trace.switch(trace);
         world.run_until(Time::ZERO);
         world
     }
@@ -139,6 +145,7 @@ impl World {
         let names: Arc<[Arc<str>]> = spec.hosts.iter().map(|host| Arc::from(host.name.as_str())).collect();
         let mut hosts = Vec::with_capacity(spec.hosts.len());
         let reserved: Vec<Ipv4Addr> = spec.hosts.iter().filter_map(|host| host.address).collect();
+        let preloads = spec.catalogue.entries().any(|(_, image)| image.preloaded != Hosts::None);
         let mut numbers = [11u8, 101, 31];
         for (number, host) in spec.hosts.iter().enumerate() {
             let id = HostId(u16::try_from(number).expect("hosts are limited"));
@@ -167,9 +174,12 @@ impl World {
                 generic: host.generic.clone(),
                 plugins: Some(Plugin::of_every_engine()),
             };
+            let description = Arc::new(description);
             let mut made =
-                Host::new(id, names[number].clone(), addr, Arc::new(description), spec.settings.disk_latency);
-            made.engine.preload(spec.catalogue.preloaded(&host.name));
+                Arc::new(Host::new(id, names[number].clone(), addr, description, spec.settings.disk_latency));
+            if preloads {
+                Arc::make_mut(&mut made).engine.preload(spec.catalogue.preloaded(&host.name));
+            }
             hosts.push(made);
         }
         let env = Env {
@@ -195,6 +205,7 @@ impl World {
             told: Vec::new(),
             changes: super::Changes::default(),
             outbox: Default::default(),
+            packets: Default::default(),
             manager_outputs: Default::default(),
             agent_outbox: Default::default(),
             engine_outbox: Default::default(),
@@ -208,19 +219,20 @@ impl World {
         };
         let mut world = Self { env, hosts: Vec::new() };
         world.found_swarm(spec, &mut hosts);
-        world.hosts = hosts.into_iter().map(Arc::new).collect();
+        world.hosts = hosts;
         world.start();
         world
     }
 
     /// Writes onto the disks what the members of a swarm that has stood for a while have there.
-    fn found_swarm(&mut self, spec: &DataCentre, hosts: &mut [Host]) {
+    fn found_swarm(&mut self, spec: &DataCentre, hosts: &mut [Arc<Host>]) {
         let env = &mut self.env;
         let members: Vec<_> = spec.hosts.iter().zip(hosts.iter()).filter(|(spec, _)| spec.role.is_some()).collect();
         let Some((_, first)) = members.iter().find(|(spec, _)| spec.role == Some(Role::Manager)) else { return };
         let mut nodes = Vec::new();
         let mut managers = Vec::new();
         let mut raft = Vec::new();
+        let unreported = Arc::new(NodeDescription::default());
         let cluster = new_cluster(&mut env.ids, &first.name, &env.settings, first.wall(env.kernel.now()));
         for (row, (spec, host)) in members.iter().enumerate() {
             let key = NodeKey(u32::try_from(row).expect("hosts are limited"));
@@ -234,7 +246,7 @@ impl World {
                 spec.availability,
                 spec.labels.clone(),
                 host.addr,
-                Arc::new(NodeDescription::default()),
+                unreported.clone(),
             ));
             if role == Role::Manager {
                 managers.push((key, host.id));
@@ -245,7 +257,7 @@ impl World {
         let stored = Stored::bootstrap(&raft);
         let now = env.kernel.now();
         for node in &nodes {
-            let host = &mut hosts[node.host.index()];
+            let host = Arc::make_mut(&mut hosts[node.host.index()]);
             let member = managers.iter().position(|(key, _)| *key == node.key).map(|place| raft[place].0);
             host.disk = Disk {
                 node: Some(NodeIdentity {

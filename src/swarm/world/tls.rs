@@ -37,20 +37,18 @@ impl Body {
 }
 
 impl World {
-    /// Whether a packet may pass: its connection has been opened in order, or is now. Otherwise its sender hears of it.
+    /// Secures the new connection that a packet from another host needs. If that fails, its sender hears of it.
+    #[inline(never)]
     pub(super) fn handshake(&mut self, packet: &Packet) -> bool {
         let (from, to) = (packet.from, packet.to);
         // Who asks to be let in has nothing to show yet.
-        if from == to || matches!(packet.body, Body::Join { .. }) {
+        if matches!(packet.body, Body::Join { .. }) {
             return true;
         }
         if matches!(packet.body, Body::ToDispatcher { .. }) && packet.body.dials() && self.is_too_far(from, to) {
             return false;
         }
         let known = self.env.net.connection(from, to).is_some_and(|ends| ends.secured);
-        if known && !packet.body.dials() {
-            return true;
-        }
         match self.tls_failure(from, to, &packet.body) {
             None => {
                 self.env.net.secure(from, to);

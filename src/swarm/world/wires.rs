@@ -27,14 +27,15 @@ impl Env {
     /// else is sent again by the sender's kernel, until the way is open or whoever waits for an answer has given up.
     #[inline]
     pub fn send(&mut self, from: HostId, from_boot: Boot, to: HostId, to_boot: Option<Boot>, body: Body) {
-        self.send_packet(Arc::new(Packet { from, from_boot, to, to_boot, body }));
+        let packet = self.packets.allocate(Packet { from, from_boot, to, to_boot, body });
+        self.send_packet(packet);
     }
 
-    fn send_packet(&mut self, packet: Arc<Packet>) {
+    pub(super) fn send_packet(&mut self, packet: Arc<Packet>) {
         let Packet { from, to, .. } = *packet;
         let stream = (from, to, packet.body.is_request());
-        if let Some((attempt, stalled)) = self.stalled.get_mut(&stream)
-            && !matches!(packet.body, Body::Raft(_))
+        if !matches!(packet.body, Body::Raft(_))
+            && let Some((attempt, stalled)) = self.stalled.get_mut(&stream)
         {
             let registers = matches!(packet.body, Body::ToDispatcher { message: ToDispatcher::Register { .. }, .. });
             if *attempt == RESENDS && registers && packet.body.dials() {
@@ -50,6 +51,7 @@ impl Env {
     /// Sends an agent's registration. A real session has a new connection, which never waits behind the previous one.
     ///
     /// Sharing the old stream is close enough until its last pause, which at 12.8 s outlasts two whole attempts.
+    #[cold]
     fn connect(&mut self, packet: Arc<Packet>, attempt: u32) {
         let Packet { from, to, .. } = *packet;
         let stream = (from, CONNECTING, true);
@@ -121,27 +123,25 @@ impl Env {
         if self.stalled.get(&stream).is_none_or(|(expected, _)| *expected != attempt) {
             return;
         }
-        let Some((_, stalled)) = self.stalled.remove(&stream) else { return };
         let boot = self.boots[from.index()];
-        let mut packets = Arc::unwrap_or_clone(stalled);
-        packets.retain(|packet| packet.from_boot == boot);
-        if to == CONNECTING {
-            return packets.into_iter().for_each(|packet| self.connect(packet, attempt));
+        let port = if to_server && to != CONNECTING { self.swarm_port(to) } else { EPHEMERAL };
+        let Some((expected, stalled)) = self.stalled.get_mut(&stream) else { return };
+        if stalled.iter().any(|packet| packet.from_boot != boot) {
+            Arc::make_mut(stalled).retain(|packet| packet.from_boot == boot);
         }
-        let port = if to_server { self.swarm_port(to) } else { EPHEMERAL };
-        if packets.is_empty() {
+        let is_blocked = to != CONNECTING && !self.net.passable(from, to, port);
+        if is_blocked && attempt < RESENDS && !stalled.is_empty() {
+            *expected = attempt + 1;
+            self.kernel.schedule_in(RESEND * (1 << attempt), Event::Resend { stream, attempt: attempt + 1 });
             return;
         }
-        if self.net.passable(from, to, port) {
-            for packet in packets {
-                match self.stalled.get_mut(&stream) {
-                    Some((_, stalled)) => Arc::make_mut(stalled).push(packet),
-                    None => self.transmit(packet),
-                }
+        let Some((_, stalled)) = self.stalled.remove(&stream).filter(|_| !is_blocked) else { return };
+        for packet in Arc::unwrap_or_clone(stalled) {
+            match self.stalled.get_mut(&stream) {
+                _ if to == CONNECTING => self.connect(packet, attempt),
+                Some((_, stalled)) => Arc::make_mut(stalled).push(packet),
+                None => self.transmit(packet),
             }
-        } else if attempt < RESENDS {
-            self.stalled.insert(stream, (attempt + 1, Arc::new(packets)));
-            self.kernel.schedule_in(RESEND * (1 << attempt), Event::Resend { stream, attempt: attempt + 1 });
         }
     }
 

@@ -65,11 +65,17 @@ impl Manager {
     }
 
     /// Sends what the broker has to say.
+    #[inline]
     pub(super) fn leader_log_drain(&mut self, cx: &mut Context<'_>) {
-        let Some(leader) = &mut self.leader else { return };
-        if leader.broker.outgoing.is_empty() && leader.broker.parts.is_empty() {
-            return;
+        let broker = self.leader.as_ref().map(|leader| &leader.broker);
+        if broker.is_some_and(|broker| !broker.outgoing.is_empty() || !broker.parts.is_empty()) {
+            self.send_logs(cx);
         }
+    }
+
+    #[cold]
+    fn send_logs(&mut self, cx: &mut Context<'_>) {
+        let Some(leader) = &mut self.leader else { return };
         let (outgoing, parts) = (std::mem::take(&mut leader.broker.outgoing), std::mem::take(&mut leader.broker.parts));
         for (route, message) in outgoing {
             cx.send_to_agent(route, message);

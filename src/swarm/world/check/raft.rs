@@ -134,7 +134,17 @@ impl Env {
 
     /// Durability before reply: what a message says of its sender is on the sender's disk. And one vote a term, restarts
     /// included.
+    #[inline]
     pub fn check_sent(&mut self, host: HostId, member: MemberId, message: &Message<Payload>, disk: &Stored<Payload>) {
+        let attests =
+            matches!(message.kind, MessageKind::Vote | MessageKind::VoteResponse | MessageKind::AppendResponse);
+        if attests || message.term > disk.hard_state.term {
+            self.check_persisted(host, member, message, disk);
+        }
+    }
+
+    #[inline(never)]
+    fn check_persisted(&mut self, host: HostId, member: MemberId, message: &Message<Payload>, disk: &Stored<Payload>) {
         let vote = match message.kind {
             MessageKind::VoteResponse if !message.reject => Some(message.to),
             MessageKind::Vote => Some(member),

@@ -1,0 +1,119 @@
+//! Routes between a host and its agent: packets and alarms go in, and the agent's outputs are carried out.
+
+use super::event::{Body, Event};
+use super::{Env, Host};
+use crate::engine::Time;
+use crate::net::{Boot, HostId};
+use crate::swarm::agent::{Agent, AgentAlarm, AgentOutbox};
+use crate::swarm::dispatcher::{Route, ToAgent, ToDispatcher};
+use crate::swarm::manager::context::no_leader;
+
+impl Host {
+    /// Tells an agent that this manager has no leader to relay to.
+    pub fn refuse_agent(&mut self, agent: HostId, env: &mut Env) {
+        env.send(self.id, self.boot, agent, None, no_leader(agent));
+    }
+
+    pub(super) fn relay_down(&mut self, from: HostId, route: Route, message: &ToAgent, env: &mut Env) {
+        if route.host != self.id {
+            env.send(self.id, self.boot, route.host, None, Body::ToAgent { route, message: message.clone() });
+            return;
+        }
+        // A late word of a manager that the agent has left does not concern it.
+        let by = route.via.unwrap_or(from);
+        if let Some(agent) = self.agent.as_ref().filter(|agent| agent.speaks_with(by) || from == by) {
+            let first = !agent.has_registered();
+            self.agent_do(env, |agent, now, out| agent.receive(message, now, out));
+            match message {
+                ToAgent::Registered { news, .. } => {
+                    self.certificate_news(news, env);
+                    self.node_has_places(first, env);
+                }
+                ToAgent::Certificate { news, .. } => self.certificate_news(news, env),
+                ToAgent::Attachments { .. } => self.places_told(false, env),
+                ToAgent::NotAttached { container, network, error, .. } => {
+                    self.place_refused(*container, network, error, env);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    pub(super) fn agent_alarm(&mut self, boot: Boot, alarm: AgentAlarm, env: &mut Env) {
+        if self.is_paused() {
+            self.defer(Event::Agent(self.id, boot, alarm));
+        } else if self.runs(boot) && self.agent.as_ref().is_some_and(|agent| !agent.ignores(alarm)) {
+            self.agent_do(env, |agent, now, out| agent.alarm(alarm, now, out));
+        }
+    }
+
+    /// Lets the agent do something, and carries out what it asks for.
+    pub fn agent_do(&mut self, env: &mut Env, act: impl FnOnce(&mut Agent, Time, &mut AgentOutbox)) {
+        let Some(agent) = &mut self.agent else { return };
+        let session = agent.session();
+        let had_session = session.is_some();
+        let mut out = env.agent_outbox.take().unwrap_or_default();
+        act(agent, env.kernel.now(), &mut out);
+        let registered = !had_session && agent.session().is_some();
+        if had_session && agent.session() != session {
+            self.engine.close_logs();
+        }
+        self.agent_outputs(&mut out, env);
+        env.agent_outbox = Some(out);
+        if registered {
+            self.node_is_in(env);
+        }
+    }
+
+    /// Carries out what the agent asks for.
+    pub fn agent_drain(&mut self, mut out: AgentOutbox, env: &mut Env) {
+        self.agent_outputs(&mut out, env);
+    }
+
+    /// Empties the outbox, which keeps its capacity for the next event.
+    fn agent_outputs(&mut self, out: &mut AgentOutbox, env: &mut Env) {
+        let now = env.kernel.now();
+        for &(at, alarm) in &out.alarms {
+            env.kernel.schedule_in(self.clock.timer(at - now), Event::Agent(self.id, self.boot, alarm));
+        }
+        out.alarms.clear();
+        for (manager, mut message) in out.sends.drain(..) {
+            if let ToDispatcher::Register { shown, .. } = &mut message {
+                *shown = self.disk.credentials.as_ref().map(|credentials| credentials.certificate);
+            }
+            if let (ToDispatcher::Reports { reports, .. }, false) = (&mut message, self.clock.is_right()) {
+                for (_, report) in reports {
+                    report.timestamp = self.clock.wall(report.timestamp);
+                }
+            }
+            let route = Route { host: self.id, via: None };
+            env.send(self.id, self.boot, manager, None, Body::ToDispatcher { route, message });
+        }
+        if out.managers_changed || out.desired_role.is_some() || !out.actions.is_empty() || !out.logs.is_empty() {
+            self.agent_orders(out, env);
+        }
+    }
+
+    /// Carries out what the agent asks of its own daemon.
+    #[inline(never)]
+    fn agent_orders(&mut self, out: &mut AgentOutbox, env: &mut Env) {
+        let AgentOutbox { actions, managers_changed, desired_role, logs, .. } = out;
+        if std::mem::take(managers_changed)
+            && let (Some(agent), Some(node)) = (&self.agent, &mut self.disk.node)
+        {
+            node.managers = agent.remotes.managers().collect();
+        }
+        for action in actions.drain(..) {
+            if let crate::swarm::agent::Action::Start { task, .. } = &action {
+                env.check_start(self.id, task);
+            }
+            self.engine_do(env, |engine, around, out| engine.act(action, around, out));
+        }
+        for order in logs.drain(..) {
+            self.engine_do(env, |engine, around, out| engine.log_order(&order, around, out));
+        }
+        if let Some(role) = desired_role.take() {
+            self.role_wanted(role, env);
+        }
+    }
+}

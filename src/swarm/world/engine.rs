@@ -1,0 +1,83 @@
+//! Routes between a host and its container engine: each step's outputs are carried out.
+
+use super::event::Event;
+use super::record::What;
+use super::{DaemonState, Env, Host};
+use crate::swarm::daemon::{Engine, EngineOutbox, Happened, Surroundings};
+
+impl Host {
+    /// Lets the engine do something, and carries out what it asks for.
+    pub fn engine_do(
+        &mut self,
+        env: &mut Env,
+        act: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
+    ) {
+        let mut out = env.engine_outbox.take().unwrap_or_default();
+        self.engine.ahead = self.clock_ahead(env.kernel.now());
+        let mut around = Surroundings {
+            now: env.kernel.now(),
+            seed: env.seed,
+            ids: &mut env.ids,
+            catalogue: &env.catalogue,
+            registry: &env.registry,
+            host: self.id,
+            description: &self.description,
+            node_id: self.disk.node.as_ref().map(|node| node.id).unwrap_or_default(),
+            mesh: self.network.ingress().filter(|_| env.settings.ipvs),
+            disk_full: self.disk.full,
+            daemon: self.daemon == DaemonState::Running,
+            asked: None,
+        };
+        act(&mut self.engine, &mut around, &mut out);
+        self.engine_outputs(out, env);
+    }
+
+    /// Empties the outbox and keeps it for the next event.
+    fn engine_outputs(&mut self, mut out: Box<EngineOutbox>, env: &mut Env) {
+        self.engine.assumptions.drain(..).for_each(|message| env.assume(message));
+        self.engine.tell_provision(env.kernel.now(), &mut out);
+        for (at, alarm) in out.alarms.drain(..) {
+            // A daemon that was frozen learns late of what has ended meanwhile.
+            let at = at.max(env.kernel.now());
+            env.kernel.schedule(at, Event::Engine(self.id, alarm));
+        }
+        for happened in out.happened.drain(..) {
+            env.record(match happened {
+                Happened::Started(name, ports) => What::ContainerStarted { host: self.id, name, ports },
+                Happened::Ended { name, code, oom, asked } => {
+                    What::ContainerEnded { host: self.id, name, code, oom, asked }
+                }
+                Happened::Health(name, healthy) => What::ContainerHealth { host: self.id, name, healthy },
+            });
+        }
+        for (client, number, answer) in out.answers.drain(..) {
+            env.answer(client, number, answer.map_err(Into::into));
+        }
+        for (subscription, lines, done) in std::mem::take(&mut out.published) {
+            self.publish_logs(subscription, lines, done, env);
+        }
+        self.follow_networks(env);
+        for (container, step) in out.sandboxes.drain(..) {
+            self.sandbox(container, step, env);
+        }
+        let happened = std::mem::take(&mut out.events);
+        self.events_happened(happened, env);
+        for (task, operation, outcome) in out.outcomes.drain(..) {
+            self.agent_do(env, |agent, now, out| agent.outcome(task, operation, outcome, now, out));
+        }
+        env.engine_outbox = Some(out);
+    }
+
+    /// The same for a client's request: what ends by it will say so.
+    pub fn engine_do_for_client(
+        &mut self,
+        env: &mut Env,
+        act: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
+    ) {
+        let asked = Some(env.kernel.origin().landmark);
+        self.engine_do(env, |engine, around, out| {
+            around.asked = asked;
+            act(engine, around, out);
+        });
+    }
+}

@@ -1,0 +1,169 @@
+//! Takes each event to the host or the component that handles it, and each packet to its receiver.
+
+use super::event::{Body, Event, Packet, SEND_TIMEOUT};
+use super::{DaemonState, Env, Host, Told, World};
+use crate::net::{EPHEMERAL, HostId, HostState, Transit};
+use crate::raft::Role;
+use crate::swarm::agent::AgentAlarm;
+use crate::swarm::daemon::EngineAlarm;
+use crate::swarm::dispatcher::ToAgent;
+use crate::swarm::manager::{Manager, Outlook};
+use crate::swarm::network::spread::Timer;
+use std::sync::Arc;
+
+impl World {
+    /// Packets, ticks and the agents' timers are nine in ten events, so their path stays clear of the rest.
+    #[inline]
+    pub(super) fn handle(&mut self, event: Event) {
+        match event {
+            Event::Packet(packet) => self.packet(packet),
+            Event::Tick(host, boot) => self.on_host(host, |host, env| host.tick(boot, env)),
+            Event::Agent(host, boot, alarm) => {
+                self.env.changes.containers += u64::from(matches!(alarm, AgentAlarm::Task(..)));
+                self.on_host(host, |host, env| host.agent_alarm(boot, alarm, env));
+            }
+            _ => self.handle_other(event),
+        }
+    }
+
+    #[inline(never)]
+    fn handle_other(&mut self, event: Event) {
+        match &event {
+            // A request, or a call that goes on, may end or remove containers at once; what else it changes shows in its
+            // host's manager.
+            Event::Engine(..) | Event::Request { .. } | Event::Call(..) => self.env.changes.containers += 1,
+            Event::DaemonUp(..) | Event::SwarmUp(..) | Event::Flap(..) | Event::Reset { .. } => self.env.changes.all(),
+            _ => {}
+        }
+        match event {
+            Event::Packet(_) | Event::Tick(..) | Event::Agent(..) => self.handle(event),
+            Event::Resend { stream, attempt } => self.env.resend(stream, attempt),
+            Event::Answer { client, number, answer } => {
+                self.env.told.push(Told::Answer { client, number, answer });
+            }
+            Event::ClientTimer { client, number } => self.env.told.push(Told::Timer { client, number }),
+            Event::Flap(a, b, number) => {
+                self.flap(a, b, number);
+                self.gossip_disturbed();
+            }
+            Event::News { from, to } => self.gossip_timer(Timer::Deliver { from, to }),
+            Event::Silent { host, peer, since } => self.gossip_timer(Timer::Suspicion { host, peer, since }),
+            Event::Keys => self.gossip_disturbed(),
+            Event::Gossip(event) => self.gossiped(event),
+            Event::Asking(number) => self.asking_goes_on(number),
+            Event::Client(load) => self.client_comes(load),
+            Event::DaemonUp(host, _) => {
+                self.on_host(host, |host, env| host.handle(event, env));
+                self.gossip_disturbed();
+            }
+            Event::Engine(host, EngineAlarm::Exec(number)) => self.inside(host, number),
+            Event::Request { .. } | Event::Engine(..) if self.distribute(&event) => {}
+            Event::DiskDone(host, _)
+            | Event::Leader(host, ..)
+            | Event::Renewer(host, ..)
+            | Event::TlsFailed { host, .. }
+            | Event::Engine(host, _)
+            | Event::Call(host, ..)
+            | Event::Role(host, ..)
+            | Event::Network(host, ..)
+            | Event::SwarmUp(host, _)
+            | Event::Reset { host, .. }
+            | Event::SendFailed { host, .. }
+            | Event::SendDone { host, .. }
+            | Event::Request { host, .. } => {
+                self.on_host(host, |host, env| host.handle(event, env));
+            }
+        }
+    }
+
+    /// Lets something happen on a host, and notes whether its manager looks different after it.
+    pub(in crate::swarm) fn on_host(&mut self, id: HostId, happen: impl FnOnce(&mut Host, &mut Env)) {
+        let (host, env) = self.host_mut(id);
+        let before = host.manager.as_ref().map(Manager::outlook);
+        happen(host, env);
+        if before != host.manager.as_ref().map(Manager::outlook) {
+            self.manager_changed(id, before);
+        }
+    }
+
+    #[inline(never)]
+    fn manager_changed(&mut self, id: HostId, before: Option<Outlook>) {
+        let (host, env) = (&self.hosts[id.index()], &mut self.env);
+        let after = host.manager.as_ref().map(Manager::outlook);
+        env.changes.raft += 1;
+        if [before, after].into_iter().flatten().any(|outlook| outlook.leads) {
+            env.changes.belief += 1;
+        }
+        if let Some(manager) = &host.manager {
+            env.check_reached(id, host.boot, manager);
+            if manager.raft.role() == Role::Leader
+                && before.is_none_or(|before| before.commit() != manager.raft.commit())
+            {
+                self.check_commit(id, before.map_or(0, |before| before.commit()));
+            }
+        }
+    }
+
+    fn packet(&mut self, packet: Arc<Packet>) {
+        let (from, to) = (packet.from, packet.to);
+        let assigns = matches!(packet.body, Body::ToAgent { message: ToAgent::Assignments { .. }, .. });
+        self.env.changes.containers += u64::from(assigns);
+        let to_server = packet.body.is_request();
+        let port = if to_server { self.env.swarm_port(to) } else { EPHEMERAL };
+        if !self.env.net.passable(from, to, port) {
+            return self.env.vanished(packet);
+        }
+        let receiver = &self.hosts[to.index()];
+        // A worker's daemon has nothing on Swarm's port.
+        let serves = !to_server || from == to || receiver.serves_raft();
+        let serves = serves && receiver.daemon == DaemonState::Running && !receiver.has_ended();
+        let listens = serves && !receiver.is_paused();
+        if !listens {
+            return self.not_accepted(packet, serves);
+        }
+        if packet.to_boot.is_some_and(|boot| boot != receiver.boot) {
+            return;
+        }
+        let connection = if to_server && from != to { self.env.net.connection(from, to) } else { None };
+        if connection.is_some_and(|ends| ends.server.is_none()) {
+            // The process that held the other end is gone: the kernel of today knows nothing of this connection.
+            self.env.net.close(from, to);
+            self.env.reset(to, from, packet.from_boot, true);
+            return;
+        }
+        self.check_silence(&packet);
+        let is_secured = connection.is_some_and(|ends| ends.secured) && !packet.body.dials();
+        if to_server && from != to && !is_secured && !self.handshake(&packet) {
+            return;
+        }
+        let snapshot = matches!(&packet.body, Body::Raft(message) if message.snapshot.is_some());
+        if matches!(packet.body, Body::Raft(_)) && (snapshot || self.hosts[from.index()].manager_misses(to)) {
+            // The acknowledgement of a send that worked. It is an event only where it changes something.
+            if let Transit::Arrives(at) = self.env.net.stream(self.env.kernel.now(), to, from, EPHEMERAL) {
+                let done = Event::SendDone { host: from, boot: packet.from_boot, peer: to, snapshot };
+                self.env.kernel.schedule(at, done);
+            }
+        }
+        self.on_host(to, |receiver, env| receiver.deliver(&packet, env));
+        self.env.packets.recycle(packet);
+    }
+
+    /// A packet has reached a host whose daemon is paused, or does not serve it.
+    #[cold]
+    fn not_accepted(&mut self, packet: Arc<Packet>, serves: bool) {
+        let (from, to, to_server) = (packet.from, packet.to, packet.body.is_request());
+        if self.env.net.host(to) == HostState::Paused && serves {
+            if matches!(packet.body, Body::Raft(_)) {
+                // Its kernel takes the segment and the process says nothing: the sender waits as for a dead one.
+                let failed = Event::SendFailed { host: from, boot: packet.from_boot, peer: to };
+                self.env.kernel.schedule_in(SEND_TIMEOUT, failed);
+            }
+            let (receiver, _) = self.host_mut(to);
+            receiver.defer(Event::Packet(packet));
+        } else if to_server {
+            // The kernel lives, nobody listens.
+            self.env.net.close(from, to);
+            self.env.reset(to, from, packet.from_boot, true);
+        }
+    }
+}
