@@ -215,7 +215,7 @@ impl Client {
         }
         let effects = match invocation::resolve(args) {
             Resolved::Run(invocation) => {
-                client.invocation = Some(Arc::new(invocation));
+                client.invocation = Some(invocation);
                 client.run()
             }
             Resolved::Print { stdout, stderr, status } => {

@@ -113,8 +113,13 @@ pub struct Want {
 impl Session {
     /// A session on a new data centre.
     pub fn new(spec: &DataCentre) -> Self {
+        Self::with_trace(spec, true)
+    }
+
+    /// The same, with or without a trace from the first event on.
+    pub(crate) fn with_trace(spec: &DataCentre, trace: bool) -> Self {
         Self {
-            world: World::new(spec),
+            world: World::with_trace(spec, trace),
             terminals: Vec::new(),
             busy: Vec::new(),
             clients: SortedMap::new(),
@@ -268,6 +273,7 @@ impl Session {
     }
 
     /// Whether a terminal waits for its owner, or a recording waits to be written.
+    #[inline]
     pub fn asks_owner(&self) -> bool {
         let wants = |id: &TerminalId| match self.terminals[id.0].process.as_ref() {
             Some(Process::Put { .. }) => true,
@@ -317,11 +323,13 @@ impl Session {
     }
 
     /// Whether a terminal has unread output or is back at its prompt.
+    #[inline]
     pub(crate) fn has_news(&self, id: TerminalId) -> bool {
         self.is_idle(id) || !self.terminals[id.0].output.is_empty()
     }
 
     /// Handles the next event, and lets the terminals go on. False when nothing is left to happen.
+    #[inline]
     pub fn step(&mut self) -> bool {
         if !self.world.step() {
             return false;
@@ -381,11 +389,13 @@ impl Session {
     }
 
     /// What is wrong with the run, if anything is.
+    #[inline(never)]
     pub fn broken(&self) -> Option<String> {
         let violation = self.world.violation().map(ToString::to_string);
         violation.or_else(|| self.world.limit_reached().map(|limit| limit.to_string()))
     }
 
+    #[inline(never)]
     fn tell(&mut self, told: Told) {
         let client = match &told {
             Told::Answer { client, .. } | Told::Timer { client, .. } | Told::Heard { client, .. } => *client,

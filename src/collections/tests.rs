@@ -1,6 +1,6 @@
 //! The collections and the sort agree with those of the standard library.
 
-use super::{Sort, SortedMap, SortedSet};
+use super::{LONGEST_TEXT, Memo, Sort, SortedMap, SortedSet};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
@@ -71,4 +71,18 @@ fn sorting_keeps_equal_elements_in_order() {
         items.stable_sort_by_key(|(key, _)| *key);
         assert_eq!(items, expected);
     }
+}
+
+#[test]
+fn a_memo_computes_once_and_stays_bounded() {
+    let (memo, calls) = (Memo::new(), std::cell::Cell::new(0));
+    let length = |text: &str| memo.parsed(text, || (calls.set(calls.get() + 1), text.len()).1);
+    assert_eq!((length("ab"), length("ab"), length("c"), calls.get()), (2, 2, 1, 2));
+
+    let long = "x".repeat(LONGEST_TEXT + 1);
+    assert_eq!((length(&long), length(&long), calls.get()), (long.len(), long.len(), 4));
+
+    (0..1_000).for_each(|number| _ = length(&number.to_string()));
+    calls.set(0);
+    assert_eq!((length("ab"), calls.get()), (2, 1));
 }

@@ -4,6 +4,7 @@
 
 use std::cmp::Ordering;
 
+use crate::collections::Memo;
 use crate::swarm::api::Reference;
 pub use crate::swarm::api::go::{go_duration, go_float, quote};
 pub use crate::swarm::api::human_duration;
@@ -82,8 +83,12 @@ fn is_wide(c: char) -> bool {
 
 /// Docker's `PrettyPrint`: first letter large, the rest small (a single letter becomes small).
 pub fn pretty(text: &str) -> String {
-    let lower = text.to_lowercase();
-    if lower.chars().count() < 2 {
+    let mut lower = text.to_lowercase();
+    if lower.chars().nth(1).is_none() {
+        return lower;
+    }
+    if let Some(first) = lower.get_mut(..1) {
+        first.make_ascii_uppercase();
         return lower;
     }
     let mut letters = lower.chars();
@@ -112,10 +117,15 @@ pub fn with_default_tag(image: &str) -> String {
 
 /// An IMAGE cell of services and tasks: with a tag the familiar form without digest, else as stored.
 pub fn image_cell(image: &str) -> String {
-    match reference(image) {
+    thread_local! {
+        // The tasks of a service all have the same image.
+        static CELLS: Memo<String, String> = const { Memo::new() };
+    }
+    let cell = || match reference(image) {
         Some(Reference { name, tag: Some(tag), .. }) => format!("{name}:{tag}"),
         _ => image.to_owned(),
-    }
+    };
+    CELLS.with(|memo| memo.parsed(image, cell))
 }
 
 /// Natural order: runs of digits compare as numbers, a digit comes before any other character.

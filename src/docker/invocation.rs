@@ -5,6 +5,8 @@
 use super::flags::{self, Flag, Kind, Parsed};
 use super::help;
 use super::table::{Arguments, COMMANDS, Command, GROUPS, UNMODELLED};
+use crate::collections::{LONGEST_TEXT, Memo};
+use std::sync::Arc;
 
 /// A command with its flags and arguments.
 #[derive(Clone)]
@@ -22,9 +24,10 @@ impl std::fmt::Debug for Invocation {
 }
 
 /// What becomes of the words.
+#[derive(Clone)]
 pub enum Resolved {
     /// A command to run.
-    Run(Invocation),
+    Run(Arc<Invocation>),
     /// Help, a usage error, or the refusal of what is not modelled.
     Print {
         /// For stdout.
@@ -76,6 +79,17 @@ const DEPRECATED_HELP: &str = "Flag shorthand -h has been deprecated, use --help
 
 /// Reads the words behind `docker`.
 pub fn resolve(words: &[String]) -> Resolved {
+    thread_local! {
+        // Every run of a sweep, and every round of a loop, types the same commands.
+        static RESOLVED: Memo<Vec<String>, Resolved> = const { Memo::new() };
+    }
+    if words.iter().map(|word| word.len() + 1).sum::<usize>() > LONGEST_TEXT {
+        return read_words(words);
+    }
+    RESOLVED.with(|memo| memo.get(words, || read_words(words)))
+}
+
+fn read_words(words: &[String]) -> Resolved {
     let global = match flags::parse(GLOBAL, false, words) {
         Ok(global) => global,
         Err(problem) => return error(usage(&problem, "docker", "docker [OPTIONS] COMMAND [ARG...]", "Run"), 125),
@@ -195,7 +209,7 @@ fn read(command: &'static Command, words: &[String]) -> Resolved {
     if let Some(name) = unknown {
         return error(unmodelled(&format!("--{name}")) + "\n", 1);
     }
-    Resolved::Run(Invocation { command, flags: parsed })
+    Resolved::Run(Arc::new(Invocation { command, flags: parsed }))
 }
 
 fn arguments(wanted: Arguments, count: usize) -> Option<(String, &'static str)> {

@@ -1,12 +1,13 @@
 //! Lists: rows through a format into a table, lines or JSON.
 //!
-//! cli.md §4.1 to §4.3. A row is an object of texts (the fields of Docker's list formats), with the keys sorted.
+//! cli.md §4.1 to §4.3. A row holds the fields of Docker's list formats.
 
 use super::script::{Context, Stop};
 use super::template::Template;
 use super::{json, tabwriter};
-use crate::collections::Sort;
+use crate::collections::{Memo, Sort};
 use serde_json::{Map, Value};
+use std::sync::Arc;
 
 /// Go's type of a table's header: what it lacks prints as `<no value>`.
 const HEADER: &str = "map[string]string";
@@ -25,14 +26,30 @@ pub struct Listing {
     pub raw: &'static [(&'static str, &'static str)],
 }
 
-/// A row; the pairs may come in any order.
-pub fn row(fields: impl IntoIterator<Item = (&'static str, Value)>) -> Value {
-    sorted_row(fields.into_iter().collect())
+/// The fields of one row, in any order.
+pub struct Row(Vec<(&'static str, Value)>);
+
+/// A row of these fields.
+pub fn row(fields: impl IntoIterator<Item = (&'static str, Value)>) -> Row {
+    Row(fields.into_iter().collect())
 }
 
-fn sorted_row(mut fields: Vec<(&'static str, Value)>) -> Value {
-    fields.stable_sort_by_key(|field| field.0);
-    Value::Object(fields.into_iter().map(|(key, value)| (key.to_owned(), value)).collect::<Map<_, _>>())
+impl Row {
+    /// The row as an object with sorted keys.
+    pub fn to_json(&self) -> Value {
+        let mut fields: Vec<_> = self.0.iter().collect();
+        fields.stable_sort_by_key(|field| field.0);
+        Value::Object(fields.into_iter().map(|(key, value)| ((*key).to_owned(), value.clone())).collect::<Map<_, _>>())
+    }
+
+    /// Appends one line.
+    fn print(&self, template: &Template, kind: &'static str, out: &mut String) -> Result<(), String> {
+        if !template.substitute(&self.0, out) {
+            out.push_str(&template.execute(&self.to_json(), kind)?);
+        }
+        out.push('\n');
+        Ok(())
+    }
 }
 
 /// Whether a format is a table (rows of history are indented only there).
@@ -42,14 +59,14 @@ pub fn is_table(format: &str) -> bool {
 }
 
 /// Prints rows as `--format` and `-q` want them.
-pub fn print(context: &mut Context, listing: &Listing, rows: &[Value], quiet: bool) -> Result<(), Stop> {
+pub fn print(context: &mut Context, listing: &Listing, rows: &[Row], quiet: bool) -> Result<(), Stop> {
     let format = context.flags.text("format").unwrap_or("").to_owned();
     let text = render(listing, rows, &format, quiet).map_err(|error| format!("template parsing error: {error}"))?;
     context.out(text);
     Ok(())
 }
 
-fn render(listing: &Listing, rows: &[Value], format: &str, quiet: bool) -> Result<String, String> {
+fn render(listing: &Listing, rows: &[Row], format: &str, quiet: bool) -> Result<String, String> {
     let format = format.trim();
     let mut headed = is_table(format);
     let template = match format {
@@ -58,7 +75,7 @@ fn render(listing: &Listing, rows: &[Value], format: &str, quiet: bool) -> Resul
             listing.quiet.to_owned()
         }
         "" | "table" => listing.table.to_owned(),
-        "json" => return Ok(rows.iter().map(|row| json::compact(row, true) + "\n").collect()),
+        "json" => return Ok(rows.iter().map(|row| json::compact(&row.to_json(), true) + "\n").collect()),
         // Some lists know no such format, and take the word for a template.
         "raw" if listing.raw.is_empty() => format.to_owned(),
         "raw" if quiet => {
@@ -68,16 +85,20 @@ fn render(listing: &Listing, rows: &[Value], format: &str, quiet: bool) -> Resul
         "raw" => listing.raw.iter().map(|(key, field)| format!("{key}: {{{{.{field}}}}}\n")).collect(),
         custom => custom.strip_prefix("table").unwrap_or(custom).replace("\\t", "\t").replace("\\n", "\n"),
     };
-    let template = Template::parse(template.trim_start_matches([' ', '\t']).trim_end_matches(' '))?;
-    let mut body = String::new();
+    thread_local! {
+        static TEMPLATES: Memo<String, Result<Arc<Template>, String>> = const { Memo::new() };
+    }
+    let source = template.trim_start_matches([' ', '\t']).trim_end_matches(' ');
+    let template = TEMPLATES.with(|memo| memo.parsed(source, || Template::parse(source).map(Arc::new)))?;
+    let mut body = String::with_capacity(128 * rows.len());
     for row in rows {
-        body.push_str(&template.execute(row, listing.kind)?);
-        body.push('\n');
+        row.print(&template, listing.kind, &mut body)?;
     }
     if !headed {
         return Ok(body);
     }
     let headers = row(listing.headers.iter().map(|(field, header)| (*field, Value::from(*header))));
-    let header = template.execute(&headers, HEADER)?;
-    Ok(tabwriter::layout(&format!("{header}\n{body}")))
+    let mut table = String::with_capacity(128 + body.len());
+    headers.print(&template, HEADER, &mut table)?;
+    Ok(tabwriter::layout(&(table + &body)))
 }

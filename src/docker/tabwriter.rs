@@ -12,7 +12,7 @@ pub fn layout(text: &str) -> String {
 
 /// The same with another least width and another padding.
 pub fn spread(text: &str, minimum: usize, padding: usize) -> String {
-    let rows: Vec<Vec<&str>> = text.lines().map(|line| line.split('\t').collect()).collect();
+    let rows: Vec<Vec<&str>> = text.lines().map(|line| line.split(['\t']).collect()).collect();
     let mut widths: Vec<Vec<usize>> = rows.iter().map(|row| vec![0; row.len() - 1]).collect();
     let columns = widths.iter().map(Vec::len).max().unwrap_or(0);
     for column in 0..columns {
@@ -30,7 +30,7 @@ pub fn spread(text: &str, minimum: usize, padding: usize) -> String {
             from = end;
         }
     }
-    let mut out = String::new();
+    let mut out = String::with_capacity(2 * text.len());
     for (row, widths) in rows.iter().zip(&widths) {
         for (cell, width) in row.iter().zip(widths) {
             out.push_str(cell);

@@ -72,6 +72,7 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
+    #[inline(never)]
     fn root(&mut self, root: Root) -> Result<Value> {
         if let Some(value) = self.read.get(&root) {
             return value.clone();
@@ -101,12 +102,16 @@ impl<'a> Machine<'a> {
 
     pub(super) fn value(&mut self, node: &Node) -> Result<Value> {
         self.step(1)?;
+        if let Kind::Literal(value) = &node.kind {
+            return Ok(value.clone());
+        }
         // A chain such as `1 + 1 + ..` recurses once per operator, and unoptimised frames are large.
         stacker::maybe_grow(512 << 10, 4 << 20, || self.evaluate(node))
     }
 
     /// Evaluates a count or quantifier once per group. Where the result is unknown this returns `None` and leaves the
     /// work to a scan, because the reason depends on the order of the list.
+    #[inline(never)]
     fn aggregate(&mut self, node: &Node) -> Option<Value> {
         let (list, (aggregate, groups)) = (operand(node)?, self.index?.at(node).next()?);
         let candidates = match aggregate.probe.as_ref().map(|probe| self.value(probe)) {
@@ -155,6 +160,7 @@ impl<'a> Machine<'a> {
     }
 
     /// Finds `services["web"]` or `nodes["w1"]` without building the whole list.
+    #[inline(never)]
     fn named(&self, node: &Node) -> Option<Value> {
         let Kind::Index(list, name) = &node.kind else { return None };
         let (Kind::Root(list), Kind::Literal(Value::Text(name))) = (&list.kind, &name.kind) else { return None };
@@ -163,6 +169,7 @@ impl<'a> Machine<'a> {
 
     fn evaluate(&mut self, node: &Node) -> Result<Value> {
         if self.index.is_some()
+            && matches!(node.kind, Kind::Call(..) | Kind::Macro { .. } | Kind::Index(..))
             && let Some(value) = self.aggregate(node).or_else(|| self.named(node))
         {
             return Ok(value);
@@ -175,6 +182,10 @@ impl<'a> Machine<'a> {
                 if let Kind::Call(Function::Requests, args) = &of.kind {
                     let step = args.first().map(|step| self.value(step)).transpose()?;
                     return traffic::field(self.requests(step.as_ref())?, field);
+                }
+                if let Kind::Local(place) = of.kind {
+                    self.step(1)?;
+                    return field_of(self.locals.get(place).ok_or("unbound variable")?, field);
                 }
                 let of = self.value(of)?;
                 field_of(&of, field)
@@ -296,6 +307,7 @@ impl<'a> Machine<'a> {
         }
     }
 
+    #[inline(never)]
     fn comprehension(&mut self, which: Macro, over: &Node, filter: Option<&Node>, body: &Node) -> Result<Value> {
         let over = self.value(over)?;
         let mut taken = Vec::new();
@@ -358,6 +370,7 @@ impl<'a> Machine<'a> {
         self.value(body).map(One::Value)
     }
 
+    #[inline(never)]
     fn call(&mut self, node: &Node, function: Function, args: &[Value]) -> Result<Value> {
         let text = |place: usize| match args.get(place) {
             Some(Value::Text(text)) => Ok(text),

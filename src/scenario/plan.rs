@@ -102,7 +102,7 @@ impl Plan {
 
     pub(super) fn schedule_in(&self, centre: &DataCentre, faults: &[Injection]) -> Vec<Step> {
         let mut steps = self.steps.clone();
-        for (number, step) in steps.iter_mut().enumerate() {
+        for (number, step) in steps.iter_mut().enumerate().filter(|(_, step)| step.jitter != Duration::ZERO) {
             let delay = centre.seed.stream("step", &number).between(Duration::ZERO, step.jitter);
             step.at += Duration::from_millis(delay.as_millis());
             step.jitter = Duration::ZERO;

@@ -201,8 +201,7 @@ pub(super) fn execute(plan: &Plan, options: &Options, observer: &mut dyn FnMut(&
         centre.catalogue.add_contents(name, contents.clone());
     }
     let Seed(seed) = centre.seed;
-    let mut session = Session::new(&centre);
-    session.keep_trace(options.trace);
+    let mut session = Session::with_trace(&centre, options.trace);
     for (path, content) in &plan.files {
         session.put_file(path, content.as_bytes());
     }

@@ -84,6 +84,7 @@ impl Session {
         self.clients.remove(&client);
     }
 
+    #[inline(never)]
     fn advance(&mut self, id: TerminalId) -> Progress {
         let terminal = &mut self.terminals[id.0];
         let Some(input) = terminal.inputs.front_mut() else { return Progress::Waits };
@@ -146,7 +147,7 @@ impl Session {
             Effect::Done(status) => {
                 let env = terminal.shell.environment();
                 (terminal.status, terminal.host, terminal.dir) = (status, HostId(env.machine), env.dir.clone());
-                (terminal.variables, terminal.exported) = (env.variables(), env.exported().into_keys().collect());
+                (terminal.variables, terminal.exported) = (env.variables(), env.exported_names());
                 terminal.inputs.pop_front();
                 if terminal.shell.has_exited() {
                     terminal.exited = true;

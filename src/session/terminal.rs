@@ -2,6 +2,8 @@
 
 use super::interpreter::login;
 use super::output::Output;
+use super::shell::ShellError;
+use crate::collections::Memo;
 use crate::docker::{Asked, Client};
 use crate::engine::{EventId, Time};
 use crate::i18n::{Text, t};
@@ -227,7 +229,12 @@ impl Terminal {
     pub(super) fn start(&mut self, source: &str, lines: Arc<[(usize, EventId)]>) {
         self.failed = None;
         self.untrusted = std::mem::take(&mut self.next_untrusted) || (self.untrusted && !self.is_idle());
-        let list = crate::shell::parse(source, super::shell::LAB).unwrap_or_else(|error| {
+        thread_local! {
+            // Every run of a sweep types the same lines.
+            static PARSED: Memo<String, Result<Arc<List>, ShellError>> = const { Memo::new() };
+        }
+        let parsed = PARSED.with(|memo| memo.parsed(source, || crate::shell::parse(source, super::shell::LAB)));
+        let list = parsed.unwrap_or_else(|error| {
             self.announce(error.render(source).trim_end().into());
             Arc::default()
         });

@@ -3,7 +3,7 @@
 use super::expand::Error;
 use super::limits::VARIABLE_BYTES;
 use super::syntax::Command;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub(super) const DEFAULT_IFS: &str = " \t\n";
@@ -105,9 +105,18 @@ impl Environment {
         self.values(false)
     }
 
+    /// The keys of [`Self::exported`].
+    pub(crate) fn exported_names(&self) -> BTreeSet<String> {
+        let exported = self.variables.iter().filter(|(_, variable)| variable.exported && variable.value.is_some());
+        exported.map(|(name, _)| name.clone()).collect()
+    }
+
     fn values(&self, all: bool) -> BTreeMap<String, String> {
-        let chosen = self.variables.iter().filter(|(_, variable)| all || variable.exported);
-        chosen.filter_map(|(name, variable)| Some((name.clone(), variable.value.as_deref()?.to_owned()))).collect()
+        let mut values = BTreeMap::new();
+        for (name, variable) in self.variables.iter().filter(|(_, variable)| all || variable.exported) {
+            values.extend(variable.value.as_deref().map(|value| (name.clone(), value.to_owned())));
+        }
+        values
     }
 
     /// Changes the working directory and `$PWD`.

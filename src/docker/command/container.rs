@@ -2,7 +2,7 @@
 
 use super::{network, run, service_logs};
 use crate::collections::Sort;
-use crate::docker::rows::{self, Listing, row};
+use crate::docker::rows::{self, Listing, Row, row};
 use crate::docker::script::{Context, Finish, Refusal, Stop};
 use crate::docker::template::Template;
 use crate::docker::{format, tabwriter};
@@ -72,7 +72,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
         }
         // Docker tries the template on no container at all first, to see whether it needs sizes.
         let template = Template::parse(format).map_err(|error| format!("failed to parse template: {error}"))?;
-        let fields = row(LISTING.headers.iter().map(|(field, _)| (*field, "".into())));
+        let fields = row(LISTING.headers.iter().map(|(field, _)| (*field, "".into()))).to_json();
         template.execute(&fields, LISTING.kind).map_err(|error| format!("failed to execute template: {error}"))?;
         sizes |= format.contains(".Size") && !flags.is_set("quiet") && !flags.changed("size");
     }
@@ -86,7 +86,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-fn line(context: &Context, container: &ContainerSummary, whole: bool, sizes: bool) -> serde_json::Value {
+fn line(context: &Context, container: &ContainerSummary, whole: bool, sizes: bool) -> Row {
     let size = match sizes {
         true => {
             let (written, whole) = (container.size_rw, container.size_root_fs);

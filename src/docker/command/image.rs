@@ -3,7 +3,7 @@
 use crate::collections::Sort;
 use crate::docker::format;
 use crate::docker::invocation::unmodelled;
-use crate::docker::rows::{self, Listing, row};
+use crate::docker::rows::{self, Listing, Row, row};
 use crate::docker::script::{Context, Finish, Refusal, Stop};
 use crate::swarm::api::{ImageSummary, Reference, Request, Response};
 
@@ -151,7 +151,7 @@ fn table(images: &[&ImageSummary], tree: bool, terminal: Option<u16>) -> String 
     text
 }
 
-fn line(context: &Context, image: &ImageSummary, whole: bool, digests: bool) -> serde_json::Value {
+fn line(context: &Context, image: &ImageSummary, whole: bool, digests: bool) -> Row {
     let reference = format::reference(&image.reference);
     let tag = reference.and_then(|reference| reference.tag).unwrap_or_else(|| "<none>".into());
     let digests = digests || context.flags.text("format").is_some_and(|format| format.contains("{{.Digest}}"));

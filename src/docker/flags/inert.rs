@@ -54,7 +54,7 @@ fn inert_parts<'a>(command: &str, flag: &str, value: &'a str) -> Vec<&'a str> {
 pub fn assumptions(command: &str, flags: &Parsed) -> Vec<Text> {
     let mut settings = Vec::new();
     for flag in flags.given().collect::<SortedSet<_>>() {
-        if FLAGS.split(' ').any(|inert| inert == flag) {
+        if FLAGS.contains(flag) && FLAGS.split(' ').any(|inert| inert == flag) {
             settings.push(format!("--{flag}"));
         }
         let parts = flags.all(flag).flat_map(|value| inert_parts(command, flag, value));

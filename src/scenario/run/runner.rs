@@ -161,6 +161,7 @@ impl Runner {
         }
     }
 
+    #[inline(never)]
     fn begin(&mut self, session: &mut Session, step: usize) {
         let wanted = &self.steps[step];
         let terminal = match self.terminals[step] {
@@ -181,6 +182,7 @@ impl Runner {
     }
 
     /// Judges every expectation that may have changed. The last verdict of an instant counts.
+    #[inline(never)]
     fn judge(&mut self, session: &Session) {
         let view = Observed(session.world());
         let now = session.world().now();
@@ -200,14 +202,23 @@ impl Runner {
     }
 
     /// Updates expectations and measures. No expectation's window opens before `moment`.
+    #[inline]
     fn look(&mut self, session: &Session, moment: Time) {
         let world = session.world();
-        let (view, now) = (Observed(world), world.now());
+        let now = world.now();
         let Changes { belief, raft, hosts, containers, network } = world.env.changes;
         let revision = belief + raft + hosts + containers + network + world.requests().total;
         if std::mem::replace(&mut self.revision, revision) != revision || self.timed || now >= moment {
             self.judge(session);
         }
+        if !self.samplers.is_empty() || !self.gauges.is_empty() {
+            self.measure(session);
+        }
+    }
+
+    #[inline(never)]
+    fn measure(&mut self, session: &Session) {
+        let (view, now) = (Observed(session.world()), session.world().now());
         for sampler in &mut self.samplers {
             sampler.observe(&view);
         }
@@ -223,6 +234,7 @@ impl Runner {
     }
 
     /// Keeps what expectations look like whose last moment this is.
+    #[inline(never)]
     fn close(&mut self, session: &Session) {
         let now = session.world().now();
         for ((judge, watcher), closing) in self.judges.iter().zip(&self.watchers).zip(&mut self.closing) {
@@ -245,6 +257,7 @@ impl Runner {
     }
 
     /// Takes what was printed, and sees which lines have ended.
+    #[inline(never)]
     fn collect(&mut self, session: &mut Session) {
         // Real files come into a run by the scenario's own table alone.
         if session.asks_owner() {

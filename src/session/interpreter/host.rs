@@ -37,10 +37,16 @@ fn is_system_file(path: &str) -> bool {
 
 /// The environment of a login shell.
 pub(in crate::session) fn login(host: HostId) -> Environment {
-    let home = HOME.trim_end_matches('/');
-    let variables =
-        [("HOME", home), ("LOGNAME", USER), ("PATH", shell::DEFAULT_PATH), ("SHELL", "/bin/bash"), ("USER", USER)];
-    let mut env = Environment::new(home, variables.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    thread_local! {
+        // Copies share the variables until one is set.
+        static LOGIN: Environment = {
+            let home = HOME.trim_end_matches('/');
+            let variables =
+                [("HOME", home), ("LOGNAME", USER), ("PATH", shell::DEFAULT_PATH), ("SHELL", "/bin/bash"), ("USER", USER)];
+            Environment::new(home, variables.map(|(name, value)| (name.to_owned(), value.to_owned())))
+        };
+    }
+    let mut env = LOGIN.with(Environment::clone);
     env.machine = host.0;
     env
 }

@@ -21,7 +21,7 @@ const MAX_WORDS: usize = 2_000;
 
 impl Session {
     pub(super) fn start_docker(&mut self, id: TerminalId, exec: Exec) {
-        let Exec { argv, env, stdin, text, .. } = exec;
+        let Exec { mut argv, env, stdin, text, .. } = exec;
         let terminal = &mut self.terminals[id.0];
         let (host, count) = (terminal.host, argv.len());
         if self.world.host(host).daemon == DaemonState::Off {
@@ -36,7 +36,7 @@ impl Session {
         let client = self.new_client(id);
         self.terminals[id.0].process = Some(Process::Starting {
             client,
-            args: argv[1..].to_vec(),
+            args: argv.split_off(1),
             piped: stdin.is_some(),
             stdin: stdin.unwrap_or_default().into(),
             environment: env.into(),

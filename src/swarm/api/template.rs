@@ -47,10 +47,40 @@ impl Template {
         (run.out, result)
     }
 
+    /// Appends the output for a row of a list if the template only prints its texts and tests its flags, as the default
+    /// tables do. Otherwise it appends nothing and returns false, and [`Self::execute`] is needed.
+    pub(crate) fn substitute(&self, row: &[(&str, Value)], out: &mut String) -> bool {
+        let start = out.len();
+        let done = substitute(&self.nodes, row, out, start + MAX_BYTES).is_some();
+        out.truncate(if done { out.len() } else { start });
+        done
+    }
+
     /// As `inspect` does it: with the object, and if that fails with its bare JSON, whose error is the one that is told.
     pub fn inspect(&self, value: &Value, kind: &'static str) -> Result<String, String> {
         self.execute(value, kind).or_else(|_| self.execute(value, typed::RAW))
     }
+}
+
+fn substitute(nodes: &[Node], row: &[(&str, Value)], out: &mut String, limit: usize) -> Option<()> {
+    let field = |pipeline: &Pipeline| {
+        let ([], [command]) = (&pipeline.variables[..], &pipeline.commands[..]) else { return None };
+        let [Term::Field(names, _)] = &command.terms[..] else { return None };
+        let [name] = &names[..] else { return None };
+        row.iter().rfind(|(key, _)| key == name).map(|(_, value)| value)
+    };
+    for node in nodes {
+        match node {
+            Node::Text(text) => out.push_str(text),
+            Node::Action(pipeline) => out.push_str(field(pipeline)?.as_str()?),
+            Node::If { pipeline, then, otherwise } => {
+                substitute(if field(pipeline)?.as_bool()? { then } else { otherwise }, row, out, limit)?
+            }
+            Node::With { .. } | Node::Range { .. } => return None,
+        }
+        (out.len() <= limit).then_some(())?;
+    }
+    Some(())
 }
 
 /// The error for a feature of Go templates that is not implemented.
@@ -252,6 +282,26 @@ mod tests {
     fn run(template: &str) -> Result<String, String> {
         let value = json!({"Name": "web", "N": 3, "On": true, "L": ["a", "b"], "M": {"k": "v"}, "S": {"T": {"U": 1}}});
         Template::parse(template)?.execute(&value, "*x.Context")
+    }
+
+    #[test]
+    fn substitution_agrees_with_execution_or_declines() {
+        let row = [("Name", json!("web")), ("N", json!(3)), ("On", json!(true)), ("Off", json!(false))];
+        let object = Value::Object(row.iter().map(|(key, value)| (key.to_string(), value.clone())).collect());
+        for (text, is_plain) in [
+            ("a {{.Name}} {{- .Name}}", true),
+            ("{{if .On}}*{{.Name}}{{else}}-{{end}}{{if .Off}}x{{end}}", true),
+            ("{{.Name}} {{.N}}", false),
+            ("{{.Name}} {{.Missing}}", false),
+            ("{{.Name | upper}}", false),
+            ("{{$x := .Name}}", false),
+            ("{{if .Name}}x{{end}}", false),
+        ] {
+            let (template, mut out) = (Template::parse(text).unwrap(), "> ".to_owned());
+            assert_eq!(template.substitute(&row, &mut out), is_plain, "{text}");
+            let expected = if is_plain { template.execute(&object, "*x.Context").unwrap() } else { String::new() };
+            assert_eq!(out, format!("> {expected}"));
+        }
     }
 
     #[test]

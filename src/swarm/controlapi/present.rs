@@ -1,9 +1,10 @@
 //! From what the store keeps to what the API shows.
 
 use super::{View, cluster, networks};
+use crate::collections::Memo;
 use crate::engine::Time;
 use crate::swarm::api::{self, time::rfc3339};
-use crate::swarm::ca::RootId;
+use crate::swarm::ca::{RootCa, RootId};
 use crate::swarm::object::{
     Cluster, Generic, Meta, Node, PortConfig, Service, ServiceSpec, Task, UpdateConfig, UpdateState,
 };
@@ -82,11 +83,17 @@ pub fn node(node: &Node, view: &View<'_>) -> api::Node {
 /// has).
 fn tls_info(cluster: Option<&Cluster>, issuer: Option<RootId>) -> api::TlsInfo {
     let Some(cluster) = cluster else { return api::TlsInfo::default() };
-    api::TlsInfo {
+    thread_local! {
+        // It is the same for almost every node of a list.
+        static KNOWN: Memo<(RootCa, RootId), api::TlsInfo> = const { Memo::new() };
+    }
+    let issuer = issuer.unwrap_or(cluster.signer().issuer);
+    let info = || api::TlsInfo {
         trust_root: cluster.root.pem(),
         cert_issuer_subject: RootId::subject(),
-        cert_issuer_public_key: issuer.unwrap_or(cluster.signer().issuer).public_key(),
-    }
+        cert_issuer_public_key: issuer.public_key(),
+    };
+    KNOWN.with(|memo| memo.get(&(cluster.root, issuer), info))
 }
 
 /// A service; `insert_defaults` shows what SwarmKit makes of what was left out.

@@ -12,6 +12,7 @@ use super::official;
 use crate::collections::SortedMap;
 use crate::engine::Duration;
 use crate::swarm::api::HealthConfig;
+use std::borrow::Cow;
 use std::sync::Arc;
 
 /// How containers of an image behave.
@@ -219,8 +220,8 @@ impl Catalogue {
     pub fn behaviour(&self, reference: &str) -> Arc<ImageBehaviour> {
         let name = familiar(without_digest(reference));
         let repository = repository(name);
-        let tagged = if repository.len() == name.len() { format!("{name}:latest") } else { name.to_owned() };
-        if let Some(exact) = self.images.get(&tagged) {
+        let tagged = if repository.len() == name.len() { Cow::Owned([name, ":latest"].concat()) } else { name.into() };
+        if let Some(exact) = self.images.get(&*tagged) {
             return exact.clone();
         }
         let tag = &tagged[repository.len() + 1..];
@@ -272,7 +273,7 @@ impl Catalogue {
     /// The entry for an image's tag, or else for its repository.
     pub(crate) fn described(&self, reference: &str) -> Option<&Arc<ImageBehaviour>> {
         let repository = repository(familiar(reference));
-        self.images.get(&format!("{repository}:{}", tag(reference))).or_else(|| self.images.get(repository))
+        self.images.get(&[repository, ":", tag(reference)].concat()).or_else(|| self.images.get(repository))
     }
 
     /// What is inside an image.
@@ -343,8 +344,8 @@ pub fn familiar(reference: &str) -> &str {
 
 /// The reference without the address of a registry of one's own: an image that is pushed there is the same image.
 pub fn without_registry(reference: &str) -> &str {
-    match reference.split_once('/') {
-        Some((domain, rest)) if is_domain(domain) => rest,
+    match reference.bytes().position(|byte| byte == b'/') {
+        Some(slash) if is_domain(&reference[..slash]) => &reference[slash + 1..],
         _ => reference,
     }
 }
@@ -355,14 +356,14 @@ fn is_domain(first: &str) -> bool {
 
 /// The reference without `@sha256:...`.
 pub fn without_digest(reference: &str) -> &str {
-    reference.split_once('@').map_or(reference, |(name, _)| name)
+    &reference[..reference.bytes().position(|byte| byte == b'@').unwrap_or(reference.len())]
 }
 
 /// The reference without digest and tag.
 pub fn repository(reference: &str) -> &str {
     let name = without_digest(reference);
-    match name.rfind(':') {
-        Some(colon) if !name[colon..].contains('/') => &name[..colon],
+    match name.bytes().rposition(|byte| matches!(byte, b':' | b'/')) {
+        Some(colon) if name.as_bytes()[colon] == b':' => &name[..colon],
         _ => name,
     }
 }
@@ -376,15 +377,12 @@ pub(crate) fn tag(reference: &str) -> &str {
 /// The reference as the registry knows it: `docker.io/library/nginx:1.25`.
 pub fn canonical(reference: &str) -> String {
     let name = without_digest(reference);
-    let first = name.split('/').next().unwrap_or_default();
-    let with_domain = if !name.contains('/') {
-        format!("docker.io/library/{name}")
-    } else if is_domain(first) {
-        name.to_owned()
-    } else {
-        format!("docker.io/{name}")
+    let domain = match name.bytes().position(|byte| byte == b'/') {
+        None => "docker.io/library/",
+        Some(slash) if is_domain(&name[..slash]) => "",
+        Some(_) => "docker.io/",
     };
-    if repository(&with_domain).len() == with_domain.len() { format!("{with_domain}:latest") } else { with_domain }
+    [domain, name, if repository(name).len() == name.len() { ":latest" } else { "" }].concat()
 }
 
 #[cfg(test)]

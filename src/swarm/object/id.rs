@@ -1,5 +1,6 @@
 //! Ids: the long ones that users see, and the small typed ones that index the store's tables.
 
+use std::cmp::Ordering;
 use std::fmt;
 
 /// The id of a swarm object: 25 lower-case base-36 characters. Drawn from the seed, never from an order of creation.
@@ -16,6 +17,12 @@ impl Id {
     /// The characters.
     pub fn text(self) -> String {
         String::from_utf8(self.digits().to_vec()).expect("ASCII digits")
+    }
+
+    /// Compares two ids as their texts would.
+    pub(crate) fn cmp_text(self, other: Self) -> Ordering {
+        // The first digit decides in 35 of 36 cases.
+        (self.0 % 36).cmp(&(other.0 % 36)).then_with(|| self.digits().cmp(&other.digits()))
     }
 
     /// The characters, without allocating.

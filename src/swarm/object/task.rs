@@ -79,8 +79,8 @@ impl ContainerId {
         // Two halves of different look: the second is a fixed mix of the first, which keeps an id two words long.
         let halves = [self.0, self.0.wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835) ^ (self.0 >> 64)];
         let mut digits = vec![0; 64];
-        for (pair, byte) in digits.chunks_exact_mut(2).zip(halves.map(u128::to_be_bytes).as_flattened()) {
-            pair.copy_from_slice(&[byte >> 4, byte & 15].map(|digit| b"0123456789abcdef"[usize::from(digit)]));
+        for (place, digit) in digits.iter_mut().enumerate() {
+            *digit = b"0123456789abcdef"[(halves[place / 32] >> (124 - place % 32 * 4)) as usize % 16];
         }
         String::from_utf8(digits).expect("ASCII digits")
     }

@@ -170,7 +170,7 @@ impl Mirror {
             let before = |key: &NodeKey| {
                 nodes.get(*key).is_some_and(|other| {
                     let names = natural(&other.node.description.hostname, &node.description.hostname);
-                    names.then_with(|| other.node.id.digits().cmp(&node.id.digits())) == Ordering::Less
+                    names.then_with(|| other.node.id.cmp_text(node.id)) == Ordering::Less
                 })
             };
             order.insert(order.partition_point(before), node.key);

@@ -49,13 +49,14 @@ impl<'a> Reader<'a> {
     }
 
     pub(super) fn need(&mut self, what: &str) -> Read<Arg> {
-        let missing = if self.next <= 1 {
-            self.error(self.head(), format!("`{}` needs {what}", self.verb))
-        } else {
-            let last = self.args.last().map_or(self.head(), |arg| arg.span);
-            self.error(Span::new(last.end, last.end), format!("expected {what}"))
-        };
-        self.take().ok_or(missing)
+        self.take().ok_or_else(|| {
+            if self.next <= 1 {
+                self.error(self.head(), format!("`{}` needs {what}", self.verb))
+            } else {
+                let last = self.args.last().map_or(self.head(), |arg| arg.span);
+                self.error(Span::new(last.end, last.end), format!("expected {what}"))
+            }
+        })
     }
 
     fn host(&mut self) -> Read<String> {

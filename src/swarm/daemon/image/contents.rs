@@ -2,15 +2,11 @@
 
 use super::built_in::{self, is_listed, text};
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
-use crate::collections::SortedMap;
+use crate::collections::Memo;
 use crate::engine::Time;
 use crate::swarm::daemon::official::{FOLDERS, ITSELF, PATH};
 use crate::swarm::daemon::tree::{Change, Tree, above};
-use std::cell::RefCell;
 use std::sync::{Arc, LazyLock};
-
-/// Maximum number of references whose contents are cached per thread.
-const CACHED: usize = 256;
 
 /// A tag may be this many major or minor versions ahead of the newest known one.
 const FUTURE_VERSIONS: u32 = 9;
@@ -75,15 +71,11 @@ impl Contents {
         static UNKNOWN: LazyLock<Arc<Contents>> = LazyLock::new(|| Arc::new(Contents::default().for_tag("")));
         thread_local! {
             // Lets thousands of containers share one copy.
-            static CACHE: RefCell<[SortedMap<String, Arc<Contents>>; 2]> = RefCell::default();
+            static CACHES: [Memo<String, Arc<Contents>>; 2] = const { [Memo::new(), Memo::new()] };
         }
         let name = familiar(without_registry(without_digest(reference)));
         let Some(entry) = built_in::repositories().get(repository(name)) else { return UNKNOWN.clone() };
-        CACHE.with_borrow_mut(|caches| {
-            let cache = &mut caches[usize::from(redefined)];
-            if let Some(contents) = cache.get(name) {
-                return contents.clone();
-            }
+        let resolve = || {
             let mut contents = entry.for_tag(tag(name));
             if redefined {
                 contents.protocol.clear();
@@ -92,11 +84,9 @@ impl Contents {
                 contents.port_directives.clear();
                 contents.programs.extend(built_in::list("optional").map(str::to_owned));
             }
-            if cache.len() == CACHED {
-                cache.clear();
-            }
-            cache.entry(name.to_owned()).or_insert(Arc::new(contents)).clone()
-        })
+            Arc::new(contents)
+        };
+        CACHES.with(|caches| caches[usize::from(redefined)].get(name, resolve))
     }
 
     /// Fills in what depends on the tag, and the fields that derive from others.

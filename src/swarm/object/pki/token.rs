@@ -17,14 +17,18 @@ pub fn token(root: &RootCa, secret: Id) -> String {
 fn base36(number: [u128; 2]) -> String {
     let mut words = [(number[0] >> 64) as u64, number[0] as u64, (number[1] >> 64) as u64, number[1] as u64];
     let mut digits = [b'0'; 50];
-    for digit in digits.iter_mut().rev() {
-        let mut rest = 0u128;
+    // Ten digits at a time: they fit 64 bits, whose division is many times quicker than that of 128.
+    for part in digits.rchunks_mut(10) {
+        let (mut rest, divisor) = (0u128, 36u128.pow(10));
         for word in &mut words {
             let value = rest << 64 | u128::from(*word);
-            *word = (value / 36) as u64;
-            rest = value % 36;
+            (*word, rest) = ((value / divisor) as u64, value % divisor);
         }
-        *digit = DIGITS[rest as usize];
+        let mut rest = rest as u64;
+        for digit in part.iter_mut().rev() {
+            *digit = DIGITS[(rest % 36) as usize];
+            rest /= 36;
+        }
     }
     digits.iter().map(|&digit| char::from(digit)).collect()
 }

@@ -1,0 +1,45 @@
+//! A bounded cache for pure functions.
+
+use super::SortedMap;
+use std::borrow::Borrow;
+use std::cell::RefCell;
+
+/// Results that one memo keeps, at most.
+const CAPACITY: usize = 256;
+/// Bytes of a text whose parse is kept, at most.
+pub(crate) const LONGEST_TEXT: usize = 1024;
+
+/// Recent results of a function that depends on nothing but its key, so a hit cannot change a run.
+///
+/// It is meant for a `thread_local!`: the runs of a sweep then share work without sharing a lock.
+pub(crate) struct Memo<K, V>(RefCell<SortedMap<K, V>>);
+
+impl<K: Ord, V: Clone> Memo<K, V> {
+    pub(crate) const fn new() -> Self {
+        Self(RefCell::new(SortedMap::new()))
+    }
+
+    pub(crate) fn get<Q>(&self, key: &Q, compute: impl FnOnce() -> V) -> V
+    where
+        Q: Ord + ToOwned<Owned = K> + ?Sized,
+        K: Borrow<Q>,
+    {
+        if let Some(known) = self.0.borrow().get(key) {
+            return known.clone();
+        }
+        let value = compute();
+        let mut known = self.0.borrow_mut();
+        if known.len() == CAPACITY {
+            known.clear();
+        }
+        known.insert(key.to_owned(), value.clone());
+        value
+    }
+}
+
+impl<V: Clone> Memo<String, V> {
+    /// For the result of parsing a user's text. Long texts are not kept, which bounds the memory.
+    pub(crate) fn parsed(&self, text: &str, parse: impl FnOnce() -> V) -> V {
+        if text.len() <= LONGEST_TEXT { self.get(text, parse) } else { parse() }
+    }
+}
