@@ -26,13 +26,13 @@ jobs:
     runs-on: ${{ matrix.os }}
     env:
       PACKAGE: swarmlab-${{ matrix.target }}
-      PROGRAM: target/${{ matrix.target }}/release/swarmlab${{ matrix.suffix }}
+      PROGRAM: target/${{ matrix.target }}/dist/swarmlab${{ matrix.suffix }}
     steps:
       - uses: actions/checkout@v5
       - name: Build
         run: |
           rustup toolchain install stable --profile minimal --no-self-update
-          cargo +stable build --locked --release --target ${{ matrix.target }}
+          cargo +stable build --locked --profile dist --target ${{ matrix.target }}
       - name: Check that this platform produces the pinned fingerprints
         run: |
           model=$(sed -n 's/^pub const MODEL: &str = "\(.*\)";/\1/p' src/session/recording.rs)
