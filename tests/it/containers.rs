@@ -7,7 +7,7 @@
 
 mod commands;
 
-use crate::common::compiled;
+use crate::common::{compiled, sample};
 use crate::lab::{Lab, Ran, cells};
 use std::collections::BTreeMap;
 use swarmlab::engine::{Duration, Time};
@@ -217,7 +217,7 @@ impl Replay {
 /// docker-29, topic 12: stop, pause, kill, rename, restart; what the swarm makes of each; `rmi` of a used image.
 #[test]
 fn hands_on_a_tasks_container_have_the_recorded_effects() {
-    for seed in 0..4 {
+    for seed in sample(0..4, 4) {
         Replay::new(seed, &["spare"]).run(include_str!("../recordings/docker-29-12-container-actions.txt"));
     }
 }
@@ -225,7 +225,7 @@ fn hands_on_a_tasks_container_have_the_recorded_effects() {
 /// docker-29, topic 12: a removed service's container is there for its grace period, unless it heeds SIGTERM.
 #[test]
 fn the_grace_period_is_as_long_as_recorded() {
-    for seed in 0..4 {
+    for seed in sample(0..4, 4) {
         Replay::new(seed, &["spare"]).run(include_str!("../recordings/docker-29-12-grace.txt"));
     }
 }
@@ -233,7 +233,7 @@ fn the_grace_period_is_as_long_as_recorded() {
 /// docker-29, topic 04: starting, unhealthy, killed, failed, replaced, and again.
 #[test]
 fn a_failing_health_check_goes_its_recorded_way() {
-    for seed in 0..4 {
+    for seed in sample(0..4, 4) {
         Replay::new(seed, &[]).run(include_str!("../recordings/docker-29-04-health.txt"));
     }
 }
@@ -241,7 +241,7 @@ fn a_failing_health_check_goes_its_recorded_way() {
 /// docker-29, topic 04: `sh -c "exit 3"` and `/no/such`.
 #[test]
 fn commands_that_fail_fail_with_the_recorded_words() {
-    for seed in 0..4 {
+    for seed in sample(0..4, 4) {
         Replay::new(seed, &[]).run(include_str!("../recordings/docker-29-04-commands.txt"));
     }
 }
@@ -249,7 +249,7 @@ fn commands_that_fail_fail_with_the_recorded_words() {
 /// Quirk 18 (control-plane.md §14); docker-29, topic 04: one slot goes down, its task prepares for good, nothing pauses.
 #[test]
 fn an_update_without_a_registry_hangs_as_recorded() {
-    for seed in 0..4 {
+    for seed in sample(0..4, 4) {
         Replay::new(seed, &[]).run(include_str!("../recordings/docker-29-04-missing-image.txt"));
     }
 }
@@ -257,7 +257,7 @@ fn an_update_without_a_registry_hangs_as_recorded() {
 /// docker-29, topic 14: flags of memory and health, what `inspect` makes of them, and what is refused where.
 #[test]
 fn limits_are_shown_and_refused_as_recorded() {
-    for seed in 0..4 {
+    for seed in sample(0..4, 4) {
         Replay::new(seed, &["spare"]).run(include_str!("../recordings/docker-29-14-limits.txt"));
     }
 }

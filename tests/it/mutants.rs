@@ -35,7 +35,7 @@ fn mutants() -> [(&'static str, Mutants); 5] {
 fn without_a_mutant_every_scenario_is_clean() {
     for file in SHIPPED {
         assert_eq!(with(Mutants::default(), file, None), Vec::<String>::new(), "{file}");
-        for seed in 1..=5 {
+        for seed in sample(1..=5, 5) {
             assert_eq!(with(Mutants::default(), file, Some(seed)), Vec::<String>::new(), "{file}, seed {seed}");
         }
     }
@@ -74,7 +74,7 @@ fn every_mutant_is_caught() {
 fn they_are_caught_with_other_seeds_too() {
     let mut free = Vec::new();
     for (name, mutant) in mutants() {
-        for seed in 1..=5 {
+        for seed in sample(1..=5, 5) {
             if SHIPPED.iter().all(|file| with(mutant, file, Some(seed)).is_empty()) {
                 free.push(format!("{name}, seed {seed}"));
             }

@@ -3,6 +3,7 @@
 //! The ground truth is sampled from the world each second, independently of the trace that `why` reads.
 
 use super::pattern::{fact, find};
+use crate::common::full_run;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use swarmlab::engine::Duration;
@@ -147,7 +148,7 @@ fn involves(fact: &Fact, host: &str) -> bool {
 /// Few cases, and the same in every run, unless the environment asks for more (`PROPTEST_CASES`) or for others
 /// (`PROPTEST_RNG_SEED`).
 fn config() -> ProptestConfig {
-    ProptestConfig { cases: 24, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
+    ProptestConfig { cases: if full_run() { 24 } else { 8 }, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
 }
 
 proptest! {
