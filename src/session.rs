@@ -113,13 +113,15 @@ pub struct Want {
 impl Session {
     /// A session on a new data centre.
     pub fn new(spec: &DataCentre) -> Self {
-        Self::with_trace(spec, true)
+        let mut session = Self::booting(spec, true);
+        session.start_up(u64::MAX);
+        session
     }
 
-    /// The same, with or without a trace from the first event on.
-    pub(crate) fn with_trace(spec: &DataCentre, trace: bool) -> Self {
+    /// A session whose world has yet to [boot](Self::start_up), with or without a trace.
+    pub(crate) fn booting(spec: &DataCentre, trace: bool) -> Self {
         Self {
-            world: World::with_trace(spec, trace),
+            world: World::booting(spec, trace),
             terminals: Vec::new(),
             busy: Vec::new(),
             clients: SortedMap::new(),
@@ -134,6 +136,11 @@ impl Session {
             pinned: rerun::Pinned::default(),
             announced: Vec::new(),
         }
+    }
+
+    /// See [`World::start_up`].
+    pub(crate) fn start_up(&mut self, pause: u64) -> bool {
+        self.world.start_up(pause)
     }
 
     /// The world, to be looked at.
@@ -346,7 +353,7 @@ impl Session {
     /// Lets events happen up to `until`. `each` looks on after every event and says whether to go on.
     pub fn run(&mut self, until: Time, mut each: impl FnMut(&mut Self) -> bool) -> Stop {
         loop {
-            if (self.world.violation().is_some() || self.world.limit_reached().is_some())
+            if self.world.is_broken()
                 && let Some(broken) = self.broken()
             {
                 return Stop::Broken(broken);

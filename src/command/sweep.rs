@@ -10,7 +10,7 @@ use journal::Journal;
 use swarmlab::report::Summary;
 use swarmlab::report::sweep::Asked;
 use swarmlab::scenario::Plan;
-use swarmlab::scenario::sweep::Trial;
+use swarmlab::scenario::sweep::{BatchRunner, Trial};
 
 /// Sweeps the scenarios in order. The worst outcome is the exit status.
 pub fn sweep(args: &SweepArgs) -> u8 {
@@ -73,20 +73,36 @@ fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Jou
     if resumed > 0 && !args.test.quiet {
         complain_line!("{}: resuming after {resumed} of {} seeds", plan.name, seeds.len());
     }
-    let work = |seed| {
-        let trial = catch_panic(|| Trial::run(plan, seed)).unwrap_or_else(|panic| Trial::panicked(plan, seed, panic));
-        folder_for(&trial).map_or(Ok(()), |folder| artifacts::write_seed(folder, plan, overrides, seed)).map(|()| trial)
+    let runner = BatchRunner::new(plan);
+    let alone =
+        |&seed: &u64| catch_panic(|| Trial::run(plan, seed)).unwrap_or_else(|panic| Trial::panicked(plan, seed, panic));
+    let save = |trial: Trial| match folder_for(&trial) {
+        Some(folder) => {
+            catch_panic(|| artifacts::write_seed(folder, plan, overrides, trial.seed)).flatten().map(|()| trial)
+        }
+        None => Ok(trial),
+    };
+    let work = |batch: &[u64]| {
+        // After a panic the seeds run again one by one, to find those that cause it.
+        let trials = catch_panic(|| runner.run(batch)).unwrap_or_else(|_| batch.iter().map(alone).collect());
+        trials.into_iter().map(save).collect()
     };
     let mut error = None;
-    workers.run(&plan.name, &seeds[resumed..], &work, &mut |_, result| match result.flatten() {
-        Ok(trial) => {
-            journal.append(summary.digest(), &trial);
-            add(&mut summary, trial)
-        }
-        Err(problem) => {
-            error = Some(problem);
-            Next::Stop
-        }
-    })?;
+    workers.run_batches(
+        &plan.name,
+        &seeds[resumed..],
+        &|| runner.batch_size(),
+        &work,
+        &mut |_, result| match result {
+            Ok(trial) => {
+                journal.append(summary.digest(), &trial);
+                add(&mut summary, trial)
+            }
+            Err(problem) => {
+                error = Some(problem);
+                Next::Stop
+            }
+        },
+    )?;
     error.map_or(Ok(summary), Err)
 }

@@ -87,7 +87,7 @@ impl Plan {
 
     /// Like [`Self::run`], and calls `observer` after every event and input, and at the end.
     pub fn run_observed(&self, options: &Options, observer: &mut dyn FnMut(&Session)) -> Outcome {
-        run::execute(self, options, observer)
+        run::Execution::new(self, options).finish(observer)
     }
 
     fn data_centre(&self, seed: u64) -> DataCentre {

@@ -2,16 +2,18 @@
 //!
 //! It tells nothing and prints nothing: what happened is in the world's trace, what came of it is in [`Run`].
 
+mod execution;
 mod runner;
 
+pub(super) use execution::Execution;
+
 use super::{HostRole, Judgement, Measured, Plan, Scenario, Step, Ties, chaos};
-use crate::engine::{QueueKind, Seed, Time};
+use crate::engine::{QueueKind, Time};
 use crate::net::LinkSpec;
 use crate::session::{Chunk, Session};
 use crate::swarm::api::Driver;
 use crate::swarm::object::{Availability, Role};
 use crate::swarm::world::{DataCentre, HostSpec};
-use runner::Runner;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -42,6 +44,13 @@ impl Default for Options {
             #[cfg(any(test, feature = "mutants"))]
             mutants: Default::default(),
         }
+    }
+}
+
+impl Options {
+    /// For one seed of a sweep. Nobody reads its trace, and the run is the same without one.
+    pub(super) fn of_sweep(seed: u64) -> Self {
+        Self { seed: Some(seed), trace: false, ..Self::default() }
     }
 }
 
@@ -193,39 +202,6 @@ pub fn typed(scenario: &Scenario, centre: &DataCentre) -> Vec<Step> {
 /// Runs a scenario to its end. For a [`Plan`], call [`Plan::run`]: this function sees only its [`Scenario`].
 pub fn run(scenario: &Scenario, options: &Options) -> Run {
     Plan::from(scenario.clone()).run(options).run
-}
-
-pub(super) fn execute(plan: &Plan, options: &Options, observer: &mut dyn FnMut(&Session)) -> Outcome {
-    let mut centre = data_centre(plan, options);
-    for (name, contents) in &plan.image_contents {
-        centre.catalogue.add_contents(name, contents.clone());
-    }
-    let Seed(seed) = centre.seed;
-    let mut session = Session::with_trace(&centre, options.trace);
-    for (path, content) in &plan.files {
-        session.put_file(path, content.as_bytes());
-    }
-    let faults = plan.faults_in(&centre);
-    let mut runner = Runner::new(plan, plan.schedule_in(&centre, &faults));
-    runner.set_up(&mut session, plan.setup.len());
-    let broken = runner.play(&mut session, Time::ZERO + plan.duration, observer);
-    let measured = runner.measured();
-    let mut judgements = runner.judged(&session);
-    let mut observations = Observations {
-        assumptions: [plan.cluster.assumptions(), session.world().assumptions()].concat(),
-        values: runner.values(&session),
-        reached: judgements.drain(plan.expectations.len()..).map(|judgement| judgement == Judgement::Held).collect(),
-        faults: plan.chaos.iter().flat_map(|chaos| &chaos.faults).map(|kind| (kind.to_string(), 0)).collect(),
-    };
-    for (step, (_, kind)) in (plan.steps.len()..).zip(chaos::commands(&faults)) {
-        if let Some(count) = kind.and_then(|kind| observations.faults.get_mut(kind)) {
-            *count += u64::from(runner.succeeded(&session, step));
-        }
-    }
-    let outputs = plan.outputs.iter().map(|check| runner.check(&session, check)).collect();
-    let run =
-        Run { seed, session, printed: runner.printed, quiet: runner.quiet, judgements, measured, outputs, broken };
-    Outcome { run, faults, observations }
 }
 
 #[cfg(test)]

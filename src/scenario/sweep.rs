@@ -2,8 +2,10 @@
 //!
 //! This module starts no threads. Results may be added in any order.
 
+mod batch;
 mod trial;
 
+pub use batch::BatchRunner;
 pub use trial::Trial;
 pub(crate) use trial::{Finding, check_names};
 
@@ -171,8 +173,7 @@ pub struct SeedResult {
 impl SeedResult {
     /// Runs one seed.
     pub fn of(scenario: &Scenario, seed: u64) -> Self {
-        // Nobody reads the trace, and the run is the same without it.
-        Self::told(scenario, &run(scenario, &Options { seed: Some(seed), trace: false, ..Options::default() }))
+        Self::told(scenario, &run(scenario, &Options::of_sweep(seed)))
     }
 
     /// What is kept of a run.

@@ -306,6 +306,12 @@ impl World {
         self.env.kernel.limit_reached()
     }
 
+    /// Whether an invariant is broken or a limit is reached.
+    #[inline]
+    pub(crate) fn is_broken(&self) -> bool {
+        self.violation().is_some() || self.limit_reached().is_some()
+    }
+
     /// Handles the next event; false when there is none.
     pub fn step(&mut self) -> bool {
         let Some(happening) = self.env.kernel.pop() else { return false };
@@ -349,7 +355,7 @@ impl World {
     pub fn run_until(&mut self, time: Time) -> bool {
         while self.next_time().is_some_and(|next| next <= time) {
             self.step();
-            if !self.env.told.is_empty() || self.violation().is_some() || self.limit_reached().is_some() {
+            if !self.env.told.is_empty() || self.is_broken() {
                 return false;
             }
         }

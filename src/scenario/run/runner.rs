@@ -32,6 +32,8 @@ pub(super) struct Runner {
     closing: Vec<Option<String>>,
     gauges: Vec<Measuring>,
     samplers: Vec<Sampler>,
+    /// Whether a sampler or a gauge reads the world. The other gauges follow steps and expectations.
+    measures_each_event: bool,
     /// By step; none before it has begun.
     terminals: Vec<Option<TerminalId>>,
     /// Steps whose lines have not ended.
@@ -42,6 +44,14 @@ pub(super) struct Runner {
     checked: SortedMap<usize, Transcript>,
     pub(super) printed: Vec<Printed>,
     pub(super) quiet: Vec<(Time, Arc<str>)>,
+}
+
+/// Why [`Runner::play`] has returned.
+pub(super) enum Played {
+    Paused,
+    Ended,
+    /// An invariant is broken or a limit is reached.
+    Broken(String),
 }
 
 /// A measure with what it looks at.
@@ -93,6 +103,8 @@ impl Runner {
                 .chain(periods)
                 .collect(),
             closing: vec![None; judges.len()],
+            measures_each_event: !samplers.is_empty()
+                || gauges.iter().any(|measuring| measuring.begin.is_some() || measuring.end.is_some()),
             added: false,
             revision: 0,
             timed: expectations.clone().any(|e| e.condition.roots().contains(&Root::Time)),
@@ -118,27 +130,33 @@ impl Runner {
         }
     }
 
-    /// Plays to the end, or until something is broken: what.
+    /// Plays until `end`, or until the world has handled `pause` events in all. Another call continues from there.
     pub(super) fn play(
         &mut self,
         session: &mut Session,
         end: Time,
+        pause: u64,
         observer: &mut dyn FnMut(&Session),
-    ) -> Option<String> {
+    ) -> Played {
         loop {
             let due = self.agenda.first().map_or(end, |(at, _)| *at);
             let moment = due.min(self.moments.first().copied().unwrap_or(end)).min(end);
             self.added = false;
+            let mut paused = false;
             let stop = session.run(moment, |session| {
                 self.look(session, moment);
                 if self.active.iter().any(|active| session.has_news(active.terminal)) || session.asks_owner() {
                     self.collect(session);
                 }
                 observer(session);
-                !self.added
+                paused = session.moment().event >= pause;
+                !self.added && !paused
             });
             if let Stop::Broken(text) = stop {
-                return Some(text);
+                return Played::Broken(text);
+            }
+            if paused {
+                return Played::Paused;
             }
             if self.added {
                 // Something may be due before that moment now.
@@ -156,7 +174,7 @@ impl Runner {
             self.collect(session);
             observer(session);
             if moment >= end {
-                return None;
+                return Played::Ended;
             }
         }
     }
@@ -211,7 +229,7 @@ impl Runner {
         if std::mem::replace(&mut self.revision, revision) != revision || self.timed || now >= moment {
             self.judge(session);
         }
-        if !self.samplers.is_empty() || !self.gauges.is_empty() {
+        if self.measures_each_event {
             self.measure(session);
         }
     }

@@ -53,7 +53,7 @@ pub struct Trial {
 impl Trial {
     /// Runs one seed without keeping its trace.
     pub fn run(plan: &Plan, seed: u64) -> Self {
-        Self::of(plan, &plan.run(&Options { seed: Some(seed), trace: false, ..Options::default() }))
+        Self::of(plan, &plan.run(&Options::of_sweep(seed)))
     }
 
     /// Summarises a finished run.
