@@ -88,7 +88,7 @@ pub struct Net {
     addresses: Addresses,
     links: Links,
     faults: Faults,
-    /// By the sending host.
+    /// By the higher-numbered of their two hosts.
     wires: Vec<Arc<Wires>>,
     connections: Arc<Connections>,
 }
@@ -315,7 +315,9 @@ impl Net {
     #[inline]
     fn wire(&mut self, a: HostId, b: HostId) -> &mut Wire {
         let seed = self.seed;
-        Arc::make_mut(&mut self.wires[a.index()]).to(b, || seed.key("link", &(a, b)))
+        // Managers come first, so this keeps their lists short and an answer close to its request.
+        let (owner, peer) = (a.max(b), a.min(b));
+        Arc::make_mut(&mut self.wires[owner.index()]).get(peer, a == owner, || seed.key("link", &(a, b)))
     }
 
     /// Notes a connection from a process of `client` to one of `server`, each named by its boot. It takes the place of

@@ -35,6 +35,10 @@ fn try_run(args: &RunArgs) -> Option<u8> {
         }
         json.extend(destinations.json.is_some().then(|| report.to_json().trim_end().to_owned()));
         summaries.push(report.summary);
+        if summaries.len() == plans.len() {
+            // The process is about to exit, which frees a large world much faster than dropping it.
+            std::mem::forget(outcome);
+        }
     }
     destinations.print_totals(&args.test.files, &summaries);
     destinations.finish(&summaries, &plans, &|| json_document(&json))

@@ -20,7 +20,7 @@ const DIGIT_BITS: u32 = 6;
 const SLOTS: usize = 1 << DIGIT_BITS;
 const LEVELS: usize = 64_usize.div_ceil(DIGIT_BITS as usize);
 /// Entries in the sorted list, at most.
-const NEAR: usize = 128;
+const NEAR: usize = 64;
 /// The end of a list.
 const NONE: u32 = u32::MAX;
 
@@ -49,17 +49,31 @@ pub struct Wheel {
     slots: Slots,
 }
 
+impl Wheel {
+    /// Moves the full list into the slots, followed by `entry`.
+    #[cold]
+    fn spill(&mut self, entry: Entry) {
+        self.near.drain(..).rev().chain([entry]).for_each(|entry| self.slots.push(entry));
+    }
+}
+
 impl EventQueue for Wheel {
     #[inline]
     fn push(&mut self, entry: Entry) {
         if self.slots.peek().is_some_and(|first| first <= entry.at) {
             self.slots.push(entry);
         } else if self.near.len() == NEAR {
-            self.near.drain(..).rev().chain([entry]).for_each(|entry| self.slots.push(entry));
-        } else if self.near.last().is_none_or(|first| entry.at < first.at) {
-            self.near.push(entry);
+            self.spill(entry);
         } else {
-            self.near.insert(self.near.partition_point(|other| entry.at < other.at), entry);
+            // Most entries are due soon, so a scan from the end beats a binary search.
+            self.near.push(entry);
+            let near = self.near.as_mut_slice();
+            let mut place = near.len() - 1;
+            while place > 0 && near[place - 1].at <= entry.at {
+                near[place] = near[place - 1];
+                place -= 1;
+            }
+            near[place] = entry;
         }
     }
 

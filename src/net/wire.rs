@@ -88,30 +88,32 @@ impl Links {
     }
 }
 
-/// The wires that leave one host: those that have carried something, by the receiver.
+/// The links between one host and those with lower numbers, in each direction that has carried something.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Wires {
-    /// Sorted, and apart from the wires: a search for one in a hundred touches two or three cache lines.
-    peers: Vec<HostId>,
+    /// Twice the number of the peer, plus one for the direction towards it. Sorted, and kept apart from `wires` so that
+    /// a search touches few cache lines.
+    routes: Vec<u32>,
     wires: Vec<Wire>,
 }
 
 impl Wires {
     #[inline]
-    pub(super) fn to(&mut self, peer: HostId, key: impl FnOnce() -> Key) -> &mut Wire {
-        let at = match self.peers.binary_search(&peer) {
-            Ok(at) => at,
-            Err(at) => {
-                self.peers.insert(at, peer);
-                self.wires.insert(at, Wire { segments: 0, datagrams: 0, last: Time::MIN, key: key() });
-                at
-            }
-        };
+    pub(super) fn get(&mut self, peer: HostId, outgoing: bool, key: impl FnOnce() -> Key) -> &mut Wire {
+        let route = u32::from(peer.0) * 2 + u32::from(outgoing);
+        let at = self.routes.binary_search(&route).unwrap_or_else(|at| self.insert(at, route, key()));
         &mut self.wires[at]
     }
 
+    #[cold]
+    fn insert(&mut self, at: usize, route: u32, key: Key) -> usize {
+        self.routes.insert(at, route);
+        self.wires.insert(at, Wire { segments: 0, datagrams: 0, last: Time::MIN, key });
+        at
+    }
+
     pub(super) fn weight(&self) -> usize {
-        self.wires.len() * (size_of::<Wire>() + size_of::<HostId>())
+        self.wires.len() * (size_of::<Wire>() + size_of::<u32>())
     }
 }
 

@@ -57,11 +57,13 @@ pub struct Dispatcher {
     started_at: Time,
     flush_armed: bool,
     next_session: u64,
-    sessions: SortedMap<NodeKey, Session>,
+    /// Boxed, so that a search among a thousand nodes touches few cache lines.
+    sessions: SortedMap<NodeKey, Box<Session>>,
     /// Nodes are to be marked "unknown" first of all.
     mark_unknown: bool,
     node_updates: SortedMap<NodeKey, NodeUpdate>,
-    task_updates: SortedMap<TaskKey, Report>,
+    /// In order of arrival. The last report about a task counts.
+    task_updates: Vec<(TaskKey, Report)>,
     /// Registrations that wait for the batch with their node's update to be written.
     registering: Vec<NodeKey>,
     /// Those whose batch is being written.
@@ -141,7 +143,7 @@ impl Dispatcher {
             sessions: SortedMap::new(),
             mark_unknown: false,
             node_updates: SortedMap::new(),
-            task_updates: SortedMap::new(),
+            task_updates: Vec::new(),
             registering: Vec::new(),
             registered: Vec::new(),
             orphaned: Vec::new(),
@@ -168,20 +170,22 @@ impl Dispatcher {
     /// Arms the expiry of a node that has no session yet.
     fn expect(&mut self, node: &Node, now: Time, grace: i64, out: &mut Outbox) {
         let draw_key = self.seed.key("dispatcher.heartbeat", &(node.host.0, self.term));
-        let session = self.sessions.entry(node.key).or_insert_with(|| Session {
-            id: 0,
-            route: Route { host: node.host, via: None },
-            deadline: now,
-            draws: 0,
-            draw_key,
-            registrations: 0,
-            last_registration: Time::MIN,
-            pending: SortedMap::new(),
-            dependencies: Dependencies::default(),
-            gone: Vec::new(),
-            due: now,
-            armed: false,
-            sequence: 0,
+        let session = self.sessions.entry(node.key).or_insert_with(|| {
+            Box::new(Session {
+                id: 0,
+                route: Route { host: node.host, via: None },
+                deadline: now,
+                draws: 0,
+                draw_key,
+                registrations: 0,
+                last_registration: Time::MIN,
+                pending: SortedMap::new(),
+                dependencies: Dependencies::default(),
+                gone: Vec::new(),
+                due: now,
+                armed: false,
+                sequence: 0,
+            })
         });
         let period = session.draw_period(self.period);
         session.beat(node.key, now, period * grace, out);
@@ -222,16 +226,15 @@ impl Dispatcher {
                     return;
                 }
                 // A task that is gone is passed over; one of another node spoils the whole report.
-                let stored = |(task, report): &(TaskKey, Report)| {
-                    let stored = state.tasks.get(*task).filter(|stored| stored.id == report.id)?;
-                    Some((stored.clone(), report.clone()))
-                };
-                let known: Vec<_> = reports.iter().filter_map(stored).collect();
-                if known.iter().any(|(stored, _)| stored.node != Some(*node)) {
-                    self.refuse(route, *session, Refusal::OtherNodesTask);
-                    return;
+                let before = self.task_updates.len();
+                for (task, report) in reports {
+                    let Some(stored) = state.tasks.get(*task).filter(|stored| stored.id == report.id) else { continue };
+                    if stored.node != Some(*node) {
+                        self.task_updates.truncate(before);
+                        return self.refuse(route, *session, Refusal::OtherNodesTask);
+                    }
+                    self.task_updates.push((*task, report.clone()));
                 }
-                self.task_updates.extend(known.into_iter().map(|(stored, report)| (stored.key, report)));
                 self.arm_flush(now, out);
                 self.outgoing.push((route, ToAgent::ReportsDone { session: *session, number: *number }));
             }
@@ -432,7 +435,9 @@ impl Dispatcher {
             tx.put_node(node, Why::Heartbeats);
         }
         let now = tx.now();
-        for (key, report) in std::mem::take(&mut self.task_updates) {
+        let updates = std::mem::take(&mut self.task_updates);
+        let latest: SortedMap<TaskKey, &Report> = updates.iter().map(|(key, report)| (*key, report)).collect();
+        for (key, report) in latest {
             let Some(task) = tx.state().tasks.get(key).filter(|task| task.id == report.id) else { continue };
             // States only go forward; the same state with another content is accepted, an identical status is not news.
             if report.state < task.status.state || report.same_as(&task.status) {

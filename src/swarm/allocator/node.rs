@@ -149,28 +149,32 @@ impl Users {
         ingress: Option<NetworkKey>,
         networks: &mut Networks,
     ) -> (Option<Arc<[Attachment]>>, bool) {
-        let wanted: Vec<NetworkKey> = self.networks(node.key).chain(ingress).collect();
-        let (kept, given_back): (Vec<_>, Vec<_>) =
-            node.attachments.iter().cloned().partition(|attachment| wanted.contains(&attachment.network.key));
-        let mut places = kept;
-        let before = places.len();
-        self.wanting.remove(&node.key);
-        for key in wanted {
-            if places.iter().any(|attachment| attachment.network.key == key) {
+        // A node whose address pool is full comes here at each change of its tasks, so that case allocates nothing.
+        let wanted = || self.networks(node.key).chain(ingress);
+        let (mut added, mut lacks) = (Vec::new(), false);
+        for key in wanted() {
+            if node.attachments.iter().chain(&added).any(|attachment| attachment.network.key == key) {
                 continue;
             }
             match networks.attach(key) {
-                Ok(attachment) => places.push(attachment),
+                Ok(attachment) => added.push(attachment),
                 // The real code logs it; the tasks there wait for half a minute and are rejected.
-                Err(_) => {
-                    self.wanting.insert(node.key);
-                }
+                Err(_) => lacks = true,
             }
         }
-        for attachment in &given_back {
+        let is_wanted = |attachment: &&Attachment| wanted().any(|key| key == attachment.network.key);
+        let mut freed = false;
+        for attachment in node.attachments.iter().filter(|attachment| !is_wanted(attachment)) {
             networks.detach(attachment);
+            freed = true;
         }
-        let changed = places.len() != before || !given_back.is_empty();
-        (changed.then(|| places.into()), !given_back.is_empty())
+        let changed = freed || !added.is_empty();
+        let places = changed.then(|| node.attachments.iter().filter(is_wanted).cloned().chain(added).collect());
+        if lacks {
+            self.wanting.insert(node.key);
+        } else {
+            self.wanting.remove(&node.key);
+        }
+        (places, freed)
     }
 }

@@ -1,7 +1,7 @@
 //! A table of objects by small typed keys: cheap to clone, cheap to change in one place.
 //!
-//! Rows stand in chunks, chunks in blocks, both behind `Arc`. A clone copies one pointer a block; the first change after
-//! it copies one block's pointers and one chunk's rows, however large the table is. Where all rows are gone nothing is
+//! Rows stand in chunks, chunks in blocks, both behind `Arc`. A clone copies two pointers; the first change after
+//! it copies the list of blocks, one block's pointers and one chunk's rows. Where all rows are gone nothing is
 //! kept but an empty place in the block, or in the table.
 
 pub use crate::swarm::object::key::Key;
@@ -13,14 +13,49 @@ const FAN: usize = 16;
 
 type Chunk<T> = [Option<T>; FAN];
 type Block<T> = [Option<Arc<Chunk<T>>>; FAN];
+type BlockList<T> = Vec<Option<Arc<Block<T>>>>;
 
 /// Rows by key. Keys are given out in order and never used again.
 #[derive(Clone, Debug)]
 pub struct Table<K, T> {
-    blocks: Vec<Option<Arc<Block<T>>>>,
+    blocks: Blocks<T>,
     next: usize,
     len: usize,
     key: PhantomData<K>,
+}
+
+/// Most tables fit their first block, and then need no list.
+#[derive(Clone, Debug)]
+struct Blocks<T> {
+    first: Option<Arc<Block<T>>>,
+    rest: Option<Arc<BlockList<T>>>,
+}
+
+impl<T> Blocks<T> {
+    fn rest(&self) -> &[Option<Arc<Block<T>>>] {
+        self.rest.as_ref().map_or(&[], |rest| rest)
+    }
+
+    /// The place of a block, unless it is beyond the last one.
+    #[inline]
+    fn get(&self, block: usize) -> Option<&Option<Arc<Block<T>>>> {
+        if block == 0 { Some(&self.first) } else { self.rest.as_ref()?.get(block - 1) }
+    }
+
+    /// The place of a block, which is added if need be.
+    #[inline]
+    fn place(&mut self, block: usize) -> &mut Option<Arc<Block<T>>> {
+        if block == 0 { &mut self.first } else { self.later_place(block - 1) }
+    }
+
+    #[inline(never)]
+    fn later_place(&mut self, index: usize) -> &mut Option<Arc<Block<T>>> {
+        let rest = Arc::make_mut(self.rest.get_or_insert_default());
+        while rest.len() <= index {
+            rest.push(None);
+        }
+        &mut rest[index]
+    }
 }
 
 /// Where a row stands: its block, its chunk there, its place there.
@@ -30,7 +65,7 @@ fn place(index: usize) -> (usize, usize, usize) {
 
 impl<K: Key, T: Clone> Default for Table<K, T> {
     fn default() -> Self {
-        Self { blocks: Vec::new(), next: 0, len: 0, key: PhantomData }
+        Self { blocks: Blocks { first: None, rest: None }, next: 0, len: 0, key: PhantomData }
     }
 }
 
@@ -59,10 +94,7 @@ impl<K: Key, T: Clone> Table<K, T> {
     /// Puts a row; the key may be a new one, but only beyond all given out.
     pub fn put(&mut self, key: K, value: T) {
         let (block, chunk, row) = place(key.index());
-        if self.blocks.len() <= block {
-            self.blocks.resize(block + 1, None);
-        }
-        let chunks = Arc::make_mut(self.blocks[block].get_or_insert_with(|| Arc::new([const { None }; FAN])));
+        let chunks = Arc::make_mut(self.blocks.place(block).get_or_insert_with(|| Arc::new([const { None }; FAN])));
         let rows = Arc::make_mut(chunks[chunk].get_or_insert_with(|| Arc::new([const { None }; FAN])));
         if rows[row].replace(value).is_none() {
             self.len += 1;
@@ -74,7 +106,7 @@ impl<K: Key, T: Clone> Table<K, T> {
     pub fn update<R>(&mut self, key: K, change: impl FnOnce(&mut T) -> R) -> Option<R> {
         self.get(key)?;
         let (block, chunk, row) = place(key.index());
-        let chunks = Arc::make_mut(self.blocks[block].as_mut()?);
+        let chunks = Arc::make_mut(self.blocks.place(block).as_mut()?);
         Arc::make_mut(chunks[chunk].as_mut()?)[row].as_mut().map(change)
     }
 
@@ -82,14 +114,14 @@ impl<K: Key, T: Clone> Table<K, T> {
     pub fn remove(&mut self, key: K) -> Option<T> {
         self.get(key)?;
         let (block, chunk, row) = place(key.index());
-        let chunks = Arc::make_mut(self.blocks[block].as_mut()?);
+        let chunks = Arc::make_mut(self.blocks.place(block).as_mut()?);
         let rows = Arc::make_mut(chunks[chunk].as_mut()?);
         let value = rows[row].take();
         self.len -= 1;
         if rows.iter().all(Option::is_none) {
             chunks[chunk] = None;
             if chunks.iter().all(Option::is_none) {
-                self.blocks[block] = None;
+                *self.blocks.place(block) = None;
             }
         }
         value
@@ -109,7 +141,7 @@ impl<K: Key, T: Clone> Table<K, T> {
 
 /// The rows of a table. Nested `flat_map`s would be optimised anew in each of the hundreds of loops over a table.
 struct Rows<'a, T> {
-    blocks: &'a [Option<Arc<Block<T>>>],
+    blocks: &'a Blocks<T>,
     /// How many chunks have been entered or skipped.
     chunks: usize,
     /// The rest of the current chunk.
@@ -117,7 +149,7 @@ struct Rows<'a, T> {
 }
 
 impl<'a, T> Rows<'a, T> {
-    fn new(blocks: &'a [Option<Arc<Block<T>>>]) -> Self {
+    fn new(blocks: &'a Blocks<T>) -> Self {
         Self { blocks, chunks: 0, rest: [].iter() }
     }
 
@@ -151,13 +183,19 @@ impl<'a, T> Iterator for Rows<'a, T> {
 impl<K: Key, T> Table<K, Arc<T>> {
     /// Reports the keys of rows that were added, replaced or removed. Parts that the tables share are skipped.
     pub(crate) fn diff(&self, old: &Self, report: &mut dyn FnMut(K)) {
-        each_unshared(&self.blocks, &old.blocks, |block, new, old| {
+        let mut diff_block = |block: usize, new: Option<&Block<Arc<T>>>, old: Option<&Block<Arc<T>>>| {
             each_unshared(entries(new), entries(old), |chunk, new, old| {
                 each_unshared(entries(new), entries(old), |row, _, _| {
                     report(K::from_index((block * FAN + chunk) * FAN + row))
                 });
             });
-        });
+        };
+        each_unshared(
+            std::slice::from_ref(&self.blocks.first),
+            std::slice::from_ref(&old.blocks.first),
+            &mut diff_block,
+        );
+        each_unshared(self.blocks.rest(), old.blocks.rest(), |index, new, old| diff_block(index + 1, new, old));
     }
 }
 
@@ -192,10 +230,27 @@ mod tests {
             table.remove(TaskKey(key));
         }
         assert_eq!(table.iter().collect::<Vec<_>>(), [(TaskKey(999), &999)]);
-        assert_eq!(table.blocks.iter().flatten().flat_map(|block| block.iter().flatten()).count(), 1);
+        let blocks = table.blocks.rest().iter().chain([&table.blocks.first]);
+        assert_eq!(blocks.flatten().flat_map(|block| block.iter().flatten()).count(), 1);
         table.remove(TaskKey(999));
         table.put(table.next_key(), 7);
         assert_eq!((table.len(), table.get(TaskKey(1000))), (1, Some(&7)));
+    }
+
+    #[test]
+    fn a_diff_reports_the_changed_rows_of_every_block() {
+        let mut table: Table<TaskKey, Arc<u32>> = Table::default();
+        (0..600).for_each(|key| table.put(TaskKey(key), Arc::new(key)));
+        let before = table.clone();
+        table.put(TaskKey(255), Arc::new(0));
+        table.remove(TaskKey(256));
+        table.put(TaskKey(1100), Arc::new(0));
+        for (new, old) in [(&table, &before), (&before, &table)] {
+            let mut changed = Vec::new();
+            new.diff(old, &mut |key| changed.push(key.0));
+            assert_eq!(changed, [255, 256, 1100]);
+        }
+        assert_eq!((before.values().count(), before.get(TaskKey(256))), (600, Some(&Arc::new(256))));
     }
 
     #[test]

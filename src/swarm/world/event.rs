@@ -21,6 +21,8 @@ pub struct ClientId(pub u32);
 
 /// An event.
 #[derive(Clone, Debug)]
+// With a one-byte tag every move of an event is a misaligned copy, which stalls the loads that follow it.
+#[repr(u64)]
 pub enum Event {
     /// A Raft tick of a manager.
     Tick(HostId, Boot),
