@@ -58,6 +58,8 @@ pub struct Raft<D: Payload, T> {
     pub(super) messages: Vec<Message<D>>,
     /// Messages that attest what must be on the disk first, some of them to this member itself.
     pub(super) messages_after_append: Vec<Message<D>>,
+    /// Empty lists from earlier Readies, kept for their capacity.
+    pub(super) spare_lists: Vec<Vec<Message<D>>>,
     /// The hard state and the role last told to the owner.
     pub(super) told_hard_state: HardState,
     pub(super) told_soft_state: (Role, MemberId),
@@ -124,6 +126,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             members: Vec::new(),
             messages: Vec::new(),
             messages_after_append: Vec::new(),
+            spare_lists: Vec::new(),
             told_hard_state: hard_state,
             told_soft_state: (Role::Follower, NONE),
             campaign_wanted: false,

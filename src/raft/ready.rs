@@ -94,10 +94,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         };
         let (hard_state, soft_state) = (self.hard_state(), (self.role, self.leader));
         let told = self.told_hard_state;
-        // The buffer keeps its capacity.
-        let mut messages = Vec::new();
-        messages.append(&mut self.messages);
-        let mut own_answers = Vec::new();
+        let mut messages = std::mem::replace(&mut self.messages, self.spare_lists.pop().unwrap_or_default());
+        let mut own_answers = self.spare_lists.pop().unwrap_or_default();
         for message in self.messages_after_append.drain(..) {
             if message.to == self.config.id { own_answers.push(message) } else { messages.push(message) }
         }
@@ -128,12 +126,19 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         ready
     }
 
+    /// Takes back [`Ready::messages`] once they are sent, so that the next Ready need not allocate. Optional.
+    pub(crate) fn recycle(&mut self, mut messages: Vec<Message<D>>) {
+        messages.clear();
+        self.spare_lists.push(messages);
+    }
+
     /// The owner has done all that the last Ready asked for.
     pub fn advance(&mut self) {
         let done = self.outstanding.take().expect("advance follows a Ready");
-        for answer in done.own_answers {
-            self.step(answer);
+        for answer in &done.own_answers {
+            self.receive(answer);
         }
+        self.recycle(done.own_answers);
         if let Some((index, term)) = done.last_entry
             && self.log.matches(index, term)
         {

@@ -338,7 +338,9 @@ impl Manager {
                 self.start_ready(cx);
                 continue;
             };
-            messages.for_each(|message| links::send(message, &self.peers, &mut self.inbox, cx));
+            for message in messages {
+                links::send(message, &self.peers, &mut self.inbox, cx);
+            }
             self.end_pass(cx);
         }
         self.leader_grant(cx);
@@ -356,11 +358,12 @@ impl Manager {
         }
     }
 
-    fn finish(&mut self, ready: Ready<Arc<Proposal>>, cx: &mut Context<'_>) {
+    fn finish(&mut self, mut ready: Ready<Arc<Proposal>>, cx: &mut Context<'_>) {
         disk::write(&ready, cx);
-        for message in ready.messages {
+        for message in ready.messages.drain(..) {
             links::send(message, &self.peers, &mut self.inbox, cx);
         }
+        self.raft.recycle(ready.messages);
         if let Some(snapshot) = &ready.snapshot {
             self.restore(snapshot, cx);
         }

@@ -33,7 +33,9 @@ impl Manager {
                 }
             }
         }
-        if let EntryKind::Normal(proposal) = &entry.kind {
+        if let EntryKind::Normal(proposal) = &entry.kind
+            && !proposal.changes_only_tasks()
+        {
             cx.emit(Output::Applied(self.state.clone(), proposal.clone()));
         }
         let shared = cx.lineages[self.lineage.0 as usize].state_at(entry.index).cloned();

@@ -2,7 +2,7 @@
 //! lets in (raft-and-security.md §6.2, §6.6).
 
 use super::Manager;
-use super::context::{Audit, Context, Trace};
+use super::context::{Audit, Context, Registration, Trace};
 use crate::net::HostId;
 use crate::swarm::ca::RenewCall;
 use crate::swarm::ca::authorize::{NODES, authorize};
@@ -32,8 +32,8 @@ impl Manager {
         match authorize(Some(shown), NODES, cluster.id, &cluster.blacklist) {
             Ok(id) => {
                 let node = self.state.nodes.get(*node).map(|node| (node.id, node.host));
-                let (shown, cluster) = (Box::new(*shown), cluster.clone());
-                cx.audit(Audit::Registered { shown, id, node, from: route.host, cluster });
+                let registration = Registration { shown: *shown, id, node, from: route.host, cluster: cluster.clone() };
+                cx.audit(Audit::Registered(Box::new(registration)));
                 true
             }
             Err(denied) => {

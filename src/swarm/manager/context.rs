@@ -130,13 +130,7 @@ pub(crate) enum Audit {
     LeaseBroken(u32),
     /// Several membership changes are pending at once.
     PendingChanges(usize),
-    Registered {
-        shown: Box<Certificate>,
-        id: Id,
-        node: Option<(Id, HostId)>,
-        from: HostId,
-        cluster: Arc<Cluster>,
-    },
+    Registered(Box<Registration>),
     Signed {
         certificate: Box<Certificate>,
         role: Option<Role>,
@@ -147,6 +141,18 @@ pub(crate) enum Audit {
         role: Role,
         cluster: Arc<Cluster>,
     },
+}
+
+/// An agent that was admitted. It is boxed to keep every [`Output`] small.
+#[derive(Clone, Debug)]
+pub(crate) struct Registration {
+    pub(crate) shown: Certificate,
+    /// The node that the certificate names.
+    pub(crate) id: Id,
+    /// The node that the agent claims to be, and its host.
+    pub(crate) node: Option<(Id, HostId)>,
+    pub(crate) from: HostId,
+    pub(crate) cluster: Arc<Cluster>,
 }
 
 impl Context<'_> {
@@ -164,6 +170,7 @@ impl Context<'_> {
         self.outputs.push_back(output);
     }
 
+    #[inline]
     pub(super) fn send(&mut self, to: HostId, body: Body) {
         let packet = self.packets.allocate(Packet { from: self.host, from_boot: self.boot, to, to_boot: None, body });
         self.emit(Output::Send(packet));

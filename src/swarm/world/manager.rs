@@ -302,8 +302,8 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
         Audit::SilentMajority(ticks) => env.check_leads(host, ticks),
         Audit::LeaseBroken(elapsed) => env.check_lease(host, elapsed),
         Audit::PendingChanges(count) => env.check_one_change(host, count),
-        Audit::Registered { shown, id, node, from, cluster } => {
-            env.check_registration(&shown, id, node, from, &cluster)
+        Audit::Registered(agent) => {
+            env.check_registration(&agent.shown, agent.id, agent.node, agent.from, &agent.cluster)
         }
         Audit::Signed { certificate, role, to } => env.check_signed(&certificate, role, to),
         Audit::Joined { request, role, cluster } => env.check_token(&request.token, role, &cluster),

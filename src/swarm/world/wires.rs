@@ -34,7 +34,8 @@ impl Env {
     pub(super) fn send_packet(&mut self, packet: Arc<Packet>) {
         let Packet { from, to, .. } = *packet;
         let stream = (from, to, packet.body.is_request());
-        if !matches!(packet.body, Body::Raft(_))
+        if !self.stalled.is_empty()
+            && !matches!(packet.body, Body::Raft(_))
             && let Some((attempt, stalled)) = self.stalled.get_mut(&stream)
         {
             let registers = matches!(packet.body, Body::ToDispatcher { message: ToDispatcher::Register { .. }, .. });
@@ -104,7 +105,7 @@ impl Env {
         self.record(What::Dropped { from, to });
         if matches!(packet.body, Body::Raft(_)) {
             self.kernel.schedule_in(SEND_TIMEOUT, Event::SendFailed { host: from, boot: from_boot, peer: to });
-            return;
+            return self.packets.recycle(packet);
         }
         let stream = (from, to, packet.body.is_request());
         if let Some((_, stalled)) = self.stalled.get_mut(&stream) {
