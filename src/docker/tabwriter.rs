@@ -2,8 +2,11 @@
 //!
 //! cli.md §4.1. A row is cells joined by TAB; the last cell of a row is not padded.
 
+use std::ops::Range;
+
 const MINIMUM: usize = 10;
 const PADDING: usize = 3;
+const SPACES: &str = "                                ";
 
 /// Lays out rows (cells separated by TAB, each row ended by a newline).
 pub fn layout(text: &str) -> String {
@@ -12,31 +15,37 @@ pub fn layout(text: &str) -> String {
 
 /// The same with another least width and another padding.
 pub fn spread(text: &str, minimum: usize, padding: usize) -> String {
-    let rows: Vec<Vec<&str>> = text.lines().map(|line| line.split(['\t']).collect()).collect();
-    let mut widths: Vec<Vec<usize>> = rows.iter().map(|row| vec![0; row.len() - 1]).collect();
-    let columns = widths.iter().map(Vec::len).max().unwrap_or(0);
-    for column in 0..columns {
-        let mut from = 0;
-        while from < rows.len() {
-            if widths[from].len() <= column {
-                from += 1;
-                continue;
+    // Each cell that a tab ends, with its length in characters and the width of its column.
+    let mut cells: Vec<(&str, usize, usize)> = Vec::new();
+    // Of each line: its part of `cells`, and the text after its last tab.
+    let mut rows: Vec<(Range<usize>, &str)> = Vec::new();
+    for line in text.lines() {
+        let (first, mut start, mut length) = (cells.len(), 0, 0);
+        for (at, byte) in line.bytes().enumerate() {
+            if byte == b'\t' {
+                cells.push((&line[start..at], length, 0));
+                (start, length) = (at + 1, 0);
+            } else {
+                length += usize::from(line.is_char_boundary(at));
             }
-            let end = (from..rows.len()).find(|&row| widths[row].len() <= column).unwrap_or(rows.len());
-            let longest = rows[from..end].iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
-            for row in &mut widths[from..end] {
-                row[column] = minimum.max(longest + padding);
+        }
+        rows.push((first..cells.len(), &line[start..]));
+    }
+    for column in 0..rows.iter().map(|(row, _)| row.len()).max().unwrap_or(0) {
+        for block in rows.split(|(row, _)| row.len() <= column) {
+            let longest = block.iter().map(|(row, _)| cells[row.start + column].1).max().unwrap_or(0);
+            for (row, _) in block {
+                cells[row.start + column].2 = minimum.max(longest + padding);
             }
-            from = end;
         }
     }
     let mut out = String::with_capacity(2 * text.len());
-    for (row, widths) in rows.iter().zip(&widths) {
-        for (cell, width) in row.iter().zip(widths) {
+    for (row, last) in rows {
+        for &(cell, length, width) in &cells[row] {
             out.push_str(cell);
-            out.extend(std::iter::repeat_n(' ', width.saturating_sub(cell.chars().count())));
+            (length..width).step_by(SPACES.len()).for_each(|at| out.push_str(&SPACES[..SPACES.len().min(width - at)]));
         }
-        out.push_str(row.last().unwrap_or(&""));
+        out.push_str(last);
         out.push('\n');
     }
     out
@@ -59,6 +68,13 @@ mod tests {
     #[test]
     fn the_last_cell_is_not_padded_and_an_empty_one_leaves_the_padding_before_it() {
         assert_eq!(layout("A\tB\nlongest cell\t\n"), "A              B\nlongest cell   \n");
+    }
+
+    #[test]
+    fn a_row_without_the_column_starts_a_new_block() {
+        let long = "x".repeat(70);
+        let expected = format!("{long}   1\na{}2\nbreak\nb         3\n", " ".repeat(72));
+        assert_eq!(layout(&format!("{long}\t1\na\t2\nbreak\nb\t3\n")), expected);
     }
 
     #[test]

@@ -108,7 +108,7 @@ impl<'a> Observed<'a> {
                 .iter()
                 .find(|vip| !vip.network.spec.ingress)
                 .and_then(|vip| vip.address)
-                .map_or_else(|| text(""), |address| text(address.to_string())),
+                .map_or_else(Text::default, |address| text(address.to_string())),
             vips: addresses(&service.endpoint.vips),
         }
     }
@@ -143,11 +143,11 @@ impl<'a> Observed<'a> {
             node: task
                 .node
                 .and_then(|node| state.nodes.get(node))
-                .map_or_else(|| text(""), |node| self.name(node.host)),
+                .map_or_else(Text::default, |node| self.name(node.host)),
             desired: text(task.desired.as_str()),
             state: text(task.status.state.as_str()),
             message: text(task.status.message),
-            error: task.status.err.clone().unwrap_or_else(|| text("")),
+            error: task.status.err.clone().unwrap_or_else(Text::default),
             image: task.spec.image.clone(),
             version: task.spec_version,
             addresses: addresses(&task.networks),
@@ -227,9 +227,9 @@ impl View for Observed<'_> {
                 Network {
                     name: network.name().clone(),
                     id: text(network.id.text()),
-                    driver: given.map_or_else(|| text(""), |given| given.driver.clone()),
-                    subnet: pool.map_or_else(|| text(""), |pool| text(pool.subnet.to_string())),
-                    gateway: pool.map_or_else(|| text(""), |pool| text(pool.gateway.to_string())),
+                    driver: given.map_or_else(Text::default, |given| given.driver.clone()),
+                    subnet: pool.map_or_else(Text::default, |pool| text(pool.subnet.to_string())),
+                    gateway: pool.map_or_else(Text::default, |pool| text(pool.gateway.to_string())),
                     vxlan: given.and_then(|given| given.vxlan_ids.first()).map_or(0, |id| u64::from(*id)),
                     ingress: network.spec.ingress,
                     balancers: Arc::new(balancers.collect()),
@@ -242,7 +242,7 @@ impl View for Observed<'_> {
 
     fn raft(&self) -> Arc<Raft> {
         let hosts = self.members();
-        let mut members = Vec::new();
+        let mut members = Vec::with_capacity(hosts.len());
         for &id in &hosts {
             let host = self.0.host(id);
             let member = host.manager.as_ref();
@@ -272,7 +272,7 @@ impl View for Observed<'_> {
                 up(centre) && hosts.iter().filter(|&&other| up(other) && reach(centre, other)).count() >= majority
             });
         Arc::new(Raft {
-            leader: self.leader().map_or_else(|| text(""), |(host, _)| self.name(host)),
+            leader: self.leader().map_or_else(Text::default, |(host, _)| self.name(host)),
             term: members.iter().map(|member| member.term).max().unwrap_or(0),
             quorum,
             commit: members.iter().map(|member| member.commit).max().unwrap_or(0),

@@ -15,17 +15,20 @@ pub fn rfc3339(nanos: i64) -> String {
     let (year, month, day) = civil_from_days(unix.div_euclid(DAY));
     let second = unix.rem_euclid(DAY);
     // Every listed object has several timestamps, and `format!` would take ten times as long.
-    let mut digits = *b"0000-00-00T00:00:00.000000000";
+    let mut digits = *b"0000-00-00T00:00:00.000000000Z";
     let values = [year, month, day, second / 3600, second / 60 % 60, second % 60, nanos.rem_euclid(NANOS)];
-    for (mut value, mut end) in values.into_iter().zip([4, 7, 10, 13, 16, 19, 29]) {
+    for (value, mut end) in values.into_iter().zip([4, 7, 10, 13, 16, 19, 29]) {
+        let mut value = value as u32;
         while value > 0 {
             end -= 1;
             digits[end] = b'0' + (value % 10) as u8;
             value /= 10;
         }
     }
-    let text = str::from_utf8(&digits).expect("ASCII digits");
-    [text.trim_end_matches('0').trim_end_matches('.'), "Z"].concat()
+    // Trailing zeros of the fraction are dropped, and the point too if nothing follows it.
+    let end = digits[20..29].iter().rposition(|digit| *digit != b'0').map_or(19, |last| 21 + last);
+    digits[end] = b'Z';
+    str::from_utf8(&digits[..=end]).expect("ASCII digits").to_owned()
 }
 
 /// The same with all nine digits of the fraction, as `docker logs -t` and `docker events` write it.

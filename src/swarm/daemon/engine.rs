@@ -315,10 +315,10 @@ impl Engine {
         let program = Program::server(&behaviour, &contents, spec);
         let name = format!("{}.{}", task.name(), task.id).into();
         let owner = Owner::Task(task.clone());
-        let mut container = Container::new(id, name, &task.spec.image, behaviour, program, owner, around.node_id);
+        let image = (task.spec.image.clone(), behaviour, contents);
+        let mut container = Container::of_image(id, name, image, program, owner, around.node_id);
         (container.created_at, container.created_stamp) = (around.now, around.now + self.ahead);
         container.state_stamp = container.created_stamp;
-        container.contents = contents;
         container.files = self.provision.mounted(task);
         container.mounts = self.mount_of_task(id, spec, &container.contents, around, out);
         container.filled = filled;

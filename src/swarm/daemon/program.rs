@@ -208,7 +208,7 @@ impl Program {
         let options = spec.args.first().is_some_and(|first| first.starts_with('-'));
         let words = match () {
             () if !spec.command.is_empty() => [&spec.command[..], &spec.args].concat(),
-            () if spec.args.is_empty() => [entrypoint, cmd].concat(),
+            () if spec.args.is_empty() => entrypoint.into_iter().chain(cmd).collect(),
             () if options && entrypoint.is_empty() && cmd != contents.cmd => [&cmd[..], &spec.args].concat(),
             () => [&entrypoint[..], &spec.args].concat(),
         };
@@ -285,12 +285,12 @@ pub fn made_from(image: &ImageBehaviour, reference: &str) -> (Vec<String>, Vec<S
 
 /// Program and arguments on one line: what holds a blank is put between quotes, whatever it holds.
 fn line(words: &[String]) -> String {
-    let words: Vec<String> = words
-        .iter()
-        .enumerate()
-        .map(|(place, word)| if place > 0 && word.contains(' ') { format!("'{word}'") } else { word.clone() })
-        .collect();
-    words.join(" ")
+    let mut line = String::with_capacity(words.iter().map(|word| word.len() + 1).sum());
+    for (place, word) in words.iter().enumerate() {
+        let quote = if place > 0 && word.contains(' ') { "'" } else { "" };
+        line.extend([if place > 0 { " " } else { "" }, quote, word, quote]);
+    }
+    line
 }
 
 /// The command line of a health check's `test`.

@@ -45,7 +45,7 @@ impl Id {
 
 impl fmt::Display for Id {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&self.text())
+        f.pad(str::from_utf8(&self.digits()).expect("ASCII digits"))
     }
 }
 

@@ -76,11 +76,14 @@ pub struct ContainerId(pub u128);
 impl ContainerId {
     /// 64 hex digits.
     pub fn text(self) -> String {
+        const HEX: &[u8; 16] = b"0123456789abcdef";
         // Two halves of different look: the second is a fixed mix of the first, which keeps an id two words long.
         let halves = [self.0, self.0.wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835) ^ (self.0 >> 64)];
         let mut digits = vec![0; 64];
-        for (place, digit) in digits.iter_mut().enumerate() {
-            *digit = b"0123456789abcdef"[(halves[place / 32] >> (124 - place % 32 * 4)) as usize % 16];
+        for (part, half) in digits.as_chunks_mut::<32>().0.iter_mut().zip(halves) {
+            for (pair, byte) in part.as_chunks_mut::<2>().0.iter_mut().zip(half.to_be_bytes()) {
+                *pair = [HEX[usize::from(byte >> 4)], HEX[usize::from(byte & 15)]];
+            }
         }
         String::from_utf8(digits).expect("ASCII digits")
     }

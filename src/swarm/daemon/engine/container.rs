@@ -165,6 +165,18 @@ impl Container {
         owner: Owner,
         node_id: Id,
     ) -> Self {
+        Self::of_image(id, name, (image.into(), behaviour, Contents::of(image)), program, owner, node_id)
+    }
+
+    /// The same for an image whose contents are known.
+    pub(super) fn of_image(
+        id: ContainerId,
+        name: Arc<str>,
+        (image, behaviour, contents): (Arc<str>, Arc<ImageBehaviour>, Arc<Contents>),
+        program: Program,
+        owner: Owner,
+        node_id: Id,
+    ) -> Self {
         // An agent removes a task's container with them, and so does `--rm`.
         let takes_volumes = match &owner {
             Owner::Task(_) => true,
@@ -173,9 +185,9 @@ impl Container {
         Self {
             id,
             name,
-            image: image.into(),
+            image,
             behaviour,
-            contents: Contents::of(image),
+            contents,
             ports: None,
             program: Arc::new(program),
             script: false,

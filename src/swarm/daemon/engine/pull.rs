@@ -32,6 +32,9 @@ pub(super) struct Pull {
 impl Engine {
     /// An image is here, by whatever reference it is asked for.
     pub fn has_image(&self, reference: &str) -> bool {
+        if self.images.is_empty() && self.custom_images.is_empty() {
+            return false;
+        }
         let name = canonical(reference);
         self.custom_image(reference).is_some()
             || (self.images.contains_key(&name) && self.custom_images.keys().all(|own| without_digest(own) != name))
@@ -186,6 +189,9 @@ impl Engine {
     /// A task that is to stop no longer wants its image: a pull that nobody else waits for is given up.
     pub(super) fn give_up_pull(&mut self, task: &Task) {
         self.pull_errors.remove(&task.key);
+        if self.pulls.is_empty() {
+            return;
+        }
         let reference = canonical(&task.spec.image);
         let wanted = self.preparing.values().any(|(_, other)| canonical(&other.spec.image) == reference)
             || self.client_pulls.values().any(|(_, _, other, _)| *other == reference);

@@ -87,6 +87,7 @@ impl Engine {
         self.keep_image(canonical(reference), ImageNames::of(reference));
         match image {
             Some(image) => self.custom_images.insert(full_name(reference), image),
+            None if self.custom_images.is_empty() => None,
             None => self.custom_images.remove(&full_name(reference)),
         };
     }

@@ -106,7 +106,8 @@ impl Container {
         if image.port_options.is_empty() && image.port_directives.is_empty() && image.protocol.is_empty() {
             return;
         }
-        let env = [image.env.clone(), self.env()].concat();
+        let reads_env = image.port_options.iter().any(|option| option.contains('$'));
+        let env = if reads_env { [image.env.clone(), self.env()].concat() } else { Vec::new() };
         // `main` replaces the image's first port, and `extra` is opened as well.
         let (mut main, mut extra, mut implied) = (Vec::new(), Vec::new(), Vec::new());
         for option in &image.port_options {

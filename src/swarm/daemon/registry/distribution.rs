@@ -70,7 +70,8 @@ impl Registry {
 
     /// Whether an image comes from a registry container. One that a scenario merely describes counts as available.
     pub(crate) fn is_hosted(&self, reference: &str, catalogue: &Catalogue) -> bool {
-        self.distribution.hosted.contains(domain(reference))
+        !self.distribution.hosted.is_empty()
+            && self.distribution.hosted.contains(domain(reference))
             && (catalogue.described(reference).is_none() || self.is_local_name(reference))
     }
 
