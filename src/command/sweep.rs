@@ -88,21 +88,16 @@ fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Jou
         trials.into_iter().map(save).collect()
     };
     let mut error = None;
-    workers.run_batches(
-        &plan.name,
-        &seeds[resumed..],
-        &|| runner.batch_size(),
-        &work,
-        &mut |_, result| match result {
-            Ok(trial) => {
-                journal.append(summary.digest(), &trial);
-                add(&mut summary, trial)
-            }
-            Err(problem) => {
-                error = Some(problem);
-                Next::Stop
-            }
-        },
-    )?;
+    let mut collect = |_, result: Result<Trial, String>| match result {
+        Ok(trial) => {
+            journal.append(summary.digest(), &trial);
+            add(&mut summary, trial)
+        }
+        Err(problem) => {
+            error = Some(problem);
+            Next::Stop
+        }
+    };
+    workers.run_batches(&plan.name, &seeds[resumed..], &|| runner.batch_size(), &work, &mut collect)?;
     error.map_or(Ok(summary), Err)
 }

@@ -147,7 +147,7 @@ impl<'a> Observed<'a> {
             desired: text(task.desired.as_str()),
             state: text(task.status.state.as_str()),
             message: text(task.status.message),
-            error: task.status.err.clone().unwrap_or_else(Text::default),
+            error: task.status.err.clone().unwrap_or_default(),
             image: task.spec.image.clone(),
             version: task.spec_version,
             addresses: addresses(&task.networks),

@@ -9,8 +9,8 @@ use crate::scenario::Plan;
 use crate::scenario::run::{Execution, Options};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// Seeds in a full batch. The data of more runs would push the code out of the cache.
-const SEEDS: usize = 8;
+/// Seeds in a full batch. More gain nothing, because their data pushes the code out of the cache.
+const SEEDS: usize = 4;
 /// Events that a run handles in one turn.
 const TURN: u64 = 16;
 /// A run of more events reuses its own code, and a batch of them would delay Ctrl-C and `--fail-fast`.
