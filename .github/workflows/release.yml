@@ -32,7 +32,7 @@ jobs:
       - name: Build
         run: |
           rustup toolchain install stable --profile minimal --no-self-update
-          cargo +stable build --locked --profile dist --target ${{ matrix.target }}
+          RUSTUP_TOOLCHAIN=stable .ci/dist
       - name: Check that this platform produces the pinned fingerprints
         run: |
           model=$(sed -n 's/^pub const MODEL: &str = "\(.*\)";/\1/p' src/session/recording.rs)
