@@ -6,7 +6,6 @@ use std::ops::Range;
 
 const MINIMUM: usize = 10;
 const PADDING: usize = 3;
-const SPACES: &str = "                                ";
 
 /// Lays out rows (cells separated by TAB, each row ended by a newline).
 pub fn layout(text: &str) -> String {
@@ -43,7 +42,7 @@ pub fn spread(text: &str, minimum: usize, padding: usize) -> String {
     for (row, last) in rows {
         for &(cell, length, width) in &cells[row] {
             out.push_str(cell);
-            (length..width).step_by(SPACES.len()).for_each(|at| out.push_str(&SPACES[..SPACES.len().min(width - at)]));
+            out.extend(std::iter::repeat_n(' ', width - length));
         }
         out.push_str(last);
         out.push('\n');

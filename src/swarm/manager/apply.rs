@@ -33,9 +33,7 @@ impl Manager {
                 }
             }
         }
-        if let EntryKind::Normal(proposal) = &entry.kind
-            && !proposal.changes_only_tasks()
-        {
+        if let EntryKind::Normal(proposal) = &entry.kind {
             cx.emit(Output::Applied(self.state.clone(), proposal.clone()));
         }
         let shared = cx.lineages[self.lineage.0 as usize].state_at(entry.index).cloned();

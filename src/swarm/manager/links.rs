@@ -129,21 +129,20 @@ impl Manager {
     /// A send to a peer failed: refused, reset or silent for the send time-out.
     pub(crate) fn peer_failed(&mut self, host: HostId, refused: bool, cx: &mut Context<'_>) {
         let (own, now) = (cx.host, cx.now);
+        let mut members = Vec::new();
         let mut news = false;
-        for (_, peer) in self.peers.on_mut(host) {
+        for (member, peer) in self.peers.on_mut(host) {
             news |= peer.lost();
             if refused {
                 peer.refused(now, cx.seed.key("raft.dial", &(own.0, cx.boot, host.0)));
             }
+            members.push(member);
         }
         if news {
             cx.trace(Trace::Reachable { peer: host, active: false });
         }
-        // An input can change the peers, so each one is looked up anew.
-        let mut last = crate::raft::NONE;
-        while let Some(member) = self.peers.next_on(host, last) {
+        for member in members {
             self.input(Input::Unreachable(member), cx);
-            last = member;
         }
     }
 

@@ -101,11 +101,6 @@ impl Peers {
         self.0.iter().map(|(_, peer)| peer).filter(move |peer| peer.host == host)
     }
 
-    /// The first member on a host whose ID is above `after`.
-    pub(super) fn next_on(&self, host: HostId, after: MemberId) -> Option<MemberId> {
-        self.0.iter().find(|(member, peer)| peer.host == host && *member > after).map(|(member, _)| *member)
-    }
-
     /// The members on a host, to be changed.
     pub fn on_mut(&mut self, host: HostId) -> impl Iterator<Item = (MemberId, &mut Peer)> {
         self.0.iter_mut().filter(move |(_, peer)| peer.host == host).map(|(member, peer)| (*member, peer))

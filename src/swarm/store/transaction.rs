@@ -28,14 +28,6 @@ pub enum ProposalKind {
     Changes(Vec<(Change, Why)>),
 }
 
-impl Proposal {
-    /// Such a proposal is not reported by `docker events`.
-    pub(crate) fn changes_only_tasks(&self) -> bool {
-        let ProposalKind::Changes(changes) = &self.kind;
-        changes.iter().all(|(change, _)| matches!(change, Change::Task(_) | Change::RemoveTask(_)))
-    }
-}
-
 impl Payload for Arc<Proposal> {
     type State = Arc<State>;
 

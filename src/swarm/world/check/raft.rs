@@ -271,30 +271,32 @@ impl World {
         };
         // Those who counted: the members of now or, if changes of the members were committed and applied in this very event,
         // those of before each of them.
-        let mut voters: Vec<MemberId> = manager.raft.voters().collect();
-        let is_majority =
-            |voters: &[MemberId]| voters.iter().filter(|&&member| holds(member)).count() > voters.len() / 2;
-        let mut persisted = is_majority(&voters);
-        for index in ((before + 1).max(log.first_index())..=commit).rev() {
-            if !persisted && let Some(EntryKind::ConfChange(change)) = log.entry(index).map(|entry| &entry.kind) {
-                match change.kind {
-                    ConfChangeKind::AddMember => voters.retain(|&voter| voter != change.member),
-                    ConfChangeKind::RemoveMember => voters.push(change.member),
-                    ConfChangeKind::UpdateMember => {}
-                }
-                persisted = is_majority(&voters);
+        let mut counted = vec![manager.raft.voters().collect::<Vec<_>>()];
+        let committed = log.iter_from((before + 1).max(log.first_index())).take_while(|entry| entry.index <= commit);
+        let changes = committed.filter_map(|entry| match &entry.kind {
+            EntryKind::ConfChange(change) => Some(*change),
+            _ => None,
+        });
+        for change in changes.collect::<Vec<_>>().into_iter().rev() {
+            let mut voters = counted.last().cloned().unwrap_or_default();
+            match change.kind {
+                ConfChangeKind::AddMember => voters.retain(|&voter| voter != change.member),
+                ConfChangeKind::RemoveMember => voters.push(change.member),
+                ConfChangeKind::UpdateMember => {}
             }
+            counted.push(voters);
         }
+        let held = |voters: &Vec<MemberId>| voters.iter().filter(|&&member| holds(member)).count() > voters.len() / 2;
         let mut broken = None;
         if of_term.is_some_and(|of_term| of_term != term) {
             broken = Some((
                 "only entries of its own term are committed by a leader",
                 format!("entry {commit} is of term {of_term:?}, the leader's is {term}"),
             ));
-        } else if !persisted {
+        } else if !counted.iter().any(held) {
             broken = Some((
                 "committed entries are persisted on a majority",
-                format!("entry {commit} of term {of_term:?} is not on a majority of the disks of {voters:x?}"),
+                format!("entry {commit} of term {of_term:?} is not on a majority of the disks of {counted:x?}"),
             ));
         }
         let replaced = &self.env.checks.raft.replaced;
