@@ -41,7 +41,6 @@
 //! | 1 | [`swarm`]: the model of Docker Engine in Swarm mode, organised like SwarmKit |
 //! | 0 | [`engine`]: time, events, randomness · [`raft`]: consensus · [`net`]: the host network · [`i18n`]: translations |
 
-mod collections;
 pub mod docker;
 pub mod drill;
 pub mod engine;
@@ -49,6 +48,7 @@ pub mod i18n;
 mod lab;
 pub mod lesson;
 mod markup;
+mod memo;
 pub mod net;
 pub mod observe;
 pub mod predicate;

@@ -45,7 +45,6 @@ pub use replay::{ReplayError, Replayed};
 pub use terminal::{Chunk, Terminal, TerminalId};
 pub use timeline::{Branch, Entered, Forked, Shown, Timeline, TravelError};
 
-use crate::collections::SortedMap;
 use crate::docker::TERMINAL;
 #[cfg(any(test, feature = "mutants"))]
 use crate::engine::Seed;
@@ -56,6 +55,7 @@ use crate::swarm::world::event::ClientId;
 use crate::swarm::world::record::What;
 use crate::swarm::world::{DataCentre, Told, World};
 use shell::{Dialect, ShellError};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use terminal::Process;
 
@@ -67,7 +67,7 @@ pub struct Session {
     /// Terminals that are not at their prompt, in ascending order.
     busy: Vec<TerminalId>,
     /// Whose process a client is.
-    clients: SortedMap<ClientId, TerminalId>,
+    clients: BTreeMap<ClientId, TerminalId>,
     next_client: u32,
     start: Arc<DataCentre>,
     inputs: Arc<Vec<Entry>>,
@@ -124,7 +124,7 @@ impl Session {
             world: World::booting(spec, trace),
             terminals: Vec::new(),
             busy: Vec::new(),
-            clients: SortedMap::new(),
+            clients: BTreeMap::new(),
             next_client: 1,
             start: Arc::new(spec.clone()),
             inputs: Arc::default(),

@@ -10,7 +10,6 @@ mod values;
 use super::flags::{Flag, Kind};
 use super::invocation::find;
 use super::table::{COMMANDS, Command, GROUPS};
-use crate::collections::Sort;
 pub use objects::Objects;
 
 /// One way to go on.
@@ -51,7 +50,7 @@ pub fn complete(words: &[String]) -> Offer {
     };
     let mut offer = candidates(before, last);
     offer.words.retain(|completion| completion.word.starts_with(last));
-    offer.words.stable_sort();
+    offer.words.sort();
     offer.words.dedup();
     offer
 }

@@ -4,7 +4,7 @@
 
 use std::cmp::Ordering;
 
-use crate::collections::Memo;
+use crate::memo::Memo;
 use crate::swarm::api::Reference;
 pub use crate::swarm::api::go::{go_duration, go_float, quote};
 pub use crate::swarm::api::human_duration;

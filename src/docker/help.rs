@@ -6,7 +6,6 @@ use super::VERSION;
 use super::flags::Flag;
 use super::invocation::GLOBAL;
 use super::table::{COMMANDS, Command, GROUPS, UNMODELLED};
-use crate::collections::Sort;
 
 const COLUMNS: usize = 79;
 /// The column of commands has room for names of this length, if there is none longer.
@@ -84,7 +83,7 @@ pub fn command(command: &Command) -> String {
     names.extend(command.aliases.iter().map(|alias| format!("docker {group}{alias}")));
     names.extend(command.elsewhere.iter().map(|name| (*name).to_owned()));
     // Those of the group come first, whichever was asked for.
-    names.stable_sort_by_key(|name| std::cmp::Reverse(name.split(' ').count()));
+    names.sort_by_key(|name| std::cmp::Reverse(name.split(' ').count()));
     if names.len() > 1 {
         text.push_str(&format!("\nAliases:\n  {}\n", names.join(", ")));
     }
@@ -100,7 +99,7 @@ fn options(text: &mut String, title: &str, mut flags: Vec<Flag>) {
     let taken = flags.iter().any(|flag| flag.short == Some('h'));
     flags.retain(|flag| flag.long != "help" || taken);
     flags.iter_mut().filter(|flag| flag.long == "help").for_each(|flag| flag.help = "Show this help");
-    flags.stable_sort_by_key(|flag| flag.long);
+    flags.sort_by_key(|flag| flag.long);
     if flags.is_empty() {
         return;
     }

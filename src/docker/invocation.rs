@@ -5,7 +5,7 @@
 use super::flags::{self, Flag, Kind, Parsed};
 use super::help;
 use super::table::{Arguments, COMMANDS, Command, GROUPS, UNMODELLED};
-use crate::collections::{LONGEST_TEXT, Memo};
+use crate::memo::{LONGEST_TEXT, Memo};
 use std::sync::Arc;
 
 /// A command with its flags and arguments.

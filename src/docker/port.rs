@@ -3,7 +3,6 @@
 //! cli.md §7.2. Returns the text after `invalid argument "V" for "-p, --publish" flag: `.
 
 use super::value::{NumberError, decimal_digits, record};
-use crate::collections::Sort;
 use crate::swarm::api::PortConfig;
 
 /// Reads one value of `--publish`; a range gives several ports, ascending.
@@ -67,7 +66,7 @@ fn long(text: &str) -> Result<PortConfig, String> {
 /// is no error there but is passed over.
 pub fn compose(text: &str) -> Result<(Vec<PortConfig>, Vec<String>), String> {
     let (address, mut ports) = ranges(text)?;
-    ports.stable_sort_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
+    ports.sort_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
     let ignored = |port: &PortConfig| {
         let published = if port.published_port == 0 { String::new() } else { port.published_port.to_string() };
         let (target, protocol) = (port.target_port, &port.protocol);

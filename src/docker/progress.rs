@@ -11,12 +11,12 @@ mod stack;
 mod updater;
 
 use super::script::{Wait, refusal};
-use crate::collections::SortedSet;
 use crate::swarm::api::{Answer, Filters, Node, Request, Response, Service, Task};
 use rotation::Rotation;
 pub use rotation::trust_root;
 use screen::Screen;
 use stack::Ending;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use updater::Updater;
 
@@ -257,7 +257,7 @@ impl Progress {
         nodes: &[Node],
         now: i64,
     ) -> Option<Result<(), String>> {
-        let active: SortedSet<&str> =
+        let active: BTreeSet<&str> =
             nodes.iter().filter(|node| node.status.state != "down").map(|node| node.id.as_str()).collect();
         let updater = self.updater.get_or_insert_with(|| Updater::new(service));
         self.converged = updater.update(screen, service, tasks, &active, self.rollback);

@@ -5,7 +5,7 @@
 use super::script::{Context, Stop};
 use super::template::Template;
 use super::{json, tabwriter};
-use crate::collections::{Memo, Sort};
+use crate::memo::Memo;
 use serde_json::{Map, Value};
 use std::sync::Arc;
 
@@ -38,7 +38,7 @@ impl Row {
     /// The row as an object with sorted keys.
     pub fn to_json(&self) -> Value {
         let mut fields: Vec<_> = self.0.iter().collect();
-        fields.stable_sort_by_key(|field| field.0);
+        fields.sort_by_key(|field| field.0);
         Value::Object(fields.into_iter().map(|(key, value)| ((*key).to_owned(), value.clone())).collect::<Map<_, _>>())
     }
 

@@ -2,7 +2,6 @@
 
 use super::stack::Service;
 use super::{Options, ReadFile};
-use crate::collections::Sort;
 use crate::scenario::{HostRole, HostSpec, Override, Plan};
 use crate::swarm::scheduler::Constraint;
 use serde_json::{Value, json};
@@ -183,7 +182,7 @@ impl Cluster {
         let roles = [("worker", options.workers), ("manager", options.managers)];
         let addable: Vec<&str> = roles.iter().filter(|(_, fixed)| fixed.is_none()).map(|(role, _)| *role).collect();
         // Services take turns, the most constrained first, so that none uses up the nodes that another needs.
-        demands.stable_sort_by_key(|demand| usize::MAX - demand.constraints.len());
+        demands.sort_by_key(|demand| usize::MAX - demand.constraints.len());
         for round in 0..MAX_NODES {
             for demand in demands.iter_mut().filter(|demand| round < demand.wanted) {
                 let is_full = nodes.len() >= MAX_NODES || options.workers.is_some();

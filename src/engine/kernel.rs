@@ -3,7 +3,6 @@
 //! It decides when and in which order; what an event means is the world's business. Payloads stand in a slab apart from
 //! the queue, so that the queue moves small entries and a copy of the whole is a few runs of memory.
 
-use crate::collections::Sort;
 use std::fmt;
 use std::hash::Hash;
 
@@ -237,7 +236,7 @@ impl<E> Kernel<E> {
                 found.push((entry, picked));
             }
         });
-        found.stable_sort_by_key(|(entry, _)| (entry.at, entry.sequence));
+        found.sort_by_key(|(entry, _)| (entry.at, entry.sequence));
         found.into_iter().map(|(entry, picked)| (entry.at, picked)).collect()
     }
 

@@ -6,7 +6,6 @@
 use super::read::{format, id, lesson, whole};
 use super::translated::{TranslatedCourse, Translations, by_language, closest};
 use super::{FileErrors, Language, Lesson, Problem, Sources, Words, words};
-use crate::collections::SortedMap;
 use crate::docker;
 use crate::i18n::Locale;
 use crate::observe::nearest;
@@ -117,7 +116,7 @@ impl TranslatedCourse {
     pub fn read(folder: &str, sources: &Sources) -> (Self, Vec<FileErrors>) {
         let folder = folder.trim_end_matches('/');
         let mut reader =
-            Reader { folder, sources, errors: Vec::new(), glossary: Glossary::new(), words: SortedMap::new() };
+            Reader { folder, sources, errors: Vec::new(), glossary: Glossary::new(), words: BTreeMap::new() };
         let mut course = reader.file("course.toml", course).unwrap_or_default();
         let beliefs = reader.optional_file("misconceptions.toml", |_, top| named(top, languages));
         course.misconceptions =
@@ -136,7 +135,7 @@ struct Reader<'s> {
     sources: &'s Sources,
     errors: Vec<FileErrors>,
     glossary: Glossary,
-    words: SortedMap<String, Translations<Arc<Words>>>,
+    words: BTreeMap<String, Translations<Arc<Words>>>,
 }
 
 impl Reader<'_> {

@@ -4,12 +4,12 @@
 //! there is anything to see has not seen it: a command that only looks counts if all else that is asked for was so when it ended.
 
 use super::Step;
-use crate::collections::SortedSet;
 use crate::engine::Time;
 use crate::observe::{Container, Host, Network, Node, Observed, Raft, Root, Service, Task, Text, View};
 use crate::predicate::{Lack, Verdict, Watcher};
 use crate::session::{Session, is_reading_line};
 use crate::swarm::world::load::RequestStats;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The picture of a session within a step: what is, what was when it began, and what was typed since.
@@ -19,7 +19,7 @@ pub struct StepView<'a> {
     session: &'a Session,
     done: usize,
     /// Commands that looked at the right moment, where that is asked, by their numbers.
-    timely: Option<&'a SortedSet<usize>>,
+    timely: Option<&'a BTreeSet<usize>>,
 }
 
 /// Whether these words are of a command that only looks. A load looks as well, but for so long that nobody is to do it again.
@@ -115,7 +115,7 @@ pub struct Judging {
     /// Commands that have been looked at.
     seen: usize,
     /// Those of them that ended when all else was so, by their numbers.
-    timely: SortedSet<usize>,
+    timely: BTreeSet<usize>,
     /// Since when the check has held.
     since: Option<Time>,
     rules: Vec<Watcher>,
@@ -138,7 +138,7 @@ impl Judging {
             began: Arc::new(session.clone()),
             check: watcher(&step.check),
             seen: session.done(),
-            timely: SortedSet::new(),
+            timely: BTreeSet::new(),
             since: None,
             rules: step.rules.iter().map(|rule| watcher(&rule.condition)).collect(),
             breach: None,

@@ -1,12 +1,11 @@
 //! A course with its text in every locale. [`Course`] itself can hold only the two [`Language`]s.
 
 use super::{Course, Entry, Language, Words};
-use crate::collections::SortedMap;
 use crate::i18n::Locale;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-pub(super) type Translations<T> = SortedMap<Locale, T>;
+pub(super) type Translations<T> = BTreeMap<Locale, T>;
 
 /// A [`Course`] and all its translations. Lookups fall back to English, then to any language that exists.
 #[derive(Clone, Debug, Default)]
@@ -14,7 +13,7 @@ pub(super) type Translations<T> = SortedMap<Locale, T>;
 pub struct TranslatedCourse {
     pub(super) course: Course,
     /// By lesson id.
-    pub(super) words: SortedMap<String, Translations<Arc<Words>>>,
+    pub(super) words: BTreeMap<String, Translations<Arc<Words>>>,
     /// By misconception id.
     pub(super) beliefs: BTreeMap<String, Translations<String>>,
 }

@@ -1,7 +1,7 @@
 //! Network interfaces: the addresses that each host has, and the one that its peers were told to use.
 
 use super::{HostId, Net};
-use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -62,7 +62,7 @@ impl Interface {
 #[derive(Clone, Default, Debug)]
 pub(super) struct Addresses {
     interfaces: Arc<Vec<Interface>>,
-    owners: Arc<SortedMap<Ipv4Addr, HostId>>,
+    owners: Arc<BTreeMap<Ipv4Addr, HostId>>,
     /// How many interfaces can drop packets.
     faulty: usize,
 }

@@ -4,7 +4,7 @@
 //! It is bookkeeping only: it sends nothing and finds nothing out by itself.
 
 use super::HostId;
-use crate::collections::SortedSet;
+use std::collections::BTreeSet;
 
 /// Which start of a process holds an end: it differs after every restart, so that an old connection is never taken for
 /// a new one.
@@ -27,7 +27,7 @@ pub(super) struct Connections {
     /// By client; those of one by server. A client speaks to a handful of servers.
     ends: Vec<Vec<(HostId, Ends)>>,
     /// (server, client): the same pairs the other way round, to find a server's clients without looking at all.
-    by_server: SortedSet<(HostId, HostId)>,
+    by_server: BTreeSet<(HostId, HostId)>,
 }
 
 impl Connections {

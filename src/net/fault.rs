@@ -3,7 +3,7 @@
 //! Quality (latency, loss) is not a fault in this sense; see `wire`. With no fault in force a question costs two
 //! comparisons.
 
-use crate::collections::SortedSet;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::HostId;
@@ -12,9 +12,9 @@ use super::HostId;
 #[derive(Clone, Default, Debug)]
 pub(super) struct Faults {
     cuts: Option<Arc<Cuts>>,
-    blocked: Arc<SortedSet<(HostId, u16)>>,
+    blocked: Arc<BTreeSet<(HostId, u16)>>,
     /// The same for what leaves a host.
-    blocked_out: Arc<SortedSet<(HostId, u16)>>,
+    blocked_out: Arc<BTreeSet<(HostId, u16)>>,
 }
 
 /// A square of bits: the row of the sender, the column of the receiver.
@@ -87,7 +87,7 @@ impl Faults {
         let cuts = self.cuts_mut(hosts);
         let mut named = vec![0; cuts.stride];
         groups.iter().flatten().for_each(|host| set(&mut named, *host));
-        let members: SortedSet<HostId> = groups.iter().flatten().copied().collect();
+        let members: BTreeSet<HostId> = groups.iter().flatten().copied().collect();
         for host in members {
             let mut friends = vec![0; cuts.stride];
             for group in groups.iter().filter(|group| group.contains(&host)) {

@@ -2,7 +2,7 @@
 //!
 //! A wire keeps no random state: the chance of its n-th packet is a pure function of the ends and n.
 
-use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Datagram, HostId, Transit};
@@ -47,7 +47,7 @@ const DRAWS: u64 = 32;
 #[derive(Clone, Debug)]
 pub(super) struct Links {
     default: LinkSpec,
-    special: Arc<SortedMap<(HostId, HostId), LinkSpec>>,
+    special: Arc<BTreeMap<(HostId, HostId), LinkSpec>>,
 }
 
 impl Links {

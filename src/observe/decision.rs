@@ -11,9 +11,9 @@ mod spread;
 pub(crate) use scores::NodeScores;
 
 use super::Observed;
-use crate::collections::{Sort, SortedMap};
 use crate::i18n::{Text, ToText, t};
 use crate::observe::why::explanation::{Explanation, Line};
+use std::collections::BTreeMap;
 
 use super::why::{Named, Stopped};
 use super::words::{docker_name, docker_name_of};
@@ -83,7 +83,7 @@ impl Table {
 }
 
 /// Why each rejected node failed its filter.
-type Obstacles = SortedMap<NodeKey, Text>;
+type Obstacles = BTreeMap<NodeKey, Text>;
 
 /// The newest placement of a slot, or of a node's task, of the live one if there is one; none where the trace no longer
 /// knows of it.
@@ -315,9 +315,9 @@ fn eligible(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], whe
 }
 
 /// The nodes whose newest task like this one has ended: how, and whether another is to take its place.
-fn ended(world: &World, task: &Task) -> SortedMap<NodeKey, (TaskState, bool)> {
-    let Some((_, manager)) = Observed(world).leader() else { return SortedMap::new() };
-    let mut newest: SortedMap<NodeKey, &Arc<Task>> = SortedMap::new();
+fn ended(world: &World, task: &Task) -> BTreeMap<NodeKey, (TaskState, bool)> {
+    let Some((_, manager)) = Observed(world).leader() else { return BTreeMap::new() };
+    let mut newest: BTreeMap<NodeKey, &Arc<Task>> = BTreeMap::new();
     let own = manager.state.tasks_of_service(task.service);
     for other in
         own.filter(|other| other.spec_version == task.spec_version && other.job_iteration == task.job_iteration)
@@ -401,7 +401,7 @@ fn ranked(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], made:
     ]);
     let (scheduler, state) = scheduler(world)?;
     // The table of the four original policies keeps its columns, which scripts may rely on.
-    let mut scores = SortedMap::new();
+    let mut scores = BTreeMap::new();
     let scored = !matches!(world.env.strategy(), Strategy::Docker(_));
     if scored {
         scores = scheduler.scores(earlier, state, task, world.now());
@@ -491,8 +491,8 @@ fn pick(verdicts: &[NodeVerdict], chosen: impl Fn(NodeKey) -> bool) -> Vec<&Node
         Verdict::Rank(rank) => (0, rank),
         Verdict::Stopped(filter) => (1 + filter as u32, 0),
     };
-    best.stable_sort_by_key(|verdict| (!chosen(verdict.node), class(verdict)));
-    let mut seen = SortedMap::new();
+    best.sort_by_key(|verdict| (!chosen(verdict.node), class(verdict)));
+    let mut seen = BTreeMap::new();
     best.retain(|verdict| {
         let kind = if matches!(verdict.verdict, Verdict::Rank(_)) { 0 } else { class(verdict).0 };
         let count: &mut usize = seen.entry(kind).or_default();

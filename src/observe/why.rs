@@ -39,7 +39,6 @@ pub use explanation::{Error, Explanation, Fact};
 pub(crate) use path::explain_request;
 
 use super::Observed;
-use crate::collections::SortedSet;
 use crate::engine::{EventId, Record, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::swarm::object::{NodeState, TaskKey, TaskState};
@@ -47,6 +46,7 @@ use crate::swarm::scheduler::Filter;
 use crate::swarm::store::Why;
 use crate::swarm::world::World;
 use crate::swarm::world::record::What;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use subject::Subject;
 use telling::rounds;
@@ -271,7 +271,7 @@ impl<'a> History<'a> {
             What::Service { name, .. } | What::ServiceRemoved { name } => Some(&**name),
             _ => None,
         });
-        names.collect::<SortedSet<&str>>().into_iter().map(str::to_owned).collect()
+        names.collect::<BTreeSet<&str>>().into_iter().map(str::to_owned).collect()
     }
 
     /// The newest record of that kind.
@@ -301,7 +301,7 @@ impl<'a> History<'a> {
     /// The records from one back to what began it, by their places.
     fn chain(&self, newest: usize) -> Vec<usize> {
         // A cause may have been noticed later than its effect, so a place may not come twice.
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         std::iter::successors(Some(newest), |&at| self.cause(at))
             .take_while(|at| seen.insert(*at))
             .take(LONGEST)

@@ -5,7 +5,6 @@
 
 use super::reach;
 use super::{Container, Host, Member, Network, Node, Port, Raft, Root, Service, Task, Text, Thing, Update, View};
-use crate::collections::Sort;
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::raft::Role;
@@ -190,7 +189,7 @@ impl View for Observed<'_> {
     fn services(&self) -> Option<Arc<Vec<Service>>> {
         let state = self.state()?;
         let mut services: Vec<_> = state.services.values().map(|service| Self::service(service, state)).collect();
-        services.stable_sort_by(|a, b| a.name.cmp(&b.name));
+        services.sort_by(|a, b| a.name.cmp(&b.name));
         Some(Arc::new(services))
     }
 
@@ -199,14 +198,14 @@ impl View for Observed<'_> {
         let mut nodes: Vec<_> = manager.state.nodes.values().map(|node| self.node(node, manager)).collect();
         // A host that left and joined again has two nodes; who names it means the newer one.
         nodes.reverse();
-        nodes.stable_sort_by(|a, b| a.name.cmp(&b.name));
+        nodes.sort_by(|a, b| a.name.cmp(&b.name));
         Some(Arc::new(nodes))
     }
 
     fn tasks(&self) -> Option<Arc<Vec<Task>>> {
         let state = self.state()?;
         let mut tasks: Vec<_> = state.tasks.values().collect();
-        tasks.stable_sort_by(|a, b| (&a.service_name, a.slot, a.key).cmp(&(&b.service_name, b.slot, b.key)));
+        tasks.sort_by(|a, b| (&a.service_name, a.slot, a.key).cmp(&(&b.service_name, b.slot, b.key)));
         let tasks = tasks.into_iter().map(|task| self.task(task, state)).collect();
         Some(Arc::new(tasks))
     }
@@ -236,7 +235,7 @@ impl View for Observed<'_> {
                 }
             })
             .collect();
-        networks.stable_sort_by(|a, b| a.name.cmp(&b.name));
+        networks.sort_by(|a, b| a.name.cmp(&b.name));
         Some(Arc::new(networks))
     }
 
@@ -260,7 +259,7 @@ impl View for Observed<'_> {
                 up: member.is_some() && !host.is_paused(),
             });
         }
-        members.stable_sort_by(|a, b| a.name.cmp(&b.name));
+        members.sort_by(|a, b| a.name.cmp(&b.name));
         let up = |id: HostId| self.0.host(id).manager.is_some() && !self.0.host(id).is_paused();
         let port = SWARM_PORT;
         let net = &self.0.env.net;
@@ -293,17 +292,17 @@ impl View for Observed<'_> {
                 manager: host.manager.is_some(),
             })
             .collect();
-        hosts.stable_sort_by(|a, b| a.name.cmp(&b.name));
+        hosts.sort_by(|a, b| a.name.cmp(&b.name));
         Arc::new(hosts)
     }
 
     fn containers(&self) -> Arc<Vec<Container>> {
         let mut hosts: Vec<_> = self.0.hosts().iter().collect();
-        hosts.stable_sort_by(|a, b| a.name.cmp(&b.name));
+        hosts.sort_by(|a, b| a.name.cmp(&b.name));
         let mut containers = Vec::new();
         for host in hosts {
             let mut own: Vec<_> = host.engine.containers.values().collect();
-            own.stable_sort_by(|a, b| (a.created_at, &a.name).cmp(&(b.created_at, &b.name)));
+            own.sort_by(|a, b| (a.created_at, &a.name).cmp(&(b.created_at, &b.name)));
             containers.extend(own.into_iter().map(|own| container(host, own, true)));
         }
         Arc::new(containers)

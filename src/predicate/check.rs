@@ -10,13 +10,13 @@ use super::syntax::{Scope, first_world_access, macro_named, operator};
 use super::types::{Type, with_article};
 use super::value::Value;
 use super::{ConditionError, parse};
-use crate::collections::SortedMap;
 use crate::observe::{Object, REQUESTS, nearest, roots};
+use std::collections::BTreeMap;
 
 type Checked = Result<(Node, Type), ConditionError>;
 
 struct Checker<'a> {
-    ranges: &'a SortedMap<u64, Range>,
+    ranges: &'a BTreeMap<u64, Range>,
     source: &'a str,
     /// The variables of the macros around, innermost last.
     locals: Vec<(String, Type)>,

@@ -3,7 +3,7 @@
 //! Each part of the picture is built at most once, when it is first read. Order is fixed, steps are counted. It follows the
 //! docs/architecture.md §5 and CEL's own rules for `&&`, `||`, `all` and `exists`: a part that decides makes an unknown one harmless.
 
-use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::groups::{Index, operand};
@@ -33,7 +33,7 @@ pub(super) fn with_variables(tree: &Node, variables: Vec<Value>) -> Result<Value
 pub(super) struct Machine<'a> {
     view: Option<&'a dyn View>,
     index: Option<&'a Index>,
-    read: SortedMap<Root, Result<Value>>,
+    read: BTreeMap<Root, Result<Value>>,
     locals: Vec<Value>,
     steps: u64,
     /// The same for the moment at which the step of a lesson began.
@@ -224,7 +224,7 @@ impl<'a> Machine<'a> {
                 Ok(Value::List(Arc::new(list?)))
             }
             Kind::Map(entries) => {
-                let mut map = SortedMap::new();
+                let mut map = BTreeMap::new();
                 for (key, value) in entries {
                     let key = self.value(key)?;
                     if lookup(&map, &key).is_some() {
@@ -463,7 +463,7 @@ impl<'a> Machine<'a> {
             elements.extend(&scanned);
         }
         self.step(elements.len() as u64)?;
-        let mut counts: SortedMap<&str, i64> = SortedMap::new();
+        let mut counts: BTreeMap<&str, i64> = BTreeMap::new();
         // In reverse, the nodes come before the tasks.
         for (element, size) in elements.into_iter().rev() {
             match element {

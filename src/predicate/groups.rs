@@ -4,7 +4,7 @@
 //! terms `t.state == "running"` and `t.node`. Tasks that agree on these form a group, and the evaluator runs the body
 //! once per group. A change to the world regroups only the elements that it touched.
 
-use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
 
@@ -141,8 +141,8 @@ impl Aggregate {
 /// The elements of a list, grouped for one aggregate.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Groups {
-    signatures: SortedMap<ElementId, Signature>,
-    groups: SortedMap<Signature, (Thing, usize)>,
+    signatures: BTreeMap<ElementId, Signature>,
+    groups: BTreeMap<Signature, (Thing, usize)>,
 }
 
 impl Groups {
@@ -154,7 +154,7 @@ impl Groups {
     /// The groups whose first term is `text` or may be unknown.
     pub(super) fn matching(&self, text: Text) -> Vec<&(Thing, usize)> {
         let first = [Ok(Key::Text(text))];
-        let from = self.groups.range::<[Result<Key, String>]>((Bound::Included(&first[..]), Bound::Unbounded));
+        let from = self.groups.range::<[Result<Key, String>], _>((Bound::Included(&first[..]), Bound::Unbounded));
         let unknown = self.groups.iter().rev().take_while(|(signature, _)| signature[0].is_err());
         from.take_while(|(signature, _)| signature.starts_with(&first)).chain(unknown).map(|(_, group)| group).collect()
     }

@@ -2,8 +2,8 @@
 //!
 //! Macros are left as calls, so that they can be checked and evaluated for what they are.
 
-use crate::collections::SortedMap;
 use cel::common::ast::{EntryExpr, Expr, IdedExpr, SourceInfo};
+use std::collections::BTreeMap;
 
 use super::syntax::Range;
 use super::{ConditionError, MAX_CONDITION_BYTES, MAX_CONDITION_OPERATORS};
@@ -13,7 +13,7 @@ fn error(span: Range, message: impl Into<String>, help: Option<&str>) -> Conditi
 }
 
 /// The tree, and the range of each of its nodes by id.
-pub(super) fn parsed(source: &str) -> Result<(IdedExpr, SortedMap<u64, Range>), ConditionError> {
+pub(super) fn parsed(source: &str) -> Result<(IdedExpr, BTreeMap<u64, Range>), ConditionError> {
     if source.len() > MAX_CONDITION_BYTES {
         let message = format!("the condition has {} bytes; at most {MAX_CONDITION_BYTES} are allowed", source.len());
         return Err(error((0, 0), message, None));
@@ -31,7 +31,7 @@ pub(super) fn parsed(source: &str) -> Result<(IdedExpr, SortedMap<u64, Range>), 
     }
     let parser = cel::Env::default().with_optional_support(false).parser().max_recursion_depth(60);
     let (tree, info) = parser.parse_with_source_info(source).map_err(|errors| first(source, &errors))?;
-    let mut ranges = SortedMap::new();
+    let mut ranges = BTreeMap::new();
     range(source, &tree, &info, &mut ranges);
     Ok((tree, ranges))
 }
@@ -114,7 +114,7 @@ fn first(source: &str, errors: &cel::ParseErrors) -> ConditionError {
 }
 
 /// The range of a node: its own token (the crate keeps only that) and all that belongs to it.
-fn range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut SortedMap<u64, Range>) -> Range {
+fn range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTreeMap<u64, Range>) -> Range {
     let token = info.offset_for(node.id).map(|(start, stop)| {
         let start = boundary(source, start as usize);
         (start, boundary(source, (stop as usize).saturating_add(1)).max(start))

@@ -3,7 +3,6 @@
 //! Numbers of different kinds compare by their value, as CEL has it; overflow and division by zero give no value. Maps are
 //! ordered by their keys.
 
-use crate::collections::SortedMap;
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,7 +20,7 @@ pub(super) enum Value {
     Double(f64),
     Text(Text),
     List(Arc<Vec<Value>>),
-    Map(Arc<SortedMap<Key, Value>>),
+    Map(Arc<BTreeMap<Key, Value>>),
     Labels(Arc<BTreeMap<Text, Text>>),
     Thing(Thing),
     Things(Things),
@@ -58,7 +57,7 @@ impl Key {
 }
 
 /// Looks up a key. Numbers match by value, so `3`, `3u` and `3.0` find the same entry.
-pub(super) fn lookup<'a>(map: &'a SortedMap<Key, Value>, key: &Value) -> Option<&'a Value> {
+pub(super) fn lookup<'a>(map: &'a BTreeMap<Key, Value>, key: &Value) -> Option<&'a Value> {
     let Some(number) = key.integral() else { return map.get(&Key::of(key)?) };
     let keys = [i64::try_from(number).map(Key::Int), u64::try_from(number).map(Key::Uint)];
     keys.iter().flatten().find_map(|key| map.get(key))

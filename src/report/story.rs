@@ -1,12 +1,12 @@
 //! The event log of a run: notable trace records, interleaved with the output of the scenario's steps.
 
 use super::StoryLine;
-use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::engine::{Record, Time};
 use crate::observe::events::{TaskEvent, describe_all};
 use crate::scenario::run::Run;
 use crate::swarm::object::{NodeState, UpdateState};
 use crate::swarm::world::record::What;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The category of a line, which selects its colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,7 +71,7 @@ pub(super) fn tones(run: &Run) -> Vec<Tone> {
 fn event_log(run: &Run) -> Vec<(StoryLine, Tone)> {
     let world = run.session.world();
     let mut lines = Vec::new();
-    let quiet: SortedSet<(Time, &str)> =
+    let quiet: BTreeSet<(Time, &str)> =
         run.quiet.iter().flat_map(|(at, run)| lines_of(run).map(|l| (*at, l))).collect();
     // A repeated step is omitted while its output stays the same.
     let is_repeat = |record: &Record<What>| matches!(&record.what, What::Typed { line, .. } if quiet.contains(&(record.at, &**line)));
@@ -90,7 +90,7 @@ fn event_log(run: &Run) -> Vec<(StoryLine, Tone)> {
             }
         }
     }
-    let mut last_printed: SortedMap<usize, &str> = SortedMap::new();
+    let mut last_printed: BTreeMap<usize, &str> = BTreeMap::new();
     for printed in run.printed.iter().filter(|printed| !printed.again) {
         let text = printed.chunk.text.trim_end_matches('\n');
         if text.is_empty() || last_printed.get(&printed.step).is_some_and(|last| *last == text) {
@@ -103,7 +103,7 @@ fn event_log(run: &Run) -> Vec<(StoryLine, Tone)> {
         lines.push((line, Tone::Plain));
     }
     // The sort is stable, so output follows the events of the same instant.
-    lines.stable_sort_by_key(|(line, _)| line.at);
+    lines.sort_by_key(|(line, _)| line.at);
     merge_prints(lines)
 }
 

@@ -3,12 +3,12 @@
 //! A summary does not refer to the scenario, so that shards can be merged on a machine that lacks the file.
 
 use super::sweep::Asked;
-use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::engine::Time;
 use crate::markup::junit::Status;
 use crate::scenario::sweep::{Distribution, Ending, Finding, Seeds, Trial, check_names, digest_of};
 use crate::scenario::{Override, Plan, SweepRule};
 use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Lines of an explanation that are shown.
 const EXPLANATION_LINES: usize = 12;
@@ -170,13 +170,13 @@ impl Summary {
     pub(super) fn values(&self, index: usize) -> Vec<f64> {
         let mut values: Vec<f64> =
             self.trials.iter().filter_map(|trial| *trial.observations.values.get(index)?).collect();
-        values.stable_sort_by(f64::total_cmp);
+        values.sort_by(f64::total_cmp);
         values
     }
 
     /// For each kind of random fault: how often it fired, and in how many seeds.
-    pub(super) fn injected(&self) -> SortedMap<&str, (u64, u64)> {
-        let mut totals: SortedMap<&str, (u64, u64)> = SortedMap::new();
+    pub(super) fn injected(&self) -> BTreeMap<&str, (u64, u64)> {
+        let mut totals: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
         for (kind, count) in self.trials.iter().flat_map(|trial| &trial.observations.faults) {
             let (fired, seeds) = totals.entry(kind).or_default();
             *fired = fired.saturating_add(*count);
@@ -188,7 +188,7 @@ impl Summary {
     /// The assumptions of all runs, sorted and without repeats.
     pub(super) fn assumptions(&self) -> Vec<&str> {
         let all = self.trials.iter().flat_map(|trial| &trial.observations.assumptions);
-        all.map(String::as_str).collect::<SortedSet<_>>().into_iter().collect()
+        all.map(String::as_str).collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     pub(super) fn line_of(&self, finding: &Finding) -> Option<usize> {

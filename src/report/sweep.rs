@@ -6,10 +6,10 @@ mod json;
 
 use super::summary::{CheckResult, Summary, command, label};
 use super::text::{assumptions, escaped, rounded, under};
-use crate::collections::SortedMap;
 use crate::scenario::Scenario;
 use crate::scenario::sweep::{Ending, Seeds, Shard, Sweep, Trial};
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 /// Failing seeds that the text lists.
 const LISTED_SEEDS: usize = 20;
@@ -141,8 +141,8 @@ impl Summary {
     }
 
     /// By name: the number of failures, and the first seed with one.
-    fn failure_counts(&self) -> SortedMap<&str, (u64, u64)> {
-        let mut counts: SortedMap<&str, (u64, u64)> = SortedMap::new();
+    fn failure_counts(&self) -> BTreeMap<&str, (u64, u64)> {
+        let mut counts: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
         for trial in self.failing() {
             for finding in trial.decisive() {
                 counts.entry(&finding.detail.name).or_insert((0, trial.seed)).0 += 1;

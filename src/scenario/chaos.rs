@@ -10,10 +10,10 @@ use super::limits::MAX_FAULTS;
 use super::problem::Problem;
 use super::read::{File, Table};
 use super::{Cluster, HostRole, expect};
-use crate::collections::SortedMap;
 use crate::engine::Duration;
 use crate::observe::nearest;
 use kinds::KILL_LABEL;
+use std::collections::BTreeMap;
 
 pub(super) use kinds::all_kinds;
 pub use kinds::{KINDS, Kind};
@@ -105,7 +105,7 @@ pub(super) fn read(
 
 fn groups(file: &File, table: &Table, cluster: Option<&Cluster>, targets: &[String]) -> Vec<Vec<String>> {
     let (Some(label), Some(cluster)) = (table.text("label"), cluster) else { return Vec::new() };
-    let mut groups: SortedMap<&str, Vec<String>> = SortedMap::new();
+    let mut groups: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for host in cluster.hosts.iter().filter(|host| targets.contains(&host.name)) {
         if let Some(value) = host.labels.get(&label.text) {
             groups.entry(value).or_default().push(host.name.clone());

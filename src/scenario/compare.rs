@@ -16,8 +16,8 @@ pub(crate) use statistics::{Estimate, Verdict};
 use super::run::Options;
 use super::sweep::{Seeds, Shard, digest, digest_of};
 use super::{Judgement, Plan};
-use crate::collections::SortedMap;
 use crate::session::shell::{self, Dialect, ShellError};
+use std::collections::BTreeMap;
 
 /// A scheduling policy to compare, with its rebalancer if it has one.
 #[derive(Clone, Debug)]
@@ -91,7 +91,7 @@ pub struct Comparison {
     pub(crate) shard: Option<Shard>,
     pub(crate) policies: Vec<Candidate>,
     /// By seed: one sample per policy, or why the seed is left out.
-    pub(crate) results: SortedMap<u64, Result<Vec<Sample>, String>>,
+    pub(crate) results: BTreeMap<u64, Result<Vec<Sample>, String>>,
 }
 
 /// One metric of one policy.
@@ -114,7 +114,7 @@ impl Comparison {
             seeds,
             shard,
             policies: policies.to_vec(),
-            results: SortedMap::new(),
+            results: BTreeMap::new(),
         }
     }
 

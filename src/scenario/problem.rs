@@ -2,7 +2,6 @@
 //!
 //! It is the only place that renders errors of files. It finds none itself.
 
-use crate::collections::Sort;
 use std::fmt;
 
 use miette::{Diagnostic, GraphicalReportHandler, GraphicalTheme, LabeledSpan, NamedSource, Severity, SourceCode};
@@ -67,7 +66,7 @@ impl ScenarioErrors {
             let start = boundary(source, start);
             problem.span = (start, boundary(source, end).max(start));
         }
-        problems.stable_sort_by_key(|problem| problem.span);
+        problems.sort_by_key(|problem| problem.span);
         problems.dedup();
         Self { path: path.to_string(), source: source.to_string(), problems }
     }

@@ -2,7 +2,6 @@
 //!
 //! It knows nothing of scenarios.
 
-use crate::collections::Sort;
 use std::cell::{Cell, OnceCell, RefCell};
 
 use toml::Spanned;
@@ -149,7 +148,7 @@ impl<'t, 'a> Table<'t, 'a> {
     /// The keys that are written, in the order of the file.
     pub(crate) fn names(&self) -> Vec<String> {
         let mut names: Vec<_> = self.table.keys().map(|key| (range(key), key.get_ref().to_string())).collect();
-        names.stable_sort();
+        names.sort();
         names.into_iter().map(|(_, name)| name).collect()
     }
 
@@ -358,7 +357,7 @@ impl<'t, 'a> Table<'t, 'a> {
         };
         // In the order of the file, not of the alphabet.
         let mut entries: Vec<_> = table.iter().map(|(name, value)| (name.to_string(), range(name), value)).collect();
-        entries.stable_sort_by_key(|(_, at, _)| *at);
+        entries.sort_by_key(|(_, at, _)| *at);
         entries
     }
 

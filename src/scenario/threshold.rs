@@ -4,7 +4,6 @@ use super::problem::Problem;
 use super::read::{File, Table};
 use super::value::rounded;
 use super::{Measure, Measured, Observations, Plan, ValueMeasure};
-use crate::collections::Sort;
 use crate::engine::Duration;
 use crate::observe::nearest;
 use serde::{Deserialize, Serialize};
@@ -113,7 +112,7 @@ impl Threshold {
 
     fn check(&self, runs: &Runs) -> SweepCheck {
         let mut samples: Vec<f64> = runs.iter().filter_map(|(durations, seen)| self.sample(durations, seen)).collect();
-        samples.stable_sort_by(f64::total_cmp);
+        samples.sort_by(f64::total_cmp);
         let observed = Statistic::parse(&self.statistic).and_then(|statistic| statistic.of(&samples));
         let mut detail = match observed {
             Some(value) => format!("{} is {}, expected {}", self.statistic, self.format(value), self.limits()),

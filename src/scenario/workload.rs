@@ -11,7 +11,6 @@ use super::problem::Problem;
 use super::read::{File, Table};
 use super::text::Placed;
 use super::{HostRole, Scenario, Step, expect};
-use crate::collections::Sort;
 use crate::docker;
 use crate::engine::limits::{LINE_BYTES, STEPS};
 use crate::engine::{Duration, Seed};
@@ -153,7 +152,7 @@ impl Workload {
                 }
             }
         }
-        steps.stable_sort_by_key(|step| step.at);
+        steps.sort_by_key(|step| step.at);
         steps
     }
 }

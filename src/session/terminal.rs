@@ -3,10 +3,10 @@
 use super::interpreter::login;
 use super::output::Output;
 use super::shell::ShellError;
-use crate::collections::Memo;
 use crate::docker::{Asked, Client};
 use crate::engine::{EventId, Time};
 use crate::i18n::{Text, t};
+use crate::memo::Memo;
 use crate::net::HostId;
 use crate::predicate::Watcher;
 use crate::session::Done;

@@ -3,7 +3,6 @@
 use super::expand::Error;
 use super::limits::WORK;
 use super::{System, absolute};
-use crate::collections::Sort;
 
 /// Maximum length of a bracket expression.
 const MAX_SET: usize = 512;
@@ -179,6 +178,6 @@ pub(super) fn glob(pattern: &str, dir: &str, system: &dyn System, work: &mut usi
         }
     }
     paths.retain(|path| system.metadata(&absolute(dir, path)).is_some());
-    paths.stable_sort();
+    paths.sort();
     Ok(paths)
 }

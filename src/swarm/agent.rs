@@ -15,10 +15,9 @@ pub use task::{Action, AgentTask, Outcome};
 use super::dispatcher::protocol::LogOrder;
 use super::dispatcher::{GuestOrder, Refusal, Report, ToAgent, ToDispatcher};
 use super::object::{Id, NodeDescription, NodeKey, Role, Task, TaskKey};
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -83,11 +82,11 @@ pub struct Agent {
     stamp: u32,
     /// Tasks that it was given and has not been told to forget.
     pub tasks: BTreeMap<TaskKey, AgentTask>,
-    news: SortedMap<TaskKey, Report>,
+    news: BTreeMap<TaskKey, Report>,
     reporting: Option<(u64, Vec<(TaskKey, Report)>)>,
     report_number: u64,
     /// Subscriptions to logs that it has been told of: never twice, though the stream of the first time may have broken.
-    subscriptions: SortedSet<u64>,
+    subscriptions: BTreeSet<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -132,10 +131,10 @@ impl Agent {
             heard: Time::ZERO,
             stamp: 0,
             tasks,
-            news: SortedMap::new(),
+            news: BTreeMap::new(),
             reporting: None,
             report_number: 0,
-            subscriptions: SortedSet::new(),
+            subscriptions: BTreeSet::new(),
         };
         out.alarms.push((now, AgentAlarm::Connect(0)));
         let keys: Vec<_> = agent.tasks.keys().copied().collect();

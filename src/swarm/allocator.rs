@@ -24,12 +24,11 @@ use super::object::{
     Attachment, Guest, Network, NetworkKey, Node, NodeKey, PortConfig, Service, ServiceKey, TaskKey, TaskState,
 };
 use super::store::{Event, State, Transaction, Why};
-use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use network::Networks;
 use node::Users;
 use port::Ports;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// What could not be allocated is tried again after so long, or when something was freed.
@@ -48,17 +47,17 @@ pub struct Allocator {
     ingress: Option<NetworkKey>,
     /// Objects to look at, in the order of their events.
     work: VecDeque<Work>,
-    waiting: SortedSet<Work>,
+    waiting: BTreeSet<Work>,
     /// Networks whose subnets are not to be had.
-    unallocated_networks: SortedSet<NetworkKey>,
+    unallocated_networks: BTreeSet<NetworkKey>,
     /// Services whose ports or addresses are not to be had.
-    unallocated: SortedSet<ServiceKey>,
+    unallocated: BTreeSet<ServiceKey>,
     /// New tasks.
-    tasks: SortedSet<TaskKey>,
+    tasks: BTreeSet<TaskKey>,
     /// Tasks that wait for something, by what they wait for: when the first of them cannot go on, the others cannot.
-    kept_aside: SortedMap<Blocker, SortedSet<TaskKey>>,
+    kept_aside: BTreeMap<Blocker, BTreeSet<TaskKey>>,
     /// By task, where it is kept.
-    kept: SortedMap<TaskKey, Blocker>,
+    kept: BTreeMap<TaskKey, Blocker>,
     /// Something was given back since the last retry.
     freed: bool,
     last_retry: Time,
@@ -90,12 +89,12 @@ impl Allocator {
             users: Users::default(),
             ingress: state.ingress().map(|network| network.key),
             work: VecDeque::new(),
-            waiting: SortedSet::new(),
-            unallocated_networks: SortedSet::new(),
-            unallocated: SortedSet::new(),
-            tasks: SortedSet::new(),
-            kept_aside: SortedMap::new(),
-            kept: SortedMap::new(),
+            waiting: BTreeSet::new(),
+            unallocated_networks: BTreeSet::new(),
+            unallocated: BTreeSet::new(),
+            tasks: BTreeSet::new(),
+            kept_aside: BTreeMap::new(),
+            kept: BTreeMap::new(),
             freed: false,
             last_retry: now,
         };
@@ -103,7 +102,7 @@ impl Allocator {
         // The ingress network comes before the others.
         let mut networks: Vec<&Arc<Network>> =
             state.networks.values().filter(|network| network.allocated.is_none()).collect();
-        networks.stable_sort_by_key(|network| !network.spec.ingress);
+        networks.sort_by_key(|network| !network.spec.ingress);
         for network in networks {
             allocator.push(Work::Network(network.key));
         }

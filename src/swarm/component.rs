@@ -8,8 +8,8 @@
 //! Source: control-plane.md §0, §11.
 
 use super::object::{ContainerId, FileKind, Id, NodeKey, ServiceKey, TaskKey};
-use crate::collections::SortedMap;
 use crate::engine::{Seed, Time};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Who may ask for the turn to write.
@@ -122,7 +122,7 @@ pub struct Ids {
 const SHARDS: usize = 256;
 
 /// How many ids each owner has drawn, by the hash of the owner.
-type Draws = SortedMap<u64, u32>;
+type Draws = BTreeMap<u64, u32>;
 
 impl Ids {
     /// A source for a world.

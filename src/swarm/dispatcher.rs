@@ -22,10 +22,10 @@ use super::ca::{IssuanceState, RootCa, RootId};
 use super::component::{Alarm, Outbox, Writer};
 use super::object::{FileKey, Node, NodeDescription, NodeKey, NodeState, Role, Task, TaskKey, TaskState};
 use super::store::{Event, State, Transaction, Why};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Key, Seed, Time};
 use crate::net::HostId;
 use dependencies::Dependencies;
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -58,10 +58,10 @@ pub struct Dispatcher {
     flush_armed: bool,
     next_session: u64,
     /// Boxed, so that a search among a thousand nodes touches few cache lines.
-    sessions: SortedMap<NodeKey, Box<Session>>,
+    sessions: BTreeMap<NodeKey, Box<Session>>,
     /// Nodes are to be marked "unknown" first of all.
     mark_unknown: bool,
-    node_updates: SortedMap<NodeKey, NodeUpdate>,
+    node_updates: BTreeMap<NodeKey, NodeUpdate>,
     /// In order of arrival. The last report about a task counts.
     task_updates: Vec<(TaskKey, Report)>,
     /// Registrations that wait for the batch with their node's update to be written.
@@ -72,7 +72,7 @@ pub struct Dispatcher {
     /// What nodes want for containers of their own, in the order of asking.
     guests: Vec<(NodeKey, GuestOrder)>,
     /// Since when nodes are down, as far as this leader knows.
-    down: SortedMap<NodeKey, Time>,
+    down: BTreeMap<NodeKey, Time>,
     /// Whom all trust.
     root: RootCa,
     /// To be sent.
@@ -92,7 +92,7 @@ struct Session {
     registrations: u32,
     last_registration: Time,
     /// Changes that the agent must hear of; `None`: forget the task.
-    pending: SortedMap<TaskKey, Option<Arc<Task>>>,
+    pending: BTreeMap<TaskKey, Option<Arc<Task>>>,
     /// Secrets and configs that it has.
     dependencies: Dependencies,
     /// Those that it is to forget.
@@ -140,15 +140,15 @@ impl Dispatcher {
             started_at: now,
             flush_armed: false,
             next_session: 1,
-            sessions: SortedMap::new(),
+            sessions: BTreeMap::new(),
             mark_unknown: false,
-            node_updates: SortedMap::new(),
+            node_updates: BTreeMap::new(),
             task_updates: Vec::new(),
             registering: Vec::new(),
             registered: Vec::new(),
             orphaned: Vec::new(),
             guests: Vec::new(),
-            down: SortedMap::new(),
+            down: BTreeMap::new(),
             root: state.cluster.as_ref().map(|cluster| cluster.root).unwrap_or_default(),
             outgoing: Vec::new(),
         };
@@ -179,7 +179,7 @@ impl Dispatcher {
                 draw_key,
                 registrations: 0,
                 last_registration: Time::MIN,
-                pending: SortedMap::new(),
+                pending: BTreeMap::new(),
                 dependencies: Dependencies::default(),
                 gone: Vec::new(),
                 due: now,
@@ -436,7 +436,7 @@ impl Dispatcher {
         }
         let now = tx.now();
         let updates = std::mem::take(&mut self.task_updates);
-        let latest: SortedMap<TaskKey, &Report> = updates.iter().map(|(key, report)| (*key, report)).collect();
+        let latest: BTreeMap<TaskKey, &Report> = updates.iter().map(|(key, report)| (*key, report)).collect();
         for (key, report) in latest {
             let Some(task) = tx.state().tasks.get(key).filter(|task| task.id == report.id) else { continue };
             // States only go forward; the same state with another content is accepted, an identical status is not news.

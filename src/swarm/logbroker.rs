@@ -18,9 +18,9 @@ pub use super::dispatcher::protocol::{LogOrder, LogSelector, SubscriptionMessage
 use super::dispatcher::{Route, ToAgent};
 use super::object::{Id, NodeKey, Task, TaskKey, TaskState};
 use super::store::{Event, State};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// How long a kernel waits for a peer to acknowledge what it was sent.
@@ -39,8 +39,8 @@ pub struct Subscriber {
 #[derive(Clone, Debug, Default)]
 pub struct LogBroker {
     /// Nodes whose agents listen.
-    listening: SortedMap<NodeKey, Listener>,
-    subscriptions: SortedMap<u64, Subscription>,
+    listening: BTreeMap<NodeKey, Listener>,
+    subscriptions: BTreeMap<u64, Subscription>,
     last: u64,
     /// For agents.
     pub outgoing: Vec<(Route, ToAgent)>,
@@ -68,10 +68,10 @@ struct Subscription {
     message: Arc<SubscriptionMessage>,
     subscriber: Subscriber,
     /// Nodes that are not done; when it is followed, all that there have been.
-    nodes: SortedMap<NodeKey, Id>,
+    nodes: BTreeMap<NodeKey, Id>,
     errors: Vec<String>,
     /// Tasks that are on no node.
-    pending: SortedMap<TaskKey, Id>,
+    pending: BTreeMap<TaskKey, Id>,
 }
 
 impl Subscription {
@@ -193,9 +193,9 @@ impl LogBroker {
         let mut subscription = Subscription {
             message: message.clone(),
             subscriber,
-            nodes: SortedMap::new(),
+            nodes: BTreeMap::new(),
             errors: Vec::new(),
-            pending: SortedMap::new(),
+            pending: BTreeMap::new(),
         };
         let of_service = matches!(selector, LogSelector::Service(_));
         for task in state.tasks.values().filter(|task| selector.selects(task)) {

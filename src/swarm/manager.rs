@@ -26,7 +26,6 @@ pub use members::MembersView;
 pub use peers::{Peer, Peers};
 
 use super::store::{LineageId, Proposal, State};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
 use crate::raft::{
@@ -137,7 +136,7 @@ pub struct Manager {
     /// It has learned that it is no member any more.
     removed: bool,
     /// The serial of the certificate last refused for each host, so that the trace reports it once.
-    denied: SortedMap<HostId, u64>,
+    denied: BTreeMap<HostId, u64>,
 }
 
 impl Manager {
@@ -164,7 +163,7 @@ impl Manager {
             checks: 0,
             led_until: None,
             removed: false,
-            denied: SortedMap::new(),
+            denied: BTreeMap::new(),
         };
         let members = manager.state.members.clone();
         manager.meet(&members);

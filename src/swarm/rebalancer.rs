@@ -8,9 +8,9 @@ use super::object::{Mode, Service, ServiceKey, Task, TaskState};
 use super::orchestrator::{DirtyTest, Orchestrators};
 use super::scheduler::{MovePlanner, Scheduler};
 use super::store::{Event, State, Transaction};
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The rebalancer shares the turn of the other loop that evicts tasks, because [`Writer`] is a closed enum.
@@ -60,7 +60,7 @@ pub(crate) struct Rebalancer {
     next_after_join: Option<Time>,
     /// Services still being rebalanced after a join, with the slots already moved. Moving each slot only once ends the
     /// process even under a score that never settles.
-    after_join: SortedMap<ServiceKey, SortedSet<u32>>,
+    after_join: BTreeMap<ServiceKey, BTreeSet<u32>>,
     /// Moves in the write that is being committed.
     proposed: u64,
 }
@@ -77,7 +77,7 @@ impl Rebalancer {
             && new.is_ready()
             && !old.as_ref().is_some_and(|old| old.is_ready())
         {
-            self.after_join = state.services.values().map(|service| (service.key, SortedSet::new())).collect();
+            self.after_join = state.services.values().map(|service| (service.key, BTreeSet::new())).collect();
             self.next_after_join.get_or_insert_with(|| wake(now, JOIN_INTERVAL, out));
         }
     }

@@ -43,13 +43,13 @@ pub use ties::Ties;
 use super::component::{Alarm, Outbox, Writer};
 use super::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
 use super::store::{Decision, Event, State, Transaction, Why};
-use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::engine::{Duration, Stream, Time};
 use filter::Pipeline;
 use mirror::Mirror;
 use natural::natural;
 use placement::Placement;
 use ranking::Ranking;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -70,7 +70,7 @@ pub struct Scheduler {
     ties: Ties,
     strategy: Strategy,
     /// The node that the rebalancer chose for each of its replacement tasks.
-    nominated: SortedMap<TaskKey, NodeKey>,
+    nominated: BTreeMap<TaskKey, NodeKey>,
     draws: Option<Stream>,
     mirror: Mirror,
     /// Tasks without a node, as they came and perhaps twice: a tick sorts them and drops what has changed.
@@ -78,7 +78,7 @@ pub struct Scheduler {
     /// The real one's map of them has held so many that it is ordered by hash, for good.
     crowded: bool,
     /// Tasks that came with their node and are not confirmed.
-    preassigned: SortedSet<TaskKey>,
+    preassigned: BTreeSet<TaskKey>,
     /// Something has happened that may let a task be placed.
     tick_required: bool,
     /// The turn that was asked for is to place tasks, not only to confirm some.
@@ -119,12 +119,12 @@ impl Scheduler {
         let mut scheduler = Self {
             ties,
             strategy: Strategy::Docker(Policy::default()),
-            nominated: SortedMap::new(),
+            nominated: BTreeMap::new(),
             draws: None,
             mirror: Mirror::default(),
             unassigned: Vec::new(),
             crowded: false,
-            preassigned: SortedSet::new(),
+            preassigned: BTreeSet::new(),
             tick_required: true,
             tick_granted: false,
             debounce: None,
@@ -134,7 +134,7 @@ impl Scheduler {
         };
         let mut nodes: Vec<_> = state.nodes.values().collect();
         // As they come from the store.
-        nodes.stable_sort_by_key(|node| node.id);
+        nodes.sort_by_key(|node| node.id);
         for node in nodes {
             scheduler.mirror.put_node(node);
         }
@@ -346,13 +346,13 @@ impl Scheduler {
             waiting.sort_unstable_by_key(|task| (task.service, task.spec_version, task.slot, task.key));
             waiting.dedup_by_key(|task| task.key);
         } else {
-            let mut seen = SortedSet::new();
+            let mut seen = BTreeSet::new();
             waiting.retain(|task| seen.insert(task.key));
             self.crowded |= waiting.len() > 8;
             self.ties.walk(&mut waiting, self.crowded);
         }
         let mut groups: Vec<Group> = Vec::new();
-        let mut places = SortedMap::new();
+        let mut places = BTreeMap::new();
         for task in waiting {
             let place = *places.entry((task.service, task.spec_version)).or_insert_with(|| {
                 groups.push(Group::of(task));
@@ -361,7 +361,7 @@ impl Scheduler {
             groups[place].tasks.push(task.key);
         }
         if self.ties.are_natural() {
-            groups.stable_sort_by(|a, b| natural(&a.name, &b.name));
+            groups.sort_by(|a, b| natural(&a.name, &b.name));
         } else {
             self.ties.walk(&mut groups, false);
             for group in &mut groups {

@@ -37,7 +37,6 @@ pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
 pub use setup::{DataCentre, HostSpec};
 
-use crate::collections::SortedMap;
 use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace};
 use crate::i18n::Text;
 use crate::net::{Boot, HostId, Net};
@@ -102,7 +101,7 @@ pub struct Env {
     /// Links that go down and up by themselves.
     pub flaps: Flaps,
     /// What vanished on a stream and waits to be sent again, with what was sent behind it.
-    stalled: SortedMap<StreamKey, Segments>,
+    stalled: BTreeMap<StreamKey, Segments>,
     gossip: gossip::NetworkPlane,
     /// Requests between programs.
     pub asking: Asking,

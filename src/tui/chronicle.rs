@@ -5,12 +5,12 @@
 
 use super::events::{Kind, kind_of};
 use super::filter::Filter;
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{EventId, Mark, Record, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Mode, TaskKey, TaskState, UpdateState};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, World};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// An event that is worth a line.
@@ -67,7 +67,7 @@ pub struct Chronicle {
     /// How much of the trace has been read.
     read: Option<Mark>,
     /// Of events that lead on and are worth no line: what has led to them.
-    links: SortedMap<EventId, EventId>,
+    links: BTreeMap<EventId, EventId>,
     /// The events, in the order in which they happened.
     pub events: Vec<Happened>,
     /// The places among them of those that a filter lets through; none without a filter.
@@ -85,17 +85,17 @@ pub struct Chronicle {
     /// From when on how the last update stood.
     pub rollouts: Vec<(Time, Rollout)>,
     /// Of each task whether it runs, whether its service does not say that it is wanted, and whether it is wanted itself.
-    tasks: SortedMap<TaskKey, [bool; 3]>,
+    tasks: BTreeMap<TaskKey, [bool; 3]>,
     /// The replicas that services ask for.
-    replicas: SortedMap<Arc<str>, u32>,
+    replicas: BTreeMap<Arc<str>, u32>,
     /// Tasks that run, that are wanted by what services say, and by what tasks say.
     counts: [u32; 3],
     leader: Option<HostId>,
     /// The number of task containers that actually run, over time. `levels` has the managers' count.
     pub(super) actual: Vec<(Time, usize)>,
-    containers: SortedSet<(HostId, Arc<str>)>,
+    containers: BTreeSet<(HostId, Arc<str>)>,
     /// Services numbered in order of appearance, so that each keeps its colour.
-    pub(super) service_numbers: SortedMap<Arc<str>, usize>,
+    pub(super) service_numbers: BTreeMap<Arc<str>, usize>,
 }
 
 /// The last of a row of changes that had come by a moment.

@@ -7,13 +7,13 @@
 use super::events::told;
 use super::messages::Messages;
 use super::picture::Picture;
-use crate::collections::SortedSet;
 use crate::engine::{Record, Time};
 use crate::i18n::{Locale, t};
 use crate::observe::{Container, Host, Network, Node, Observed, Raft, Root, Service, Task, Text, View, roots};
 use crate::predicate::{Condition, Verdict};
 use crate::swarm::world::World;
 use crate::swarm::world::record::What;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// What is to be seen.
@@ -187,7 +187,7 @@ impl Filter {
                 let services =
                     |service: &Service| self.has_words(&format!("{} {} {}", service.name, service.mode, service.image));
                 // A name of a host chooses the host, with all that it has.
-                let named: SortedSet<Text> = picture
+                let named: BTreeSet<Text> = picture
                     .hosts
                     .iter()
                     .filter(|host| self.has_words(&host.name))
@@ -207,14 +207,14 @@ impl Filter {
                 let nodes = picture.nodes.as_deref().map_or(&[][..], Vec::as_slice).iter();
                 let passes =
                     |node: &&Node| self.judge(world, |view| view.nodes = Some(Arc::new(vec![(*node).clone()])));
-                let named: SortedSet<Text> = nodes.filter(passes).map(|node| node.name.clone()).collect();
+                let named: BTreeSet<Text> = nodes.filter(passes).map(|node| node.name.clone()).collect();
                 seen.retain_hosts(|host| named.contains(&host.name));
             }
             Rule::Services(_) => {
                 seen.retain_services(|service| {
                     self.judge(world, |view| view.services = Some(Arc::new(vec![service.clone()])))
                 });
-                let left: SortedSet<Text> = seen
+                let left: BTreeSet<Text> = seen
                     .services
                     .iter()
                     .flat_map(|services| services.iter())

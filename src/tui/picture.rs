@@ -1,10 +1,9 @@
 //! What the screens know of a world: belief beside truth, read once for each moment and shared by all views.
 
-use crate::collections::SortedSet;
 use crate::engine::Time;
 use crate::observe::{Container, Host, Node, Observed, Raft, Root, Service, Task, Text, View};
 use crate::session::Session;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The picture of a moment.
@@ -99,7 +98,7 @@ impl Picture {
     pub fn retain_tasks(&mut self, keep: impl Fn(&Task) -> bool) {
         let Some(tasks) = &mut self.tasks else { return };
         Arc::make_mut(tasks).retain(keep);
-        let left: SortedSet<(Text, Text)> = tasks.iter().map(|task| (task.node.clone(), task.name.clone())).collect();
+        let left: BTreeSet<(Text, Text)> = tasks.iter().map(|task| (task.node.clone(), task.name.clone())).collect();
         let is_left = |container: &Container| left.contains(&(container.node.clone(), container.task.clone()));
         Arc::make_mut(&mut self.containers).retain(is_left);
         self.placed = placed(&self.hosts, self.tasks.as_deref().map(Vec::as_slice));

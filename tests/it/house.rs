@@ -12,7 +12,7 @@ use std::path::Path;
 
 /// The floors. A room uses rooms of lower floors only, but for those named in [`ALLOWED`].
 const FLOORS: &[(&str, i32)] = &[
-    ("collections", -1),
+    ("memo", -1),
     ("i18n", -1),
     ("markup", 0),
     ("shell", 0),

@@ -1,7 +1,6 @@
 //! `docker ps`, `rm`, `stop`, `restart`, `kill`, `pause`, `rename`, `logs`: the containers of this host. cli.md §5.8.
 
 use super::{network, run, service_logs};
-use crate::collections::Sort;
 use crate::docker::rows::{self, Listing, Row, row};
 use crate::docker::script::{Context, Finish, Refusal, Stop};
 use crate::docker::template::Template;
@@ -247,7 +246,7 @@ pub fn port(context: &mut Context) -> Result<Finish, Stop> {
     for (port, at) in ports {
         lines.extend(at.iter().flatten().map(|at| format!("{port} -> {}", published(at))));
     }
-    lines.stable_sort_by(|a, b| format::natural(a, b));
+    lines.sort_by(|a, b| format::natural(a, b));
     context.out(lines.iter().map(|line| format!("{line}\n")).collect::<String>());
     Ok(Finish::default())
 }

@@ -1,7 +1,6 @@
 //! `docker secret` and `docker config`: `create`, `ls`, `inspect`, `rm`. cli.md §5.6.
 
 use super::inspect;
-use crate::collections::Sort;
 use crate::docker::format::{self, human_duration, pretty};
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
@@ -92,7 +91,7 @@ pub fn ls_configs(context: &mut Context) -> Result<Finish, Stop> {
 
 fn ls(context: &mut Context, kind: FileKind, listing: &Listing) -> Result<Finish, Stop> {
     let mut files = context.files(kind, context.flags.filters())??.to_vec();
-    files.stable_sort_by(|a, b| format::natural(&a.spec.name, &b.spec.name));
+    files.sort_by(|a, b| format::natural(&a.spec.name, &b.spec.name));
     let now = context.clock();
     let age = |time: &str| {
         let age = parse_rfc3339(time).map_or(0, |time| now.saturating_sub(time));

@@ -1,6 +1,5 @@
 //! `docker images`, `pull`, `rmi`: the images of this host. cli.md §5.8.
 
-use crate::collections::Sort;
 use crate::docker::format;
 use crate::docker::invocation::unmodelled;
 use crate::docker::rows::{self, Listing, Row, row};
@@ -77,7 +76,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let (whole, digests) = (flags.is_set("no-trunc"), flags.is_set("digests"));
     let mut images: Vec<&ImageSummary> = images.iter().filter(named).collect();
-    images.stable_sort_by_key(|image| &image.reference);
+    images.sort_by_key(|image| &image.reference);
     if flags.is_set("tree") {
         let asked = ["quiet", "no-trunc", "digests", "format"].into_iter().find(|flag| flags.changed(flag));
         if let Some(flag) = asked {

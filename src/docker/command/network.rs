@@ -1,7 +1,6 @@
 //! `docker network ls`, `inspect`, `rm`, `prune`. cli.md §5.5.
 
 use super::inspect;
-use crate::collections::Sort;
 use crate::docker::format;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop, TERMINAL};
@@ -32,7 +31,7 @@ const PRUNE_WARNING: &str = "WARNING! This will remove all custom networks not u
 /// Lists networks by name.
 pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let mut networks = context.networks(context.flags.filters())??.to_vec();
-    networks.stable_sort_by(|a, b| format::natural(&a.name, &b.name));
+    networks.sort_by(|a, b| format::natural(&a.name, &b.name));
     let whole = context.flags.is_set("no-trunc");
     let rows: Vec<_> = networks
         .iter()

@@ -1,13 +1,13 @@
 //! `docker node ls`, `ps`, `inspect`, `update`, `promote`, `demote`, `rm`. cli.md §5.2.
 
 use super::{inspect, service_ps};
-use crate::collections::{Sort, SortedMap};
 use crate::docker::format::{self, pretty};
 use crate::docker::lookup::{node_reference, task_filters};
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::time::{go_string, parse_rfc3339};
 use crate::swarm::api::{Labels, Node, NodeSpec, Request, TlsInfo};
+use std::collections::BTreeMap;
 
 const LISTING: Listing = Listing {
     kind: "*node.nodeContext",
@@ -44,7 +44,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
         own = info.swarm.node_id.clone();
         wanted = info.swarm.cluster.as_ref().map(|cluster| cluster.tls_info.clone()).unwrap_or_default();
     }
-    nodes.stable_sort_by(|a, b| format::natural(&a.description.hostname, &b.description.hostname));
+    nodes.sort_by(|a, b| format::natural(&a.description.hostname, &b.description.hostname));
     let rows: Vec<_> = nodes
         .iter()
         .map(|node| {
@@ -183,7 +183,7 @@ fn describe(node: &Node) -> String {
         description.resources.nano_cpus / 1_000_000_000,
         format::bytes_size(description.resources.memory_bytes)
     );
-    let mut plugins: SortedMap<&str, Vec<&str>> = SortedMap::new();
+    let mut plugins: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for plugin in &description.engine.plugins {
         plugins.entry(&plugin.kind).or_default().push(&plugin.name);
     }

@@ -3,13 +3,12 @@
 //!
 //! cli.md §7.5, §8.
 
-use crate::collections::{Sort, SortedMap};
 use crate::docker::flags::Parsed;
 use crate::docker::invocation::unmodelled;
 use crate::docker::script::Stop;
 use crate::docker::value;
 use crate::swarm::api::{ContainerSpec, CredentialSpec, DnsConfig, Driver, Ulimit};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Fills in what was given of a new service's container.
 ///
@@ -64,7 +63,7 @@ pub fn update(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop>
     if flags.any_changed(&["group-add", "group-rm"]) {
         container.groups.extend(all("group-add"));
         container.groups.retain(|group| !flags.all("group-rm").any(|removed| removed == group));
-        container.groups.stable_sort();
+        container.groups.sort();
     }
     container.tty = flags.boolean("tty").unwrap_or(container.tty);
     container.read_only = flags.boolean("read-only").unwrap_or(container.read_only);
@@ -108,7 +107,7 @@ fn domains(flags: &Parsed, flag: &str) -> Vec<String> {
 fn merge(items: &mut Vec<String>, added: Vec<String>, removed: Vec<String>) {
     items.extend(added);
     items.retain(|item| !removed.contains(item));
-    items.stable_sort();
+    items.sort();
     items.dedup();
 }
 
@@ -134,7 +133,7 @@ fn hosts(flags: &Parsed, lines: &[String]) -> Vec<String> {
 
 /// Limits by name; the last of a name holds.
 fn ulimits(flags: &Parsed, add: &str, known: &[Ulimit], remove: &str) -> Vec<Ulimit> {
-    let mut limits: SortedMap<String, Ulimit> = known.iter().map(|limit| (limit.name.clone(), limit.clone())).collect();
+    let mut limits: BTreeMap<String, Ulimit> = known.iter().map(|limit| (limit.name.clone(), limit.clone())).collect();
     for name in flags.labels(remove).keys() {
         limits.remove(name);
     }

@@ -2,10 +2,10 @@
 //!
 //! A task may ask for a number of a kind, never for one by its name. cli.md §7.5, §8; the client's own checks.
 
-use crate::collections::SortedMap;
 use crate::docker::flags::Parsed;
 use crate::docker::script::Stop;
 use crate::swarm::api::{GenericResource, TaskSpec};
+use std::collections::BTreeMap;
 
 /// What a flag asks for.
 ///
@@ -31,7 +31,7 @@ pub fn update(flags: &Parsed, task: &mut TaskSpec) -> Result<(), Stop> {
     let resources = task.resources.get_or_insert_default();
     let wanted = &mut resources.reservations.get_or_insert_default().generic_resources;
     let added = requested(flags, "generic-resource-add")?;
-    let mut kinds: SortedMap<String, i64> = wanted
+    let mut kinds: BTreeMap<String, i64> = wanted
         .drain(..)
         .chain(added)
         .filter_map(|resource| resource.discrete_resource_spec)

@@ -1,6 +1,5 @@
 //! `docker service ls` and `service rm`. cli.md §5.3.
 
-use crate::collections::Sort;
 use crate::docker::format;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
@@ -36,7 +35,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Prints services by name.
 pub fn print(context: &mut Context, mut services: Vec<Service>) -> Result<Finish, Stop> {
-    services.stable_sort_by(|a, b| format::natural(&a.spec.name, &b.spec.name));
+    services.sort_by(|a, b| format::natural(&a.spec.name, &b.spec.name));
     let rows: Vec<_> = services
         .iter()
         .map(|service| {
@@ -89,7 +88,7 @@ fn ports(ports: &[PortConfig]) -> String {
         protocol: &'a str,
     }
     let mut sorted: Vec<&PortConfig> = ports.iter().filter(|port| port.publish_mode == "ingress").collect();
-    sorted.stable_sort_by(|a, b| a.protocol.cmp(&b.protocol).then(a.published_port.cmp(&b.published_port)));
+    sorted.sort_by(|a, b| a.protocol.cmp(&b.protocol).then(a.published_port.cmp(&b.published_port)));
     let mut ranges: Vec<Range> = Vec::new();
     for port in sorted {
         let (published, target) = (port.published_port, port.target_port);

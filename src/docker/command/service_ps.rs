@@ -1,12 +1,12 @@
 //! `docker service ps`, and the table of tasks that `node ps` shares. cli.md §9.
 
-use crate::collections::{Sort, SortedMap};
 use crate::docker::format::{self, pretty};
 use crate::docker::lookup::{Names, task_filters};
 use crate::docker::rows::{self, Listing, is_table, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::time::parse_rfc3339;
 use crate::swarm::api::{Filters, Task};
+use std::collections::BTreeMap;
 
 const LISTING: Listing = Listing {
     kind: "*task.taskContext",
@@ -92,10 +92,10 @@ pub fn print<'a>(context: &mut Context, tasks: impl IntoIterator<Item = &'a Task
         row.name = format!("{}.{place}", row.name);
         row.created = parse_rfc3339(&task.created_at).unwrap_or(i64::MIN);
     }
-    named.stable_sort_by(|a, b| format::natural(&a.name, &b.name).then(b.created.cmp(&a.created)));
+    named.sort_by(|a, b| format::natural(&a.name, &b.name).then(b.created.cmp(&a.created)));
     let indent = if is_table(context.flags.text("format").unwrap_or("")) { " \\_ " } else { "" };
     // Kept per task id, as in the real client: a task that is listed twice shows its last name both times.
-    let mut shown: SortedMap<&str, String> = SortedMap::new();
+    let mut shown: BTreeMap<&str, String> = BTreeMap::new();
     let mut previous = "";
     for Named { task, name, .. } in &named {
         let same = *name == previous;

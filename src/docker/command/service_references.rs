@@ -3,7 +3,6 @@
 //!
 //! cli.md §7.4, §8.
 
-use crate::collections::Sort;
 use crate::docker::flags::Parsed;
 use crate::docker::script::{Context, Stop};
 use crate::docker::value;
@@ -47,7 +46,7 @@ pub fn create_networks(context: &mut Context) -> Result<Vec<NetworkAttachmentCon
     for network in &mut wanted {
         network.target = network_id(context, &network.target)?;
     }
-    wanted.stable_sort_by(|a, b| a.target.cmp(&b.target));
+    wanted.sort_by(|a, b| a.target.cmp(&b.target));
     Ok(wanted)
 }
 
@@ -69,7 +68,7 @@ pub fn update_networks(context: &mut Context, task: &mut TaskSpec) -> Result<(),
         network.target = id;
         task.networks.push(network);
     }
-    task.networks.stable_sort_by(|a, b| a.target.cmp(&b.target));
+    task.networks.sort_by(|a, b| a.target.cmp(&b.target));
     Ok(())
 }
 

@@ -6,11 +6,11 @@ use super::service_create::{
     ROLLBACK, UPDATE, finish, name_of, restart_policy, set_resources, update_config, warn, with_value,
 };
 use super::{health, service_carried, service_generic, service_references};
-use crate::collections::{Sort, SortedMap};
 use crate::docker::flags::Parsed;
 use crate::docker::format;
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::{EndpointSpec, Labels, Mount, PortConfig, Request, Response, ServiceMode, ServiceSpec};
+use std::collections::BTreeMap;
 
 /// Changes a service, or goes back to its previous specification.
 pub fn update(context: &mut Context) -> Result<Finish, Stop> {
@@ -126,7 +126,7 @@ fn mounts(context: &Context, mounts: &mut Vec<Mount>) -> Result<(), Stop> {
     mounts.retain(|known| !added.iter().any(|mount| mount.target == known.target));
     mounts.extend(added);
     mounts.retain(|known| !flags.all("mount-rm").any(|target| target == known.target));
-    mounts.stable_sort_by(|a, b| (&a.source, &a.target).cmp(&(&b.source, &b.target)));
+    mounts.sort_by(|a, b| (&a.source, &a.target).cmp(&(&b.source, &b.target)));
     Ok(())
 }
 
@@ -153,7 +153,7 @@ fn placement(flags: &Parsed, task: &mut crate::swarm::api::TaskSpec) {
             }
         }
         constraints.retain(|known| !flags.all("constraint-rm").any(|removed| removed == known));
-        constraints.stable_sort();
+        constraints.sort();
     }
     if flags.any_changed(&["placement-pref-add", "placement-pref-rm"]) {
         let preferences = &mut task.placement.get_or_insert_default().preferences;
@@ -184,7 +184,7 @@ fn published(flags: &Parsed, ports: &[PortConfig]) -> Vec<PortConfig> {
     };
     let key =
         |port: &PortConfig| format!("{}:{}/{}/{}", port.published_port, port.target_port, protocol(port), mode(port));
-    let known: SortedMap<String, &PortConfig> = ports.iter().rev().map(|port| (key(port), port)).collect();
+    let known: BTreeMap<String, &PortConfig> = ports.iter().rev().map(|port| (key(port), port)).collect();
     let removed = flags.ports("publish-rm");
     let is_removed = |port: &PortConfig| {
         let same = |other: &PortConfig| {
@@ -195,6 +195,6 @@ fn published(flags: &Parsed, ports: &[PortConfig]) -> Vec<PortConfig> {
     let mut kept: Vec<PortConfig> =
         known.values().filter(|port| !is_removed(port)).map(|port| (*port).clone()).collect();
     kept.extend(flags.ports("publish-add").into_iter().filter(|port| !known.contains_key(&key(port))));
-    kept.stable_sort_by_key(key);
+    kept.sort_by_key(key);
     kept
 }

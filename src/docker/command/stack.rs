@@ -1,14 +1,13 @@
 //! `docker stack ls`, `services`, `ps`, `rm` and `config`. cli.md §10.5.
 
 use super::{service_list, service_ps, stack_file};
-use crate::collections::{Sort, SortedMap};
 use crate::docker::compose::Trouble;
 use crate::docker::compose::convert::NAMESPACE;
 use crate::docker::format;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Asked, Context, Finish, Stop, Wait};
 use crate::swarm::api::{FileKind, Filters, Network, Request, Service};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 const LISTING: Listing = Listing {
     kind: "*stack.stackContext",
@@ -36,7 +35,7 @@ pub fn services_of(context: &mut Context, name: &str) -> Asked<Vec<Service>> {
     let services = context.services(of_stack(Filters::default(), name), false)?;
     Ok(services.map(|services| {
         let mut services = services.to_vec();
-        services.stable_sort_by(|a, b| a.spec.name.cmp(&b.spec.name));
+        services.sort_by(|a, b| a.spec.name.cmp(&b.spec.name));
         services
     }))
 }
@@ -46,7 +45,7 @@ pub fn networks_of(context: &mut Context, name: &str) -> Asked<Vec<Network>> {
     let networks = context.networks(of_stack(Filters::default(), name))?;
     Ok(networks.map(|networks| {
         let mut networks = networks.to_vec();
-        networks.stable_sort_by(|a, b| a.name.cmp(&b.name));
+        networks.sort_by(|a, b| a.name.cmp(&b.name));
         networks
     }))
 }
@@ -56,12 +55,12 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let mut filters = Filters::default();
     filters.add("label", NAMESPACE);
     let services = context.services(filters, false)??;
-    let mut stacks: SortedMap<&str, u64> = SortedMap::new();
+    let mut stacks: BTreeMap<&str, u64> = BTreeMap::new();
     for name in services.iter().filter_map(|service| service.spec.labels.get(NAMESPACE)) {
         *stacks.entry(name).or_default() += 1;
     }
     let mut stacks: Vec<(&str, u64)> = stacks.into_iter().collect();
-    stacks.stable_sort_by(|a, b| format::natural(a.0, b.0));
+    stacks.sort_by(|a, b| format::natural(a.0, b.0));
     let rows: Vec<_> = stacks
         .into_iter()
         .map(|(name, services)| row([("Name", name.into()), ("Services", services.to_string().into())]))
@@ -108,7 +107,7 @@ pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
         let mut files = Vec::new();
         for kind in [FileKind::Secret, FileKind::Config] {
             let mut found = context.files(kind, of_stack(Filters::default(), name))??.to_vec();
-            found.stable_sort_by(|a, b| a.spec.name.cmp(&b.spec.name));
+            found.sort_by(|a, b| a.spec.name.cmp(&b.spec.name));
             files.extend(found.into_iter().map(|file| (kind, file)));
         }
         if services.is_empty() && networks.is_empty() && files.is_empty() {

@@ -3,7 +3,6 @@
 //! cli.md §10.3, §10.5. Within each kind the order is the alphabet's.
 
 use super::{service_create, stack, stack_file};
-use crate::collections::{Sort, SortedMap};
 use crate::docker::compose::Project;
 use crate::docker::compose::convert::{self, IMAGE};
 use crate::docker::format;
@@ -12,7 +11,7 @@ use crate::swarm::api::{
     ConfigReference, FileKind, FileTarget, Filters, Request, Response, SecretReference, ServiceSpec,
 };
 use serde_json::{Map, Value};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// When the registry is asked for an image's digest.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -120,7 +119,7 @@ fn files(context: &mut Context, kind: FileKind, name: &str, project: &Project) -
         }
         specs.push(made.spec);
     }
-    specs.stable_sort_by(|a, b| a.name.cmp(&b.name));
+    specs.sort_by(|a, b| a.name.cmp(&b.name));
     for spec in specs {
         let name = spec.name.clone();
         match context.file_object(kind, &name)? {
@@ -143,8 +142,8 @@ fn files(context: &mut Context, kind: FileKind, name: &str, project: &Project) -
 }
 
 /// The services' specs, by name in the swarm.
-fn specs(context: &mut Context, name: &str, project: &Project) -> Result<SortedMap<String, ServiceSpec>, Stop> {
-    let mut specs = SortedMap::new();
+fn specs(context: &mut Context, name: &str, project: &Project) -> Result<BTreeMap<String, ServiceSpec>, Stop> {
+    let mut specs = BTreeMap::new();
     for (key, service) in &project.services {
         let of_service = |error: String| Stop::Failed(format!("service {key}: {error}"));
         let secrets = found(context, FileKind::Secret, name, (key, service), project)?;
@@ -180,7 +179,7 @@ fn found(
             None => return Err(of_service(format!("{} not found: {name}", kind.noun()))),
         }
     }
-    found.stable_sort_by(|a, b| a.1.cmp(&b.1));
+    found.sort_by(|a, b| a.1.cmp(&b.1));
     Ok(found)
 }
 
@@ -188,7 +187,7 @@ fn found(
 fn services(
     context: &mut Context,
     name: &str,
-    specs: SortedMap<String, ServiceSpec>,
+    specs: BTreeMap<String, ServiceSpec>,
     resolve: Resolve,
 ) -> Result<Vec<String>, Stop> {
     let known = stack::services_of(context, name)??;

@@ -3,7 +3,6 @@
 //! Layouts and warnings are Docker's own; the model has no build cache and no dangling images.
 
 use super::network::asks;
-use crate::collections::Sort;
 use crate::docker::format::decimal_size;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
@@ -50,7 +49,7 @@ const CONTEXTS: Listing = Listing {
 pub fn df(context: &mut Context) -> Result<Finish, Stop> {
     let mut images = context.images()??.to_vec();
     // One that has two names is there once.
-    images.stable_sort_by(|one, other| one.id.cmp(&other.id));
+    images.sort_by(|one, other| one.id.cmp(&other.id));
     images.dedup_by(|one, other| one.id == other.id);
     let containers = context.containers(true, None, Filters::default())??;
     let volumes = context.volumes(Filters::default())??;

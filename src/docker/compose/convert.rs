@@ -7,7 +7,6 @@ mod mount;
 mod service;
 
 use super::{Project, read};
-use crate::collections::SortedSet;
 use crate::swarm::api::{Driver, FileKind, FileSpec, FileTarget, IpamConfig, Labels, NetworkCreateRequest};
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -72,7 +71,7 @@ struct Object {
 
 /// The networks that the services use: those to be made, by name, and those that have to be there already.
 pub fn networks(stack: &str, project: &Project) -> (BTreeMap<String, NetworkCreateRequest>, BTreeSet<String>) {
-    let mut used: SortedSet<&str> = SortedSet::new();
+    let mut used: BTreeSet<&str> = BTreeSet::new();
     for service in project.services.values() {
         match service.get("networks").and_then(Value::as_object) {
             Some(networks) => used.extend(networks.keys().map(String::as_str)),

@@ -6,8 +6,8 @@
 use super::Project;
 use super::keys::{Form, Keys, SERVICE};
 use super::normal::whole;
-use crate::collections::{Sort, SortedMap};
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 
 /// Puts `over` onto `base`.
 pub fn merge(base: &mut Project, over: Project) {
@@ -41,7 +41,7 @@ fn table(base: &Map<String, Value>, over: &Map<String, Value>, keys: &Keys) -> M
         out.extend(value.map(|value| (key.name.to_owned(), value)));
     }
     let extras = [base, over].into_iter().flatten().filter(|(key, _)| key.starts_with("x-"));
-    let extras: SortedMap<&String, &Value> = extras.collect();
+    let extras: BTreeMap<&String, &Value> = extras.collect();
     out.extend(extras.into_iter().map(|(key, value)| (key.clone(), value.clone())));
     out
 }
@@ -101,12 +101,12 @@ fn value(name: &str, base: &Value, over: &Value, form: Form) -> Value {
 
 /// Lists whose items have a name: of one name the later holds.
 fn by(base: &[Value], over: &[Value], name: impl Fn(&Value) -> String) -> Value {
-    let all: SortedMap<String, &Value> = base.iter().chain(over).map(|item| (name(item), item)).collect();
+    let all: BTreeMap<String, &Value> = base.iter().chain(over).map(|item| (name(item), item)).collect();
     Value::Array(all.into_values().cloned().collect())
 }
 
 fn joined(base: &Map<String, Value>, over: &Map<String, Value>, both: impl Fn(&Value, &Value) -> Value) -> Value {
-    let mut all: SortedMap<&String, Value> = base.iter().map(|(key, value)| (key, value.clone())).collect();
+    let mut all: BTreeMap<&String, Value> = base.iter().map(|(key, value)| (key, value.clone())).collect();
     for (key, value) in over {
         let value = base.get(key).map_or_else(|| value.clone(), |known| both(known, value));
         all.insert(key, value);
@@ -116,8 +116,8 @@ fn joined(base: &Map<String, Value>, over: &Map<String, Value>, both: impl Fn(&V
 
 fn sort(key: &str, items: &mut [Value]) {
     match key {
-        "ports" => items.stable_sort_by_key(|port| whole(&port["published"])),
-        "volumes" => items.stable_sort_by_key(|mount| mount["target"].to_string()),
-        _ => items.stable_sort_by_key(|file| file["source"].to_string()),
+        "ports" => items.sort_by_key(|port| whole(&port["published"])),
+        "volumes" => items.sort_by_key(|mount| mount["target"].to_string()),
+        _ => items.sort_by_key(|file| file["source"].to_string()),
     }
 }

@@ -5,11 +5,11 @@
 
 use super::keys::{self, Form, Key, Keys};
 use super::scalar::text;
-use crate::collections::{Sort, SortedMap};
 use crate::docker::format::go_duration;
 use crate::docker::mount::PROPAGATIONS;
 use crate::docker::{port, value};
 use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
 
 /// Turns the values below a mapping's keys into their forms. What is wrong goes to `errors`, what is worth a warning to
 /// `warnings`.
@@ -100,7 +100,7 @@ impl Normal {
             (Form::Hosts, Value::Object(map)) => {
                 let named = map.iter().filter(|(_, address)| !address.is_null());
                 let mut lines: Vec<String> = named.map(|(name, address)| format!("{name}:{}", text(address))).collect();
-                lines.stable_sort();
+                lines.sort();
                 listed(lines)
             }
             (Form::Hosts, given) => listed(given.as_array()?.iter().map(text).collect()),
@@ -133,10 +133,10 @@ impl Normal {
                 some(files)
             }
             (Form::Networks, Value::Array(names)) => {
-                mapped(names.iter().map(|name| (text(name), Value::Null)).collect::<SortedMap<_, _>>())
+                mapped(names.iter().map(|name| (text(name), Value::Null)).collect::<BTreeMap<_, _>>())
             }
             (Form::Networks, given) => {
-                let mut networks = SortedMap::new();
+                let mut networks = BTreeMap::new();
                 for (name, network) in given.as_object()? {
                     let path = format!("{path}[{name}]");
                     let table = network.as_object().map(|map| self.table(map, &keys::SERVICE_NETWORK, &path));
@@ -255,7 +255,7 @@ pub fn whole(value: &Value) -> i64 {
 }
 
 /// `NAME=VALUE` lists and mappings alike, by name.
-fn pairs(given: &Value) -> SortedMap<String, Option<String>> {
+fn pairs(given: &Value) -> BTreeMap<String, Option<String>> {
     match given {
         Value::Object(map) => {
             map.iter().map(|(name, value)| (name.clone(), (!value.is_null()).then(|| text(value)))).collect()
@@ -268,7 +268,7 @@ fn pairs(given: &Value) -> SortedMap<String, Option<String>> {
                 None => (item, None),
             })
             .collect(),
-        _ => SortedMap::new(),
+        _ => BTreeMap::new(),
     }
 }
 

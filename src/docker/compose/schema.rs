@@ -5,7 +5,6 @@
 //! the same errors come up in the same order. Which keys there are: `keys`.
 
 use super::keys::{Extra, Key, Keys};
-use crate::collections::Sort;
 use crate::docker::port;
 use serde_json::{Map, Value};
 
@@ -230,7 +229,7 @@ impl Checker {
             for (place, item) in items.iter().enumerate() {
                 seen.push((item.to_string(), place));
             }
-            seen.stable_sort();
+            seen.sort();
             let doubles = seen.windows(2).filter(|pair| pair[0].0 == pair[1].0);
             let doubles: Vec<(usize, usize)> = doubles.map(|pair| (pair[1].1, pair[0].1)).collect();
             if let Some((second, first)) = doubles.into_iter().min() {

@@ -5,10 +5,10 @@
 //! line an error is said to be on. Keys come in alphabetical order, for Docker's own order is that of a Go map.
 
 use super::scalar;
-use crate::collections::SortedMap;
 use crate::docker::format::quote;
 use libyaml_safer::{ErrorKind, EventData, Parser, ScalarStyle};
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 
 /// A file larger than this is refused unread, in bytes.
 pub const LARGEST: usize = 1 << 20;
@@ -170,7 +170,7 @@ impl Nodes {
         let mut parser = Parser::new();
         parser.set_input_string(&mut input);
         let mut nodes = Nodes { all: Vec::new(), root: None };
-        let mut anchors: SortedMap<String, usize> = SortedMap::new();
+        let mut anchors: BTreeMap<String, usize> = BTreeMap::new();
         // What is open: a node, and the key that waits for its value.
         let mut open: Vec<(usize, Option<usize>)> = Vec::new();
         loop {
@@ -332,7 +332,7 @@ impl Decoder<'_> {
             return Ok(Value::Null);
         }
         self.odd |= self.nodes.has_odd_key(node);
-        let mut map: SortedMap<String, Value> = SortedMap::new();
+        let mut map: BTreeMap<String, Value> = BTreeMap::new();
         let mut merged = None;
         for (key, value) in pairs {
             match &self.nodes.all[*key].content {
@@ -362,7 +362,7 @@ impl Decoder<'_> {
     /// Tells the keys that stand more than once; whether there are any.
     fn stands_twice(&mut self, pairs: &[(usize, usize)]) -> bool {
         let before = self.doubles.len();
-        let mut first: SortedMap<&str, u64> = SortedMap::new();
+        let mut first: BTreeMap<&str, u64> = BTreeMap::new();
         for (key, _) in pairs {
             let node = &self.nodes.all[*key];
             let Content::Scalar { text, .. } = &node.content else { continue };

@@ -1,8 +1,8 @@
 //! Flags that are accepted, and mostly shown by `inspect`, but whose effect is not modelled.
 
 use super::Parsed;
-use crate::collections::SortedSet;
 use crate::i18n::{Text, t};
+use std::collections::BTreeSet;
 
 /// Flags that have no effect in any command, whatever their value.
 pub const FLAGS: &str = "annotation blkio-weight cap-add cap-drop cgroup-parent cgroupns cpu-period cpu-quota cpu-shares cpus \
@@ -53,7 +53,7 @@ fn inert_parts<'a>(command: &str, flag: &str, value: &'a str) -> Vec<&'a str> {
 /// One message for each given flag, or part of its value, that has no effect.
 pub fn assumptions(command: &str, flags: &Parsed) -> Vec<Text> {
     let mut settings = Vec::new();
-    for flag in flags.given().collect::<SortedSet<_>>() {
+    for flag in flags.given().collect::<BTreeSet<_>>() {
         if FLAGS.contains(flag) && FLAGS.split(' ').any(|inert| inert == flag) {
             settings.push(format!("--{flag}"));
         }

@@ -10,9 +10,8 @@
 
 use super::screen::{Bar, Screen};
 use super::updater::{COMPLETE, MOST_BARS, draw_any, number};
-use crate::collections::{SortedMap, SortedSet};
 use crate::swarm::api::{Service, Task};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The iteration that a job is in.
 fn iteration(service: &Service) -> Option<u64> {
@@ -20,8 +19,8 @@ fn iteration(service: &Service) -> Option<u64> {
 }
 
 /// The tasks of an iteration by slot or node; of several the one in the lowest state, the first of equal ones.
-fn choose<'a, K: Ord>(tasks: &'a [Task], of: Option<u64>, key: impl Fn(&'a Task) -> K) -> SortedMap<K, &'a Task> {
-    let mut chosen: SortedMap<K, &Task> = SortedMap::new();
+fn choose<'a, K: Ord>(tasks: &'a [Task], of: Option<u64>, key: impl Fn(&'a Task) -> K) -> BTreeMap<K, &'a Task> {
+    let mut chosen: BTreeMap<K, &Task> = BTreeMap::new();
     for task in of_iteration(tasks, of) {
         let known = chosen.entry(key(task)).or_insert(task);
         if number(&known.status.state) > number(&task.status.state) {
@@ -108,7 +107,7 @@ pub struct GlobalJob {
 
 impl GlobalJob {
     /// Draws a tick; whether the job is complete.
-    pub fn update(&mut self, screen: &mut Screen, service: &Service, tasks: &[Task], active: &SortedSet<&str>) -> bool {
+    pub fn update(&mut self, screen: &mut Screen, service: &Service, tasks: &[Task], active: &BTreeSet<&str>) -> bool {
         let nodes = match &mut self.nodes {
             Some(nodes) => nodes,
             None if tasks.is_empty() && !active.is_empty() => {

@@ -4,9 +4,9 @@
 
 use super::job::{GlobalJob, ReplicatedJob};
 use super::screen::{Bar, Screen};
-use crate::collections::{SortedMap, SortedSet};
 use crate::docker::format::truncate_id;
 use crate::swarm::api::{Service, ServiceMode, Task};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// With more tasks than this there are no bars.
 pub(super) const MOST_BARS: u64 = 20;
@@ -70,7 +70,7 @@ impl Updater {
         screen: &mut Screen,
         service: &Service,
         tasks: &[Task],
-        active: &SortedSet<&str>,
+        active: &BTreeSet<&str>,
         rollback: bool,
     ) -> bool {
         match self {
@@ -91,7 +91,7 @@ impl Updater {
 pub struct ServiceUpdater {
     begun: bool,
     done: bool,
-    slots: SortedMap<u64, u64>,
+    slots: BTreeMap<u64, u64>,
 }
 
 impl ServiceUpdater {
@@ -106,7 +106,7 @@ impl ServiceUpdater {
         screen: &mut Screen,
         replicas: u64,
         tasks: &[Task],
-        active: &SortedSet<&str>,
+        active: &BTreeSet<&str>,
         rollback: bool,
     ) -> bool {
         if !self.begun {
@@ -131,7 +131,7 @@ impl ServiceUpdater {
         self.end(screen, running, replicas, rollback)
     }
 
-    fn global(&mut self, screen: &mut Screen, tasks: &[Task], active: &SortedSet<&str>, rollback: bool) -> bool {
+    fn global(&mut self, screen: &mut Screen, tasks: &[Task], active: &BTreeSet<&str>, rollback: bool) -> bool {
         let chosen = choose(tasks, |task| task.node_id.as_str(), |_| true);
         let nodes = chosen.len() as u64;
         if !self.begun {
@@ -169,8 +169,8 @@ fn choose<'a, K: Ord>(
     tasks: &'a [Task],
     key: impl Fn(&'a Task) -> K,
     allowed: impl Fn(&Task) -> bool,
-) -> SortedMap<K, &'a Task> {
-    let mut chosen: SortedMap<K, &Task> = SortedMap::new();
+) -> BTreeMap<K, &'a Task> {
+    let mut chosen: BTreeMap<K, &Task> = BTreeMap::new();
     let rank = |task: &Task| (number(&task.desired_state), number(&task.status.state));
     for task in tasks {
         let (desired, observed) = rank(task);

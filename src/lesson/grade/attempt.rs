@@ -1,7 +1,6 @@
 //! One graded recording with its context: whose it is, how it was replayed, and what the student typed in each step.
 
 use super::{Grade, Outcome, worth};
-use crate::collections::Sort;
 use crate::i18n::{Locale, t};
 use crate::lesson::{Claim, Course, MARK, Restored, Sources, revision, student};
 use crate::session::{Input, Recording};
@@ -68,7 +67,7 @@ impl Attempt {
         }
         for group in &mut groups {
             // Shorter names first: s1, s1-2, s1-10.
-            group.stable_sort_by_key(|attempt| (attempt.file.len(), attempt.file.clone()));
+            group.sort_by_key(|attempt| (attempt.file.len(), attempt.file.clone()));
             let best = (0..group.len()).max_by_key(|index| group[*index].grade.points);
             for (index, attempt) in group.iter_mut().enumerate() {
                 (attempt.number, attempt.best) = (index + 1, Some(index) == best);

@@ -1,12 +1,12 @@
 //! HTML reports: where a class struggled, which misconceptions it holds, and one page per recording.
 
 use super::{Attempt, Grade, Outcome};
-use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Course, Language, TranslatedCourse, Words};
 use crate::markup;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Bytes of a name that go into a file name. Two such names stay below the usual limit of 255 bytes.
 const NAME_BYTES: usize = 100;
@@ -40,7 +40,7 @@ pub fn file_of(grade: &Grade) -> String {
 
 /// A distinct file name for each attempt, also on file systems that ignore case.
 fn file_names(attempts: &[Attempt]) -> Vec<String> {
-    let mut taken = SortedSet::new();
+    let mut taken = BTreeSet::new();
     let name = |attempt: &Attempt| {
         let plain = file_of(&attempt.grade);
         let numbered = (2..).map(|number| format!("{}-{number}.html", plain.trim_end_matches(".html")));
@@ -127,7 +127,7 @@ impl<'a> Report<'a> {
 
     /// Wrong predictions, the most common first.
     fn misconceptions(&self, attempts: &[Attempt]) -> Value {
-        let mut chosen: SortedMap<&str, (usize, usize)> = SortedMap::new();
+        let mut chosen: BTreeMap<&str, (usize, usize)> = BTreeMap::new();
         for predicted in attempts.iter().flat_map(|attempt| &attempt.grade.steps).flat_map(|step| &step.predictions) {
             if let (Some(name), Some(false)) = (&predicted.misconception, predicted.right) {
                 let (all, sure) = chosen.entry(name).or_default();
@@ -136,7 +136,7 @@ impl<'a> Report<'a> {
             }
         }
         let mut chosen: Vec<_> = chosen.into_iter().collect();
-        chosen.stable_sort_by_key(|(name, (all, _))| (Reverse(*all), *name));
+        chosen.sort_by_key(|(name, (all, _))| (Reverse(*all), *name));
         let rows = chosen.into_iter().map(|(name, (all, sure))| {
             let belief = self.course.belief(name, self.locale);
             json!([belief.unwrap_or(name), all, sure])
@@ -146,7 +146,7 @@ impl<'a> Report<'a> {
 
     /// All steps, the hardest first.
     fn steps(&self, attempts: &[Attempt]) -> Value {
-        let mut steps: SortedMap<(&str, usize, &str), (Difficulty, Vec<i64>)> = SortedMap::new();
+        let mut steps: BTreeMap<(&str, usize, &str), (Difficulty, Vec<i64>)> = BTreeMap::new();
         for attempt in attempts {
             let stopped_at = attempt.grade.steps.iter().position(|step| !step.done);
             for (index, step) in attempt.grade.steps.iter().enumerate() {
@@ -159,7 +159,7 @@ impl<'a> Report<'a> {
             }
         }
         let mut steps: Vec<_> = steps.into_iter().collect();
-        steps.stable_sort_by(|(_, (a, _)), (_, (b, _))| b.cmp(a));
+        steps.sort_by(|(_, (a, _)), (_, (b, _))| b.cmp(a));
         let rows = steps.into_iter().map(|((lesson, index, step), (total, mut seconds))| {
             seconds.sort_unstable();
             let mut row =

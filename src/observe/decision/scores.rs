@@ -1,12 +1,12 @@
 //! A placement decision as data for the Scheduler view: the filter result, score and rank of each node.
 
 use super::{Placement, earlier_in_turn, scheduler, spread};
-use crate::collections::SortedMap;
 use crate::engine::Time;
 use crate::i18n::Text;
 use crate::swarm::object::{NodeKey, TaskKey};
 use crate::swarm::scheduler::Verdict;
 use crate::swarm::world::World;
+use std::collections::BTreeMap;
 
 /// How the scheduler saw the nodes for one task.
 #[derive(Clone, Debug)]
@@ -17,10 +17,10 @@ pub(crate) struct NodeScores {
     /// When it decided, or `None` while the task is Pending.
     pub(crate) decided: Option<Time>,
     pub(crate) selected: Option<NodeKey>,
-    pub(crate) verdicts: SortedMap<NodeKey, Verdict>,
-    pub(crate) scores: SortedMap<NodeKey, Result<String, String>>,
+    pub(crate) verdicts: BTreeMap<NodeKey, Verdict>,
+    pub(crate) scores: BTreeMap<NodeKey, Result<String, String>>,
     /// Why each rejected node failed its filter.
-    pub(crate) obstacles: SortedMap<NodeKey, Text>,
+    pub(crate) obstacles: BTreeMap<NodeKey, Text>,
 }
 
 impl NodeScores {

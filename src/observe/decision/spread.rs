@@ -6,10 +6,10 @@
 //! Source: control-plane.md §3.5.
 
 use super::{Made, node_name};
-use crate::collections::{SortedMap, SortedSet};
 use crate::i18n::{Text, ToText, t};
 use crate::observe::Observed;
 use crate::observe::why::explanation::{Explanation, Line};
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::swarm::object::{Task, TaskKey};
 use crate::swarm::scheduler::{NodeVerdict, Verdict};
@@ -24,7 +24,7 @@ pub(super) fn branch_name(values: &[String]) -> Text {
 
 /// Nodes are compared with those of their own branch.
 pub(super) fn rank_within_branches(verdicts: &mut [NodeVerdict]) {
-    let mut ranks: SortedMap<Vec<String>, SortedSet<u32>> = SortedMap::new();
+    let mut ranks: BTreeMap<Vec<String>, BTreeSet<u32>> = BTreeMap::new();
     for verdict in &*verdicts {
         if let Verdict::Rank(rank) = verdict.verdict {
             ranks.entry(verdict.branch.clone()).or_default().insert(rank);
@@ -46,7 +46,7 @@ fn is_of_service(world: &World, key: TaskKey, task: &Task) -> bool {
 /// How the tasks of a service are spread over its branches: before the turn in which one was placed, and by that turn.
 pub(super) fn tell_branches(world: &World, task: &Task, verdicts: &[NodeVerdict], made: &Made, out: &mut Explanation) {
     let count = |nodes: &mut dyn Iterator<Item = &Arc<str>>| {
-        nodes.fold(SortedMap::new(), |mut counts: SortedMap<Arc<str>, u32>, node| {
+        nodes.fold(BTreeMap::new(), |mut counts: BTreeMap<Arc<str>, u32>, node| {
             *counts.entry(node.clone()).or_default() += 1;
             counts
         })
@@ -55,10 +55,10 @@ pub(super) fn tell_branches(world: &World, task: &Task, verdicts: &[NodeVerdict]
     // What the verdicts count includes those that were placed earlier in the turn.
     let own = made.earlier.iter().filter(|(key, _)| is_of_service(world, *key, task));
     let earlier = count(&mut own.map(|(_, node)| node));
-    let mut branches: SortedMap<&[String], (u32, u32, bool, bool)> = SortedMap::new();
+    let mut branches: BTreeMap<&[String], (u32, u32, bool, bool)> = BTreeMap::new();
     for verdict in verdicts {
         let name = node_name(world, verdict.node);
-        let of = |counts: &SortedMap<Arc<str>, u32>| counts.get(&name).copied().unwrap_or(0);
+        let of = |counts: &BTreeMap<Arc<str>, u32>| counts.get(&name).copied().unwrap_or(0);
         let row = branches.entry(&verdict.branch).or_default();
         row.0 += verdict.of_service.saturating_sub(of(&earlier));
         row.1 += of(&got);

@@ -1,6 +1,5 @@
 //! Task events: the transition, its reason, and compact lists of tasks.
 
-use crate::collections::SortedSet;
 use crate::engine::Record;
 use crate::i18n::{Text, ToText, t};
 use crate::observe::words::mention;
@@ -9,6 +8,7 @@ use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{Decision, Why};
 use crate::swarm::world::World;
 use crate::swarm::world::record::What;
+use std::collections::BTreeSet;
 
 /// Maximum number of names or slot ranges in one list.
 const MAX_LISTED: usize = 8;
@@ -180,7 +180,7 @@ fn node_problem(world: &World, record: &Record<What>, task: TaskKey) -> Option<T
 
 /// One line for tasks of one service that made the same transition: `Assigned: web.1-6 on m1, w1`.
 pub(super) fn headline(event: TaskEvent, service: &str, records: &[&What]) -> Text {
-    let (mut slots, mut nodes, mut global) = (SortedSet::new(), Vec::new(), Vec::new());
+    let (mut slots, mut nodes, mut global) = (BTreeSet::new(), Vec::new(), Vec::new());
     for what in records {
         let What::Task { slot, by_node, node, .. } = what else { continue };
         if *by_node {
@@ -199,13 +199,13 @@ pub(super) fn headline(event: TaskEvent, service: &str, records: &[&What]) -> Te
         return t!(event_tasks, state, tasks);
     }
     nodes.sort_unstable();
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let nodes = abridged(nodes.iter().filter(|(_, node)| seen.insert(*node)).map(|(_, node)| ((*node).to_owned(), 1)));
     t!(event_tasks_on, state, tasks, nodes)
 }
 
 /// Collapses consecutive numbers into inclusive ranges.
-fn ranges(slots: SortedSet<u32>) -> Vec<(u32, u32)> {
+fn ranges(slots: BTreeSet<u32>) -> Vec<(u32, u32)> {
     let mut ranges: Vec<(u32, u32)> = Vec::new();
     for slot in slots {
         match ranges.last_mut() {

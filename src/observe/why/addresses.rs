@@ -6,7 +6,6 @@
 use super::History;
 use super::explanation::{Explanation, Line};
 use super::subject::Subject;
-use crate::collections::SortedSet;
 use crate::engine::Duration;
 use crate::i18n::{Text, ToText, t};
 use crate::observe::Observed;
@@ -85,7 +84,7 @@ fn is_full(state: &State, network: &Network) -> bool {
     let places = places.chain(state.nodes.values().flat_map(|node| node.attachments.iter()));
     let places = places.chain(state.nodes.values().flat_map(|node| node.guests.iter().map(|guest| &guest.place)));
     let own = places.filter(|place| place.network.key == network.key);
-    let taken: SortedSet<_> = own.filter_map(|place| place.address).chain([pool.gateway]).collect();
+    let taken: BTreeSet<_> = own.filter_map(|place| place.address).chain([pool.gateway]).collect();
     size(network).is_some_and(|(_, usable)| taken.len() as u64 >= usable)
 }
 

@@ -11,7 +11,6 @@ use super::explanation::Line;
 use super::faults::Part;
 use super::plain::with_reason;
 use super::{History, is_of, rounds};
-use crate::collections::SortedSet;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
@@ -21,6 +20,7 @@ use crate::swarm::daemon::program;
 use crate::swarm::object::{Id, TaskState};
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::What;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// An image that takes no longer to come is not slow.
@@ -52,9 +52,9 @@ impl History<'_> {
     /// newest; the oldest first.
     pub(super) fn blame(&self, chain: &[usize]) -> Vec<Line> {
         let newest = (0..chain.len()).find(|link| !self.troubles(chain, *link).is_empty());
-        let told: SortedSet<usize> =
+        let told: BTreeSet<usize> =
             rounds(&self.records, chain).iter().flat_map(|(_, part)| part.iter().copied()).collect();
-        let links: SortedSet<usize> =
+        let links: BTreeSet<usize> =
             (0..chain.len()).filter(|link| told.contains(&chain[*link])).chain(newest).collect();
         let mut lines: Vec<Vec<Line>> = Vec::new();
         for link in links.into_iter().rev() {

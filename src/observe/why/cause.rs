@@ -7,7 +7,6 @@
 
 use super::subject::Subject;
 use super::{History, is_of, lets_start, lets_start_nowhere, waits_for_node};
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Id, Mode, NodeState, TaskKey, TaskState, UpdateState};
@@ -15,6 +14,7 @@ use crate::swarm::scheduler::Filter;
 use crate::swarm::store::Why;
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::What;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl History<'_> {
     /// The record that led to the one at `at`; none where something begins.
@@ -296,8 +296,8 @@ impl History<'_> {
 
     /// What brought the tasks of a service to a node that are alive there and hold what another one lacks: the wishes that they
     /// were made for, or where one took the place of another on another node, its making; or whoever let them hold that.
-    pub(super) fn brought(&self, at: usize, service: &str, node: &str, lacks: Filter) -> SortedSet<usize> {
-        let mut alive = SortedMap::new();
+    pub(super) fn brought(&self, at: usize, service: &str, node: &str, lacks: Filter) -> BTreeSet<usize> {
+        let mut alive = BTreeMap::new();
         for record in &self.records[..at] {
             if let What::Task { task, service: own, node: on, state, .. } = &record.what
                 && **own == *service

@@ -9,7 +9,6 @@ use super::explanation::state_name;
 use super::explanation::{Explanation, Line};
 use super::rollout::of_update;
 use super::standing::{given_up, held_up, left_alone, not_made_again};
-use crate::collections::{Sort, SortedMap};
 use crate::i18n::{Text, ToText, t};
 use crate::observe::words::docker_name_of;
 use crate::observe::{Observed, Task, View};
@@ -17,6 +16,7 @@ use crate::swarm::control;
 use crate::swarm::object::{self as swarm, Mode, NodeKey, NodeState, Service, TaskState, UpdateState};
 use crate::swarm::store::State;
 use crate::swarm::world::World;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Whether a task is wanted and does not run.
@@ -40,7 +40,7 @@ fn update_in_words(service: &Service) -> Option<Text> {
 
 /// The newest tasks of slots, or of nodes, that have ended and get no other: where nobody is wanted any more.
 pub(super) fn emptied<'s>(state: &'s State, service: &Service) -> Vec<&'s Arc<swarm::Task>> {
-    let mut places: SortedMap<(u32, Option<NodeKey>), &Arc<swarm::Task>> = SortedMap::new();
+    let mut places: BTreeMap<(u32, Option<NodeKey>), &Arc<swarm::Task>> = BTreeMap::new();
     for task in state.tasks_of_service(service.key) {
         let place = (task.slot, task.node.filter(|_| service.spec.mode.is_by_node()));
         let newest = places.entry(place).or_insert(task);
@@ -57,7 +57,7 @@ pub(super) fn unfinished<'s>(state: &'s State, service: &Service) -> Vec<&'s Arc
     if !service.spec.mode.is_job() || !service.spec.mode.is_by_node() {
         return Vec::new();
     }
-    let mut newest: SortedMap<Option<NodeKey>, &Arc<swarm::Task>> = SortedMap::new();
+    let mut newest: BTreeMap<Option<NodeKey>, &Arc<swarm::Task>> = BTreeMap::new();
     let iteration = service.job_status.map(|status| status.iteration);
     for task in state.tasks_of_service(service.key).filter(|task| task.job_iteration == iteration) {
         let known = newest.entry(task.node).or_insert(task);
@@ -126,7 +126,7 @@ pub(super) fn counted(history: &History<'_>, name: &str) -> Explanation {
     text.extend(of_update(world, service).map(Line::Detail));
     let (mut unwanted, mut missing) = (Vec::new(), Vec::new());
     let mut own: Vec<&Arc<swarm::Task>> = manager.state.tasks_of_service(service.key).collect();
-    own.stable_sort_by_key(|task| (task.slot, task.key));
+    own.sort_by_key(|task| (task.slot, task.key));
     for task in own {
         let node = task.node.and_then(|node| manager.state.nodes.get(node));
         let name = docker_name_of(task);

@@ -7,13 +7,13 @@
 use super::History;
 use super::explanation::Explanation;
 use super::faults::between;
-use crate::collections::SortedSet;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
 use crate::observe::Observed;
 use crate::swarm::manager::Manager;
 use crate::swarm::world::record::What;
+use std::collections::BTreeSet;
 
 impl History<'_> {
     /// Of managers that could elect a leader, and have asked in vain or are back only now: why none of them leads yet.
@@ -69,9 +69,9 @@ impl History<'_> {
 
     /// The repairs by which managers that could elect a leader are there again, and reach each other, since what was told of the
     /// old leader's end.
-    fn back_since(&self, able: &[HostId], told: &[usize]) -> SortedSet<usize> {
+    fn back_since(&self, able: &[HostId], told: &[usize]) -> BTreeSet<usize> {
         let Some(lost) = told.iter().copied().filter(|place| self.fault(*place).is_some()).max() else {
-            return SortedSet::new();
+            return BTreeSet::new();
         };
         let pairs = able.iter().flat_map(|own| able.iter().map(|other| between(*own, *other)));
         pairs.filter_map(|parts| self.mended(self.records.len(), &parts)).filter(|repair| *repair > lost).collect()

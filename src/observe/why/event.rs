@@ -1,10 +1,10 @@
 //! The causes and effects of a single event, for the time-travel views.
 
 use super::History;
-use crate::collections::SortedSet;
 use crate::engine::{EventId, Time};
 use crate::i18n::Text;
 use crate::swarm::world::World;
+use std::collections::BTreeSet;
 
 /// An event on the way back to what began something.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub fn way_back(world: &World, event: EventId, most: usize) -> Vec<Step> {
 /// Like [`way_back`], in no particular language.
 pub(crate) fn causes(world: &World, event: EventId, most: usize) -> Vec<Cause> {
     let history = History::of(world);
-    let (mut steps, mut seen): (Vec<Cause>, _) = (Vec::new(), SortedSet::new());
+    let (mut steps, mut seen): (Vec<Cause>, _) = (Vec::new(), BTreeSet::new());
     let mut next = history.of_event(event);
     while let Some(at) = next.filter(|at| steps.len() < most && seen.insert(*at)) {
         let record = history.records[at];

@@ -8,13 +8,13 @@
 //! It reads what a fault did ([`Fault`]), never its words.
 
 use super::History;
-use crate::collections::SortedSet;
 use crate::engine::{Duration, Time};
 use crate::net::{HostId, LinkSpec};
 use crate::observe::Observed;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, SWARM_PORT};
+use std::collections::BTreeSet;
 
 /// From this share on a lossy wire is as good as cut.
 const LOST: u32 = 500_000;
@@ -301,8 +301,8 @@ impl History<'_> {
     }
 
     /// The managers at a place, as far as the trace tells.
-    pub(super) fn managers_at(&self, at: usize) -> SortedSet<HostId> {
-        let mut managers = SortedSet::new();
+    pub(super) fn managers_at(&self, at: usize) -> BTreeSet<HostId> {
+        let mut managers = BTreeSet::new();
         let before = self.memberships.iter().take_while(|place| **place < at);
         for place in before {
             match self.what(*place) {
@@ -310,7 +310,7 @@ impl History<'_> {
                 What::Leads { host, .. } | What::MemberAdded { peer: host, .. } => {
                     managers.insert(*host);
                 }
-                What::NewCluster { host } => managers = SortedSet::from([*host]),
+                What::NewCluster { host } => managers = BTreeSet::from([*host]),
                 What::MemberRemoved { peer, .. } => {
                     managers.remove(peer);
                 }
@@ -361,7 +361,7 @@ impl History<'_> {
     /// The ways from a node to whoever leads, or could: a worker's word comes by any manager, a manager's from itself.
     fn ways(&self, at: usize, host: HostId, leaders: &[HostId]) -> Vec<[(HostId, HostId); 2]> {
         let managers = self.managers_at(at);
-        let by = if managers.contains(&host) { SortedSet::from([host]) } else { managers };
+        let by = if managers.contains(&host) { BTreeSet::from([host]) } else { managers };
         leaders.iter().flat_map(|leader| by.iter().map(move |via| [(host, *via), (*via, *leader)])).collect()
     }
 
@@ -428,14 +428,7 @@ impl History<'_> {
     /// The repairs with which a manager had a majority again, if it had none since the old leader was lost; the newest first.
     pub(super) fn majority_back(&self, at: usize, own: HostId) -> Vec<usize> {
         let Some((since, lost)) = self.regained(at, own) else { return Vec::new() };
-        since
-            .into_iter()
-            .flatten()
-            .filter(|repair| lost < *repair)
-            .collect::<SortedSet<_>>()
-            .into_iter()
-            .rev()
-            .collect()
+        since.into_iter().flatten().filter(|repair| lost < *repair).collect::<BTreeSet<_>>().into_iter().rev().collect()
     }
 
     /// Of the nearest managers that make a majority with one: since which repair each is back; and the fault behind the loss.

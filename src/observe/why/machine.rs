@@ -5,13 +5,13 @@
 use super::History;
 use super::explanation::Explanation;
 use super::faults::Part;
-use crate::collections::SortedSet;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::swarm::network::{DATA_PORT, GOSSIP_PORT};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, SWARM_PORT};
+use std::collections::BTreeSet;
 
 impl History<'_> {
     /// Why a daemon that was started does not start its swarm: who locked it, or set its clock beyond the end of its
@@ -96,7 +96,7 @@ impl History<'_> {
         }
         let others = self.world.hosts().iter().filter(|other| other.id != host);
         let ways = others.flat_map(|other| [Part::Way(host, other.id), Part::Way(other.id, host)]);
-        let mut cuts: SortedSet<usize> = ways.filter_map(|way| self.broken(end, Time::MAX, &[way])).collect();
+        let mut cuts: BTreeSet<usize> = ways.filter_map(|way| self.broken(end, Time::MAX, &[way])).collect();
         // What only loses packets is told below, and a partition is about those whom it keeps from the managers.
         cuts.retain(|fault| {
             matches!(self.fault(*fault), Some(Fault::Cut { .. } | Fault::LinkDown { .. } | Fault::LinkFlaps { .. }))
@@ -110,7 +110,7 @@ impl History<'_> {
         }
         let managers = self.managers_at(self.records.len());
         let wires = managers.iter().filter(|manager| **manager != host).map(|manager| Part::Quality(host, *manager));
-        let faults: SortedSet<usize> =
+        let faults: BTreeSet<usize> =
             wires.filter_map(|wire| self.broken(self.records.len(), Time::MAX, &[wire])).collect();
         if !faults.is_empty() && faults.is_disjoint(&told.iter().copied().collect()) {
             out.note(t!(why_links_degraded, node));

@@ -4,13 +4,13 @@ use super::History;
 use super::explanation::Explanation;
 use super::faults::{Part, between, towards};
 use super::subject::Subject;
-use crate::collections::SortedSet;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::Observed;
 use crate::swarm::object::Role;
 use crate::swarm::world::record::What;
+use std::collections::BTreeSet;
 
 impl History<'_> {
     pub(super) fn of_election(&self, at: usize) -> Option<usize> {
@@ -131,11 +131,11 @@ impl History<'_> {
     }
 
     /// Why no other manager can take its place, if too few reach each other for a majority: the faults behind that.
-    pub(super) fn no_majority(&self) -> SortedSet<usize> {
+    pub(super) fn no_majority(&self) -> BTreeSet<usize> {
         let end = self.records.len();
         let managers = self.managers_at(end);
         let broken = |parts: &[Part]| self.broken(end, Time::MAX, parts);
-        let mut faults = SortedSet::new();
+        let mut faults = BTreeSet::new();
         let running = self.running_managers();
         if running.is_empty() {
             let gone = |own: &HostId| self.halted_by(end, *own).or_else(|| self.swarm_ended(end, *own));
@@ -143,7 +143,7 @@ impl History<'_> {
         }
         for own in running {
             if self.majority_lost(end, own, Time::MAX).is_none() {
-                return SortedSet::new();
+                return BTreeSet::new();
             }
             let others = managers.iter().filter(|other| **other != own);
             faults.extend(
@@ -181,7 +181,7 @@ impl History<'_> {
             }
         }
         self.tell_vain_elections(*subject == Subject::Leader, told, out);
-        let faults = if is_alone { SortedSet::new() } else { self.no_majority() };
+        let faults = if is_alone { BTreeSet::new() } else { self.no_majority() };
         if !faults.is_empty() {
             out.note(t!(why_quorum_lost, total, needed = total / 2 + 1));
         }
@@ -216,7 +216,7 @@ impl History<'_> {
         });
         // Where others could take over, what parts them from it does not matter.
         let matters = still.is_none() || self.running_managers().is_empty();
-        let faults: SortedSet<usize> = parted.filter(|_| matters).chain(still).collect();
+        let faults: BTreeSet<usize> = parted.filter(|_| matters).chain(still).collect();
         for fault in faults {
             self.tell(&self.chain(fault), out);
             told.push(fault);

@@ -2,11 +2,11 @@
 
 use super::explanation::Explanation;
 use super::{History, counted, is_of, lets_start_nowhere};
-use crate::collections::SortedMap;
 use crate::i18n::t;
 use crate::observe::Observed;
 use crate::swarm::object::{Id, Task, TaskKey, TaskState};
 use crate::swarm::world::record::What;
+use std::collections::BTreeMap;
 
 /// Of more reasons only these are told.
 const MOST: usize = 4;
@@ -33,7 +33,7 @@ impl History<'_> {
             return Vec::new();
         };
         let lacking = manager.state.tasks_of_service(service.key).filter(|task| counted::is_missing(task));
-        let mut newest: SortedMap<TaskKey, Option<usize>> = lacking.map(|task| (task.key, None)).collect();
+        let mut newest: BTreeMap<TaskKey, Option<usize>> = lacking.map(|task| (task.key, None)).collect();
         if !service.spec.mode.is_job() {
             newest.extend(counted::emptied(&manager.state, service).iter().map(|task| (task.key, None)));
         }

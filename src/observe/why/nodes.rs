@@ -6,7 +6,6 @@ use super::explanation::{Explanation, Line};
 use super::faults::Part;
 use super::subject::Subject;
 use super::{History, Stopped, waits_for_node};
-use crate::collections::SortedSet;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
@@ -14,6 +13,7 @@ use crate::swarm::object::{NodeKey, NodeState};
 use crate::swarm::scheduler::Filter;
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::What;
+use std::collections::BTreeSet;
 
 /// Of more nodes that are not available only the number is told.
 const MOST: usize = 5;
@@ -129,7 +129,7 @@ impl History<'_> {
             What::Task { node, .. } => node.as_deref(),
             _ => None,
         });
-        for node in was_on.collect::<SortedSet<_>>() {
+        for node in was_on.collect::<BTreeSet<_>>() {
             if let Some(removed) = self.removed(self.records.len(), node).filter(|removed| !told.contains(removed)) {
                 out.note(t!(why_former_node_heading, node));
                 self.tell(&self.chain(removed), out);
@@ -283,8 +283,8 @@ impl History<'_> {
         let stopped: Vec<&Stopped> = stopped.collect();
         let (mut told, mut more) = (0, 0);
         let mut untold: Vec<&str> = Vec::new();
-        let mut behind: SortedSet<usize> = SortedSet::new();
-        let mut alike: SortedSet<&str> = SortedSet::new();
+        let mut behind: BTreeSet<usize> = BTreeSet::new();
+        let mut alike: BTreeSet<&str> = BTreeSet::new();
         for (place, node) in stopped.iter().enumerate() {
             if alike.contains(&*node.node) {
                 continue;
@@ -344,7 +344,7 @@ impl History<'_> {
         for holder in holders.into_iter().take(MOST) {
             let held = stopped.iter().filter(|node| node.held_by.iter().any(|name| **name == *holder));
             let resource = if held.clone().all(|node| node.filter == Filter::HostPort) { "port" } else { "resources" };
-            let mut brought: SortedSet<usize> =
+            let mut brought: BTreeSet<usize> =
                 held.flat_map(|node| self.brought(end, holder, &node.node, node.filter)).collect();
             brought.retain(|place| !known.contains(place));
             if !brought.is_empty() {

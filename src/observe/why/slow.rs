@@ -7,13 +7,13 @@ use super::blame::{LONG, is_of_image};
 use super::cause::image_of;
 use super::explanation::Line;
 use super::{History, is_of};
-use crate::collections::SortedMap;
 use crate::engine::Duration;
 use crate::swarm::daemon::image::ImageBehaviour;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::{Id, TaskState};
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::What;
+use std::collections::BTreeMap;
 
 impl History<'_> {
     /// Since when a node works on a task of which a record before or at a place tells: it began to prepare it, could hear of it
@@ -70,7 +70,7 @@ impl History<'_> {
     /// Where a node began to get the image of a task: another task there may have needed it first.
     fn pull_begun(&self, at: usize, own: Id, node: &str, image: &str) -> usize {
         let taken = self.taken(at, own);
-        let mut preparing: SortedMap<Id, usize> = SortedMap::new();
+        let mut preparing: BTreeMap<Id, usize> = BTreeMap::new();
         for place in 0..taken {
             match self.what(place) {
                 What::Task { id, node: Some(on), state: TaskState::Preparing, .. } if **on == *node => {

@@ -7,8 +7,8 @@
 
 use super::History;
 use super::explanation::{Explanation, Line};
-use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::i18n::{Text, ToText, t};
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::swarm::object::{Mode, TaskKey, TaskState};
 use crate::swarm::store::Why;
@@ -53,9 +53,9 @@ impl History<'_> {
             })
             .collect();
         let slots = self.slots(taken.first()?.0, service);
-        let taken: SortedSet<u32> = taken.into_iter().map(|(_, slot)| slot).collect();
+        let taken: BTreeSet<u32> = taken.into_iter().map(|(_, slot)| slot).collect();
         let (kept, lost) = slots.split_at_checked(wanted as usize)?;
-        if lost.iter().map(|slot| slot.number).collect::<SortedSet<_>>() != taken {
+        if lost.iter().map(|slot| slot.number).collect::<BTreeSet<_>>() != taken {
             return None;
         }
         let own = lost.iter().find(|slot| slot.number == *asked)?;
@@ -107,7 +107,7 @@ impl History<'_> {
 
     /// The slots of a service before a place, the best to keep first.
     fn slots(&self, before: usize, service: &str) -> Vec<Slot> {
-        let mut newest: SortedMap<TaskKey, (u32, &What)> = SortedMap::new();
+        let mut newest: BTreeMap<TaskKey, (u32, &What)> = BTreeMap::new();
         for record in &self.records[..before] {
             if let What::Task { task, service: other, slot, .. } = &record.what
                 && **other == *service
@@ -115,7 +115,7 @@ impl History<'_> {
                 newest.insert(*task, (*slot, &record.what));
             }
         }
-        let mut slots: SortedMap<u32, Slot> = SortedMap::new();
+        let mut slots: BTreeMap<u32, Slot> = BTreeMap::new();
         for (number, what) in newest.values() {
             let What::Task { node, state, desired, .. } = what else { continue };
             if *desired > TaskState::Running {
@@ -131,15 +131,15 @@ impl History<'_> {
             }
         }
         let mut slots: Vec<Slot> = slots.into_values().collect();
-        slots.stable_sort_by_key(|slot| !slot.running);
-        let mut copies: SortedMap<String, u32> = SortedMap::new();
+        slots.sort_by_key(|slot| !slot.running);
+        let mut copies: BTreeMap<String, u32> = BTreeMap::new();
         for slot in slots.iter_mut().filter(|slot| !slot.several) {
             let Some(node) = &slot.node else { continue };
             let copy = copies.entry(node.clone()).or_insert(0);
             *copy += 1;
             slot.copy = Some(*copy);
         }
-        slots.stable_sort_by_key(|slot| slot.copy.unwrap_or(u32::MAX));
+        slots.sort_by_key(|slot| slot.copy.unwrap_or(u32::MAX));
         slots
     }
 }

@@ -6,12 +6,12 @@
 use super::History;
 use super::explanation::{Explanation, Fact};
 use super::subject::Subject;
-use crate::collections::SortedSet;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::observe::{Observed, View};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, World};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A typed fault or recovery.
@@ -105,10 +105,10 @@ impl History<'_> {
     }
 
     /// The subject's symptoms in `world`, which is this history's or that of a replay.
-    fn symptoms(&self, subject: &Subject, world: &World) -> SortedSet<Symptom> {
+    fn symptoms(&self, subject: &Subject, world: &World) -> BTreeSet<Symptom> {
         let view = Observed(world);
-        let Some((leader, _)) = view.leader() else { return SortedSet::from([Symptom::NoLeader]) };
-        let mut symptoms = SortedSet::new();
+        let Some((leader, _)) = view.leader() else { return BTreeSet::from([Symptom::NoLeader]) };
+        let mut symptoms = BTreeSet::new();
         let mut add = |symptom: Symptom, holds: bool| symptoms.extend(holds.then_some(symptom));
         match subject {
             Subject::Leader => {

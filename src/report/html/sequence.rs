@@ -1,7 +1,6 @@
 //! A sequence diagram of the Raft messages around one moment of a run.
 
 use super::chart::percent;
-use crate::collections::{Sort, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::observe::entries::message_text;
@@ -13,6 +12,7 @@ use crate::swarm::world::World;
 use crate::swarm::world::event::{Body, Event, Packet};
 use crate::swarm::world::record::What;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -36,7 +36,7 @@ pub(super) fn diagram(plan: &Plan, run: &Run, failure: Option<Time>) -> Option<V
     let mut rows = notes(world, &window);
     rows.extend(messages(plan, run.seed, &window));
     rows.extend(failure.map(|at| (at, Row::Note("The check fails".into(), "bad"))));
-    rows.stable_sort_by_key(|(at, _)| *at);
+    rows.sort_by_key(|(at, _)| *at);
     drop_repeats(&mut rows);
     let centre = rows.partition_point(|(at, _)| *at <= focus);
     draw(world, &rows[centre.saturating_sub(ROWS_BEFORE)..rows.len().min(centre + ROWS_AFTER)])
@@ -77,7 +77,7 @@ fn messages(plan: &Plan, seed: u64, window: &RangeInclusive<Time>) -> Vec<(Time,
 
 /// Between two notes, keeps one message of each kind per sender and receiver.
 fn drop_repeats(rows: &mut Vec<(Time, Row)>) {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     rows.retain(|(_, row)| match row {
         Row::Message(packet) => matches!(&packet.body, Body::Raft(message)
             if seen.insert((packet.from, packet.to, message.kind, message.term, message.reject))),
@@ -89,7 +89,7 @@ fn drop_repeats(rows: &mut Vec<(Time, Row)>) {
 }
 
 fn draw(world: &World, rows: &[(Time, Row)]) -> Option<Value> {
-    let mut hosts: SortedSet<HostId> = SortedSet::new();
+    let mut hosts: BTreeSet<HostId> = BTreeSet::new();
     for (_, row) in rows {
         if let Row::Message(packet) = row {
             hosts.extend([packet.from, packet.to]);

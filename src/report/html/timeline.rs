@@ -1,7 +1,6 @@
 //! The timeline of one run: faults, hosts, leaders, running tasks and requests.
 
 use super::chart::{bar, lane, percent, tick};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Time};
 use crate::observe::{Observed, Root, View};
 use crate::scenario::run::Options;
@@ -10,6 +9,7 @@ use crate::swarm::world::World;
 use crate::swarm::world::fault::Fault;
 use crate::swarm::world::record::What;
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 
 /// Services that get a lane of their own. The tasks of later ones share a lane.
 const SERVICE_LANES: usize = 6;
@@ -64,10 +64,10 @@ impl Axis {
 
 #[derive(Default)]
 struct Recorder {
-    stamps: SortedMap<Root, u64>,
+    stamps: BTreeMap<Root, u64>,
     leader: Series,
     stopped: Series,
-    tasks: SortedMap<String, Series>,
+    tasks: BTreeMap<String, Series>,
     next_task_sample: Time,
     /// Running totals of all requests and of the failed ones.
     requests: Vec<(Time, u64, u64)>,
@@ -99,7 +99,7 @@ impl Recorder {
     }
 
     fn count_tasks(&mut self, view: &Observed<'_>) {
-        let mut counts: SortedMap<String, usize> = self.tasks.keys().map(|name| (name.clone(), 0)).collect();
+        let mut counts: BTreeMap<String, usize> = self.tasks.keys().map(|name| (name.clone(), 0)).collect();
         for container in view.containers().iter().filter(|container| container.running && !container.service.is_empty())
         {
             let has_lane = counts.len() < SERVICE_LANES || counts.contains_key(&*container.service);

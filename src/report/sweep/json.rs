@@ -1,7 +1,6 @@
 //! The JSON of a sweep, and merging the JSON of its shards. Keys are only ever added.
 
 use super::{Asked, percentile};
-use crate::collections::Sort;
 use crate::engine::{Duration, Time};
 use crate::markup::junit::Status;
 use crate::report::summary::{Subject, Summary};
@@ -62,7 +61,7 @@ impl Summary {
     /// Combines all the shards of one sweep; `None` if there are none.
     pub fn merge(mut shards: Vec<Self>) -> Option<Self> {
         let mut trials: Vec<Trial> = shards.iter_mut().flat_map(|shard| std::mem::take(&mut shard.trials)).collect();
-        trials.stable_sort_by_key(|trial| trial.seed);
+        trials.sort_by_key(|trial| trial.seed);
         let first = shards.into_iter().min_by_key(|summary| summary.asked.shard.map(|shard| shard.index))?;
         Some(Self { trials, asked: Asked { shard: None, ..first.asked }, ..first })
     }

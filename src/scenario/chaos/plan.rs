@@ -2,7 +2,6 @@
 
 use super::kinds::{Context, Drawn, all_kinds};
 use super::{Chaos, Options};
-use crate::collections::Sort;
 use crate::engine::{Duration, Seed, Stream};
 use crate::net::LinkSpec;
 
@@ -41,7 +40,7 @@ pub(in crate::scenario) fn commands(faults: &[Injection]) -> Vec<(Typed, Option<
         commands.push((Typed { at: fault.at, line: fault.line.clone() }, Some(fault.kind)));
         commands.extend(fault.recovery.clone().map(|typed| (typed, None)));
     }
-    commands.stable_sort_by_key(|(typed, _)| typed.at);
+    commands.sort_by_key(|(typed, _)| typed.at);
     commands
 }
 

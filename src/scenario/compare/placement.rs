@@ -2,9 +2,9 @@
 
 use super::Metric;
 use super::meter::ratio;
-use crate::collections::SortedMap;
 use crate::swarm::object::{Mode, NodeState, Task, TaskState};
 use crate::swarm::store::{Key, State};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The metrics that have a value at every moment.
@@ -57,7 +57,7 @@ pub(super) struct Placement {
     /// The nodes that accept tasks, and those that still have replicas without being Down.
     nodes: Vec<NodeLoad>,
     /// How many replicas, placed or not, ask for each reservation.
-    demand: SortedMap<Amounts, u32>,
+    demand: BTreeMap<Amounts, u32>,
     /// Tasks that are waiting for a node.
     pub(super) pending: u32,
 }

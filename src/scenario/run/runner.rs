@@ -3,7 +3,6 @@
 //! It decides when to look and when to type; what a look means is `judge`'s and `gauge`'s business.
 
 use super::Printed;
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::Time;
 use crate::observe::{Observed, Root};
 use crate::predicate::Watcher;
@@ -11,15 +10,16 @@ use crate::scenario::value::Sampler;
 use crate::scenario::{Finish, Gauge, Judge, Judgement, Measured, OutputCheck, Plan, Side, Step, StepRun};
 use crate::session::{Session, Stop, TerminalId, Transcript};
 use crate::swarm::world::Changes;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A scenario in play.
 pub(super) struct Runner {
     steps: Vec<Step>,
     /// What is to be typed, and when: steps of one instant in their order.
-    agenda: SortedSet<(Time, usize)>,
+    agenda: BTreeSet<(Time, usize)>,
     /// Moments at which something must be looked at although no event may happen.
-    moments: SortedSet<Time>,
+    moments: BTreeSet<Time>,
     /// A step was put on the agenda while time passed.
     added: bool,
     watchers: Vec<Watcher>,
@@ -41,7 +41,7 @@ pub(super) struct Runner {
     /// By step: what its last run printed, and its status, where it is typed again and again.
     before: Vec<Option<(String, i32)>>,
     /// The whole output of each step that has an output check.
-    checked: SortedMap<usize, Transcript>,
+    checked: BTreeMap<usize, Transcript>,
     pub(super) printed: Vec<Printed>,
     pub(super) quiet: Vec<(Time, Arc<str>)>,
 }

@@ -1,12 +1,12 @@
 //! Splits the steps of a run into the commands that shrinking can remove, and ties each fault to its recovery.
 
-use crate::collections::{Sort, SortedMap};
 use crate::engine::Duration;
 use crate::net::LinkSpec;
 use crate::scenario::run::{Options, data_centre};
 use crate::scenario::{Plan, Step, chaos};
 use crate::session::shell::verb::{ClockChange, DiskState, KillTarget, LinkState, RegistryState};
 use crate::session::shell::{Command, List, Verb};
+use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
@@ -93,7 +93,7 @@ pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
             }
         }
     }
-    actions.stable_sort_by_key(|action| action.at);
+    actions.sort_by_key(|action| action.at);
     for fault in &faults {
         let find = |at: Duration, line: &str| {
             let mut later = actions.partition_point(|action| action.at < at)..actions.len();
@@ -120,7 +120,7 @@ pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
 
 /// Makes each command require the `on` and the variable assignments of its step that it depends on.
 fn link_shell_state(actions: &mut [Action], steps: usize) {
-    let (mut hosts, mut variables) = (vec![None; steps], vec![SortedMap::<String, usize>::new(); steps]);
+    let (mut hosts, mut variables) = (vec![None; steps], vec![BTreeMap::<String, usize>::new(); steps]);
     for (index, action) in actions.iter_mut().enumerate() {
         let used =
             variables[action.step].iter().filter(|(name, _)| action.text.contains('$') && action.text.contains(*name));

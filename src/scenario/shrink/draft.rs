@@ -2,12 +2,11 @@
 
 use super::Size;
 use super::actions::{Action, Role, actions};
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::Duration;
 use crate::observe::Root;
 use crate::scenario::{Expectation, HostRole, Plan, Step, When};
 use crate::session::shell::Verb;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use toml::{Table, Value};
 
@@ -33,7 +32,7 @@ const REPLACED: [&str; 14] = [
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Draft {
     /// Faults and other commands. Their recoveries and waits come with them.
-    pub(super) chosen: SortedSet<usize>,
+    pub(super) chosen: BTreeSet<usize>,
     pub(super) removed_hosts: BTreeSet<String>,
     pub(super) end: Duration,
     /// Idle time that is left out.
@@ -105,12 +104,12 @@ impl<'a> Original<'a> {
     }
 
     /// The chosen actions, the step whose output is checked, and all that those require.
-    pub(super) fn included(&self, draft: &Draft) -> SortedSet<usize> {
+    pub(super) fn included(&self, draft: &Draft) -> BTreeSet<usize> {
         let mut pending: Vec<usize> = draft.chosen.iter().copied().collect();
         if let Target::Output { step, .. } = self.target {
             pending.extend((0..self.actions.len()).filter(|index| self.actions[*index].step == step));
         }
-        let mut included = SortedSet::new();
+        let mut included = BTreeSet::new();
         while let Some(index) = pending.pop() {
             if included.insert(index) {
                 pending.extend(&self.actions[index].requires);
@@ -236,8 +235,8 @@ impl<'a> Original<'a> {
     }
 
     /// The commands of each remaining step, keyed by its time and its index.
-    fn scripts(&self, draft: &Draft) -> SortedMap<(Duration, usize), String> {
-        let mut scripts: SortedMap<(Duration, usize), Vec<String>> = SortedMap::new();
+    fn scripts(&self, draft: &Draft) -> BTreeMap<(Duration, usize), String> {
+        let mut scripts: BTreeMap<(Duration, usize), Vec<String>> = BTreeMap::new();
         let (included, mut waits) = (self.included(draft), vec![Duration::ZERO; self.steps.len()]);
         for (index, action) in self.actions.iter().enumerate() {
             if let Role::Wait(length) = action.role {

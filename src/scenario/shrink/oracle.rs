@@ -1,7 +1,6 @@
 //! Runs candidates and decides whether they fail for the same reason as the original.
 
 use super::draft::{Draft, Original, Target, mentions};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Time};
 use crate::observe::{Observed, Root, View};
 use crate::scenario::run::Options;
@@ -67,7 +66,7 @@ pub(super) struct Oracle<'a> {
     original: &'a Original<'a>,
     options: Options,
     /// By the digest of a candidate's text.
-    verdicts: SortedMap<String, Verdict>,
+    verdicts: BTreeMap<String, Verdict>,
     pub(super) runs: usize,
 }
 
@@ -76,7 +75,7 @@ impl<'a> Oracle<'a> {
         Self {
             original,
             options: Options { seed: Some(original.seed), ..options.clone() },
-            verdicts: SortedMap::new(),
+            verdicts: BTreeMap::new(),
             runs: 0,
         }
     }

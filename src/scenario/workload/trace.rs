@@ -2,9 +2,9 @@
 
 use super::distribution::Unit;
 use super::{Arrival, Kind, MIN_GAP, check_image, check_name};
-use crate::collections::{Sort, SortedMap};
 use crate::observe::nearest;
 use crate::scenario::MAX_PROBLEMS_SHOWN;
+use std::collections::BTreeMap;
 
 const COLUMNS: [&str; 10] =
     ["time", "name", "action", "kind", "image", "replicas", "cpus", "memory", "lifetime", "note"];
@@ -169,7 +169,7 @@ impl Row<'_> {
 struct Services {
     arrivals: Vec<Arrival>,
     /// The latest arrival with each name.
-    by_name: SortedMap<String, usize>,
+    by_name: BTreeMap<String, usize>,
 }
 
 impl Services {
@@ -219,7 +219,7 @@ pub(super) fn parse(text: &str, window: i64, truncate: bool) -> Result<Vec<Arriv
             message: "there are no rows to run below the header".into(),
         });
     }
-    rows.stable_sort_by_key(|(_, values)| values.at);
+    rows.sort_by_key(|(_, values)| values.at);
     let mut services = Services::default();
     // An unreadable row would make the later rows of its service look wrong too.
     if errors.is_empty() {

@@ -1,7 +1,6 @@
 //! Tools that list and change files: `ls`, `mkdir`, `rmdir`, `rm`, `cp`, `mv`, `touch`, `chmod`, `mktemp` and `tee`.
 
 use super::{BYTES, Context, Outcome, check_parent, fail, is_device, not_modelled, read_file};
-use crate::collections::Sort;
 use crate::shell::text::file_name;
 use crate::shell::{Flavor, NOT_FOUND, absolute};
 
@@ -217,7 +216,7 @@ pub(super) fn mktemp(context: &mut Context<'_>, args: &[&str]) -> Outcome {
 pub(super) fn ls(context: &mut Context<'_>, args: &[&str]) -> Outcome {
     let options = context.options(args, "l a=all A 1 h d r")?;
     let ordered = |mut names: Vec<String>| {
-        names.stable_sort();
+        names.sort();
         if options.has('r') {
             names.reverse();
         }

@@ -1,7 +1,6 @@
 //! `sort`, in the C locale.
 
 use super::{Context, Outcome, Take, fail, not_modelled};
-use crate::collections::Sort;
 use crate::shell::text::split_digits;
 use std::cmp::Ordering;
 
@@ -88,7 +87,7 @@ pub(super) fn sort(context: &mut Context<'_>, args: &[&str]) -> Outcome {
         keys.iter().map(|key| key.compare(a, b, separator)).find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
     };
     let mut lines: Vec<&str> = text.split_terminator('\n').collect();
-    lines.stable_sort_by(compare);
+    lines.sort_by(compare);
     if options.has('u') {
         lines.dedup_by(|a, b| compare(a, b).is_eq());
     }

@@ -1,9 +1,9 @@
 //! The managers that an agent knows, and how it chooses one (raft-and-security.md §8).
 
-use crate::collections::SortedMap;
 use crate::engine::Stream;
 use crate::net::HostId;
 use crate::swarm::object::NodeKey;
+use std::collections::BTreeMap;
 
 /// A good observation; a bad one is its negative.
 const OBSERVATION: i32 = 10;
@@ -13,7 +13,7 @@ const WEIGHT_FROM_DISK: i32 = 5;
 /// Known managers with the weight that experience gave them.
 #[derive(Clone, Debug, Default)]
 pub struct Remotes {
-    weights: SortedMap<HostId, (NodeKey, i32)>,
+    weights: BTreeMap<HostId, (NodeKey, i32)>,
 }
 
 impl Remotes {

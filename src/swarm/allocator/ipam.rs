@@ -6,8 +6,8 @@
 //!
 //! Source: networking.md §1.2, §1.4 (libnetwork's `ipams/defaultipam`, `bitmap`).
 
-use crate::collections::{SortedMap, SortedSet};
 use crate::swarm::object::Subnet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
 /// Why there is no address. The real code only logs it.
@@ -35,7 +35,7 @@ pub(in crate::swarm) enum IpamError {
 
 /// The blocks that are given, by their first address.
 #[derive(Clone, Debug, Default)]
-pub(in crate::swarm) struct Blocks(SortedMap<u32, Subnet>);
+pub(in crate::swarm) struct Blocks(BTreeMap<u32, Subnet>);
 
 impl Blocks {
     /// A block that is given and has an address in common with this one.
@@ -92,14 +92,14 @@ pub(in crate::swarm) struct Pool {
     /// Where the search begins; 0: at the start.
     cursor: u32,
     /// Given addresses: runs of them, first to last.
-    taken: SortedMap<u32, u32>,
+    taken: BTreeMap<u32, u32>,
 }
 
 impl Pool {
     /// A block whose addresses are all free but for that of the network and that of its broadcasts.
     pub(in crate::swarm) fn new(subnet: Subnet, range: Option<Subnet>) -> Self {
         let part = range.unwrap_or(subnet);
-        let mut pool = Self { subnet, low: part.first(), high: part.last(), cursor: 0, taken: SortedMap::new() };
+        let mut pool = Self { subnet, low: part.first(), high: part.last(), cursor: 0, taken: BTreeMap::new() };
         if subnet.length < 31 {
             pool.insert(subnet.first());
             pool.insert(subnet.last());
@@ -184,7 +184,7 @@ impl Pool {
 /// The VXLAN ids that are given, and where the search begins.
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct VxlanIds {
-    taken: SortedSet<u32>,
+    taken: BTreeSet<u32>,
     next: u32,
 }
 

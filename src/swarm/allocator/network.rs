@@ -5,8 +5,8 @@
 //! Source: networking.md §1.2-§1.4; libnetwork's `cnmallocator`, `drivers/overlay/ovmanager`.
 
 use super::ipam::{Blocks, IpamError, Pool, VxlanIds};
-use crate::collections::SortedMap;
 use crate::swarm::object::{AllocatedPool, Attachment, Cluster, Network, NetworkKey, NetworkState, Subnet, VXLAN_IDS};
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ const BUILT_IN_POOL: Subnet = Subnet { base: Ipv4Addr::new(10, 0, 0, 0), length:
 pub(super) struct Networks {
     blocks: Blocks,
     vxlan_ids: VxlanIds,
-    known: SortedMap<NetworkKey, Known>,
+    known: BTreeMap<NetworkKey, Known>,
 }
 
 /// An allocated network.

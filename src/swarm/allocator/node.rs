@@ -9,21 +9,21 @@
 //! Source: networking.md §1.4, §1.7, control-plane.md §9 (`allocator/network.go`, `reallocateNode`).
 
 use super::network::Networks;
-use crate::collections::{SortedMap, SortedSet};
 use crate::swarm::object::{Attachment, Guest, NetworkKey, Node, NodeKey, Task, TaskState};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Who uses which network where.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Users {
     /// Tasks that have not ended, by node and network; in the order in which they first came.
-    counts: SortedMap<NodeKey, Vec<(NetworkKey, u32)>>,
+    counts: BTreeMap<NodeKey, Vec<(NetworkKey, u32)>>,
     /// Nodes that did not get an address: they are looked at again with the next event of theirs.
-    wanting: SortedSet<NodeKey>,
+    wanting: BTreeSet<NodeKey>,
     /// The networks on which guests of a node have addresses.
-    guests: SortedMap<NodeKey, Vec<NetworkKey>>,
+    guests: BTreeMap<NodeKey, Vec<NetworkKey>>,
     /// Nodes with a guest that did not get one.
-    waiting_guests: SortedSet<NodeKey>,
+    waiting_guests: BTreeSet<NodeKey>,
 }
 
 /// Where a task uses networks that a node must be on for it, while it has not ended.
@@ -90,7 +90,7 @@ impl Users {
     }
 
     /// Nodes with a guest that did not get an address.
-    pub(super) fn with_waiting_guests(&mut self) -> SortedSet<NodeKey> {
+    pub(super) fn with_waiting_guests(&mut self) -> BTreeSet<NodeKey> {
         std::mem::take(&mut self.waiting_guests)
     }
 

@@ -1,8 +1,8 @@
 //! Published ports: which are taken, which a service gets. Source: control-plane.md §9;
 //! `manager/allocator/cnmallocator/portallocator.go`.
 
-use crate::collections::{SortedMap, SortedSet};
 use crate::swarm::object::{PortConfig, Protocol, Service};
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -23,9 +23,9 @@ pub(super) enum PortError {
 /// The ports of the routing mesh, each protocol for itself. Host-mode ports are never reserved.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ports {
-    taken: SortedMap<Protocol, SortedSet<u16>>,
+    taken: BTreeMap<Protocol, BTreeSet<u16>>,
     /// The port after the one that was chosen last. A new leader begins anew.
-    next: SortedMap<Protocol, u16>,
+    next: BTreeMap<Protocol, u16>,
 }
 
 impl Ports {

@@ -3,7 +3,6 @@
 use super::list::{any, check_keys, labels};
 use super::present::{moment, version};
 use super::spec::invalid;
-use crate::collections::Sort;
 use crate::swarm::api::{self, ApiError, Code, FileKind, Filters, Response};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{FileSpec, Service, StoredFile};
@@ -91,7 +90,7 @@ pub fn remove(kind: FileKind, name: &str, tx: &mut Transaction) -> Result<Respon
     let named = |service: &&Arc<Service>| service.spec.task.uses.files.contains(&file.key);
     let mut services: Vec<_> = tx.state().services.values().filter(named).collect();
     if !services.is_empty() {
-        services.stable_sort_by_key(|service| service.id.text());
+        services.sort_by_key(|service| service.id.text());
         let names: Vec<&str> = services.iter().map(|service| &**service.name()).collect();
         let which = if names.len() == 1 { "service" } else { "services" };
         return Err(invalid(format!(

@@ -1,7 +1,6 @@
 //! Lists with their filters (cli.md §5.2, §5.3, §9).
 
 use super::{View, nodes, present, services};
-use crate::collections::Sort;
 use crate::swarm::api::{self, ApiError, Filters};
 use crate::swarm::object::{Mode, Service, Task, TaskState};
 use crate::swarm::orchestrator::DirtyTest;
@@ -70,7 +69,7 @@ pub fn nodes(filters: &Filters, view: &View<'_>) -> Vec<api::Node> {
         .map(|node| present::node(node, view))
         .collect();
     // The store finds them by their ids.
-    nodes.stable_sort_by(|a, b| a.id.cmp(&b.id));
+    nodes.sort_by(|a, b| a.id.cmp(&b.id));
     nodes
 }
 

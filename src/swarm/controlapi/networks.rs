@@ -4,11 +4,11 @@
 
 use super::present::{moment, version};
 use super::{ipam, spec};
-use crate::collections::{Sort, SortedMap};
 use crate::swarm::api::{self, ApiError, Code, Filters, NetworkCreateRequest, Response};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{Attachment, Network, NetworkSpec, NetworkState, PREDEFINED, Service, Subnet, TaskState};
 use crate::swarm::store::{State, Transaction, Why};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Finds a network as the engine does: by id, by name, by unique prefix of an id. The predefined ones are found too.
@@ -118,7 +118,7 @@ pub fn reserved_name(name: &str) -> Result<(), ApiError> {
 fn services_on<'a>(network: &Network, state: &'a State) -> Vec<&'a Arc<Service>> {
     let on_it = |service: &&Arc<Service>| service.spec.task.uses.networks.contains(&network.key);
     let mut services: Vec<_> = state.services.values().filter(on_it).collect();
-    services.stable_sort_by_key(|service| service.id.text());
+    services.sort_by_key(|service| service.id.text());
     services
 }
 
@@ -134,7 +134,7 @@ fn check_unused(network: &Network, state: &State) -> Result<(), ApiError> {
     }
     if network.spec.ingress {
         let mut services: Vec<_> = state.services.values().filter(|service| service.needs_ingress()).collect();
-        services.stable_sort_by_key(|service| service.id.text());
+        services.sort_by_key(|service| service.id.text());
         return match services.first() {
             Some(service) => {
                 refuse(format!("ingress network cannot be removed because service {} depends on it", service.id))
@@ -182,7 +182,7 @@ pub fn prune(filters: &Filters, tx: &mut Transaction) -> Result<Response, ApiErr
         .filter(|network| check_unused(network, tx.state()).is_ok())
         .cloned()
         .collect();
-    unused.stable_sort_by_key(|network| network.id.text());
+    unused.sort_by_key(|network| network.id.text());
     for network in &unused {
         tx.remove_network(network.key, Why::Request);
     }
@@ -230,7 +230,7 @@ fn ipam_of(state: &NetworkState) -> api::Ipam {
 /// How many addresses of a network are given, by subnet.
 pub fn status(network: &Network, state: &State) -> Option<api::NetworkStatus> {
     let pools = &network.allocated.as_ref()?.pools;
-    let mut used: SortedMap<Subnet, u64> = SortedMap::new();
+    let mut used: BTreeMap<Subnet, u64> = BTreeMap::new();
     for pool in pools {
         // The gateway's, and those of the network and of its broadcasts.
         used.insert(pool.subnet, if pool.subnet.length < 31 { 3 } else { 1 });

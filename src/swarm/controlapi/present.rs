@@ -1,8 +1,8 @@
 //! From what the store keeps to what the API shows.
 
 use super::{View, cluster, networks};
-use crate::collections::Memo;
 use crate::engine::Time;
+use crate::memo::Memo;
 use crate::swarm::api::{self, time::rfc3339};
 use crate::swarm::ca::{RootCa, RootId};
 use crate::swarm::object::{

@@ -3,11 +3,11 @@
 //!
 //! Source: networking.md §6; moby `daemon/network.go`, libnetwork's default pools.
 
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Seed, Time};
 use crate::swarm::api::{self, ApiError, Labels, NetworkCreateRequest, time::rfc3339};
 use crate::swarm::controlapi::networks::{name_taken, reserved_name};
 use crate::swarm::object::{ContainerId, IpamConfig, Subnet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
 /// The bridge that every engine has.
@@ -24,7 +24,7 @@ pub struct Bridges {
     gateway: Option<(Time, Subnet)>,
     made: Vec<Bridge>,
     /// Addresses that running containers have, by network.
-    leases: SortedMap<String, Leases>,
+    leases: BTreeMap<String, Leases>,
     /// How often the daemon has started anew: each time it makes `bridge` again.
     starts: u64,
 }
@@ -32,8 +32,8 @@ pub struct Bridges {
 /// The addresses that are given away on one bridge.
 #[derive(Clone, Debug, Default)]
 struct Leases {
-    by_container: SortedMap<ContainerId, Ipv4Addr>,
-    taken: SortedSet<Ipv4Addr>,
+    by_container: BTreeMap<ContainerId, Ipv4Addr>,
+    taken: BTreeSet<Ipv4Addr>,
     /// None below this one is free, so that the search for the lowest does not begin anew each time.
     full_below: Option<Ipv4Addr>,
 }
@@ -78,7 +78,7 @@ pub(super) fn status(
     given: &[Ipv4Addr],
 ) -> api::NetworkStatus {
     let subnets = pools.map(|(subnet, range, gateway)| {
-        let mut used: SortedSet<Ipv4Addr> = given.iter().copied().filter(|address| subnet.contains(*address)).collect();
+        let mut used: BTreeSet<Ipv4Addr> = given.iter().copied().filter(|address| subnet.contains(*address)).collect();
         used.insert(gateway);
         if subnet.length < 31 {
             used.extend([subnet.first(), subnet.last()].map(Ipv4Addr::from));

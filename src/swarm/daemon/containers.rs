@@ -8,7 +8,6 @@ mod orders;
 use super::engine::plug::bound_ports;
 use super::engine::{Container, ContainerState, Owner};
 use super::health::HealthStatus;
-use crate::collections::Sort;
 use crate::engine::{Duration, Time};
 use crate::swarm::api::{
     Answer, ApiError, ContainerSummary, Labels, LogLine, LogOptions, Response, human_duration, time::rfc3339,
@@ -102,7 +101,7 @@ pub(super) fn log_since(container: &Container, since: Time, now: Time) -> Vec<Lo
     let visits = container.visits.iter().filter(|visit| visit.at <= until);
     lines.extend(visits.map(|visit| LogLine { text: visit.line(container), ..line(visit.at, "") }));
     if container.script {
-        lines.stable_sort_by_key(|line| line.at);
+        lines.sort_by_key(|line| line.at);
     }
     lines
 }
@@ -172,7 +171,7 @@ fn summary(container: &Container, now: Time, shown: Time) -> ContainerSummary {
         (None, Some(task)) => task.networks.iter().map(|place| place.network.name().to_string()).collect(),
         (None, None) => Vec::new(),
     };
-    networks.stable_sort();
+    networks.sort();
     if networks.is_empty() {
         networks.push("bridge".into());
     }

@@ -30,7 +30,6 @@ use super::limits;
 use super::program::Program;
 use super::provision::{ATTACHMENT_TIMEOUT, NO_ATTACHMENT, Provision};
 use super::registry::Registry;
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, EventId, Seed, Time};
 use crate::net::HostId;
 use crate::swarm::agent::{Action, Outcome};
@@ -46,7 +45,7 @@ use follow::Following;
 pub use happen::{Occurrence, Subject, Wire, exec_line, to_container};
 pub use own::Attacher;
 use pull::Pull;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Creating a container takes at least so long, and up to twice.
@@ -118,7 +117,7 @@ pub struct Engine {
     /// Images on this host, as canonical references.
     pub images: BTreeMap<String, ImageNames>,
     /// Those of them that were made in the lab, by canonical reference with any digest.
-    pub(crate) custom_images: SortedMap<String, super::image::local::Image>,
+    pub(crate) custom_images: BTreeMap<String, super::image::local::Image>,
     pub(crate) plugins: Vec<super::plugins::Installed>,
     /// How far the host's clock is ahead; its host sets it before it lets the engine do something.
     pub ahead: Duration,
@@ -127,31 +126,31 @@ pub struct Engine {
     /// All containers, ended ones included.
     pub containers: BTreeMap<ContainerId, Container>,
     /// The container of a task.
-    by_task: SortedMap<TaskKey, ContainerId>,
+    by_task: BTreeMap<TaskKey, ContainerId>,
     /// Preparations under way: operation, and whose.
-    preparing: SortedMap<TaskKey, (u32, Arc<Task>)>,
+    preparing: BTreeMap<TaskKey, (u32, Arc<Task>)>,
     /// Images on their way, as canonical references.
-    pulls: SortedMap<String, Pull>,
+    pulls: BTreeMap<String, Pull>,
     /// Why a task's image could not be had: it is asked for once.
-    pull_errors: SortedMap<TaskKey, Arc<str>>,
+    pull_errors: BTreeMap<TaskKey, Arc<str>>,
     /// `docker pull`s under way, by number.
-    client_pulls: SortedMap<u32, (ClientId, u64, String, String)>,
-    starting: SortedMap<ContainerId, Waiting>,
-    waiting: SortedMap<ContainerId, Waiting>,
-    stopping: SortedMap<ContainerId, Waiting>,
-    clients: SortedMap<ContainerId, Vec<WaitingClient>>,
+    client_pulls: BTreeMap<u32, (ClientId, u64, String, String)>,
+    starting: BTreeMap<ContainerId, Waiting>,
+    waiting: BTreeMap<ContainerId, Waiting>,
+    stopping: BTreeMap<ContainerId, Waiting>,
+    clients: BTreeMap<ContainerId, Vec<WaitingClient>>,
     /// Clients that wait for a container's end, or for its being gone.
-    waiters: SortedMap<ContainerId, Vec<(ClientId, u64, bool)>>,
+    waiters: BTreeMap<ContainerId, Vec<(ClientId, u64, bool)>>,
     /// Who sees what containers write.
     following: Following,
     /// Containers that clients have asked for and that are being made.
-    making: SortedMap<u32, (ClientId, u64, Box<Container>)>,
+    making: BTreeMap<u32, (ClientId, u64, Box<Container>)>,
     /// Commands that run inside containers.
-    executing: SortedMap<u32, Executing>,
+    executing: BTreeMap<u32, Executing>,
     /// Volumes.
     pub volumes: super::volumes::Volumes,
     /// To be removed as soon as they have stopped.
-    condemned: SortedSet<ContainerId>,
+    condemned: BTreeSet<ContainerId>,
     numbers: u32,
     /// Assumptions made during the current operation. The host passes them on to `Env::assume`.
     pub(crate) assumptions: Vec<crate::i18n::Text>,

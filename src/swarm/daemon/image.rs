@@ -9,10 +9,10 @@ pub(crate) mod schema;
 pub(crate) use contents::Contents;
 
 use super::official;
-use crate::collections::SortedMap;
 use crate::engine::Duration;
 use crate::swarm::api::HealthConfig;
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// How containers of an image behave.
@@ -176,10 +176,10 @@ impl Default for ImageBehaviour {
 /// All images whose behaviour is known, by reference (`nginx:1.25`, or `nginx` for every tag).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Catalogue {
-    images: Arc<SortedMap<String, Arc<ImageBehaviour>>>,
+    images: Arc<BTreeMap<String, Arc<ImageBehaviour>>>,
     other: Arc<ImageBehaviour>,
     /// Contents that a scenario describes: as written, and with the derived fields filled in.
-    contents: SortedMap<String, [Arc<Contents>; 2]>,
+    contents: BTreeMap<String, [Arc<Contents>; 2]>,
 }
 
 /// The entry for all images that nobody describes, official ones apart: it is no image's name.

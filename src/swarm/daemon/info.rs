@@ -2,7 +2,6 @@
 
 use super::NotStarted;
 use super::engine::ContainerState;
-use crate::collections::Sort;
 use crate::swarm::api::{Answer, Info, Peer, Response, SwarmInfo};
 use crate::swarm::object::{Generic, NodeKey};
 use crate::swarm::world::{Env, Host};
@@ -79,7 +78,7 @@ impl Host {
             .iter()
             .map(|(key, host)| Peer { node_id: self.manager_id(*key), addr: env.swarm_addr(*host) })
             .collect();
-        remotes.stable_sort_by(|a, b| a.addr.cmp(&b.addr));
+        remotes.sort_by(|a, b| a.addr.cmp(&b.addr));
         let mut info = SwarmInfo {
             node_id: node.id.text(),
             node_addr: self.addr.to_string(),

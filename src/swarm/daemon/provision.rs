@@ -8,12 +8,12 @@
 
 mod templates;
 
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::swarm::api::FileTarget;
 use crate::swarm::object::{
     Attachment, ContainerId, FileKey, FileKind, Guest, Network, NetworkKey, StoredFile, Subnet, Task, TaskKey,
 };
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A task waits so long for its node's places.
@@ -31,7 +31,7 @@ pub struct Instance {
     /// Since when.
     pub created_at: Time,
     /// Tasks whose containers are on it.
-    users: SortedSet<TaskKey>,
+    users: BTreeSet<TaskKey>,
 }
 
 /// A secret or a config in a container.
@@ -54,17 +54,17 @@ pub struct Provision {
     attachments: Arc<[Attachment]>,
     /// The places of containers here that no service owns, as the manager said last.
     guests: Arc<[Guest]>,
-    instances: SortedMap<NetworkKey, Instance>,
+    instances: BTreeMap<NetworkKey, Instance>,
     /// The subnets of the host's bridges, which share one address space with its overlay networks.
     pub(super) bridge_subnets: Vec<Subnet>,
     /// Networks that were set up (true) or taken down, and nobody was told.
     news: Vec<(bool, Arc<Network>)>,
     /// The kernel's keys for encrypted networks are of that time, if its daemon is gone.
     pub keys_of: Time,
-    files: SortedMap<FileKey, Arc<StoredFile>>,
-    expansions: SortedMap<TaskKey, templates::Expansion>,
+    files: BTreeMap<FileKey, Arc<StoredFile>>,
+    expansions: BTreeMap<TaskKey, templates::Expansion>,
     /// Tasks that wait for the node's places: since when, which operation, and who.
-    waiting: SortedMap<TaskKey, (Time, u32, Arc<Task>)>,
+    waiting: BTreeMap<TaskKey, (Time, u32, Arc<Task>)>,
 }
 
 fn overlaps(network: &Network, subnet: Subnet) -> bool {
@@ -185,7 +185,7 @@ impl Provision {
     fn set_up(&mut self, network: &Arc<Network>, now: Time) -> &mut Instance {
         self.instances.entry(network.key).or_insert_with(|| {
             self.news.push((true, network.clone()));
-            Instance { network: network.clone(), created_at: now, users: SortedSet::new() }
+            Instance { network: network.clone(), created_at: now, users: BTreeSet::new() }
         })
     }
 

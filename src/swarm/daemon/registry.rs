@@ -14,11 +14,11 @@ pub(crate) use storage::Storage;
 use super::image::local::Image;
 use super::image::{ImageBehaviour, canonical, familiar, repository, without_digest, without_registry};
 use super::official;
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::api::{Platform, Reference, Request};
 use crate::swarm::world::Env;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The registries.
@@ -27,9 +27,9 @@ pub struct Registry {
     down: bool,
     delay: Duration,
     /// Hosts that do not reach them.
-    lost: SortedSet<HostId>,
+    lost: BTreeSet<HostId>,
     /// How often they have been lost, by all and by single hosts.
-    outages: (u64, SortedMap<HostId, u64>),
+    outages: (u64, BTreeMap<HostId, u64>),
     pub(crate) distribution: Arc<distribution::Distribution>,
 }
 
@@ -72,9 +72,7 @@ impl Registry {
                 }
             }
             (RegistryChange::Up | RegistryChange::Slow(_), false) => self.lost.retain(|host| !hosts.contains(host)),
-            (RegistryChange::Up, true) => {
-                (self.down, self.delay, self.lost) = (false, Duration::ZERO, SortedSet::new())
-            }
+            (RegistryChange::Up, true) => (self.down, self.delay, self.lost) = (false, Duration::ZERO, BTreeSet::new()),
             (RegistryChange::Slow(by), true) => (self.down, self.delay) = (false, by),
         }
     }

@@ -4,7 +4,6 @@
 //! A copy costs nothing until one of the two is written to. Source: moby `volume/local` (a volume is a folder of its host), the
 //! layers of overlayfs (what is taken away from an image is noted).
 
-use crate::collections::SortedMap;
 use crate::engine::Time;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -71,7 +70,7 @@ impl Change {
 
 /// Files and folders.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Tree(Arc<SortedMap<String, Entry>>);
+pub struct Tree(Arc<BTreeMap<String, Entry>>);
 
 /// A path from the root without `.` and `..`.
 pub fn whole(path: &str) -> String {

@@ -4,16 +4,16 @@
 
 use super::engine::written::folder_of;
 use super::engine::{Occurrence, Subject};
-use crate::collections::SortedMap;
 use crate::engine::{Seed, Time};
 use crate::swarm::api::{Answer, ApiError, Filters, Labels, Pruned, Response, Volume, VolumeCreate, time::rfc3339};
 use crate::swarm::object::ContainerId;
 use crate::swarm::world::{Env, Host};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The volumes of a host, by name.
 #[derive(Clone, Debug, Default)]
-pub struct Volumes(SortedMap<String, Kept>);
+pub struct Volumes(BTreeMap<String, Kept>);
 
 /// A volume.
 #[derive(Clone, Debug)]

@@ -2,16 +2,16 @@
 //!
 //! Source: SwarmKit's `manager/dispatcher/assignments.go`.
 
-use crate::collections::{SortedMap, SortedSet};
 use crate::swarm::object::{FileKey, StoredFile, Task, TaskKey, TaskState, Uses};
 use crate::swarm::store::State;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// What one agent has been given, and for which tasks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Dependencies {
-    users: SortedMap<FileKey, SortedSet<TaskKey>>,
-    tasks: SortedMap<TaskKey, Arc<Uses>>,
+    users: BTreeMap<FileKey, BTreeSet<TaskKey>>,
+    tasks: BTreeMap<TaskKey, Arc<Uses>>,
 }
 
 impl Dependencies {

@@ -6,9 +6,9 @@
 //! Source: control-plane.md §12 (14), networking.md §10 (1-6).
 
 use super::objects::{Broken, broken};
-use crate::collections::SortedMap;
 use crate::swarm::object::{Attachment, ContainerId, NetworkKey, Node, NodeKey, ServiceKey, TaskKey};
 use crate::swarm::store::{Event, State};
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -28,7 +28,7 @@ enum Holder {
 /// Which address was last given to whom.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Addresses {
-    given: SortedMap<(NetworkKey, Ipv4Addr), Holder>,
+    given: BTreeMap<(NetworkKey, Ipv4Addr), Holder>,
 }
 
 impl Addresses {

@@ -15,7 +15,6 @@
 
 use super::addresses::Addresses;
 use super::objects::{Broken, broken, name};
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::swarm::component::Writer;
 use crate::swarm::object::{
@@ -24,7 +23,7 @@ use crate::swarm::object::{
 };
 use crate::swarm::orchestrator::Orchestrators;
 use crate::swarm::store::{Change, Event, State, Transaction, Why};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// How long an old task is waited for.
@@ -39,17 +38,17 @@ type Place = (ServiceKey, u32, Option<NodeKey>);
 #[derive(Clone, Debug, Default)]
 pub struct LeaderChecks {
     /// Replacements that wait for their release.
-    releases: SortedMap<TaskKey, Release>,
+    releases: BTreeMap<TaskKey, Release>,
     /// When a service's update last had the turn.
-    updated: SortedMap<ServiceKey, Time>,
+    updated: BTreeMap<ServiceKey, Time>,
     /// Replacements made in a slot under one version of its spec.
-    restarts: SortedMap<Place, Restarts>,
+    restarts: BTreeMap<Place, Restarts>,
     /// Tasks that an update has made and that do not run yet, with the version of their spec.
-    under_way: SortedMap<ServiceKey, SortedMap<TaskKey, u64>>,
+    under_way: BTreeMap<ServiceKey, BTreeMap<TaskKey, u64>>,
     /// The last task that an update made in a slot, and the version of the service object then.
-    newest: SortedMap<Place, (TaskKey, u64)>,
+    newest: BTreeMap<Place, (TaskKey, u64)>,
     /// Slots with a new task since the reaper's last turn.
-    grown: SortedSet<Place>,
+    grown: BTreeSet<Place>,
     /// The reaper's last turn left something over.
     reaper_full: bool,
     addresses: Addresses,
@@ -108,7 +107,7 @@ impl LeaderChecks {
             return wrong;
         }
         self.changed = now;
-        let mut made = SortedMap::new();
+        let mut made = BTreeMap::new();
         for (change, why) in tx.changes() {
             match change {
                 Change::Task(new) => {
@@ -180,7 +179,7 @@ impl LeaderChecks {
         why: Why,
         before: &State,
         tx: &Transaction<'_>,
-        made: &mut SortedMap<Place, TaskKey>,
+        made: &mut BTreeMap<Place, TaskKey>,
     ) -> Option<Broken> {
         let service = tx.state().services.get(new.service)?;
         let place = place_of(new, service);
@@ -288,7 +287,7 @@ impl LeaderChecks {
         why: Why,
         before: &State,
         tx: &Transaction<'_>,
-        made: &SortedMap<Place, TaskKey>,
+        made: &BTreeMap<Place, TaskKey>,
     ) -> Option<Broken> {
         if new.status.state >= TaskState::Running
             && let Some(under_way) = self.under_way.get_mut(&new.service)
@@ -332,7 +331,7 @@ impl LeaderChecks {
     }
 
     /// 20: an update tells a task to stop.
-    fn told(&mut self, old: &Task, tx: &Transaction<'_>, made: &SortedMap<Place, TaskKey>) -> Option<Broken> {
+    fn told(&mut self, old: &Task, tx: &Transaction<'_>, made: &BTreeMap<Place, TaskKey>) -> Option<Broken> {
         let service = tx.state().services.get(old.service)?;
         let place = place_of(old, service);
         if let Some(new) = made.get(&place) {

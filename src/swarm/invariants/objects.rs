@@ -7,12 +7,12 @@
 //!
 //! Source: control-plane.md §12 (6-8, 11, 13-18).
 
-use crate::collections::SortedSet;
 use crate::swarm::object::{
     Mode, Node, NodeKey, PortConfig, Protocol, Service, ServiceSpec, Task, TaskState, UpdateOrder, UpdateState,
     UpdateStatus,
 };
 use crate::swarm::store::{Event, State, Why};
+use std::collections::BTreeSet;
 
 /// Ports that the allocator chooses by itself.
 const AUTOMATIC: std::ops::RangeInclusive<u16> = 30_000..=32_767;
@@ -193,7 +193,7 @@ fn is_changing(service: &Service, state: &State) -> bool {
 
 /// 13. (12 has excuses that only a memory of the node knows; the scheduler is held to it at each placement.)
 fn clashing(node: &Node, state: &State) -> Option<Broken> {
-    let mut held = SortedSet::new();
+    let mut held = BTreeSet::new();
     for task in state.tasks_of_node(node.key) {
         if (TaskState::Assigned..=TaskState::Running).contains(&task.status.state) {
             for port in host_ports(&task.ports) {
@@ -211,8 +211,8 @@ fn clashing(node: &Node, state: &State) -> Option<Broken> {
 
 /// 8, 15, 16
 fn doubled(service: &Service, state: &State) -> Option<Broken> {
-    let mut live: SortedSet<(u32, Option<NodeKey>)> = SortedSet::new();
-    let (mut complete, mut seen) = (SortedSet::new(), 0u32);
+    let mut live: BTreeSet<(u32, Option<NodeKey>)> = BTreeSet::new();
+    let (mut complete, mut seen) = (BTreeSet::new(), 0u32);
     let iteration = service.job_status.map(|status| status.iteration);
     let changing = is_changing(service, state);
     for task in state.tasks_of_service(service.key).filter(|task| task.job_iteration == iteration) {

@@ -10,7 +10,6 @@
 //! Source: control-plane.md §12 (27, 28).
 
 use super::objects::{Broken, broken, name};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Ids, Outbox};
 use crate::swarm::object::{
@@ -18,6 +17,7 @@ use crate::swarm::object::{
 };
 use crate::swarm::orchestrator::Orchestrators;
 use crate::swarm::store::{Change, Event, State, Transaction};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A leader that has proposed nothing for so long may be at rest: longer than anything takes that has no time of its own.
@@ -65,7 +65,7 @@ fn wanting(service: &Service, state: &State) -> Option<Broken> {
     if service.spec.mode.is_job() {
         return None;
     }
-    let mut slots: SortedMap<u32, Vec<&Arc<Task>>> = SortedMap::new();
+    let mut slots: BTreeMap<u32, Vec<&Arc<Task>>> = BTreeMap::new();
     for task in state.tasks_of_service(service.key) {
         let live = task.desired <= TaskState::Running;
         let explained = match task.status.state {

@@ -12,12 +12,11 @@ mod logs;
 mod redraw;
 
 use super::context::{Audit, Context, Output, Trace};
-use crate::collections::{SortedMap, SortedSet};
 use crate::swarm::invariants::{LeaderChecks, broken_at_rest, broken_whole};
 use crate::swarm::rpc::Body;
 use call::lost_leadership;
 pub use call::{LeaderCall, ReplyTo};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::members::{Members, MembersView};
 use super::roles::Roles;
@@ -48,7 +47,7 @@ pub struct Leader {
     /// Since when.
     pub since: Time,
     waiting: VecDeque<Writer>,
-    queued: SortedSet<Writer>,
+    queued: BTreeSet<Writer>,
     turn: Option<Turn>,
     /// Every agent's other end.
     pub dispatcher: Dispatcher,
@@ -58,7 +57,7 @@ pub struct Leader {
     ca: CaServer,
     /// The loops that SwarmKit starts with the leader.
     loops: Option<Loops>,
-    calls: SortedMap<u64, LeaderCall>,
+    calls: BTreeMap<u64, LeaderCall>,
     next_call: u64,
     /// Changes of the set of Raft members.
     pub(super) members: Members,
@@ -184,13 +183,13 @@ impl Manager {
             term,
             since: now,
             waiting: VecDeque::new(),
-            queued: SortedSet::new(),
+            queued: BTreeSet::new(),
             turn: None,
             dispatcher,
             broker: LogBroker::default(),
             ca: CaServer::start(&self.state, now, cx.loops),
             loops: None,
-            calls: SortedMap::new(),
+            calls: BTreeMap::new(),
             next_call: 1,
             members: Members::default(),
             checks: LeaderChecks::default(),

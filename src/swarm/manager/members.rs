@@ -7,7 +7,6 @@
 
 use super::context::{Context, Output};
 use super::{Input, Manager, member_context};
-use crate::collections::SortedMap;
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::raft::{ConfChange, ConfChangeKind, MemberId};
@@ -15,7 +14,7 @@ use crate::swarm::component::Alarm;
 pub use crate::swarm::controlapi::MembersView;
 use crate::swarm::object::{Id, NodeKey};
 use crate::swarm::rpc::{Body, MemberGrant};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 /// A prospective member must answer a health check within so long.
@@ -50,7 +49,7 @@ enum Change {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Members {
     /// Managers that are being checked, by the number of the check.
-    checking: SortedMap<u64, (Asker, NodeKey)>,
+    checking: BTreeMap<u64, (Asker, NodeKey)>,
     waiting: VecDeque<Change>,
     /// The change that is being committed.
     running: Option<(Change, MemberId)>,

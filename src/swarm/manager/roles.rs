@@ -8,7 +8,6 @@
 
 use super::context::Context;
 use super::{Input, Manager, MembersView};
-use crate::collections::SortedSet;
 use crate::engine::{Duration, Time};
 use crate::raft::MemberId;
 use crate::swarm::component::{Alarm, Outbox, Writer};
@@ -37,12 +36,12 @@ enum Step {
 /// The role manager.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Roles {
-    pending: SortedSet<NodeKey>,
+    pending: BTreeSet<NodeKey>,
     armed: bool,
     /// Leadership is being handed on; until then nothing else is done.
     handing_on: Option<Time>,
     /// Nodes that were deleted: if one of them is a member still, it is homeless.
-    deleted: SortedSet<NodeKey>,
+    deleted: BTreeSet<NodeKey>,
     /// Members whose node is gone.
     homeless: BTreeSet<MemberId>,
 }

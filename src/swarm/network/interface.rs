@@ -2,7 +2,6 @@
 //!
 //! Source: networking.md §3.3, §6; recording docker-29/01.
 
-use crate::collections::Sort;
 use crate::net::USUAL_MTU;
 use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE};
 use crate::swarm::daemon::engine::Container;
@@ -77,6 +76,6 @@ pub fn interfaces(host: &Host, container: &Container) -> Vec<Interface> {
         let kept = wires.iter().position(|wire| wire.as_ref() == Some(&interface.network));
         interface.number = kept.unwrap_or(wires.len() + place);
     }
-    all.stable_sort_by_key(|interface| interface.number);
+    all.sort_by_key(|interface| interface.number);
     all
 }

@@ -8,8 +8,8 @@
 //!
 //! Source: networking.md §1.7; swarmkit `manager/keymanager`.
 
-use crate::collections::SortedSet;
 use crate::engine::{Duration, Time};
+use std::collections::BTreeSet;
 
 /// Keys are replaced so often.
 pub const ROTATION: Duration = Duration::from_hours(12);
@@ -21,7 +21,7 @@ pub(crate) fn generation(at: Time) -> i64 {
 
 /// The times at which connectivity is re-examined because a node's keys may have expired or been renewed.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct KeyChecks(SortedSet<Time>);
+pub(crate) struct KeyChecks(BTreeSet<Time>);
 
 impl KeyChecks {
     /// Returns the new checks for the two rotations that a Down node is about to miss.

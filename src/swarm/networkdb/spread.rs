@@ -18,12 +18,11 @@ mod group;
 
 use super::record::{Record, RecordKey};
 use super::view::SharedTables;
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Seed, Time};
 use crate::net::HostId;
 use crate::swarm::object::NetworkKey;
 use group::{Class, Group};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// Maximum delay of a change.
@@ -100,12 +99,12 @@ pub struct Spread {
     /// The hosts that have ever joined a network, sorted.
     hosts: Vec<HostId>,
     /// The nodes in [`Mode::Direct`].
-    direct: SortedSet<HostId>,
+    direct: BTreeSet<HostId>,
     groups: Vec<Group>,
     /// The class of each host at the last connectivity change. Empty in a small swarm.
     classes: Vec<Class>,
     /// Times of the pending [`Timer::Round`]s.
-    rounds: SortedSet<Time>,
+    rounds: BTreeSet<Time>,
     /// Some node is in [`Mode::Joining`].
     has_joiners: bool,
     /// Some observer follows a peer that failure detection has not examined yet.
@@ -114,8 +113,8 @@ pub struct Spread {
 
 #[derive(Clone, Debug, Default)]
 struct Node {
-    networks: SortedSet<NetworkKey>,
-    records: SortedMap<RecordKey, Record>,
+    networks: BTreeSet<NetworkKey>,
+    records: BTreeMap<RecordKey, Record>,
     /// The keys of the latest changes, oldest first.
     log: VecDeque<RecordKey>,
     /// Number of changes dropped from the log.
@@ -173,7 +172,7 @@ impl Node {
         self.compacted + self.log.len() as u64
     }
 
-    fn has_records_on(&self, networks: &SortedSet<NetworkKey>) -> bool {
+    fn has_records_on(&self, networks: &BTreeSet<NetworkKey>) -> bool {
         !self.records.is_empty() && self.records.keys().any(|key| networks.contains(&key.network))
     }
 
@@ -229,7 +228,7 @@ impl Spread {
                 }
             }
             Update::Reset => {
-                (node.networks, node.peers, node.left) = (SortedSet::new(), Peers::new(), true);
+                (node.networks, node.peers, node.left) = (BTreeSet::new(), Peers::new(), true);
                 let records = std::mem::take(&mut node.records);
                 if self.is_large() {
                     self.leave_group(host);
@@ -266,7 +265,7 @@ impl Spread {
         if std::mem::take(&mut node.left) {
             self.set_mode(host, if self.is_large() { Mode::Joining } else { Mode::Direct });
         }
-        let networks = SortedSet::from([network]);
+        let networks = BTreeSet::from([network]);
         match self.node(host).mode {
             Mode::Direct | Mode::Suspended => self.bulk_sync(host, &networks, step),
             Mode::Grouped => {}
@@ -279,7 +278,7 @@ impl Spread {
     }
 
     /// Requests all records of some networks from their owners.
-    fn bulk_sync(&mut self, host: HostId, networks: &SortedSet<NetworkKey>, step: &mut Step) {
+    fn bulk_sync(&mut self, host: HostId, networks: &BTreeSet<NetworkKey>, step: &mut Step) {
         for peer in self.hosts.clone() {
             if peer != host && self.node(peer).has_records_on(networks) {
                 self.follow(Observer::Node(host), peer).bulk = true;

@@ -7,11 +7,11 @@
 
 use super::balancer::{Backend, Balancer};
 use super::record::{Endpoint, Record, RecordKey, Served, Table};
-use crate::collections::SortedMap;
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::swarm::object::{ContainerId, PortConfig};
 use crate::swarm::store;
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::{Arc, OnceLock};
 
@@ -28,7 +28,7 @@ pub(crate) struct Tables {
     /// Numbers the records in the order of their arrival.
     sequence: u64,
     lists: OnceLock<Arc<[BackendList]>>,
-    addresses: OnceLock<Arc<SortedMap<Ipv4Addr, (u64, Endpoint)>>>,
+    addresses: OnceLock<Arc<BTreeMap<Ipv4Addr, (u64, Endpoint)>>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -226,7 +226,7 @@ impl Tables {
     /// The holder of an address. If several claim it, the first to arrive wins.
     pub(super) fn peer(&self, address: Ipv4Addr) -> Option<Endpoint> {
         let index = self.addresses.get_or_init(|| {
-            let mut index = SortedMap::new();
+            let mut index = BTreeMap::new();
             for (Owner(host), rows) in self.owners.iter() {
                 for row in &rows.peers {
                     let claim = (row.sequence, Endpoint { host, container: row.container });

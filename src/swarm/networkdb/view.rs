@@ -9,17 +9,17 @@ use super::balancer::Balancer;
 use super::record::{Endpoint, Record, RecordKey, Served, Table};
 use super::spread::Watch;
 use super::tables::Tables;
-use crate::collections::SortedMap;
 use crate::engine::{Seed, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Network, NetworkKey, PortConfig, Protocol};
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::{Arc, OnceLock};
 
 /// A node's view of all its networks.
 #[derive(Clone, Debug, Default)]
 pub struct View {
-    networks: SortedMap<NetworkKey, Known>,
+    networks: BTreeMap<NetworkKey, Known>,
     marks: u32,
 }
 
@@ -43,7 +43,7 @@ pub struct Known {
 /// The tables of every network, as shared by a group of nodes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SharedTables {
-    networks: SortedMap<NetworkKey, Arc<Tables>>,
+    networks: BTreeMap<NetworkKey, Arc<Tables>>,
     marks: u32,
 }
 

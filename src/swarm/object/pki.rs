@@ -7,17 +7,17 @@ pub mod root;
 pub mod token;
 
 use super::{Id, Role};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Time};
 use certificate::{BACKDATE, Certificate, DEFAULT_EXPIRY, MIN_EXPIRY};
 use root::{RootCa, RootId};
+use std::collections::BTreeMap;
 
 /// A removed node's certificate is remembered for as long as it could be valid, and a week.
 pub(crate) const RETENTION: Duration = Duration::from_hours(7 * 24);
 
 /// Certificates of removed nodes, each with the time until which it must be remembered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Blacklist(SortedMap<Id, Time>);
+pub struct Blacklist(BTreeMap<Id, Time>);
 
 impl Blacklist {
     /// A node was removed; those that nobody needs to remember any more are forgotten on the way.

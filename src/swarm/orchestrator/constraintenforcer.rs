@@ -9,10 +9,10 @@
 
 use super::MAX_CHANGES;
 use super::dirty::node_matches;
-use crate::collections::{Sort, SortedSet};
 use crate::swarm::component::{Outbox, Writer};
 use crate::swarm::object::{Availability, Node, NodeKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 const MESSAGE: &str = "task rejected by constraint enforcer";
@@ -22,9 +22,9 @@ const ERR: &str = "assigned node no longer meets constraints";
 #[derive(Clone, Debug)]
 pub struct Enforcer {
     /// Nodes to look at.
-    nodes: SortedSet<NodeKey>,
+    nodes: BTreeSet<NodeKey>,
     /// Tasks to reject.
-    rejects: SortedSet<TaskKey>,
+    rejects: BTreeSet<TaskKey>,
     /// Looks at a node's tasks in the order of their ids instead of their creation.
     by_id: bool,
 }
@@ -33,7 +33,7 @@ impl Enforcer {
     /// Starts on a new leader.
     pub fn start(state: &State, out: &mut Outbox) -> Self {
         let nodes = state.nodes.values().filter(|node| has_tasks(node.key, state)).map(|node| node.key).collect();
-        let enforcer = Self { nodes, rejects: SortedSet::new(), by_id: false };
+        let enforcer = Self { nodes, rejects: BTreeSet::new(), by_id: false };
         enforcer.ask(out);
         enforcer
     }
@@ -97,7 +97,7 @@ fn noncompliant(node: &Node, state: &State, by_id: bool) -> Vec<TaskKey> {
     let mut found = Vec::new();
     let mut tasks: Vec<_> = state.tasks_of_node(node.key).filter(|task| is_enforced(task)).collect();
     if by_id {
-        tasks.stable_sort_by_key(|task| task.id);
+        tasks.sort_by_key(|task| task.id);
     }
     for task in tasks {
         // Those of the service as it is now: a task that met a change of the placement keeps its old spec.

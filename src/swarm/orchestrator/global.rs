@@ -16,12 +16,11 @@ use super::replacement::Replacement;
 use super::restart::Supervisor;
 use super::slot::{Slot, SlotId, is_rolling_back, updatable_tasks};
 use super::taskinit;
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::Time;
 use crate::swarm::component::{Ids, Kind, Outbox, Writer};
 use crate::swarm::object::{Availability, Mode, Node, NodeKey, Service, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Table, Transaction, Why};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// The global orchestrator of one leader, with its restart supervisor and its updaters.
@@ -31,11 +30,11 @@ pub struct Global {
     /// Nodes that are not drained and not down, as of the last event handled.
     nodes: Table<NodeKey, Arc<Node>>,
     /// The global services as of the last event handled.
-    services: SortedMap<ServiceKey, Arc<Service>>,
+    services: BTreeMap<ServiceKey, Arc<Service>>,
     /// What has happened and is not handled.
     happened: VecDeque<Happened>,
     /// Tasks to restart after the event that is being handled.
-    restarts: SortedSet<TaskKey>,
+    restarts: BTreeSet<TaskKey>,
     /// What is left of the last event.
     plan: Plan,
 }
@@ -69,9 +68,9 @@ impl Global {
         let mut global = Self {
             replacement: Replacement::new(supervisor),
             nodes: Table::default(),
-            services: SortedMap::new(),
+            services: BTreeMap::new(),
             happened: VecDeque::new(),
-            restarts: SortedSet::new(),
+            restarts: BTreeSet::new(),
             plan: Plan::default(),
         };
         for node in state.nodes.values() {
@@ -216,7 +215,7 @@ impl Global {
 
     /// Compares a service with all nodes; nodes that have their task are the update's slots.
     fn reconcile(&mut self, service: &Arc<Service>, state: &State, out: &mut Outbox) {
-        let mut by_node: SortedMap<Option<NodeKey>, Slot> = SortedMap::new();
+        let mut by_node: BTreeMap<Option<NodeKey>, Slot> = BTreeMap::new();
         for task in state.tasks_of_service(service.key) {
             by_node.entry(task.node).or_default().push(task.clone());
         }
@@ -259,7 +258,7 @@ impl Global {
         if node.spec.availability == Availability::Pause || self.services.is_empty() {
             return;
         }
-        let mut by_service: SortedMap<ServiceKey, Slot> = SortedMap::new();
+        let mut by_service: BTreeMap<ServiceKey, Slot> = BTreeMap::new();
         for task in state.tasks_of_node(node.key).filter(|task| self.services.contains_key(&task.service)) {
             by_service.entry(task.service).or_default().push(task.clone());
         }

@@ -15,12 +15,11 @@ use super::restart::Supervisor;
 use super::slot::SlotId;
 use super::task::is_of;
 use super::taskinit;
-use crate::collections::SortedSet;
 use crate::engine::Time;
 use crate::swarm::component::{Ids, Kind, Outbox, Writer};
 use crate::swarm::object::{Mode, NodeKey, Service, ServiceKey, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 /// The jobs orchestrator of one leader, with its restart supervisor.
 #[derive(Clone, Debug)]
@@ -135,7 +134,7 @@ fn create(place: SlotId, why: Why) -> Step {
 /// What a replicated job lacks: no more than may run at once, no more than are still to complete.
 fn replicated(service: &Service, max_concurrent: u32, total: u32, state: &State) -> Vec<Step> {
     let (mut complete, mut running) = (0u64, 0u64);
-    let mut taken: SortedSet<u32> = SortedSet::new();
+    let mut taken: BTreeSet<u32> = BTreeSet::new();
     let (mut restart, mut remove) = (Vec::new(), Vec::new());
     for task in state.tasks_of_service(service.key) {
         let observed = task.status.state;
@@ -174,7 +173,7 @@ fn replicated(service: &Service, max_concurrent: u32, total: u32, state: &State)
 
 /// What a global job lacks.
 fn global(service: &Service, state: &State) -> Vec<Step> {
-    let mut has_task: SortedSet<NodeKey> = SortedSet::new();
+    let mut has_task: BTreeSet<NodeKey> = BTreeSet::new();
     let (mut restart, mut remove) = (Vec::new(), Vec::new());
     for task in state.tasks_of_service(service.key) {
         if task.job_iteration != iteration(service) {
@@ -187,7 +186,7 @@ fn global(service: &Service, state: &State) -> Vec<Step> {
         }
     }
     let mut steps = Vec::new();
-    let mut unfit: SortedSet<NodeKey> = SortedSet::new();
+    let mut unfit: BTreeSet<NodeKey> = BTreeSet::new();
     for node in state.nodes.values().filter(|node| node_matches(&service.spec.task.constraints, node)) {
         if node.is_invalid() {
             unfit.insert(node.key);

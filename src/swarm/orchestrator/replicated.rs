@@ -16,24 +16,24 @@ use super::restart::{Supervisor, tasks_on};
 use super::slot::{self, Slot, SlotId};
 use super::task::{needs_restart, replicas, replicated};
 use super::{MAX_CHANGES, taskinit};
-use crate::collections::SortedSet;
 use crate::engine::Time;
 use crate::swarm::component::{Ids, Kind, Outbox, Writer};
 use crate::swarm::object::{ServiceKey, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
+use std::collections::BTreeSet;
 
 /// The replicated orchestrator of one leader, with its restart supervisor and its updaters.
 #[derive(Clone, Debug)]
 pub struct Replicated {
     pub(super) replacement: Replacement,
     /// Tasks to restart.
-    restarts: SortedSet<TaskKey>,
+    restarts: BTreeSet<TaskKey>,
     /// Services to reconcile.
-    reconciles: SortedSet<ServiceKey>,
+    reconciles: BTreeSet<ServiceKey>,
     /// Services that are gone and whose tasks must go.
-    removed: SortedSet<ServiceKey>,
+    removed: BTreeSet<ServiceKey>,
     /// Tasks whose service was gone before this leader began.
-    strays: SortedSet<TaskKey>,
+    strays: BTreeSet<TaskKey>,
     /// What is left of the reconciliation under way.
     plan: Plan,
 }
@@ -54,7 +54,7 @@ impl Replicated {
             replacement: Replacement::new(supervisor),
             restarts,
             reconciles,
-            removed: SortedSet::new(),
+            removed: BTreeSet::new(),
             strays: taskinit::strays(state),
             plan: Plan::default(),
         };

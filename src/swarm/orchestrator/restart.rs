@@ -9,14 +9,13 @@
 use super::MAX_CHANGES;
 use super::slot::SlotId;
 use super::task::{self, is_of};
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Alarm, Ids, Kind, Outbox, Writer};
 use crate::swarm::object::{
     Availability, NodeKey, NodeState, RestartCondition, Service, ServiceKey, Task, TaskKey, TaskState,
 };
 use crate::swarm::store::{Event, State, Transaction, Why};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// How long a delayed start waits for the old task to stop, counted from the start of the delay.
@@ -28,19 +27,19 @@ pub(super) struct Supervisor {
     /// Whose.
     kind: Kind,
     /// Delayed starts, by the task that is to start.
-    delays: SortedMap<TaskKey, Delay>,
+    delays: BTreeMap<TaskKey, Delay>,
     /// (the old task, the task that waits for it to stop)
-    waits_for_task: SortedSet<(TaskKey, TaskKey)>,
+    waits_for_task: BTreeSet<(TaskKey, TaskKey)>,
     /// (the old task's node, the task that waits)
-    waits_for_node: SortedSet<(NodeKey, TaskKey)>,
+    waits_for_node: BTreeSet<(NodeKey, TaskKey)>,
     /// Delayed starts that are over and wait for the turn to write.
-    due: SortedSet<TaskKey>,
+    due: BTreeSet<TaskKey>,
     /// Those being written.
     starting: Vec<TaskKey>,
     /// Tasks that failed before they were released; their delay is over now.
-    retries: SortedSet<TaskKey>,
+    retries: BTreeSet<TaskKey>,
     /// Restarts of each service's slots. Only for policies with a limit.
-    history: SortedMap<ServiceKey, SortedMap<SlotId, History>>,
+    history: BTreeMap<ServiceKey, BTreeMap<SlotId, History>>,
 }
 
 /// One delayed start.
@@ -94,13 +93,13 @@ impl Supervisor {
     pub(super) fn new(kind: Kind) -> Self {
         Self {
             kind,
-            delays: SortedMap::new(),
-            waits_for_task: SortedSet::new(),
-            waits_for_node: SortedSet::new(),
-            due: SortedSet::new(),
+            delays: BTreeMap::new(),
+            waits_for_task: BTreeSet::new(),
+            waits_for_node: BTreeSet::new(),
+            due: BTreeSet::new(),
             starting: Vec::new(),
-            retries: SortedSet::new(),
-            history: SortedMap::new(),
+            retries: BTreeSet::new(),
+            history: BTreeMap::new(),
         }
     }
 

@@ -2,9 +2,9 @@
 //! Reading only. Source: control-plane.md §2.5, §4.1.
 
 use super::restart::Supervisor;
-use crate::collections::{Sort, SortedMap};
 use crate::swarm::object::{Mode, NodeKey, Service, Task, TaskState, UpdateState};
 use crate::swarm::store::State;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What tells the slots of a service apart: a number, or a node where each has one task.
@@ -40,15 +40,15 @@ pub(super) type Slot = Vec<Arc<Task>>;
 #[derive(Debug, Default)]
 pub(super) struct Slots {
     /// Occupied ones, by number, with the tasks that an update may replace.
-    pub(super) updatable: SortedMap<u32, Slot>,
+    pub(super) updatable: BTreeMap<u32, Slot>,
     /// The others, with all their tasks.
-    pub(super) dead: SortedMap<u32, Slot>,
+    pub(super) dead: BTreeMap<u32, Slot>,
 }
 
 /// Sorts a service's tasks into slots.
 pub(super) fn of_service(service: &Service, state: &State, supervisor: &mut Supervisor) -> Slots {
     let rolling_back = is_rolling_back(service);
-    let mut by_number: SortedMap<u32, Slot> = SortedMap::new();
+    let mut by_number: BTreeMap<u32, Slot> = BTreeMap::new();
     for task in state.tasks_of_service(service.key) {
         by_number.entry(task.slot).or_default().push(task.clone());
     }
@@ -87,7 +87,7 @@ pub(super) fn updatable_tasks(tasks: &[Arc<Task>], rolling_back: bool, superviso
 }
 
 /// The lowest `count` slot numbers, from 1, that are not occupied.
-pub(super) fn free_numbers(updatable: &SortedMap<u32, Slot>, count: usize) -> Vec<u32> {
+pub(super) fn free_numbers(updatable: &BTreeMap<u32, Slot>, count: usize) -> Vec<u32> {
     (1..).filter(|number| !updatable.contains_key(number)).take(count).collect()
 }
 
@@ -95,10 +95,10 @@ pub(super) fn free_numbers(updatable: &SortedMap<u32, Slot>, count: usize) -> Ve
 /// so on; in one rank those with a running task, then by number; slots without a node or with several tasks last.
 ///
 /// The real code sorts without keeping the order of equals; with more than 12 slots it keeps any of them. We keep ours.
-pub(super) fn in_keeping_order(updatable: SortedMap<u32, Slot>) -> Vec<Slot> {
+pub(super) fn in_keeping_order(updatable: BTreeMap<u32, Slot>) -> Vec<Slot> {
     let mut slots: Vec<Slot> = updatable.into_values().collect();
-    slots.stable_sort_by_key(|slot| !slot.iter().any(|task| task.status.state == TaskState::Running));
-    let mut copies: SortedMap<NodeKey, u32> = SortedMap::new();
+    slots.sort_by_key(|slot| !slot.iter().any(|task| task.status.state == TaskState::Running));
+    let mut copies: BTreeMap<NodeKey, u32> = BTreeMap::new();
     let mut ranked: Vec<(u32, Slot)> = slots
         .into_iter()
         .map(|slot| match (slot.as_slice(), slot[0].node) {
@@ -110,6 +110,6 @@ pub(super) fn in_keeping_order(updatable: SortedMap<u32, Slot>) -> Vec<Slot> {
             _ => (u32::MAX, slot),
         })
         .collect();
-    ranked.stable_sort_by_key(|(rank, _)| *rank);
+    ranked.sort_by_key(|(rank, _)| *rank);
     ranked.into_iter().map(|(_, slot)| slot).collect()
 }

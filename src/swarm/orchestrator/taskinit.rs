@@ -4,11 +4,11 @@
 use super::restart::Supervisor;
 use super::slot::SlotId;
 use super::task::is_of;
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Kind, Outbox};
 use crate::swarm::object::{ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::State;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Looks once at every task of one orchestrator: begins its delayed starts again, and rebuilds the history of restarts.
@@ -23,7 +23,7 @@ pub(super) fn check_tasks(
     wall: Time,
     out: &mut Outbox,
 ) {
-    let mut slots: SortedMap<(ServiceKey, SlotId), Vec<&Arc<Task>>> = SortedMap::new();
+    let mut slots: BTreeMap<(ServiceKey, SlotId), Vec<&Arc<Task>>> = BTreeMap::new();
     for task in state.tasks.values() {
         let Some(service) = state.services.get(task.service).filter(|service| is_of(service, kind)) else { continue };
         slots.entry((task.service, SlotId::of(task, service.spec.mode))).or_default().push(task);
@@ -40,7 +40,7 @@ pub(super) fn check_tasks(
 }
 
 /// Tasks whose service vanished while no leader ran: deleted outright, by whichever orchestrator comes first.
-pub(super) fn strays(state: &State) -> SortedSet<TaskKey> {
+pub(super) fn strays(state: &State) -> BTreeSet<TaskKey> {
     state.tasks.values().filter(|task| state.services.get(task.service).is_none()).map(|task| task.key).collect()
 }
 

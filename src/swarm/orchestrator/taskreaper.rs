@@ -7,11 +7,11 @@ use super::MAX_CHANGES;
 #[cfg(any(test, feature = "mutants"))]
 use super::Mutant;
 use super::slot::SlotId;
-use crate::collections::{Sort, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Alarm, Outbox, Writer};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// How long after the first event of a batch it works.
@@ -27,11 +27,11 @@ pub struct Reaper {
     /// Tasks kept in a slot; negative: all.
     limit: i64,
     /// Slots with a new task. A task that came without its node has none here, whatever its service.
-    dirty: SortedSet<(ServiceKey, SlotId)>,
+    dirty: BTreeSet<(ServiceKey, SlotId)>,
     /// Tasks to delete.
-    cleanup: SortedSet<TaskKey>,
+    cleanup: BTreeSet<TaskKey>,
     /// History to delete that did not fit into one transaction.
-    left_over: SortedSet<TaskKey>,
+    left_over: BTreeSet<TaskKey>,
     /// The last write was full and there is more.
     unfinished: bool,
     /// The batch under way ends then. Every event of a task starts one, also where there is nothing to do; the alarm is
@@ -47,12 +47,12 @@ pub struct Reaper {
 impl Reaper {
     /// Starts on a new leader: what was told to vanish and has stopped goes at once.
     pub fn start(state: &State, now: Time, out: &mut Outbox) -> Self {
-        let cleanup: SortedSet<_> = state.tasks.values().filter(|task| is_gone(task)).map(|task| task.key).collect();
+        let cleanup: BTreeSet<_> = state.tasks.values().filter(|task| is_gone(task)).map(|task| task.key).collect();
         let mut reaper = Self {
             limit: state.cluster.as_ref().map_or(DEFAULT_LIMIT, |cluster| cluster.task_history_limit),
-            dirty: SortedSet::new(),
+            dirty: BTreeSet::new(),
             cleanup,
-            left_over: SortedSet::new(),
+            left_over: BTreeSet::new(),
             unfinished: false,
             batch_ends: now,
             armed: false,
@@ -181,7 +181,7 @@ impl Reaper {
     /// Marks the oldest tasks beyond the limit; true if the slot must be looked at again, because several of its tasks
     /// could not go.
     fn trim(&mut self, tasks: &mut [&Arc<Task>], limit: usize) -> bool {
-        tasks.stable_sort_by_key(|task| task.age_stamp());
+        tasks.sort_by_key(|task| task.age_stamp());
         let mut kept = 0;
         let mut surplus = tasks.len() - limit;
         for task in tasks {

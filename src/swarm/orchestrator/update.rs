@@ -16,7 +16,6 @@ use super::Mutant;
 use super::restart::Supervisor;
 use super::slot::Slot;
 use super::update_worker::Workers;
-use crate::collections::SortedSet;
 #[cfg(any(test, feature = "mutants"))]
 use crate::engine::Seed;
 use crate::engine::{Duration, Time};
@@ -27,7 +26,7 @@ use crate::swarm::object::{
     FailureAction, Id, Service, Task, TaskKey, UpdateConfig, UpdateFailures, UpdateState, UpdateStatus,
 };
 use crate::swarm::store::{Transaction, Why};
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// Now, and where to ask for what follows.
@@ -56,7 +55,7 @@ pub(super) struct Updater {
     /// Ends of tasks of this update that nobody has judged yet.
     ends: VecDeque<(TaskKey, Id)>,
     /// Tasks already counted.
-    failed: SortedSet<TaskKey>,
+    failed: BTreeSet<TaskKey>,
     /// How long after its start the end of a task is a failure.
     monitor: Duration,
     phase: Phase,
@@ -153,7 +152,7 @@ impl Updater {
             wanted: VecDeque::new(),
             writing: None,
             ends: VecDeque::new(),
-            failed: SortedSet::new(),
+            failed: BTreeSet::new(),
             monitor: config.monitor,
             phase: Phase::Starting,
             stopped: false,

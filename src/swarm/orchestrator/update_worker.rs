@@ -11,11 +11,11 @@ use super::restart::Supervisor;
 use super::slot::SlotId;
 use super::task;
 use super::update::{Context, Updater, Write};
-use crate::collections::{SortedMap, SortedSet};
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Alarm, Ids, Outbox};
 use crate::swarm::object::{Task, TaskKey, TaskState, UpdateOrder};
 use crate::swarm::store::{Transaction, Why};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The workers of one update.
@@ -23,12 +23,12 @@ use std::sync::Arc;
 pub(super) struct Workers {
     parallelism: usize,
     /// Slots being worked on, by their place in the update's list.
-    busy: SortedMap<usize, Step>,
+    busy: BTreeMap<usize, Step>,
     /// Which slot waits for this task.
-    by_task: SortedMap<TaskKey, usize>,
-    sleeping: SortedSet<(Time, usize)>,
+    by_task: BTreeMap<TaskKey, usize>,
+    sleeping: BTreeSet<(Time, usize)>,
     /// Tasks made by this update, and when a worker saw them run or end.
-    made: SortedMap<TaskKey, Option<Time>>,
+    made: BTreeMap<TaskKey, Option<Time>>,
 }
 
 /// How far a slot is.
@@ -50,10 +50,10 @@ impl Workers {
     pub(super) fn new(parallelism: usize) -> Self {
         Self {
             parallelism,
-            busy: SortedMap::new(),
-            by_task: SortedMap::new(),
-            sleeping: SortedSet::new(),
-            made: SortedMap::new(),
+            busy: BTreeMap::new(),
+            by_task: BTreeMap::new(),
+            sleeping: BTreeSet::new(),
+            made: BTreeMap::new(),
         }
     }
 

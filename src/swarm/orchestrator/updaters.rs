@@ -6,17 +6,17 @@ use super::dirty::DirtyTest;
 use super::restart::Supervisor;
 use super::slot::Slot;
 use super::update::{Context, UpdatePause, Updater};
-use crate::collections::SortedMap;
 use crate::engine::{Seed, Time};
 use crate::swarm::component::{Alarm, Ids, Outbox, Writer};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey};
 use crate::swarm::store::{State, Transaction};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The updates under way.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Updaters {
-    running: SortedMap<ServiceKey, Updater>,
+    running: BTreeMap<ServiceKey, Updater>,
     /// Tells the updaters of one service apart.
     next_run: u32,
     /// Turns that updaters asked for while events came in. When one end of a task both restarts it and rolls the update

@@ -9,12 +9,12 @@ use super::filter::Filter;
 use super::node_info::{NodeInfo, host_ports};
 use super::policy::{Load, Rank};
 use super::ranking::Ranking;
-use crate::collections::SortedMap;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::swarm::object::constraint::label_of;
 use crate::swarm::object::{Availability, Generic, NodeKey, Task, TaskKey, TaskSpec, TaskState};
 use crate::swarm::store::State;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What the scheduler thinks of one node for one task.
@@ -68,7 +68,7 @@ impl Scheduler {
         placed: &[(TaskKey, NodeKey)],
         state: &State,
         task: &Arc<Task>,
-    ) -> SortedMap<NodeKey, Text> {
+    ) -> BTreeMap<NodeKey, Text> {
         let later = self.after(placed, state);
         let (pipeline, counts) = (later.load(task.clone()), later.mirror.of_service(task.service));
         let rejected = later.mirror.order.iter().filter_map(|&key| {
@@ -86,7 +86,7 @@ impl Scheduler {
         state: &State,
         task: &Arc<Task>,
         now: Time,
-    ) -> SortedMap<NodeKey, Result<String, String>> {
+    ) -> BTreeMap<NodeKey, Result<String, String>> {
         let mirror = self.after(placed, state).mirror;
         let ranking = Ranking::new(&self.strategy, task, &mirror, now);
         let score = |&key: &NodeKey| Some((key, ranking.score(mirror.nodes.get(key)?, mirror.load(task.service, key))));

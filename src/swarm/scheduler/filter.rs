@@ -7,7 +7,6 @@
 //! Source: control-plane.md §3.4; SwarmKit's `filter.go`, `pipeline.go`.
 
 use super::node_info::{NodeInfo, host_ports};
-use crate::collections::Sort;
 use crate::swarm::object::{Availability, NodeState, Task};
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -175,7 +174,7 @@ impl Pipeline {
     pub(super) fn explain(&self) -> String {
         let mut counts = Filter::ALL.map(|filter| (filter, self.stopped[filter as usize]));
         // A stable sort: among equals the order of asking stays.
-        counts.stable_sort_by_key(|&(_, stopped)| std::cmp::Reverse(stopped));
+        counts.sort_by_key(|&(_, stopped)| std::cmp::Reverse(stopped));
         let mut text = String::new();
         for (filter, stopped) in counts.into_iter().filter(|&(_, stopped)| stopped > 0) {
             let separator = if text.is_empty() { "" } else { "; " };

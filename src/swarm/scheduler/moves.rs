@@ -4,12 +4,12 @@ use super::Scheduler;
 use super::mirror::Mirror;
 use super::policy::Rank;
 use super::ranking::Ranking;
-use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::engine::Time;
 use crate::swarm::object::constraint::label_of;
 use crate::swarm::object::{Node, NodeKey, Task, TaskKey, TaskState};
 use crate::swarm::store::State;
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Replicas in each enclosing placement-preference group, then the policy's rank. Lower is better.
@@ -43,12 +43,12 @@ impl<'a> MovePlanner<'a> {
     /// The worst-placed of one service's tasks that has a strictly better node, and the best such node.
     pub(crate) fn best_move(&mut self, tasks: &[Arc<Task>]) -> Option<(Arc<Task>, NodeKey)> {
         // Replicas on one node are interchangeable, so one of them stands for all.
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         let mut sources = Vec::new();
         for task in tasks.iter().rev().filter(|task| seen.insert(task.node)) {
             sources.extend(self.cheapest(task, task.node.as_slice()).map(|(cost, _)| (Reverse(cost), task)));
         }
-        sources.stable_sort_by(|a, b| a.0.cmp(&b.0));
+        sources.sort_by(|a, b| a.0.cmp(&b.0));
         let first = tasks.first()?;
         let filters = self.scheduler.load(first.clone());
         let passes = |node: &NodeKey| {
@@ -67,7 +67,7 @@ impl<'a> MovePlanner<'a> {
         self.settled.release(task);
         let mirror = &self.settled;
         let ranking = Ranking::new(&self.scheduler.strategy, task, mirror, self.now);
-        let mut replicas = SortedMap::new();
+        let mut replicas = BTreeMap::new();
         if !task.spec.preferences.is_empty() {
             for (node, count) in mirror.replicas(task.service) {
                 groups(task, node).for_each(|group| *replicas.entry(group).or_insert(0) += count);

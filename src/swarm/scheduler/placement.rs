@@ -11,13 +11,12 @@ use super::policy::{Load, Policy, Rank};
 use super::preference::{Candidate, Leaf, Tree};
 use super::ranking::{Ranking, zone};
 use super::{ASSIGNED, Strategy, Ties};
-use crate::collections::SortedSet;
 use crate::engine::Stream;
 use crate::swarm::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Decision, Key, Transaction, Why};
 use std::cmp::Reverse;
-use std::collections::BinaryHeap;
 use std::collections::binary_heap::PeekMut;
+use std::collections::{BTreeSet, BinaryHeap};
 use std::sync::Arc;
 
 /// The placement of one group.
@@ -102,7 +101,7 @@ impl Placement<'_, '_, '_> {
             // In the order in which they were met.
             children.sort_unstable();
         }
-        let mut full = SortedSet::new();
+        let mut full = BTreeSet::new();
         let mut usable = i64::from(tree.branches[branch].tasks);
         let mut placed = 0;
         let mut progress = true;

@@ -7,9 +7,9 @@ use super::mirror::Mirror;
 use super::node_info::NodeInfo;
 use super::policy::{FULL, Load, Policy, Rank, weight};
 use super::strategy::{ScoreInput, Scorer, Strategy};
-use crate::collections::SortedMap;
 use crate::engine::Time;
 use crate::swarm::object::{Node, NodeKey, Task};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What Kubernetes assumes, when it scores allocation, for a container that requests no CPU or no memory.
@@ -26,12 +26,12 @@ pub(super) struct Ranking {
     task: Arc<Task>,
     now: Time,
     /// Active tasks of the service by zone, if the policy reads them.
-    zones: SortedMap<String, u32>,
+    zones: BTreeMap<String, u32>,
 }
 
 impl Ranking {
     pub(super) fn new(strategy: &Strategy, task: &Arc<Task>, mirror: &Mirror, now: Time) -> Self {
-        let mut ranking = Self { strategy: strategy.clone(), task: task.clone(), now, zones: SortedMap::new() };
+        let mut ranking = Self { strategy: strategy.clone(), task: task.clone(), now, zones: BTreeMap::new() };
         if strategy.reads_zone_replicas() {
             mirror.replicas(task.service).for_each(|(node, count)| ranking.add_replicas(node, count));
         }

@@ -2,7 +2,6 @@
 
 use super::index::{ServiceTasks, TaskCounts};
 use super::table::Table;
-use crate::collections::Sort;
 use crate::raft::{ConfChangeKind, MemberId};
 use crate::swarm::object::{
     Cluster, FileKey, FileKind, Id, Member, Network, NetworkKey, Node, NodeKey, Service, ServiceKey, StoredFile, Task,
@@ -198,7 +197,7 @@ impl State {
             Arc::make_mut(&mut self.removed_members).insert(member.raft);
         } else {
             members.push(member);
-            members.stable_sort_by_key(|member| member.raft);
+            members.sort_by_key(|member| member.raft);
         }
     }
 

@@ -15,7 +15,6 @@ mod travel;
 use super::event::{ClientId, Event};
 use super::load::{Load, Traffic};
 use super::{Told, World};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Key, Time};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
@@ -63,11 +62,11 @@ pub struct Asking {
     /// Clients that keep coming, by number.
     pub loads: BTreeMap<u32, Load>,
     pub(crate) traffic: Traffic,
-    open: SortedMap<u64, Open>,
+    open: BTreeMap<u64, Open>,
     /// Those that ended last, the latest last.
     stories: VecDeque<Arc<Story>>,
     /// The packet paths of `stories` in no particular language, by request number.
-    paths: SortedMap<u64, Arc<[Vec<Step>]>>,
+    paths: BTreeMap<u64, Arc<[Vec<Step>]>>,
     /// Clients that came and have all gone, oldest first.
     gone: VecDeque<Arc<Load>>,
     /// Addresses that are asked for on a wire and that nobody there has: by whom, and since when.

@@ -4,7 +4,6 @@ use super::Env;
 use super::disk::Disk;
 use super::event::{Body, ClientId, Event, Packet};
 use super::record::What;
-use crate::collections::SortedMap;
 use crate::engine::{Duration, EventId, Time};
 use crate::net::{Boot, HostId};
 use crate::raft::Config;
@@ -70,13 +69,13 @@ pub struct Host {
     /// Why its daemon runs without its swarm.
     pub not_started: Option<NotStarted>,
     /// Managers whose handshakes with this host have failed since one worked.
-    pub(crate) refused_by: SortedMap<HostId, bool>,
+    pub(crate) refused_by: BTreeMap<HostId, bool>,
     /// What is under way about its node's role.
     pub role: RoleChange,
     /// API calls under way.
     pub calls: BTreeMap<u64, Call>,
     /// Logs of services that clients read.
-    pub(crate) log_streams: SortedMap<u64, LogStream>,
+    pub(crate) log_streams: BTreeMap<u64, LogStream>,
     /// Swarm requests that wait for calls under way to end, or behind one that does; each with the notable event that led to it.
     pub line: VecDeque<(ClientId, u64, Arc<Request>, EventId)>,
     /// The daemon serves its API: one that starts does so only when its node is in.
@@ -128,10 +127,10 @@ impl Host {
             setup: None,
             renewer: None,
             not_started: None,
-            refused_by: SortedMap::new(),
+            refused_by: BTreeMap::new(),
             role: RoleChange::default(),
             calls: BTreeMap::new(),
-            log_streams: SortedMap::new(),
+            log_streams: BTreeMap::new(),
             line: VecDeque::new(),
             serves: true,
             early: Vec::new(),

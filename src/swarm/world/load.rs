@@ -11,7 +11,6 @@ mod stats;
 use super::asking::{Asker, arrives, plain_page, work};
 use super::event::{ClientId, Event};
 use super::{Told, World};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Time};
 use crate::swarm::daemon::engine::visits::{Asked, KEPT, Visit};
 use crate::swarm::network::connection::{Connection, Outcome};
@@ -70,7 +69,7 @@ pub struct Load {
     /// Chooses the address instead of `clients.to` if there are several targets.
     balancer: Option<Balancer>,
     stats: RequestStats,
-    by: SortedMap<Endpoint, u64>,
+    by: BTreeMap<Endpoint, u64>,
     gaps: Vec<Gap>,
     /// The request of the last client that was not answered.
     last_failed: Option<u64>,
@@ -172,7 +171,7 @@ impl World {
             terminal,
             balancer: (targets.len() > 1).then(|| Balancer::new(targets, self.now())),
             stats: RequestStats::default(),
-            by: SortedMap::new(),
+            by: BTreeMap::new(),
             gaps: Vec::new(),
             last_failed: None,
             visits: Vec::new(),

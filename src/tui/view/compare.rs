@@ -1,7 +1,6 @@
 //! Two futures side by side at the same moment: the view of each, and below them what differs.
 
 use super::{Scene, VIEWS};
-use crate::collections::{SortedMap, SortedSet};
 use crate::i18n::t;
 use crate::tui::canvas::Canvas;
 use crate::tui::other::Other;
@@ -10,7 +9,7 @@ use crate::tui::quorum::Quorum;
 use crate::tui::table::{Columns, below, indented, row};
 use crate::tui::theme::Ink;
 use ratatui::layout::Rect;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// From this width on each future has a view of its own.
@@ -60,7 +59,7 @@ fn facts(scene: &Scene<'_>, picture: &Picture) -> Vec<(String, String)> {
         (words.hosts_up.to_owned(), format!("{up}/{}", picture.hosts.len())),
     ];
     let believed = picture.services.as_deref().map_or(&[][..], Vec::as_slice).iter();
-    let mut services: SortedMap<Arc<str>, String> = SortedMap::new();
+    let mut services: BTreeMap<Arc<str>, String> = BTreeMap::new();
     for service in believed {
         let truly = picture.truly.get(&service.name).copied().unwrap_or(0);
         let numbers =
@@ -95,7 +94,7 @@ fn facts(scene: &Scene<'_>, picture: &Picture) -> Vec<(String, String)> {
 fn differing(scene: &Scene<'_>, other: &Other) -> (Vec<[String; 3]>, usize) {
     let (here, there) = (facts(scene, scene.picture), facts(scene, other.picture()));
     let of: BTreeMap<&str, &str> = there.iter().map(|(name, value)| (&**name, &**value)).collect();
-    let known: SortedSet<&str> = here.iter().map(|(name, _)| &**name).collect();
+    let known: BTreeSet<&str> = here.iter().map(|(name, _)| &**name).collect();
     let all = here.iter().map(|(name, value)| (&**name, &**value, of.get(&**name).copied().unwrap_or("-")));
     let only = there.iter().filter(|(name, _)| !known.contains(&**name)).map(|(name, value)| (&**name, "-", &**value));
     let (differ, same): (Vec<_>, Vec<_>) = all.chain(only).partition(|(_, a, b)| a != b);

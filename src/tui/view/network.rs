@@ -2,7 +2,6 @@
 //! which wires and ports are not as the others.
 
 use super::Scene;
-use crate::collections::{Sort, SortedMap, SortedSet};
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::net::HostId;
@@ -16,6 +15,7 @@ use crate::tui::over::folded;
 use crate::tui::table::{Columns, below, indented};
 use crate::tui::theme::Ink;
 use ratatui::layout::Rect;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// From this width on there are two columns.
@@ -205,7 +205,7 @@ fn way(scene: &Scene<'_>, story: &Story, width: u16) -> Vec<(String, String)> {
 fn answered(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, stories: &[&Arc<Story>]) {
     let (words, world) = (scene.words, scene.world);
     let inside = indented(canvas.pane(area, &[(words.answered, Ink::Plain)], false));
-    let mut by: SortedMap<_, u64> = SortedMap::new();
+    let mut by: BTreeMap<_, u64> = BTreeMap::new();
     let last = stories.first().map_or(Time::ZERO, |story| story.begun);
     // Whoever came last counts: a crowd, or single ones.
     if let Some(load) = world.env.asking.loads().last().filter(|load| load.span().1 >= last) {
@@ -225,7 +225,7 @@ fn answered(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, stories: &[&
             (name, host, count)
         })
         .collect();
-    counts.stable_sort();
+    counts.sort();
     if counts.is_empty() {
         canvas.row(inside, 0, &[(words.nobody_answered, Ink::Quiet)]);
     }
@@ -258,7 +258,7 @@ fn client<'a>(scene: &'a Scene<'_>, names: &[String]) -> Option<&'a Container> {
         let found = reach::resolve_on(scene.world, &container.node, &container.task, names).unwrap_or_default();
         found.iter().any(|found| is_address(found))
     };
-    let mut services = SortedSet::new();
+    let mut services = BTreeSet::new();
     let mut first_of_each = running.clone().filter(|container| services.insert(&container.service)).take(ASKED);
     chosen.or_else(|| first_of_each.find(knows)).or_else(|| running.next())
 }
@@ -272,7 +272,7 @@ fn names(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let words = scene.words;
     let believed = scene.picture.services.iter().flat_map(|services| services.iter()).map(|service| &service.name);
     // A name is there as long as its containers are, whoever leads.
-    let known: SortedSet<&Text> = believed.chain(scene.picture.truly.keys()).filter(|name| !name.is_empty()).collect();
+    let known: BTreeSet<&Text> = believed.chain(scene.picture.truly.keys()).filter(|name| !name.is_empty()).collect();
     let asked = known.into_iter().flat_map(|name| [name.to_string(), format!("tasks.{name}")]);
     let asked: Vec<String> = asked.take(NAMES).collect();
     let Some(client) = client(scene, &asked) else {

@@ -1,7 +1,6 @@
 //! The Scheduler view: reservations and scores by node, the tasks, and during a rerun both runs with their metrics.
 
 use super::Scene;
-use crate::collections::Sort;
 use crate::i18n::{Text, t};
 use crate::observe::decision::NodeScores;
 use crate::observe::{Observed, Task};
@@ -201,7 +200,7 @@ pub(in crate::tui) fn live_tasks(picture: &Picture) -> Vec<&Task> {
     let is_live =
         |task: &&Task| matches!(&*task.desired, "ready" | "running" | "complete") && &*task.state != "complete";
     let mut tasks: Vec<_> = picture.tasks.iter().flat_map(|tasks| tasks.iter()).filter(is_live).collect();
-    tasks.stable_sort_by_key(|task| (&*task.state != "pending", &task.service, task.slot));
+    tasks.sort_by_key(|task| (&*task.state != "pending", &task.service, task.slot));
     tasks
 }
 

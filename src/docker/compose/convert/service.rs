@@ -2,7 +2,6 @@
 
 use super::mount::{Wanted, mount};
 use super::{IMAGE, Network, is_user_defined, labelled, scoped};
-use crate::collections::Sort;
 use crate::docker::compose::{Project, read};
 use crate::docker::value;
 use crate::swarm::api::{
@@ -386,7 +385,7 @@ fn networks(
         }
         networks.push(NetworkAttachmentConfig { target, aliases, driver_opts: attachment.driver_opts });
     }
-    networks.stable_sort_by(|a, b| a.target.cmp(&b.target));
+    networks.sort_by(|a, b| a.target.cmp(&b.target));
     Ok(networks)
 }
 
@@ -433,7 +432,7 @@ fn environment(variables: BTreeMap<String, Option<String>>) -> Vec<String> {
         None => name,
     };
     let mut lines: Vec<String> = variables.into_iter().map(line).collect();
-    lines.stable_sort();
+    lines.sort();
     lines
 }
 
@@ -495,6 +494,6 @@ fn ports(ports: Vec<Port>) -> Vec<PortConfig> {
         .collect();
     let key =
         |port: &PortConfig| (port.published_port, port.target_port, port.protocol.clone(), port.publish_mode.clone());
-    ports.stable_sort_by_key(key);
+    ports.sort_by_key(key);
     ports
 }

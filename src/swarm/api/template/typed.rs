@@ -3,7 +3,6 @@
 //! Follows Go's `text/template` (which field is there, what is true) and `fmt` (what `%v` prints).
 
 use super::types::{self, Field, Kind};
-use crate::collections::Sort;
 use crate::swarm::api::time::{EPOCH_UNIX_SECONDS, date, go_string, parse_rfc3339};
 use crate::swarm::api::{go, json};
 use serde_json::{Map, Value};
@@ -329,7 +328,7 @@ fn zero(kind: Kind) -> Value {
 
 fn sorted(fields: &Map<String, Value>) -> Vec<(&String, &Value)> {
     let mut fields: Vec<_> = fields.iter().collect();
-    fields.stable_sort_by(|a, b| a.0.cmp(b.0));
+    fields.sort_by(|a, b| a.0.cmp(b.0));
     fields
 }
 

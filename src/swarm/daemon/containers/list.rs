@@ -4,7 +4,6 @@
 //! without an address. A filter by state looks at ended containers, too; one by exit status does not.
 
 use super::{port_column, summary};
-use crate::collections::Sort;
 use crate::swarm::api::{Answer, ApiError, Filters, Response};
 use crate::swarm::daemon::engine::plug::bound_ports;
 use crate::swarm::daemon::engine::{Container, ContainerState};
@@ -85,7 +84,7 @@ impl Host {
         let is_task = filters.truth("is-task")?;
         // Newest first; what is equally old by name.
         let mut containers: Vec<&Container> = self.engine.containers.values().collect();
-        containers.stable_sort_by(|a, b| b.created_stamp.cmp(&a.created_stamp).then_with(|| a.name.cmp(&b.name)));
+        containers.sort_by(|a, b| b.created_stamp.cmp(&a.created_stamp).then_with(|| a.name.cmp(&b.name)));
         let place = |name: &String| -> Result<ContainerId, ApiError> { Ok(self.find_container(name)?.id) };
         if let Some(before) = filters.get("before").last().map(place).transpose()? {
             let at = containers.iter().position(|container| container.id == before).unwrap_or(0);

@@ -6,30 +6,30 @@
 //! Source: moby/swarmkit `agent/worker.go` (Subscribe); moby `daemon/cluster/executor/container/controller.go` (Logs).
 
 use super::{Attacher, Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Surroundings};
-use crate::collections::{Sort, SortedMap};
 use crate::engine::{Duration, Time};
 use crate::swarm::api::{Attached, LogLine, Response};
 use crate::swarm::daemon::containers::{chosen, log_of, log_since};
 use crate::swarm::logbroker::{LogOrder, SubscriptionMessage};
 use crate::swarm::object::ContainerId;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Who looks on at what the containers of this host write.
 #[derive(Clone, Debug, Default)]
 pub struct Following {
     /// Clients that see what a container writes.
-    pub(super) attachers: SortedMap<ContainerId, Vec<Attacher>>,
+    pub(super) attachers: BTreeMap<ContainerId, Vec<Attacher>>,
     /// Subscriptions that are followed.
-    followers: SortedMap<u64, Follower>,
+    followers: BTreeMap<u64, Follower>,
     /// For when the alarm of a container's next line is set.
-    armed: SortedMap<ContainerId, Time>,
+    armed: BTreeMap<ContainerId, Time>,
 }
 
 #[derive(Clone, Debug)]
 struct Follower {
     message: Arc<SubscriptionMessage>,
     /// Lines before this moment have been sent.
-    seen: SortedMap<ContainerId, u64>,
+    seen: BTreeMap<ContainerId, u64>,
 }
 
 impl Follower {
@@ -53,10 +53,10 @@ impl Engine {
                 return;
             }
         };
-        let mut follower = Follower { message: message.clone(), seen: SortedMap::new() };
+        let mut follower = Follower { message: message.clone(), seen: BTreeMap::new() };
         let mut wanted: Vec<&Container> = self.containers.values().filter(|c| follower.follows(c)).collect();
         let slot = |container: &Container| container.task().map_or(0, |task| task.slot);
-        wanted.stable_sort_by_key(|container| (slot(container), container.created_at, container.id));
+        wanted.sort_by_key(|container| (slot(container), container.created_at, container.id));
         let mut lines = Vec::new();
         for container in &wanted {
             let written = if container.has_log() { log_of(container, around.now) } else { Vec::new() };

@@ -4,11 +4,11 @@
 //! Source: networking.md §5.5, §6; recordings docker-29/03 and 05.
 
 use super::{Container, Engine, EngineOutbox, Occurrence, Owner, Subject, Surroundings, happen::Wire};
-use crate::collections::SortedSet;
 use crate::swarm::api::{ApiError, PortRequest};
 use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE};
 use crate::swarm::network::Sandbox;
 use crate::swarm::object::{Attachment, ContainerId, Network, NetworkKey, PortConfig, Protocol};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Where free ports of a host begin.
@@ -76,7 +76,7 @@ impl Engine {
     }
 
     /// The ports of this host that running containers have, with whose they are.
-    fn taken_ports(&self, but: ContainerId) -> SortedSet<(String, u16)> {
+    fn taken_ports(&self, but: ContainerId) -> BTreeSet<(String, u16)> {
         let others = self.containers.values().filter(|container| container.id != but && container.runs());
         others.flat_map(bound_ports).map(|port| (port.protocol, port.published)).collect()
     }

@@ -4,7 +4,6 @@
 //! Source: moby `daemon/health.go` (`cmdProbe.run`), `daemon/exec.go`.
 
 use super::{EventLog, KEPT};
-use crate::collections::Sort;
 use crate::engine::{Duration, Seed, Time};
 use crate::swarm::daemon::engine::{Container, EngineAlarm, Occurrence, Subject, exec_line, to_container};
 use crate::swarm::daemon::health::Health;
@@ -88,7 +87,7 @@ impl Host {
         }
         // A status follows the probe that changed it.
         let mut all: Vec<Arc<Occurrence>> = told.into_iter().map(Arc::new).chain(fresh).collect();
-        all.stable_sort_by_key(|occurrence| occurrence.at);
+        all.sort_by_key(|occurrence| occurrence.at);
         let log = &mut self.events;
         log.last = number;
         for occurrence in all {

@@ -2,14 +2,14 @@
 
 use super::schema::Definition;
 use super::{Catalogue, Contents, repository};
-use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 use toml::{Table, Value};
 
 /// The behaviours by reference, and the contents by repository.
-static IMAGES: LazyLock<(Catalogue, SortedMap<String, Arc<Contents>>)> = LazyLock::new(|| {
+static IMAGES: LazyLock<(Catalogue, BTreeMap<String, Arc<Contents>>)> = LazyLock::new(|| {
     let file: Table = include_str!("../catalogue.toml").parse().expect("the catalogue is valid TOML");
-    let (mut catalogue, mut repositories) = (Catalogue::default(), SortedMap::new());
+    let (mut catalogue, mut repositories) = (Catalogue::default(), BTreeMap::new());
     for (reference, entry) in file["images"].as_table().into_iter().flatten() {
         let entry = entry.as_table().expect("every image is a table");
         let (behaviour, contents) = Definition::from_toml(entry).expect("the catalogue follows the schema").finish();
@@ -30,7 +30,7 @@ pub(crate) fn catalogue() -> &'static Catalogue {
 }
 
 /// The contents of each repository, before they are adapted to a tag.
-pub(crate) fn repositories() -> &'static SortedMap<String, Arc<Contents>> {
+pub(crate) fn repositories() -> &'static BTreeMap<String, Arc<Contents>> {
     &IMAGES.1
 }
 

@@ -2,8 +2,8 @@
 
 use super::built_in::{self, is_listed, text};
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
-use crate::collections::Memo;
 use crate::engine::Time;
+use crate::memo::Memo;
 use crate::swarm::daemon::official::{FOLDERS, ITSELF, PATH};
 use crate::swarm::daemon::tree::{Change, Tree, above};
 use std::sync::{Arc, LazyLock};

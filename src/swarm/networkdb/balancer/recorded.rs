@@ -5,7 +5,7 @@
 
 use super::tests::{endpoint, served};
 use super::*;
-use crate::collections::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A balancer by what decides: its list with the weights, and whose turn it was last.
 type Shape = (Vec<(u8, u8)>, Option<usize>);
@@ -18,7 +18,7 @@ fn shape(balancer: &Balancer) -> Shape {
 /// All balancers that could be there before the next answer of `rest`: whoever answers later may be learnt of now, and whoever does
 /// not for a while may be told to stop, or be gone.
 fn possible(known: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Balancer> {
-    let mut found: SortedMap<Shape, Balancer> = SortedMap::new();
+    let mut found: BTreeMap<Shape, Balancer> = BTreeMap::new();
     let mut todo = known;
     while let Some(balancer) = todo.pop() {
         if found.contains_key(&shape(&balancer)) {
@@ -46,7 +46,7 @@ fn possible(known: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Balancer> {
 /// The place of the first answer that no balancer gives; none: all are as they would be.
 fn first_wrong(answers: &str) -> Option<usize> {
     let answers: Vec<u8> = answers.bytes().filter(u8::is_ascii_uppercase).collect();
-    let all: Vec<u8> = answers.iter().copied().collect::<SortedSet<u8>>().into_iter().collect();
+    let all: Vec<u8> = answers.iter().copied().collect::<BTreeSet<u8>>().into_iter().collect();
     let mut balancers = vec![Balancer::new(&(ServiceKey(0), "svc".into()), &served(0, false), 256)];
     for at in 0..answers.len() {
         balancers = possible(balancers, &all, &answers[at..]);

@@ -10,8 +10,8 @@ use super::stream::Dial;
 use super::suspicion::Suspicion;
 use super::timing::FAREWELL;
 use super::{NetworkId, Out, Peer};
-use crate::collections::SortedMap;
 use crate::engine::{Stream, Time};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The gossip of one start of one daemon. Plain data: a copy goes on by itself.
@@ -41,7 +41,7 @@ pub struct Gossip<V> {
     pub(super) rumours: Queue<Subject, Rumour>,
     pub(super) prober: Prober,
 
-    pub(super) networks: SortedMap<NetworkId, Network<V>>,
+    pub(super) networks: BTreeMap<NetworkId, Network<V>>,
     /// Lamport clocks: of comings and goings, and of records.
     pub(super) network_clock: u64,
     pub(super) record_clock: u64,

@@ -2,15 +2,15 @@
 //!
 //! memberlist's TransmitLimitedQueue. News about the same subject takes the place of older news.
 
-use crate::collections::SortedMap;
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 /// News by subject.
 #[derive(Clone, Debug)]
 pub(super) struct Queue<S, T> {
     /// By how often it was told, then the newest first.
-    waiting: SortedMap<Place, (S, T)>,
-    places: SortedMap<S, Place>,
+    waiting: BTreeMap<Place, (S, T)>,
+    places: BTreeMap<S, Place>,
     pushed: u64,
 }
 
@@ -18,7 +18,7 @@ type Place = (u32, Reverse<u64>);
 
 impl<S, T> Default for Queue<S, T> {
     fn default() -> Self {
-        Queue { waiting: SortedMap::new(), places: SortedMap::new(), pushed: 0 }
+        Queue { waiting: BTreeMap::new(), places: BTreeMap::new(), pushed: 0 }
     }
 }
 

@@ -8,9 +8,9 @@
 //! Source: networking.md §2.3.
 
 use super::{Connectivity, Mode, Observer, Peers, Progress, SharedTables, Spread, Step, TICK, Timer, Watch};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Up to this many nodes, every pair has its own delays and there are no groups.
@@ -144,8 +144,8 @@ impl Spread {
         self.classes.get(host.index()).copied().filter(|_| node.isolated.is_none() && !node.left)
     }
 
-    fn by_class(&self, hosts: &[HostId]) -> SortedMap<Option<Class>, Vec<HostId>> {
-        let mut parts: SortedMap<_, Vec<_>> = SortedMap::new();
+    fn by_class(&self, hosts: &[HostId]) -> BTreeMap<Option<Class>, Vec<HostId>> {
+        let mut parts: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for &host in hosts {
             parts.entry(self.class(host)).or_default().push(host);
         }

@@ -8,13 +8,13 @@
 //! Source: raft-and-security.md §10 (1-4, 6-16).
 
 use super::super::{Env, World};
-use crate::collections::SortedMap;
 use crate::net::{Boot, HostId};
 use crate::raft::{
     ConfChangeKind, EntryKind, Index, Log, MemberId, Message, MessageKind, ProgressState, Role, Stored, Term,
 };
 use crate::swarm::manager::Manager;
 use crate::swarm::store::{LineageId, Proposal};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Places of the log in one part of the memory; copies share the parts.
@@ -32,11 +32,11 @@ type Written = (Index, Term, Term, u64);
 /// What must be remembered.
 #[derive(Clone, Debug, Default)]
 pub(in crate::swarm::world) struct Facts {
-    leaders: SortedMap<(LineageId, Term), HostId>,
-    voted: SortedMap<MemberId, SortedMap<Term, MemberId>>,
-    reached: SortedMap<MemberId, Reached>,
-    replaced: SortedMap<MemberId, HostId>,
-    written: SortedMap<LineageId, SortedMap<Index, Arc<Vec<Written>>>>,
+    leaders: BTreeMap<(LineageId, Term), HostId>,
+    voted: BTreeMap<MemberId, BTreeMap<Term, MemberId>>,
+    reached: BTreeMap<MemberId, Reached>,
+    replaced: BTreeMap<MemberId, HostId>,
+    written: BTreeMap<LineageId, BTreeMap<Index, Arc<Vec<Written>>>>,
 }
 
 impl Facts {

@@ -4,20 +4,20 @@
 //! 22 where a node is let in, 23 where the cluster object changes, 24 where a packet arrives, 25 at admission again.
 
 use super::Env;
-use crate::collections::SortedMap;
 use crate::net::HostId;
 use crate::swarm::ca::Certificate;
 use crate::swarm::object::{Cluster, Id, Role};
 use crate::swarm::store::State;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What must be remembered to check.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seen {
     /// Who holds the key of a node: the host that its first certificate went to.
-    holders: SortedMap<Id, HostId>,
+    holders: BTreeMap<Id, HostId>,
     /// The cluster object of each cluster as it was last.
-    clusters: SortedMap<Id, Arc<Cluster>>,
+    clusters: BTreeMap<Id, Arc<Cluster>>,
 }
 
 impl Env {

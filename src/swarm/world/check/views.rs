@@ -6,12 +6,12 @@
 //! Source: networking.md §10 (8, 9, 11).
 
 use super::super::{Host, World};
-use crate::collections::SortedMap;
 use crate::engine::Duration;
 use crate::swarm::network::path::Entry;
 use crate::swarm::network::view::Known;
 use crate::swarm::object::NetworkKey;
 use crate::swarm::world::DaemonState;
+use std::collections::BTreeMap;
 
 /// After so long without news or faults all nodes know the same: a time of suspicion, and a bulk sync.
 const CALM: Duration = Duration::from_minutes(2);
@@ -45,7 +45,7 @@ impl World {
         if !whole || lossy || net.has_faulty_interface() || !self.hosts.iter().all(|host| sound(host)) {
             return;
         }
-        let mut first: SortedMap<NetworkKey, (&Host, &Known)> = SortedMap::new();
+        let mut first: BTreeMap<NetworkKey, (&Host, &Known)> = BTreeMap::new();
         let mut broken = None;
         for host in &self.hosts {
             for known in host.network.networks() {

@@ -1,18 +1,18 @@
 //! Links that go down and up by themselves.
 
 use super::Fault;
-use crate::collections::SortedMap;
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::world::World;
 use crate::swarm::world::event::Event;
 use crate::swarm::world::record::What;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The links that flap, each named by its lower host first.
 #[derive(Clone, Debug, Default)]
 pub struct Flaps {
-    links: SortedMap<(HostId, HostId), Flap>,
+    links: BTreeMap<(HostId, HostId), Flap>,
     begun: u64,
 }
 

@@ -1,9 +1,9 @@
 //! Running totals of the requests that `load` sends: overall, and for each named scenario step.
 
 use super::{GAP, LONGEST};
-use crate::collections::SortedMap;
 use crate::engine::{Duration, Time};
 use hdrhistogram::Histogram;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Statistics of the requests whose result is known.
@@ -66,7 +66,7 @@ pub(super) enum RequestResult {
 pub(crate) struct Traffic {
     pub(crate) overall: RequestStats,
     /// By terminal number.
-    steps: SortedMap<usize, (Arc<str>, RequestStats)>,
+    steps: BTreeMap<usize, (Arc<str>, RequestStats)>,
 }
 
 impl Traffic {

@@ -1,12 +1,12 @@
 //! Many hosts: a line for each with the letters of its tasks, and where there is no room for that, a cell.
 
 use super::{Cell, Role, Scene, capitalised, cells, node_of, role, trouble};
-use crate::collections::{SortedMap, SortedSet};
 use crate::i18n::t;
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::table::row;
 use crate::tui::theme::Ink;
 use ratatui::layout::Rect;
+use std::collections::{BTreeMap, BTreeSet};
 use unicode_width::UnicodeWidthStr;
 
 /// Columns of a host's line at least: its mark, its name, some letters.
@@ -107,17 +107,17 @@ fn mark(scene: &Scene<'_>, canvas: &Canvas<'_>, number: usize) -> Option<(&'stat
 /// group without a name where there is none.
 fn groups(scene: &Scene<'_>, most: usize) -> Vec<(String, Vec<usize>)> {
     let (hosts, nodes) = (&scene.picture.hosts, scene.picture.nodes.as_deref().map_or(&[][..], Vec::as_slice));
-    let mut keys: SortedMap<&str, (usize, SortedSet<&str>)> = SortedMap::new();
+    let mut keys: BTreeMap<&str, (usize, BTreeSet<&str>)> = BTreeMap::new();
     for (key, value) in nodes.iter().flat_map(|node| node.labels.iter()) {
         let (count, values) = keys.entry(key).or_default();
         *count += 1;
         values.insert(value);
     }
-    let tells_apart = |(_, (_, values)): &(&str, (usize, SortedSet<&str>))| (2..=most).contains(&values.len());
+    let tells_apart = |(_, (_, values)): &(&str, (usize, BTreeSet<&str>))| (2..=most).contains(&values.len());
     // Of several the first by name.
     let best = keys.into_iter().filter(tells_apart).rev().max_by_key(|(_, (count, _))| *count);
     let Some((key, _)) = best else { return vec![(String::new(), (0..hosts.len()).collect())] };
-    let mut groups: SortedMap<String, Vec<usize>> = SortedMap::new();
+    let mut groups: BTreeMap<String, Vec<usize>> = BTreeMap::new();
     for (number, host) in hosts.iter().enumerate() {
         let label = node_of(scene, host).and_then(|node| node.labels.get(key));
         let name = label.map_or_else(|| scene.words.no_label.to_owned(), |value| format!("{key}={value}"));

@@ -4,7 +4,6 @@
 //! Everything is derived from the displayed moment, so the diagram also works when time is rewound.
 
 use super::{Scene, Seat, called};
-use crate::collections::Sort;
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::raft::{NONE, Role};
@@ -52,8 +51,8 @@ impl<'a> Diagram<'a> {
                 None => partitions.push(vec![seat]),
             }
         }
-        partitions.iter_mut().for_each(|group| group.stable_sort_by_key(|seat| &seat.name));
-        partitions.stable_sort_by_key(|group| &group[0].name);
+        partitions.iter_mut().for_each(|group| group.sort_by_key(|seat| &seat.name));
+        partitions.sort_by_key(|group| &group[0].name);
         Self { scene, seats, partitions }
     }
 

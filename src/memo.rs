@@ -1,8 +1,8 @@
 //! A bounded cache for pure functions.
 
-use super::SortedMap;
 use std::borrow::Borrow;
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 /// Results that one memo keeps, at most.
 const CAPACITY: usize = 256;
@@ -12,11 +12,11 @@ pub(crate) const LONGEST_TEXT: usize = 1024;
 /// Recent results of a function that depends on nothing but its key, so a hit cannot change a run.
 ///
 /// It is meant for a `thread_local!`: the runs of a sweep then share work without sharing a lock.
-pub(crate) struct Memo<K, V>(RefCell<SortedMap<K, V>>);
+pub(crate) struct Memo<K, V>(RefCell<BTreeMap<K, V>>);
 
 impl<K: Ord, V: Clone> Memo<K, V> {
     pub(crate) const fn new() -> Self {
-        Self(RefCell::new(SortedMap::new()))
+        Self(RefCell::new(BTreeMap::new()))
     }
 
     pub(crate) fn get<Q>(&self, key: &Q, compute: impl FnOnce() -> V) -> V
