@@ -41,6 +41,7 @@
 //! | 1 | [`swarm`]: the model of Docker Engine in Swarm mode, organised like SwarmKit |
 //! | 0 | [`engine`]: time, events, randomness · [`raft`]: consensus · [`net`]: the host network · [`i18n`]: translations |
 
+mod compat;
 pub mod docker;
 pub mod drill;
 pub mod engine;
