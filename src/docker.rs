@@ -1,16 +1,16 @@
-//! The docker client, version 29.7.2: words in, Engine API requests out to the daemon of its host, Docker's exact
-//! tables, texts and exit codes back.
+//! The Docker CLI, version 29.7.2. Turns arguments into Engine API requests to the local daemon, and reproduces
+//! Docker's tables, messages and exit codes.
 //!
-//! A [`Client`] is one `docker ...` process as a resumable machine: it is started with its words, says what it wants
-//! ([`Effect`]), and is stepped with what happened ([`Input`]) until it exits. It is plain data and may be cloned at
-//! any moment. It never reads a store, a file or a clock: what the API does not tell, it does not know.
+//! A [`Client`] is one `docker` process, written as a resumable state machine: it emits [`Effect`]s and is stepped with
+//! [`Input`]s until it exits. It is plain data and can be cloned at any time. It never accesses a store, a file or a
+//! clock directly, and sees the cluster only through the API.
 //!
-//! How it works inside: a command's body (`command`) is straight-line code over the answers received so far; on each
-//! new answer it runs again from the start and stops where an answer is still missing (`script`). The progress of an
-//! attached create, update, scale or rollback polls for minutes, so it is an explicit machine of its own
-//! (`progress`). Words are read, checked, explained and completed from one table (`table`).
+//! A command body (`command`) is straight-line code over the responses received so far. Each new response reruns it
+//! from the start, up to the first missing response (`script`). The progress display of an attached create, update,
+//! scale or rollback polls for minutes, so it has its own state machine (`progress`). One command table (`table`)
+//! drives parsing, validation, help and completion.
 //!
-//! Source: cli.md; what it says of version 29.7.2 was recorded.
+//! Source: cli.md, which is based on recordings of version 29.7.2.
 
 mod command;
 mod complete;
@@ -47,93 +47,93 @@ use script::{Context, Fact, Finish, OnInterrupt, Output, Recorded, Stop, Wait, W
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// The version of client that is imitated.
+/// The simulated Docker CLI version.
 pub const VERSION: &str = "29.7.2";
 
-/// So many times Ctrl-C ends a client whatever the program that it is attached to makes of it.
+/// Number of Ctrl-C presses that force the client to exit, even if the attached program ignores them.
 const FORCED: u32 = 3;
 
-/// What a client process is told when it starts.
+/// The environment of a client process.
 #[derive(Clone, Debug, Default)]
 pub struct Environment {
-    /// The host that it runs on.
+    /// Name of the host that the client runs on.
     pub host: String,
-    /// Columns of the terminal; `None`: stdout is not a terminal.
+    /// Terminal width in columns, or `None` if stdout is not a terminal.
     pub terminal_width: Option<u16>,
-    /// Stdin is a terminal.
+    /// Whether stdin is a terminal.
     pub terminal_input: bool,
-    /// The folder that it runs in, for relative paths.
+    /// Working directory.
     pub directory: String,
-    /// Its environment variables.
+    /// Environment variables.
     pub variables: Arc<BTreeMap<String, String>>,
-    /// How much the host's clock is ahead of virtual time, in nanoseconds: ages are told by it.
+    /// Offset of the host's clock from virtual time, in nanoseconds. Affects displayed ages.
     pub clock_offset: i64,
 }
 
-/// What happened to a client.
+/// An event delivered to a client.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// The daemon answered, or did not.
+    /// A request completed or failed.
     Answer {
-        /// The number of the request.
+        /// The request ID.
         request: u64,
-        /// What came back.
+        /// The response or error.
         answer: Answer,
     },
-    /// The time that was asked for has passed.
+    /// The requested timer expired.
     Timer,
     /// Ctrl-C.
     Interrupt,
-    /// A file that was asked for.
+    /// The result of [`Effect::ReadFile`].
     File {
-        /// The path as it was asked for.
+        /// The requested path.
         path: String,
-        /// Its content, or the error's words (`no such file or directory`).
+        /// The content, or an error message such as `no such file or directory`.
         content: Result<Arc<[u8]>, String>,
     },
 }
 
-/// A line that a client asks its terminal for.
+/// The kind of line that a client reads from its terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asked {
-    /// The answer to a question.
+    /// The answer to a confirmation prompt.
     Answer,
-    /// A line for the shell in a container: Ctrl-C is for that shell.
+    /// A command for a shell in a container, which also receives Ctrl-C.
     Command,
-    /// Something that is not shown while it is typed.
+    /// Input that is not echoed.
     Secret,
 }
 
-/// What a client wants.
+/// An action that the caller must perform for the client.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Ask the daemon of its host.
+    /// Send a request to the local daemon.
     Request {
-        /// Quoted by the answer.
+        /// Request ID, repeated in [`Input::Answer`].
         request: u64,
-        /// What to ask.
+        /// The request.
         body: Request,
     },
-    /// Wake it after so long.
+    /// Deliver [`Input::Timer`] after a delay.
     Timer {
-        /// Nanoseconds.
+        /// Delay in nanoseconds.
         after: i64,
     },
-    /// Read a file of its host.
+    /// Read a file on the client's host.
     ReadFile {
-        /// As typed.
+        /// The path as the user typed it.
         path: String,
     },
     /// Write to stdout.
     Stdout(String),
     /// Write to stderr.
     Stderr(String),
-    /// The process ends with this status. Nothing follows.
+    /// Exit with this status. Always the last effect.
     Exit(i32),
 }
 
-/// What the client refuses about these words before it asks any daemon (an unknown command or flag, a bad value, a wrong
-/// number of arguments, something that is not modelled): the first line of its complaint.
+/// Validates `args` without contacting a daemon. Returns the first line of the error for an unknown command or flag, an
+/// invalid value, a wrong argument count or an unmodelled feature.
 pub fn refusal(args: &[String]) -> Option<String> {
     if args.first().is_some_and(|word| word == http::COMMAND) {
         return None;
@@ -144,8 +144,8 @@ pub fn refusal(args: &[String]) -> Option<String> {
     }
 }
 
-/// Which command these words name, and how many of them do: `ps` for `container ls`, whatever its aliases. None where there is
-/// no such command.
+/// Returns the shortest alias of the command that `args` starts with (`ps` for `container ls`) and the number of
+/// arguments that name it, or `None` for an unknown command.
 pub fn command_named(args: &[String]) -> Option<(&'static str, usize)> {
     let path = |count: usize| Some((args.get(..count)?.join(" "), count));
     let (command, count) =
@@ -164,11 +164,11 @@ pub struct Client {
     history: Vec<Recorded>,
     printed: usize,
     requests: u64,
-    /// The request whose answer is waited for.
+    /// ID of the pending request.
     awaited: u64,
-    /// What Ctrl-C asks the daemon for.
+    /// The request to send on Ctrl-C.
     interrupt: Option<OnInterrupt>,
-    /// How often Ctrl-C was pressed.
+    /// Number of Ctrl-C presses so far.
     interrupts: u32,
     state: State,
     /// Assumptions that the session has not collected yet.
@@ -183,7 +183,7 @@ enum State {
     Ended,
 }
 
-/// The wait behind the body of an attached command.
+/// Progress tracking that follows the body of an attached command.
 #[derive(Clone, Debug)]
 struct Waiting {
     machine: Machine,
@@ -193,7 +193,7 @@ struct Waiting {
 }
 
 impl Client {
-    /// Starts a process. `args` are the words without `docker`; `now` is virtual time in nanoseconds.
+    /// Starts a process. `args` excludes `docker`; `now` is virtual time in nanoseconds.
     pub fn start(args: &[String], environment: Environment, now: i64) -> (Client, Vec<Effect>) {
         let mut client = Client {
             environment,
@@ -229,7 +229,7 @@ impl Client {
         (client, effects)
     }
 
-    /// Goes on after an input. One that was not asked for changes nothing; so does any after the exit.
+    /// Handles an input. Unexpected inputs, and all inputs after exit, are ignored.
     pub fn step(&mut self, input: Input, now: i64) -> Vec<Effect> {
         match (&mut self.state, input) {
             (State::Ended, _) => Vec::new(),
@@ -240,7 +240,7 @@ impl Client {
                 }
                 effects
             }
-            // Ctrl-C ends what a shell in a container runs, not that shell: it asks for its next line.
+            // Ctrl-C interrupts the command in a container's shell; the shell then prompts again.
             (State::Script { wanted: Some(Wanted::Request(Request::ContainerExec(request))) }, Input::Interrupt)
                 if request.shell.is_some() =>
             {
@@ -256,7 +256,7 @@ impl Client {
                     let text = format!("\ngot {FORCED} SIGTERM/SIGINTs, forcefully exiting\n");
                     return vec![Effect::Stderr(text), Effect::Exit(1)];
                 }
-                // The answer to this one is of no interest: the one that is waited for tells.
+                // This response is ignored: the pending request reports the outcome.
                 self.requests += 1;
                 let request = self.requests;
                 match self.interrupt.clone() {
@@ -315,17 +315,17 @@ impl Client {
         self.printed -= outputs;
     }
 
-    /// Whether it waits for a line typed at its terminal ([`TERMINAL`]).
+    /// Whether the client is waiting for a line from its terminal ([`TERMINAL`]).
     pub fn asks_terminal(&self) -> bool {
         matches!(&self.state, State::Script { wanted: Some(Wanted::File(path)) } if path == TERMINAL)
     }
 
-    /// The last word of its command: `create`.
+    /// The last word of the command path, such as `create`.
     fn verb(&self) -> &'static str {
         self.invocation.as_ref().and_then(|invocation| invocation.command.path.rsplit(' ').next()).unwrap_or_default()
     }
 
-    /// Which kind of line it waits for, if it asks its terminal for one.
+    /// The kind of terminal input that the client is waiting for, if any.
     pub fn asks(&self) -> Option<Asked> {
         self.asks_terminal().then(|| match self.verb() {
             "unlock" => Asked::Secret,
@@ -334,7 +334,7 @@ impl Client {
         })
     }
 
-    /// Whether it only shows what happens, for as long as someone looks.
+    /// Whether the command streams output until it is interrupted.
     pub fn follows(&self) -> bool {
         match self.verb() {
             "events" | "attach" | "run" => true,
@@ -378,7 +378,7 @@ impl Client {
         effects
     }
 
-    /// Waits for the next service, or ends.
+    /// Starts the next progress wait, or exits if none is left.
     fn wait(&mut self, effects: &mut Vec<Effect>, mut waits: VecDeque<Wait>, errors: Vec<String>, now: i64) {
         let Some(wait) = waits.pop_front() else {
             let status = i32::from(!errors.is_empty());
@@ -433,7 +433,7 @@ impl Client {
     }
 }
 
-/// Adds a piece of output; pieces of one stream that follow each other become one.
+/// Appends output, merging consecutive writes to the same stream.
 fn write(effects: &mut Vec<Effect>, output: Output) {
     match (effects.last_mut(), output) {
         (_, Output::Out(text) | Output::Err(text)) if text.is_empty() => {}

@@ -1,5 +1,4 @@
-//! What each command does: straight-line code over a [`super::script::Context`]. Which commands there are, their
-//! flags and usage: `table`.
+//! Command bodies: straight-line code over a [`super::script::Context`]. Names, flags and usage are defined in `table`.
 
 pub mod compose;
 pub mod container;

@@ -1,4 +1,4 @@
-//! `docker ps`, `rm`, `stop`, `restart`, `kill`, `pause`, `rename`, `logs`: the containers of this host. cli.md §5.8.
+//! Commands for local containers: `docker ps`, `rm`, `stop`, `restart`, `kill`, `pause`, `rename`, `logs`. cli.md §5.8.
 
 use super::{network, run, service_logs};
 use crate::docker::rows::{self, Listing, Row, row};
@@ -43,7 +43,7 @@ const LISTING: Listing = Listing {
     ],
 };
 
-/// The same with `--size`.
+/// `LISTING` with the column that `--size` adds.
 const SIZED: Listing = Listing {
     table: "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.RunningFor}}\t{{.Status}}\t{{.Ports}}\t{{.Names}}\t{{.Size}}",
     raw: &[
@@ -61,7 +61,7 @@ const SIZED: Listing = Listing {
     ..LISTING
 };
 
-/// Lists containers, in the daemon's order (the newest first).
+/// Lists containers in the daemon's order, newest first.
 pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let mut sizes = flags.is_set("size");
@@ -69,7 +69,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
         if flags.is_set("quiet") {
             context.err("WARNING: Ignoring custom format, because both --format and --quiet are set.\n");
         }
-        // Docker tries the template on no container at all first, to see whether it needs sizes.
+        // Docker first runs the template on an empty container to find out whether it needs sizes.
         let template = Template::parse(format).map_err(|error| format!("failed to parse template: {error}"))?;
         let fields = row(LISTING.headers.iter().map(|(field, _)| (*field, "".into()))).to_json();
         template.execute(&fields, LISTING.kind).map_err(|error| format!("failed to execute template: {error}"))?;
@@ -91,7 +91,7 @@ fn line(context: &Context, container: &ContainerSummary, whole: bool, sizes: boo
             let (written, whole) = (container.size_rw, container.size_root_fs);
             format!("{} (virtual {})", format::decimal_size(written), format::decimal_size(whole))
         }
-        // Nobody asked the daemon.
+        // Sizes were not requested.
         false => "0B".to_owned(),
     };
     let age = format::human_duration(context.clock().saturating_sub(container.created));
@@ -131,7 +131,7 @@ fn image(image: &str, whole: bool) -> String {
     }
 }
 
-/// One request a container; prints the argument of each that went well, then the errors.
+/// Sends one request per container. Prints each argument that succeeded, then the errors.
 fn each(
     context: &mut Context,
     request: impl Fn(String) -> Request,
@@ -148,7 +148,7 @@ fn each(
     Finish::with(errors)
 }
 
-/// Removes containers; with `--force` one that is not there is no error.
+/// Removes containers. With `--force`, a missing container is not an error.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let (force, volumes) = (context.flags.is_set("force"), context.flags.is_set("volumes"));
     let request = |id: String| Request::ContainerRemove { id: id.trim_start_matches('/').to_owned(), force, volumes };
@@ -162,14 +162,14 @@ pub fn stop(context: &mut Context) -> Result<Finish, Stop> {
     each(context, |id| Request::ContainerStop { id, timeout, signal: signal.clone() }, |_| false)
 }
 
-/// Stops containers and starts them again.
+/// Restarts containers.
 pub fn restart(context: &mut Context) -> Result<Finish, Stop> {
     let timeout = context.flags.signed("timeout");
     let signal = context.flags.text("signal").map(str::to_owned);
     each(context, |id| Request::ContainerRestart { id, timeout, signal: signal.clone() }, |_| false)
 }
 
-/// Starts containers that have ended; with `--attach` one is looked at until it ends.
+/// Starts stopped containers. With `--attach`, streams the output of one container until it exits.
 pub fn start(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     if flags.is_set("attach") || flags.is_set("interactive") {
@@ -201,7 +201,7 @@ pub fn start(context: &mut Context) -> Result<Finish, Stop> {
     Err(Stop::Failed(format!("failed to start containers: {}", failed.join(", "))))
 }
 
-/// Waits until containers have ended; prints the status of each.
+/// Waits for containers to exit and prints their exit codes.
 pub fn wait(context: &mut Context) -> Result<Finish, Stop> {
     let mut errors = Vec::new();
     for name in context.arguments() {
@@ -219,12 +219,12 @@ pub fn top(context: &mut Context) -> Result<Finish, Stop> {
     let top = context.top(&name, options)??;
     let line = |cells: &[String]| cells.join("\t") + "\n";
     let rows: String = top.processes.iter().map(|process| line(process)).collect();
-    // The widths of this table are its own.
+    // `docker top` uses its own tabwriter settings.
     context.out(tabwriter::spread(&(line(&top.titles) + &rows), 20, 3));
     Ok(Finish::default())
 }
 
-/// Shows where the ports of a container are published.
+/// Lists the port mappings of a container.
 pub fn port(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments()[0].clone();
     let container = context.container(&name)??;
@@ -251,7 +251,7 @@ pub fn port(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Shows what a container writes, from now on.
+/// Attaches to a running container.
 pub fn attach(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments()[0].clone();
     let container = context.container(&name)??;
@@ -269,7 +269,7 @@ pub fn attach(context: &mut Context) -> Result<Finish, Stop> {
     if status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(status)) }
 }
 
-/// Removes all containers that do not run.
+/// Removes all stopped containers.
 pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     let warning = "WARNING! This will remove all stopped containers.\nAre you sure you want to continue? [y/N] ";
     if !context.flags.is_set("force") && !network::asks(context, warning)? {
@@ -283,17 +283,17 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Lets the processes of containers stand still.
+/// Pauses containers.
 pub fn pause(context: &mut Context) -> Result<Finish, Stop> {
     each(context, Request::ContainerPause, |_| false)
 }
 
-/// Lets them go on.
+/// Unpauses containers.
 pub fn unpause(context: &mut Context) -> Result<Finish, Stop> {
     each(context, Request::ContainerUnpause, |_| false)
 }
 
-/// Gives a container another name; prints nothing.
+/// Renames a container.
 pub fn rename(context: &mut Context) -> Result<Finish, Stop> {
     let (id, name) = (context.arguments()[0].clone(), context.arguments()[1].clone());
     match context.order(&Request::ContainerRename { id, name })? {
@@ -308,7 +308,7 @@ pub fn kill(context: &mut Context) -> Result<Finish, Stop> {
     each(context, |id| Request::ContainerKill { id, signal: signal.clone() }, |_| false)
 }
 
-/// Prints what a container wrote.
+/// Prints a container's logs.
 pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
     let options = service_logs::options(context)?;
     let id = context.container(&context.arguments()[0])??.id.clone();
@@ -319,7 +319,7 @@ pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
         None | Some("") => None,
         Some(text) => Some(service_logs::moment(context, text)?),
     };
-    // A moment of this host's log as the one who follows it quotes it.
+    // Log cursor from which `--follow` resumes.
     let mut seen = lines
         .iter()
         .map(|line| u64::try_from(line.at).unwrap_or(0) + 1)

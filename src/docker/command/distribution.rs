@@ -9,7 +9,7 @@ use crate::swarm::api::distribution::{Build, Operation};
 use crate::swarm::api::{Executed, Reference, Response};
 use std::sync::Arc;
 
-/// Asks the daemon for an operation and returns its output.
+/// Runs an operation on the daemon and returns its output.
 pub fn operate(context: &mut Context, operation: &Operation) -> Result<Arc<Executed>, Stop> {
     match context.ask(&operation.to_request())?? {
         Response::Executed(output) => Ok(output),

@@ -1,4 +1,4 @@
-//! `docker events`: what a daemon tells of what happens at it. cli.md §5.9.
+//! `docker events`: streams the daemon's events. cli.md §5.9.
 
 use super::service_logs::moment;
 use crate::docker::json;
@@ -13,10 +13,10 @@ fn bound(context: &Context, name: &str) -> Result<Option<i64>, Stop> {
     moment(context, text).map(Some)
 }
 
-/// Go's type of an event.
+/// Go type name of an event.
 const MESSAGE: &str = "*events.Message";
 
-/// Docker tries a template on an event without content before it asks for any.
+/// Parses `--format`. Like Docker, validates the template against an empty event first.
 fn template(context: &mut Context, text: &str) -> Result<Template, Stop> {
     let template = Template::parse(text).and_then(|template| template.execute(&json!({}), MESSAGE).map(|_| template));
     template.map_err(|error| {
@@ -25,7 +25,7 @@ fn template(context: &mut Context, text: &str) -> Result<Template, Stop> {
     })
 }
 
-/// Prints events as they happen, until the time that was given, or Ctrl-C.
+/// Streams events until the `--until` time or Ctrl-C.
 pub fn events(context: &mut Context) -> Result<Finish, Stop> {
     let format = context.flags.text("format").unwrap_or("").to_owned();
     let template = match format.as_str() {
@@ -62,7 +62,7 @@ fn line(event: &EventMessage) -> String {
     format!("{} {} {} {}{attributes}", rfc3339_fixed(event.at), event.kind, event.action, event.id)
 }
 
-/// An event as the API sends it.
+/// Converts an event to its API JSON.
 pub fn value(event: &EventMessage) -> serde_json::Value {
     let seconds = EPOCH_UNIX_SECONDS + event.at.div_euclid(1_000_000_000);
     let nanos = i128::from(EPOCH_UNIX_SECONDS) * 1_000_000_000 + i128::from(event.at);

@@ -1,4 +1,4 @@
-//! `docker exec`: a command inside a container, or a shell whose lines are typed. cli.md §3.1, §5.8.
+//! `docker exec`: runs a command or an interactive shell in a container. cli.md §3.1, §5.8.
 
 use super::run;
 use super::service_create::environment;
@@ -6,7 +6,7 @@ use crate::docker::script::{Asked, Context, Finish, Stop};
 use crate::swarm::api::{ExecRequest, Executed};
 use std::sync::Arc;
 
-/// Carries out a command inside a container; the command's status is the client's.
+/// Runs a command in a container and exits with its status.
 pub fn exec(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let (tty, interactive, detach) = (flags.is_set("tty"), flags.is_set("interactive"), flags.is_set("detach"));
@@ -40,7 +40,7 @@ pub fn exec(context: &mut Context) -> Result<Finish, Stop> {
     if result.status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(result.status)) }
 }
 
-/// Runs a command, prints its output as it arrives, and returns the last piece.
+/// Runs a command, prints its output as it arrives, and returns the last chunk.
 pub(super) fn stream(context: &mut Context, request: ExecRequest) -> Asked<Arc<Executed>> {
     let mut request = request.streaming();
     loop {

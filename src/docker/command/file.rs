@@ -53,12 +53,12 @@ pub fn create_config(context: &mut Context) -> Result<Finish, Stop> {
     create(context, FileKind::Config, data)
 }
 
-/// What a file, or the input, says.
+/// Reads `path`, or stdin for `-`. Empty content is an error.
 fn content(context: &mut Context, path: &str) -> Result<Result<Vec<u8>, String>, Stop> {
     let place = if path == "-" { "STDIN" } else { path };
     Ok(match context.file(path)? {
         Ok(data) if !data.is_empty() => Ok(data.to_vec()),
-        // Where nobody types, the input is at its end.
+        // Without piped input, stdin is at EOF.
         Err(_) if path == "-" => Err("error reading from STDIN: data is empty".into()),
         Ok(_) => Err(format!("error reading from {place}: data is empty")),
         Err(error) => Err(format!("error reading from {path}: open {path}: {error}")),
@@ -148,7 +148,7 @@ fn show(context: &mut Context, kind: FileKind) -> Result<Finish, Stop> {
     inspect::print_pretty(context, text, errors)
 }
 
-/// `inspect --pretty`, without the newline behind it.
+/// Formats `inspect --pretty` output, without the trailing newline.
 fn describe(kind: FileKind, file: &File) -> String {
     let moment = |time: &str| pretty(&parse_rfc3339(time).map_or_else(|| time.to_owned(), go_string));
     let (id, name) = (&file.id, &file.spec.name);

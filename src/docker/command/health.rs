@@ -1,17 +1,16 @@
-//! The flags of `service create` and `service update` that say how a container is watched and what it may use: health
-//! checks, swap. cli.md §7.1, §8.
+//! Health check, OOM score and swap flags of `service create` and `service update`. cli.md §7.1, §8.
 
 use crate::docker::flags::Parsed;
 use crate::swarm::api::{ContainerSpec, HealthConfig, ResourceRequirements};
 
 const HEALTH: [&str; 5] = ["health-cmd", "health-interval", "health-timeout", "health-retries", "health-start-period"];
 
-/// Sets what was given of the health check, the oom score, and nothing else.
+/// Applies the health check flags and `--oom-score-adj`.
 pub fn set_container(flags: &Parsed, container: &mut ContainerSpec) {
     set(flags, flags.duration("health-start-interval"), container);
 }
 
-/// The same for an update, where the real client forgets `--health-start-interval`.
+/// Like [`set_container`], but ignores `--health-start-interval`, as Docker's `service update` does.
 pub fn update_container(flags: &Parsed, container: &mut ContainerSpec) {
     set(flags, None, container);
 }
@@ -42,7 +41,7 @@ fn set(flags: &Parsed, start_interval: Option<i64>, container: &mut ContainerSpe
     set(&mut check.retries, flags.signed("health-retries"));
 }
 
-/// Sets what was given of swap.
+/// Applies `--memory-swap` and `--memory-swappiness`.
 pub fn set_swap(flags: &Parsed, resources: &mut ResourceRequirements) {
     if flags.changed("memory-swap") {
         resources.swap_bytes = flags.swap("memory-swap");

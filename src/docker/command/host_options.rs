@@ -1,12 +1,12 @@
-//! Flags of `run` and `create` that ask something of the host which the model carries and `docker inspect` shows.
+//! `HostConfig` flags of `run` and `create` that the model stores and `docker inspect` shows.
 //!
-//! Refusals are the client's own (docker/cli `cli/command/container/opts.go`); what the engine refuses it says itself.
+//! Only client-side validation is done here (docker/cli `cli/command/container/opts.go`); the engine does the rest.
 
 use crate::docker::flags::Parsed;
 use crate::docker::value;
 use crate::swarm::api::{Device, HostOptions, Labels, LogConfig};
 
-/// Whose of something a container has: the host's, its own, another container's.
+/// Parses a namespace mode flag: `host`, `private` or `container:NAME`.
 fn shared(flags: &Parsed, flag: &str, kind: &str, known: &[&str], usual: &str) -> Result<String, String> {
     let Some(mode) = flags.text(flag).filter(|mode| !mode.is_empty()) else { return Ok(usual.to_owned()) };
     let of_other =
@@ -21,7 +21,7 @@ fn pairs<'a>(texts: impl Iterator<Item = &'a str>) -> Labels {
         .collect()
 }
 
-/// `/dev/fuse`, `/dev/sda:/dev/xvdc:rwm`
+/// Parses `--device`: `/dev/fuse`, `/dev/sda:/dev/xvdc:rwm`.
 fn device(text: &str) -> Result<Device, String> {
     let rights = |text: &str| !text.is_empty() && text.chars().all(|right| "rwm".contains(right));
     let parts: Vec<&str> = text.split(':').collect();
@@ -45,7 +45,7 @@ fn device(text: &str) -> Result<Device, String> {
     })
 }
 
-/// `--expose 80`, `80/udp`, `80-90`
+/// Validates `--expose`: `80`, `80/udp`, `80-90`.
 fn exposed(text: &str) -> Result<(), String> {
     let range = text.split('/').next().unwrap_or_default();
     let (first, last) = range.split_once('-').unwrap_or((range, range));
@@ -57,7 +57,7 @@ fn exposed(text: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// What is refused of flags that other parts of the command read.
+/// Validates the health check and `--expose` flags, which are parsed elsewhere.
 fn others(flags: &Parsed) -> Result<(), String> {
     for flag in ["health-interval", "health-timeout", "health-start-period", "health-start-interval"] {
         if flags.duration(flag).is_some_and(|span| span < 0) {
@@ -73,10 +73,11 @@ fn others(flags: &Parsed) -> Result<(), String> {
     flags.all("expose").try_for_each(exposed)
 }
 
-/// Reads them.
+/// Parses the host option flags.
 ///
 /// # Errors
-/// What the client refuses, in its words.
+///
+/// Returns Docker's message for an invalid value.
 pub fn read(flags: &Parsed) -> Result<HostOptions, String> {
     others(flags)?;
     let usual = HostOptions::default();
@@ -103,7 +104,7 @@ pub fn read(flags: &Parsed) -> Result<HostOptions, String> {
         volume_driver: text("volume-driver"),
         annotations: pairs(flags.all("annotation")),
         cgroupns: shared(flags, "cgroupns", "CGROUP", &["host", "private"], &usual.cgroupns)?,
-        // The engine says what it thinks of this one.
+        // The engine validates the IPC mode.
         ipc: flags.text("ipc").filter(|mode| !mode.is_empty()).map_or(usual.ipc, str::to_owned),
         pid: shared(flags, "pid", "PID", &["host", "container:"], "")?,
         uts: shared(flags, "uts", "UTS", &["host"], "")?,

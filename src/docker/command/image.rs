@@ -1,4 +1,4 @@
-//! `docker images`, `pull`, `rmi`: the images of this host. cli.md §5.8.
+//! Commands for local images: `docker images`, `pull`, `rmi`. cli.md §5.8.
 
 use crate::docker::format;
 use crate::docker::invocation::unmodelled;
@@ -6,7 +6,7 @@ use crate::docker::rows::{self, Listing, Row, row};
 use crate::docker::script::{Context, Finish, Refusal, Stop};
 use crate::swarm::api::{ImageSummary, Reference, Request, Response};
 
-/// The list of older clients: 29.7.2 still prints it with `--format`, `--no-trunc` and `--digests` (docker/cli
+/// The legacy table, which 29.7.2 still prints with `--format`, `--no-trunc` and `--digests` (docker/cli
 /// `cli/command/formatter/image.go`).
 const LISTING: Listing = Listing {
     kind: "*formatter.imageContext",
@@ -46,7 +46,7 @@ const WITH_DIGESTS: Listing = Listing {
     ..LISTING
 };
 
-/// What `docker image` can do: whoever writes `docker images ls` means that, and is told so.
+/// Subcommands of `docker image`, for the hint that follows a mistake such as `docker images ls`.
 const OF_GROUP: [&str; 13] =
     ["build", "history", "import", "inspect", "list", "load", "ls", "prune", "pull", "push", "rm", "save", "tag"];
 
@@ -64,7 +64,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
             _ => return Err(Stop::Failed(format!("Error response from daemon: invalid filter '{key}'"))),
         }
     }
-    // Every image here has a name.
+    // The model has no dangling images.
     let dangling = filters.get("dangling").iter().any(|value| matches!(value.as_str(), "1" | "true"));
     let patterns = filters.get("reference").iter().chain(&wanted);
     let patterns = patterns.map(|pattern| glob(pattern)).collect::<Result<Vec<_>, _>>()?;
@@ -105,12 +105,12 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// A name without tag and digest.
+/// Strips the tag and digest from a reference.
 fn repository(reference: &str) -> String {
     format::reference(reference).map_or_else(|| reference.to_owned(), |reference| reference.name)
 }
 
-/// A pattern for names: `*` stands for any letters but `/`, `?` for one.
+/// Compiles a reference pattern: `*` matches any characters except `/`, and `?` matches one.
 fn glob(pattern: &str) -> Result<regex::Regex, Stop> {
     let part = |letter: char| match letter {
         '*' => "[^/]*".to_owned(),
@@ -121,11 +121,11 @@ fn glob(pattern: &str) -> Result<regex::Regex, Stop> {
     regex::Regex::new(&format!("^(?:{whole})$")).map_err(|error| Stop::Failed(error.to_string()))
 }
 
-/// What all columns but the first take of a terminal, with the gaps before them.
+/// Total width of all columns after the first, including gaps.
 const OTHER_COLUMNS: usize = 15 + 13 + 15 + 8;
 
-/// The table of 29.7.2 (recorded, topic 14): sizes stand to the right, and the last column is filled up. On a terminal long names are
-/// cut (docker/cli `cli/command/image/tree.go`).
+/// The default table of 29.7.2, with right-aligned sizes and a padded last column. Long names are truncated on a
+/// terminal (docker/cli `cli/command/image/tree.go`).
 fn table(images: &[&ImageSummary], tree: bool, terminal: Option<u16>) -> String {
     let width = images.iter().map(|image| image.reference.chars().count()).chain([5]).max().unwrap_or(0);
     let room = terminal.map_or(width, |all| usize::from(all).saturating_sub(OTHER_COLUMNS).max(12));
@@ -134,7 +134,7 @@ fn table(images: &[&ImageSummary], tree: bool, terminal: Option<u16>) -> String 
     let mut text = format!("{:width$}   {:ids$}   DISK USAGE   CONTENT SIZE   EXTRA\n", "IMAGE", "ID");
     for (place, image) in images.iter().enumerate() {
         if tree && images.get(place + 1).is_some_and(|next| next.id == image.id) {
-            // Of several names of one image only the last has numbers behind it.
+            // If an image has several names, only the last row shows its details.
             text += &format!("{}\n", image.reference);
             continue;
         }
@@ -143,7 +143,7 @@ fn table(images: &[&ImageSummary], tree: bool, terminal: Option<u16>) -> String 
         let rest = format!("{}   {size:>10}   {content:>12}   {extra:5}\n", format::truncate_id(&image.id));
         text += &format!("{:width$}   {rest}", format::ellipsis(&image.reference, width));
         if tree {
-            // All that is here is for the host's own platform.
+            // All images are for the host's platform.
             text += &format!("{:width$}   {rest}\n", "└─ linux/amd64");
         }
     }
@@ -160,7 +160,7 @@ fn line(context: &Context, image: &ImageSummary, whole: bool, digests: bool) -> 
         ("ID", (if whole { image.id.as_str() } else { format::truncate_id(&image.id) }).into()),
         ("Repository", repository(&image.reference).into()),
         ("Tag", tag.into()),
-        // An image is kept by its digest.
+        // The image ID is its digest.
         ("Digest", (if digests { image.id.as_str() } else { "<none>" }).into()),
         ("CreatedSince", format!("{age} ago").into()),
         ("CreatedAt", crate::swarm::api::time::go_string(image.created).into()),
@@ -182,7 +182,7 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
     })
 }
 
-/// Fetches an image that `docker run` misses: what is said of it goes to stderr.
+/// Pulls a missing image for `docker run`, writing progress to stderr.
 pub fn fetch(context: &mut Context, name: &str, quiet: bool) -> Result<Result<(), Refusal>, Stop> {
     match context.ask(&Request::ImagePull(name.to_owned()))? {
         Err(refusal) => Ok(Err(refusal)),
@@ -197,7 +197,7 @@ pub fn fetch(context: &mut Context, name: &str, quiet: bool) -> Result<Result<()
     }
 }
 
-/// What is said of a pull. On a terminal each layer has one line, which ends as this.
+/// Formats the output of a pull. On a terminal, only the final state of each layer is shown.
 fn told(context: &Context, tagged: &str, pulled: &Response) -> String {
     let Response::ImagePulled { digest, layers, newer, reference } = pulled else { return String::new() };
     let (repository, tag) = tagged.split_once('@').or_else(|| tagged.rsplit_once(':')).unwrap_or((tagged, "latest"));
@@ -213,7 +213,7 @@ fn told(context: &Context, tagged: &str, pulled: &Response) -> String {
     format!("{tag}: Pulling from {path}\n{lines}Digest: {digest}\nStatus: {status} {tagged}\n")
 }
 
-/// Fetches an image from its registry.
+/// Pulls an image from its registry.
 pub fn pull(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments()[0].clone();
     let quiet = context.flags.is_set("quiet");

@@ -1,7 +1,7 @@
 //! `docker info` and `docker version`. cli.md §5.7.
 //!
-//! What the model does not have (storage driver, kernel, runtimes) is constant: a Debian host with cgroup v2, so that
-//! it warns of nothing by itself.
+//! Unmodelled details (storage driver, kernel, runtimes) are constants that describe a Debian host with cgroup v2,
+//! which produces no warnings.
 
 use super::info_json::whole;
 use super::inspect::template;
@@ -53,7 +53,7 @@ const REST: &str = " Experimental: false
 
 ";
 
-/// Describes the engine of this host and its part in a swarm.
+/// Shows the local engine and its swarm state.
 pub fn info(context: &mut Context) -> Result<Finish, Stop> {
     let format = context.flags.text("format").unwrap_or("").to_owned();
     if format.is_empty() {
@@ -76,14 +76,14 @@ pub fn info(context: &mut Context) -> Result<Finish, Stop> {
     print(context, &template, &whole(&info, context.clock()), "system.dockerInfo")
 }
 
-/// A template over the daemon's own answer: it is written as it goes, the line ends though it fails, and Go's error stands alone.
+/// Executes a template. On failure, prints the partial output and a newline, then Go's error without a prefix.
 fn print(context: &mut Context, template: &Template, value: &Value, kind: &'static str) -> Result<Finish, Stop> {
     let (text, result) = template.written(value, kind);
     context.out(text + "\n");
     Finish::with(result.err().map(|error| named(context, error)).into_iter().collect())
 }
 
-/// The template of `docker version` has a name, which Go's errors tell.
+/// Inserts the template name into Go's error message. Only `docker version` names its template.
 pub fn named(context: &Context, error: String) -> String {
     match context.command.path {
         "version" => {
@@ -196,7 +196,7 @@ pub fn version(context: &mut Context) -> Result<Finish, Stop> {
     }
     let template = if format == "json" { None } else { Some(template(context, &format)?) };
     let version = context.version()??;
-    // A template names the field, JSON has its other name.
+    // Templates use the Go field name; JSON uses the tag.
     let api = if format.contains("json") { "ApiVersion" } else { "APIVersion" };
     let value = json!({
         "Client": {

@@ -1,14 +1,14 @@
-//! All fields of `docker info`, in docker's order: what `--format` works on. What the model does not have is constant, as in the
-//! text of `docker info` (a Debian host with cgroup v2). cli.md §5.7; recording docker-29/14.
+//! The object behind `docker info --format`, with fields in Docker's order. Unmodelled fields are constants that
+//! describe a Debian host with cgroup v2. cli.md §5.7; recording docker-29/14.
 
 use crate::swarm::api::Info;
 use crate::swarm::api::time::rfc3339;
 use serde_json::{Map, Value, json};
 
-/// What the runtime says of itself: the same for both names under which the engine knows it.
+/// The OCI features of runc, shared by both of its runtime names.
 const RUNC: &str = include_str!("runc-features.json");
 
-/// The whole object; `now` is what the host's clock shows.
+/// Builds the full object. `now` is the host's clock.
 pub fn whole(info: &Info, now: i64) -> Value {
     let known = serde_json::to_value(info).unwrap_or(Value::Null);
     let own = |key: &str| known.get(key).cloned().unwrap_or(Value::Null);

@@ -1,4 +1,4 @@
-//! What all `inspect` commands share: JSON of several objects, or a template for each.
+//! Shared output of the `inspect` commands: a JSON array, or a template applied to each object.
 //!
 //! cli.md §4.3.
 
@@ -8,14 +8,14 @@ use crate::docker::template::Template;
 use crate::swarm::api::FileKind;
 use serde_json::Value;
 
-/// An object that was found.
+/// An object to print, with its Go type name.
 pub struct Found {
     value: Value,
     kind: &'static str,
 }
 
 impl Found {
-    /// The same with further numbers before one of its fields.
+    /// Inserts numeric fields ahead of the field `before`.
     pub fn with(self, before: &str, more: [(&str, i64); 2]) -> Self {
         let Value::Object(fields) = self.value else { return self };
         let mut all = serde_json::Map::new();
@@ -29,7 +29,7 @@ impl Found {
     }
 }
 
-/// An object and the name of its Go type.
+/// Serialises an object. `kind` is its Go type name.
 pub fn found(object: &impl serde::Serialize, kind: &'static str) -> Result<Found, Stop> {
     let value = serde_json::to_value(object).map_err(|error| Stop::Failed(error.to_string()))?;
     Ok(Found { value, kind })
@@ -43,11 +43,11 @@ pub fn file(kind: FileKind) -> &'static str {
     }
 }
 
-/// Whether the output is for people: `--pretty`, or `--format pretty`.
+/// Whether `--pretty` or `--format pretty` was given.
 pub fn is_pretty(context: &Context) -> Result<bool, Stop> {
     let format = context.flags.text("format").unwrap_or("");
     if context.flags.is_set("pretty") {
-        // Elsewhere the format is passed over.
+        // The other commands ignore `--format` here.
         if !format.is_empty() && context.command.path == "service inspect" {
             return Err(Stop::Failed("--format is incompatible with human friendly format".into()));
         }
@@ -60,7 +60,7 @@ pub fn is_pretty(context: &Context) -> Result<bool, Stop> {
     }
 }
 
-/// Prints what was written for people, all at once: where an object was not found, there is nothing but the errors.
+/// Prints `--pretty` output, or only the errors if any lookup failed.
 pub fn print_pretty(context: &mut Context, text: String, errors: Vec<String>) -> Result<Finish, Stop> {
     if errors.is_empty() {
         context.out(text);
@@ -68,7 +68,7 @@ pub fn print_pretty(context: &mut Context, text: String, errors: Vec<String>) ->
     Finish::with(errors)
 }
 
-/// A template that Go could not read ends the command with status 64; where objects of the swarm are shown, with 1.
+/// Parses a template. A syntax error exits with status 64, or 1 for swarm objects.
 pub fn template(context: &mut Context, text: &str) -> Result<Template, Stop> {
     let of_swarm = ["service", "node", "secret", "config"];
     let swarm = context.command.path.strip_suffix(" inspect").is_some_and(|kind| of_swarm.contains(&kind));
@@ -79,7 +79,7 @@ pub fn template(context: &mut Context, text: &str) -> Result<Template, Stop> {
     })
 }
 
-/// Prints the objects that were found; then the errors.
+/// Prints the objects that were found, then the errors.
 pub fn print(
     context: &mut Context,
     mut find: impl FnMut(&mut Context, &str) -> Result<Result<Found, String>, Stop>,

@@ -1,5 +1,5 @@
-//! `docker inspect`: whatever has that name or id. Containers come first, then what else this host has, then what a
-//! manager knows. cli.md §5.8.
+//! `docker inspect`: looks up an object of any type by name or ID. Tries containers first, then other local objects,
+//! then swarm objects. cli.md §5.8.
 
 use super::inspect::{self, Found};
 use crate::docker::format::quote;
@@ -8,7 +8,7 @@ use crate::swarm::api::{FileKind, Filters};
 use serde::Serialize;
 use std::sync::Arc;
 
-/// What `--type` takes, in the order in which Docker tells them.
+/// Valid values of `--type`, in the order of Docker's error message.
 const KINDS: [&str; 10] =
     ["config", "container", "image", "network", "node", "plugin", "secret", "service", "task", "volume"];
 
@@ -22,7 +22,7 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
     inspect::print(context, |context, reference| find(context, &kind, reference))
 }
 
-/// A container with what it takes on the disk.
+/// Inspects a container and adds its disk usage (`--size`).
 fn sized(context: &mut Context, reference: &str) -> Result<Result<Found, Refusal>, Stop> {
     let container = match context.container(reference)? {
         Ok(container) => container,
@@ -41,7 +41,7 @@ pub fn container(context: &mut Context) -> Result<Finish, Stop> {
     inspect::print(context, |context, reference| find(context, "container", reference))
 }
 
-/// The order in which Docker looks.
+/// Tries each object type in Docker's order.
 fn find(context: &mut Context, wanted: &str, reference: &str) -> Result<Result<Found, String>, Stop> {
     for kind in ["container", "image", "network", "volume", "service", "task", "node", "secret", "config"] {
         if !wanted.is_empty() && wanted != kind {
@@ -52,7 +52,7 @@ fn find(context: &mut Context, wanted: &str, reference: &str) -> Result<Result<F
             Err(refusal) if !wanted.is_empty() || (kind == "container" && !refusal.is_not_found()) => {
                 return Ok(Err(refusal.text));
             }
-            // What only a manager knows is passed over elsewhere.
+            // Includes the errors that a non-manager returns for swarm objects.
             Err(_) => {}
         }
     }

@@ -74,7 +74,7 @@ fn confirm(context: &mut Context, warning: &str) -> Result<bool, Stop> {
     asks(context, &format!("{warning}\nAre you sure you want to continue? [y/N] "))
 }
 
-/// Asks whether to go on. The end of the input means no.
+/// Prompts for confirmation. EOF means no.
 pub fn asks(context: &mut Context, question: &str) -> Result<bool, Stop> {
     context.out(question);
     let path = if context.environment.terminal_input { TERMINAL } else { "-" };
@@ -83,7 +83,7 @@ pub fn asks(context: &mut Context, question: &str) -> Result<bool, Stop> {
     Ok(matches!(answer.lines().next().unwrap_or_default().trim().to_lowercase().as_str(), "y" | "yes"))
 }
 
-/// Removes networks one by one; errors are told as they happen.
+/// Removes networks in order, printing each error as it occurs.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let force = context.flags.is_set("force");
     let mut failed = false;
@@ -101,11 +101,11 @@ pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
             }
         }
     }
-    // The client's own error has no words but these.
+    // Docker prints this literal message after the individual errors.
     if failed { Err(Stop::Failed("exit status 1".into())) } else { Ok(Finish::default()) }
 }
 
-/// Puts a container onto a network; prints nothing.
+/// Connects a container to a network.
 pub fn connect(context: &mut Context) -> Result<Finish, Stop> {
     let (network, container) = (context.arguments()[0].clone(), context.arguments()[1].clone());
     let aliases = context.flags.strings("alias");
@@ -115,7 +115,7 @@ pub fn connect(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Takes a container off a network; prints nothing.
+/// Disconnects a container from a network.
 pub fn disconnect(context: &mut Context) -> Result<Finish, Stop> {
     let (network, container) = (context.arguments()[0].clone(), context.arguments()[1].clone());
     let force = context.flags.is_set("force");
@@ -123,7 +123,7 @@ pub fn disconnect(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Removes what nobody uses.
+/// Removes unused networks.
 pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     if !context.flags.is_set("force") && !confirm(context, PRUNE_WARNING)? {
         return Ok(Finish::default());

@@ -1,4 +1,4 @@
-//! `docker network create`: flags into a request; subnets, ranges and gateways are put together by the client.
+//! `docker network create`. The client matches IP ranges and gateways to their subnets.
 //!
 //! cli.md §5.5; Docker's `cli/command/network/create.go`.
 
@@ -29,7 +29,7 @@ pub fn create(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// `KEY=VALUE` and `KEY`.
+/// Parses `KEY=VALUE` and `KEY` items.
 fn pairs<'a>(given: impl Iterator<Item = &'a str>) -> Labels {
     given
         .map(|text| text.split_once('=').unwrap_or((text, "")))
@@ -37,7 +37,7 @@ fn pairs<'a>(given: impl Iterator<Item = &'a str>) -> Labels {
         .collect()
 }
 
-/// A block of addresses as Go's `netip` reads it: its address, and its prefix length.
+/// Parses CIDR notation like Go's `netip.ParsePrefix`. Returns the address and prefix length.
 fn prefix(text: &str) -> Result<(IpAddr, u8), String> {
     let wrong = |why: String| format!("netip.ParsePrefix({}): {why}", quote(text));
     let (address, length) = text.rsplit_once('/').ok_or_else(|| wrong("no '/'".into()))?;
@@ -54,7 +54,7 @@ fn prefix(text: &str) -> Result<(IpAddr, u8), String> {
     }
 }
 
-/// Why an address cannot be read, as Go says it.
+/// Go's error message for an invalid IP address.
 fn reason(address: &str) -> String {
     let fields: Vec<&str> = address.split('.').collect();
     let first_letter = address.find(|c: char| !c.is_ascii_digit() && c != '.');
