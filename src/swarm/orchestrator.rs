@@ -1,18 +1,16 @@
-//! The orchestrators: what keeps the tasks of every service as its spec wants them.
+//! The orchestrators reconcile the tasks of each service with its spec.
 //!
-//! [`Orchestrators`] are three loops side by side. The replicated one (`replicated`) does two things around each commit:
-//! it restarts tasks that ended or lost their node (through its restart supervisor, `restart`), and it reconciles
-//! services that were written: fills empty slots, takes surplus ones away, and hands the rest to the service's rolling
-//! update (`updaters`, `update`, and `update_worker` for one slot). The global one (`global`) does the same for services
-//! with one task a node, event by event; the third (`jobs`) runs services to completion. A new leader begins with
-//! `taskinit`. Beside them the constraint enforcer (`constraintenforcer`) rejects tasks that their node may no longer
-//! have, and [`Reaper`] (`taskreaper`) deletes what is only history.
+//! [`Orchestrators`] runs three loops. After each commit, the replicated orchestrator (`replicated`) restarts tasks
+//! that terminated or lost their node (`restart`) and reconciles changed services: it fills empty slots, removes
+//! surplus ones, and passes the rest to the rolling update (`updaters`, `update`, `update_worker`). The global
+//! orchestrator (`global`) does the same with one task per node, and `jobs` runs services to completion. A new leader
+//! starts with `taskinit`. The constraint enforcer (`constraintenforcer`) rejects tasks that no longer fit their node,
+//! and [`Reaper`] (`taskreaper`) deletes old tasks.
 //!
-//! Which of the two owns a slot at a moment is the heart of it: the restart supervisor replaces a task that ended by
-//! itself, the updater one whose spec is outdated, and both let the replacement go from READY to RUNNING by the same
-//! delayed start.
+//! Two components replace tasks: the restart supervisor when a task terminates, and the updater when its spec is
+//! outdated. Both use the same delayed start to move the replacement from READY to RUNNING.
 //!
-//! Not here: placement, and what an agent does with a task.
+//! Placement belongs to the scheduler, and task execution to the agent.
 //!
 //! Source: control-plane.md §2.5, §4-§6.
 
@@ -42,17 +40,17 @@ pub use restart::Waits;
 pub use taskreaper::Reaper;
 pub use update::UpdatePause;
 
-/// SwarmKit packs a batch into transactions of at most so many changes and lets other writers in between.
+/// Maximum number of changes per transaction. SwarmKit splits larger batches, and other writers can run in between.
 pub(crate) const MAX_CHANGES: usize = 200;
 
-/// Deliberate faults, to prove that the tests bite.
+/// Injected bugs for mutation testing.
 #[cfg(any(test, feature = "mutants"))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutant {
-    /// The reaper never deletes.
+    /// The reaper never deletes a task.
     ReaperForgets,
-    /// No failure ever pauses an update or rolls it back.
+    /// Task failures never pause or roll back an update.
     UpdaterIgnoresFailures,
-    /// When a node becomes ready, a task of the fullest node is restarted, so that it may move there.
+    /// When a node becomes ready, a task on the most loaded node is restarted so that it can move.
     Rebalances,
 }

@@ -1,9 +1,8 @@
-//! The constraint enforcer: rejects tasks on a node that no longer meets their constraints, or no longer has what they
-//! reserve.
+//! The constraint enforcer rejects tasks whose node no longer satisfies their constraints or resource reservations.
 //!
-//! It looks at a node when the node was written, and at all of them when it starts. It writes what is *observed* of a
-//! task, not what is desired, so that the restart supervisor replaces the task; and since the task then counts as ended,
-//! nobody waits for its container, which is still being stopped [quirk].
+//! It checks every node at startup, and each node when it is updated. It sets the task's *observed* state rather than
+//! the desired one, so the restart supervisor replaces the task. [quirk] The task then counts as terminated, so the
+//! replacement does not wait for the old container to stop.
 //!
 //! Source: control-plane.md §4.4; `manager/orchestrator/constraintenforcer/constraint_enforcer.go`.
 
@@ -18,19 +17,19 @@ use std::sync::Arc;
 const MESSAGE: &str = "task rejected by constraint enforcer";
 const ERR: &str = "assigned node no longer meets constraints";
 
-/// The constraint enforcer of one leader.
+/// The leader's constraint enforcer.
 #[derive(Clone, Debug)]
 pub struct Enforcer {
-    /// Nodes to look at.
+    /// Nodes to check.
     nodes: BTreeSet<NodeKey>,
     /// Tasks to reject.
     rejects: BTreeSet<TaskKey>,
-    /// Looks at a node's tasks in the order of their ids instead of their creation.
+    /// Check a node's tasks in ID order instead of creation order.
     by_id: bool,
 }
 
 impl Enforcer {
-    /// Starts on a new leader.
+    /// Starts the enforcer on a new leader.
     pub fn start(state: &State, out: &mut Outbox) -> Self {
         let nodes = state.nodes.values().filter(|node| has_tasks(node.key, state)).map(|node| node.key).collect();
         let enforcer = Self { nodes, rejects: BTreeSet::new(), by_id: false };
@@ -38,7 +37,7 @@ impl Enforcer {
         enforcer
     }
 
-    /// Looks at a node's tasks as the real one does, in the order of their ids: that is chance.
+    /// Checks a node's tasks in ID order, as SwarmKit does. IDs are random, so the order is too.
     pub fn go_by_id(&mut self) {
         self.by_id = true;
     }
@@ -49,7 +48,7 @@ impl Enforcer {
         }
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, state: &State, out: &mut Outbox) {
         match event {
             Event::Node { old: Some(_), new: Some(node) } if has_tasks(node.key, state) => {
@@ -60,7 +59,7 @@ impl Enforcer {
         }
     }
 
-    /// It is the enforcer's turn to write.
+    /// Checks the queued nodes and writes the rejections to `tx`.
     pub fn write(&mut self, tx: &mut Transaction, out: &mut Outbox) {
         for key in std::mem::take(&mut self.nodes) {
             if let Some(node) = tx.state().nodes.get(key) {
@@ -85,8 +84,8 @@ fn has_tasks(node: NodeKey, state: &State) -> bool {
     state.tasks_of_node(node).next().is_some()
 }
 
-/// Tasks that an active node may no longer have. The order in which they are looked at decides which of several goes when
-/// they no longer fit together.
+/// Returns the tasks that no longer fit an active node. When reservations exceed its capacity, the iteration order
+/// decides which tasks are rejected.
 fn noncompliant(node: &Node, state: &State, by_id: bool) -> Vec<TaskKey> {
     if node.spec.availability != Availability::Active {
         return Vec::new();
@@ -100,7 +99,7 @@ fn noncompliant(node: &Node, state: &State, by_id: bool) -> Vec<TaskKey> {
         tasks.sort_by_key(|task| task.id);
     }
     for task in tasks {
-        // Those of the service as it is now: a task that met a change of the placement keeps its old spec.
+        // Use the service's current constraints: a task that still satisfies a changed placement keeps its old spec.
         let constraints = match state.services.get(task.service) {
             Some(service) => &service.spec.task.constraints,
             None => &task.spec.constraints,
@@ -111,7 +110,7 @@ fn noncompliant(node: &Node, state: &State, by_id: bool) -> Vec<TaskKey> {
             continue;
         }
         if task.assigned_generic.iter().any(|assigned| !assigned.is_in(&generic)) {
-            // [quirk] The rest of the node is not looked at.
+            // [quirk] The node's remaining tasks are not checked.
             found.push(task.key);
             break;
         }

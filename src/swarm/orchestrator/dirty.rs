@@ -1,4 +1,4 @@
-//! The dirty test: must an update replace this task? Reading only. Source: control-plane.md §6.5.
+//! Decides whether a task is dirty, that is, whether an update must replace it. Source: control-plane.md §6.5.
 
 use crate::swarm::api;
 use crate::swarm::object::{Node, Service, Task, TaskSpec};
@@ -6,8 +6,8 @@ use crate::swarm::scheduler::Constraint;
 use crate::swarm::store::State;
 use std::sync::Arc;
 
-/// The test for one service. Tasks of one version share their spec, so what was found for the last spec is kept: a
-/// service with thousands of old tasks costs one deep comparison.
+/// The dirty check for one service. Tasks of one version share a spec, so the last result is cached: thousands of old
+/// tasks cost one deep comparison.
 #[derive(Debug)]
 pub(crate) struct DirtyTest<'a> {
     service: &'a Service,
@@ -24,12 +24,12 @@ enum Difference {
 }
 
 impl<'a> DirtyTest<'a> {
-    /// The test against `service`, with nodes as `state` knows them.
+    /// Creates a check against `service`, reading nodes from `state`.
     pub(crate) fn new(service: &'a Service, state: &'a State) -> Self {
         Self { service, state, last: None }
     }
 
-    /// A slot is dirty if it has several tasks, or one that is dirty.
+    /// A slot is dirty if it has several tasks or its only task is dirty.
     pub(super) fn slot(&mut self, slot: &[Arc<Task>]) -> bool {
         match slot {
             [task] => self.task(task),
@@ -37,14 +37,14 @@ impl<'a> DirtyTest<'a> {
         }
     }
 
-    /// Whether the task is not what its service wants now.
+    /// Whether the task is outdated with respect to the service's current spec.
     pub(crate) fn task(&mut self, task: &Task) -> bool {
         if task.spec_version == self.service.spec_version {
             return false;
         }
         let difference = self.difference(&task.spec);
         if difference == Difference::PlacementOnly {
-            // [quirk] Where placement differs and is still met, ports and the endpoint's mode are not compared.
+            // [quirk] If the placement changed but is still satisfied, the ports and endpoint mode are not compared.
             let node = task.node.and_then(|node| self.state.nodes.get(node));
             return !node.is_some_and(|node| node_matches(&self.service.spec.task.constraints, node));
         }

@@ -1,12 +1,12 @@
-//! The global orchestrator's loop: one task of each global service on every node that may have it.
+//! The global orchestrator keeps one task of each global service on every eligible node.
 //!
-//! It keeps its own picture of the nodes that count (not drained, not down) and handles one event after the other, each
-//! with a write of its own where there is something to write; it does not wait for commits. After each event it restarts
-//! what has ended. So it may find a node in its picture that the store has already lost: then it replaces a task on it,
-//! and deletes both when it comes to the event of the node's removal.
+//! It caches the valid nodes (neither drained nor down) and handles events one at a time, each in its own transaction,
+//! without waiting for commit events. After each event it restarts terminated tasks. The cache can lag behind the
+//! store, so the loop may replace a task on a deleted node; it deletes both tasks when it reaches the node's removal
+//! event.
 //!
-//! Not here: how a task is replaced (`restart`), how an update goes (`update`), and what happens to tasks whose node no
-//! longer meets the constraints (`constraintenforcer` rejects them, and the attempt to restart them finds them unfit).
+//! See `restart` for task replacement and `update` for rolling updates. When a node stops satisfying the constraints,
+//! `constraintenforcer` rejects its tasks and this loop declines to restart them.
 //!
 //! Source: control-plane.md §4.2, §4.6; `manager/orchestrator/global/global.go`.
 
@@ -23,36 +23,34 @@ use crate::swarm::store::{Event, State, Table, Transaction, Why};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// The global orchestrator of one leader, with its restart supervisor and its updaters.
+/// The leader's global orchestrator, with its restart supervisor and updaters.
 #[derive(Clone, Debug)]
 pub struct Global {
     pub(super) replacement: Replacement,
-    /// Nodes that are not drained and not down, as of the last event handled.
+    /// Nodes that are neither drained nor down, as of the last handled event.
     nodes: Table<NodeKey, Arc<Node>>,
     /// The global services as of the last event handled.
     services: BTreeMap<ServiceKey, Arc<Service>>,
-    /// What has happened and is not handled.
+    /// Events waiting to be handled.
     happened: VecDeque<Happened>,
-    /// Tasks to restart after the event that is being handled.
+    /// Tasks to restart after the current event.
     restarts: BTreeSet<TaskKey>,
-    /// What is left of the last event.
+    /// Steps of the last event that are not written yet.
     plan: Plan,
 }
 
-/// An event that may ask for work.
+/// A store event that may require reconciliation.
 #[derive(Clone, Debug)]
 enum Happened {
-    /// A service was created or updated; at the start: was found.
+    /// A service was created or updated, or existed at startup.
     Service(Arc<Service>),
-    /// A service is gone.
     ServiceGone(ServiceKey),
     /// A node was created or updated.
     Node(Arc<Node>),
-    /// A node is gone.
     NodeGone(NodeKey),
-    /// A task was updated and is at its end.
+    /// A task reached a terminal state.
     TaskEnded(TaskKey, ServiceKey),
-    /// A new leader has found these tasks.
+    /// The tasks that existed when this manager became leader.
     Found(Vec<Arc<Task>>),
 }
 
@@ -61,7 +59,7 @@ fn is_global(service: &Service) -> bool {
 }
 
 impl Global {
-    /// Starts on a new leader.
+    /// Starts the orchestrator on a new leader.
     pub fn start(state: &State, now: Time, wall: Time, out: &mut Outbox) -> Self {
         let mut supervisor = Supervisor::new(Kind::Global);
         taskinit::check_tasks(state, Kind::Global, &mut supervisor, now, wall, out);
@@ -94,7 +92,7 @@ impl Global {
         }
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, state: &State, now: Time, out: &mut Outbox) {
         self.replacement.supervisor.watch(event, now, out);
         let happened = match event {
@@ -120,7 +118,8 @@ impl Global {
         self.happened.push_back(happened);
     }
 
-    /// It is this loop's turn to write: one event a write, for what it finds is what the one before it has left.
+    /// Handles queued events until one produces changes. Each event must see the previous one's changes, so they do not
+    /// share a transaction.
     pub fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         while tx.is_empty() {
             if !self.plan.is_empty() {
@@ -166,7 +165,7 @@ impl Global {
         }
     }
 
-    /// Updates the picture of a node.
+    /// Updates the cached copy of a node.
     fn see(&mut self, node: &Arc<Node>) {
         if node.is_invalid() {
             self.nodes.remove(node.key);
@@ -175,7 +174,7 @@ impl Global {
         }
     }
 
-    /// A new leader looks at what it found: tasks of nodes that do not count stop, tasks that have ended are restarted.
+    /// Startup check: shuts down tasks on invalid nodes and restarts terminated tasks.
     fn fix(&mut self, tasks: &[Arc<Task>]) {
         for task in tasks.iter().filter(|task| task.desired <= TaskState::Running) {
             let Some(service) = self.services.get(&task.service) else { continue };
@@ -188,7 +187,7 @@ impl Global {
         }
     }
 
-    /// Steps for the tasks of global services on a node.
+    /// Plans `step` for each global-service task on the node.
     fn of_node(&mut self, node: NodeKey, state: &State, step: impl Fn(&Task) -> Option<Step>) {
         for task in state.tasks_of_node(node) {
             if let (Some(service), Some(step)) = (self.services.get(&task.service), step(task)) {
@@ -197,7 +196,7 @@ impl Global {
         }
     }
 
-    /// What has ended is replaced, unless its node may not have the service now.
+    /// Replaces the queued terminated tasks, unless their node is paused or fails the service's constraints.
     fn restart(&mut self, state: &State) {
         for key in std::mem::take(&mut self.restarts) {
             let Some(task) = state.tasks.get(key).filter(|task| task.desired <= TaskState::Running) else { continue };
@@ -213,7 +212,7 @@ impl Global {
         }
     }
 
-    /// Compares a service with all nodes; nodes that have their task are the update's slots.
+    /// Reconciles a service against all nodes. Nodes that already have a task become the slots of the update.
     fn reconcile(&mut self, service: &Arc<Service>, state: &State, out: &mut Outbox) {
         let mut by_node: BTreeMap<Option<NodeKey>, Slot> = BTreeMap::new();
         for task in state.tasks_of_service(service.key) {
@@ -231,25 +230,25 @@ impl Global {
             if !node_matches(&service.spec.task.constraints, node) {
                 steps.extend(tasks.iter().map(stop(Why::NodeUnfit)));
             } else if node.spec.availability == Availability::Pause {
-                // Nothing is added and nothing updated.
+                // A paused node gets no new tasks and no updates.
             } else if tasks.is_empty() {
                 steps.push(create(node.key));
             } else {
                 slots.push(tasks);
             }
         }
-        // On nodes that do not count.
+        // The remaining tasks are on invalid nodes.
         steps.extend(by_node.values().flatten().map(stop(Why::NodeUnfit)));
         self.plan.extend(service, steps);
-        // Without a slot the real updater is not called: an update under way goes on.
+        // SwarmKit does not call the updater without slots, so a running update continues.
         if !slots.is_empty() {
             let slots = self.replacement.updaters.in_order(service, slots);
             self.replacement.updaters.start(service, slots, state, out);
         }
     }
 
-    /// Compares a node with all services. This is no rolling update: an outdated task is replaced at once, without regard
-    /// to parallelism, and no update status is written.
+    /// Reconciles a node against all services. This bypasses the rolling update: an outdated task is replaced
+    /// immediately, ignoring parallelism, and no update status is written.
     fn reconcile_node(&mut self, node: &Arc<Node>, state: &State) {
         if node.is_invalid() {
             let stop = |task: &Task| Some(Step::Tell(task.key, TaskState::Shutdown, Why::NodeUnfit));
@@ -264,7 +263,7 @@ impl Global {
         }
         for service in self.services.values() {
             if !node_matches(&service.spec.task.constraints, node) {
-                // The enforcer's business.
+                // The constraint enforcer handles this case.
                 continue;
             }
             let tasks = by_service.get(&service.key).map_or(&[][..], |tasks| tasks);
@@ -280,7 +279,7 @@ impl Global {
         }
     }
 
-    /// Nothing is queued, waits for its time or is being updated.
+    /// Whether no work is queued and no delayed start or update is in progress.
     pub(super) fn is_at_rest(&self) -> bool {
         let queued = !(self.plan.is_empty() && self.happened.is_empty() && self.restarts.is_empty());
         !queued && self.replacement.is_at_rest()

@@ -1,11 +1,10 @@
-//! The jobs orchestrator's loop: services whose tasks run to completion, so many in all (replicated jobs) or one on each
-//! node (global jobs).
+//! The jobs orchestrator runs tasks to completion: a fixed total for a replicated job, one per node for a global job.
 //!
-//! It looks at a job when the job was written and when one of its tasks has ended while it should still go on. It does
-//! not look at nodes [quirk]: a node that is lost or drained keeps its tasks of a replicated job, and a node that joins
-//! gets none of a global job until something else makes the loop look.
+//! It reconciles a job when the service changes or one of its active tasks terminates. [quirk] It does not watch nodes:
+//! a down or drained node keeps its replicated-job tasks, and a new node gets no global-job task until another event
+//! triggers reconciliation.
 //!
-//! Not here: how a task is replaced (`restart`).
+//! See `restart` for task replacement.
 //!
 //! Source: control-plane.md §4.3; `manager/orchestrator/jobs/`.
 
@@ -21,22 +20,22 @@ use crate::swarm::object::{Mode, NodeKey, Service, ServiceKey, TaskKey, TaskStat
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::collections::{BTreeSet, VecDeque};
 
-/// The jobs orchestrator of one leader, with its restart supervisor.
+/// The leader's jobs orchestrator, with its restart supervisor.
 #[derive(Clone, Debug)]
 pub struct Jobs {
     pub(super) supervisor: Supervisor,
-    /// What has happened and is not handled.
+    /// Events waiting to be handled.
     happened: VecDeque<Happened>,
-    /// What is left of the last reconciliation.
+    /// Steps of the last reconciliation that are not written yet.
     plan: Plan,
 }
 
-/// An event that asks for work.
+/// A store event that requires work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Happened {
-    /// A job was written, or a task of it has ended.
+    /// The job changed or one of its tasks terminated.
     Look(ServiceKey),
-    /// A job is gone.
+    /// The job was removed.
     Gone(ServiceKey),
 }
 
@@ -45,7 +44,7 @@ fn is_job(service: &Service) -> bool {
 }
 
 impl Jobs {
-    /// Starts on a new leader.
+    /// Starts the orchestrator on a new leader.
     pub fn start(state: &State, now: Time, wall: Time, out: &mut Outbox) -> Self {
         let mut supervisor = Supervisor::new(Kind::Jobs);
         taskinit::check_tasks(state, Kind::Jobs, &mut supervisor, now, wall, out);
@@ -62,7 +61,7 @@ impl Jobs {
         }
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, state: &State, now: Time, out: &mut Outbox) {
         self.supervisor.watch(event, now, out);
         let happened = match event {
@@ -79,14 +78,14 @@ impl Jobs {
             Event::Commit => return self.ask(out),
             _ => return,
         };
-        // The first look may find that tasks are not started anew, so that the second one fills their slots [quirk]; a third one in a row
-        // finds nothing.
+        // [quirk] The first reconciliation may decline to restart tasks, and the second then fills their slots. A third
+        // in a row would change nothing.
         if self.happened.iter().rev().take(2).filter(|last| **last == happened).count() < 2 {
             self.happened.push_back(happened);
         }
     }
 
-    /// It is this loop's turn to write.
+    /// Handles queued events until one produces changes.
     pub fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         while tx.is_empty() {
             if !self.plan.is_empty() {
@@ -117,7 +116,7 @@ impl Jobs {
         self.plan.extend(service, steps);
     }
 
-    /// Nothing is queued or waits for its time.
+    /// Whether no work is queued and no delayed start is in progress.
     pub(super) fn is_at_rest(&self) -> bool {
         self.plan.is_empty() && self.happened.is_empty() && self.supervisor.is_at_rest()
     }
@@ -131,7 +130,7 @@ fn create(place: SlotId, why: Why) -> Step {
     Step::Create { place, desired: TaskState::Complete, why }
 }
 
-/// What a replicated job lacks: no more than may run at once, no more than are still to complete.
+/// Plans the missing tasks of a replicated job, bounded by `max_concurrent` and by the remaining completions.
 fn replicated(service: &Service, max_concurrent: u32, total: u32, state: &State) -> Vec<Step> {
     let (mut complete, mut running) = (0u64, 0u64);
     let mut taken: BTreeSet<u32> = BTreeSet::new();
@@ -146,7 +145,7 @@ fn replicated(service: &Service, max_concurrent: u32, total: u32, state: &State)
             complete += 1;
             taken.insert(task.slot);
         } else if task.desired <= TaskState::Complete {
-            // One that failed and will be replaced counts as well.
+            // A failed task that will be replaced also counts as running.
             running += 1;
             taken.insert(task.slot);
             if observed > TaskState::Complete {
@@ -154,8 +153,7 @@ fn replicated(service: &Service, max_concurrent: u32, total: u32, state: &State)
             }
         }
     }
-    // Unsigned, as in the real code: where there are more than there should be, the numbers run over and nothing at all
-    // is done.
+    // SwarmKit uses unsigned arithmetic: with too many tasks the counts wrap around and it does nothing.
     let (max_concurrent, total) = (u64::from(max_concurrent), u64::from(total));
     let possible = max_concurrent.wrapping_sub(running);
     let allowed = total.wrapping_sub(complete).wrapping_sub(running);
@@ -171,7 +169,7 @@ fn replicated(service: &Service, max_concurrent: u32, total: u32, state: &State)
     steps
 }
 
-/// What a global job lacks.
+/// Plans the missing tasks of a global job.
 fn global(service: &Service, state: &State) -> Vec<Step> {
     let mut has_task: BTreeSet<NodeKey> = BTreeSet::new();
     let (mut restart, mut remove) = (Vec::new(), Vec::new());
@@ -203,7 +201,7 @@ fn global(service: &Service, state: &State) -> Vec<Step> {
     steps
 }
 
-/// Tasks of an older execution stop and vanish.
+/// Removes the tasks of earlier job iterations.
 fn outdated(tasks: Vec<TaskKey>) -> impl Iterator<Item = Step> {
     tasks.into_iter().map(|task| Step::Tell(task, TaskState::Remove, Why::JobAgain))
 }

@@ -1,4 +1,4 @@
-//! All orchestrators of one leader and the constraint enforcer, as one: each a loop of its own over the same store.
+//! Bundles the leader's orchestrators and constraint enforcer. Each is an independent loop over the same store.
 //!
 //! Source: control-plane.md §0.
 
@@ -18,7 +18,7 @@ use crate::swarm::object::{Service, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::sync::Arc;
 
-/// The orchestrators.
+/// The replicated, global and jobs orchestrators, and the constraint enforcer.
 #[derive(Clone, Debug)]
 pub struct Orchestrators {
     enforcer: Enforcer,
@@ -28,7 +28,7 @@ pub struct Orchestrators {
 }
 
 impl Orchestrators {
-    /// Starts them on a new leader, in SwarmKit's order.
+    /// Starts the loops on a new leader, in SwarmKit's order.
     pub fn start(state: &State, now: Time, wall: Time, out: &mut Outbox) -> Self {
         Self {
             enforcer: Enforcer::start(state, out),
@@ -38,15 +38,15 @@ impl Orchestrators {
         }
     }
 
-    /// Lets updates take dirty slots in an order drawn from `seed`, and the enforcer look at tasks by their ids, as the real
-    /// ones do.
+    /// Enables SwarmKit's random orders: updates shuffle dirty slots using `seed`, and the enforcer checks tasks in ID
+    /// order.
     pub fn shuffle_slots(&mut self, seed: Seed) {
         self.enforcer.go_by_id();
         self.replicated.replacement.shuffle_slots(seed);
         self.global.replacement.shuffle_slots(seed);
     }
 
-    /// The same for updates under way, as far as they have not come.
+    /// Like [`Self::shuffle_slots`], but also reshuffles the remaining slots of running updates.
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw_slots(&mut self, seed: Seed) {
         self.shuffle_slots(seed);
@@ -54,49 +54,49 @@ impl Orchestrators {
         self.global.replacement.updaters.redraw(seed);
     }
 
-    /// Plants a fault.
+    /// Injects a bug for mutation testing.
     #[cfg(any(test, feature = "mutants"))]
     pub fn set_mutant(&mut self, mutant: Option<Mutant>) {
         self.replicated.replacement.set_mutant(mutant);
         self.global.replacement.set_mutant(mutant);
     }
 
-    /// Whether a service's rolling update is under way.
+    /// Whether the service has a rolling update in progress.
     pub fn is_updating(&self, service: ServiceKey) -> bool {
         self.replicated.replacement.is_updating(service) || self.global.replacement.is_updating(service)
     }
 
-    /// The new tasks that a service's rolling update waits for: each must run, or end.
+    /// The new tasks that the service's rolling update is waiting on to run or terminate.
     pub fn update_awaits(&self, service: ServiceKey) -> Vec<TaskKey> {
         let replaced = [&self.replicated.replacement, &self.global.replacement];
         replaced.iter().flat_map(|one| one.updaters.awaits(service)).collect()
     }
 
-    /// The time that a service's rolling update lets pass, if that is all that it does.
+    /// The delay that the service's rolling update is in, if it is doing nothing else.
     pub fn update_pause(&self, service: ServiceKey) -> Option<UpdatePause> {
         let replaced = [&self.replicated.replacement, &self.global.replacement];
         replaced.iter().find_map(|one| one.updaters.pause(service))
     }
 
-    /// Whether the task's delayed start is under way.
+    /// Whether the task has a pending delayed start.
     pub fn is_delayed(&self, task: TaskKey) -> bool {
         let replaced = [&self.replicated.replacement, &self.global.replacement];
         replaced.iter().any(|one| one.supervisor.is_delayed(task)) || self.jobs.supervisor.is_delayed(task)
     }
 
-    /// What the task's delayed start waits for; none where none is under way.
+    /// What the task's delayed start is waiting for, if it has one.
     pub fn waits(&self, task: TaskKey) -> Option<Waits> {
         let replaced = [&self.replicated.replacement, &self.global.replacement];
         let waits = replaced.iter().find_map(|one| one.supervisor.waits(task));
         waits.or_else(|| self.jobs.supervisor.waits(task))
     }
 
-    /// Nothing is queued, waits for its time or is being updated.
+    /// Whether no work is queued and no delayed start or update is in progress.
     pub fn is_at_rest(&self) -> bool {
         self.replicated.is_at_rest() && self.global.is_at_rest() && self.jobs.is_at_rest()
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, state: &State, now: Time, out: &mut Outbox) {
         self.enforcer.watch(event, state, out);
         self.replicated.watch(event, state, now, out);
@@ -104,14 +104,14 @@ impl Orchestrators {
         self.global.watch(event, state, now, out);
     }
 
-    /// An alarm: it is known by the task or the service that it is about.
+    /// Handles a timer. Each loop ignores timers for tasks and services that it does not own.
     pub fn alarm(&mut self, alarm: Alarm, now: Time, out: &mut Outbox) {
         self.replicated.replacement.alarm(alarm, now, out);
         self.jobs.supervisor.alarm(alarm, now, out);
         self.global.replacement.alarm(alarm, now, out);
     }
 
-    /// It is the turn of one of these writers.
+    /// Lets `writer` add its changes to `tx`.
     pub fn write(&mut self, writer: Writer, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         match writer {
             Writer::Enforcer => self.enforcer.write(tx, out),
@@ -145,7 +145,7 @@ impl Orchestrators {
         new
     }
 
-    /// The write is committed, or there was nothing to write.
+    /// Called when `writer`'s transaction has committed or was empty.
     pub fn written(&mut self, writer: Writer, now: Time, out: &mut Outbox) {
         match writer {
             Writer::Restart(Kind::Replicated) => self.replicated.replacement.written(writer, now, out),
@@ -161,13 +161,13 @@ impl Orchestrators {
         }
     }
 
-    /// The slot that a replicated service's update takes next.
+    /// The next slot that a replicated service's update will replace.
     #[cfg(test)]
     pub(super) fn next_slot(&self, service: ServiceKey) -> Option<u32> {
         self.replicated.replacement.updaters.next_slot(service)
     }
 
-    /// Tasks whose delayed start is under way.
+    /// Tasks with a pending delayed start.
     #[cfg(test)]
     pub(super) fn delayed(&self) -> std::collections::BTreeSet<TaskKey> {
         let replaced = self.replicated.replacement.delayed().chain(self.global.replacement.delayed());

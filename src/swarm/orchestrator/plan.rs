@@ -1,5 +1,5 @@
-//! What an orchestrator has decided and not yet written: one change after the other, over as many transactions as it
-//! takes, without being decided anew.
+//! Changes that an orchestrator has planned but not yet written. They are applied in order, over as many transactions
+//! as needed, without replanning.
 //!
 //! Source: control-plane.md §11 (batches), §4.1, §4.2, §4.5 (service removal).
 
@@ -13,20 +13,20 @@ use crate::swarm::store::{Transaction, Why};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// One change.
+/// A planned change.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Step {
-    /// A task for this slot.
+    /// Create a task in this slot.
     Create { place: SlotId, desired: TaskState, why: Why },
-    /// The task goes from the store.
+    /// Delete the task from the store.
     Delete(TaskKey, Why),
-    /// The task is told to stop, and to vanish if that is desired, unless it was told so already.
+    /// Advance the task's desired state to SHUTDOWN or REMOVE, unless it is already that far.
     Tell(TaskKey, TaskState, Why),
-    /// The restart supervisor looks at the task.
+    /// Pass the task to the restart supervisor.
     Restart(TaskKey),
 }
 
-/// Changes in order, each with the service as it was when they were decided.
+/// A queue of steps, each with the service as it was at planning time.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Plan {
     steps: VecDeque<(Arc<Service>, Step)>,
@@ -41,7 +41,7 @@ impl Plan {
         self.steps.extend(steps.into_iter().map(|step| (service.clone(), step)));
     }
 
-    /// As many of the changes as one transaction takes.
+    /// Applies as many steps as fit in the transaction.
     pub(super) fn carry_out(
         &mut self,
         tx: &mut Transaction,
@@ -82,7 +82,7 @@ impl Plan {
     }
 }
 
-/// All tasks of a service that is gone are told to stop and vanish; true if there are more than one transaction takes.
+/// Sets the desired state of a removed service's tasks to REMOVE. Returns true if some did not fit in the transaction.
 pub(super) fn remove_tasks(service: ServiceKey, tx: &mut Transaction) -> bool {
     let tasks: Vec<_> = tx
         .state()

@@ -1,6 +1,6 @@
-//! How the tasks of replicated and of global services are replaced: by the restart supervisor when they end by themselves,
-//! by the service's rolling update when their spec is outdated. Both let the replacement go by the same delayed start, so
-//! each of the two orchestrators has a pair of them.
+//! Task replacement for replicated and global services. The restart supervisor replaces terminated tasks and the
+//! rolling update replaces outdated ones. They share the delayed-start mechanism, so each orchestrator owns the two as
+//! a pair.
 //!
 //! Source: control-plane.md §5, §6.
 
@@ -15,7 +15,7 @@ use crate::swarm::object::TaskKey;
 use crate::swarm::object::{ServiceKey, Task};
 use crate::swarm::store::Transaction;
 
-/// The restart supervisor and the updates of one orchestrator.
+/// One orchestrator's restart supervisor and updaters.
 #[derive(Clone, Debug)]
 pub(super) struct Replacement {
     pub(super) supervisor: Supervisor,
@@ -23,53 +23,52 @@ pub(super) struct Replacement {
 }
 
 impl Replacement {
-    /// Without updates; `supervisor` knows what a new leader has found.
+    /// Wraps a supervisor that `taskinit` has initialised. No update is running yet.
     pub(super) fn new(supervisor: Supervisor) -> Self {
         Self { supervisor, updaters: Updaters::default() }
     }
 
-    /// Lets updates take dirty slots in an order drawn from `seed`: the real one's comes from a map and is random. Without
-    /// it they go by slot number or by node. After a scale-down both keep the scale-down's order.
+    /// Makes updates shuffle dirty slots using `seed`, like SwarmKit's random map order. The default order is by slot
+    /// number or node. After a scale-down, its order is used in both cases.
     pub(super) fn shuffle_slots(&mut self, seed: Seed) {
         self.updaters.shuffle_slots(seed);
     }
 
-    /// Plants a fault.
+    /// Injects a bug for mutation testing.
     #[cfg(any(test, feature = "mutants"))]
     pub(super) fn set_mutant(&mut self, mutant: Option<Mutant>) {
         self.updaters.mutant = mutant;
     }
 
-    /// Whether a service's rolling update is under way.
+    /// Whether the service has a rolling update in progress.
     pub(super) fn is_updating(&self, service: ServiceKey) -> bool {
         self.updaters.contains(service)
     }
 
-    /// Nothing waits for its time or is being updated.
+    /// Whether no delayed start or update is in progress.
     pub(super) fn is_at_rest(&self) -> bool {
         self.supervisor.is_at_rest() && self.updaters.is_empty()
     }
 
-    /// A service is gone.
+    /// Drops the state of a removed service.
     pub(super) fn forget(&mut self, service: ServiceKey) {
         self.updaters.forget(service);
         self.supervisor.forget_service(service);
     }
 
-    /// A task is gone: its delayed start is over for the update that waits for it.
+    /// Cancels a deleted task's delayed start and unblocks the update that waits for it.
     pub(super) fn task_gone(&mut self, task: &Task, now: Time, out: &mut Outbox) {
         if let Some(service) = self.supervisor.cancel(task.key) {
             self.updaters.drive(service, now, out, |updater, cx| updater.released(task.key, cx));
         }
     }
 
-    /// An alarm of one of them.
     pub(super) fn alarm(&mut self, alarm: Alarm, now: Time, out: &mut Outbox) {
         self.supervisor.alarm(alarm, now, out);
         self.updaters.alarm(alarm, now, out);
     }
 
-    /// It is the turn of one of them.
+    /// Lets `writer` add its changes to `tx`.
     pub(super) fn write(&mut self, writer: Writer, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         match writer {
             Writer::Restart(_) => self.supervisor.write(tx, ids, out),
@@ -78,7 +77,7 @@ impl Replacement {
         }
     }
 
-    /// The write is committed, or there was nothing to write.
+    /// Called when `writer`'s transaction has committed or was empty.
     pub(super) fn written(&mut self, writer: Writer, now: Time, out: &mut Outbox) {
         match writer {
             Writer::Restart(_) => {
@@ -91,7 +90,7 @@ impl Replacement {
         }
     }
 
-    /// Tasks whose delayed start is under way.
+    /// Tasks with a pending delayed start.
     #[cfg(test)]
     pub(super) fn delayed(&self) -> impl Iterator<Item = TaskKey> {
         self.supervisor.delayed()

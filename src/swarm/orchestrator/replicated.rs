@@ -1,10 +1,9 @@
-//! The replicated orchestrator's loop: restarts what ended, reconciles services that were written, and drives each
-//! service's rolling update.
+//! The replicated orchestrator restarts terminated tasks, reconciles changed services and drives their rolling updates.
 //!
-//! It is one sequential process. Events only fill its queues; at the commit event it asks for the turn. A plan of more
-//! than [`MAX_CHANGES`] changes is carried out over several turns without being made anew.
+//! The loop is sequential. Store events only fill its queues; on the commit event it requests a write turn. A plan with
+//! more than [`MAX_CHANGES`] changes is applied over several turns without replanning.
 //!
-//! Not here: how a task is replaced (`restart`) and how an update goes (`update`).
+//! See `restart` for task replacement and `update` for rolling updates.
 //!
 //! Source: control-plane.md §4.1, §4.5 (service removal), §4.7, §6.1.
 
@@ -22,7 +21,7 @@ use crate::swarm::object::{ServiceKey, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::collections::BTreeSet;
 
-/// The replicated orchestrator of one leader, with its restart supervisor and its updaters.
+/// The leader's replicated orchestrator, with its restart supervisor and updaters.
 #[derive(Clone, Debug)]
 pub struct Replicated {
     pub(super) replacement: Replacement,
@@ -30,16 +29,16 @@ pub struct Replicated {
     restarts: BTreeSet<TaskKey>,
     /// Services to reconcile.
     reconciles: BTreeSet<ServiceKey>,
-    /// Services that are gone and whose tasks must go.
+    /// Removed services whose tasks must be removed too.
     removed: BTreeSet<ServiceKey>,
-    /// Tasks whose service was gone before this leader began.
+    /// Tasks whose service was removed before this manager became leader.
     strays: BTreeSet<TaskKey>,
-    /// What is left of the reconciliation under way.
+    /// Steps of the current reconciliation that are not written yet.
     plan: Plan,
 }
 
 impl Replicated {
-    /// Starts on a new leader.
+    /// Starts the orchestrator on a new leader.
     pub fn start(state: &State, now: Time, wall: Time, out: &mut Outbox) -> Self {
         let mut supervisor = Supervisor::new(Kind::Replicated);
         taskinit::check_tasks(state, Kind::Replicated, &mut supervisor, now, wall, out);
@@ -62,12 +61,11 @@ impl Replicated {
         orchestrator
     }
 
-    /// Nothing is queued, waits for its time or is being updated.
+    /// Whether no work is queued and no delayed start or update is in progress.
     pub(super) fn is_at_rest(&self) -> bool {
         !self.has_work() && self.replacement.is_at_rest()
     }
 
-    /// Whether anything is queued.
     fn has_work(&self) -> bool {
         !(self.plan.is_empty()
             && self.strays.is_empty()
@@ -82,7 +80,7 @@ impl Replicated {
         }
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, state: &State, now: Time, out: &mut Outbox) {
         self.replacement.supervisor.watch(event, now, out);
         match event {
@@ -126,7 +124,7 @@ impl Replicated {
         }
     }
 
-    /// It is this loop's turn to write.
+    /// Writes the next batch of queued work to `tx`.
     pub fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         self.write_next(tx, ids, out);
         self.ask(out);
@@ -168,7 +166,7 @@ impl Replicated {
         }
     }
 
-    /// Compares a service with its slots: plans the changes and hands the slots that stay to the update.
+    /// Reconciles a service's slots with its replica count, and passes the retained slots to the updater.
     fn reconcile(&mut self, key: ServiceKey, tx: &Transaction, out: &mut Outbox) {
         let Some(service) = replicated(tx.state(), key).cloned() else { return };
         let wanted = replicas(&service).unwrap_or_default() as usize;
@@ -179,7 +177,7 @@ impl Replicated {
         let staying: Vec<Slot>;
         if wanted >= occupied {
             for slot in slot::free_numbers(&slots.updatable, wanted - occupied) {
-                // Its number is used again and keeps its history.
+                // Reusing the slot number keeps the slot's task history.
                 slots.dead.remove(&slot);
                 let place = SlotId::numbered(slot);
                 steps.push(Step::Create { place, desired: TaskState::Running, why: Why::FillSlot });
@@ -191,13 +189,13 @@ impl Replicated {
             staying = order;
         }
         steps.extend(slots.dead.values().flatten().map(|task| Step::Delete(task.key, Why::History)));
-        // Should a surplus slot be kept alive only by a task that ended for good, that one goes too.
+        // This includes a terminated, non-restartable task that alone keeps a surplus slot occupied.
         steps.extend(surplus.iter().flatten().map(|task| Step::Tell(task.key, TaskState::Remove, Why::ScaleDown)));
         self.plan.extend(&service, steps);
         self.replacement.updaters.start(&service, staying, tx.state(), out);
     }
 
-    /// The mutant that moves tasks to nodes that become ready.
+    /// Implements `Mutant::Rebalances`.
     #[cfg(any(test, feature = "mutants"))]
     fn rebalance(
         &mut self,

@@ -1,8 +1,8 @@
-//! The restart supervisor: replaces a task that ended, when its policy says so, and lets replacements start in time.
+//! The restart supervisor replaces terminated tasks according to their restart policy.
 //!
-//! A replacement is made at once, with desired state READY, so that it is placed and prepared during the delay; a
-//! *delayed start* then moves it to RUNNING. The updater uses the same delayed starts without a delay.
-//! Not here: who calls for a restart (`replicated`), and rolling updates (`update`).
+//! A replacement is created immediately with desired state READY, so it is scheduled and prepared during the restart
+//! delay. A *delayed start* then moves it to RUNNING. The updater uses the same mechanism with a zero delay. The
+//! orchestrators decide when to request a restart.
 //!
 //! Source: control-plane.md §5; `manager/orchestrator/restart/restart.go`.
 
@@ -24,47 +24,47 @@ const OLD_TASK_TIMEOUT: Duration = Duration::from_minutes(1);
 /// The restart supervisor of one orchestrator.
 #[derive(Clone, Debug)]
 pub(super) struct Supervisor {
-    /// Whose.
+    /// The orchestrator that owns this supervisor.
     kind: Kind,
-    /// Delayed starts, by the task that is to start.
+    /// Pending delayed starts, keyed by the task to start.
     delays: BTreeMap<TaskKey, Delay>,
-    /// (the old task, the task that waits for it to stop)
+    /// Pairs of (old task, replacement waiting for it to stop).
     waits_for_task: BTreeSet<(TaskKey, TaskKey)>,
-    /// (the old task's node, the task that waits)
+    /// Pairs of (old task's node, waiting replacement).
     waits_for_node: BTreeSet<(NodeKey, TaskKey)>,
-    /// Delayed starts that are over and wait for the turn to write.
+    /// Delayed starts that are due and need a write turn.
     due: BTreeSet<TaskKey>,
-    /// Those being written.
+    /// Delayed starts whose transaction has not committed yet.
     starting: Vec<TaskKey>,
-    /// Tasks that failed before they were released; their delay is over now.
+    /// Tasks that failed during their delay, which has now elapsed.
     retries: BTreeSet<TaskKey>,
-    /// Restarts of each service's slots. Only for policies with a limit.
+    /// Restart history by service and slot. Kept only for policies with `max_attempts`.
     history: BTreeMap<ServiceKey, BTreeMap<SlotId, History>>,
 }
 
-/// One delayed start.
+/// A pending delayed start.
 #[derive(Clone, Debug)]
 struct Delay {
     service: ServiceKey,
-    /// The restart delay is over then.
+    /// When the restart delay ends.
     until: Time,
     wait: Option<Wait>,
-    /// The task has failed meanwhile: restart it when this is over.
+    /// The task failed during the delay and must be restarted when it ends.
     waiter: bool,
 }
 
-/// What a delayed start waits for, for readers. Times are those of the leader's clock.
+/// What a delayed start is waiting for. Times are on the leader's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Waits {
-    /// The restart delay is over then.
+    /// When the restart delay ends.
     pub until: Time,
-    /// The older task that has to stop first, and when that is no longer waited for.
+    /// The old task that must stop first, and the deadline for waiting.
     pub old: Option<(TaskKey, Time)>,
-    /// The task has ended before it was let start: when the delay is over it is replaced.
+    /// The task terminated before it was started, and will be replaced when the delay ends.
     pub replaced: bool,
 }
 
-/// A delayed start waits for this task to stop.
+/// The old task that a delayed start waits for.
 #[derive(Clone, Copy, Debug)]
 struct Wait {
     old: TaskKey,
@@ -73,12 +73,12 @@ struct Wait {
     give_up: Time,
 }
 
-/// The restarts of one slot under one version of its spec.
+/// The restart history of one slot for one spec version.
 #[derive(Clone, Debug)]
 struct History {
     spec_version: u64,
     total: u64,
-    /// When the replacements were made; kept only if the policy has a window.
+    /// Creation times of the replacements. Kept only if the policy has a window.
     times: VecDeque<Time>,
 }
 
@@ -89,7 +89,6 @@ impl Delay {
 }
 
 impl Supervisor {
-    /// One that remembers nothing.
     pub(super) fn new(kind: Kind) -> Self {
         Self {
             kind,
@@ -103,7 +102,7 @@ impl Supervisor {
         }
     }
 
-    /// Replaces a task under its policy, in this transaction. The replacement has the service's spec of now.
+    /// Shuts `old` down and, if its policy allows, creates a replacement from the service's current spec.
     pub(super) fn restart(
         &mut self,
         service: &Arc<Service>,
@@ -112,7 +111,8 @@ impl Supervisor {
         ids: &mut Ids,
         out: &mut Outbox,
     ) {
-        // It failed before it was released (an image that is not there): no tight loop, its delay is waited for.
+        // The task failed during its own delay (a missing image, for example). Wait for the delay to avoid a tight
+        // loop.
         if let Some(delay) = self.delays.get_mut(&old.key) {
             delay.waiter = true;
             return;
@@ -137,13 +137,13 @@ impl Supervisor {
         self.delay_start(&task, wait.then_some(old), delay, tx.now(), out);
     }
 
-    /// Whether the task's policy lets it be replaced.
+    /// Whether the task's restart policy allows a replacement.
     pub(super) fn should_restart(&mut self, task: &Task) -> bool {
         let policy = &task.spec.restart;
         match policy.condition {
             RestartCondition::None => return false,
             RestartCondition::OnFailure if task.status.state == TaskState::Complete => return false,
-            // A job is done when it is done.
+            // A completed job task is never restarted.
             RestartCondition::Any if task.job_iteration.is_some() && task.status.state == TaskState::Complete => {
                 return false;
             }
@@ -152,7 +152,7 @@ impl Supervisor {
         if policy.max_attempts == 0 {
             return true;
         }
-        // [quirk] What is noted of a global job's node is looked up without the node, and so never found.
+        // [quirk] A global job's history is recorded per node but looked up without the node, so it is never found.
         let place = SlotId { number: task.slot, node: task.node.filter(|_| self.kind == Kind::Global) };
         let Some(history) = self.history.get_mut(&task.service).and_then(|slots| slots.get_mut(&place)) else {
             return true;
@@ -165,16 +165,17 @@ impl Supervisor {
         }
         let end = task.age_stamp();
         let lookback = end - policy.window;
-        // [quirk] Forgotten for good, though of two tasks in a slot the one that ended first may be asked for later.
+        // [quirk] Expired entries are dropped permanently, although a task that terminated earlier may be checked
+        // later.
         while history.times.front().is_some_and(|&time| time <= lookback) {
             history.times.pop_front();
         }
-        // Only restarts before this task's end count: its own replacement, if there is one already, does not.
+        // Count only restarts before this task terminated, which excludes its own replacement.
         let count = history.times.len() - history.times.iter().rev().take_while(|&&time| time >= end).count();
         (count as u64) < policy.max_attempts
     }
 
-    /// Notes that this task is a replacement in its slot, made at `time`.
+    /// Records that `task` was created at `time` as a replacement in its slot.
     pub(super) fn record(&mut self, task: &Task, place: SlotId, time: Time) {
         let policy = &task.spec.restart;
         if policy.max_attempts == 0 {
@@ -192,9 +193,9 @@ impl Supervisor {
         }
     }
 
-    /// Lets `new` go from READY to RUNNING after `delay` and, if `old` is given and still runs, after it has stopped.
+    /// Moves `new` from READY to RUNNING once `delay` has elapsed and `old`, if given, has stopped.
     pub(super) fn delay_start(&mut self, new: &Task, old: Option<&Task>, delay: Duration, now: Time, out: &mut Outbox) {
-        // One that is under way is cancelled; what waited for its end waits for this one's.
+        // Replace any pending delayed start, carrying over its deferred restart.
         let waiter = self.remove(new.key).is_some_and(|delay| delay.waiter);
         let wait = old.filter(|old| !old.status.state.is_terminal()).map(|old| Wait {
             old: old.key,
@@ -217,7 +218,7 @@ impl Supervisor {
         self.look(new.key, now, out);
     }
 
-    /// Asks for the turn if a delayed start is over.
+    /// Requests a write turn if the task's delayed start is due.
     fn look(&mut self, key: TaskKey, now: Time, out: &mut Outbox) {
         if self.delays.get(&key).is_some_and(|delay| delay.is_over(now)) {
             self.due.insert(key);
@@ -225,7 +226,7 @@ impl Supervisor {
         }
     }
 
-    /// What a task's delayed start waits for.
+    /// What the task's delayed start is waiting for.
     pub(super) fn waits(&self, key: TaskKey) -> Option<Waits> {
         let delay = self.delays.get(&key)?;
         let old = delay.wait.filter(|wait| !wait.stopped).map(|wait| (wait.old, wait.give_up));
@@ -244,17 +245,17 @@ impl Supervisor {
         Some(delay)
     }
 
-    /// The task is gone: its delayed start is over without a start. The service whose updater may wait for it.
+    /// Cancels a deleted task's delayed start. Returns its service, whose updater may be waiting for it.
     pub(super) fn cancel(&mut self, key: TaskKey) -> Option<ServiceKey> {
         self.remove(key).map(|delay| delay.service)
     }
 
-    /// The service is gone.
+    /// Drops the restart history of a removed service.
     pub(super) fn forget_service(&mut self, service: ServiceKey) {
         self.history.remove(&service);
     }
 
-    /// An old task has stopped, or its node is down or gone.
+    /// Unblocks delayed starts whose old task has stopped, or whose old task's node is down or removed.
     pub(super) fn watch(&mut self, event: &Event, now: Time, out: &mut Outbox) {
         match event {
             Event::Task { old: Some(_), new: Some(task) } if task.status.state.is_terminal() => {
@@ -280,14 +281,14 @@ impl Supervisor {
         }
     }
 
-    /// A delay is over, or the old task has had its minute.
+    /// Handles the expiry of a restart delay or of `OLD_TASK_TIMEOUT`.
     pub(super) fn alarm(&mut self, alarm: Alarm, now: Time, out: &mut Outbox) {
         if let Alarm::RestartDelay(key) | Alarm::RestartGiveUp(key) = alarm {
             self.look(key, now, out);
         }
     }
 
-    /// Starts what is due; if nothing is, restarts what failed while it waited.
+    /// Starts the tasks that are due. If there are none, restarts the tasks that failed during their delay.
     pub(super) fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         if self.due.is_empty() {
             self.write_retries(tx, ids, out);
@@ -318,7 +319,8 @@ impl Supervisor {
         }
     }
 
-    /// The starts are committed. Those that are over, with the services whose updaters may wait for them.
+    /// Completes the delayed starts that were just committed. Returns each task with its service, whose updater may be
+    /// waiting for it.
     pub(super) fn written(&mut self, out: &mut Outbox) -> Vec<(TaskKey, ServiceKey)> {
         let mut released = Vec::new();
         for key in std::mem::take(&mut self.starting) {
@@ -334,17 +336,17 @@ impl Supervisor {
         released
     }
 
-    /// Whether the task's delayed start is under way.
+    /// Whether the task has a pending delayed start.
     pub(super) fn is_delayed(&self, task: TaskKey) -> bool {
         self.delays.contains_key(&task)
     }
 
-    /// Nothing waits for its time.
+    /// Whether no delayed start or retry is pending.
     pub(super) fn is_at_rest(&self) -> bool {
         self.delays.is_empty() && self.due.is_empty() && self.retries.is_empty()
     }
 
-    /// Tasks whose delayed start is under way.
+    /// Tasks with a pending delayed start.
     #[cfg(test)]
     pub(super) fn delayed(&self) -> impl Iterator<Item = TaskKey> {
         self.delays.keys().copied()
@@ -361,7 +363,7 @@ fn start_now(key: TaskKey, tx: &mut Transaction) {
     }
 }
 
-/// Tasks that should be restarted on a node that was lost, for the queue.
+/// The tasks to restart when `node` is lost.
 pub(super) fn tasks_on(node: NodeKey, state: &State) -> impl Iterator<Item = TaskKey> {
     state.tasks_of_node(node).filter(|task| task.desired <= TaskState::Running).map(|task| task.key)
 }

@@ -1,5 +1,4 @@
-//! Slots of a service: what tells them apart, which are occupied, which are dead, which go first when there are too many.
-//! Reading only. Source: control-plane.md §2.5, §4.1.
+//! Slot identity, classification as updatable or dead, and scale-down order. Source: control-plane.md §2.5, §4.1.
 
 use super::restart::Supervisor;
 use crate::swarm::object::{Mode, NodeKey, Service, Task, TaskState, UpdateState};
@@ -7,12 +6,12 @@ use crate::swarm::store::State;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What tells the slots of a service apart: a number, or a node where each has one task.
+/// Identifies a slot within a service: by number in replicated modes, by node in global modes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct SlotId {
-    /// From 1; 0 with a node; of a job from 0.
+    /// Starts at 1 for replicated services and at 0 for replicated jobs. Always 0 in global modes.
     pub(super) number: u32,
-    /// Of global services and global jobs.
+    /// Set for global services and global jobs.
     pub(super) node: Option<NodeKey>,
 }
 
@@ -22,7 +21,7 @@ impl SlotId {
         Self { number, node: None }
     }
 
-    /// The slot that a node is.
+    /// A slot of a global service or job.
     pub(super) fn on(node: NodeKey) -> Self {
         Self { number: 0, node: Some(node) }
     }
@@ -33,19 +32,19 @@ impl SlotId {
     }
 }
 
-/// The tasks that stand for a slot, oldest first. Never empty.
+/// The tasks in a slot, oldest first. Never empty.
 pub(super) type Slot = Vec<Arc<Task>>;
 
 /// A service's slots.
 #[derive(Debug, Default)]
 pub(super) struct Slots {
-    /// Occupied ones, by number, with the tasks that an update may replace.
+    /// Occupied slots by number, with the tasks that an update may replace.
     pub(super) updatable: BTreeMap<u32, Slot>,
-    /// The others, with all their tasks.
+    /// Dead slots by number, with all their tasks.
     pub(super) dead: BTreeMap<u32, Slot>,
 }
 
-/// Sorts a service's tasks into slots.
+/// Groups a service's tasks by slot.
 pub(super) fn of_service(service: &Service, state: &State, supervisor: &mut Supervisor) -> Slots {
     let rolling_back = is_rolling_back(service);
     let mut by_number: BTreeMap<u32, Slot> = BTreeMap::new();
@@ -64,13 +63,13 @@ pub(super) fn of_service(service: &Service, state: &State, supervisor: &mut Supe
     slots
 }
 
-/// A rollback of the service is under way.
 pub(super) fn is_rolling_back(service: &Service) -> bool {
     service.update_status.as_ref().is_some_and(|status| status.state == UpdateState::RollbackStarted)
 }
 
-/// Tasks of a slot that an update may replace: those that should run; else, unless a rollback is under way, its newest
-/// one if that must not be restarted, so that an update revives what its policy gave up. Empty: the slot is dead.
+/// Returns the tasks of a slot that an update may replace: those that should be running. If there are none and no
+/// rollback is in progress, returns the newest task if its policy forbids a restart, so that an update revives the
+/// slot. An empty result means that the slot is dead.
 pub(super) fn updatable_tasks(tasks: &[Arc<Task>], rolling_back: bool, supervisor: &mut Supervisor) -> Slot {
     let live: Slot = tasks.iter().filter(|task| task.desired <= TaskState::Running).cloned().collect();
     if !live.is_empty() || rolling_back {
@@ -78,7 +77,7 @@ pub(super) fn updatable_tasks(tasks: &[Arc<Task>], rolling_back: bool, superviso
     }
     let mut newest: Option<&Arc<Task>> = None;
     for task in tasks {
-        // Of two with the same stamp the first stays.
+        // On equal timestamps, keep the first.
         if newest.is_none_or(|newest| newest.age_stamp() < task.age_stamp()) {
             newest = Some(task);
         }
@@ -91,10 +90,10 @@ pub(super) fn free_numbers(updatable: &BTreeMap<u32, Slot>, count: usize) -> Vec
     (1..).filter(|number| !updatable.contains_key(number)).take(count).collect()
 }
 
-/// Slots in the order in which a scale-down keeps them, best first: the first copy on each node, then the second, and
-/// so on; in one rank those with a running task, then by number; slots without a node or with several tasks last.
+/// Sorts slots for a scale-down, most preferred first: the first replica on each node, then the second, and so on. Ties
+/// prefer a running task, then the lower number. Slots without a node or with several tasks come last.
 ///
-/// The real code sorts without keeping the order of equals; with more than 12 slots it keeps any of them. We keep ours.
+/// SwarmKit's sort is unstable, so ties are arbitrary with more than 12 slots. This sort is stable.
 pub(super) fn in_keeping_order(updatable: BTreeMap<u32, Slot>) -> Vec<Slot> {
     let mut slots: Vec<Slot> = updatable.into_values().collect();
     slots.sort_by_key(|slot| !slot.iter().any(|task| task.status.state == TaskState::Running));

@@ -1,4 +1,4 @@
-//! How a task is made (control-plane.md §2.1, §2.3). Its state from then on is the business of others.
+//! Task creation, and predicates shared by the orchestrators (control-plane.md §2.1, §2.3).
 
 use super::slot::SlotId;
 use crate::engine::Time;
@@ -7,7 +7,7 @@ use crate::swarm::object::{Meta, Mode, Service, ServiceKey, Task, TaskKey, TaskS
 use crate::swarm::store::{State, Transaction, Why};
 use std::sync::Arc;
 
-/// How many slots a replicated service has; `None` for a service of another mode, which is another orchestrator's.
+/// The replica count of a replicated service, or `None` for other modes.
 pub(super) fn replicas(service: &Service) -> Option<u32> {
     match service.spec.mode {
         Mode::Replicated { replicas } => Some(replicas),
@@ -15,7 +15,7 @@ pub(super) fn replicas(service: &Service) -> Option<u32> {
     }
 }
 
-/// Whether a service is this orchestrator's business.
+/// Whether the orchestrator `kind` is responsible for the service.
 pub(super) fn is_of(service: &Service, kind: Kind) -> bool {
     kind == match service.spec.mode {
         Mode::Replicated { .. } => Kind::Replicated,
@@ -24,12 +24,12 @@ pub(super) fn is_of(service: &Service, kind: Kind) -> bool {
     }
 }
 
-/// The service, if it is there and replicated.
+/// Returns the service if it exists and is replicated.
 pub(super) fn replicated(state: &State, key: ServiceKey) -> Option<&Arc<Service>> {
     state.services.get(key).filter(|service| replicas(service).is_some())
 }
 
-/// Creates a task of a slot, from the service as it is given (which may be older than the stored one).
+/// Creates a task in a slot from `service`, which may be older than the stored version.
 pub(super) fn create(
     service: &Service,
     place: SlotId,
@@ -79,12 +79,12 @@ pub(super) fn create(
     key
 }
 
-/// The task must be replaced: it has ended, or its node is down, drained or gone (control-plane.md §4.1).
+/// Whether the task should be running but has terminated or lost its node (control-plane.md §4.1).
 pub(super) fn needs_restart(state: &State, task: &Task) -> bool {
     task.desired <= TaskState::Running && (task.status.state.is_terminal() || lost_its_node(state, task))
 }
 
-/// Its node is down, drained or gone.
+/// Whether the task's node is down, drained or removed.
 pub(super) fn lost_its_node(state: &State, task: &Task) -> bool {
     task.node.is_some_and(|node| state.nodes.get(node).is_none_or(|node| node.is_invalid()))
 }

@@ -1,5 +1,5 @@
-//! What a new leader's orchestrators make out from the store before their loops begin: the memory of the leader before
-//! is lost. Source: control-plane.md §4.6; `manager/orchestrator/taskinit/init.go`.
+//! Rebuilds the orchestrators' in-memory state from the store after a leader change. Source: control-plane.md §4.6;
+//! `manager/orchestrator/taskinit/init.go`.
 
 use super::restart::Supervisor;
 use super::slot::SlotId;
@@ -11,10 +11,10 @@ use crate::swarm::store::State;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Looks once at every task of one orchestrator: begins its delayed starts again, and rebuilds the history of restarts.
-/// (Which tasks must be restarted is its own business.)
+/// Resumes the delayed starts and rebuilds the restart history of one orchestrator's tasks. The orchestrator itself
+/// decides which tasks to restart.
 ///
-/// `wall` is what the leader's clock shows: the stamps on tasks are of clocks that show the time, be they wrong.
+/// `wall` is the leader's wall clock. Task timestamps also come from wall clocks, which may be skewed.
 pub(super) fn check_tasks(
     state: &State,
     kind: Kind,
@@ -28,7 +28,7 @@ pub(super) fn check_tasks(
         let Some(service) = state.services.get(task.service).filter(|service| is_of(service, kind)) else { continue };
         slots.entry((task.service, SlotId::of(task, service.spec.mode))).or_default().push(task);
         if task.desired == TaskState::Ready && task.status.state <= TaskState::Complete {
-            // Counted from its last status, and no longer waiting for its predecessor: who that was is forgotten.
+            // The delay counts from the last status. The predecessor is no longer known, so it is not waited for.
             let delay = task.spec.restart.delay;
             let left = delay.min(task.age_stamp() + delay - wall).max(Duration::ZERO);
             supervisor.delay_start(task, None, left, now, out);
@@ -39,13 +39,12 @@ pub(super) fn check_tasks(
     }
 }
 
-/// Tasks whose service vanished while no leader ran: deleted outright, by whichever orchestrator comes first.
+/// Tasks whose service was removed while there was no leader. The first orchestrator to run deletes them directly.
 pub(super) fn strays(state: &State) -> BTreeSet<TaskKey> {
     state.tasks.values().filter(|task| state.services.get(task.service).is_none()).map(|task| task.key).collect()
 }
 
-/// Of the tasks with the newest spec in a slot, all but the oldest are taken for restarts. They come in the order of
-/// their creation.
+/// Counts each task with the slot's newest spec, except the oldest, as a restart. `tasks` is in creation order.
 fn rebuild_history(tasks: &[&Arc<Task>], place: SlotId, supervisor: &mut Supervisor) {
     let newest = tasks.iter().map(|task| task.spec_version).max();
     for task in tasks.iter().filter(|task| Some(task.spec_version) == newest).skip(1) {

@@ -1,6 +1,6 @@
-//! The task reaper: deletes tasks that are only history, and those that were told to vanish and have stopped.
+//! The task reaper deletes tasks beyond the history limit, and stopped tasks whose desired state is REMOVE.
 //!
-//! It looks at a slot only after a task was made in it, and at a task only when it was written; it works in batches.
+//! It works in batches, and checks a slot only after a task is created in it and a task only after it is updated.
 //! Source: control-plane.md §4.5; `manager/orchestrator/taskreaper/task_reaper.go`.
 
 use super::MAX_CHANGES;
@@ -14,38 +14,37 @@ use crate::swarm::store::{Event, State, Transaction, Why};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// How long after the first event of a batch it works.
+/// Delay from the first event of a batch until the batch is processed.
 const BATCH: Duration = Duration::from_millis(250);
-/// With more than so much to look at it does not wait.
+/// A batch larger than this is processed immediately.
 const MAX_DIRTY: usize = 1000;
-/// Where there is no cluster object yet.
+/// Task history limit until the cluster object exists.
 const DEFAULT_LIMIT: i64 = 5;
 
-/// The task reaper of one leader.
+/// The leader's task reaper.
 #[derive(Clone, Debug)]
 pub struct Reaper {
-    /// Tasks kept in a slot; negative: all.
+    /// Number of tasks to keep per slot. Negative means unlimited.
     limit: i64,
-    /// Slots with a new task. A task that came without its node has none here, whatever its service.
+    /// Slots with a new task. The node is set only if the task was created with one, regardless of the service's mode.
     dirty: BTreeSet<(ServiceKey, SlotId)>,
     /// Tasks to delete.
     cleanup: BTreeSet<TaskKey>,
-    /// History to delete that did not fit into one transaction.
+    /// Historical tasks still to be deleted.
     left_over: BTreeSet<TaskKey>,
-    /// The last write was full and there is more.
+    /// The last transaction was full and more deletions remain.
     unfinished: bool,
-    /// The batch under way ends then. Every event of a task starts one, also where there is nothing to do; the alarm is
-    /// set only if there is.
+    /// When the current batch ends. Any task event starts a batch, but the timer is set only if there is work.
     batch_ends: Time,
     armed: bool,
-    /// The turn to write is asked for.
+    /// A write turn has been requested.
     asked: bool,
     #[cfg(any(test, feature = "mutants"))]
     mutant: Option<Mutant>,
 }
 
 impl Reaper {
-    /// Starts on a new leader: what was told to vanish and has stopped goes at once.
+    /// Starts the reaper on a new leader. Tasks that are already removable are deleted without delay.
     pub fn start(state: &State, now: Time, out: &mut Outbox) -> Self {
         let cleanup: BTreeSet<_> = state.tasks.values().filter(|task| is_gone(task)).map(|task| task.key).collect();
         let mut reaper = Self {
@@ -66,7 +65,7 @@ impl Reaper {
         reaper
     }
 
-    /// Plants a fault.
+    /// Injects a bug for mutation testing.
     #[cfg(any(test, feature = "mutants"))]
     pub fn set_mutant(&mut self, mutant: Option<Mutant>) {
         self.mutant = mutant;
@@ -79,7 +78,7 @@ impl Reaper {
         }
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, _state: &State, now: Time, out: &mut Outbox) {
         match event {
             Event::Cluster(cluster) => self.limit = cluster.task_history_limit,
@@ -109,12 +108,12 @@ impl Reaper {
         }
     }
 
-    /// The batch is over.
+    /// Handles the batch timer.
     pub fn alarm(&mut self, _state: &State, now: Time, out: &mut Outbox) {
         self.armed = false;
         if !self.dirty.is_empty() || !self.cleanup.is_empty() {
             if now < self.batch_ends {
-                // A full batch went before its time, and this is the next one's.
+                // The timer belongs to a batch that filled up and ran early. Reset it for the current batch.
                 self.armed = true;
                 out.alarm(self.batch_ends, Alarm::Reaper);
             } else {
@@ -123,7 +122,7 @@ impl Reaper {
         }
     }
 
-    /// It is the reaper's turn to write.
+    /// Writes the queued deletions to `tx`.
     pub fn write(&mut self, tx: &mut Transaction) {
         self.asked = false;
         #[cfg(any(test, feature = "mutants"))]
@@ -178,8 +177,8 @@ impl Reaper {
         }
     }
 
-    /// Marks the oldest tasks beyond the limit; true if the slot must be looked at again, because several of its tasks
-    /// could not go.
+    /// Queues the oldest tasks beyond the limit for deletion. Returns true if the slot must be checked again because
+    /// several of its tasks are still active.
     fn trim(&mut self, tasks: &mut [&Arc<Task>], limit: usize) -> bool {
         tasks.sort_by_key(|task| task.age_stamp());
         let mut kept = 0;
@@ -198,26 +197,26 @@ impl Reaper {
         kept > 1
     }
 
-    /// Whether slots or tasks wait to be looked at.
+    /// Whether no slots or tasks are queued.
     #[cfg(test)]
     pub(super) fn is_clean(&self) -> bool {
         self.dirty.is_empty() && self.cleanup.is_empty() && self.left_over.is_empty()
     }
 }
 
-/// Told to vanish, and either never given to a node or stopped. (Orphans that belong to no service would go too; here
-/// every task belongs to one.)
+/// Whether the task has desired state REMOVE and was never assigned or has stopped. SwarmKit also reaps orphaned tasks
+/// without a service, but here every task has one.
 fn is_gone(task: &Task) -> bool {
     task.desired == TaskState::Remove
         && (task.status.state < TaskState::Assigned || task.status.state >= TaskState::Complete)
 }
 
-/// No node has it, and none will.
+/// Whether the task was shut down before being assigned to a node.
 fn will_never_run(task: &Task) -> bool {
     task.status.state < TaskState::Assigned && task.desired > TaskState::Running
 }
 
-/// Enough must stay for the next leader to count the attempts.
+/// The service's history limit. With `max_attempts`, enough tasks are kept for a new leader to count the restarts.
 fn limit_of(service: &Service, limit: i64) -> i64 {
     match service.spec.task.restart.max_attempts {
         0 => limit,

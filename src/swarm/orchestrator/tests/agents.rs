@@ -1,5 +1,5 @@
-//! Fake nodes: the agent's own machine for each task, over containers that do as their image says. Each state is
-//! reported by itself, as in the recordings; a report that says nothing new is dropped.
+//! Fake agents. Each task runs the real agent state machine against a scripted container. As in the recordings, each
+//! state is reported separately and duplicate reports are dropped.
 
 use super::specs::Image;
 use crate::engine::{Duration, Time};
@@ -9,7 +9,7 @@ use crate::swarm::store::{Transaction, Why};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What a step of an agent gives.
+/// An output of a fake agent.
 #[derive(Clone, Debug)]
 pub enum Output {
     Report {
@@ -18,7 +18,7 @@ pub enum Output {
         message: &'static str,
         err: Option<Arc<str>>,
     },
-    /// Call [`Agent::timer`] with this token after so long.
+    /// Call [`Agent::timer`] with `token` once `after` has elapsed.
     Timer {
         task: TaskKey,
         token: u32,
@@ -41,7 +41,7 @@ pub struct Agent {
 pub struct Held {
     machine: AgentTask,
     image: Image,
-    /// The operation under way.
+    /// The operation in progress.
     operation: Option<(u32, Operation)>,
     reported: (TaskState, &'static str, Option<Arc<str>>),
 }
@@ -55,7 +55,7 @@ enum Operation {
 }
 
 impl Agent {
-    /// The complete set of the node's tasks.
+    /// Replaces the node's assignments with `tasks`.
     pub fn assign(
         &mut self,
         tasks: &[Arc<Task>],
@@ -103,7 +103,7 @@ impl Agent {
         known.ended(task, token, outcome, now, outputs);
     }
 
-    /// The container ends by itself.
+    /// Makes the task's container exit with `code`.
     pub fn exit(&mut self, task: TaskKey, code: i32, now: Time, outputs: &mut Vec<Output>) {
         if let Some(known) = self.tasks.get_mut(&task)
             && let Some((token, Operation::Wait)) = known.operation
@@ -124,7 +124,7 @@ impl Held {
         }
     }
 
-    /// Steps as far as it can, and reports each state.
+    /// Advances the state machine until it blocks, reporting each state.
     fn go(&mut self, task: TaskKey, now: Time, outputs: &mut Vec<Output>) {
         loop {
             self.report(task, outputs);
@@ -177,7 +177,7 @@ impl Held {
 /// Agents by node.
 pub type Agents = BTreeMap<NodeKey, Agent>;
 
-/// Writes what agents report; what says less than is known is dropped.
+/// Writes status reports to the store, ignoring those that would move a task backwards.
 pub fn write_reports(reports: &[Output], tx: &mut Transaction) {
     for report in reports {
         let Output::Report { task, state, message, err } = report else { continue };

@@ -1,4 +1,5 @@
-//! The bench: one store, the leader's loops, virtual time, fake agents. Turns are granted at once or cost a latency.
+//! Test harness: one store, the leader's loops, virtual time and fake agents. Writes commit immediately or after a
+//! configured latency.
 
 use super::agents::{Agents, Output, write_reports};
 use super::invariants::Invariants;
@@ -16,18 +17,17 @@ use crate::swarm::world::check::{LeaderChecks, broken_by_change};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// How long after a change an agent hears of it.
+/// Delay until an agent receives a changed assignment.
 const ASSIGN: Duration = Duration::from_millis(20);
 
-/// With so many proposals at one moment loops go round in a circle, where each write asks for the next; with so many in all
-/// they have done so for long. The real ones do it as fast as they can write: what the enforcer rejects for a node that an
-/// attachment has just changed is made again at once by a rollback of a global service that restarts nothing, and by a global
-/// job (control-plane.md §4.2-§4.4, §9).
+/// Livelock thresholds: proposals at one instant (`HOT`) and in total (`MANY`). SwarmKit can livelock too: when the
+/// enforcer rejects a task on a node changed by an attachment, a global job or the rollback of a non-restarting global
+/// service recreates it immediately (control-plane.md §4.2-§4.4, §9).
 const HOT: usize = 2000;
 const MANY: usize = 20_000;
-/// Then writes take longer, and the circle is gone round less often.
+/// Write latency once a livelock is detected, so that virtual time advances.
 const SLOW: Duration = Duration::from_millis(50);
-/// More proposals than even that leaves room for: then it is broken off.
+/// Number of proposals after which the run is aborted.
 const ENDLESS: usize = 40_000;
 
 #[derive(Clone, Debug)]
@@ -38,24 +38,24 @@ pub enum Happening {
     Agent(NodeKey, TaskKey, u32),
 }
 
-/// One write of a task or a service's update status, as it was committed.
+/// A committed change to a task or to a service's update status.
 #[derive(Clone, Debug)]
 pub struct Line {
     pub at: i64,
-    /// `web.3#2`: the second task of slot 3; or a service's name.
+    /// A service name, or a task name such as `web.3#2` (the second task in slot 3).
     pub name: String,
     pub text: String,
     pub what: Written,
 }
 
-/// What a line is about.
+/// The change that a log line records.
 #[derive(Clone, Debug)]
 pub enum Written {
-    /// A task was made, changed or deleted.
+    /// A task was created, updated or deleted.
     Task { task: Arc<Task>, new: bool, gone: bool },
-    /// A service was made.
+    /// A service was created.
     Made,
-    /// A service was changed: its spec's ordinal, its update's state, and the message with the task's id left out.
+    /// A service was updated: its spec's ordinal, its update state, and the status message without the task ID.
     Service { version: usize, state: &'static str, message: String },
 }
 
@@ -86,7 +86,7 @@ impl Loops {
     }
 }
 
-/// `node-1`, as the recordings call it.
+/// The node's name in the recordings, such as `node-1`.
 pub fn node_name(node: NodeKey) -> String {
     format!("node-{}", node.0 + 1)
 }
@@ -94,41 +94,41 @@ pub fn node_name(node: NodeKey) -> String {
 #[derive(Clone, Debug)]
 pub struct World {
     pub now: Time,
-    /// Where its clock begins.
+    /// Time zero of the test.
     origin: Time,
     pub state: State,
     pub ids: Ids,
     pub loops: Loops,
     pub latency: Duration,
-    /// How images behave of which nothing else is said.
+    /// Behaviour of images that have no entry in `images`.
     pub plain: Image,
     pub images: BTreeMap<String, Vec<Image>>,
     pub agents: Agents,
     pub log: Vec<Line>,
     pub invariants: Invariants,
-    /// What a leader is held to in every world.
+    /// The leader invariants that every simulation checks.
     pub checks: LeaderChecks,
-    /// What it broke; only mutants may.
+    /// The first invariant violation. Expected only with a mutant.
     pub broken: Option<(&'static str, String)>,
-    /// So long was the log then.
+    /// Length of the log at the first violation.
     pub broken_at: usize,
     mutated: bool,
-    /// The bench's own invariants say nothing.
+    /// Disables the harness's own invariants.
     forgives: bool,
-    /// Each change is held to what a world's is: not in tests that write the store by hand.
+    /// Checks the per-change invariants too. Off in tests that write to the store directly.
     pub strict: bool,
     /// Number of proposals so far.
     pub proposals: usize,
-    /// How many of them at this moment.
+    /// Number of proposals at the current instant.
     at_once: (Time, usize),
     pub names: BTreeMap<TaskKey, String>,
     names_by_id: BTreeMap<String, String>,
-    /// How many tasks each slot had; of global services the slot is the node.
+    /// Number of tasks created per slot. A global service's slot is its node.
     pub made: BTreeMap<(ServiceKey, u32, Option<NodeKey>), usize>,
-    /// The same of each image, and the how manieth a task was.
+    /// Number of tasks created per slot and image. `nth_of_image` holds each task's ordinal.
     made_of_image: BTreeMap<(ServiceKey, u32, Arc<str>), usize>,
     nth_of_image: BTreeMap<TaskKey, usize>,
-    /// Where choices are drawn that the real Swarm leaves to chance; without it they follow a fixed order.
+    /// Seed for the choices that are random in SwarmKit. Without it, they follow a fixed order.
     chance: Option<Seed>,
     pub versions: BTreeMap<ServiceKey, Vec<u64>>,
     pub turns: VecDeque<Writer>,
@@ -140,7 +140,7 @@ pub struct World {
 }
 
 impl World {
-    /// So many nodes, ready, of 4 CPUs; task history of 5.
+    /// Creates a cluster of `nodes` ready nodes with 4 CPUs each and a task history limit of 5.
     pub fn new(nodes: u32) -> Self {
         let mut state = State::default();
         let cluster = Cluster { id: Id(1), worker_secret: Id(3), manager_secret: Id(4), ..Cluster::default() };
@@ -150,7 +150,7 @@ impl World {
             id: Id(5),
             meta: Default::default(),
             spec: Arc::new(NetworkSpec { name: "ingress".into(), ingress: true, ..NetworkSpec::default() }),
-            // Without subnets it has no addresses to give, and nodes need none: these tests are not about networks.
+            // These tests do not cover networking. Without subnets, nodes need no ingress addresses.
             allocated: Some(Arc::default()),
         };
         state.apply(&Change::Network(Arc::new(ingress)));
@@ -198,7 +198,7 @@ impl World {
         world
     }
 
-    /// Draws from a seed what the real Swarm leaves to chance.
+    /// Uses `seed` for the choices that are random in SwarmKit.
     pub fn by_chance(mut self, seed: Seed) -> Self {
         self.chance = Some(seed);
         self.ids = Ids::new(seed);
@@ -208,7 +208,7 @@ impl World {
         self
     }
 
-    /// Says how an image's containers behave; said twice: the first that applies.
+    /// Adds a behaviour for an image's containers. The first matching one applies.
     pub fn image(mut self, name: &str, image: Image) -> Self {
         self.images.entry(name.to_owned()).or_default().push(image);
         self
@@ -221,13 +221,13 @@ impl World {
         self
     }
 
-    /// Broken promises of a leader are kept, so that they can be told with what led to them.
+    /// Records leader invariant violations instead of panicking, so that the test can report their history.
     pub fn keeping(mut self) -> Self {
         self.mutated = true;
         self
     }
 
-    /// The same of the bench's own promises.
+    /// Like `keeping`, but also disables the harness's own invariants.
     pub fn forgiving(mut self) -> Self {
         self.mutated = true;
         self.forgives = true;
@@ -250,11 +250,11 @@ impl World {
         self.queue.insert((at.max(self.now), self.sequence), happening);
     }
 
-    /// A new leader: all memory of the loops is lost.
+    /// Simulates a leader change: the loops lose all in-memory state.
     pub fn failover(&mut self) {
         self.turns.clear();
         if self.holding.take().is_some_and(|(writer, _)| writer == Writer::Dispatcher) {
-            // Agents say it again to the next leader.
+            // Agents resend their reports to the new leader.
             self.reports.splice(0..0, std::mem::take(&mut self.reports_under_way));
         }
         if !self.reports.is_empty() {
@@ -271,7 +271,7 @@ impl World {
         self.grant();
     }
 
-    /// Lets time pass up to this many milliseconds from the start.
+    /// Runs until `millis` after time zero.
     pub fn until(&mut self, millis: i64) -> &mut Self {
         let end = self.origin + Duration::from_millis(millis);
         self.grant();
@@ -288,14 +288,14 @@ impl World {
         self
     }
 
-    /// What was done so far is settled; the clock begins here.
+    /// Lets the setup settle, then resets time zero and clears the log.
     pub fn begin(&mut self) {
         self.pass(1000);
         self.origin = self.now;
         self.log.clear();
     }
 
-    /// Until nobody holds the turn to write.
+    /// Runs until no write is in flight.
     pub fn wait_for_turn(&mut self) {
         while self.holding.is_some()
             && let Some(((at, _), happening)) = self.queue.pop_first()
@@ -377,7 +377,7 @@ impl World {
         self.proposals > ENDLESS
     }
 
-    /// A promise was broken.
+    /// Records an invariant violation, or panics if none is expected.
     pub fn found(&mut self, found: Option<(&'static str, String)>) {
         assert!(found.is_none() || self.mutated, "{found:?}");
         if self.broken.is_none() && found.is_some() {
@@ -392,7 +392,7 @@ impl World {
         self.take(out);
     }
 
-    /// Changes become visible, all loops are told.
+    /// Applies the changes and notifies all loops.
     pub fn commit(&mut self, writer: Writer, changes: Vec<(Change, Why)>) {
         self.proposals += 1;
         self.at_once = (self.now, if self.at_once.0 == self.now { self.at_once.1 + 1 } else { 1 });
@@ -480,7 +480,7 @@ impl World {
         }
     }
 
-    /// Ids of tasks in a message, as names.
+    /// Replaces a trailing task ID in `message` with the task's name.
     fn with_names(&self, message: &str) -> String {
         match message.rsplit_once(' ') {
             Some((words, id)) => match self.names_by_id.get(id) {
@@ -536,7 +536,7 @@ impl World {
                 Output::Report { task, .. } => {
                     let agent = self.agents.get_mut(&node).expect("it spoke");
                     if agent.connected {
-                        // Each state is written by itself, as in the recordings.
+                        // Each state is written separately, as in the recordings.
                         self.reports.push(output);
                         self.report_one_by_one();
                     } else {
@@ -557,12 +557,12 @@ impl World {
     }
 }
 
-/// How manieth of the specs that the service has had is its own.
+/// The 1-based position of the service's current spec among all its specs.
 fn versions_of(versions: &BTreeMap<ServiceKey, Vec<u64>>, service: &Service) -> usize {
     versions[&service.key].iter().position(|version| *version == service.spec_version).map_or(0, |place| place + 1)
 }
 
-/// A message with `{task}` in the place of a task's id.
+/// Replaces a trailing task ID in `message` with `{task}`.
 fn without_id(message: &str) -> String {
     match message.rsplit_once(' ') {
         Some((words, id)) if id.len() == Id::LENGTH => format!("{words} {{task}}"),
