@@ -1,20 +1,20 @@
-//! The engine: virtual time, the event queue, keyed random streams, the trace with its causes, checkpoints, limits.
+//! The discrete-event engine: virtual time, the event queue, keyed random streams, the causal trace, checkpoints and
+//! limits.
 //!
-//! It is the floor that a simulated world stands on and it knows nothing of clusters: no host, no wire, no service. It
-//! is not a framework either. It calls nobody back; the world owns a [`Kernel`], pops one event at a time and handles
-//! it.
+//! It is the lowest layer and has no knowledge of hosts, links or services. It uses no callbacks: the world owns a
+//! [`Kernel`], pops one event at a time and handles it.
 //!
-//! What holds here, and what the rest of the house relies on:
+//! The other layers rely on these guarantees:
 //!
 //! - **Integers only.** Time is an `i64` of nanoseconds ([`Time`], [`Duration`]); probabilities are ratios. No
 //!   decision rests on a float, so every machine takes the same one.
 //! - **A total order.** Events are handled by (time, sequence number). The sequence number is given when an event is
 //!   scheduled and is its [`EventId`]. Both queues, [`Heap`] and [`Wheel`], give exactly this order.
-//! - **Causes.** Whatever is scheduled while an event is handled names that event as its cause, for ever.
-//! - **Randomness by name.** A [`Stream`] or a [`Key`] belongs to (seed, purpose, owner), never to an order of
-//!   creation: a new draw in one place moves no other.
-//! - **A fingerprint.** Every event handled is folded into one number. Two runs with the same number did the same.
-//! - **Cheap copies.** Everything here is plain data and `Clone`: a copy is a checkpoint.
+//! - **Causes.** An event scheduled while another is being handled records that event as its cause.
+//! - **Keyed randomness.** A [`Stream`] or a [`Key`] is derived from (seed, purpose, owner), never from creation order,
+//!   so adding a draw in one place does not affect any other.
+//! - **A fingerprint.** Every handled event is hashed into one number, which identifies the run.
+//! - **Cheap copies.** All state is plain data and `Clone`, so a clone is a checkpoint.
 //!
 //! ```
 //! use swarmlab::engine::{Duration, Kernel, Limits, QueueKind, Time};

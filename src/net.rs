@@ -1,18 +1,16 @@
-//! The wires between hosts: how long a packet takes, whether it arrives, and who notices when somebody is gone.
+//! The physical network between hosts: latency, packet loss, faults and connection state.
 //!
-//! It carries no payloads and knows no Docker words. The world asks [`Net::stream`] or [`Net::datagram`] what becomes
-//! of a packet sent now and schedules the arrival itself; the wires only keep the books. Three things are told apart as
-//! in life:
+//! It carries no payloads and has no knowledge of Docker. The world calls [`Net::stream`] or [`Net::datagram`] for the
+//! outcome of a packet and schedules the arrival itself. Three kinds of failure are modelled:
 //!
-//! - a packet that **vanishes** (cut wire, closed port, dead host): nobody is told, the sender waits for its time-out;
-//! - a process that **dies** on a living host: its kernel resets the connections, peers know within one latency;
-//! - a host that **vanishes**: no reset, and peers keep half-open connections.
+//! - a **dropped packet** (cut link, blocked port, host down): the sender is not notified and waits for its timeout;
+//! - a **process crash** on a running host: its kernel resets the connections, so peers notice within one latency;
+//! - a **host failure**: no reset is sent, and peers keep half-open connections.
 //!
-//! What is already on its way when a wire is cut still arrives; a world that wants otherwise asks [`Net::passable`] on
-//! arrival.
+//! Packets in flight when a link is cut still arrive, unless the world checks [`Net::passable`] on arrival.
 //!
-//! Chance is drawn without state, at (seed, "link", the two ends, the packet's number on that link): more traffic on
-//! one link moves no other, and raising the loss of a link leaves its latencies as they were.
+//! Randomness is stateless and keyed by (seed, "link", both ends, packet number on the link). Traffic on one link does
+//! not affect another, and raising a link's loss rate does not change its latencies.
 
 mod address;
 mod connection;
@@ -42,45 +40,45 @@ impl HostId {
     }
 }
 
-/// What a host's kernel does, as far as the wires can tell.
+/// The state of a host, as it affects the network.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Default, Debug)]
 pub enum HostState {
-    /// It runs: it takes packets and answers for dead processes.
+    /// Running. The kernel accepts packets and resets the connections of dead processes.
     #[default]
     Up,
-    /// It is off: what is sent to it vanishes.
+    /// Powered off. Packets sent to it are dropped.
     Off,
-    /// Its processes stand still but its kernel takes what arrives. When they read it is for the world to say.
+    /// Its processes are suspended, but its kernel accepts packets. The world decides when they are read.
     Paused,
 }
 
-/// What becomes of a segment of an ordered byte stream.
+/// The outcome of sending a segment on an ordered byte stream.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Transit {
-    /// It arrives then.
+    /// Delivered at this time.
     Arrives(Time),
-    /// It never arrives, and nobody is told.
+    /// Dropped silently.
     Vanishes,
 }
 
-/// What becomes of a datagram.
+/// The outcome of sending a datagram.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Datagram {
-    /// It never arrives, and nobody is told.
+    /// Dropped silently.
     Lost,
-    /// It arrives then.
+    /// Delivered at this time.
     Arrives(Time),
-    /// It arrives twice; the two moments are in no particular order.
+    /// Delivered twice. The two times are in no particular order.
     Twice(Time, Time),
 }
 
-/// A port that no rule can name: the client's end of a connection. Replies are addressed to it.
+/// The client's end of a connection, to which replies are addressed. No firewall rule matches it.
 pub const EPHEMERAL: u16 = 0;
 
-/// How long a host takes to reach itself.
+/// Latency of the loopback interface.
 pub const LOOPBACK: Duration = Duration::from_micros(20);
 
-/// All hosts' wires, faults and connections. A copy is cheap: what is big stands behind `Arc`.
+/// The links, faults and connections of all hosts. Cloning is cheap, because large parts are behind `Arc`.
 #[derive(Clone, Debug)]
 pub struct Net {
     seed: Seed,
@@ -88,13 +86,13 @@ pub struct Net {
     addresses: Addresses,
     links: Links,
     faults: Faults,
-    /// By the higher-numbered of their two hosts.
+    /// Indexed by the higher-numbered host of each pair.
     wires: Vec<Arc<Wires>>,
     connections: Arc<Connections>,
 }
 
 impl Net {
-    /// So many hosts, all up, every pair linked as `default` says.
+    /// Creates a network of `hosts` running hosts, fully connected by `default` links.
     pub fn new(seed: Seed, hosts: usize, default: LinkSpec) -> Net {
         let mut net = Net {
             seed,
@@ -111,7 +109,7 @@ impl Net {
         net
     }
 
-    /// Adds a host, up and linked to all others as the default says.
+    /// Adds a running host, connected to all others by default links.
     ///
     /// # Panics
     /// Above 65,536 hosts; [`crate::engine::limits::HOSTS`] is far below.
@@ -128,55 +126,54 @@ impl Net {
         self.faults.sides(self.len())
     }
 
-    /// How many hosts there are.
+    /// Number of hosts.
     pub fn len(&self) -> usize {
         self.states.len()
     }
 
-    /// Whether there is none.
+    /// Whether there are no hosts.
     pub fn is_empty(&self) -> bool {
         self.states.is_empty()
     }
 
-    /// Says what a host's kernel does from now on. Connections are told apart: see [`Net::process_died`],
-    /// [`Net::host_vanished`].
+    /// Sets a host's state. Connections are updated separately, by [`Net::process_died`] and [`Net::host_vanished`].
     pub fn set_host(&mut self, host: HostId, state: HostState) {
         self.states[host.index()] = state;
     }
 
-    /// What a host's kernel does.
+    /// A host's state.
     pub fn host(&self, host: HostId) -> HostState {
         self.states[host.index()]
     }
 
-    /// The pairs whose link is not the default's, in order, each way by itself.
+    /// The links that override the default, in order, with each direction listed separately.
     pub fn own_links(&self) -> impl Iterator<Item = (HostId, HostId, LinkSpec)> {
         self.links.own()
     }
 
-    /// The link of every pair that has none of its own.
+    /// The link between hosts that have no override.
     pub fn default_link(&self) -> LinkSpec {
         self.links.default_link()
     }
 
-    /// Gives a host its address, in place of the one it had.
+    /// Replaces a host's address.
     pub fn set_address(&mut self, host: HostId, address: Ipv4Addr) {
         let advertised = Some(address).filter(|address| !address.is_unspecified());
         let addresses = advertised.iter().map(|address| (*address, DEFAULT_PREFIX)).collect();
         self.set_interface(host, Interface { addresses, advertised, ..self.interface(host).clone() });
     }
 
-    /// The address by which a host's peers know it; 0.0.0.0 until it is given one.
+    /// A host's advertised address, or 0.0.0.0 if it has none.
     pub fn address(&self, host: HostId) -> Ipv4Addr {
         self.interface(host).advertised.unwrap_or(Ipv4Addr::UNSPECIFIED)
     }
 
-    /// The host that has this address; of several, the one that took it last.
+    /// The host with this address. If several have it, the one that acquired it last.
     pub fn host_at(&self, address: Ipv4Addr) -> Option<HostId> {
         self.addresses.find(address)
     }
 
-    /// Changes the link of every pair that has none of its own.
+    /// Sets the link between hosts that have no override.
     pub fn set_default_link(&mut self, spec: LinkSpec) {
         self.links.set_default(spec);
     }
@@ -186,7 +183,7 @@ impl Net {
         self.links.set(a, b, spec);
     }
 
-    /// Makes the link between two hosts like all others again, both ways.
+    /// Restores the default link between two hosts, in both directions.
     pub fn reset_link(&mut self, a: HostId, b: HostId) {
         self.links.reset(a, b);
     }
@@ -196,42 +193,42 @@ impl Net {
         self.links.get(a, b)
     }
 
-    /// Cuts, both ways, every pair of named hosts that share no group. Hosts not named keep all their links; a host
-    /// named in two groups reaches both. Cuts that were there before stay.
+    /// Cuts both directions between every pair of listed hosts that share no group. Unlisted hosts keep their links, a
+    /// host in two groups reaches both, and existing cuts remain.
     pub fn partition(&mut self, groups: &[Vec<HostId>]) {
         self.faults.partition(self.states.len(), groups);
     }
 
-    /// Cuts one way: what `a` sends to `b` vanishes.
+    /// Cuts one direction: packets from `a` to `b` are dropped.
     pub fn cut(&mut self, a: HostId, b: HostId) {
         self.faults.cut(self.states.len(), a, b);
     }
 
-    /// Mends every cut and partition. Blocked ports stay blocked, links keep their quality.
+    /// Heals all cuts and partitions. Blocked ports and link quality are unchanged.
     pub fn heal(&mut self) {
         self.faults.heal();
         (0..self.len() as u16).for_each(|host| self.plug_in(HostId(host)));
     }
 
-    /// Mends what is cut between two hosts, both ways.
+    /// Heals the link between two hosts, in both directions.
     pub fn heal_between(&mut self, a: HostId, b: HostId) {
         self.faults.mend(a, b);
         self.faults.mend(b, a);
     }
 
-    /// Mends every cut that touches a host.
+    /// Heals every cut that involves a host.
     pub fn heal_host(&mut self, host: HostId) {
         self.faults.mend_host(host);
         self.plug_in(host);
     }
 
-    /// Closes a port of a host: packets addressed to it vanish, as behind a firewall that drops. What the host sends,
-    /// and the replies to it, pass.
+    /// Drops inbound packets to a host's port, like a firewall DROP rule. Outbound packets and their replies still
+    /// pass.
     pub fn block_port(&mut self, host: HostId, port: u16) {
         self.faults.block(host, port);
     }
 
-    /// Lets no packet out of a host to that port of others. What they send passes.
+    /// Drops a host's outbound packets to this destination port. Inbound packets still pass.
     pub fn block_port_out(&mut self, host: HostId, port: u16) {
         self.faults.block_out(host, port);
     }
@@ -246,7 +243,7 @@ impl Net {
         self.faults.unblock_all(host);
     }
 
-    /// Whether what `a` sends to `b` vanishes because the wire is cut.
+    /// Whether the link from `a` to `b` is cut.
     pub fn is_cut(&self, a: HostId, b: HostId) -> bool {
         let unplugged = || self.interface(a).unplugged || self.interface(b).unplugged;
         self.faults.is_cut(a, b) || (self.has_faulty_interface() && a != b && unplugged())
@@ -266,14 +263,15 @@ impl Net {
         self.faults.blocked()
     }
 
-    /// The ports of others that hosts may not send to, in order.
+    /// The blocked outbound ports, in order.
     pub fn blocked_out(&self) -> impl Iterator<Item = (HostId, u16)> {
         self.faults.blocked_out()
     }
 
-    /// Whether a packet from `a` can reach that port of `b`: both hosts on, no cut, the port open. Loss is not asked.
+    /// Whether a packet from `a` can reach `port` on `b`: both hosts are on, the link is not cut and the port is open.
+    /// Ignores random loss.
     ///
-    /// `port` is what the packet is addressed to: the server's port for a request, [`EPHEMERAL`] for a reply.
+    /// `port` is the destination: the server's port for a request, [`EPHEMERAL`] for a reply.
     #[inline]
     pub fn passable(&self, a: HostId, b: HostId, port: u16) -> bool {
         self.states[a.index()] != HostState::Off
@@ -281,11 +279,11 @@ impl Net {
             && (a == b || (self.faults.pass(a, b, port) && self.addresses.pass(a, b, port)))
     }
 
-    /// What becomes of a segment sent now on the ordered byte stream from `a` to `b`.
+    /// Sends a segment on the ordered byte stream from `a` to `b` and returns its outcome.
     ///
-    /// Loss on a stream is retransmission: the segment comes later by 200 ms, 400 ms, 800 ms, ... and vanishes only
-    /// after Linux's fifteen tries. It never overtakes what was sent before it between the same two hosts. To itself a
-    /// host takes 20 µs and no chance. For `port` see [`Net::passable`].
+    /// Loss causes retransmission after 200 ms, 400 ms, 800 ms and so on, and the segment is dropped only after Linux's
+    /// fifteen retries. Segments between the same two hosts stay in order. Loopback always takes 20 µs. For `port`, see
+    /// [`Net::passable`].
     #[inline]
     pub fn stream(&mut self, now: Time, a: HostId, b: HostId, port: u16) -> Transit {
         if !self.passable(a, b, port) {
@@ -298,7 +296,7 @@ impl Net {
         self.wire(a, b).stream(now, &spec)
     }
 
-    /// What becomes of a datagram sent now. Datagrams may overtake each other.
+    /// Sends a datagram and returns its outcome. Datagrams may be reordered.
     #[inline]
     pub fn datagram(&mut self, now: Time, a: HostId, b: HostId, port: u16) -> Datagram {
         if !self.passable(a, b, port) {
@@ -315,18 +313,19 @@ impl Net {
     #[inline]
     fn wire(&mut self, a: HostId, b: HostId) -> &mut Wire {
         let seed = self.seed;
-        // Managers come first, so this keeps their lists short and an answer close to its request.
+        // Managers have the lowest ids, so this keeps their lists short. Both directions are stored together, for
+        // locality.
         let (owner, peer) = (a.max(b), a.min(b));
         Arc::make_mut(&mut self.wires[owner.index()]).get(peer, a == owner, || seed.key("link", &(a, b)))
     }
 
-    /// Notes a connection from a process of `client` to one of `server`, each named by its boot. It takes the place of
-    /// any between the same two hosts in the same direction.
+    /// Records a connection from a process on `client` to one on `server`, each identified by its boot number. Replaces
+    /// any connection between the same hosts in the same direction.
     pub fn open(&mut self, client: HostId, client_boot: Boot, server: HostId, server_boot: Boot) {
         Arc::make_mut(&mut self.connections).open((client, client_boot), (server, server_boot));
     }
 
-    /// Whether just this connection is there with both ends alive.
+    /// Whether the connection between these two processes exists, with both ends alive.
     pub fn connected(&self, client: HostId, client_boot: Boot, server: HostId, server_boot: Boot) -> bool {
         self.connections
             .get(client, server)
@@ -339,36 +338,35 @@ impl Net {
         self.connections.get(client, server)
     }
 
-    /// Whether this process of `client` holds an end of a connection to `server`. (What is left of one that an earlier
-    /// process held is not its own.)
+    /// Whether this process on `client`, rather than an earlier one, holds a connection to `server`.
     #[inline]
     pub fn holds(&self, client: HostId, client_boot: Boot, server: HostId) -> bool {
         self.connections.get(client, server).is_some_and(|ends| ends.client == Some(client_boot))
     }
 
-    /// Both ends of the connection have made sure of each other, in whatever way: it is noted, until it is opened anew.
+    /// Records that the connection has completed its handshake. Reopening it clears the flag.
     pub fn secure(&mut self, client: HostId, server: HostId) {
         if self.connection(client, server).is_some_and(|ends| !ends.secured) {
             Arc::make_mut(&mut self.connections).secure(client, server, true);
         }
     }
 
-    /// A host has something new to be known by: on all its connections both ends must make sure of each other again.
+    /// Requires a new handshake on all connections of a host, after its credentials have changed.
     pub fn forget_handshakes(&mut self, host: HostId) {
         for (client, server) in self.connections.of(host) {
             Arc::make_mut(&mut self.connections).secure(client, server, false);
         }
     }
 
-    /// Forgets the connection from `client` to `server` on both ends: it was closed in order, or the last end has given
+    /// Removes the connection from `client` to `server` at both ends, after an orderly close or when the last end gives
     /// up.
     pub fn close(&mut self, client: HostId, server: HostId) {
         Arc::make_mut(&mut self.connections).close(client, server);
     }
 
-    /// The process on `host` that holds its connections has died. Returns, in order and each once, the peers whose end
-    /// is reset: those that the host's kernel, being alive, can reach. To the others nothing is said: they stay
-    /// half-open. The reset itself takes a segment's time.
+    /// Handles the death of the process that holds `host`'s connections. Returns the reachable peers, sorted and
+    /// without duplicates, whose connections the kernel resets. A reset takes as long as any segment. Connections to
+    /// unreachable peers stay half-open.
     pub fn process_died(&mut self, host: HostId) -> Vec<HostId> {
         let mut reset = Vec::new();
         for (client, server) in self.connections.of(host) {
@@ -389,14 +387,14 @@ impl Net {
         reset
     }
 
-    /// The whole host is gone, without a word: its peers' connections stay half-open until they find out.
+    /// Handles a host failure. No reset is sent, so its peers' connections stay half-open until they detect it.
     pub fn host_vanished(&mut self, host: HostId) {
         for (client, server) in self.connections.of(host) {
             Arc::make_mut(&mut self.connections).leave(client, server, host);
         }
     }
 
-    /// Bytes that a copy may come to own, roughly.
+    /// Approximate upper bound on the size of a clone, in bytes.
     pub fn weight(&self) -> usize {
         let wires: usize = self.wires.iter().map(|wires| wires.weight() + size_of::<Arc<Wires>>()).sum();
         size_of::<Net>() + wires + self.states.len() + self.faults.weight() + self.connections.weight()

@@ -1,23 +1,22 @@
-//! Checkpoints: copies of a world taken along its way, and the way back to any event by re-simulating from the nearest.
+//! Checkpoints: periodic copies of a world. Any event can be reached by replaying from the nearest one.
 //!
-//! They are an aid to speed only. A world reached through a checkpoint is the world of a fresh run, and a run without
-//! any checkpoint is the same run.
+//! Checkpoints are only an optimisation. A world restored from one is identical to the world of a fresh run.
 
 use super::time::Time;
 
-/// A world that can be copied and run again, event by event.
+/// A world that can be cloned and replayed event by event.
 pub trait Replay: Clone {
-    /// Handles one event (or the next recorded input); false when nothing is left to do.
+    /// Handles one event (or the next recorded input). Returns false if none is left.
     fn step(&mut self) -> bool;
-    /// How many events have been handled.
+    /// Number of events handled so far.
     fn number(&self) -> u64;
-    /// The present moment.
+    /// The current time.
     fn now(&self) -> Time;
-    /// Bytes that a copy takes, roughly. What copies share is best left out.
+    /// Approximate size of a clone in bytes, preferably excluding shared data.
     fn weight(&self) -> usize;
 }
 
-/// Copies are this many times denser than their distance: a seek costs at most a sixteenth of the way already gone.
+/// Ratio of a checkpoint's distance to the gap around it: a seek replays at most a sixteenth of the run so far.
 const DENSITY: u64 = 16;
 
 /// Checkpoints of a large world are spaced so that at most this many bytes are copied per event.
@@ -30,10 +29,10 @@ struct Checkpoint<W> {
     world: W,
 }
 
-/// The checkpoints of one run, in the order of their event numbers.
+/// The checkpoints of one run, ordered by event number.
 ///
-/// Near the end of the run, and near where somebody last looked, they stand `spacing` events apart; farther away, ever
-/// more sparsely, so that there are about sixteen for each doubling of the distance.
+/// They are `spacing` events apart near the end of the run and near the most recent checkpoint. Farther away they are
+/// thinned to about sixteen per doubling of the distance.
 #[derive(Clone, Debug)]
 pub struct Checkpoints<W> {
     budget: usize,
@@ -43,24 +42,22 @@ pub struct Checkpoints<W> {
 }
 
 impl<W: Replay> Checkpoints<W> {
-    /// No checkpoints yet. They will weigh no more than `budget` bytes together (but the first and the last are always
-    /// kept) and stand no closer than `spacing` events.
+    /// Creates an empty set. Checkpoints take at most `budget` bytes in total (but the first and the last are always
+    /// kept) and are at least `spacing` events apart.
     pub fn new(budget: usize, spacing: u64) -> Checkpoints<W> {
         Checkpoints { budget, spacing: spacing.max(1), kept: Vec::new(), weight: 0 }
     }
 
-    /// Takes a checkpoint of `world` when one is due there: the first time, and then when the nearest at or before is
-    /// `spacing` events away.
+    /// Takes a checkpoint of `world` if there is none in the preceding `spacing` events.
     ///
-    /// The world may be in the past: while stepping back, offering the worlds passed on the way makes the next step
-    /// cheap.
+    /// The world may be in the past: offering intermediate states during a seek makes the next step back cheap.
     pub fn offer(&mut self, world: &W) {
         let number = world.number();
         if !self.due(number) {
             return;
         }
         let weight = world.weight();
-        // A last checkpoint that cannot stay beside the new one is freed first, so that both never exist at once.
+        // If the last checkpoint and the new one exceed the budget, free the last one first to limit peak memory.
         if let [_, .., last] = &self.kept[..]
             && last.number < number
             && last.weight + weight > self.budget
@@ -73,8 +70,7 @@ impl<W: Replay> Checkpoints<W> {
         self.thin(number);
     }
 
-    /// Whether [`Checkpoints::offer`] would take a world at that event number: a cheap question before an expensive
-    /// call.
+    /// Whether [`Checkpoints::offer`] would take a checkpoint at this event number. Cheap to call.
     pub fn due(&self, number: u64) -> bool {
         let at = self.kept.partition_point(|c| c.number <= number);
         self.kept[..at]
@@ -86,8 +82,8 @@ impl<W: Replay> Checkpoints<W> {
         self.weight -= self.kept.remove(i).weight;
     }
 
-    /// Drops what stands denser than its distance from `focus` and from the end deserves, then what is missed least
-    /// until the budget holds.
+    /// Removes checkpoints that are too dense for their distance from `focus` and from the end, then the least useful
+    /// ones until the budget is met.
     fn thin(&mut self, focus: u64) {
         let Some(end) = self.kept.last().map(|c| c.number) else { return };
         let gap = |kept: &[Checkpoint<W>], i: usize| kept[i + 1].number - kept[i - 1].number;
@@ -101,7 +97,7 @@ impl<W: Replay> Checkpoints<W> {
             }
         }
         while self.weight > self.budget {
-            // The one whose loss makes the smallest gap for its distance, compared as ratios; of equals, the oldest.
+            // Evict the checkpoint with the lowest ratio of resulting gap to distance; on a tie, the oldest.
             let loss = |i: usize| {
                 (u128::from(gap(&self.kept, i)), u128::from(distance(&self.kept[i])) + u128::from(self.spacing))
             };
@@ -120,26 +116,26 @@ impl<W: Replay> Checkpoints<W> {
         at.checked_sub(1).map(|i| &self.kept[i].world)
     }
 
-    /// The last checkpoint at or before that moment.
+    /// The last checkpoint at or before time `t`.
     pub fn nearest_time(&self, t: Time) -> Option<&W> {
         let at = self.kept.partition_point(|c| c.world.now() <= t);
         at.checked_sub(1).map(|i| &self.kept[i].world)
     }
 
-    /// The world as it was after `number` events: a copy of the nearest checkpoint, stepped forward. A world that ends
-    /// before that is returned as it ended. None when no checkpoint is that old.
+    /// Returns the world after `number` events, or at its end if that is earlier, by replaying from the nearest
+    /// checkpoint. Returns `None` if no checkpoint is old enough.
     pub fn seek(&self, number: u64) -> Option<W> {
         let mut world = self.nearest(number)?.clone();
         while world.number() < number && world.step() {}
         Some(world)
     }
 
-    /// The world as it was when everything due up to `t`, and at `t`, had happened. None when no checkpoint is that
-    /// old.
+    /// Returns the world after all events up to and including time `t`, or `None` if no checkpoint is old enough.
     pub fn seek_time(&self, t: Time) -> Option<W> {
         let at = self.kept.partition_point(|c| c.world.now() <= t);
         let nearest = &self.kept[at.checked_sub(1)?];
-        // Only stepping tells that an event was too late, so the way is gone twice: to count, and to stop.
+        // An event's time is known only after it is handled, so replay twice: first to count the events, then to stop
+        // in time.
         let (mut scout, mut number) = (nearest.world.clone(), nearest.number);
         while scout.step() && scout.now() <= t {
             number = scout.number();
@@ -149,28 +145,28 @@ impl<W: Replay> Checkpoints<W> {
         Some(world)
     }
 
-    /// Forgets the checkpoints after that event number: the future they stood in is no more.
+    /// Discards the checkpoints after this event number.
     pub fn truncate_after(&mut self, number: u64) {
         self.kept.truncate(self.kept.partition_point(|c| c.number <= number));
         self.weight = self.kept.iter().map(|c| c.weight).sum();
     }
 
-    /// The event numbers at which checkpoints stand.
+    /// The event numbers of the checkpoints.
     pub fn numbers(&self) -> impl Iterator<Item = u64> {
         self.kept.iter().map(|c| c.number)
     }
 
-    /// How many there are.
+    /// Number of checkpoints.
     pub fn len(&self) -> usize {
         self.kept.len()
     }
 
-    /// Whether there is none.
+    /// Whether there are no checkpoints.
     pub fn is_empty(&self) -> bool {
         self.kept.is_empty()
     }
 
-    /// What they weigh together, in bytes.
+    /// Total size in bytes.
     pub fn weight(&self) -> usize {
         self.weight
     }
@@ -223,7 +219,7 @@ mod tests {
         }
     }
 
-    /// A run with its checkpoints, and the state after each number of events.
+    /// Runs a toy world. Returns its checkpoints and its state after each event.
     fn run(end: u64, budget: usize, spacing: u64) -> (Checkpoints<Toy>, Vec<(u64, Time, Fingerprint)>) {
         let (mut world, mut checkpoints) = (Toy::new(end), Checkpoints::new(budget, spacing));
         let mut states = vec![world.state()];
@@ -278,7 +274,7 @@ mod tests {
         checkpoints.truncate_after(30_000);
         assert!(checkpoints.numbers().all(|n| n <= 30_000));
         assert_eq!(checkpoints.seek(40_000).unwrap().state(), states[40_000]);
-        // Looking into the past: what is offered on the way stays near.
+        // Checkpoints offered during a seek into the past are kept close to the target.
         let mut world = checkpoints.nearest(10_000).unwrap().clone();
         while world.number() < 10_000 {
             world.step();

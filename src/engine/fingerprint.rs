@@ -1,32 +1,31 @@
 //! The fingerprint of a run: 64 bits into which every event is folded, the same on every platform.
 //!
-//! It is a `std::hash::Hasher`, so that anything that derives `Hash` can be folded in. It is not cryptographic: it
-//! tells runs apart that differ by accident, not runs that somebody has forged.
+//! It implements `std::hash::Hasher`, so any `Hash` value can be folded in. It is not cryptographic: it detects
+//! accidental differences, not forgery.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
 /// A rolling state of 64 bits; each word folded in costs one multiplication.
 ///
-/// Every integer is folded as a `u64`, whatever its width, so that `usize` and the tags of enums weigh the same on 32
-/// and 64 bits. One thing the standard library does not let us mend: it hands slices of integers (`[u32]`, not `[u8]`)
-/// over as raw bytes of its own width and order, so do not fold those in (least of all `[usize]`) if all machines are
-/// to agree.
+/// Every integer is folded as a `u64`, so `usize` and enum discriminants hash identically on 32-bit and 64-bit targets.
+/// The exception is slices of integers wider than `u8`, which the standard library hashes as native-endian bytes. Do
+/// not fold those in (especially `[usize]`), or platforms will disagree.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct Fingerprint(u64);
 
 /// Odd, with its bits evenly spread: the first multiplier of wyhash.
 const MULTIPLIER: u64 = 0xa076_1d64_78bd_642f;
-/// Where a fingerprint starts: the second multiplier of wyhash, and so not zero.
+/// The initial state: the second multiplier of wyhash, which is non-zero.
 const START: u64 = 0xe703_7ed1_a0b4_28db;
 
 impl Fingerprint {
-    /// The fingerprint of nothing.
+    /// The fingerprint of empty input.
     pub const fn new() -> Fingerprint {
         Fingerprint(START)
     }
 
-    /// A fingerprint that starts elsewhere: two with different starts hash the same thing independently.
+    /// A seeded fingerprint. Different `start` values give independent hashes.
     pub(super) const fn from_start(start: u64) -> Fingerprint {
         Fingerprint(start ^ START)
     }
@@ -34,8 +33,8 @@ impl Fingerprint {
     /// Folds one word in.
     #[inline]
     pub const fn fold(&mut self, word: u64) {
-        // The high half of the product depends on every bit and is folded back: a plain product would let high bits
-        // of the input touch nothing below them.
+        // XOR the high half of the product into the low half. In a plain product, high input bits would not affect
+        // lower bits.
         let product = (self.0 ^ word) as u128 * MULTIPLIER as u128;
         self.0 = (product as u64) ^ (product >> 64) as u64;
     }
@@ -46,12 +45,12 @@ impl Fingerprint {
         value.hash(self);
     }
 
-    /// As a number; [`Fingerprint::from_u64`] is the way back.
+    /// The state as an integer. The inverse of [`Fingerprint::from_u64`].
     pub const fn as_u64(self) -> u64 {
         self.0
     }
 
-    /// The fingerprint that [`Fingerprint::as_u64`] gave.
+    /// The inverse of [`Fingerprint::as_u64`].
     pub const fn from_u64(state: u64) -> Fingerprint {
         Fingerprint(state)
     }
@@ -76,7 +75,7 @@ impl Hasher for Fingerprint {
         }
         let mut last = [0; 8];
         last[..words.remainder().len()].copy_from_slice(words.remainder());
-        // The length in the top byte tells "a" from "a\0"; seven bytes at most are left, so it is free.
+        // At most seven bytes remain, so the top byte can hold the length, which distinguishes "a" from "a\0".
         last[7] = words.remainder().len() as u8;
         self.fold(u64::from_le_bytes(last));
     }
@@ -150,7 +149,7 @@ impl fmt::Display for Fingerprint {
     }
 }
 
-/// A text that is no fingerprint.
+/// The error for a string that is not a valid fingerprint.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("invalid fingerprint {0:?}: expected 16 hexadecimal digits")]
 pub struct ParseFingerprintError(String);
@@ -184,7 +183,7 @@ mod tests {
         f
     }
 
-    /// These values must never change: recordings and reports name them.
+    /// These values must never change: recordings and reports contain fingerprints.
     #[test]
     fn golden() {
         assert_eq!(Fingerprint::new().to_string(), "e7037ed1a0b428db");

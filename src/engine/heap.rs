@@ -1,13 +1,13 @@
-//! A heap with four children a node: half as deep as a binary one, and four entries share two cache lines.
+//! A 4-ary heap: half as deep as a binary heap, and four sibling entries share two cache lines.
 //!
-//! The simple queue, and the one that the [wheel](super::Wheel) is held against in tests.
+//! This is the simple queue, and the reference for the [wheel](super::Wheel) in tests.
 
 use super::queue::{Entry, EventQueue};
 use super::time::Time;
 
 const CHILDREN: usize = 4;
 
-/// A 4-ary heap of entries, the first at the top.
+/// A 4-ary min-heap of entries.
 #[derive(Clone, Default, Debug)]
 pub struct Heap {
     entries: Vec<Entry>,
@@ -35,7 +35,7 @@ impl EventQueue for Heap {
         let Some(first) = self.entries.first().copied() else {
             return Some(last);
         };
-        // The last entry moves to the top and sinks to its place.
+        // Move the last entry to the root and sift it down.
         let mut hole = 0;
         loop {
             let begin = hole * CHILDREN + 1;

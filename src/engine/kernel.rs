@@ -1,7 +1,7 @@
-//! The event loop's own state: clock, queue, payloads, causes, fingerprint, limits.
+//! The state of the event loop: clock, queue, payloads, causes, fingerprint and limits.
 //!
-//! It decides when and in which order; what an event means is the world's business. Payloads stand in a slab apart from
-//! the queue, so that the queue moves small entries and a copy of the whole is a few runs of memory.
+//! The kernel orders events and the world interprets them. Payloads are stored in a separate slab, so queue entries
+//! stay small and a clone copies only a few contiguous buffers.
 
 use std::fmt;
 use std::hash::Hash;
@@ -11,13 +11,12 @@ use super::limits::{LimitReached, Limits};
 use super::queue::{Entry, EventQueue, Queue, QueueKind};
 use super::time::{Duration, Time};
 
-/// The name of an event: its sequence number, given when it is scheduled. It says in which order events were thought
-/// of, not in which they were handled.
+/// An event's sequence number. Ids follow the order of scheduling, not the order of handling.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct EventId(pub u64);
 
 impl EventId {
-    /// What was there before anything happened: the cause of everything scheduled outside of any event.
+    /// The cause of everything that is scheduled outside any event.
     pub const ROOT: EventId = EventId(0);
 }
 
@@ -27,20 +26,20 @@ impl fmt::Display for EventId {
     }
 }
 
-/// An event whose time has come.
+/// An event that was popped from the queue.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Happening<E> {
-    /// Its name.
+    /// The event's id.
     pub id: EventId,
     /// The event that was being handled when this one was scheduled.
     pub cause: EventId,
-    /// When it happens, which is now.
+    /// The event's time, which is now the current time.
     pub at: Time,
-    /// What happens.
+    /// The payload.
     pub event: E,
 }
 
-/// Where the present comes from: what a [trace](super::Trace) record says beside what happened.
+/// The current event and its causes, as stored in each [trace](super::Trace) record.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Origin {
     /// The event being handled.
@@ -50,19 +49,19 @@ pub struct Origin {
     /// The nearest event up the chain of causes that was [marked notable](Kernel::mark_notable), not counting `event`
     /// itself.
     pub landmark: EventId,
-    /// Now.
+    /// The current time.
     pub at: Time,
 }
 
 #[derive(Clone, Debug)]
 struct Payload<E> {
-    /// None when the place is free.
+    /// `None` if the slot is free.
     event: Option<E>,
     cause: EventId,
     landmark: EventId,
 }
 
-/// The event loop's own state. The world owns one, pops an event, handles it, schedules what follows.
+/// The state of the event loop. The world owns one, pops events, handles them and schedules new ones.
 #[derive(Clone, Debug)]
 pub struct Kernel<E> {
     now: Time,
@@ -81,7 +80,7 @@ pub struct Kernel<E> {
 }
 
 impl<E> Kernel<E> {
-    /// A kernel whose clock shows `start`, with nothing scheduled.
+    /// Creates a kernel with an empty queue and the clock at `start`.
     pub fn new(start: Time, queue: QueueKind, limits: Limits) -> Kernel<E> {
         Kernel {
             now: start,
@@ -99,7 +98,7 @@ impl<E> Kernel<E> {
         }
     }
 
-    /// The present moment.
+    /// The current time.
     #[inline]
     pub fn now(&self) -> Time {
         self.now
@@ -111,22 +110,21 @@ impl<E> Kernel<E> {
         self.current
     }
 
-    /// The present with its causes, for the trace.
+    /// The current event and its causes, for the trace.
     #[inline]
     pub fn origin(&self) -> Origin {
         Origin { event: self.current, cause: self.cause, landmark: self.landmark, at: self.now }
     }
 
-    /// Makes the event being handled a landmark: whatever follows from what is scheduled from here on can name it as
-    /// its nearest notable cause, even when all between has been forgotten. Has no effect on the run or its
-    /// fingerprint.
+    /// Makes the current event a landmark: events that descend from it record it as their nearest notable cause, even
+    /// if the intermediate records are discarded. Does not affect the run or its fingerprint.
     #[inline]
     pub fn mark_notable(&mut self) {
         self.notable = true;
     }
 
-    /// Lets `event` happen at `at`, caused by the event being handled. Of several at one moment, the first scheduled is
-    /// first.
+    /// Schedules `event` for time `at`, with the current event as its cause. Simultaneous events are handled in the
+    /// order of scheduling.
     ///
     /// # Panics
     /// If `at` has passed: that is a bug in the caller.
@@ -147,14 +145,14 @@ impl<E> Kernel<E> {
         EventId(self.last)
     }
 
-    /// Lets `event` happen `after` from now; at once, when that is negative, as Go's timers do.
+    /// Schedules `event` after a delay. A negative delay counts as zero, as in Go's timers.
     #[inline]
     pub fn schedule_in(&mut self, after: Duration, event: E) -> EventId {
         self.schedule(self.now + after.max(Duration::ZERO), event)
     }
 
-    /// Makes an input from outside an event of its own at the present moment: it has an id, counts as handled, is
-    /// folded into the fingerprint, and is the cause of what is scheduled until the next event.
+    /// Starts an event for an external input at the current time. It gets an id, counts as handled, is folded into the
+    /// fingerprint, and is the cause of everything scheduled until the next event.
     pub fn begin(&mut self, event: &(impl Hash + ?Sized)) -> EventId {
         self.last += 1;
         self.enter(EventId(self.last), EventId::ROOT, EventId::ROOT);
@@ -162,14 +160,15 @@ impl<E> Kernel<E> {
         self.current
     }
 
-    /// What is scheduled from here on, until the next event, follows from this input, which was handled earlier. It changes
-    /// what the trace says of causes, and neither the run nor its fingerprint.
+    /// Attributes everything scheduled until the next event to the earlier `input`. Affects only the causes in the
+    /// trace, not the run or its fingerprint.
     pub fn attribute_to(&mut self, input: EventId) {
         (self.current, self.cause, self.landmark, self.notable) = (input, EventId::ROOT, EventId::ROOT, true);
     }
 
-    /// What is scheduled from here on, until the next event, has this nearest notable cause, or the event being handled itself;
-    /// gives how that was before. It changes what the trace says of causes, and neither the run nor its fingerprint.
+    /// Sets the nearest notable cause of everything scheduled until the next event: `landmark`, or the current event if
+    /// the flag is set. Returns the previous setting. Affects only the causes in the trace, not the run or its
+    /// fingerprint.
     pub fn follow(&mut self, (landmark, itself): (EventId, bool)) -> (EventId, bool) {
         let before = (self.landmark, self.notable);
         (self.landmark, self.notable) = (landmark, itself);
@@ -182,7 +181,7 @@ impl<E> Kernel<E> {
         self.queue.peek()
     }
 
-    /// Takes the next event; the clock moves to its moment, and it becomes the [current](Kernel::current) one.
+    /// Pops the next event, advances the clock to its time and makes it the [current](Kernel::current) event.
     #[inline]
     pub fn pop(&mut self) -> Option<Happening<E>>
     where
@@ -208,8 +207,8 @@ impl<E> Kernel<E> {
         self.fingerprint.fold(self.now.nanos() as u64);
     }
 
-    /// Moves the clock forward to `t` without handling anything. Call [`Kernel::begin`] before scheduling there: the
-    /// current event stays.
+    /// Advances the clock to `t` without handling any event. The current event is unchanged, so call [`Kernel::begin`]
+    /// before scheduling.
     ///
     /// # Panics
     /// If `t` has passed or an event is due before it: that is a bug in the caller.
@@ -221,13 +220,13 @@ impl<E> Kernel<E> {
         self.now = t;
     }
 
-    /// How many events have been handled, inputs included: the "event number" of the present.
+    /// Number of events handled, including inputs. This is the current "event number".
     #[inline]
     pub fn handled(&self) -> u64 {
         self.handled
     }
 
-    /// What waits, of the events that `pick` takes something from: in the order in which they will happen.
+    /// Applies `pick` to the pending events and returns the results in firing order.
     pub fn waiting<'a, T>(&'a self, pick: impl Fn(&'a E) -> Option<T>) -> Vec<(Time, T)> {
         let mut found = Vec::new();
         self.queue.each(|entry| {
@@ -240,7 +239,7 @@ impl<E> Kernel<E> {
         found.into_iter().map(|(entry, picked)| (entry.at, picked)).collect()
     }
 
-    /// How many events wait.
+    /// Number of pending events.
     #[inline]
     pub fn pending(&self) -> usize {
         self.queue.len()
@@ -252,7 +251,7 @@ impl<E> Kernel<E> {
         self.fingerprint
     }
 
-    /// Folds something more into the fingerprint: a decision that no event shows.
+    /// Folds extra data into the fingerprint, such as a decision that no event reflects.
     #[inline]
     pub fn fold(&mut self, value: &(impl Hash + ?Sized)) {
         self.fingerprint.fold_hash(value);
@@ -263,7 +262,7 @@ impl<E> Kernel<E> {
         self.limits
     }
 
-    /// The limit that the run has come to, if it has. Ask before each event.
+    /// The limit that the run has reached, if any. Check this before each event.
     #[inline]
     pub fn limit_reached(&self) -> Option<LimitReached> {
         let at = self.now;
@@ -278,7 +277,7 @@ impl<E> Kernel<E> {
         }
     }
 
-    /// Bytes that a copy takes, roughly; what payloads own on the heap is not counted.
+    /// Approximate size of a clone in bytes, excluding heap data owned by payloads.
     pub fn weight(&self) -> usize {
         size_of::<Self>() + self.queue.weight() + self.payloads.len() * (size_of::<Payload<E>>() + size_of::<u32>())
     }

@@ -1,7 +1,7 @@
-//! The limits of a run, written down: what a world may grow to, and the sentence said when it reaches the edge.
+//! Size limits for scenarios and runs.
 //!
-//! The constants bound what a person may write in a scenario; [`Limits`] bounds what a run may do. Reaching one is an
-//! ordinary outcome with a clear message, never a hang.
+//! The constants bound a scenario's contents, and [`Limits`] bounds its execution. Exceeding a limit is reported as an
+//! error.
 
 use super::time::{Duration, Time};
 
@@ -19,7 +19,7 @@ pub const MAX_GRADED_EVENTS: u64 = 5_000_000;
 pub const MAX_CAST_DURATION: Duration = Duration::from_secs(2_000);
 /// Services in one world.
 pub const MAX_SERVICES: usize = 10_000;
-/// The longest that a scenario may last, in virtual time: 30 days.
+/// Maximum duration of a scenario in virtual time: 30 days.
 pub const MAX_DURATION: Duration = Duration::from_hours(30 * 24);
 /// The largest scenario or lesson file: 1 MiB.
 pub const SCENARIO_FILE_BYTES: u64 = 1 << 20;
@@ -28,25 +28,25 @@ pub const STEPS: usize = 10_000;
 /// Characters in one line typed at a terminal.
 pub const LINE_BYTES: usize = 1 << 16;
 
-/// What one run may do before it is stopped.
+/// Limits at which a run is stopped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Limits {
     /// Events handled in the whole run.
     pub events: u64,
-    /// Events waiting at the same time.
+    /// Events pending at the same time.
     pub pending: usize,
-    /// The last virtual moment.
+    /// The latest virtual time.
     pub until: Time,
 }
 
 impl Default for Limits {
-    /// Ten thousand million events, ten million pending, 30 days.
+    /// Ten billion events, ten million pending, 30 days.
     fn default() -> Limits {
         Limits { events: 10_000_000_000, pending: 10_000_000, until: Time::ZERO.saturating_add(MAX_DURATION) }
     }
 }
 
-/// A run has come to one of its [`Limits`].
+/// A run has reached one of its [`Limits`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum LimitReached {
     /// Too many events handled.
@@ -59,7 +59,7 @@ pub enum LimitReached {
         /// When it was reached.
         at: Time,
     },
-    /// Too many events waiting.
+    /// Too many events pending.
     #[error("the run stopped at {at}: more than {limit} events are pending. Reduce the cluster size or the load")]
     Pending {
         /// The limit in force.
@@ -67,7 +67,7 @@ pub enum LimitReached {
         /// When it was reached.
         at: Time,
     },
-    /// Too long in virtual time.
+    /// The virtual time limit has passed.
     #[error("the run stopped at {at}: the time limit is {limit}. Reduce the scenario's duration")]
     Until {
         /// The limit in force.

@@ -1,37 +1,37 @@
-//! The event queue as the kernel sees it: what an entry is, what every queue promises, and the choice between the two.
+//! The event queue interface, and dispatch between its two implementations.
 //!
-//! A queue holds when and where, not what: payloads stand apart, in the kernel's slab.
+//! A queue entry holds a time and a slot index. Payloads are stored in the kernel's slab.
 
 use super::heap::Heap;
 use super::time::Time;
 use super::wheel::Wheel;
 
-/// One waiting event: 24 bytes, small so that moving it about stays cheap.
+/// A pending event. It takes only 24 bytes, so it is cheap to move.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Entry {
     /// When it is due.
     pub at: Time,
-    /// Its sequence number: the order among events due at the same moment.
+    /// Its sequence number, which orders simultaneous events.
     pub sequence: u64,
-    /// Where its payload lies in the slab.
+    /// Index of its payload in the slab.
     pub slot: u32,
 }
 
 impl Entry {
-    /// The whole order in one number, so that a comparison is one instruction or two and no branch.
+    /// The sort key as one integer, so that comparisons are branch-free.
     #[inline]
     pub(super) const fn order(&self) -> u128 {
         (key(self.at) as u128) << 64 | self.sequence as u128
     }
 }
 
-/// A moment as an unsigned number in the same order.
+/// Maps a time to an unsigned integer, preserving order.
 #[inline]
 pub(super) const fn key(at: Time) -> u64 {
     (at.nanos() as u64) ^ (1 << 63)
 }
 
-/// The way back from [`key`].
+/// The inverse of [`key`].
 #[inline]
 pub(super) const fn time(key: u64) -> Time {
     Time::from_nanos((key ^ (1 << 63)) as i64)
@@ -39,28 +39,28 @@ pub(super) const fn time(key: u64) -> Time {
 
 /// A queue of entries in the order (time, sequence).
 ///
-/// It may rely on two things that the kernel ensures: no entry is pushed for a moment before the last one popped, and
-/// sequence numbers grow from push to push.
+/// Implementations may rely on two guarantees of the kernel: no entry is earlier than the last one popped, and sequence
+/// numbers increase with each push.
 pub trait EventQueue: Clone {
     /// Adds an entry.
     fn push(&mut self, entry: Entry);
     /// Takes the first entry.
     fn pop(&mut self) -> Option<Entry>;
-    /// When the first entry is due. It changes nothing that can be seen; a queue may take note of what it found.
+    /// The time of the first entry. Takes `&mut self` only so that the result can be cached.
     fn peek(&mut self) -> Option<Time>;
-    /// Shows every waiting entry, in any order.
+    /// Visits every entry, in arbitrary order.
     fn each(&self, look: impl FnMut(Entry));
-    /// How many entries wait.
+    /// Number of entries.
     fn len(&self) -> usize;
-    /// Whether none waits.
+    /// Whether the queue is empty.
     fn is_empty(&self) -> bool {
         self.len() == 0
     }
-    /// Bytes held, roughly.
+    /// Approximate size in bytes.
     fn weight(&self) -> usize;
 }
 
-/// Which queue a kernel uses. A run is the same with either, only its speed differs.
+/// The queue implementation that a kernel uses. It affects only speed.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum QueueKind {
     /// [`Heap`]: the simpler one.
@@ -134,7 +134,7 @@ mod tests {
     use proptest::prelude::*;
     use std::collections::BTreeMap;
 
-    /// What a test does to the queues: push so far ahead of now, push at an absolute extreme, look, or pop.
+    /// A queue operation. `Push` takes an offset from the current time and `PushAt` an absolute time.
     #[derive(Clone, Debug)]
     enum Act {
         Push(i64),
@@ -160,7 +160,7 @@ mod tests {
 
     fn agree(start: i64, acts: &[Act]) {
         let (mut heap, mut wheel) = (Queue::new(QueueKind::Heap), Queue::new(QueueKind::Wheel));
-        // The meaning of a queue, in the plainest form.
+        // The reference model.
         let mut model = BTreeMap::new();
         let (mut now, mut sequence) = (start, 0);
         let pop = |heap: &mut Queue, wheel: &mut Queue, model: &mut BTreeMap<(i64, u64), u32>, now: &mut i64| {

@@ -1,8 +1,8 @@
-//! Randomness by name: every draw belongs to a seed, a purpose and a stable owner.
+//! Keyed randomness: every draw is derived from a seed, a purpose and a stable owner.
 //!
-//! A [`Stream`] is a sequence with a state (ChaCha8, 300 bytes); a [`Key`] draws statelessly at a counter, which suits
-//! what exists in thousands. Integers only: uniform numbers, ratios, ranges. It is not for secrets, only for chance
-//! that repeats.
+//! A [`Stream`] is a stateful generator (ChaCha8, 300 bytes). A [`Key`] is stateless and counter-based, which suits
+//! objects that exist in thousands. Both produce only integers. They are meant for reproducibility, not for
+//! cryptography.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -13,7 +13,7 @@ use rand_chacha::rand_core::{Rng, SeedableRng};
 use super::fingerprint::Fingerprint;
 use super::time::Duration;
 
-/// The seed of a run: all its chance follows from it.
+/// The seed from which all randomness of a run is derived.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Seed(pub u64);
 
@@ -24,11 +24,11 @@ impl fmt::Display for Seed {
 }
 
 impl Seed {
-    /// The key of `owner`'s chance for one `purpose`.
+    /// Derives the key for `purpose` and `owner`.
     ///
-    /// `purpose` names the component that draws (`"link"`, `"raft election"`). `owner` is an identity that does not
-    /// depend on how the run went before: a host's index and boot, the two ends of a link, a service's name, slot and
-    /// attempt; never an id that was drawn, nor a count of things created so far.
+    /// `purpose` names the component that draws (`"link"`, `"raft election"`). `owner` must not depend on the run's
+    /// history. Use a host's index and boot, the two ends of a link, or a service's name, slot and attempt; never a
+    /// random id or a creation counter.
     pub fn key(self, purpose: &'static str, owner: &(impl Hash + ?Sized)) -> Key {
         let mut hasher = KeyHasher { a: Fingerprint::from_start(self.0), b: Fingerprint::from_start(!mix(self.0)) };
         hasher.write(purpose.as_bytes());
@@ -37,13 +37,13 @@ impl Seed {
         Key([mix(a), mix(b), mix(a.wrapping_add(GOLDEN_RATIO)), mix(b.wrapping_add(GOLDEN_RATIO))])
     }
 
-    /// The stream of `owner`'s chance for one `purpose`; see [`Seed::key`].
+    /// Derives the stream for `purpose` and `owner`; see [`Seed::key`].
     pub fn stream(self, purpose: &'static str, owner: &(impl Hash + ?Sized)) -> Stream {
         self.key(purpose, owner).stream()
     }
 }
 
-/// The same thing hashed twice over, independently: 128 bits, so that a million owners do not meet by chance.
+/// Two independent 64-bit hashes, so that collisions are unlikely even among a million owners.
 struct KeyHasher {
     a: Fingerprint,
     b: Fingerprint,
@@ -76,7 +76,7 @@ impl Hasher for KeyHasher {
 /// 2^64 divided by the golden ratio: steps by it visit all of the range evenly.
 const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// A permutation of 64 bits that lets every bit of the input touch every bit of the output (SplitMix64's finalizer).
+/// SplitMix64's finalizer: a permutation in which every input bit affects every output bit.
 #[inline]
 const fn mix(n: u64) -> u64 {
     let n = (n ^ (n >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -89,7 +89,7 @@ const fn mix(n: u64) -> u64 {
 pub struct Key([u64; 4]);
 
 impl Key {
-    /// The draw at `counter`: any of the 2^64 numbers, evenly.
+    /// The uniformly distributed 64-bit value at `counter`.
     #[inline]
     pub const fn at(&self, counter: u64) -> u64 {
         Self::lane(counter, self.0[0], self.0[1])
@@ -103,13 +103,13 @@ impl Key {
 
     /// The draw at `counter` as a number below `n` (0 when `n` is 0).
     ///
-    /// Uneven by less than `n` in 2^64, since a draw without state cannot be repeated as [`Stream::below`] does.
+    /// The bias is less than `n` in 2^64. A stateless draw cannot use rejection sampling as [`Stream::below`] does.
     #[inline]
     pub const fn below(&self, counter: u64, n: u64) -> u64 {
         ((self.at(counter) as u128 * n as u128) >> 64) as u64
     }
 
-    /// The sequence that belongs to this key.
+    /// A stream seeded with this key.
     pub fn stream(&self) -> Stream {
         let mut bytes = [0; 32];
         for (chunk, word) in bytes.chunks_exact_mut(8).zip(self.0) {
@@ -118,14 +118,15 @@ impl Key {
         Stream(ChaCha8Rng::from_seed(bytes))
     }
 
-    /// Two rounds, a word of the key before each: with one, two keys would give the same numbers shifted.
+    /// Two mixing rounds, each with one key word. With a single round, two keys would give shifted copies of the same
+    /// sequence.
     #[inline]
     const fn lane(counter: u64, first: u64, second: u64) -> u64 {
         mix(mix(counter.wrapping_mul(GOLDEN_RATIO).wrapping_add(first)) ^ second)
     }
 }
 
-/// A sequence of random numbers with a state (ChaCha8: portable, and its values never change).
+/// A stateful random number generator (ChaCha8, whose output is portable and stable).
 #[derive(Clone, Debug)]
 pub struct Stream(ChaCha8Rng);
 
@@ -145,7 +146,7 @@ impl Stream {
         assert!(n > 0, "no number is below 0");
         let mut product = u128::from(self.next_u64()) * u128::from(n);
         if (product as u64) < n {
-            // Of the 2^64 draws, 2^64 mod n would favour some results: they are drawn again.
+            // Reject the 2^64 mod n draws that would bias the result.
             let favoured = n.wrapping_neg() % n;
             while (product as u64) < favoured {
                 product = u128::from(self.next_u64()) * u128::from(n);
@@ -154,7 +155,7 @@ impl Stream {
         (product >> 64) as u64
     }
 
-    /// A length from `lo` up to but without `hi`; `lo`, without a draw, when there is none between.
+    /// A uniform duration in `lo..hi`. If the range is empty, returns `lo` without drawing.
     pub fn between(&mut self, lo: Duration, hi: Duration) -> Duration {
         if hi <= lo {
             return lo;
@@ -163,7 +164,7 @@ impl Stream {
         Duration::from_nanos(lo.as_nanos().wrapping_add(self.below(width) as i64))
     }
 
-    /// True `num` times in `den`; a `num` above `den` means always. One draw in any case.
+    /// Returns true with probability `num / den`, capped at 1. Always consumes a draw.
     ///
     /// # Panics
     /// If `den` is 0.
@@ -171,7 +172,7 @@ impl Stream {
         self.below(den) < num
     }
 
-    /// Puts the items in an order of which all are equally likely (Fisher and Yates).
+    /// Shuffles the items uniformly (Fisher-Yates).
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for i in (1..items.len()).rev() {
             items.swap(i, self.below(i as u64 + 1) as usize);
@@ -184,7 +185,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    /// These values must never change: a seed in a lesson or a bug report means the run that it meant.
+    /// These values must never change: a seed in a lesson or a bug report must keep reproducing the same run.
     #[test]
     fn golden() {
         let key = Seed(42).key("link", &(3u16, 5u16));

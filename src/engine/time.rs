@@ -1,7 +1,7 @@
-//! Virtual time: a moment ([`Time`]) and a length ([`Duration`]), both whole nanoseconds.
+//! Virtual time: instants ([`Time`]) and durations ([`Duration`]), in integer nanoseconds.
 //!
-//! `Duration` reads and writes text exactly as Go's `time.Duration` does, error texts included, because that is what
-//! every flag of Docker takes and shows. Neither type is a date: the calendar of a simulated host is the host's affair.
+//! `Duration` is parsed and formatted exactly like Go's `time.Duration`, including error messages, because Docker's
+//! flags use that format. Neither type is a date: each simulated host has its own wall clock.
 
 mod go;
 
@@ -9,9 +9,9 @@ pub use go::ParseDurationError;
 use std::fmt;
 use std::ops::{Add, AddAssign, Div, Mul, Neg, Sub, SubAssign};
 
-/// A moment: nanoseconds since the start of the scenario.
+/// An instant, in nanoseconds since the start of the scenario.
 ///
-/// The data centre boots before its scenario starts, so a time may be negative. Arithmetic saturates.
+/// Hosts boot before the scenario starts, so a time may be negative. Arithmetic saturates.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Time(i64);
 
@@ -22,12 +22,12 @@ pub struct Duration(i64);
 impl Time {
     /// The start of the scenario.
     pub const ZERO: Time = Time(0);
-    /// The latest moment there is: "never".
+    /// The latest representable time, used for "never".
     pub const MAX: Time = Time(i64::MAX);
-    /// The earliest moment there is.
+    /// The earliest representable time.
     pub const MIN: Time = Time(i64::MIN);
 
-    /// The moment so many nanoseconds after the start (before it, when negative).
+    /// The time `nanos` nanoseconds after the start (before it, if negative).
     pub const fn from_nanos(nanos: i64) -> Time {
         Time(nanos)
     }
@@ -37,17 +37,17 @@ impl Time {
         self.0
     }
 
-    /// Later by `d`, stopping at [`Time::MAX`] and [`Time::MIN`].
+    /// Adds `d`, saturating at [`Time::MAX`] and [`Time::MIN`].
     pub const fn saturating_add(self, d: Duration) -> Time {
         Time(self.0.saturating_add(d.0))
     }
 
-    /// Earlier by `d`, stopping at [`Time::MAX`] and [`Time::MIN`].
+    /// Subtracts `d`, saturating at [`Time::MAX`] and [`Time::MIN`].
     pub const fn saturating_sub(self, d: Duration) -> Time {
         Time(self.0.saturating_sub(d.0))
     }
 
-    /// How long after `earlier` this is; negative when it is before.
+    /// The time elapsed since `earlier`; negative if `earlier` is later.
     pub const fn since(self, earlier: Time) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
     }
@@ -86,8 +86,7 @@ impl Sub<Time> for Time {
     }
 }
 
-/// The form used when a run is told as a story: `12.345s`, `1m03.250s`, `2h00m03.250s`, `-0.500s`. Milliseconds are cut
-/// off, not rounded.
+/// The format of the event log: `12.345s`, `1m03.250s`, `2h00m03.250s`, `-0.500s`. Truncates to milliseconds.
 impl fmt::Display for Time {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let millis = self.0.unsigned_abs() / 1_000_000;
@@ -105,37 +104,37 @@ impl fmt::Display for Time {
 }
 
 impl Duration {
-    /// No time at all.
+    /// The zero duration.
     pub const ZERO: Duration = Duration(0);
-    /// The longest there is, about 292 years.
+    /// The maximum duration, about 292 years.
     pub const MAX: Duration = Duration(i64::MAX);
 
-    /// So many nanoseconds.
+    /// A duration of `n` nanoseconds.
     pub const fn from_nanos(n: i64) -> Duration {
         Duration(n)
     }
 
-    /// So many microseconds.
+    /// A duration of `n` microseconds.
     pub const fn from_micros(n: i64) -> Duration {
         Duration(n.saturating_mul(1_000))
     }
 
-    /// So many milliseconds.
+    /// A duration of `n` milliseconds.
     pub const fn from_millis(n: i64) -> Duration {
         Duration(n.saturating_mul(1_000_000))
     }
 
-    /// So many seconds.
+    /// A duration of `n` seconds.
     pub const fn from_secs(n: i64) -> Duration {
         Duration(n.saturating_mul(1_000_000_000))
     }
 
-    /// So many minutes.
+    /// A duration of `n` minutes.
     pub const fn from_minutes(n: i64) -> Duration {
         Duration(n.saturating_mul(60_000_000_000))
     }
 
-    /// So many hours.
+    /// A duration of `n` hours.
     pub const fn from_hours(n: i64) -> Duration {
         Duration(n.saturating_mul(3_600_000_000_000))
     }
@@ -145,12 +144,12 @@ impl Duration {
         self.0
     }
 
-    /// In whole milliseconds, cut towards zero.
+    /// In milliseconds, truncated towards zero.
     pub const fn as_millis(self) -> i64 {
         self.0 / 1_000_000
     }
 
-    /// In whole seconds, cut towards zero.
+    /// In seconds, truncated towards zero.
     pub const fn as_secs(self) -> i64 {
         self.0 / 1_000_000_000
     }
@@ -163,7 +162,8 @@ impl Duration {
     /// Reads a duration as Go's `time.ParseDuration` does: `5s`, `1h30m`, `-1.5µs`, `0`.
     ///
     /// # Errors
-    /// Go's three sentences, word for word; see [`ParseDurationError`].
+    ///
+    /// Returns one of Go's three error messages; see [`ParseDurationError`].
     pub fn parse(text: &str) -> Result<Duration, ParseDurationError> {
         go::parse(text)
     }
@@ -209,7 +209,7 @@ impl Mul<i64> for Duration {
     }
 }
 
-/// Cut towards zero; dividing by zero panics, as it does for integers.
+/// Truncates towards zero. Panics on division by zero.
 impl Div<i64> for Duration {
     type Output = Duration;
     fn div(self, n: i64) -> Duration {

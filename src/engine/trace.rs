@@ -1,10 +1,10 @@
-//! The trace: what happened, each record with the event that caused it.
+//! The trace: a log of records, each linked to the event that caused it.
 //!
-//! A recent window is kept whole; of what is older only the notable records stay, each then naming its nearest notable
-//! cause. It never influences a run, and switched off it stores nothing. It is no log of text: a record is plain data,
-//! and its prose is made by whoever shows it.
+//! A window of recent records is kept in full. Older records are kept only if they are notable, and then point to their
+//! nearest notable cause. The trace never influences a run, and stores nothing while disabled. Records are plain data;
+//! higher layers render them as text.
 //!
-//! Records stand in chunks behind `Arc`, so that a copy of a trace costs a few hundred reference counts at most.
+//! Records are stored in chunks behind `Arc`, so cloning a trace costs at most a few hundred reference count updates.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use super::time::Time;
 /// Records in a chunk.
 const CHUNK: usize = 1024;
 
-/// One thing that happened while an event was handled.
+/// One occurrence during the handling of an event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Record<R> {
     /// The event being handled.
@@ -24,24 +24,24 @@ pub struct Record<R> {
     pub cause: EventId,
     /// Its nearest notable cause.
     pub landmark: EventId,
-    /// When.
+    /// The event's time.
     pub at: Time,
     /// What happened.
     pub what: R,
 }
 
-/// A place in a trace: after so many records had been pushed.
+/// A position in a trace: the number of records pushed before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Mark(u64);
 
-/// Records of a stretch of time, in the order in which they were pushed.
+/// Consecutive records, in push order.
 #[derive(Clone, Debug)]
 struct Chunk<R> {
     records: Vec<Record<R>>,
-    /// Of each record, how many were pushed before it; empty while none is missing, for then it is `first` and up.
+    /// The position of each record. Empty unless the chunk was thinned, since positions then count up from `first`.
     numbers: Vec<u64>,
     first: u64,
-    /// The least and the greatest event id within. Ids are not in order, but a stretch of time has a stretch of ids.
+    /// The minimum and maximum event id. Ids are not sorted, but those close in time fall in a narrow range.
     ids: (EventId, EventId),
 }
 
@@ -78,7 +78,7 @@ impl<R> Chunk<R> {
 /// The trace of a run, of records of type `R`.
 #[derive(Clone, Debug)]
 pub struct Trace<R> {
-    /// What has left the window, thinned: full chunks of notable records, then one that still fills.
+    /// Notable records that have left the window. Only the last chunk may be partly filled.
     old: Arc<Vec<Arc<Chunk<R>>>>,
     recent: VecDeque<Arc<Chunk<R>>>,
     tail: Arc<Chunk<R>>,
@@ -91,8 +91,8 @@ pub struct Trace<R> {
 }
 
 impl<R: Clone> Trace<R> {
-    /// An empty trace, switched on, that keeps the last `window` records whole (rounded up to chunks of 1024) and of
-    /// older ones those that are `notable`.
+    /// Creates an empty, enabled trace that keeps the last `window` records (rounded up to chunks of 1024), and older
+    /// ones only if they are `notable`.
     pub fn new(window: usize, notable: fn(&R) -> bool) -> Trace<R> {
         Trace {
             old: Arc::default(),
@@ -106,22 +106,21 @@ impl<R: Clone> Trace<R> {
         }
     }
 
-    /// Switches it on or off. What it holds stays.
+    /// Enables or disables recording. Existing records are kept.
     pub fn switch(&mut self, on: bool) {
         self.on = on;
     }
 
-    /// Whether it stores what is pushed. Ask before making a costly record.
+    /// Whether recording is enabled. Check this before building an expensive record.
     #[inline]
     pub fn is_on(&self) -> bool {
         self.on
     }
 
-    /// Adds what happened in the present that `origin` tells ([`super::Kernel::origin`]). Nothing is stored while it is
-    /// switched off.
+    /// Appends a record for `origin` (see [`super::Kernel::origin`]). Does nothing while disabled.
     ///
-    /// Returns whether it is notable, so that the world can pass that on: `if trace.push(kernel.origin(), what) {
-    /// kernel.mark_notable() }`, before it schedules what follows.
+    /// Returns whether the record is notable. The caller should pass that on before scheduling further events: `if
+    /// trace.push(kernel.origin(), what) { kernel.mark_notable() }`.
     #[inline]
     pub fn push(&mut self, origin: Origin, what: R) -> bool {
         if !self.on {
@@ -149,7 +148,7 @@ impl<R: Clone> Trace<R> {
         }
     }
 
-    /// Moves what is notable in a chunk that leaves the window to the old ones.
+    /// Moves the notable records of a chunk that leaves the window to `old`.
     fn thin(&mut self, chunk: Chunk<R>) {
         let old = Arc::make_mut(&mut self.old);
         self.len -= chunk.records.len();
@@ -190,7 +189,7 @@ impl<R: Clone> Trace<R> {
         self.len
     }
 
-    /// Whether none is kept.
+    /// Whether the trace holds no records.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -200,14 +199,14 @@ impl<R: Clone> Trace<R> {
         self.pushed
     }
 
-    /// The present end of the trace, for [`Trace::since`].
+    /// The current end of the trace, for [`Trace::since`].
     pub fn mark(&self) -> Mark {
         Mark(self.pushed)
     }
 
-    /// The records that were pushed after `mark` was taken, as far as they are kept, oldest first.
+    /// The retained records pushed after `mark` was taken, oldest first.
     pub fn since(&self, mark: Mark) -> impl DoubleEndedIterator<Item = &Record<R>> {
-        // From the back, because a mark is mostly fresh: whole chunks before it are not even looked at.
+        // Marks are usually recent, so scan from the back and stop at the mark's chunk.
         let mut chunks: Vec<&[Record<R>]> = Vec::new();
         for chunk in self.chunks().rev() {
             chunks.push(chunk.since(mark));
@@ -218,12 +217,12 @@ impl<R: Clone> Trace<R> {
         chunks.into_iter().rev().flatten()
     }
 
-    /// The records of one event, in order: none when it left none or they are forgotten.
+    /// The retained records of one event, in order.
     ///
-    /// An id is given when an event is scheduled, so records do not stand in the order of ids and there is no halving;
-    /// chunks are skipped by their range of ids.
+    /// Ids are assigned at scheduling, so records are not sorted by id and binary search is impossible. Chunks are
+    /// skipped by their id range instead.
     pub fn of(&self, event: EventId) -> impl Iterator<Item = &Record<R>> {
-        // The records of an event stand together, at most across the edge of two chunks.
+        // An event's records are contiguous, but may cross a chunk boundary.
         let mut found: Vec<&Record<R>> = Vec::new();
         for chunk in self.chunks().rev() {
             let Some(last) = chunk.find(event) else {
@@ -246,8 +245,8 @@ impl<R: Clone> Trace<R> {
         self.of(event).next()
     }
 
-    /// The chain of causes, from the event itself up to what has none: the first record of each. A cause that is
-    /// forgotten, or left no record, is stepped over to the nearest notable one.
+    /// The chain of causes from `event` to the root, as the first record of each event. A cause without a retained
+    /// record is replaced by the nearest notable cause.
     pub fn causes(&self, event: EventId) -> impl Iterator<Item = &Record<R>> {
         std::iter::successors(self.get(event), |record| {
             let known = |id: EventId| if id == EventId::ROOT { None } else { self.get(id) };
@@ -255,7 +254,7 @@ impl<R: Clone> Trace<R> {
         })
     }
 
-    /// Bytes held, roughly, shared or not; what records own on the heap is not counted.
+    /// Approximate size in bytes, including shared chunks but not heap data owned by records.
     pub fn weight(&self) -> usize {
         self.len * size_of::<Record<R>>()
     }
@@ -267,7 +266,7 @@ mod tests {
     use crate::engine::{Duration, Kernel, Limits, QueueKind};
     use proptest::prelude::*;
 
-    /// A chain of events, each caused by the one before, of which every `every`th is notable; `records` records each.
+    /// Builds a causal chain of events with `records` records each. Every `every`th event is notable.
     fn chain(events: u64, every: u64, records: u64, window: usize) -> Trace<u64> {
         let mut kernel = Kernel::new(Time::ZERO, QueueKind::Wheel, Limits::default());
         let mut trace = Trace::new(window, |n: &u64| *n != 0);

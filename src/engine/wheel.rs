@@ -1,17 +1,16 @@
 //! A hierarchical timing wheel with exact nanoseconds: eleven levels of 64 slots cover all of 64 bits.
 //!
-//! Unlike the wheels of operating systems it does not tick and does not round: it jumps to the next entry, and entries
-//! due at the same nanosecond leave in the order in which they came. After Varghese and Lauck, "Hashed and Hierarchical
-//! Timing Wheels".
+//! Unlike an operating system's wheel, it neither ticks nor rounds: it jumps to the next entry, and simultaneous
+//! entries are popped in FIFO order. See Varghese and Lauck, "Hashed and Hierarchical Timing Wheels".
 //!
-//! A moment is read as eleven digits in base 64. An entry stands at the level of the highest digit in which it differs
-//! from `current` (the last moment popped), in the slot of that digit. So all of a lower level comes before all of a
-//! higher one, slots of a level come in order, and a slot of the lowest level holds one single moment. When the first
-//! entry stands higher, `current` moves to it and its slot is dealt out to the levels below, in order, which is why
-//! equal moments stay first in, first out: two entries of one moment stand in the same slot at any time.
+//! A time is treated as eleven base-64 digits. An entry's level is the highest digit in which it differs from `current`
+//! (the last time popped), and its slot is that digit. Lower levels therefore precede higher ones, the slots of a level
+//! are in time order, and a slot of the lowest level holds a single instant. When the first entry is on a higher level,
+//! `current` advances to it and its slot cascades to the lower levels in order. Simultaneous entries always share a
+//! slot, so they stay in FIFO order.
 //!
-//! Entries that are due before all of those in the slots wait in a short sorted list instead. A packet usually is, and
-//! the events of a small cluster all fit.
+//! Entries due before everything in the slots are kept in a short sorted list instead. This covers most packets, and
+//! all events of a small cluster.
 
 use super::queue::{Entry, EventQueue, key, time};
 use super::time::Time;
@@ -19,7 +18,7 @@ use super::time::Time;
 const DIGIT_BITS: u32 = 6;
 const SLOTS: usize = 1 << DIGIT_BITS;
 const LEVELS: usize = 64_usize.div_ceil(DIGIT_BITS as usize);
-/// Entries in the sorted list, at most.
+/// Capacity of the sorted list.
 const NEAR: usize = 64;
 /// The end of a list.
 const NONE: u32 = u32::MAX;
@@ -41,10 +40,10 @@ struct List {
 
 const EMPTY: List = List { head: NONE, tail: NONE };
 
-/// The wheel.
+/// A hierarchical timing wheel.
 #[derive(Clone, Debug, Default)]
 pub struct Wheel {
-    /// Entries that are due before all of those in `slots`, the first one last.
+    /// Entries due before everything in `slots`, in descending order.
     near: Vec<Entry>,
     slots: Slots,
 }
@@ -105,18 +104,18 @@ impl EventQueue for Wheel {
 /// The levels and their slots.
 #[derive(Clone, Debug)]
 struct Slots {
-    /// Every entry, wherever it stands, and the free nodes: flat, so that a copy is two runs of memory.
+    /// All nodes, used and free, in one vector that is cheap to clone.
     nodes: Vec<Node>,
     free: u32,
     /// `LEVELS` times `SLOTS` lists.
     lists: Vec<List>,
-    /// Of each level, which slots hold something.
+    /// For each level, a bitmap of the non-empty slots.
     occupied: [u64; LEVELS],
-    /// Which levels hold something.
+    /// Bitmap of the non-empty levels.
     levels: u32,
-    /// The moment that everything is placed relative to: the last one popped.
+    /// The key of the last entry popped. Entries are placed relative to it.
     current: u64,
-    /// The first moment, when it is known.
+    /// The smallest key, if cached.
     first: Option<u64>,
     len: usize,
 }
@@ -140,7 +139,7 @@ impl Slots {
     /// Puts a node at the end of the list where its key belongs.
     #[inline]
     fn place(&mut self, index: u32, key: u64) {
-        // `| 1` puts a difference of nothing on the lowest level.
+        // `| 1` maps a key equal to `current` to the lowest level.
         let level = ((key ^ self.current) | 1).ilog2() / DIGIT_BITS;
         let digit = (key >> (level * DIGIT_BITS)) as usize % SLOTS;
         let level = level as usize;
@@ -155,7 +154,7 @@ impl Slots {
         list.tail = index;
     }
 
-    /// The level and slot of the first entry. The queue is not empty.
+    /// The level and slot of the first entry. The queue must not be empty.
     #[inline]
     fn front(&self) -> (usize, usize) {
         let level = self.levels.trailing_zeros() as usize;
@@ -171,7 +170,7 @@ impl Slots {
         }
     }
 
-    /// The first key in the list that starts at `head`.
+    /// The smallest key in the list that starts at `head`.
     fn least(&self, head: u32) -> u64 {
         let (mut least, mut next) = (u64::MAX, head);
         while next != NONE {
@@ -182,14 +181,16 @@ impl Slots {
         least
     }
 
-    /// Looks without dealing: `current` must not pass a moment for which something may still be pushed.
+    /// Caches the smallest key without cascading: `current` must not advance, because an earlier entry may still be
+    /// pushed.
     #[inline(never)]
     fn find_first(&mut self) {
         let (level, slot) = self.front();
         self.first = Some(self.least(self.lists[level * SLOTS + slot].head));
     }
 
-    /// Moves `current` to `to`, the first key of that slot, and deals its entries out to the levels below.
+    /// Advances `current` to `to`, the smallest key in the slot, and redistributes the slot's entries to the lower
+    /// levels.
     fn deal(&mut self, level: usize, slot: usize, to: u64) {
         let mut next = self.lists[level * SLOTS + slot].head;
         self.vacate(level, slot);
@@ -235,7 +236,7 @@ impl EventQueue for Slots {
         let (mut level, mut slot) = self.front();
         if level > 0 {
             let list = self.lists[level * SLOTS + slot];
-            // One alone leaves from where it stands.
+            // A single entry can be popped without cascading.
             if list.head != list.tail {
                 let to = self.first.unwrap_or_else(|| self.least(list.head));
                 self.deal(level, slot, to);

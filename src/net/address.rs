@@ -1,4 +1,4 @@
-//! Network interfaces: the addresses that each host has, and the one that its peers were told to use.
+//! Network interfaces: each host's addresses, and the one that it advertises to peers.
 
 use super::{HostId, Net};
 use std::collections::BTreeMap;
@@ -19,7 +19,7 @@ pub(crate) struct Interface {
     pub configured: bool,
     /// An address that the host has only because it advertises it.
     pub adopted: Option<Ipv4Addr>,
-    /// The address that peers were told.
+    /// The address advertised to peers.
     pub advertised: Option<Ipv4Addr>,
     /// `advertised` was given explicitly instead of being detected.
     pub explicit: bool,

@@ -1,13 +1,12 @@
-//! Connections between processes of hosts, one for each ordered pair (client, server): who is still there on either
-//! end.
+//! Connection state between hosts, with one entry per ordered (client, server) pair.
 //!
-//! It is bookkeeping only: it sends nothing and finds nothing out by itself.
+//! This module only records which ends are alive. It sends nothing and detects no failures.
 
 use super::HostId;
 use std::collections::BTreeSet;
 
-/// Which start of a process holds an end: it differs after every restart, so that an old connection is never taken for
-/// a new one.
+/// Identifies one start of a process. It changes on every restart, so that a stale connection is never mistaken for a
+/// new one.
 pub type Boot = u32;
 
 /// Both ends of a connection.
@@ -17,16 +16,16 @@ pub struct Ends {
     pub client: Option<Boot>,
     /// The server's boot; `None` when it is gone and the client does not know.
     pub server: Option<Boot>,
-    /// Both ends have made sure of each other ([`super::Net::secure`]).
+    /// The handshake is complete ([`super::Net::secure`]).
     pub secured: bool,
 }
 
 /// All connections.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Connections {
-    /// By client; those of one by server. A client speaks to a handful of servers.
+    /// Indexed by client and sorted by server. A client has only a few servers.
     ends: Vec<Vec<(HostId, Ends)>>,
-    /// (server, client): the same pairs the other way round, to find a server's clients without looking at all.
+    /// Reverse index of (server, client) pairs.
     by_server: BTreeSet<(HostId, HostId)>,
 }
 
@@ -68,7 +67,7 @@ impl Connections {
         }
     }
 
-    /// Takes away the end that `host` holds; the connection is forgotten when the other is gone too.
+    /// Removes the end that `host` holds, and the connection if both ends are gone.
     pub(super) fn leave(&mut self, client: HostId, server: HostId, host: HostId) {
         let Some(ends) = self.get_mut(client, server) else { return };
         if client == host {
@@ -82,7 +81,7 @@ impl Connections {
         }
     }
 
-    /// The connections, as (client, server), of which `host` holds a living end: first as a client, then as a server.
+    /// The (client, server) pairs in which `host` holds a live end, outgoing connections first.
     pub(super) fn of(&self, host: HostId) -> Vec<(HostId, HostId)> {
         let all = (host, HostId(0))..=(host, HostId(u16::MAX));
         let outgoing = self.ends.get(host.index()).into_iter().flatten();

@@ -1,7 +1,6 @@
-//! What the wires refuse to carry: cuts between hosts, ports closed on a host.
+//! Network faults: cut links and blocked ports.
 //!
-//! Quality (latency, loss) is not a fault in this sense; see `wire`. With no fault in force a question costs two
-//! comparisons.
+//! Latency and loss are modelled in `wire`. A fast path makes checks cheap while no fault is active.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,11 +12,11 @@ use super::HostId;
 pub(super) struct Faults {
     cuts: Option<Arc<Cuts>>,
     blocked: Arc<BTreeSet<(HostId, u16)>>,
-    /// The same for what leaves a host.
+    /// Blocked outbound ports.
     blocked_out: Arc<BTreeSet<(HostId, u16)>>,
 }
 
-/// A square of bits: the row of the sender, the column of the receiver.
+/// A bit matrix with a row per sender and a column per receiver.
 #[derive(Clone, Debug)]
 struct Cuts {
     hosts: usize,
@@ -32,7 +31,7 @@ impl Cuts {
         Cuts { hosts, stride, bits: vec![0; hosts * stride] }
     }
 
-    /// The same cuts among more hosts.
+    /// Returns a copy resized for `hosts` hosts.
     fn widened(&self, hosts: usize) -> Cuts {
         let mut wide = Cuts::new(hosts);
         for row in 0..self.hosts {
@@ -128,7 +127,7 @@ impl Faults {
         }
     }
 
-    /// With the last cut gone the quick answer is back.
+    /// Drops the matrix if no cut is left, which re-enables the fast path.
     fn forget_if_whole(&mut self) {
         if self.cuts.as_ref().is_some_and(|cuts| cuts.bits.iter().all(|word| *word == 0)) {
             self.cuts = None;

@@ -1,7 +1,6 @@
-//! A duration as text, exactly as Go reads and writes it.
+//! Parsing and formatting of durations, compatible with Go.
 //!
-//! Follows Go 1.25, `src/time/format.go` (ParseDuration) and `src/time/time.go` (Duration.String). It reads no dates
-//! and no Docker sizes.
+//! Follows Go 1.25, `src/time/format.go` (ParseDuration) and `src/time/time.go` (Duration.String).
 
 use std::fmt;
 
@@ -49,21 +48,21 @@ fn decimal(n: u64, unit: u64) -> String {
     format!("{}.{}", n / unit, digits[1..].trim_end_matches('0'))
 }
 
-/// Why a text is no duration. The sentences are Go's, because Docker shows them as they are.
+/// A duration parse error. The messages are Go's, because Docker prints them verbatim.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum ParseDurationError {
     /// Not a duration at all, or too long for 64 bits.
     #[error("time: invalid duration {}", quote(.0))]
     Invalid(String),
-    /// A number that no unit follows.
+    /// A number without a unit.
     #[error("time: missing unit in duration {}", quote(.0))]
     MissingUnit(String),
     /// A unit other than ns, us, µs, ms, s, m, h.
     #[error("time: unknown unit {} in duration {}", quote(.unit), quote(.text))]
     UnknownUnit {
-        /// What stood in the unit's place.
+        /// The unrecognised unit.
         unit: String,
-        /// The whole text.
+        /// The input.
         text: String,
     },
 }
@@ -145,7 +144,7 @@ fn digits(text: &str) -> (&str, &str) {
     text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()))
 }
 
-/// The number that the digits write; none above 2^63.
+/// Parses decimal digits. Returns `None` above 2^63.
 fn leading_int(digits: &str) -> Option<u64> {
     digits.bytes().try_fold(0u64, |n, c| {
         let n = n.checked_mul(10)?.checked_add(u64::from(c - b'0'))?;
@@ -165,14 +164,14 @@ fn unit_nanos(unit: &str) -> Option<u64> {
     })
 }
 
-/// The nanoseconds of the digits behind a point, as Go reckons them: `uint64(float64(f) * (float64(unit) / scale))`.
+/// Converts fractional digits to nanoseconds as Go does: `uint64(float64(f) * (float64(unit) / scale))`.
 ///
-/// Go rounds to a double twice on the way, so that a third of an hour written with twenty digits is 20 minutes and not
-/// a nanosecond less. The two roundings are done here in integers, which keeps floats out of the engine.
+/// Go rounds to a double twice, so a third of an hour written with twenty digits is exactly 20 minutes. Both roundings
+/// are emulated in integers to keep floats out of the engine.
 fn fraction_nanos(digits: &str, unit: u64) -> u64 {
     let (mut f, mut scale) = (0u64, 1u64);
     for c in digits.bytes() {
-        // Digits that no longer fit are dropped, all of them from the first on.
+        // Ignore all digits from the first one that would overflow.
         if f > (OVER - 1) / 10 || f * 10 + u64::from(c - b'0') > OVER {
             break;
         }
@@ -182,7 +181,7 @@ fn fraction_nanos(digits: &str, unit: u64) -> u64 {
     if f == 0 {
         return 0;
     }
-    // unit / scale, with the dividend pushed up to the top so that no bit of the double is lost.
+    // Compute unit / scale, with the dividend shifted left to keep the full precision of a double.
     let shift = u128::from(unit).leading_zeros();
     let dividend = u128::from(unit) << shift;
     let (quotient, remainder) = (dividend / u128::from(scale), dividend % u128::from(scale));
@@ -194,8 +193,8 @@ fn fraction_nanos(digits: &str, unit: u64) -> u64 {
     if exponent >= 0 { product << exponent } else { product.checked_shr(exponent.unsigned_abs()).unwrap_or(0) }
 }
 
-/// Rounds to the 53 bits of a double, half to even: (mantissa, exponent of two). `more` says that `value` was itself
-/// cut off.
+/// Rounds half to even to the 53 bits of a double and returns (mantissa, binary exponent). `more` means that `value`
+/// was already truncated.
 fn to_double(value: u128, more: bool) -> (u64, i32) {
     let excess = (128 - value.leading_zeros() as i32) - 53;
     if excess <= 0 {
