@@ -75,8 +75,8 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Lists the tasks of nodes. With several nodes the filter grows from node to node, as in the real client, so that
-/// the tasks of the first stand there again (a bug of Docker's that is kept: `service_ps::print` shows its mark).
+/// Lists the tasks of nodes. Reproduces a Docker bug: the node filter accumulates, so the tasks of earlier nodes are
+/// listed again (see `service_ps::print`).
 pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
     let own = ["self".to_owned()];
     let references = if context.arguments().is_empty() { &own[..] } else { context.arguments() };
@@ -151,7 +151,7 @@ fn label_lines(title: &str, labels: &Labels) -> String {
     format!("{title}\n{}", lines.collect::<String>())
 }
 
-/// `node inspect --pretty`, without the newline behind it.
+/// Formats `node inspect --pretty` output, without the trailing newline.
 fn describe(node: &Node) -> String {
     let description = &node.description;
     let joined = parse_rfc3339(&node.created_at).map_or_else(|| node.created_at.clone(), go_string);
@@ -203,7 +203,7 @@ fn describe(node: &Node) -> String {
     text
 }
 
-/// Changes a node: role, availability, labels to add, labels to take away, in this order.
+/// Updates a node. Applies the role, availability, `--label-add` and `--label-rm`, in that order.
 pub fn update(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let name = context.arguments()[0].as_str();
@@ -226,17 +226,18 @@ pub fn update(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Makes managers of workers.
+/// Promotes workers to managers.
 pub fn promote(context: &mut Context) -> Result<Finish, Stop> {
     change_role(context, "manager", |name| format!("Node {name} promoted to a manager in the swarm.\n"))
 }
 
-/// Makes workers of managers.
+/// Demotes managers to workers.
 pub fn demote(context: &mut Context) -> Result<Finish, Stop> {
     change_role(context, "worker", |name| format!("Manager {name} demoted in the swarm.\n"))
 }
 
-/// One node after the other; the first error ends it. Success is told of the name as typed, "already" of the id.
+/// Changes the role of each node, stopping at the first error. The success message uses the name as typed; the
+/// "already" message uses the ID.
 fn change_role(context: &mut Context, role: &str, done: impl Fn(&str) -> String) -> Result<Finish, Stop> {
     for name in context.arguments() {
         let node = context.node(name)??;

@@ -4,7 +4,7 @@ use super::service_create::finish;
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::Request;
 
-/// Goes back to the previous specification of a service.
+/// Reverts a service to its previous spec.
 pub fn rollback(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments()[0].as_str();
     let service = context.service(name, false)??;

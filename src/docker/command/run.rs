@@ -1,7 +1,7 @@
-//! `docker run` and `docker create`: words into what the engine is to make; then pulling, starting, looking on.
+//! `docker run` and `docker create`.
 //!
-//! The order of requests is docker's own: create, pull where the image is not here and create again, start with somebody
-//! looking on, the exit status. Texts and statuses: cli.md §3.1, §5.8; recordings docker-29/03, 05 and 14.
+//! Requests follow Docker's order: create; if the image is missing, pull and create again; attach and start; wait for
+//! the exit code. Messages and exit codes: cli.md §3.1, §5.8; recordings docker-29/03, 05 and 14.
 
 use super::service_create::{environment, name_of};
 use super::{health, host_options, image, service_carried};
@@ -13,14 +13,14 @@ use crate::swarm::api::{
     MountRequest, PortRequest, Reference, Request, Resources, Response, ShellState,
 };
 
-/// What `docker run` says of an error of the daemon's, with the status of the client itself.
+/// Prints an error in the format of `docker run` and exits with `status`.
 fn fails(context: &mut Context, text: &str, status: i32) -> Stop {
     let command = context.command.path.rsplit(' ').next().unwrap_or_default().to_owned();
     context.err(format!("docker: {text}\n\nRun 'docker {command} --help' for more information\n"));
     Stop::Status(status)
 }
 
-/// The status of a container that could not be started: 127 where its program is not there, 126 where it may not run.
+/// Exit code for a failed start: 127 if the program is missing, 126 if it cannot be executed, otherwise 125.
 fn start_status(text: &str) -> i32 {
     let missing = ["executable file not found", "no such file or directory", "system cannot find the file"];
     match () {
@@ -30,7 +30,7 @@ fn start_status(text: &str) -> i32 {
     }
 }
 
-/// Makes a container: `quiet` says nothing of a pull. Refused where the daemon refuses.
+/// Creates a container, pulling its image as `--pull` specifies. Returns its ID.
 fn make(context: &mut Context, order: &ContainerCreate) -> Result<Result<String, Refusal>, Stop> {
     let policy = context.flags.text("pull").unwrap_or("missing").to_owned();
     if !matches!(policy.as_str(), "always" | "missing" | "never") {
@@ -126,10 +126,10 @@ pub fn run(context: &mut Context) -> Result<Finish, Stop> {
     if status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(status)) }
 }
 
-/// Whoever attaches to this container types to a shell.
+/// Whether the container's main process is an interactive shell.
 pub fn takes_lines(container: &ContainerInspect) -> bool {
     let config = &container.config;
-    // An entrypoint may stand before the shell.
+    // Skip an entrypoint that precedes the shell.
     let words = std::iter::once(&container.path).chain(&container.args);
     let entrypoint = config.entrypoint.as_ref().map_or(0, Vec::len);
     let mut program = words.skip(if container.args.is_empty() { 0 } else { entrypoint });
@@ -137,8 +137,10 @@ pub fn takes_lines(container: &ContainerInspect) -> bool {
     config.tty && config.open_stdin && program.next().is_some_and(shell) && program.next().is_none()
 }
 
-/// Shows what a container writes until it ends; its status. Ctrl-C goes to the container. It may be started for that, and then
-/// be gone when that fails.
+/// Streams a container's output until it exits, forwarding Ctrl-C, and returns its exit code.
+///
+/// `start` is `Some(auto_remove)` to start the container first. If that fails with `auto_remove` set, waits for its
+/// removal.
 pub fn look_on(context: &mut Context, id: &str, start: Option<bool>) -> Result<i32, Stop> {
     context.on_interrupt(Request::ContainerKill { id: id.to_owned(), signal: Some("INT".into()) });
     let mut seen = 0;
@@ -146,7 +148,7 @@ pub fn look_on(context: &mut Context, id: &str, start: Option<bool>) -> Result<i
     loop {
         let part = match context.attached(id, seen, first)? {
             Ok(part) => part,
-            // It is gone already: what it left has been shown.
+            // The container has been removed, and all its output has been printed.
             Err(refusal) if refusal.is_not_found() && !first => return Ok(0),
             Err(refusal) => {
                 if start == Some(true) {
@@ -167,7 +169,8 @@ pub fn look_on(context: &mut Context, id: &str, start: Option<bool>) -> Result<i
     }
 }
 
-/// A shell inside a container whose lines are typed at the terminal; its status.
+/// Runs an interactive shell in a container and returns its exit code. `main` selects the container's main process
+/// rather than an exec.
 pub fn typed(context: &mut Context, id: &str, main: bool, begin: ExecRequest) -> Result<i32, Stop> {
     let first = ExecRequest { id: id.to_owned(), command: vec!["sh".into()], tty: true, ..begin.clone() };
     let mut state: ShellState = match context.executed(first)?? {
@@ -180,12 +183,13 @@ pub fn typed(context: &mut Context, id: &str, main: bool, begin: ExecRequest) ->
     loop {
         context.out(format!("{} # ", state.dir));
         let line = match context.file(TERMINAL)? {
-            // The shell runs on without its reader. Only where it is the container's own program is that no error.
+            // The shell keeps running after a detach. Docker reports an error for an exec, but not for the main
+            // process.
             Ok(keys) if *keys == *DETACH_KEYS => {
                 return if main { Ok(0) } else { Err(Stop::Failed("read escape sequence".into())) };
             }
             Ok(line) if !line.is_empty() => String::from_utf8_lossy(&line).trim_end_matches(['\n', '\r']).to_owned(),
-            // The end of what can be typed: as Ctrl-D. An empty line still has its end.
+            // EOF acts as Ctrl-D. An empty line is not EOF, because it includes a newline.
             _ => {
                 context.out("\n");
                 "exit".to_owned()
@@ -218,7 +222,7 @@ fn order(context: &mut Context, attached: bool) -> Result<Result<ContainerCreate
         None => ("", Vec::new()),
     };
     match Reference::parse(image) {
-        // Here an image may be named by its ID, too.
+        // An image ID is also valid here.
         Ok(_) | Err(BadReference::Id(_)) => {}
         Err(error) => return Ok(Err(error.to_string())),
     }
@@ -327,11 +331,11 @@ fn order(context: &mut Context, attached: bool) -> Result<Result<ContainerCreate
     }))
 }
 
-/// `-p [ADDRESS:][PUBLISHED:]TARGET[/PROTOCOL]`
+/// Parses `-p [ADDRESS:][PUBLISHED:]TARGET[/PROTOCOL]`.
 fn published(flags: &Parsed) -> Result<Vec<PortRequest>, String> {
     let mut ports = Vec::new();
     for text in flags.all("publish") {
-        // What `service create` refuses is meant here: an address in front.
+        // Unlike `service create`, `run` accepts a host address.
         let (address, rest) = match text.rsplitn(3, ':').collect::<Vec<_>>().as_slice() {
             [target, published, address] => ((*address).to_owned(), format!("{published}:{target}")),
             _ => (String::new(), text.to_owned()),
@@ -353,7 +357,7 @@ fn published(flags: &Parsed) -> Result<Vec<PortRequest>, String> {
     Ok(ports)
 }
 
-/// A path of the host as the client sends it: one that begins with a dot is taken from the folder in which it runs.
+/// Resolves a host path that starts with `.` against the working directory.
 fn from_folder(path: &str, directory: &str) -> String {
     match path.strip_prefix('.') {
         Some("") => directory.to_owned(),
@@ -362,7 +366,7 @@ fn from_folder(path: &str, directory: &str) -> String {
     }
 }
 
-/// `-v [SOURCE:]TARGET[:ro]` and `--mount`.
+/// Parses `-v [SOURCE:]TARGET[:ro]`, `--mount` and `--tmpfs`.
 fn mounts(flags: &Parsed, directory: &str) -> Result<Vec<MountRequest>, String> {
     let mut mounts = Vec::new();
     for text in flags.all("volume") {
@@ -427,7 +431,7 @@ fn mounts(flags: &Parsed, directory: &str) -> Result<Vec<MountRequest>, String> 
             mount.source = from_folder(&mount.source, directory);
         }
         if mount.target.is_empty() {
-            // The client of version 29 leaves it to the daemon.
+            // Docker 29 leaves this check to the daemon.
             return Err(format!(
                 "Error response from daemon: invalid mount config for type \"{}\": field Target must not be empty",
                 mount.kind
@@ -443,7 +447,7 @@ fn mounts(flags: &Parsed, directory: &str) -> Result<Vec<MountRequest>, String> 
     Ok(mounts)
 }
 
-/// `--network NAME` or `name=NAME,alias=..,ip=..`, with `--network-alias` and `--ip` for the first.
+/// Parses `--network NAME` or `name=NAME,alias=..,ip=..`. `--network-alias` and `--ip` apply to the first network.
 fn endpoints(flags: &Parsed) -> Vec<EndpointRequest> {
     let mut endpoints: Vec<EndpointRequest> = Vec::new();
     for text in flags.all("network") {
@@ -462,7 +466,7 @@ fn endpoints(flags: &Parsed) -> Vec<EndpointRequest> {
         }
         endpoints.push(endpoint);
     }
-    // Without a network they are meant for the engine's own.
+    // `--ip` without `--network` applies to the default network.
     if endpoints.is_empty() && flags.text("ip").is_some_and(|address| !address.is_empty()) {
         endpoints.push(EndpointRequest { network: "default".into(), ..EndpointRequest::default() });
     }

@@ -5,7 +5,7 @@ use crate::docker::value;
 use crate::swarm::api::{Request, ServiceMode};
 use std::collections::VecDeque;
 
-/// Sets the replicas of each service named, then waits for each in turn.
+/// Sets the replica count of each service, then waits for each to converge.
 pub fn scale(context: &mut Context) -> Result<Finish, Stop> {
     let mut orders = Vec::new();
     for argument in context.arguments() {
@@ -31,7 +31,7 @@ pub fn scale(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish { errors, waits })
 }
 
-/// Part of the error's text, hence Docker's words.
+/// Docker's command summary, quoted in the usage error.
 const SUMMARY: &str = "Scale one or multiple replicated services";
 
 fn one(context: &mut Context, name: &str, number: &str) -> Result<Result<(), String>, Stop> {

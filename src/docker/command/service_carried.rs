@@ -1,5 +1,5 @@
-//! Flags of `service create`, `service update` and `run` that are carried in the spec and shown by `inspect`, of the task and of
-//! its container; nothing of the swarm depends on them.
+//! Pass-through flags of `service create`, `service update` and `run`. They are stored in the spec and shown by
+//! `inspect`, but do not affect the simulation.
 //!
 //! cli.md §7.5, §8.
 
@@ -10,10 +10,11 @@ use crate::docker::value;
 use crate::swarm::api::{ContainerSpec, CredentialSpec, DnsConfig, Driver, Ulimit};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Fills in what was given of a new service's container.
+/// Applies the flags of `service create`.
 ///
 /// # Errors
-/// Credentials that stand in a config.
+///
+/// Fails for `--credential-spec config://`, which is not modelled.
 pub fn create(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop> {
     let all = |flag: &str| flags.all(flag).map(str::to_owned).collect::<Vec<_>>();
     container.groups = all("group");
@@ -29,7 +30,7 @@ pub fn create(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop>
     credentials(flags, container)
 }
 
-/// The same of `docker run`, whose flags have some other names.
+/// Applies the flags of `docker run`, some of which have different names.
 pub fn run(flags: &Parsed, container: &mut ContainerSpec) {
     container.groups = flags.all("group-add").map(str::to_owned).collect();
     container.dns_config = Some(DnsConfig {
@@ -43,21 +44,22 @@ pub fn run(flags: &Parsed, container: &mut ContainerSpec) {
 fn granted(flags: &Parsed, container: &mut ContainerSpec) {
     container.sysctls = flags.labels("sysctl");
     container.ulimits = ulimits(flags, "ulimit", &[], "");
-    // `RESET` means something to updates only.
+    // `RESET` applies only to updates.
     let wanted = |flag: &str| {
         let mut names = capabilities(flags.all(flag));
         names.remove(RESET);
         list(names)
     };
     (container.capability_add, container.capability_drop) = (wanted("cap-add"), wanted("cap-drop"));
-    // What is given is not taken.
+    // `--cap-add` takes precedence over `--cap-drop`.
     container.capability_drop.retain(|capability| !container.capability_add.contains(capability));
 }
 
-/// Edits them.
+/// Applies the flags of `service update`.
 ///
 /// # Errors
-/// Credentials that stand in a config.
+///
+/// Fails for `--credential-spec config://`, which is not modelled.
 pub fn update(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop> {
     let all = |flag: &str| flags.all(flag).map(str::to_owned).collect::<Vec<_>>();
     if flags.any_changed(&["group-add", "group-rm"]) {
@@ -88,7 +90,7 @@ pub fn update(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop>
     credentials(flags, container)
 }
 
-/// The logging driver with its options; options alone are nothing.
+/// The logging driver and its options. `--log-opt` is ignored without `--log-driver`.
 pub fn log_driver(flags: &Parsed) -> Option<Driver> {
     let name = flags.text("log-driver").filter(|name| !name.is_empty())?;
     Some(Driver { name: name.to_owned(), options: flags.labels("log-opt") })
@@ -103,7 +105,7 @@ fn domains(flags: &Parsed, flag: &str) -> Vec<String> {
     flags.all(flag).filter_map(|text| value::domain(text).ok()).map(str::to_owned).collect()
 }
 
-/// Additions at the end, doubles away, removals, sorted.
+/// Applies additions, then removals, then sorts and deduplicates.
 fn merge(items: &mut Vec<String>, added: Vec<String>, removed: Vec<String>) {
     items.extend(added);
     items.retain(|item| !removed.contains(item));
@@ -111,7 +113,8 @@ fn merge(items: &mut Vec<String>, added: Vec<String>, removed: Vec<String>) {
     items.dedup();
 }
 
-/// Removals of `NAME` from every line and of `NAME:ADDRESS` from the lines of that address; then additions.
+/// Applies `--host-rm`, then `--host-add`. `NAME` is removed from every line, `NAME:ADDRESS` only from lines with that
+/// address.
 fn hosts(flags: &Parsed, lines: &[String]) -> Vec<String> {
     let removed: Vec<(&str, &str)> =
         flags.all("host-rm").map(|entry| entry.split_once(':').unwrap_or((entry, ""))).collect();
@@ -131,7 +134,7 @@ fn hosts(flags: &Parsed, lines: &[String]) -> Vec<String> {
     result
 }
 
-/// Limits by name; the last of a name holds.
+/// Applies ulimit removals, then additions. The last value for a name wins.
 fn ulimits(flags: &Parsed, add: &str, known: &[Ulimit], remove: &str) -> Vec<Ulimit> {
     let mut limits: BTreeMap<String, Ulimit> = known.iter().map(|limit| (limit.name.clone(), limit.clone())).collect();
     for name in flags.labels(remove).keys() {
@@ -142,12 +145,12 @@ fn ulimits(flags: &Parsed, add: &str, known: &[Ulimit], remove: &str) -> Vec<Uli
     limits.into_values().collect()
 }
 
-/// Every capability there is.
+/// Matches every capability.
 const ALL: &str = "ALL";
-/// Of updates: away with what the spec has.
+/// In an update, clears the spec's existing list.
 const RESET: &str = "RESET";
 
-/// Upper case, with `CAP_`.
+/// Normalises capability names to upper case with a `CAP_` prefix.
 fn capabilities<'a>(names: impl Iterator<Item = &'a str>) -> BTreeSet<String> {
     names
         .map(|name| match name.trim().to_uppercase() {
@@ -157,13 +160,13 @@ fn capabilities<'a>(names: impl Iterator<Item = &'a str>) -> BTreeSet<String> {
         .collect()
 }
 
-/// `ALL` absorbs the others.
+/// Converts to a list, which is just `ALL` if that is present.
 fn list(capabilities: BTreeSet<String>) -> Vec<String> {
     if capabilities.contains(ALL) { vec![ALL.into()] } else { capabilities.into_iter().collect() }
 }
 
-/// What is added or dropped first cancels the opposite that stands in the spec, and takes effect itself only where there
-/// was nothing to cancel. Adding wins over dropping.
+/// Applies `--cap-add` and `--cap-drop`. A capability in the opposite list is only removed from it; otherwise it is
+/// inserted. Adding takes precedence over dropping.
 fn update_capabilities(flags: &Parsed, container: &mut ContainerSpec) {
     let known = |names: &[String]| capabilities(names.iter().map(String::as_str));
     let (mut add, mut drop) = (known(&container.capability_add), known(&container.capability_drop));
@@ -187,7 +190,7 @@ fn update_capabilities(flags: &Parsed, container: &mut ContainerSpec) {
     (container.capability_add, container.capability_drop) = (list(add), list(drop));
 }
 
-/// A managed account's credentials; an empty value takes them away.
+/// Applies `--credential-spec` (Windows managed service accounts). An empty value removes it.
 fn credentials(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop> {
     let Some(text) = flags.text("credential-spec") else { return Ok(()) };
     let after = |prefix: &str| text.strip_prefix(prefix).map(str::to_owned);

@@ -1,7 +1,7 @@
-//! `docker service create`: flags into a service's spec.
+//! `docker service create`: builds a service spec from flags.
 //!
-//! cli.md §5.3, §7. Blocks of which no flag was given stay out of the spec; a block of which one was given is filled
-//! from the defaults first.
+//! cli.md §5.3, §7. A section of the spec is omitted if none of its flags is set; otherwise it starts from the
+//! defaults.
 
 use super::{health, service_carried, service_generic, service_references};
 use crate::docker::flags::Parsed;
@@ -29,14 +29,14 @@ pub fn create(context: &mut Context) -> Result<Finish, Stop> {
     finish(context, &id)
 }
 
-/// Warnings of the daemon: each ends with an empty line.
+/// Prints the daemon's warnings, each followed by a blank line.
 pub fn warn(context: &mut Context, warnings: &[String]) {
     for warning in warnings {
         context.err(format!("{}\n\n", warning.trim_end_matches('\n')));
     }
 }
 
-/// Ends a command that changed one service: waits for it unless detached.
+/// Finishes a command that changed one service, waiting for convergence unless `--detach` is set.
 pub fn finish(context: &Context, service: &str) -> Result<Finish, Stop> {
     let mut waits = VecDeque::new();
     if !context.flags.is_set("detach") {
@@ -69,7 +69,7 @@ fn specification(context: &mut Context) -> Result<ServiceSpec, Stop> {
         env,
         dir: text("workdir"),
         user: text("user"),
-        // This one is sent whether it was given or not.
+        // Docker always sends `Init`, even without the flag.
         init: Some(flags.is_set("init")),
         mounts: flags.mounts("mount", &context.environment.directory),
         stop_signal: text("stop-signal"),
@@ -145,13 +145,13 @@ fn mode(flags: &Parsed) -> Result<ServiceMode, Stop> {
     }
 }
 
-/// `--env-file`, then `--env`; of one name the last wins and moves to the end.
+/// Collects `--env-file`, then `--env`. A redefined variable takes its last value and moves to the end.
 pub fn environment(context: &mut Context) -> Result<Vec<String>, Stop> {
     let flags = context.flags;
     let mut given = Vec::new();
     for path in flags.all("env-file") {
         let content = context.file(path)?.map_err(|error| Stop::Failed(format!("open {path}: {error}")))?;
-        // One of a file that the caller does not have either is left out; one of the command line is sent as it is.
+        // An unset bare `NAME` is dropped if it comes from a file, but sent unchanged if it comes from `--env`.
         let known = environment_file(path, &content)?.into_iter().map(|variable| with_value(context, &variable));
         given.extend(known.filter(|variable| variable.contains('=')));
     }
@@ -168,7 +168,7 @@ pub fn environment(context: &mut Context) -> Result<Vec<String>, Stop> {
     Ok(env)
 }
 
-/// `NAME` alone is the caller's own variable of that name, if there is one.
+/// Completes a bare `NAME` with its value in the client's environment, if it is set.
 pub fn with_value(context: &Context, variable: &str) -> String {
     match context.environment.variables.get(variable) {
         Some(value) => format!("{variable}={value}"),
@@ -176,7 +176,7 @@ pub fn with_value(context: &Context, variable: &str) -> String {
     }
 }
 
-/// Variables of a file, `NAME=VALUE` or `NAME`.
+/// Parses an env file of `NAME=VALUE` and `NAME` lines.
 pub fn environment_file(path: &str, content: &[u8]) -> Result<Vec<String>, Stop> {
     let mut variables = Vec::new();
     let content = content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(content);
@@ -208,7 +208,7 @@ pub fn name_of(variable: &str) -> &str {
     variable.split_once('=').map_or(variable, |(name, _)| name)
 }
 
-/// Sets what was given of limits and reservations.
+/// Applies the `--limit-*` and `--reserve-*` flags.
 pub fn set_resources(flags: &Parsed, resources: &mut ResourceRequirements) {
     let set = |field: &mut i64, value: Option<i64>| *field = value.unwrap_or(*field);
     if flags.any_changed(&["limit-cpu", "limit-memory", "limit-pids"]) {
@@ -224,7 +224,7 @@ pub fn set_resources(flags: &Parsed, resources: &mut ResourceRequirements) {
     }
 }
 
-/// The restart policy with what was given; unchanged when nothing was.
+/// Applies the `--restart-*` flags. Returns `policy` unchanged if none is set.
 pub fn restart_policy(flags: &Parsed, policy: Option<RestartPolicy>) -> Option<RestartPolicy> {
     if !flags.any_changed(&["restart-condition", "restart-delay", "restart-max-attempts", "restart-window"]) {
         return policy;
@@ -244,7 +244,7 @@ pub fn restart_policy(flags: &Parsed, policy: Option<RestartPolicy>) -> Option<R
     Some(policy)
 }
 
-/// The flags of an update configuration: parallelism, delay, failure action, monitor, ratio, order.
+/// The `--update-*` flags, in the order that [`update_config`] expects.
 pub const UPDATE: [&str; 6] = [
     "update-parallelism",
     "update-delay",
@@ -254,7 +254,7 @@ pub const UPDATE: [&str; 6] = [
     "update-order",
 ];
 
-/// Those of a rollback configuration.
+/// The `--rollback-*` flags, in the same order.
 pub const ROLLBACK: [&str; 6] = [
     "rollback-parallelism",
     "rollback-delay",
@@ -264,7 +264,7 @@ pub const ROLLBACK: [&str; 6] = [
     "rollback-order",
 ];
 
-/// An update or rollback configuration with what was given; unchanged when nothing was.
+/// Applies the update or rollback flags `names`. Returns `config` unchanged if none is set.
 pub fn update_config(flags: &Parsed, names: [&str; 6], config: Option<UpdateConfig>) -> Option<UpdateConfig> {
     if !flags.any_changed(&names) {
         return config;

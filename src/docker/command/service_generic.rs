@@ -1,16 +1,17 @@
-//! The flags for generic resources of `service create` and `service update`: what tasks ask of kinds that users name.
+//! Generic resource flags of `service create` and `service update`.
 //!
-//! A task may ask for a number of a kind, never for one by its name. cli.md §7.5, §8; the client's own checks.
+//! The client accepts only discrete resources (counts), not named ones. cli.md §7.5, §8.
 
 use crate::docker::flags::Parsed;
 use crate::docker::script::Stop;
 use crate::swarm::api::{GenericResource, TaskSpec};
 use std::collections::BTreeMap;
 
-/// What a flag asks for.
+/// Parses the generic resources in `flag`.
 ///
 /// # Errors
-/// What is no request, in the client's words.
+///
+/// Returns Docker's message for a malformed or named resource.
 pub fn requested(flags: &Parsed, flag: &str) -> Result<Vec<GenericResource>, Stop> {
     let resources = GenericResource::parse(flags.all(flag))
         .map_err(|text| Stop::Failed(format!("invalid generic resource specification: {text}")))?;
@@ -23,7 +24,7 @@ pub fn requested(flags: &Parsed, flag: &str) -> Result<Vec<GenericResource>, Sto
     }
 }
 
-/// Additions by kind, then removals. The real client shuffles the list; here it follows the kinds' names.
+/// Applies additions, then removals, by kind. Docker's resulting order is random; here it is sorted by kind.
 pub fn update(flags: &Parsed, task: &mut TaskSpec) -> Result<(), Stop> {
     if !flags.any_changed(&["generic-resource-add", "generic-resource-rm"]) {
         return Ok(());

@@ -38,7 +38,7 @@ fn find(context: &mut Context, reference: &str) -> Result<Result<Service, String
     })
 }
 
-/// `service inspect --pretty`, without the newline behind it.
+/// Formats `service inspect --pretty` output, without the trailing newline.
 fn describe(service: &Service, now: i64) -> String {
     let spec = &service.spec;
     let mut text = format!("\nID:\t\t{}\nName:\t\t{}\n", service.id, spec.name);
@@ -160,7 +160,7 @@ fn container(service: &Service) -> String {
     text
 }
 
-/// Capabilities, kernel settings and limits.
+/// Formats capabilities, sysctls and ulimits.
 fn limits_of_the_process(container: &ContainerSpec) -> String {
     let mut text = String::new();
     let (add, drop) = (&container.capability_add, &container.capability_drop);
@@ -201,7 +201,7 @@ fn mounts(mounts: &[Mount]) -> String {
     text
 }
 
-/// The block ends with an empty line.
+/// Formats the log driver section, which ends with a blank line.
 fn log_driver(driver: Option<&Driver>) -> String {
     let Some(driver) = driver else { return String::new() };
     let mut text = String::from("Log Driver:\n");
@@ -235,7 +235,7 @@ fn files(service: &Service) -> String {
     text
 }
 
-/// The networks by their ids, as version 29 of the client shows them.
+/// Lists networks by ID, as Docker 29 does.
 fn networks(service: &Service) -> String {
     let networks = &service.spec.task_template.networks;
     if networks.is_empty() {
@@ -248,7 +248,7 @@ fn networks(service: &Service) -> String {
 fn resources(resources: Option<&ResourceRequirements>) -> String {
     let Some(resources) = resources else { return String::new() };
     let part = |title: &str, amounts: Option<&Resources>| {
-        // Generic resources are not shown, and alone they do not make a block.
+        // Generic resources are not shown, and do not count towards a non-empty section.
         let counts = |amounts: &&Resources| (amounts.nano_cpus, amounts.memory_bytes, amounts.pids) != (0, 0, 0);
         let Some(amounts) = amounts.filter(counts) else {
             return String::new();

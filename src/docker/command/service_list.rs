@@ -33,7 +33,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     print(context, services)
 }
 
-/// Prints services by name.
+/// Prints services sorted by name.
 pub fn print(context: &mut Context, mut services: Vec<Service>) -> Result<Finish, Stop> {
     services.sort_by(|a, b| format::natural(&a.spec.name, &b.spec.name));
     let rows: Vec<_> = services
@@ -80,7 +80,7 @@ fn replicas(service: &Service) -> String {
     }
 }
 
-/// The PORTS cell: ingress ports, those that follow each other as ranges.
+/// Formats the PORTS column: ingress ports, with consecutive ones merged into ranges.
 fn ports(ports: &[PortConfig]) -> String {
     struct Range<'a> {
         published: (u32, u32),

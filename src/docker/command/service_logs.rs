@@ -8,7 +8,7 @@ use crate::swarm::api::time::{from_unix, parse_rfc3339, rfc3339_fixed};
 use crate::swarm::api::{LogLine, LogOptions, Request, ServiceMode};
 use std::collections::BTreeMap;
 
-/// Prints what the tasks of a service, or one task, wrote; with `--follow` also what they write from now on.
+/// Prints the logs of a service or task.
 pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments()[0].as_str();
     let (id, task, digits, tty) = match context.service(name, false)? {
@@ -42,7 +42,7 @@ pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
         }
         match part.ended {
             Some(Ok(())) => return Ok(Finish::default()),
-            // The text comes with the end of its line.
+            // Docker's message includes a trailing newline.
             Some(Err(error)) => {
                 return Err(Stop::Failed(format!("error from daemon in stream: Error grabbing logs: {error}\n")));
             }
@@ -51,7 +51,7 @@ pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
     }
 }
 
-/// A line of the log as it is printed.
+/// Formats a log line.
 fn shown(context: &mut Context, heads: &mut Heads, line: &LogLine, tty: bool) -> Result<String, Stop> {
     let stamp = stamp(context, line);
     let details = context.flags.is_set("details");
@@ -66,12 +66,12 @@ fn shown(context: &mut Context, heads: &mut Heads, line: &LogLine, tty: bool) ->
     Ok(format!("{stamp}{head}    | {details}{}\n", line.text))
 }
 
-/// The time in front of a line, with `--timestamps`.
+/// The timestamp prefix of a line, or an empty string without `--timestamps`.
 pub fn stamp(context: &Context, line: &LogLine) -> String {
     if context.flags.is_set("timestamps") { format!("{} ", rfc3339_fixed(line.at)) } else { String::new() }
 }
 
-/// `--tail` and `--since`.
+/// Parses `--tail` and `--since`.
 pub fn options(context: &Context) -> Result<LogOptions, Stop> {
     let service = context.command.path == "service logs";
     let tail = match context.flags.text("tail") {
@@ -85,7 +85,7 @@ pub fn options(context: &Context) -> Result<LogOptions, Stop> {
                 let text = r#"Error response from daemon: tail value must be a positive integer or "all""#;
                 return Err(Stop::Failed(text.into()));
             }
-            // `docker logs` takes what it cannot read for all.
+            // `docker logs` treats an invalid value as `all`.
             _ => None,
         },
     };
@@ -96,10 +96,10 @@ pub fn options(context: &Context) -> Result<LogOptions, Stop> {
     Ok(LogOptions { tail, since, follow: false })
 }
 
-/// A time as `--since` takes it: an age, RFC 3339, or seconds since 1970.
+/// Parses a `--since` or `--until` value: a duration before now, an RFC 3339 time or a Unix timestamp.
 pub fn moment(context: &Context, text: &str) -> Result<i64, Stop> {
     if let Ok(age) = value::duration(text) {
-        // Docker's client sends whole seconds.
+        // Docker truncates to whole seconds.
         let at = context.clock().saturating_sub(age);
         return Ok(at - at.rem_euclid(1_000_000_000));
     }
@@ -121,7 +121,7 @@ fn digits(number: u64) -> usize {
     number.to_string().len()
 }
 
-/// `NAME.SLOT.TASK@NODE` of each task, padded so that the bars stand under each other.
+/// Builds and caches the `NAME.SLOT.TASK@NODE` prefix of each task, padded to align the separators.
 struct Heads {
     names: Names,
     known: BTreeMap<String, String>,

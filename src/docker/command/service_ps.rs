@@ -1,4 +1,4 @@
-//! `docker service ps`, and the table of tasks that `node ps` shares. cli.md §9.
+//! `docker service ps`, and the task table shared with `node ps` and `stack ps`. cli.md §9.
 
 use crate::docker::format::{self, pretty};
 use crate::docker::lookup::{Names, task_filters};
@@ -50,7 +50,7 @@ pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
     Finish::with(errors)
 }
 
-/// The ids of the services that were named, and an error for each that is not there.
+/// Resolves the arguments to service IDs. Also returns an error message for each missing service.
 fn find(context: &mut Context) -> Result<(Vec<String>, Vec<String>), Stop> {
     let (mut by_id, mut by_name) = (Filters::default(), Filters::default());
     for name in context.arguments() {
@@ -75,9 +75,9 @@ fn find(context: &mut Context) -> Result<(Vec<String>, Vec<String>), Stop> {
     Ok((found, errors))
 }
 
-/// Prints tasks, those of one slot together with the newest first.
+/// Prints tasks grouped by slot, newest first.
 ///
-/// Names are asked for first, in one pass that is cheap to run again for each answer.
+/// Names are resolved in a separate first pass, which is cheap to rerun for each response.
 pub fn print<'a>(context: &mut Context, tasks: impl IntoIterator<Item = &'a Task>, whole: bool) -> Result<(), Stop> {
     let mut names = Names::new(context.flags.is_set("no-resolve"));
     let mut named: Vec<Named> = Vec::new();
@@ -94,7 +94,7 @@ pub fn print<'a>(context: &mut Context, tasks: impl IntoIterator<Item = &'a Task
     }
     named.sort_by(|a, b| format::natural(&a.name, &b.name).then(b.created.cmp(&a.created)));
     let indent = if is_table(context.flags.text("format").unwrap_or("")) { " \\_ " } else { "" };
-    // Kept per task id, as in the real client: a task that is listed twice shows its last name both times.
+    // Keyed by task ID, as in Docker: a task listed twice shows its last name in both rows.
     let mut shown: BTreeMap<&str, String> = BTreeMap::new();
     let mut previous = "";
     for Named { task, name, .. } in &named {

@@ -1,5 +1,5 @@
-//! `--network`, `--secret` and `--config` of `service create`, and their `-add` and `-rm` of `service update`: names into
-//! ids, which the client asks the daemon for before it sends the spec.
+//! `--network`, `--secret` and `--config` of `service create`, and their `-add` and `-rm` forms in `service update`.
+//! The client resolves names to IDs before it sends the spec.
 //!
 //! cli.md §7.4, §8.
 
@@ -10,7 +10,7 @@ use crate::swarm::api::{
     ConfigReference, ContainerSpec, FileKind, FileTarget, Filters, NetworkAttachmentConfig, SecretReference, TaskSpec,
 };
 
-/// The networks of a flag, as typed.
+/// Parses a network flag without resolving names.
 fn networks(flags: &Parsed, name: &str) -> Vec<NetworkAttachmentConfig> {
     let read = |text: &str| {
         let mut network = NetworkAttachmentConfig::default();
@@ -18,7 +18,7 @@ fn networks(flags: &Parsed, name: &str) -> Vec<NetworkAttachmentConfig> {
             text.clone_into(&mut network.target);
             return network;
         }
-        // The real client makes small letters of the whole value, too.
+        // Docker also lowercases the values.
         for (key, value) in value::key_values(&text.to_lowercase()).unwrap_or_default() {
             match key.as_str() {
                 "name" => network.target = value,
@@ -27,7 +27,7 @@ fn networks(flags: &Parsed, name: &str) -> Vec<NetworkAttachmentConfig> {
                     let (option, value) = value.split_once('=').unwrap_or((&value, ""));
                     network.driver_opts.insert(option.trim().to_owned(), value.trim().to_owned());
                 }
-                // The others mean nothing to a service.
+                // Other keys do not apply to services.
                 _ => {}
             }
         }
@@ -40,7 +40,7 @@ fn network_id(context: &mut Context, name: &str) -> Result<String, Stop> {
     Ok(context.network(name, "swarm")??.id.clone())
 }
 
-/// The networks of a new service, by id.
+/// Parses `--network` and resolves the names to IDs.
 pub fn create_networks(context: &mut Context) -> Result<Vec<NetworkAttachmentConfig>, Stop> {
     let mut wanted = networks(context.flags, "network");
     for network in &mut wanted {
@@ -50,7 +50,7 @@ pub fn create_networks(context: &mut Context) -> Result<Vec<NetworkAttachmentCon
     Ok(wanted)
 }
 
-/// Takes networks away, then adds others.
+/// Applies `--network-rm`, then `--network-add`.
 pub fn update_networks(context: &mut Context, task: &mut TaskSpec) -> Result<(), Stop> {
     let flags = context.flags;
     if !flags.any_changed(&["network-add", "network-rm"]) {
@@ -72,7 +72,7 @@ pub fn update_networks(context: &mut Context, task: &mut TaskSpec) -> Result<(),
     Ok(())
 }
 
-/// A secret or a config as a flag names it.
+/// A parsed `--secret` or `--config` value.
 struct Named {
     name: String,
     target: FileTarget,
@@ -109,7 +109,7 @@ fn named(flags: &Parsed, flag: &str) -> Vec<Named> {
     flags.all(flag).map(read).collect()
 }
 
-/// Asks for the ids of secrets or configs.
+/// Resolves the secrets or configs in `flag` to IDs.
 fn find(context: &mut Context, kind: FileKind, flag: &str) -> Result<Vec<(String, Named)>, Stop> {
     let wanted = named(context.flags, flag);
     if wanted.is_empty() {
@@ -134,7 +134,7 @@ fn find(context: &mut Context, kind: FileKind, flag: &str) -> Result<Vec<(String
     Ok(found)
 }
 
-/// Gives a container the secrets and configs of these flags, behind those that it has.
+/// Appends the secrets and configs named by `flags` to a container spec.
 pub fn add_files(context: &mut Context, container: &mut ContainerSpec, flags: [&str; 2]) -> Result<(), Stop> {
     let [secret, config] = flags;
     for (id, named) in find(context, FileKind::Secret, secret)? {
@@ -146,7 +146,7 @@ pub fn add_files(context: &mut Context, container: &mut ContainerSpec, flags: [&
     Ok(())
 }
 
-/// Takes secrets and configs away, then adds others.
+/// Applies the secret and config removals, then the additions.
 pub fn update_files(context: &mut Context, container: &mut ContainerSpec) -> Result<(), Stop> {
     let flags = context.flags;
     container.secrets.retain(|secret| !flags.all("secret-rm").any(|name| name == secret.name));

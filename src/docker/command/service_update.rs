@@ -1,6 +1,6 @@
-//! `docker service update`: reads the spec, edits what the flags name, sends it with the version it read.
+//! `docker service update`: reads the spec, applies the flags, and sends it back with the version that was read.
 //!
-//! cli.md §8. The image is not resolved at a registry: so the real client 29 forgets it, too.
+//! cli.md §8. As in Docker 29, the update does not resolve the image at the registry.
 
 use super::service_create::{
     ROLLBACK, UPDATE, finish, name_of, restart_policy, set_resources, update_config, warn, with_value,
@@ -12,7 +12,7 @@ use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::{EndpointSpec, Labels, Mount, PortConfig, Request, Response, ServiceMode, ServiceSpec};
 use std::collections::BTreeMap;
 
-/// Changes a service, or goes back to its previous specification.
+/// Updates a service, or reverts it with `--rollback`.
 pub fn update(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let name = context.arguments()[0].as_str();
@@ -111,7 +111,7 @@ fn labels(flags: &Parsed, labels: &mut Labels, add: &str, remove: &str) {
     labels.extend(flags.labels(add));
 }
 
-/// Additions replace what stands at their target; then removals by target; sorted by source, then target.
+/// Applies `--mount-add`, replacing any mount with the same target, then `--mount-rm`. Sorts by source, then target.
 fn mounts(context: &Context, mounts: &mut Vec<Mount>) -> Result<(), Stop> {
     let flags = context.flags;
     if !flags.any_changed(&["mount-add", "mount-rm"]) {
@@ -130,7 +130,7 @@ fn mounts(context: &Context, mounts: &mut Vec<Mount>) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Removals by name, then additions: in place where the name is known, else at the end.
+/// Applies `--env-rm`, then `--env-add`. Existing variables are updated in place; new ones are appended.
 fn environment(context: &Context, env: &mut Vec<String>) {
     let flags = context.flags;
     for name in flags.all("env-rm") {
@@ -176,7 +176,8 @@ fn endpoint(flags: &Parsed, endpoint: &mut Option<EndpointSpec>) {
     }
 }
 
-/// Removals match target, protocol and mode; additions that were there already are not added again.
+/// Applies `--publish-rm`, matching on target, protocol and mode, then `--publish-add`, skipping ports that the service
+/// already had.
 fn published(flags: &Parsed, ports: &[PortConfig]) -> Vec<PortConfig> {
     let protocol = |port: &PortConfig| if port.protocol.is_empty() { "tcp".into() } else { port.protocol.clone() };
     let mode = |port: &PortConfig| {

@@ -17,7 +17,7 @@ const LISTING: Listing = Listing {
     raw: &[],
 };
 
-/// Refuses a name of nothing but blanks and quotes.
+/// Rejects a name that consists only of whitespace and quotes.
 pub fn check_name(name: &str) -> Result<(), Stop> {
     match name.trim_matches(|c: char| c.is_whitespace() || matches!(c, '"' | '\'')) {
         "" => Err(Stop::Failed(format!("invalid stack name: {}", format::quote(name)))),
@@ -50,7 +50,7 @@ pub fn networks_of(context: &mut Context, name: &str) -> Asked<Vec<Network>> {
     }))
 }
 
-/// Lists stacks: names that services have as their label.
+/// Lists stacks, derived from the namespace labels of services.
 pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let mut filters = Filters::default();
     filters.add("label", NAMESPACE);
@@ -132,7 +132,7 @@ pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish { errors, waits })
 }
 
-/// Removes services, in their order; whether one could not be.
+/// Removes services in order. Returns `true` if any removal failed.
 pub fn remove_services<'a>(context: &mut Context, services: impl Iterator<Item = &'a Service>) -> Result<bool, Stop> {
     let mut failed = false;
     for service in services {
@@ -142,7 +142,7 @@ pub fn remove_services<'a>(context: &mut Context, services: impl Iterator<Item =
     Ok(failed)
 }
 
-/// Removes something; whether that failed. The real client ends the line of a failure no more than this does.
+/// Removes one object and returns `true` on failure. As in Docker, the error message has no trailing newline.
 fn remove(context: &mut Context, noun: &str, name: &str, id: &str, request: &Request) -> Result<bool, Stop> {
     context.out(format!("Removing {noun} {name}\n"));
     match context.order(request)? {
@@ -154,12 +154,12 @@ fn remove(context: &mut Context, noun: &str, name: &str, id: &str, request: &Req
     }
 }
 
-/// The filter that finds everything of a stack.
+/// The label filter that selects a stack's objects.
 pub fn filters(name: &str) -> Filters {
     of_stack(Filters::default(), name)
 }
 
-/// Prints what compose files say, put together.
+/// Prints the merged Compose files.
 pub fn config(context: &mut Context) -> Result<Finish, Stop> {
     let skip = context.flags.is_set("skip-interpolation");
     let (documents, directory) = stack_file::documents(context)?;

@@ -1,6 +1,6 @@
-//! `docker stack deploy`: networks, secrets and configs that are missing are made, then the services are made or replaced.
+//! `docker stack deploy`: creates missing networks, secrets and configs, then creates or updates the services.
 //!
-//! cli.md §10.3, §10.5. Within each kind the order is the alphabet's.
+//! cli.md §10.3, §10.5. Objects of each kind are processed in alphabetical order.
 
 use super::{service_create, stack, stack_file};
 use crate::docker::compose::Project;
@@ -13,7 +13,7 @@ use crate::swarm::api::{
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// When the registry is asked for an image's digest.
+/// Value of `--resolve-image`: when to query the registry for an image's digest.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Resolve {
     Always,
@@ -60,7 +60,7 @@ pub fn deploy(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish { errors: Vec::new(), waits })
 }
 
-/// Removes the services that the files no longer have.
+/// Removes services that are no longer in the Compose files.
 fn prune(context: &mut Context, name: &str, project: &Project) -> Result<(), Stop> {
     let services = match stack::services_of(context, name)? {
         Ok(services) => services,
@@ -108,7 +108,7 @@ fn networks(context: &mut Context, name: &str, project: &Project) -> Result<(), 
     Ok(())
 }
 
-/// Makes secrets or configs, or updates them; all are read before the first is made.
+/// Creates or updates secrets or configs. All files are read before the first request.
 fn files(context: &mut Context, kind: FileKind, name: &str, project: &Project) -> Result<(), Stop> {
     let noun = kind.noun();
     let mut specs = Vec::new();
@@ -141,7 +141,7 @@ fn files(context: &mut Context, kind: FileKind, name: &str, project: &Project) -
     Ok(())
 }
 
-/// The services' specs, by name in the swarm.
+/// Builds the service specs, keyed by stack-qualified name.
 fn specs(context: &mut Context, name: &str, project: &Project) -> Result<BTreeMap<String, ServiceSpec>, Stop> {
     let mut specs = BTreeMap::new();
     for (key, service) in &project.services {
@@ -156,7 +156,7 @@ fn specs(context: &mut Context, name: &str, project: &Project) -> Result<BTreeMa
     Ok(specs)
 }
 
-/// The secrets or the configs of a service in the swarm: id, name and place, by name.
+/// Resolves a service's secrets or configs to `(id, name, target)`, sorted by name.
 fn found(
     context: &mut Context,
     kind: FileKind,
@@ -183,7 +183,7 @@ fn found(
     Ok(found)
 }
 
-/// Makes or replaces the services; their ids.
+/// Creates or updates the services and returns their IDs.
 fn services(
     context: &mut Context,
     name: &str,
@@ -201,7 +201,7 @@ fn services(
             let request = Request::ServiceCreate { spec: Box::new(spec), query_registry: resolve != Resolve::Never };
             let created = context.ask(&request)?;
             match created.map_err(|refusal| format!("failed to create service {name}: {}", refusal.text))? {
-                // What the daemon warns of is not passed on here, only for updates: so the real client does it.
+                // Like Docker, print the daemon's warnings only for updates.
                 Response::ServiceCreated { id, .. } => ids.push(id),
                 _ => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
             }

@@ -1,4 +1,4 @@
-//! The compose files of `stack deploy` and `stack config`: which, from where, and what the user is told of them.
+//! Loads the Compose files of `stack deploy` and `stack config`, and reports warnings.
 //!
 //! cli.md §10.1, §10.2.
 
@@ -8,7 +8,7 @@ use crate::docker::script::{Context, Stop};
 use crate::swarm::api::{Reference, time::rfc3339};
 use std::collections::BTreeMap;
 
-/// Reads the files that `--compose-file` names; and the folder that relative paths are taken from.
+/// Parses the files in `--compose-file`. Also returns the base directory for relative paths.
 pub fn documents(context: &mut Context) -> Result<(Vec<Document>, String), Stop> {
     let paths = context.flags.strings("compose-file");
     let Some(first) = paths.first() else {
@@ -23,7 +23,7 @@ pub fn documents(context: &mut Context) -> Result<(Vec<Document>, String), Stop>
     for path in &paths {
         let content = match context.file(path)? {
             Ok(content) => content,
-            // Where nobody types, the input is at its end.
+            // Without piped input, stdin is at EOF.
             Err(_) if path == "-" => Default::default(),
             Err(error) => return Err(Stop::Failed(format!("open {path}: {error}"))),
         };
@@ -32,7 +32,7 @@ pub fn documents(context: &mut Context) -> Result<(Vec<Document>, String), Stop>
     Ok((documents, directory))
 }
 
-/// Loads them, and passes warnings on.
+/// Loads the documents and prints any warnings.
 pub fn load(
     context: &mut Context,
     documents: &[Document],
@@ -51,7 +51,7 @@ pub fn load(
     Ok(loaded)
 }
 
-/// The project to deploy: what has no effect is told, what cannot be is refused.
+/// Loads the project to deploy. Warns about ignored options and rejects forbidden ones.
 pub fn project(context: &mut Context) -> Result<Project, Stop> {
     let (documents, directory) = documents(context)?;
     let loaded = load(context, &documents, &directory, false).map_err(|trouble| match trouble {
@@ -83,7 +83,7 @@ fn reasons(keys: &BTreeMap<&str, &str>) -> String {
     keys.iter().map(|(key, why)| format!("{key}: {why}")).collect::<Vec<_>>().join("\n\n")
 }
 
-/// Why a text names no image.
+/// Returns the error message for an invalid image reference.
 fn bad_image(image: &str) -> Option<String> {
     if image.is_empty() {
         return Some("no image specified".into());
