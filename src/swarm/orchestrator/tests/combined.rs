@@ -1,10 +1,10 @@
-//! Everything at once: random clusters, random services of all four modes with whatever constrains their placement, and
-//! random users, faults and changes of leaders.
+//! Property tests of all orchestrators together: random clusters, services of all four modes with random placement
+//! requirements, and random user actions, faults and leader changes.
 //!
-//! After every commit the promises of control-plane.md §12 hold (those of the bench and those that a world is held to). When
-//! the disturbances end, programs cease to crash and time has passed, each service is as its spec says, or the `oracle`
-//! knows why it cannot be, and the tasks that wait say so in the right words. Nodes stay as they are then: lost, drained,
-//! paused, too small; an image that is missing stays missing; an update that was paused stays so.
+//! The invariants of control-plane.md §12 must hold after every commit. Once the actions end and containers stop
+//! crashing, each service must converge to its spec, unless the `oracle` finds a reason why it cannot; pending tasks
+//! must then report the right error. Nodes stay down, drained, paused or too small, missing images stay missing, and
+//! paused updates stay paused.
 
 use super::bench::{Line, Written};
 use super::oracle::{self, MISSING, NO_SUCH_IMAGE, Past};
@@ -34,10 +34,10 @@ const CONSTRAINTS: [&str; 5] = [
 ];
 const CPU: i64 = 1_000_000_000;
 const GIB: i64 = 1 << 30;
-/// So many of the first and of the last lines of what happened are told with what is wrong.
+/// Number of log lines printed from each end of the log on failure.
 const STORY: usize = 60;
 
-/// A node as it is made.
+/// The generated properties of a node.
 #[derive(Clone, Debug)]
 struct Machine {
     cpus: i64,
@@ -66,7 +66,7 @@ impl Machine {
     }
 }
 
-/// Nothing for the empty value: the label is not there at all.
+/// Sets a node label. An empty value removes it.
 fn label(node: &mut Node, key: &str, value: &str) {
     let labels = Arc::make_mut(&mut node.spec.labels);
     match value {
@@ -75,7 +75,7 @@ fn label(node: &mut Node, key: &str, value: &str) {
     };
 }
 
-/// What constrains a service's placement.
+/// A service's placement requirements.
 #[derive(Clone, Debug)]
 struct Demands {
     constraint: Option<usize>,
@@ -117,7 +117,7 @@ fn demands() -> impl Strategy<Value = Demands> {
         )
 }
 
-/// How a service's tasks are replaced.
+/// A service's restart and update policy.
 #[derive(Clone, Debug)]
 struct Policy {
     condition: RestartCondition,
@@ -162,7 +162,7 @@ fn policy() -> impl Strategy<Value = Policy> {
 
 #[derive(Clone, Debug)]
 enum Deed {
-    /// Makes the service, in a mode that is drawn, or replaces its whole spec.
+    /// Creates the service in a generated mode, or replaces its whole spec.
     Spec(usize, usize, usize, u32, Demands, Policy),
     Demands(usize, Demands),
     Policy(usize, Policy),
@@ -216,12 +216,12 @@ fn deed() -> impl Strategy<Value = Deed> {
     ]
 }
 
-/// A world under random deeds.
+/// A simulation driven by generated actions.
 struct Play {
     world: World,
     network: NetworkKey,
     specs: BTreeMap<usize, Spec>,
-    /// Nodes have changed since these were last written.
+    /// Per service: whether any node has changed since the service was last written.
     nodes_changed: BTreeMap<&'static str, bool>,
 }
 
@@ -298,7 +298,7 @@ impl Play {
                     _ => Some(Mode::GlobalJob),
                 };
                 let mut next = spec(NAMES[*s], *replicas, "app:v1");
-                // The mode of a service never changes.
+                // A service's mode cannot change.
                 next.mode = if self.specs.contains_key(s) { known } else { drawn };
                 self.set_image(&mut next, *image);
                 self.demand(&mut next, demands);
@@ -392,21 +392,21 @@ impl Play {
         spec.networks = demands.networked.then_some(self.network).into_iter().collect();
     }
 
-    /// Programs crash no more; everything else stays as it is, and time passes.
+    /// Stops containers from crashing and lets the cluster converge.
     fn settle(&mut self) {
         for image in ["app:crash", "app:flaky", "app:ends", "job:fails"] {
             self.world.images.remove(image);
         }
         self.world.images.insert("job:fails".to_owned(), vec![Image::exits(400, 0)]);
         self.world.pass(90_000);
-        // What waits is looked at again when a node is written (§3.1), so that its words are of now.
+        // A node update makes the scheduler retry pending tasks (§3.1), which refreshes their errors.
         for node in self.world.state.nodes.values().map(|node| node.key).collect::<Vec<_>>() {
             self.world.change_node(node, |_| {});
         }
         self.world.pass(150_000);
     }
 
-    /// What happened, as far as it has room.
+    /// The log up to the first violation, abridged.
     fn story(&self) -> String {
         let log = match &self.world.broken {
             Some(_) => &self.world.log[..self.world.broken_at],
@@ -440,7 +440,7 @@ impl Play {
     }
 }
 
-/// What led to a broken promise of the bench, which panics.
+/// Prints the log when one of the harness's invariants panics.
 impl Drop for Play {
     fn drop(&mut self) {
         if std::thread::panicking() {
@@ -465,8 +465,7 @@ fn set_policy(spec: &mut Spec, policy: &Policy) {
     spec.rollback = config;
 }
 
-/// Few cases, and the same in every run, unless the environment asks for more (`PROPTEST_CASES`) or for others
-/// (`PROPTEST_RNG_SEED`).
+/// Runs a few fixed cases by default. Override with `PROPTEST_CASES` and `PROPTEST_RNG_SEED`.
 fn config() -> ProptestConfig {
     ProptestConfig { cases: 12, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
 }
@@ -498,8 +497,8 @@ proptest! {
         play.check()?;
     }
 
-    /// A service that nothing constrains is spread evenly: first over the values of each preferred label, of which "none" is
-    /// one, innermost over the nodes.
+    /// An unconstrained service spreads evenly over the values of each preferred label (a missing label counts as a
+    /// value), then over nodes.
     #[test]
     fn tasks_are_spread_over_branches_and_then_over_nodes(
         chance in prop::option::of(any::<u64>()),
@@ -513,7 +512,7 @@ proptest! {
         play.world.create(&web);
         play.world.pass(3000);
         prop_assert_eq!(play.world.running("a"), replicas as usize);
-        // Each node's path of values down to itself.
+        // A node's path in the preference tree: its label values, then its key.
         let path = |node: &Node| -> Vec<String> {
             let value = |key: &&str| node.spec.labels.get(*key).cloned().unwrap_or_default();
             let values = ["zone", "rack"][..preferences].iter().map(value);

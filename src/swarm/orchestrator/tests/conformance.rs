@@ -1,22 +1,22 @@
-//! Every recording of the real SwarmKit, replayed on our loops.
+//! Replays recordings of the real SwarmKit against the simulated loops.
 //!
-//! `tests/recordings/swarmkit/*.json` hold what the real scheduler, orchestrators, updater, restart supervisor, reaper,
-//! constraint enforcer and allocator did with the same steps (one process, one store, containers that prepare, start and
-//! stop in 100 ms each; a step of a second there is one here). Each was run ten times. A form of a checkpoint that was
-//! the same in all ten is an *invariant*, the others *vary*: there the values that were seen are listed.
+//! `tests/recordings/swarmkit/*.json` record the scheduler, orchestrators, updater, restart supervisor, reaper,
+//! constraint enforcer and allocator in one process with one store. Containers take 100 ms each to prepare, start and
+//! stop. Each scenario was run ten times. A *form* is one summary of the state at a checkpoint, such as `placement`. It
+//! is *invariant* if it was equal in all ten runs; otherwise it is *varying* and the observed values are listed.
 //!
-//! Each is replayed here with several seeds, which draw what the real one leaves to chance: ties between nodes, the
-//! order of slots in an update, which of two equal branches gets the odd task. Held against the recording are
-//! (`judge`): invariants, exactly; varying forms, by the listed values or by the form that is left when chance is taken
-//! out; step results; the update's states with their messages, and when they came; how many tasks were made and how many
-//! ran at least and at most in each window; each task's states in their order; and all messages and errors. For what the one
-//! run did that a recording prints, further seeds are tried until one does the same.
+//! Each recording is replayed with several seeds, which decide SwarmKit's random choices: ties between nodes, slot
+//! order in an update, and which of two equal branches gets the extra task. `judge` compares invariant forms exactly,
+//! and varying forms by their listed values or an order-independent form. It also compares step results, update states
+//! with their messages and times, the tasks created and the minimum and maximum running per window, each task's state
+//! sequence, and all messages and errors. Further seeds are tried until the recording's fully logged first run has been
+//! reproduced.
 //!
-//! `snapshots/conformance_reach.snap` shows which recorded values 200 seeds reach (`reach`). What it says is beyond chance:
-//! phases of crash loops after many seconds, where a real clock drifts by some milliseconds a round, and in 10 which of a
-//! node's tasks is made to end, which is the first one here.
+//! `snapshots/conformance_reach.snap` shows which recorded values 200 seeds reach (`reach`). The significant deviations
+//! in it are the phases of long crash loops, where a real clock drifts by a few milliseconds per round, and recording
+//! 10, where the replay always terminates a node's first task.
 //!
-//! Not compared: times of single tasks (the real clock costs a few milliseconds a step) but for the update's states.
+//! Timestamps of individual tasks are not compared, because each real step takes a few extra milliseconds.
 
 mod judge;
 mod known;
@@ -30,12 +30,12 @@ use reach::Reach;
 use read::Recording;
 use replay::Replay;
 
-/// Replays of each recording.
+/// Number of replays per recording.
 const SEEDS: u64 = 16;
-/// Replays at the most until one has done what the one run did that a recording prints in full.
+/// Maximum number of seeds tried to reproduce a recording's first run.
 const MOST_SEEDS: u64 = 512;
 
-/// Every recording, in the order of their numbers.
+/// Reads all recordings, sorted by file name.
 fn recordings() -> Vec<Recording> {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/recordings/swarmkit");
     let entries = std::fs::read_dir(folder).expect("the recordings lie there");
@@ -51,7 +51,7 @@ fn replay_and_judge(recording: &Recording) -> Judge<'_> {
         if judge.has_met_the_printed_run() {
             break;
         }
-        // What a step costs on a real clock varies: 100 to 103 ms.
+        // A step takes 100 to 103 ms on a real clock.
         let pace = Duration::from_micros(100_000 + 250 * (seed % 13) as i64);
         judge.listen(&Replay::run_at_pace(recording, seed, pace));
     }
@@ -59,8 +59,8 @@ fn replay_and_judge(recording: &Recording) -> Judge<'_> {
     judge
 }
 
-/// The conformance test: every recording, every seed. What differs and is not in the list of known differences fails;
-/// so does a known difference that is one no longer, or that is too frequent to have been missed in ten runs.
+/// Fails on any difference that is not listed in `known`, on a listed one that no longer occurs, and on one too
+/// frequent for ten runs to have missed.
 #[test]
 fn every_recording_is_replayed() {
     let recordings = recordings();
@@ -81,7 +81,7 @@ fn every_recording_is_replayed() {
     assert!(problems.is_empty(), "{} differences\n{}\n", problems.len(), problems.join("\n"));
 }
 
-/// What chance reaches with so many seeds: recorded values that are never reached, and values beyond chance.
+/// Returns the coverage report for `seeds` seeds, and the numbers of recorded and reached values.
 fn told(seeds: u64) -> (String, usize, usize) {
     let recordings = recordings();
     let mut reaches = Vec::new();
@@ -100,15 +100,15 @@ fn told(seeds: u64) -> (String, usize, usize) {
     )
 }
 
-/// For the reader of the recordings, and to see that the seeds do something. Where both sides have many values of a form
-/// (which slot is on which node), few meet; where they have few, all should.
+/// Checks that the seeds vary the outcome. Forms with many possible values, such as placement, overlap little with the
+/// recordings; forms with few should be covered fully.
 #[test]
 fn the_seeds_reach_most_of_what_was_seen() {
     let (text, listed, reached) = told(SEEDS);
     assert!(reached * 10 > listed * 4, "{text}");
 }
 
-/// The same with many seeds, for whoever changes the model: takes minutes.
+/// The coverage report with 200 seeds. Run it after changing the model; it takes minutes.
 #[test]
 #[ignore = "takes minutes: run it by name"]
 fn what_two_hundred_seeds_reach() {

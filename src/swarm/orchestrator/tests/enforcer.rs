@@ -1,4 +1,4 @@
-//! The constraint enforcer: acceptance cases 60-62 of control-plane.md §13, and what else it enforces (§4.4).
+//! Tests of the constraint enforcer (control-plane.md §4.4, §13).
 
 use super::{World, spec};
 use crate::swarm::object::{Availability, Generic, Mode, NodeKey, TaskState};
@@ -15,7 +15,7 @@ fn label(world: &mut World, node: u32, value: Option<&str>) {
     });
 }
 
-/// Case 60: TestConstraintEnforcer.
+/// Upstream: TestConstraintEnforcer.
 #[test]
 fn test_constraint_enforcer() {
     let mut world = World::new(2);
@@ -28,7 +28,7 @@ fn test_constraint_enforcer() {
     assert_eq!(rejected.status.state, TaskState::Rejected);
     assert_eq!(rejected.status.message, "task rejected by constraint enforcer");
     assert_eq!(rejected.status.err.as_deref(), Some("assigned node no longer meets constraints"));
-    // §4.4 [quirk]: nobody waits for its container, which is being stopped meanwhile.
+    // §4.4 [quirk]: the replacement does not wait for the rejected task's container to stop.
     world.until(2200);
     assert_eq!(
         world.task("web.1#2").map(|task| (task.node, task.status.state)),
@@ -36,7 +36,7 @@ fn test_constraint_enforcer() {
     );
 }
 
-/// Case 61: TestOutdatedTaskPlacementConstraints.
+/// Upstream: TestOutdatedTaskPlacementConstraints.
 #[test]
 fn test_outdated_task_placement_constraints() {
     let mut world = World::new(1);
@@ -52,7 +52,7 @@ fn test_outdated_task_placement_constraints() {
     assert_eq!(world.task("web.1#1").map(|task| task.status.state), Some(TaskState::Rejected), "the service's count");
 }
 
-/// Case 62: TestRejectNoncompliantTasksIgnoresCompletedJobTasksInReservations.
+/// Upstream: TestRejectNoncompliantTasksIgnoresCompletedJobTasksInReservations.
 #[test]
 fn test_reject_noncompliant_tasks_ignores_completed_job_tasks_in_reservations() {
     let mut world = World::new(1).image("job:v1", super::Image::exits(100, 0));
@@ -73,7 +73,7 @@ fn test_reject_noncompliant_tasks_ignores_completed_job_tasks_in_reservations() 
     assert_eq!(world.running("web"), 1, "the complete task takes up nothing");
 }
 
-/// §4.4: only as many go as it takes for the rest to fit.
+/// §4.4: the enforcer rejects only as many tasks as needed.
 #[test]
 fn what_no_longer_fits_is_rejected_until_the_rest_does() {
     let mut world = World::new(1);
@@ -86,7 +86,7 @@ fn what_no_longer_fits_is_rejected_until_the_rest_does() {
     assert_eq!(rejected, 2);
 }
 
-/// §4.4: neither a paused nor a drained node is looked at.
+/// §4.4: paused and drained nodes are not checked.
 #[test]
 fn only_active_nodes_are_looked_at() {
     let mut world = World::new(1);
@@ -101,7 +101,7 @@ fn only_active_nodes_are_looked_at() {
     assert_eq!(world.task("web.1#1").map(|task| task.status.state), Some(TaskState::Rejected));
 }
 
-/// §4.4 [quirk]: at a generic resource that is gone the rest of the node is not looked at.
+/// §4.4 [quirk]: after a task with a missing generic resource, the node's other tasks are not checked.
 #[test]
 fn a_missing_generic_resource_ends_the_look_at_a_node() {
     let mut world = World::new(1);

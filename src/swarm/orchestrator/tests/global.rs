@@ -1,5 +1,4 @@
-//! Global services: acceptance cases 39 (for them) and 40-46 of control-plane.md §13, each named after its source, and what the loop does
-//! when its nodes come, go and change.
+//! Tests of global services: ports of the upstream tests in control-plane.md §13, and nodes that join, leave or change.
 
 use super::{Image, World, global_spec};
 use crate::swarm::object::{Availability, NodeKey, RestartCondition, Task, TaskState};
@@ -13,13 +12,13 @@ fn tasks(world: &World, node: u32) -> Vec<&Arc<Task>> {
     world.state.tasks_of_service(service).filter(|task| task.node == Some(NodeKey(node))).collect()
 }
 
-/// Tasks on a node that should run, and all of them.
+/// The node's task counts: (desired to run, total).
 fn counts(world: &World, node: u32) -> (usize, usize) {
     let tasks = tasks(world, node);
     (tasks.iter().filter(|task| task.desired <= TaskState::Running).count(), tasks.len())
 }
 
-/// Cases 40: TestAddNode, TestDeleteNode.
+/// Upstream: TestAddNode, TestDeleteNode.
 #[test]
 fn test_add_node_test_delete_node() {
     let mut world = World::new(1);
@@ -34,14 +33,14 @@ fn test_add_node_test_delete_node() {
     assert_eq!((world.running(AGENT), counts(&world, 1)), (1, (0, 0)), "its task is deleted, not kept as an orphan");
 }
 
-/// Cases 41 and 42: TestNodeAvailability.
+/// Upstream: TestNodeAvailability.
 #[test]
 fn test_node_availability() {
     let mut world = World::new(1);
     let service = global_spec(AGENT, "app:v1");
     world.create(&service);
     world.until(1000);
-    // 41
+    // Drain.
     world.availability(NodeKey(0), Availability::Drain);
     assert_eq!(counts(&world, 0), (0, 1));
     world.until(4000);
@@ -52,7 +51,7 @@ fn test_node_availability() {
     world.availability(NodeKey(0), Availability::Active);
     world.until(6000);
     assert_eq!((counts(&world, 0), world.running(AGENT)), ((1, 2), 1));
-    // 42
+    // Pause.
     world.availability(NodeKey(0), Availability::Pause);
     world.until(7000);
     assert_eq!(world.running(AGENT), 1, "a paused node keeps its task");
@@ -64,7 +63,7 @@ fn test_node_availability() {
     assert_eq!(counts(&world, 0), (0, 2));
 }
 
-/// Case 43: TestNodeState.
+/// Upstream: TestNodeState.
 #[test]
 fn test_node_state() {
     let mut world = World::new(2);
@@ -80,7 +79,7 @@ fn test_node_state() {
     assert_eq!((counts(&world, 1), world.running(AGENT)), ((1, 2), 2));
 }
 
-/// Case 44: TestTaskFailure.
+/// Upstream: TestTaskFailure.
 #[test]
 fn test_task_failure() {
     let mut world = World::new(1).image("app:v1", Image::exits(200, 0));
@@ -100,7 +99,7 @@ fn test_task_failure() {
     assert_eq!((counts(&world, 0), world.running(AGENT)), ((1, 2), 1), "another spec does");
 }
 
-/// Case 45: TestInitializationExtraTask.
+/// Upstream: TestInitializationExtraTask.
 #[test]
 fn test_initialization_extra_task() {
     let mut world = World::new(2);
@@ -116,7 +115,7 @@ fn test_initialization_extra_task() {
     assert_eq!((counts(&world, 0).0, counts(&world, 1).0), (1, 1), "exactly one survives");
 }
 
-/// Case 46: TestInitializationTaskOnDrainedNode, TestInitializationTaskOnNonexistentNode.
+/// Upstream: TestInitializationTaskOnDrainedNode, TestInitializationTaskOnNonexistentNode.
 #[test]
 fn test_initialization_task_on_drained_and_nonexistent_node() {
     let mut world = World::new(3);
@@ -136,7 +135,7 @@ fn test_initialization_task_on_drained_and_nonexistent_node() {
     assert_eq!(world.running(AGENT), 1, "the third node's");
 }
 
-/// Case 46: TestInitializationTaskWithoutService.
+/// Upstream: TestInitializationTaskWithoutService.
 #[test]
 fn test_initialization_task_without_service() {
     let mut world = World::new(2);
@@ -148,9 +147,8 @@ fn test_initialization_task_without_service() {
     assert!(world.state.tasks.is_empty());
 }
 
-/// Case 39: TestInitializationRestartHistory. A new leader counts the restarts of the current version within the window:
-/// not the task of the old version, not the first of the new one, not a restart that is too long ago. One of two and the
-/// one that runs leave one more of three.
+/// Upstream: TestInitializationRestartHistory. A new leader counts only restarts of the current spec version within the
+/// window. Two of them count here, which leaves one of the three attempts.
 #[test]
 fn test_initialization_restart_history() {
     let mut world = World::new(2);
@@ -168,7 +166,7 @@ fn test_initialization_restart_history() {
         world.until(until);
     }
     assert_eq!(counts(&world, 0), (1, 4), "the first, a restart outside of the window, two inside");
-    // The reaper keeps one more than there are attempts: the old version's task is put back by hand.
+    // The reaper keeps only `max_attempts + 1` tasks, so restore the old version's task directly.
     world.while_no_leader_looks(|tx| {
         let key = tx.state().tasks.next_key();
         tx.put_task(Task { key, ..old }, Why::Request);
@@ -184,7 +182,8 @@ fn test_initialization_restart_history() {
     assert_eq!(counts(&world, 1), (1, 2), "the other node is not concerned");
 }
 
-/// §4.2: a node that comes back while an update is over gets the new version at once, without an update's status.
+/// §4.2: a node that becomes active after an update gets the new version immediately, and the update status does not
+/// change.
 #[test]
 fn a_node_that_was_paused_during_an_update_catches_up_outside_of_it() {
     let mut world = World::new(3);
@@ -204,7 +203,7 @@ fn a_node_that_was_paused_during_an_update_catches_up_outside_of_it() {
     assert_eq!((live.len(), &*live[0].spec.image), (1, "app:v2"));
 }
 
-/// §4.2: a task is made for a node that is short of resources, or not known yet; it waits there and says why.
+/// §4.2: a task is created even for a node without enough resources. It stays pending and reports the reason.
 #[test]
 fn a_task_waits_on_its_own_node() {
     let mut world = World::new(1);
@@ -221,7 +220,7 @@ fn a_task_waits_on_its_own_node() {
     assert_eq!(tasks(&world, 0)[0].status.message, "started");
 }
 
-/// §4.5: the history of a global service is kept for each node by itself.
+/// §4.5: a global service's task history limit applies per node.
 #[test]
 fn history_is_trimmed_by_node() {
     let mut world = World::new(2).image("app:v1", Image::exits(100, 1));
@@ -233,7 +232,7 @@ fn history_is_trimmed_by_node() {
     }
 }
 
-/// A new constraint takes the task from the nodes that do not meet it, and only from them (§4.2, §6.5).
+/// A new constraint shuts down tasks only on the nodes that fail it (§4.2, §6.5).
 #[test]
 fn a_constraint_takes_its_task_from_a_node() {
     let mut world = World::new(2);
@@ -246,7 +245,7 @@ fn a_constraint_takes_its_task_from_a_node() {
     world.update(&service.constraint("node.labels.disk==ssd"));
     world.until(4000);
     assert_eq!((counts(&world, 0), counts(&world, 1)), ((0, 1), (1, 1)));
-    // And when the label goes, the enforcer rejects the other; the attempt to restart it finds the node unfit.
+    // Without the label, the enforcer rejects the other task and the orchestrator does not restart it.
     world.change_node(NodeKey(1), |node| Arc::make_mut(&mut node.spec.labels).clear());
     world.until(8000);
     assert_eq!(counts(&world, 1), (0, 1));

@@ -1,4 +1,4 @@
-//! What must hold after every commit (control-plane.md §12), by number.
+//! Invariants checked after every commit. The numbers in comments and messages refer to control-plane.md §12.
 
 use crate::engine::{Duration, Time};
 use crate::swarm::component::Writer;
@@ -9,15 +9,15 @@ use crate::swarm::orchestrator::Orchestrators;
 use crate::swarm::store::{Change, State, Why};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A slot: its number, or of global services its node.
+/// A slot: its service, and its number or, for global services, its node.
 type Place = (ServiceKey, u32, Option<NodeKey>);
 
-/// What the checks remember.
+/// State that the checks carry between commits.
 #[derive(Clone, Debug, Default)]
 pub struct Invariants {
-    /// Replacements that the restart supervisor made: not before then, and not before this task has stopped.
+    /// Start conditions of the replacements that the restart supervisor created.
     releases: BTreeMap<TaskKey, Release>,
-    /// Replacements of each slot under its latest version, by the same leader.
+    /// Per slot: the latest spec version and the times of its restarts under the current leader.
     restarts: BTreeMap<Place, (u64, Vec<Time>)>,
     ids: BTreeSet<u128>,
 }
@@ -45,9 +45,9 @@ impl Invariants {
         now: Time,
         orchestrators: &Orchestrators,
     ) {
-        // An update may take a waiting task over and release it by its own rules.
+        // An update may adopt a waiting task and start it under its own rules.
         self.releases.retain(|_, release| !orchestrators.is_updating(release.service));
-        // A node that was down for a moment has let those go that waited for its tasks.
+        // Once the old task's node has been down, even briefly, the replacement no longer waits.
         for release in self.releases.values_mut() {
             let node = release.waits.and_then(|old| before.tasks.get(old)).and_then(|old| old.node);
             if node.is_some_and(|key| after.nodes.get(key).is_none_or(|node| node.status.state == NodeState::Down)) {
@@ -81,7 +81,8 @@ impl Invariants {
                 _ => {}
             }
         }
-        // 8: a task that may not start yet has something that will let it; of a service that is gone it is deleted (§4.6).
+        // Invariant 8: every READY task has a pending delayed start. Tasks of a removed service are deleted instead
+        // (§4.6).
         for (change, _) in changes {
             if let Change::Task(new) = change
                 && let Some(task) = after.tasks.get(new.key)
@@ -113,19 +114,19 @@ impl Invariants {
         let down = node.is_some_and(|node| node.status.state == NodeState::Down);
         let waits = (!old.status.state.is_terminal() && !down).then_some(old.key);
         self.releases.insert(new.key, Release { service: new.service, not_before, waits, since: now });
-        // 22; it does not hold for global jobs [quirk].
+        // Invariant 22. [quirk] It does not hold for global jobs.
         if mode == Mode::GlobalJob {
             return;
         }
         let (version, times) = self.restarts.entry((new.service, new.slot, new.node)).or_default();
         let policy = old.spec.restart;
         if policy.max_attempts > 0 && *version == old.spec_version {
-            // Not those made since the task ended: its own replacement, if there is one already, does not count (§5).
+            // Restarts after the task terminated, such as its own replacement, do not count (§5).
             let end = old.age_stamp();
             let unlimited = policy.window == Duration::ZERO;
             let within = |time: Time| time > end - policy.window && time < end;
             let count = times.iter().filter(|&&time| unlimited || within(time)).count() as u64;
-            // What lies before the window of one task of the slot is forgotten for good; this one may have ended before it.
+            // Checking a later task of the slot drops history before its window, which this task's window may include.
             let of_slot = |task: &Task| task.slot == new.slot && (new.node.is_none() || task.node == new.node);
             let later = |task: &Task| of_slot(task) && task.age_stamp() > end;
             let forgotten = !unlimited && before.tasks_of_service(new.service).any(|task| later(task));
@@ -140,7 +141,7 @@ impl Invariants {
         }
     }
 
-    /// 9
+    /// Invariant 9: a replacement starts only after its delay and after the old task has stopped.
     fn released(&mut self, before: &State, new: &Task, now: Time) {
         let Some(Release { not_before, waits, since, .. }) = self.releases.remove(&new.key) else { return };
         assert!(now >= not_before, "9: too early: {new:?}");
@@ -151,7 +152,7 @@ impl Invariants {
     }
 }
 
-/// 1-5
+/// Invariants 1-5: legal task updates.
 fn written(old: &Task, new: &Task, writer: Writer) {
     let (from, to) = (old.status.state, new.status.state);
     assert!(to >= from, "1: {old:?} -> {new:?}");
@@ -174,7 +175,7 @@ fn written(old: &Task, new: &Task, writer: Writer) {
     assert!(allowed, "2: {writer:?} wrote {old:?} -> {new:?}");
 }
 
-/// 17, 18
+/// Invariants 17 and 18: legal update status transitions.
 fn status_changed(old: &Service, new: &Service, writer: Writer) {
     use UpdateState::{Completed, Paused, RollbackCompleted, RollbackPaused, RollbackStarted, Updating};
     if !matches!(writer, Writer::Update(_)) {
@@ -185,11 +186,11 @@ fn status_changed(old: &Service, new: &Service, writer: Writer) {
     let allowed = match (from, to) {
         (None, Some(Updating)) | (Some(Updating), Some(Completed | Paused | RollbackStarted)) => true,
         (Some(RollbackStarted), Some(RollbackCompleted | RollbackPaused)) => true,
-        // A second pass, and what may happen in it.
+        // Transitions of a second update pass.
         (Some(Completed | RollbackCompleted), Some(Completed | Paused | RollbackStarted)) => true,
-        // A manual rollback to an equal spec leaves the update running (§6.1), which may then roll back by itself or end.
+        // A manual rollback to an equal spec leaves the update running (§6.1). It may then roll back again or finish.
         (Some(RollbackStarted), Some(RollbackStarted)) => true,
-        // A rollback that wants to roll back is paused and then completed all the same.
+        // A rollback whose failure action is rollback is paused, and then completes anyway.
         (Some(RollbackPaused), Some(Completed | Paused)) => true,
         _ => false,
     };

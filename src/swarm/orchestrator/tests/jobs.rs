@@ -1,5 +1,5 @@
-//! Jobs: acceptance cases 63-68 of control-plane.md §13 (`jobs/replicated/reconciler_test.go` and
-//! `jobs/global/reconciler_test.go`), and the quirks of §4.3.
+//! Tests of jobs: ports of `jobs/replicated/reconciler_test.go` and `jobs/global/reconciler_test.go`
+//! (control-plane.md §13), and the quirks of §4.3.
 
 use super::{Image, World, spec};
 use crate::swarm::object::{Availability, Mode, NodeKey, NodeState, RestartCondition, Task, TaskState};
@@ -24,7 +24,7 @@ fn in_state(world: &World, state: TaskState) -> usize {
     tasks(world).iter().filter(|task| task.status.state == state).count()
 }
 
-/// Case 63, `jobs/replicated/reconciler_test.go`.
+/// Upstream: `jobs/replicated/reconciler_test.go`.
 #[test]
 fn replicated_reconciler_begins_with_as_many_tasks_as_may_run() {
     for (max_concurrent, total, made) in [(2, 5, 2), (7, 3, 3), (4, 4, 4), (3, 0, 0)] {
@@ -38,8 +38,8 @@ fn replicated_reconciler_begins_with_as_many_tasks_as_may_run() {
     }
 }
 
-/// Case 64, `jobs/replicated/reconciler_test.go`: a task that failed is replaced by the restart supervisor in its slot; no
-/// other task is made for it, and what is begun meanwhile has a slot of its own.
+/// Upstream: `jobs/replicated/reconciler_test.go`. The restart supervisor replaces a failed task in its slot. The
+/// reconciler adds no task for it and gives new tasks other slots.
 #[test]
 fn replicated_reconciler_leaves_failed_tasks_to_the_restart_supervisor() {
     let mut world = World::new(2).image("job:v1", Image::exits(300, 1).first(1).slots(&[0]));
@@ -63,7 +63,7 @@ fn replicated_reconciler_leaves_failed_tasks_to_the_restart_supervisor() {
     assert_eq!(slots, [0, 0, 1, 2], "slot 0 is not used again for what is begun next");
 }
 
-/// Case 65, `jobs/replicated/reconciler_test.go`.
+/// Upstream: `jobs/replicated/reconciler_test.go`.
 #[test]
 fn replicated_reconciler_never_begins_more_than_is_left_to_do() {
     let mut world = World::new(3).image("job:v1", Image::exits(200, 0));
@@ -80,7 +80,7 @@ fn replicated_reconciler_never_begins_more_than_is_left_to_do() {
     assert_eq!(slots, [0, 1, 2, 3, 4, 5]);
 }
 
-/// Case 66, `jobs/replicated/reconciler_test.go`.
+/// Upstream: `jobs/replicated/reconciler_test.go`.
 #[test]
 fn replicated_reconciler_begins_a_new_execution_and_removes_what_still_runs_of_the_old() {
     let mut world = World::new(2);
@@ -96,7 +96,8 @@ fn replicated_reconciler_begins_a_new_execution_and_removes_what_still_runs_of_t
     assert!(tasks(&world).iter().all(|task| task.job_iteration == Some(1) && &*task.spec.image == "job:v2"));
 }
 
-/// Case 67, `jobs/replicated/reconciler_test.go`: with more running than there should be in all, unsigned numbers run over and nothing is done.
+/// Upstream: `jobs/replicated/reconciler_test.go`. With more running tasks than the total, the unsigned counts wrap
+/// around and nothing is done.
 #[test]
 fn replicated_reconciler_leaves_a_job_with_too_many_tasks_alone() {
     let mut world = World::new(1);
@@ -116,7 +117,7 @@ fn replicated_reconciler_leaves_a_job_with_too_many_tasks_alone() {
     assert_eq!(tasks(&world).len(), 30, "nothing is made, nothing removed");
 }
 
-/// Case 68, `jobs/global/reconciler_test.go`.
+/// Upstream: `jobs/global/reconciler_test.go`.
 #[test]
 fn global_reconciler_goes_to_nodes_that_are_ready_and_active() {
     let mut world = World::new(5);
@@ -128,7 +129,7 @@ fn global_reconciler_goes_to_nodes_that_are_ready_and_active() {
     world.until(1000);
     let nodes: Vec<_> = tasks(&world).iter().filter_map(|task| task.node).collect();
     assert_eq!(nodes, [NodeKey(0), NodeKey(4)]);
-    // A node that is drained later keeps its task until something makes the loop look; then it must stop.
+    // A node drained later keeps its task until the next reconciliation.
     world.availability(NodeKey(0), Availability::Drain);
     world.until(2000);
     assert_eq!(in_state(&world, TaskState::Running), 2);
@@ -137,7 +138,7 @@ fn global_reconciler_goes_to_nodes_that_are_ready_and_active() {
     assert_eq!(drained.desired, TaskState::Shutdown);
 }
 
-/// §4.3, quirk 12 (control-plane.md §14): node events are not this loop's business; slots start at 0.
+/// §4.3, quirk 12 (control-plane.md §14): the jobs orchestrator ignores node events, and slots start at 0.
 #[test]
 fn quirk_12_a_drained_node_keeps_its_tasks_of_a_replicated_job() {
     let mut world = World::new(2);
@@ -150,7 +151,7 @@ fn quirk_12_a_drained_node_keeps_its_tasks_of_a_replicated_job() {
     assert_eq!(tasks(&world).iter().map(|task| task.slot).collect::<Vec<_>>(), [0, 1]);
 }
 
-/// §4.3 [quirk], recording 47: a node that joins gets no task of a global job.
+/// §4.3 [quirk], recording 47.
 #[test]
 fn a_node_that_joins_gets_no_task_of_a_global_job() {
     let mut world = World::new(2).image("job:v1", Image::exits(200, 0));
@@ -167,7 +168,7 @@ fn a_node_that_joins_gets_no_task_of_a_global_job() {
     assert_eq!(newest, 3, "the next execution reaches it");
 }
 
-/// §4.3, quirk 12 (control-plane.md §14): a slot that may not be restarted stops the whole job.
+/// §4.3, quirk 12 (control-plane.md §14): a slot that cannot be restarted blocks the whole job.
 #[test]
 fn quirk_12_a_slot_out_of_attempts_stops_the_job() {
     let mut world = World::new(2).image("job:v1", Image::exits(200, 1));
@@ -178,8 +179,8 @@ fn quirk_12_a_slot_out_of_attempts_stops_the_job() {
     assert!(tasks(&world).iter().all(|task| task.desired == TaskState::Shutdown));
 }
 
-/// §4.3, "only another task's end would trigger the refill": tasks that end in one batch are looked at one by one, so that the second look
-/// finds the slots of both free.
+/// §4.3, "only another task's end would trigger the refill": each task that terminates in a batch triggers a
+/// reconciliation, and the second finds both slots free.
 #[test]
 fn quirk_12_slots_that_end_together_are_filled_for_ever() {
     let mut world = World::new(2).image("job:v1", Image::exits(200, 1));
@@ -188,7 +189,7 @@ fn quirk_12_slots_that_end_together_are_filled_for_ever() {
     assert!(world.made(JOB) > 6, "{}", world.made(JOB));
 }
 
-/// §5 [quirk]: the attempts of a global job are noted where nobody looks.
+/// §5 [quirk]: a global job's restart history is recorded and looked up under different keys.
 #[test]
 fn a_global_job_does_not_honour_its_limit_of_attempts() {
     let mut world = World::new(1).image("job:v1", Image::exits(200, 1));
@@ -197,7 +198,7 @@ fn a_global_job_does_not_honour_its_limit_of_attempts() {
     assert!((14..=24).contains(&world.made(JOB)), "{} tasks, 16 to 18 were measured", world.made(JOB));
 }
 
-/// §4.3: a job is never restarted when it is complete, whatever the condition; its history is not trimmed.
+/// §4.3: a completed job task is never restarted, whatever the restart condition, and never reaped as history.
 #[test]
 fn a_complete_task_of_a_job_stays() {
     let mut world = World::new(1).image("job:v1", Image::exits(200, 0));

@@ -1,4 +1,4 @@
-//! What tests look at on the bench.
+//! Queries on the test harness, for assertions.
 
 use super::bench::World;
 use crate::swarm::object::{Task, TaskState};
@@ -13,7 +13,7 @@ impl World {
         format!("{}/{} {} v{version}{err}", task.desired.as_str(), task.status.state.as_str(), task.spec.image)
     }
 
-    /// `1: shutdown/failed app:v1 v1 ..., ready/ready app:v1 v1`, a line a slot.
+    /// One line per slot, such as `1: shutdown/failed app:v1 v1 ..., ready/ready app:v1 v1`.
     pub fn slots(&self, name: &str) -> Vec<String> {
         let mut slots: BTreeMap<u32, Vec<String>> = BTreeMap::new();
         for task in self.state.tasks_of_service(self.service(name).key) {
@@ -22,7 +22,7 @@ impl World {
         slots.into_iter().map(|(slot, tasks)| format!("{slot}: {}", tasks.join(", "))).collect()
     }
 
-    /// `4 x running/running app:v1 v1`, sorted.
+    /// Sorted task counts, such as `4 x running/running app:v1 v1`.
     pub fn counts(&self, name: &str) -> Vec<String> {
         let mut counts: BTreeMap<String, usize> = BTreeMap::new();
         for task in self.state.tasks_of_service(self.service(name).key) {
@@ -31,13 +31,13 @@ impl World {
         counts.into_iter().map(|(text, count)| format!("{count} x {text}")).collect()
     }
 
-    /// State and message of a service's update.
+    /// The state of the service's update, or `none`.
     pub fn status(&self, name: &str) -> String {
         let status = self.service(name).update_status.clone();
         status.map_or_else(|| "none".to_owned(), |status| status.state.as_str().to_owned())
     }
 
-    /// Changes of the service's update status: when, and to what. A task's id is shown as its name.
+    /// The service's update status changes with their times. Task IDs are replaced by names.
     pub fn story(&self, name: &str) -> Vec<(i64, String)> {
         let mut story: Vec<(i64, String)> = Vec::new();
         for line in self.log.iter().filter(|line| line.name == name) {
@@ -48,7 +48,7 @@ impl World {
         story
     }
 
-    /// Slots whose live task runs this image, by number.
+    /// The sorted numbers of the slots whose live task uses `image`.
     pub fn slots_with(&self, name: &str, image: &str) -> Vec<u32> {
         let tasks = self.state.tasks_of_service(self.service(name).key);
         let live = tasks.filter(|task| task.desired <= TaskState::Running && &*task.spec.image == image);
@@ -63,18 +63,18 @@ impl World {
         tasks.filter(|task| task.status.state == TaskState::Running).count()
     }
 
-    /// How many tasks of a service were ever made.
+    /// The total number of tasks ever created for the service.
     pub fn made(&self, name: &str) -> usize {
         let key = self.service(name).key;
         self.made.iter().filter(|((service, ..), _)| *service == key).map(|(_, count)| count).sum()
     }
 
-    /// When the log shows `text` for `name` first.
+    /// The time of the first log line with this name and text.
     pub fn when(&self, name: &str, text: &str) -> Option<i64> {
         self.log.iter().find(|line| line.name == name && line.text == text).map(|line| line.at)
     }
 
-    /// The task of this name (`web.3#2`), unless it is gone.
+    /// Looks up a stored task by name, such as `web.3#2`.
     pub fn task(&self, name: &str) -> Option<&Arc<Task>> {
         let key = self.names.iter().find(|(_, known)| *known == name).map(|(key, _)| *key)?;
         self.state.tasks.get(key)

@@ -1,26 +1,26 @@
-//! Holds what was seen of the replays against a recording.
+//! Compares replays with a recording.
 
 use super::read::{Recording, entries, int, text};
 use super::replay::Seen;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// States and desired states of tasks, each in its order.
+/// Pairs of a task's state sequence and desired-state sequence.
 type Timelines = BTreeSet<(String, String)>;
-/// States with their messages and errors.
+/// Triples of (state, message, error).
 type Messages = BTreeSet<(String, String, String)>;
 
-/// What has come out of the replays of one recording so far.
+/// Accumulates the differences between one recording and its replays.
 pub struct Judge<'a> {
     recording: &'a Recording,
-    /// Each with the number of seeds that show it; all of them for what concerns the printed run.
+    /// Number of seeds that show each difference. A difference from the first run counts for all seeds.
     pub differences: BTreeMap<String, u64>,
     seeds: u64,
     timelines: Timelines,
     messages: Messages,
 }
 
-/// The forms from which chance is taken out: a value that was never seen is a difference.
+/// Forms that do not depend on random choices: any unrecorded value is a difference.
 const STRICT: [&str; 3] = ["sorted_running_per_node", "state_multiset", "update_state"];
 
 fn short(value: &Value) -> String {
@@ -47,7 +47,7 @@ impl<'a> Judge<'a> {
         *self.differences.entry(text).or_default() += 1;
     }
 
-    /// Another replay.
+    /// Compares one replay with the recording.
     pub fn hear(&mut self, seen: &Seen) {
         self.seeds += 1;
         for (label, forms) in &seen.checkpoints {
@@ -69,7 +69,7 @@ impl<'a> Judge<'a> {
             }
         }
         for (name, &(low, high)) in &self.recording.times {
-            // What a step costs on the real clock is known on the average only.
+            // The cost of a real step is known only on average, so allow a margin.
             let (low, high) = (low - low / 20 - 30, high + 100);
             if let Some(found) = seen.times.get(name).filter(|found| !(low..=high).contains(*found)) {
                 self.differs(format!("{name}: at {found} ms, expected {low} to {high}"));
@@ -78,13 +78,13 @@ impl<'a> Judge<'a> {
         self.listen(seen);
     }
 
-    /// A replay of which only tasks' ways and messages count.
+    /// Collects only the task timelines and messages of a replay.
     pub fn listen(&mut self, seen: &Seen) {
         self.timelines.extend(seen.timelines.iter().cloned());
         self.messages.extend(seen.messages.iter().cloned());
     }
 
-    /// Whether all that the printed run did was done by some seed.
+    /// Whether every timeline and message of the recording's first run has been reproduced by some seed.
     pub fn has_met_the_printed_run(&self) -> bool {
         let (timelines, messages) = self.printed();
         timelines.is_subset(&self.timelines) && messages.is_subset(&self.messages)
@@ -117,7 +117,7 @@ impl<'a> Judge<'a> {
     }
 
     fn metric(&mut self, key: &str, list: &[&Value], found: Option<&Value>) {
-        // Which node a replacement gets is chance where it is not fixed by the forms.
+        // Step results are compared separately. A replacement's node is random unless the forms fix it.
         if key == "step_results" || key.contains("replacement tasks on the same node") {
             return;
         }
@@ -147,10 +147,10 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// The ways of tasks and the messages of the run that the recording prints.
+    /// The task timelines and messages of the recording's first run.
     fn printed(&self) -> (Timelines, Messages) {
         let (mut timelines, mut messages) = (Timelines::new(), Messages::new());
-        // What comes after the last step is the loops' being stopped.
+        // Events after the last step come from stopping the loops.
         let end = self.recording.steps.iter().map(|step| int(step, "at_ms")).max().unwrap_or_default();
         for task in self.recording.first_run["task_timelines"].as_array().into_iter().flatten() {
             timelines.insert((in_order(&task["states"], end), in_order(&task["desired"], end)));
@@ -164,7 +164,8 @@ impl<'a> Judge<'a> {
         (timelines, messages)
     }
 
-    /// After the last replay: what the printed run did is done by some seed, and what is said was said there.
+    /// Final check: some seed reproduced each timeline and message of the first run, and no seed produced another
+    /// message.
     pub fn conclude(&mut self) {
         let (timelines, messages) = self.printed();
         let mut different = Vec::new();
@@ -175,7 +176,7 @@ impl<'a> Judge<'a> {
             different.push(format!("never said: {said:?}"));
         }
         let explained: Vec<_> = messages.iter().filter_map(|said| Explanation::read(&said.2)).collect();
-        // After a partial success only the nodes that were looked at since are counted, in whatever order that was.
+        // After a partial success the scheduler counts only the nodes checked since, in arbitrary order.
         let in_part =
             |err: &str| Explanation::read(err).is_some_and(|part| explained.iter().any(|whole| part.is_part_of(whole)));
         for said in self.messages.difference(&messages).filter(|said| !in_part(&said.2)) {
@@ -185,12 +186,12 @@ impl<'a> Judge<'a> {
     }
 }
 
-/// Why no node would do: nodes by the reason, in any number.
+/// A parsed "no suitable node" error: the number of nodes per reason.
 #[derive(Debug)]
 struct Explanation(BTreeMap<String, u64>);
 
 impl Explanation {
-    /// `None`: it is something else.
+    /// Returns `None` for any other error.
     fn read(err: &str) -> Option<Self> {
         let reasons = err.strip_prefix("no suitable node (")?.strip_suffix(')')?.split("; ");
         let counted = reasons.map(|reason| {
@@ -201,7 +202,7 @@ impl Explanation {
         Some(Self(counted.collect()))
     }
 
-    /// It counts some of the nodes that the other one counts.
+    /// Whether each reason also appears in `whole`, with at least the same count.
     fn is_part_of(&self, whole: &Self) -> bool {
         self.0.iter().all(|(reason, count)| whole.0.get(reason).is_some_and(|all| count <= all))
     }
@@ -222,7 +223,7 @@ fn an_explanation_in_part() {
     assert!(Explanation::read("task: non-zero exit (1)").is_none());
 }
 
-/// Names of states with the times when they came first: the names in their order, up to the end.
+/// Takes a map from state to first timestamp and lists the states up to `end` in chronological order.
 fn in_order(times: &Value, end: i64) -> String {
     const RANKS: [&str; 14] = [
         "new",

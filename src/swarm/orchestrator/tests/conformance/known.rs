@@ -1,23 +1,23 @@
-//! Where a replay differs from a recording, and why. All are forms that were the same in all of ten runs, and are chance: the
-//! test counts with how many seeds each comes, and fails where ten runs could not have missed it. The list may only
-//! shrink: what is in it and no longer differs fails the test too.
+//! Accepted differences between replays and recordings. Each is a random outcome that happened to be equal in all ten
+//! recorded runs. The test fails if one occurs with too many seeds for that to be plausible, or no longer occurs. The
+//! list may only shrink.
 
 use std::collections::BTreeSet;
 
-/// One known difference.
+/// An accepted difference.
 #[derive(Debug)]
 pub struct Known {
-    /// The recording's file.
+    /// The recording's file stem.
     recording: &'static str,
-    /// In the words of the difference.
+    /// A substring of the difference's description.
     contains: &'static str,
-    /// Why it is the recording that is the exception, or chance.
+    /// Why the difference can be attributed to randomness.
     #[allow(dead_code, reason = "for those who read the list")]
     evidence: &'static str,
 }
 
-/// What comes with more of the sixteen seeds than this is missed by all of ten runs less than once in a hundred times, and
-/// then it is no chance.
+/// Maximum number of the 16 seeds that may show a known difference. Ten runs would miss a more frequent outcome with a
+/// probability below 1 %.
 pub const MOST_TIMES: u64 = 5;
 
 const KNOWN: &[Known] = &[
@@ -43,12 +43,12 @@ const KNOWN: &[Known] = &[
     },
 ];
 
-/// The place in the list of a difference, if it is known.
+/// The index of the entry that matches a difference.
 pub fn find(recording: &str, difference: &str) -> Option<usize> {
     KNOWN.iter().position(|known| known.recording == recording && difference.contains(known.contains))
 }
 
-/// Entries that no difference has met.
+/// The entries that matched no difference.
 pub fn unmet(met: &BTreeSet<usize>) -> impl Iterator<Item = &'static Known> {
     KNOWN.iter().enumerate().filter(|(place, _)| !met.contains(place)).map(|(_, known)| known)
 }

@@ -1,5 +1,5 @@
-//! How far chance reaches: of each varying form, which of the recorded values our seeds come to, which of ours was never
-//! recorded, and whether ten runs and so many seeds may differ so by chance alone.
+//! Coverage of random outcomes. For each varying form, reports the recorded values that the seeds reach, the simulated
+//! values that were never recorded, and statistically significant differences in frequency.
 
 use super::read::{Recording, entries};
 use super::replay::Seen;
@@ -7,17 +7,17 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-/// Values by how often they came.
+/// Number of occurrences of each value.
 type Counts = BTreeMap<String, u64>;
 
-/// What came of the seeds so far, by checkpoint and form.
+/// The simulated values so far, by checkpoint and form.
 #[derive(Debug, Default)]
 pub struct Reach {
     seeds: u64,
     forms: BTreeMap<(String, &'static str), Counts>,
 }
 
-/// The two sides of one form: a varying one, or an invariant that is none here.
+/// Recorded and simulated values of a form that varies, or that is invariant only in the recording.
 struct Form<'a> {
     invariant: bool,
     label: &'a str,
@@ -27,7 +27,7 @@ struct Form<'a> {
 }
 
 impl Reach {
-    /// Another replay.
+    /// Adds one replay.
     pub fn hear(&mut self, seen: &Seen) {
         self.seeds += 1;
         for (label, forms) in &seen.checkpoints {
@@ -57,7 +57,7 @@ impl Reach {
         self.forms.iter().filter_map(both).collect()
     }
 
-    /// A line for each varying form, and below it what chance does not explain.
+    /// Writes one line per varying form, followed by its significant deviations.
     pub fn tell(&self, recording: &Recording, out: &mut String) {
         let forms = self.forms(recording);
         if forms.is_empty() {
@@ -85,7 +85,7 @@ impl Reach {
         }
     }
 
-    /// Values that came so much more often on one side that chance would do it less than once in five hundred forms.
+    /// Reports values whose recorded and simulated frequencies differ with p < 0.002.
     fn beyond_chance(&self, form: &Form<'_>, out: &mut String) {
         const RARE: f64 = 0.002;
         let values: std::collections::BTreeSet<_> = form.recorded.keys().chain(form.ours.keys()).collect();
@@ -101,14 +101,14 @@ impl Reach {
     }
 }
 
-/// The same text for the same value: keys in their order.
+/// Serialises a value with sorted keys.
 fn canonical(value: &Value) -> String {
     let mut value = value.clone();
     value.sort_all_objects();
     value.to_string()
 }
 
-/// How likely something that comes in this share of all runs comes at least so often in ten.
+/// Probability that an outcome with probability `share` occurs in at least `runs` of ten runs.
 fn at_least(runs: u64, share: f64) -> f64 {
     let chance = |k: u64| -> f64 {
         let ways: f64 = (0..k).map(|i| (10 - i) as f64 / (i + 1) as f64).product();
@@ -117,7 +117,7 @@ fn at_least(runs: u64, share: f64) -> f64 {
     (runs..=10).map(chance).sum()
 }
 
-/// Recorded and reached values of all recordings.
+/// The numbers of recorded and of reached values over all recordings.
 pub fn totals(recordings: &[Recording], reaches: &[Reach]) -> (usize, usize) {
     let listed = recordings.iter().flat_map(|recording| entries(&recording.varying));
     let listed =

@@ -1,20 +1,20 @@
-//! A recording as it is read from its file.
+//! Parses SwarmKit recordings.
 
 use crate::swarm::api;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// One file.
+/// The contents of one recording file.
 #[derive(Clone, Debug)]
 pub struct Recording {
-    /// `28-update-fails-pause`
+    /// The file stem, such as `28-update-fails-pause`.
     pub name: String,
     pub nodes: Vec<Value>,
     pub images: Vec<Value>,
     pub steps: Vec<Value>,
     pub history_limit: i64,
-    /// What the first run did.
+    /// The full observations of the first of the ten runs.
     pub first_run: Value,
     pub invariants: Value,
     pub varying: Value,
@@ -35,7 +35,7 @@ pub fn texts(value: &Value, key: &str) -> Vec<String> {
     items.map(|item| item.as_str().expect("a text").to_owned()).collect()
 }
 
-/// The entries of an object.
+/// The entries of a JSON object.
 pub fn entries(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flatten()
 }
@@ -64,7 +64,7 @@ impl Recording {
     }
 }
 
-/// A service's spec as the API takes it. `id_of` gives the id of a node that a constraint names.
+/// Converts a recorded service spec to the API type. `id_of` maps a node name in a constraint to its ID.
 pub fn service_spec(spec: &Value, id_of: &dyn Fn(&str) -> Option<String>) -> api::ServiceSpec {
     let nanos = |millis: i64| millis * 1_000_000;
     let number = |key: &str| spec[key].as_u64();

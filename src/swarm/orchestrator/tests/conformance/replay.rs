@@ -1,4 +1,4 @@
-//! One run of a recording's steps, and what was seen of it.
+//! Runs a recording's steps on the test harness and collects the observations.
 
 use super::super::bench::{World, Written, node_name};
 use super::super::specs::Image;
@@ -13,37 +13,37 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// What a write costs.
+/// Latency of a store write.
 const WRITE: Duration = Duration::from_micros(700);
-/// What preparing, starting and stopping take: the recordings' 100 ms and what the real timers cost, so that crash loops
-/// are in the same phase after ten seconds.
+/// Duration of preparing, starting or stopping a container: the recordings' 100 ms plus real timer overhead, so that
+/// crash loops are still in phase after ten seconds.
 const STEP: Duration = Duration::from_millis(101);
 
-/// What was seen of a run.
+/// The observations of one replay.
 #[derive(Debug, Default)]
 pub struct Seen {
     /// Forms by checkpoint, as in the recording.
     pub checkpoints: Vec<(String, BTreeMap<&'static str, Value>)>,
     pub step_results: Vec<String>,
-    /// By the recording's names.
+    /// Keyed by the recording's metric names.
     pub metrics: BTreeMap<String, Value>,
-    /// When each state of an update came first.
+    /// When each update state was first reached.
     pub times: BTreeMap<String, i64>,
-    /// (states, desired states) of each task, in their order.
+    /// Each task's state sequence and desired-state sequence.
     pub timelines: BTreeSet<(String, String)>,
-    /// (state, message, err)
+    /// Triples of (state, message, error).
     pub messages: BTreeSet<(String, String, String)>,
 }
 
-/// A run under way.
+/// A replay in progress.
 pub struct Replay<'a> {
     recording: &'a Recording,
     world: World,
-    /// Lines of the world's log that were looked at, and the service of each.
+    /// Number of log lines already processed.
     looked: usize,
-    /// Of the whole recording.
+    /// All services that the recording creates.
     service_names: BTreeSet<String>,
-    /// Tasks of each service that run, and how few and how many did in this window; how many were made in it.
+    /// Per service: the minimum and maximum running tasks, and the tasks created, since the last checkpoint.
     windows: BTreeMap<String, Window>,
     running: BTreeMap<String, BTreeSet<String>>,
     seen: Seen,
@@ -69,11 +69,10 @@ impl<'a> Replay<'a> {
         Self::run_at_pace(recording, seed, STEP)
     }
 
-    /// The same with steps of agents that take this long.
+    /// Like `run`, with `pace` as the duration of each container operation.
     pub fn run_at_pace(recording: &'a Recording, seed: u64, pace: Duration) -> Seen {
         let mut world = World::new(0).by_chance(Seed(seed));
-        // Real stores answer in less than a millisecond; a little time between writes keeps the loops from being in lock
-        // step.
+        // A real write takes under a millisecond. The latency keeps the loops from running in lockstep.
         world.latency = WRITE;
         for image in &recording.images {
             world = world.image(text(image, "image"), image_of(image, pace));
@@ -99,7 +98,7 @@ impl<'a> Replay<'a> {
         for node in &recording.nodes {
             replay.add_node(node);
         }
-        // The recording's clock begins when the nodes are there and everything is quiet.
+        // The recording's clock starts once the nodes have joined and the cluster is idle.
         replay.world.begin();
         for step in &recording.steps {
             replay.world.until(int(step, "at_ms"));
@@ -189,8 +188,8 @@ impl<'a> Replay<'a> {
             }
             "crash_old" => {
                 let image = text(step, "label").to_owned();
-                // In all ten runs it was a task of the slot that the update took next: no other choice leaves six tasks
-                // at the first checkpoint.
+                // In all ten runs the crashed task was in the slot that the update took next: no other choice leaves
+                // six tasks at the first checkpoint.
                 let next = self.world.loops.orchestrators.next_slot(self.world.service(&service).key);
                 let old = |task: &Task| Some(task.slot) == next && *task.spec.image == *image;
                 assert!(self.world.exit_where(&service, code, old), "{step}: there is such a task");
@@ -236,7 +235,7 @@ impl<'a> Replay<'a> {
         self.result(step, result);
     }
 
-    /// A request is written only if it is granted.
+    /// Runs an API request and commits its changes if it succeeds.
     fn request(
         &mut self,
         ask: impl FnOnce(&mut Transaction, &mut Ids) -> Result<api::Response, api::ApiError>,
@@ -259,7 +258,7 @@ impl<'a> Replay<'a> {
 
     fn result(&mut self, step: &Value, result: Result<(), String>) {
         let Err(message) = result else { return };
-        // The engine wraps plain errors, the recordings show them bare; ids stand there as names.
+        // The recordings omit the engine's gRPC error prefix and show names instead of IDs.
         let bare = message.strip_prefix("rpc error: code = Unknown desc = ").unwrap_or(&message);
         let mut bare = bare.to_owned();
         for service in self.world.state.services.values() {
@@ -268,7 +267,7 @@ impl<'a> Replay<'a> {
         self.seen.step_results.push(format!("at_ms={} {}: error: {bare}", int(step, "at_ms"), text(step, "action")));
     }
 
-    /// Takes note of what was written since the last look.
+    /// Processes the new log lines.
     fn look(&mut self) {
         for line in &self.world.log[self.looked..] {
             let (task, new, gone) = match &line.what {
@@ -319,7 +318,7 @@ impl<'a> Replay<'a> {
         self.looked = self.world.log.len();
     }
 
-    /// Compares by forms; a service that is gone is there as long as it has tasks.
+    /// Records the forms of a checkpoint. A removed service is included while it has tasks.
     fn checkpoint(&mut self, label: &str) {
         let state = &self.world.state;
         let mut by_service: BTreeMap<String, Vec<Arc<Task>>> = BTreeMap::new();
@@ -367,7 +366,7 @@ impl<'a> Replay<'a> {
             put("state_multiset", json!(multiset));
             put("update_state", json!(update.map_or("none", |status| status.state.as_str())));
         }
-        // These also tell of services that are not made yet, or gone.
+        // The metrics also cover services that are not created yet or already removed.
         for name in &self.service_names {
             let window = self.windows.entry(name.clone()).or_default();
             let range = format!("{}..{}", window.least, window.most);
