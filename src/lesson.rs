@@ -49,82 +49,82 @@ pub use teller::{Heard, PATIENCE, Teller, is_complaint, letter, outcomes, wrap};
 pub use translated::TranslatedCourse;
 pub use words::{Language, OptionWords, PredictionWords, StepWords, Words};
 
-/// The texts of a course by their paths in its folder: `06-node-failure/en.toml`.
+/// The files of a course, by relative path such as `06-node-failure/en.toml`.
 pub type Sources = BTreeMap<String, String>;
 
 /// The version of the format that this program reads.
 pub const FORMAT: i64 = 1;
 
-/// Steps in one lesson at most.
+/// Maximum number of steps in a lesson.
 pub const MAX_STEPS: usize = 40;
 
-/// What is seen of a lesson's text at once on a terminal of 80 columns and 24 rows: columns and lines.
+/// The size of the lesson pane on an 80x24 terminal, as (columns, lines).
 pub const PAGE: (usize, usize) = (42, 10);
 
-/// A lesson without its words.
+/// The logic of a lesson, without its text.
 #[derive(Clone, Debug)]
 pub struct Lesson {
-    /// The file that it was read from, as it was named.
+    /// The path that it was read from.
     pub path: String,
-    /// Its id, which never changes: progress is kept under it.
+    /// Its stable id, under which progress is stored.
     pub id: String,
-    /// Raised whenever its checks change.
+    /// Incremented whenever its checks change.
     pub revision: u32,
-    /// How long it takes a learner.
+    /// Estimated time to complete it.
     pub minutes: u32,
-    /// Commands of docker that it introduces: `service ps`.
+    /// The Docker commands that it introduces, such as `service ps`.
     pub commands: Vec<String>,
-    /// The cluster that it begins with.
+    /// The initial cluster.
     pub start: Scenario,
-    /// The host at which the learner sits.
+    /// The host on which the student's terminal opens.
     pub on: String,
-    /// Lines that are typed before the learner comes.
+    /// Setup commands that run before the student starts.
     pub prelude: Vec<Line>,
-    /// How much time passes then.
+    /// Time to wait after the prelude.
     pub settle: Duration,
-    /// What is to be done, in order.
+    /// The steps, in order.
     pub steps: Vec<Arc<Step>>,
 }
 
-/// One step.
+/// One step of a lesson.
 #[derive(Clone, Debug)]
 pub struct Step {
     /// Its id, which is unique in its lesson.
     pub id: String,
-    /// Where it stands in the file.
+    /// Its byte range in the file.
     pub span: (usize, usize),
-    /// Commands that are suggested; nobody must type them.
+    /// Suggested commands, which are optional.
     pub suggested: Vec<Line>,
-    /// What the lesson does to the lab when the learner says so.
+    /// A fault that the lesson injects when the student asks for it.
     pub fault: Option<Line>,
-    /// What must come to hold.
+    /// The condition that completes the step.
     pub check: Condition,
-    /// For how long without a break.
+    /// How long the check must hold continuously.
     pub stable: Duration,
-    /// How long that takes at most if the right thing is done.
+    /// The maximum time that a correct solution needs to pass the check.
     pub within: Duration,
-    /// What must be so during the whole step.
+    /// Invariants for the whole step.
     pub rules: Vec<Rule>,
-    /// Lines that lead there.
+    /// Commands that complete the step.
     pub solution: Vec<Line>,
-    /// Lines that must not, each a try of its own.
+    /// Commands that must not complete the step. Each is tried separately.
     pub wrong: Vec<Line>,
-    /// No command is suggested: the learner finds it.
+    /// The student must find the commands without suggestions.
     pub challenge: bool,
-    /// With how many commands it can be done; none: they are not counted.
+    /// The target number of commands, if they are counted.
     pub par: Option<u32>,
-    /// It needs no hint.
+    /// The step needs no hint.
     pub plain: bool,
-    /// What is asked before it begins.
+    /// Questions asked before the step begins.
     pub predictions: Vec<Prediction>,
 }
 
-/// Something that must be so, or must not, during a whole step.
+/// A condition that must stay true, or stay false, throughout a step.
 #[derive(Clone, Debug)]
 pub struct Rule {
-    /// What.
+    /// The condition.
     pub condition: Condition,
-    /// Whether it must be so.
+    /// The value that the condition must have.
     pub holds: bool,
 }
 
@@ -133,35 +133,36 @@ pub struct Rule {
 pub struct Prediction {
     /// Its id, which is unique in its lesson.
     pub id: String,
-    /// Where it stands in the file.
+    /// Its byte range in the file.
     pub span: (usize, usize),
-    /// The moment at which it is answered: as soon as this holds; none: when the step is done.
+    /// The options are evaluated as soon as this holds, or by default when the step is done.
     pub when: Option<Condition>,
-    /// What may be answered.
+    /// The possible answers.
     pub options: Vec<Choice>,
 }
 
-/// One answer.
+/// One option of a prediction.
 #[derive(Clone, Debug)]
 pub struct Choice {
     /// Its id, which is unique in its prediction.
     pub id: String,
-    /// Whether it is right: the simulator says.
+    /// The condition under which this option is correct.
     pub holds: Condition,
-    /// What somebody believes who chooses it and is wrong.
+    /// The id of the misconception behind this wrong answer.
     pub misconception: Option<String>,
 }
 
 /// Reads the logic of a lesson.
 ///
 /// # Errors
-/// Everything that is wrong with it.
+///
+/// Returns all problems found in the file.
 pub fn lesson_of(path: &str, text: &str) -> Result<Lesson, FileErrors> {
     read::lesson(path, text)
 }
 
 impl Lesson {
-    /// The step of that id, and its place.
+    /// Finds a step and its index by id.
     pub fn step(&self, id: &str) -> Option<(usize, &Arc<Step>)> {
         self.steps.iter().enumerate().find(|(_, step)| step.id == id)
     }

@@ -34,7 +34,7 @@ impl Attempt {
         Ok(Self { timeline, guide, remarks: Vec::new() })
     }
 
-    /// Replays a recording of the lesson in `entry`, with its original revision if today's texts still fit that.
+    /// Replays a recording of the lesson in `entry`, using its original revision if the current texts still cover it.
     pub fn reopen(recording: &Recording, entry: &Entry, sources: &Sources, locale: Locale) -> Option<Self> {
         let current = entry.lesson.as_ref()?;
         let known = ids(current);

@@ -1,7 +1,6 @@
-//! The course: which lessons there are, in which order, what each needs, and what all of them share: the catalogue of
-//! misconceptions, the glossary, the points.
+//! The course: its lessons, their order and prerequisites, and the shared misconceptions, glossary and scoring.
 //!
-//! A lesson that is named here and has no folder yet is no fault: it is left out.
+//! A listed lesson that has no folder yet is skipped without an error.
 
 use super::read::{format, id, lesson, whole};
 use super::translated::{TranslatedCourse, Translations, by_language, closest};
@@ -19,32 +18,32 @@ use std::sync::Arc;
 pub struct Course {
     /// The lessons in their order.
     pub lessons: Vec<Entry>,
-    /// Ways through it for those who want only a part.
+    /// Learning paths: subsets of the lessons.
     pub paths: Vec<Path>,
-    /// How work is valued.
+    /// The scoring rules.
     pub points: Points,
-    /// What learners believe that is not so, by id.
+    /// Common misconceptions, by id.
     pub misconceptions: BTreeMap<String, Misconception>,
-    /// The terms of the field, by id.
+    /// Glossary terms, by id.
     pub glossary: BTreeMap<String, Term>,
 }
 
-/// A lesson's place in the course.
+/// A lesson's entry in the course.
 #[derive(Clone, Debug)]
 pub struct Entry {
     /// Its id.
     pub id: String,
     /// Its folder: `06-node-failure`.
     pub folder: String,
-    /// Lessons that should come before it.
+    /// The ids of its prerequisites.
     pub needs: Vec<String>,
-    /// The lesson; none if it is not written yet, or wrong.
+    /// The lesson, or `None` if it is missing or invalid.
     pub lesson: Option<Arc<Lesson>>,
-    /// Its words.
+    /// Its text in each language.
     pub words: BTreeMap<Language, Arc<Words>>,
 }
 
-/// A way through a part of the course.
+/// A learning path: a subset of the lessons.
 #[derive(Clone, Debug)]
 pub struct Path {
     /// Its id.
@@ -55,14 +54,14 @@ pub struct Path {
     pub lessons: Vec<String>,
 }
 
-/// How work is valued. Whether a prediction was right never counts, or nobody would say what they believe.
+/// The scoring rules. Wrong predictions score the same as right ones, so that students answer honestly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Points {
     /// For a step.
     pub step: u32,
     /// For a step whose solution was shown.
     pub assisted: u32,
-    /// For a prediction, whatever it was.
+    /// For a prediction, right or wrong.
     pub prediction: u32,
 }
 
@@ -72,39 +71,39 @@ impl Default for Points {
     }
 }
 
-/// Something that many believe and that is not so.
+/// A common misconception.
 #[derive(Clone, Debug)]
 pub struct Misconception {
     /// The belief in each language.
     pub belief: BTreeMap<Language, String>,
 }
 
-/// A term of the field.
+/// A glossary term.
 #[derive(Clone, Debug)]
 pub struct Term {
-    /// In each language.
+    /// The term in each language.
     pub name: BTreeMap<Language, String>,
-    /// What it means, in each language; may be empty.
+    /// Its definition in each language; may be empty.
     pub about: BTreeMap<Language, String>,
-    /// Words, in small letters, that are not to be used for it; with a `*` all that begin so.
+    /// Lowercase synonyms that lessons must not use. A trailing `*` matches a prefix.
     pub avoid: Vec<String>,
 }
 
 impl Course {
-    /// Reads a course, and says what is wrong with each of its files. `folder` is how its folder is called in messages.
+    /// Reads a course and returns the errors in each of its files. `folder` is used only in error messages.
     pub fn read(folder: &str, sources: &Sources) -> (Self, Vec<FileErrors>) {
         let (translated, errors) = TranslatedCourse::read(folder, sources);
         (translated.course, errors)
     }
 
-    /// The lesson of an id, of its folder's name or of its number, with its place.
+    /// Finds a lesson and its index by id, folder name or number.
     pub fn find(&self, name: &str) -> Option<(usize, &Entry)> {
         let number = name.parse::<usize>().ok();
         let mut lessons = self.lessons.iter().enumerate();
         lessons.find(|(place, entry)| entry.id == name || entry.folder == name || number == Some(place + 1))
     }
 
-    /// Commands of docker that a learner knows who has come to a lesson.
+    /// The Docker commands introduced up to and including this lesson.
     fn known(&self, place: usize) -> BTreeSet<String> {
         let lessons = self.lessons[..=place].iter().filter_map(|entry| entry.lesson.as_ref());
         lessons.flat_map(|lesson| lesson.commands.iter().cloned()).collect()
@@ -143,7 +142,7 @@ impl Reader<'_> {
         if self.folder.is_empty() { path.to_owned() } else { format!("{}/{path}", self.folder) }
     }
 
-    /// Reads a file that must be there.
+    /// Reads a required file.
     fn source(&mut self, path: &str) -> Option<String> {
         let text = self.sources.get(path).cloned();
         if text.is_none() {
@@ -248,7 +247,7 @@ pub(super) fn imported(sources: &Sources, path: &str, on_host: &str) -> Vec<(Str
     sources.iter().filter_map(file).collect()
 }
 
-/// All options of a prediction but the right one must say what somebody believes who chooses them.
+/// Checks that every option of a prediction except the correct one names a defined misconception.
 fn options(lesson: &Lesson, known: &BTreeMap<String, Misconception>, problems: &mut Vec<Problem>) {
     for prediction in lesson.steps.iter().flat_map(|step| &step.predictions) {
         let without = prediction.options.iter().filter(|option| option.misconception.is_none()).count();
@@ -271,7 +270,7 @@ fn options(lesson: &Lesson, known: &BTreeMap<String, Misconception>, problems: &
     }
 }
 
-/// Commands that a step wants and nobody has taught.
+/// Reports commands that a step uses before any lesson has introduced them.
 fn untaught(course: &Course, place: usize) -> Vec<Problem> {
     let (known, mut problems) = (course.known(place), Vec::new());
     let Some(lesson) = &course.lessons[place].lesson else { return problems };
@@ -291,7 +290,7 @@ fn untaught(course: &Course, place: usize) -> Vec<Problem> {
     problems
 }
 
-/// The commands of docker in these lines.
+/// Collects the Docker commands used in `list`.
 fn commands(list: &List, used: &mut BTreeSet<&'static str>) {
     let pipelines = list
         .items
@@ -312,10 +311,10 @@ fn commands(list: &List, used: &mut BTreeSet<&'static str>) {
     }
 }
 
-/// Words that the glossary does not want in a language.
+/// Reports words in `text` that the glossary disallows.
 fn avoided(text: &str, locale: Locale, glossary: &Glossary) -> Vec<Problem> {
     let (small, mut problems) = (text.to_lowercase(), Vec::new());
-    // Small letters of both languages have the length of the capital ones.
+    // Spans assume that lowercasing preserves byte offsets, as it does for English and Russian.
     if small.len() != text.len() {
         return problems;
     }
@@ -390,7 +389,7 @@ fn languages(table: &Table) -> Translations<String> {
     Locale::all().filter_map(|locale| Some((locale, table.text(locale.code())?.text))).collect()
 }
 
-/// The tables of a file whose names are ids.
+/// Reads each top-level table, keyed by its name.
 fn named<T>(top: &Table, mut read: impl FnMut(&Table) -> T) -> BTreeMap<String, T> {
     let mut out = BTreeMap::new();
     for name in top.names() {

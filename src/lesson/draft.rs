@@ -1,6 +1,6 @@
-//! The beginning of a lesson: a skeleton that can be played at once, or what somebody did in a lab as steps.
+//! Lesson drafts: a playable skeleton, or steps derived from a recorded session.
 //!
-//! A draft from a lab asks only whether the same was typed. What must be so, its author says.
+//! A derived step only checks that the same command was run. The author adds checks of the cluster state.
 
 use super::{Language, Lesson};
 use crate::docker;
@@ -23,7 +23,7 @@ do = ["docker node ls"]
 check = 'ran("docker node ls")'
 "#;
 
-/// The logic of a new lesson.
+/// The `lesson.toml` of a new lesson.
 pub fn skeleton(id: &str) -> String {
     format!("format = 1\nid = \"{id}\"\nrevision = 1\n{SKELETON}")
 }
@@ -55,10 +55,11 @@ pub fn placeholders(lesson: &Lesson, locale: Locale) -> String {
     out
 }
 
-/// What was done in a lab, as the logic of a lesson.
+/// Derives a `lesson.toml` from a recording.
 ///
 /// # Errors
-/// When nothing was done there.
+///
+/// Fails if the recording contains no commands.
 pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
     let hosts = |role: Option<Role>| recording.start.hosts.iter().filter(|host| host.role == role).count();
     let mut cluster = String::new();
@@ -67,7 +68,7 @@ pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
             let _ = writeln!(cluster, "{key} = {}", hosts(role));
         }
     }
-    // A step begins with a line that changes something; lines that only look belong to the one before.
+    // A mutating command starts a new step. Read-only commands join the previous step.
     let mut steps: Vec<(Option<&str>, Vec<&str>)> = Vec::new();
     let mut commands: Vec<String> = Vec::new();
     for entry in recording.inputs.iter() {
@@ -112,7 +113,7 @@ pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
     Ok(out)
 }
 
-/// The commands of docker in a line, by their names.
+/// The names of the Docker commands in `list`.
 fn names(list: &List) -> Vec<String> {
     let pipelines = list
         .items

@@ -1,8 +1,8 @@
-//! How far a learner has come in a lesson: a function of what was typed in a session and of what happened there.
+//! A student's progress through a lesson, derived from the session's inputs and events.
 //!
-//! Whatever the learner does about the lesson itself (answers, releases a fault, opens a hint, goes on) is a remark in the
-//! session, typed by the lesson at a terminal of its own. So the inputs of a recording tell all, and a replay that is followed
-//! by a flow comes to the same end as the person did. It changes nothing; [`Guide`](super::Guide) types the remarks.
+//! Lesson actions (answering, injecting a fault, opening a hint, continuing) are recorded as notes typed at the
+//! lesson's own terminal. Replaying a recording therefore reproduces the student's progress. A flow only reads the
+//! session; [`Guide`](super::Guide) types the notes.
 
 use super::{Judging, Lesson, Resolved, Step};
 use crate::engine::Time;
@@ -10,83 +10,83 @@ use crate::observe::Observed;
 use crate::session::{Input, Session, TerminalId};
 use std::sync::Arc;
 
-/// What a remark of a lesson begins with.
+/// The prefix of the notes that record lesson actions.
 pub const MARK: &str = "note lesson:";
 
-/// Where a learner stands.
+/// The student's current phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
     /// Before the first step.
     Intro,
-    /// A prediction of the step must be answered first: which.
+    /// Waiting for an answer to the prediction with this index.
     Asks(usize),
-    /// The fault is ready to be released.
+    /// Waiting for the student to inject the fault.
     Ready,
-    /// The step is worked on.
+    /// The step is in progress.
     Works,
-    /// Something was done that must not be: the step is to be begun again.
+    /// A rule was violated, so the step must be restarted.
     Broken,
     /// The step is done.
     Done,
-    /// The lesson is.
+    /// The lesson is complete.
     Over,
 }
 
 /// An answer to a prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Answer {
-    /// The option, by its place.
+    /// The index of the chosen option.
     pub option: usize,
-    /// From 1 (a guess) to 3 (sure).
+    /// Confidence, from 1 (a guess) to 3 (certain).
     pub sure: u8,
 }
 
-/// What is known of a step.
+/// The student's results for one step.
 #[derive(Clone, Debug, Default)]
 pub struct StepRecord {
-    /// By prediction.
+    /// The answer to each prediction.
     pub answers: Vec<Option<Answer>>,
-    /// What came of them.
+    /// The outcome of each prediction.
     pub resolved: Vec<Option<Resolved>>,
     /// Hints that were opened before the step was done.
     pub hints: usize,
-    /// Hints that were read afterwards: they teach, too, and have not helped.
+    /// Hints opened after the step was done, which do not count as help.
     pub late: usize,
     /// The solution was shown.
     pub assisted: bool,
-    /// When its learner came to it.
+    /// When the student reached the step.
     pub reached: Option<Time>,
     /// When it was done.
     pub done: Option<Time>,
-    /// Commands of docker that its learner typed.
+    /// Number of Docker commands that the student typed.
     pub commands: usize,
-    /// How often something was done that must not be.
+    /// Number of rule violations.
     pub broken: usize,
 }
 
-/// A learner's way through a lesson.
+/// The state machine of a student's progress through a lesson.
 #[derive(Clone, Debug)]
 pub struct Flow {
     /// The lesson.
     pub lesson: Arc<Lesson>,
-    /// The terminal at which the lesson types.
+    /// The lesson's own terminal.
     teacher: TerminalId,
-    /// Inputs that have been read.
+    /// Number of session inputs processed.
     read: usize,
-    /// The step; the number of steps when all are done.
+    /// The current step's index, or the number of steps when all are done.
     at: usize,
     phase: Phase,
     judging: Option<Judging>,
     /// The fault that the lesson must type next.
     due: Option<String>,
-    /// Something was typed in the lesson's name that the lesson does not type.
+    /// The first unexpected input at the lesson's terminal, which indicates tampering.
     pub foul: Option<String>,
-    /// By step.
+    /// The results of each step.
     pub records: Vec<StepRecord>,
 }
 
 impl Flow {
-    /// Before the first step; what is in the session already was the lesson's own doing.
+    /// Starts in the introduction. Inputs already in the session are treated as the lesson's setup.
     pub fn new(lesson: Arc<Lesson>, teacher: TerminalId, session: &Session) -> Self {
         let record = |step: &Arc<Step>| StepRecord {
             answers: vec![None; step.predictions.len()],
@@ -98,59 +98,58 @@ impl Flow {
         Self { lesson, teacher, read, at: 0, phase: Phase::Intro, judging: None, due: None, foul: None, records }
     }
 
-    /// Where the learner stands.
+    /// The current phase.
     pub fn phase(&self) -> Phase {
         self.phase
     }
 
-    /// Whether a fault was released and has not come yet.
+    /// Whether a fault was requested but not yet typed.
     pub(super) fn is_due(&self) -> bool {
         self.due.is_some()
     }
 
-    /// The fault that was released and must be typed next.
+    /// The requested fault, which must be typed next.
     pub(super) fn due_fault(&self) -> Option<&str> {
         self.due.as_deref()
     }
 
-    /// The terminal at which the lesson types.
+    /// The lesson's own terminal.
     pub fn teacher(&self) -> TerminalId {
         self.teacher
     }
 
-    /// How many inputs it has read.
     pub(super) fn read(&self) -> usize {
         self.read
     }
 
-    /// The place of the step; none when all are done.
+    /// The current step's index, or `None` when all are done.
     pub fn place(&self) -> Option<usize> {
         (self.at < self.lesson.steps.len()).then_some(self.at)
     }
 
-    /// The step.
+    /// The current step.
     pub fn step(&self) -> Option<&Arc<Step>> {
         self.lesson.steps.get(self.at)
     }
 
-    /// What is known of the step.
+    /// The results of the current step.
     pub fn record(&self) -> Option<&StepRecord> {
         self.records.get(self.at)
     }
 
-    /// How the step is judged, once it has begun.
+    /// The evaluator of the current step, once it has begun.
     pub fn judging(&self) -> Option<&Judging> {
         self.judging.as_ref()
     }
 
-    /// Something has happened: an event or an input.
+    /// Updates the progress. Call this after every event and input.
     pub fn follow(&mut self, session: &Session) {
         while let Some(entry) = session.inputs().get(self.read) {
             self.read += 1;
             if let Input::Typed { terminal, text } = &entry.input
                 && *terminal == self.teacher
             {
-                // What has held until now counts before what is said now.
+                // Evaluate the state so far before applying this input.
                 self.judge(session);
                 let due = self.due.take();
                 match text.strip_prefix(MARK) {
@@ -223,7 +222,7 @@ impl Flow {
         self.prepare(session);
     }
 
-    /// Asks what has not been answered, waits for the fault to be released, or begins.
+    /// Moves to the next unanswered prediction, else waits for the fault, else begins the step.
     fn prepare(&mut self, session: &Session) {
         let record = &self.records[self.at];
         match record.answers.iter().position(Option::is_none) {

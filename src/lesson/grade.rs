@@ -20,14 +20,14 @@ pub enum Outcome {
     Passed,
     /// Not every step was done.
     Open,
-    /// It is not what a learner left: why.
+    /// The recording was rejected as not authentic, for this reason.
     Refused(String),
-    /// It cannot be judged here: why.
+    /// The recording cannot be graded, for this reason.
     Unknown(String),
 }
 
 impl Outcome {
-    /// Its word in tables.
+    /// The label used in tables.
     pub fn word(&self) -> &'static str {
         match self {
             Self::Passed => "passed",
@@ -37,10 +37,10 @@ impl Outcome {
         }
     }
 
-    /// Why, where that must be said.
+    /// The first line of the reason, or an empty string.
     pub fn reason(&self) -> &str {
         match self {
-            // What a parser has to say besides helps nobody who grades a class.
+            // Further lines are parser details that an instructor does not need.
             Self::Refused(reason) | Self::Unknown(reason) => {
                 reason.lines().next().map_or("", |line| line.trim_end_matches(':'))
             }
@@ -49,67 +49,68 @@ impl Outcome {
     }
 }
 
-/// A step in a grade.
+/// The result of one step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepGrade {
     /// Its id.
     pub id: String,
-    /// It was done.
+    /// The step was completed.
     pub done: bool,
-    /// With its solution shown.
+    /// Its solution was shown.
     pub assisted: bool,
     /// Hints that were opened.
     pub hints: usize,
-    /// Commands of docker that were typed in it.
+    /// Number of Docker commands typed.
     pub commands: usize,
-    /// Seconds of virtual time from when it was reached to when it was done.
+    /// Virtual time from reaching the step to completing it, in seconds.
     pub seconds: Option<i64>,
-    /// What was predicted.
+    /// The student's predictions.
     pub predictions: Vec<Predicted>,
 }
 
-/// A prediction in a grade.
+/// The result of one prediction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Predicted {
     /// Its id.
     pub id: String,
-    /// What was answered.
+    /// The id of the chosen option.
     pub option: String,
-    /// From 1 (a guess) to 3 (sure).
+    /// Confidence, from 1 (a guess) to 3 (certain).
     pub sure: u8,
-    /// Whether it came true; none if that was never seen.
+    /// Whether the answer was correct, or `None` if it was never evaluated.
     pub right: Option<bool>,
-    /// What somebody believes who answers so.
+    /// The misconception behind the chosen option.
     pub misconception: Option<String>,
 }
 
-/// What a recording is worth.
+/// The grade of one recording.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grade {
-    /// Whose it is.
+    /// The student's name.
     pub student: String,
-    /// Of which lesson; empty if that is not known.
+    /// The lesson's id; empty if unknown.
     pub lesson: String,
     /// How it ended.
     pub outcome: Outcome,
-    /// Points.
+    /// Points earned.
     pub points: u32,
-    /// Points that can be had.
+    /// Maximum points.
     pub most: u32,
-    /// By step.
+    /// The result of each step.
     pub steps: Vec<StepGrade>,
-    /// The fingerprint of the replay. Two who typed the same lines at the same moments with the same seed have the same.
+    /// The fingerprint of the replay. It is equal for recordings with the same seed, inputs and timing.
     pub fingerprint: Option<Fingerprint>,
 }
 
-/// The seed of a student's own variant of a lesson: ids, times and chance differ from everybody else's.
+/// A student's personal seed for a lesson, which gives each student different ids and timings.
 pub fn own_seed(student: &str, lesson: &str) -> u64 {
     let bytes = student.bytes().chain([0]).chain(lesson.bytes());
-    // FNV-1a, and small enough for a file of TOML.
+    // FNV-1a, shifted to fit a TOML integer.
     bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)) >> 2
 }
 
-/// Grades the recordings of a class, each with its student's name; `personal`: everybody must have worked on their own seed.
+/// Grades a class's recordings, given with the students' names. With `personal`, each must use its student's personal
+/// seed.
 pub fn grade_all(course: &Course, recordings: &[(String, Result<String, String>)], personal: bool) -> Vec<Grade> {
     let graded = recordings.iter().map(|(student, text)| match text {
         Ok(text) => grade(course, student, text, personal),
@@ -130,7 +131,7 @@ pub fn grade(course: &Course, student: &str, text: &str, personal: bool) -> Grad
     Grader { personal, ..Grader::new(course, &Sources::new()) }.grade(student, text).grade
 }
 
-/// What a learner's way through a lesson is worth.
+/// Scores a student's progress through a lesson.
 fn worth(course: &Course, lesson: &Lesson, flow: &Flow) -> Grade {
     let points = course.points;
     let mut grade = Grade::without("", &lesson.id, Outcome::Open);

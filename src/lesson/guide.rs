@@ -1,7 +1,6 @@
-//! Leads a learner through a lesson on a timeline: types what the lesson does, keeps the flow beside the timeline, and takes it
-//! along when the learner goes back in time.
+//! Runs a lesson on a timeline: types the lesson's commands and keeps the [`Flow`] in sync, including across rewinds.
 //!
-//! The lesson has a terminal of its own. It prints nothing and asks nobody: plain mode and the screens both sit on it.
+//! The lesson has its own terminal. The guide does no I/O: both plain mode and the terminal UI are built on it.
 
 use super::flow::MARK;
 use super::judging::StepView;
@@ -13,37 +12,38 @@ use crate::scenario::run::{Options, data_centre};
 use crate::session::{Entered, Session, Stop, TerminalId, Timeline, TravelError};
 use std::sync::Arc;
 
-/// How long one line of a lesson may take.
+/// Timeout for each prelude command.
 const PATIENCE: Duration = Duration::from_minutes(30);
 
-/// Somebody who leads through a lesson.
+/// Drives a lesson on a timeline.
 #[derive(Clone, Debug)]
 pub struct Guide {
-    /// How far the learner has come.
+    /// The student's progress.
     pub flow: Flow,
-    /// Where the lesson types.
+    /// The lesson's terminal.
     pub teacher: TerminalId,
-    /// Where the learner types.
+    /// The student's terminal.
     pub learner: TerminalId,
-    /// The flow at earlier positions of the timeline.
+    /// Snapshots of the flow at earlier timeline positions.
     kept: Vec<(u64, Flow)>,
-    /// The position to which a step is taken back.
+    /// The position from which the current step restarts.
     from: u64,
-    /// The last position that was seen.
+    /// The last position observed.
     seen: u64,
 }
 
-/// A fault of several commands is over by then.
+/// Timeout for the commands of a fault.
 const FAULT: Duration = Duration::from_minutes(2);
 
 impl Guide {
-    /// Sets a lesson up: its cluster, the lines before the learner comes, the learner's terminal.
+    /// Sets up a lesson: builds its cluster, runs its prelude and opens the student's terminal.
     ///
     /// # Errors
-    /// What the lesson itself did wrong.
+    ///
+    /// Fails if the lesson's host is missing or its prelude fails.
     pub fn open(lesson: &Arc<Lesson>, seed: Option<u64>, width: Option<u16>) -> Result<(Timeline, Self), String> {
         let mut centre = data_centre(&lesson.start, &Options { seed, ..Options::default() });
-        // A name that is typed wrong must not run.
+        // Close the image catalogue, so that a mistyped image name fails.
         centre.catalogue.close();
         let mut session = Session::new(&centre);
         for (path, content) in &lesson.start.files {
@@ -75,7 +75,7 @@ impl Guide {
         Ok((Timeline::new(session), Self { flow, teacher, learner, kept, from, seen: from }))
     }
 
-    /// Goes on where a recording ends that was followed.
+    /// Resumes at the end of a replayed recording.
     pub fn resume(follower: Follower, timeline: &Timeline) -> Option<Self> {
         let Follower { flow, kept, from, learner, .. } = follower;
         let mut flow = flow?;
@@ -83,7 +83,7 @@ impl Guide {
         Some(Self { teacher: flow.teacher(), flow, learner, kept, from, seen: timeline.present().position() })
     }
 
-    /// Types a line for the learner, or for the lesson.
+    /// Types a line at the student's or the lesson's terminal.
     ///
     /// # Errors
     /// As [`Timeline::enter`].
@@ -104,11 +104,11 @@ impl Guide {
         self.kept.push((position, self.flow.clone()));
     }
 
-    /// Looks at the present after something was done to the timeline, which may have gone back.
+    /// Syncs the flow after the timeline has advanced or been rewound.
     pub fn look(&mut self, timeline: &mut Timeline) {
         if timeline.present().position() < self.seen {
             self.recall(timeline.present().position());
-            // Whoever takes a fault back has not released it: it is to be released again.
+            // Undoing a fault also undoes its request, so the student must inject it again.
             let released = self.flow.is_due();
             let before = self.kept.iter().rev().find(|(_, flow)| !flow.is_due()).map(|(position, _)| *position);
             if let (true, Some(position)) = (released && !timeline.is_past(), before)
@@ -124,7 +124,7 @@ impl Guide {
         self.seen = timeline.present().position();
     }
 
-    /// The flow as it was at a position.
+    /// Restores the flow's latest snapshot at or before `position`.
     fn recall(&mut self, position: u64) {
         self.kept.retain(|(kept, _)| *kept <= position);
         if let Some((_, flow)) = self.kept.last() {
@@ -133,10 +133,10 @@ impl Guide {
         self.from = self.from.min(position);
     }
 
-    /// Stands where its learner stood at an earlier moment.
+    /// Restores the progress that the student had in this earlier state of the session.
     pub fn recall_to(&mut self, session: &Session) {
         match self.kept.first().cloned() {
-            // Before the lesson began there was what it begins with.
+            // Before the lesson began, use the initial flow.
             Some((first, flow)) if first > session.position() => self.flow = flow,
             _ => {
                 self.recall(session.position());
@@ -145,7 +145,7 @@ impl Guide {
         }
     }
 
-    /// Lets time pass, as [`Timeline::run`].
+    /// Advances time, like [`Timeline::run`].
     pub fn run(&mut self, timeline: &mut Timeline, until: Time) -> Stop {
         let flow = &mut self.flow;
         let stop = timeline.run_and(until, |session| {
@@ -156,7 +156,7 @@ impl Guide {
         stop
     }
 
-    /// Lets time pass until a terminal is at its prompt, as [`Timeline::run_terminal`].
+    /// Advances time until a terminal is at its prompt, like [`Timeline::run_terminal`].
     pub fn run_terminal(&mut self, timeline: &mut Timeline, at: TerminalId, until: Time) -> Stop {
         let flow = &mut self.flow;
         let stop = timeline.run_terminal_and(at, until, |session| flow.follow(session));
@@ -164,7 +164,7 @@ impl Guide {
         stop
     }
 
-    /// Where what must be so is so, lets the little time pass for which it must last.
+    /// If the step's check holds, advances time through its stability period.
     pub fn settle(&mut self, timeline: &mut Timeline) -> Stop {
         // Time is paused at the prompt, so the student would otherwise learn of the failure one command late.
         if self.flow.judging().is_some_and(super::Judging::is_violating) {
@@ -174,7 +174,7 @@ impl Guide {
         self.run_while(timeline, until, |flow| flow.judging().is_some_and(|judging| judging.lasts_until().is_some()))
     }
 
-    /// Lets time pass while the step is worked on.
+    /// Advances time while the step is in progress.
     pub fn work(&mut self, timeline: &mut Timeline, until: Time) -> Stop {
         self.run_while(timeline, until, |flow| flow.phase() == Phase::Works)
     }
@@ -190,9 +190,9 @@ impl Guide {
         stop
     }
 
-    /// Says something that the flow reads.
+    /// Records a lesson action as a note for the flow.
     fn remark(&mut self, timeline: &mut Timeline, words: &str) {
-        // In the past nothing is said: the learner comes back first.
+        // Lesson actions are ignored while the student is viewing the past.
         if !timeline.is_past() {
             let _ = self.enter(timeline, self.teacher, &format!("{MARK} {words}"));
         }
@@ -204,7 +204,7 @@ impl Guide {
         self.keep(self.from);
     }
 
-    /// Goes on to the next step.
+    /// Advances to the next step.
     pub fn next(&mut self, timeline: &mut Timeline) {
         if matches!(self.flow.phase(), Phase::Intro | Phase::Done) {
             let place = if self.flow.phase() == Phase::Intro { 0 } else { self.flow.place().map_or(0, |at| at + 1) };
@@ -213,7 +213,7 @@ impl Guide {
         }
     }
 
-    /// Answers the prediction that is open: the option by its place, and how sure, from 1 to 3.
+    /// Answers the current prediction with an option index and a confidence from 1 to 3.
     pub fn answer(&mut self, timeline: &mut Timeline, option: usize, sure: u8) {
         let Phase::Asks(place) = self.flow.phase() else { return };
         let prediction = self.flow.step().and_then(|step| step.predictions.get(place));
@@ -226,14 +226,14 @@ impl Guide {
         }
     }
 
-    /// Releases the fault of the step.
+    /// Injects the step's fault.
     pub fn release(&mut self, timeline: &mut Timeline) {
         let Some(step) = self.flow.step().cloned().filter(|_| self.flow.phase() == Phase::Ready) else { return };
         let Some(fault) = &step.fault else { return };
         let text = fault.filled(&Observed(timeline.present().world()));
         self.remark(timeline, &format!("release {}", step.id));
         let _ = self.enter(timeline, self.teacher, &text);
-        // What is to be looked at has to have happened; visitors come while the learner acts.
+        // Wait for the fault to finish, except for a load test, which continues while the student works.
         let (until, teacher, flow) = (timeline.now() + FAULT, self.teacher, &mut self.flow);
         timeline.run_and(until, |session| {
             flow.follow(session);
@@ -249,20 +249,21 @@ impl Guide {
         self.remark_begin(timeline, &super::student::remark(student));
     }
 
-    /// A hint is opened.
+    /// Records that a hint was opened.
     pub fn hint(&mut self, timeline: &mut Timeline) {
         self.remark(timeline, "hint");
     }
 
-    /// The solution is shown.
+    /// Records that the solution was shown.
     pub fn solution(&mut self, timeline: &mut Timeline) {
         self.remark(timeline, "solution");
     }
 
-    /// Begins the step again: what was typed in it is taken back, but for the hints that were read.
+    /// Restarts the step. Its commands are undone, but hints and a shown solution still count.
     ///
     /// # Errors
-    /// When the past cannot be rebuilt, which is a bug of the model.
+    ///
+    /// Fails if the earlier state cannot be rebuilt, which is a simulator bug.
     pub fn reset(&mut self, timeline: &mut Timeline) -> Result<(), TravelError> {
         let (hints, assisted) = self.flow.record().map_or((0, false), |record| (record.hints, record.assisted));
         timeline.seek_position(self.from)?;
@@ -282,7 +283,7 @@ impl Guide {
         Ok(())
     }
 
-    /// A text of the lesson with its values as they are now.
+    /// Renders a lesson text with the current values of its expressions.
     pub fn text(&self, timeline: &Timeline, line: &Line) -> String {
         let session = timeline.present();
         match self.flow.judging() {

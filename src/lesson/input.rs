@@ -36,7 +36,7 @@ pub(super) fn option_index(typed: &str) -> Option<usize> {
     }
 }
 
-/// The keys of the two layouts, at the same places.
+/// The Russian and US layouts, in the same key order.
 const CYRILLIC: &str = "йцукенгшщзхъфывапролджэячсмитьбю.ЙЦУКЕНГШЩЗХЪФЫВАПРОЛДЖЭЯЧСМИТЬБЮ,";
 const LATIN: &str = "qwertyuiop[]asdfghjkl;'zxcvbnm,./QWERTYUIOP{}ASDFGHJKL:\"ZXCVBNM<>?";
 

@@ -1,7 +1,8 @@
-//! Judges one step while it is worked on: is done what must be done, is broken what must not be, and which predictions came true.
+//! Evaluates a step in progress: its check, its rules and its predictions.
 //!
-//! It is told after every event. What a verdict was holds until the next one; of one instant only the last counts. Whoever looks before
-//! there is anything to see has not seen it: a command that only looks counts if all else that is asked for was so when it ended.
+//! Evaluation runs after every event. A verdict holds until the next one, and only the last verdict of an instant
+//! counts. A read-only command counts only if the rest of the check held when it finished, so inspecting too early does
+//! not complete a step.
 
 use super::Step;
 use crate::engine::Time;
@@ -12,23 +13,24 @@ use crate::swarm::world::load::RequestStats;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The picture of a session within a step: what is, what was when it began, and what was typed since.
+/// A view of a session during a step: the current state, the state at the start of the step, and the commands run
+/// since.
 pub struct StepView<'a> {
     now: Observed<'a>,
     before: Observed<'a>,
     session: &'a Session,
     done: usize,
-    /// Commands that looked at the right moment, where that is asked, by their numbers.
+    /// If set, the indices of the read-only commands that count.
     timely: Option<&'a BTreeSet<usize>>,
 }
 
-/// Whether these words are of a command that only looks. A load looks as well, but for so long that nobody is to do it again.
+/// Whether a command is read-only. `load` is excluded, because it takes too long to make the student repeat it.
 fn looks(words: &str) -> bool {
     !words.starts_with("load") && is_reading_line(words)
 }
 
 impl<'a> StepView<'a> {
-    /// The picture of a session in a step that began at another moment of it.
+    /// Creates a view of `session` for a step that started at `began`.
     pub fn new(session: &'a Session, began: &'a Session) -> Self {
         Self {
             now: Observed(session.world()),
@@ -95,43 +97,43 @@ impl View for StepView<'_> {
     }
 }
 
-/// How a prediction was answered by what happened.
+/// The actual outcome of a prediction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resolved {
-    /// When.
+    /// When it was evaluated.
     pub at: Time,
-    /// The options that are so, by their places; one, if the question was a good one.
+    /// The indices of the options that held. A well-formed question has exactly one.
     pub right: Vec<usize>,
-    /// What was seen of each option.
+    /// The observed values for each option.
     pub seen: Vec<String>,
 }
 
-/// A step that is being worked on.
+/// The evaluator of a step in progress.
 #[derive(Clone, Debug)]
 pub struct Judging {
     step: Arc<Step>,
     began: Arc<Session>,
     check: Watcher,
-    /// Commands that have been looked at.
+    /// Number of finished commands processed.
     seen: usize,
-    /// Those of them that ended when all else was so, by their numbers.
+    /// The indices of the commands that finished while the rest of the check held.
     timely: BTreeSet<usize>,
     /// Since when the check has held.
     since: Option<Time>,
     rules: Vec<Watcher>,
-    /// A rule that is broken at this very instant.
+    /// A rule violated at the current instant.
     breach: Option<(Time, usize, String)>,
-    /// A rule that was broken: when, which, and what was seen.
+    /// A confirmed violation: its time, the rule's index and the observed values.
     pub broken: Option<(Time, usize, String)>,
-    /// By prediction.
+    /// The outcome of each prediction.
     pub resolved: Vec<Option<Resolved>>,
     when: Vec<Option<Watcher>>,
-    /// When it was done.
+    /// When the step was completed.
     pub done: Option<Time>,
 }
 
 impl Judging {
-    /// The step begins with this session as it is.
+    /// Begins evaluating a step from the session's current state.
     pub fn begin(step: Arc<Step>, session: &Session) -> Self {
         let watcher = |condition: &crate::predicate::Condition| Watcher::new(condition.clone());
         Self {
@@ -150,22 +152,22 @@ impl Judging {
         }
     }
 
-    /// When it began.
+    /// When the step began.
     pub fn began(&self) -> Time {
         self.began.world().now()
     }
 
-    /// The session as it was when it began.
+    /// The session at the start of the step.
     pub fn start(&self) -> &Session {
         &self.began
     }
 
-    /// Whether nothing is left to be found out.
+    /// Whether the step is completed or has failed.
     pub fn is_over(&self) -> bool {
         self.done.is_some() || self.broken.is_some()
     }
 
-    /// Something may have happened.
+    /// Re-evaluates the step against the session's current state.
     pub fn look(&mut self, session: &Session) {
         let now = session.world().now();
         let began = self.began.clone();
@@ -179,7 +181,7 @@ impl Judging {
                 self.resolve(place, &view);
             }
         }
-        // What held until now counts, whatever has become of it at this instant.
+        // A violation from an earlier instant counts, even if it has just ended.
         if self.breach.as_ref().is_some_and(|(since, ..)| *since < now) {
             self.broken = self.breach.take();
             return;
@@ -215,7 +217,7 @@ impl Judging {
         self.breach.is_some() && !self.is_over()
     }
 
-    /// Whether the check holds and only has to last: until when.
+    /// If the check holds, the end of its stability period.
     pub fn lasts_until(&self) -> Option<Time> {
         self.since.filter(|_| !self.is_over()).map(|since| since + self.step.stable)
     }
@@ -234,17 +236,17 @@ impl Judging {
         StepView { timely: Some(&self.timely), ..StepView::new(session, &self.began) }
     }
 
-    /// What is still missing, with the values that are seen.
+    /// Explains why the check does not hold, with the observed values.
     pub fn missing(&self, session: &Session) -> String {
         self.step.check.explain(&self.view(session))
     }
 
-    /// The same for a learner, part by part.
+    /// The unmet parts of the check, for display to the student.
     pub fn lacks(&self, session: &Session) -> Vec<Lack> {
         self.step.check.lacks(&self.view(session), self.step.challenge)
     }
 
-    /// Whether such a command was typed at all, were it before there was anything to see.
+    /// Whether a matching command was run during the step, even if too early to count.
     pub fn was_typed(&self, session: &Session, command: &str, shows: Option<&str>, well: Option<bool>) -> bool {
         StepView::new(session, &self.began).typed(command, shows, well) == Ok(true)
     }

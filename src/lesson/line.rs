@@ -1,11 +1,11 @@
-//! Texts of a lesson with values in them: `kill @{raft.leader}`. A value is an expression as in a check, written in when the
-//! text is used.
+//! Lesson text with interpolated expressions, such as `kill @{raft.leader}`. Expressions use the syntax of checks and
+//! are evaluated on use.
 
 use crate::observe::View;
 use crate::predicate::{ConditionError, Expression};
 use std::sync::Arc;
 
-/// A text, or lines of the lab's shell, with places for values.
+/// A template for text or shell commands.
 #[derive(Clone, Debug)]
 pub struct Line {
     source: Arc<str>,
@@ -19,10 +19,11 @@ enum Part {
 }
 
 impl Line {
-    /// Reads a text.
+    /// Parses a template.
     ///
     /// # Errors
-    /// When what stands between `@{` and `}` is no expression; its place is that in the text.
+    ///
+    /// Fails if `@{...}` does not contain a valid expression. The span refers to `source`.
     pub fn parse(source: &str) -> Result<Self, ConditionError> {
         let (mut parts, mut at) = (Vec::new(), 0);
         while let Some(open) = source[at..].find("@{").map(|found| at + found) {
@@ -41,12 +42,12 @@ impl Line {
         Ok(Self { source: source.into(), parts: parts.into() })
     }
 
-    /// As it was written.
+    /// The template's source.
     pub fn source(&self) -> &str {
         &self.source
     }
 
-    /// With its values as they are now; what cannot be known is `?`.
+    /// Renders the template. A value that cannot be evaluated becomes `?`.
     pub fn filled(&self, view: &dyn View) -> String {
         let part = |part: &Part| match part {
             Part::Text(text) => text.clone(),
@@ -55,7 +56,7 @@ impl Line {
         self.parts.iter().map(part).collect()
     }
 
-    /// With the same text in place of each value.
+    /// Renders the template with `value` in place of every expression.
     pub(super) fn filled_with(&self, value: &str) -> String {
         let part = |part: &Part| match part {
             Part::Text(text) => text.clone(),
@@ -65,7 +66,7 @@ impl Line {
     }
 }
 
-/// Where the bracket closes that is open before a text.
+/// The offset of the `}` that closes a brace opened just before `text`.
 fn closing(text: &str) -> Option<usize> {
     let (mut depth, mut quote) = (1, None);
     for (at, c) in text.char_indices() {

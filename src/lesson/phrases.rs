@@ -7,7 +7,7 @@ use crate::i18n::{Locale, Text, t};
 use crate::predicate::Relation;
 use std::sync::OnceLock;
 
-/// The frame's words. `{}` in one stands for what is filled in.
+/// The messages around a lesson's text. `{}` is a placeholder.
 #[derive(Clone, Copy, Debug)]
 pub struct Phrases {
     /// `Lesson 6`
@@ -20,88 +20,88 @@ pub struct Phrases {
     pub hint: &'static str,
     /// No hint is left.
     pub no_hint: &'static str,
-    /// Enter begins.
+    /// Prompt to begin the lesson.
     pub begin: &'static str,
-    /// Enter goes on.
+    /// Prompt to continue.
     pub next: &'static str,
-    /// Enter releases the fault.
+    /// Prompt to inject the fault.
     pub release: &'static str,
-    /// What may be typed in a step.
+    /// Help on the lesson commands.
     pub help: &'static str,
     /// How to answer a prediction.
     pub choose: &'static str,
-    /// How sure.
+    /// Prompt for a confidence level.
     pub sure: &'static str,
     /// The step is done.
     pub done: &'static str,
-    /// What was answered.
+    /// Label of the student's prediction.
     pub said: &'static str,
-    /// What came.
+    /// Label of the actual result.
     pub came: &'static str,
-    /// What was answered, and came.
+    /// Label of a correct prediction.
     pub both: &'static str,
-    /// A question stands before the command.
+    /// The prediction must be answered before running commands.
     pub first: &'static str,
     /// The lesson has changed since it was begun.
     pub changed: &'static str,
-    /// The last line of all.
+    /// The closing message of a lesson.
     pub left: &'static str,
-    /// The same behind the last lesson of the course.
+    /// The closing message of the course's last lesson.
     pub last: &'static str,
-    /// Nobody can tell.
+    /// The prediction is inconclusive.
     pub undecided: &'static str,
-    /// Something was done that must not be.
+    /// A rule was violated.
     pub broken: &'static str,
-    /// What is still missing.
+    /// Heading of the unmet conditions.
     pub missing: &'static str,
-    /// Nothing is missing, it must only last.
+    /// The check holds and must stay stable.
     pub lasts: &'static str,
-    /// A command that has not been run; that has not failed; that has not shown a text; that has not failed with a text; that was run
-    /// before there was anything to see; that has only failed so far.
+    /// Unmet conditions on a command: it has not run, has not failed, has not printed a text, has not failed with a
+    /// text, was run too early, or has only failed.
     pub untyped: [&'static str; 6],
     /// How a value must compare, as in [`Relation`].
     pub relations: [&'static str; 9],
-    /// What the fields of a condition are called where their own names are not words of the language.
+    /// Readable labels for the fields of conditions.
     pub fields: &'static [(&'static str, &'static str)],
-    /// So many seconds of so many have passed.
+    /// Progress of a wait, in seconds.
     pub seconds: &'static str,
     /// How to see the task again.
     pub task: &'static str,
-    /// A solution follows.
+    /// Heading of the solution.
     pub solution: &'static str,
-    /// The same when the step is done.
+    /// Heading of the solution after the step is done.
     pub way: &'static str,
-    /// The text goes on.
+    /// More text follows.
     pub more: &'static str,
-    /// No command is offered.
+    /// The step suggests no commands.
     pub challenge: &'static str,
-    /// The step begins again.
+    /// The step was restarted.
     pub again: &'static str,
-    /// The lesson is over.
+    /// Heading of the recap.
     pub over: &'static str,
-    /// The past is looked at.
+    /// The student is viewing the past.
     pub past: &'static str,
-    /// A line in the other layout.
+    /// A line was typed in the wrong keyboard layout.
     pub layout: &'static str,
-    /// The marks of a lesson in the list: new, begun, done with the solution, done.
+    /// Lesson states in the list: new, started, done with the solution, done.
     pub states: [&'static str; 4],
-    /// Above the list.
+    /// Heading of the lesson list.
     pub course: &'static str,
-    /// Below the list.
+    /// Usage note below the lesson list.
     pub choose_lesson: &'static str,
     /// Enter opens this lesson.
     pub resume: &'static str,
-    /// Leaving a show must be meant.
+    /// Asks for confirmation before quitting.
     pub leave: &'static str,
-    /// An empty line has let time pass.
+    /// An empty line advanced the time.
     pub passed: &'static str,
-    /// A recording that cannot go on stays, and where the new one goes.
+    /// The old recording cannot be resumed and is kept; names the new one.
     pub recorded: &'static str,
-    /// Somebody has chosen a lesson that is not there.
+    /// The lesson does not exist.
     pub no_lesson: &'static str,
-    /// A letter that no answer has.
+    /// No option has this letter.
     pub no_answer: &'static str,
-    /// The learner has left; the lesson stands as it is.
+    /// The lesson was saved on exit.
     pub kept: &'static str,
     /// A lesson was changed since it was done.
     pub redo: &'static str,

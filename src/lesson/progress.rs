@@ -1,28 +1,28 @@
-//! What a learner has done, as a text that outlives versions: lessons and keys that this program does not know are kept.
+//! A student's saved progress. The format is forward compatible: unknown lessons and keys are preserved.
 //!
-//! Where it lies and how it is written is the edge's business. Two of them become one by what came furthest.
+//! This module does no I/O. Merging two files keeps the further progress for each lesson.
 
 use super::{Flow, Lesson, Phase};
 use crate::session::MODEL;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// How far a lesson has come, in this order.
+/// The state of a lesson, in increasing order of progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
-    /// Not begun.
+    /// Not started.
     #[default]
     New,
-    /// Begun.
+    /// Started.
     Started,
-    /// Done, and the solution of a step was looked at.
+    /// Done, after viewing the solution of a step.
     Assisted,
     /// Done.
     Done,
 }
 
-/// What is kept of a lesson.
+/// The saved progress of one lesson.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Record {
     /// The revision that was worked on.
@@ -31,61 +31,62 @@ pub struct Record {
     /// The version of the model.
     #[serde(default)]
     pub model: String,
-    /// How far it came at best.
+    /// The best state reached.
     #[serde(default)]
     pub state: State,
-    /// Steps done in the last try.
+    /// Steps done in the last attempt.
     #[serde(default)]
     pub steps: usize,
-    /// Hints that were opened in the last try.
+    /// Hints opened in the last attempt.
     #[serde(default)]
     pub hints: usize,
-    /// Predictions made in the last try.
+    /// Predictions made in the last attempt.
     #[serde(default)]
     pub predictions: usize,
-    /// Those that came true.
+    /// Correct predictions in the last attempt.
     #[serde(default)]
     pub right: usize,
-    /// The fewest commands with which it was done; 0 before.
+    /// The fewest commands used to complete it; 0 if never completed.
     #[serde(default)]
     pub commands: usize,
-    /// What a later version keeps besides.
+    /// Unknown keys, written by a later version.
     #[serde(flatten)]
     pub other: toml::Table,
 }
 
-/// All of it.
+/// The saved progress of all lessons.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Progress {
-    /// By the lessons' ids.
+    /// Records by lesson id.
     #[serde(default)]
     pub lessons: BTreeMap<String, Record>,
-    /// What a later version keeps besides.
+    /// Unknown keys, written by a later version.
     #[serde(flatten)]
     pub other: toml::Table,
 }
 
 impl Progress {
-    /// Reads it.
+    /// Parses a progress file.
     ///
     /// # Errors
-    /// When the text is none; where and why.
+    ///
+    /// Returns the TOML error, with its location.
     pub fn parse(text: &str) -> Result<Self, String> {
         toml::from_str(text).map_err(|error| error.to_string())
     }
 
-    /// As a text.
+    /// Serialises to TOML.
     pub fn to_text(&self) -> String {
-        // Tables by text keys can always be written.
+        // Tables with string keys always serialise.
         toml::to_string(self).unwrap_or_default()
     }
 
-    /// What is known of a lesson, and whether its checks have changed since.
+    /// A lesson's state, and whether its checks have changed since it was recorded.
     pub fn of(&self, lesson: &Lesson) -> (State, bool) {
         self.lessons.get(&lesson.id).map_or((State::New, false), |own| (own.state, own.revision < lesson.revision))
     }
 
-    /// A learner leaves a lesson here.
+    /// Records the progress when a student leaves a lesson.
     pub fn note(&mut self, flow: &Flow) {
         let done = flow.phase() == Phase::Over;
         let state = match flow.records.iter().any(|record| record.assisted) {
@@ -96,7 +97,7 @@ impl Progress {
         };
         let own = self.lessons.entry(flow.lesson.id.clone()).or_default();
         let commands: usize = flow.records.iter().map(|record| record.commands).sum();
-        // What was done with older checks counts until the lesson is done again.
+        // Keep the older revision until this attempt reaches the same state or completes the lesson.
         if state >= own.state || done {
             own.revision = flow.lesson.revision;
         }
@@ -112,7 +113,7 @@ impl Progress {
         }
     }
 
-    /// Takes over what came further elsewhere.
+    /// Merges `other`, keeping the further progress for each lesson.
     pub fn merge(&mut self, other: Self) {
         for (id, theirs) in other.lessons {
             let own = self.lessons.entry(id).or_default();

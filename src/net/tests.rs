@@ -1,4 +1,4 @@
-//! What the wires promise, seen from outside.
+//! Tests of the network model through its public API.
 
 use super::*;
 use proptest::prelude::*;
@@ -202,7 +202,7 @@ fn a_link_can_differ_and_be_reset() {
     net.set_link(A, B, spec(200_000, 0, 0, 0));
     assert_eq!(net.stream(Time::ZERO, B, A, PORT), Transit::Arrives(micros(200_000)));
     net.reset_link(B, A);
-    // Quicker from now on, but not quicker than what is under way.
+    // The link is faster now, but a segment cannot overtake those in flight.
     assert_eq!(net.stream(Time::ZERO, B, A, PORT), Transit::Arrives(micros(200_000)));
     assert_eq!(net.stream(Time::ZERO, A, B, PORT), Transit::Arrives(micros(1_000)));
 }
@@ -223,7 +223,7 @@ fn a_dead_process_is_told_of_and_a_dead_host_is_not() {
     net.host_vanished(C);
     assert!(!net.connected(A, 1, C, 1));
     assert_eq!(net.connection(A, C), Some(Ends { client: Some(1), server: None, secured: false }));
-    // Nobody can be told by a host that is off, and nothing is left to tell.
+    // A host that is off sends no resets, and it has no connections left.
     assert_eq!(net.process_died(C), []);
     net.host_vanished(A);
     assert_eq!(net.connection(A, C), None, "no end is left");
@@ -246,7 +246,7 @@ fn an_end_that_is_gone_hears_no_reset() {
     let mut net = net(LinkSpec::default());
     net.open(A, 1, B, 1);
     net.host_vanished(A);
-    // A is up again, but its end of the old connection is not.
+    // A is up again, but has lost its end of the old connection.
     assert_eq!(net.process_died(B), []);
     assert_eq!(net.connection(A, B), None);
 }

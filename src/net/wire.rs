@@ -1,6 +1,6 @@
-//! One direction between two hosts: its quality, how many packets it has carried, and when they arrive.
+//! One direction of a link: its quality, packet counters and arrival times.
 //!
-//! A wire keeps no random state: the chance of its n-th packet is a pure function of the ends and n.
+//! A link has no generator state: the draws for its n-th packet are a pure function of its ends and n.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,26 +11,26 @@ use crate::engine::{Duration, Key, Time};
 /// The quality of a link in one direction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Default, Debug)]
 pub struct LinkSpec {
-    /// The least that a packet takes.
+    /// The minimum delay of a packet.
     pub latency: Duration,
-    /// What chance adds to it: from nothing up to, but without, this.
+    /// An extra delay is drawn uniformly from `0..jitter`.
     pub jitter: Duration,
-    /// Of a million packets, how many are lost.
+    /// Packets lost per million.
     pub loss_per_million: u32,
-    /// Of a million datagrams, how many arrive twice. A stream hides its duplicates.
+    /// Datagrams duplicated per million. Streams never deliver duplicates.
     pub duplicate_per_million: u32,
-    /// Bytes that fit into a packet; 0: the usual 1500.
+    /// The MTU in bytes; 0 means the default of 1500.
     pub mtu: u16,
 }
 
 impl LinkSpec {
-    /// Bytes that fit into a packet.
+    /// The effective MTU in bytes.
     pub fn mtu(&self) -> u16 {
         if self.mtu == 0 { USUAL_MTU } else { self.mtu }
     }
 }
 
-/// Of Ethernet.
+/// The Ethernet MTU.
 pub const USUAL_MTU: u16 = 1_500;
 
 const MILLION: u64 = 1_000_000;
@@ -40,10 +40,10 @@ const RETRANSMISSION: Duration = Duration::from_millis(200);
 const RETRANSMISSION_MAX: Duration = Duration::from_secs(120);
 /// Linux's net.ipv4.tcp_retries2.
 const RETRIES: u64 = 15;
-/// Numbers reserved for the draws of one packet: so that one draw more for a packet moves none of the next.
+/// Counter values reserved per packet, so that an extra draw for one packet does not affect the next.
 const DRAWS: u64 = 32;
 
-/// The default quality and the pairs that differ from it.
+/// The default link quality and its per-pair overrides.
 #[derive(Clone, Debug)]
 pub(super) struct Links {
     default: LinkSpec,
@@ -88,11 +88,11 @@ impl Links {
     }
 }
 
-/// The links between one host and those with lower numbers, in each direction that has carried something.
+/// The state of the links between one host and lower-numbered hosts. A direction is added on first use.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Wires {
-    /// Twice the number of the peer, plus one for the direction towards it. Sorted, and kept apart from `wires` so that
-    /// a search touches few cache lines.
+    /// Twice the peer's index, plus one for the outgoing direction. Sorted, and stored apart from `wires` so that a
+    /// search touches few cache lines.
     routes: Vec<u32>,
     wires: Vec<Wire>,
 }
@@ -124,7 +124,7 @@ pub(super) struct Wire {
     datagrams: u64,
     /// When the last segment sent arrives.
     last: Time,
-    /// The chance of segments.
+    /// The random key for segments.
     key: Key,
 }
 
@@ -140,7 +140,7 @@ fn latency(key: &Key, counter: u64, spec: &LinkSpec) -> Duration {
 }
 
 impl Wire {
-    /// A segment.
+    /// Sends a segment, retransmitting it on loss.
     #[inline]
     pub(super) fn stream(&mut self, now: Time, spec: &LinkSpec) -> Transit {
         let draw = self.segments * DRAWS;
@@ -163,7 +163,7 @@ impl Wire {
         Transit::Arrives(self.last)
     }
 
-    /// A datagram: `key` gives the link's chance, and is asked only when there is any.
+    /// Sends a datagram. `key` is called only if the link has jitter, loss or duplication.
     #[inline]
     pub(super) fn datagram(&mut self, now: Time, spec: &LinkSpec, key: impl FnOnce() -> Key) -> Datagram {
         let draw = self.datagrams * DRAWS;

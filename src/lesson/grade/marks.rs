@@ -1,4 +1,4 @@
-//! Grades for other programs: a table in CSV, everything in JSON, and JUnit's XML.
+//! Machine-readable grades: CSV, JSON and JUnit XML.
 
 use super::{Attempt, Grade, Outcome};
 use crate::markup::junit::{self, Case, Status};
@@ -45,7 +45,7 @@ pub fn attempts_csv(attempts: &[Attempt]) -> String {
     out
 }
 
-/// A text as a cell. One that a spreadsheet would take for a formula is not taken for one.
+/// Quotes a CSV cell, and escapes text that a spreadsheet would treat as a formula.
 fn quoted(text: &str) -> String {
     let text = if text.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{text}") } else { text.to_owned() };
     let text = text.replace(|c: char| c.is_control() && c != '\n', "\u{fffd}");
