@@ -1,8 +1,7 @@
-//! Completion of a docker command line from the table: commands, flags, the values of flags, and whose names may stand at
-//! a place.
+//! Tab completion for `docker`, driven by the command table: commands, flags, flag values and object names.
 //!
-//! It asks nobody and is pure. The names of services, nodes or containers are a daemon's to tell: an [`Offer`] says which
-//! [`Objects`] are meant and with which command the daemon of a host lists them; the session asks it.
+//! Completion is a pure function. For object names, an [`Offer`] lists the kinds of [`Objects`] that fit, and the
+//! session queries the daemon for them.
 
 mod objects;
 mod values;
@@ -12,37 +11,37 @@ use super::invocation::find;
 use super::table::{COMMANDS, Command, GROUPS};
 pub use objects::Objects;
 
-/// One way to go on.
+/// A completion candidate.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Completion {
-    /// The whole word that would stand there. One that ends with `=` wants more behind it.
+    /// The complete word. A trailing `=` means that a value must follow.
     pub word: String,
-    /// One sentence on it.
+    /// A one-line description.
     pub description: String,
 }
 
 impl Completion {
-    /// A word with its sentence.
+    /// Creates a candidate.
     pub fn new(word: impl Into<String>, description: impl Into<String>) -> Self {
         Self { word: word.into(), description: description.into() }
     }
 }
 
-/// What may stand at a place of a line.
+/// The completions for one position in a command line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Offer {
-    /// Words that are known without asking anybody.
+    /// Static candidates, which need no daemon.
     pub words: Vec<Completion>,
-    /// Whose names may stand there as well.
+    /// Kinds of objects whose names are also candidates.
     pub objects: Vec<Objects>,
-    /// What stands before such a name in its word (`--network=`).
+    /// Prefix for object names, such as `--network=`.
     pub before: String,
-    /// What stands behind it (`=` in `docker service scale web=3`).
+    /// Suffix for object names, such as the `=` in `docker service scale web=3`.
     pub behind: &'static str,
 }
 
-/// What the last of the words (behind `docker`; it may be empty) may become. The words are those that begin with it, in
-/// order; names are the caller's to choose from.
+/// Completes the last of `words`, which exclude `docker`; it may be empty. Static candidates are filtered by that
+/// prefix and sorted. The caller filters object names.
 pub fn complete(words: &[String]) -> Offer {
     let (last, before) = match words.split_last() {
         Some((last, before)) => (last.as_str(), before),
@@ -77,15 +76,15 @@ fn candidates(before: &[String], last: &str) -> Offer {
     }
 }
 
-/// Where a word stands behind a command.
+/// The role of the word being completed.
 enum Place {
-    /// It is the value of a flag.
+    /// The value of a flag.
     Value(Flag),
-    /// So many arguments stand before it; whether flags may still come.
+    /// The positional argument with index `number`. `flags` is whether flags are still allowed.
     Argument { number: usize, flags: bool },
 }
 
-/// Reads the words before the place as the client would.
+/// Parses the preceding words as the client would.
 fn place(command: &Command, flags: &[Flag], before: &[String]) -> Place {
     let mut number = 0;
     let mut words = before.iter();
@@ -94,7 +93,7 @@ fn place(command: &Command, flags: &[Flag], before: &[String]) -> Place {
             (Some(""), _) => return Place::Argument { number: number + words.count(), flags: false },
             (Some(long), _) => flags.iter().find(|flag| flag.long == long && flag.kind != Kind::Bool),
             (None, Some(group)) => {
-                // Of a group of letters the first that takes a value takes what stands behind it.
+                // In a group of short flags, the first one that takes a value consumes the rest.
                 let taker = |letter| flags.iter().find(|flag| flag.short == Some(letter) && flag.kind != Kind::Bool);
                 let found =
                     group.char_indices().find_map(|(at, letter)| Some((at + letter.len_utf8(), taker(letter)?)));
@@ -143,7 +142,7 @@ fn inside(command: &Command, before: &[String], last: &str) -> Offer {
     }
 }
 
-/// The flags that can still be given. Those without an effect in the model are not recommended.
+/// The flags that can still be given, excluding those that have no effect in the model.
 fn names(flags: &[Flag], before: &[String]) -> Vec<Completion> {
     let given = |flag: &&Flag| {
         let known =

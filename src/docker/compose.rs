@@ -1,10 +1,10 @@
-//! Compose files, as `docker stack` reads them: version 3 of the format, by the client's own loader.
+//! The Compose file loader of `docker stack` (format version 3).
 //!
-//! A file goes through `yaml` (text into values), `interpolate` (variables), `schema` (its shape, by the table of `keys`)
-//! and `normal` (each value into its one form); several files are merged (`merge`). What comes of it is a [`Project`],
-//! which `print` writes as YAML again (`stack config`) and `convert` turns into what the Engine API takes.
+//! Each file passes through `yaml` (parsing), `interpolate` (variables), `schema` (validation against `keys`) and
+//! `normal` (normalisation); `merge` then combines the files. The resulting [`Project`] is written back as YAML by
+//! `print` (`stack config`), or turned into Engine API types by `convert`.
 //!
-//! Source: cli.md §10. Where Docker's own order is that of a Go map, here it is the alphabet's.
+//! Source: cli.md §10. Where Docker iterates over a Go map, the order here is alphabetical.
 
 pub mod convert;
 mod inert;
@@ -28,13 +28,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 pub use yaml::{Document, parse, utf16};
 
-/// Named mappings of one kind.
+/// A top-level section: definitions by name.
 pub type Section = BTreeMap<String, Map<String, Value>>;
 
-/// What the files say, put together; each value in its one form.
+/// The merged and normalised content of the Compose files.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Project {
-    /// `3.8`
+    /// The format version, such as `3.8`.
     pub version: String,
     /// Services.
     pub services: Section,
@@ -46,27 +46,27 @@ pub struct Project {
     pub secrets: Section,
     /// Configs.
     pub configs: Section,
-    /// Keys that begin with `x-`.
+    /// Extension fields (`x-*`).
     pub extras: Map<String, Value>,
 }
 
-/// A project, and what the user is told of the files besides.
+/// The result of [`load`].
 #[derive(Clone, Debug, Default)]
 pub struct Loaded {
-    /// What they say.
+    /// The merged project.
     pub project: Project,
-    /// Warnings.
+    /// Warnings to print.
     pub warnings: Vec<String>,
 }
 
-/// Why files cannot be loaded.
+/// An error from [`load`].
 #[derive(Debug)]
 pub enum Trouble {
-    /// Another file has to be read first, or the command ends.
+    /// A file read is pending, or the command must exit.
     Stop(Stop),
-    /// Keys that a stack refuses, and what to do instead.
+    /// Forbidden keys, each with Docker's advice.
     Forbidden(BTreeMap<&'static str, &'static str>),
-    /// In Docker's words.
+    /// Docker's error message.
     Text(String),
 }
 
@@ -82,32 +82,33 @@ impl From<String> for Trouble {
     }
 }
 
-/// Where files are loaded.
+/// The context in which files are loaded.
 pub struct Place<'a> {
-    /// The folder of the first file.
+    /// The directory of the first file.
     pub directory: &'a str,
     /// The client's environment.
     pub variables: &'a Variables,
-    /// Leave variables as they stand.
+    /// Whether to leave variables unexpanded.
     pub skip_interpolation: bool,
-    /// Reads a file of variables.
+    /// Reads an `env_file`.
     pub read: &'a mut dyn FnMut(&str) -> Result<Content, Stop>,
 }
 
-/// What a file holds, or the error's words.
+/// The content of a file, or an error message.
 pub type Content = Result<Arc<[u8]>, String>;
 
-/// How many ports all services of a file come to.
+/// The total number of ports in all services, with ranges expanded.
 fn ports(config: &Map<String, Value>) -> usize {
     let services = config.get("services").and_then(Value::as_object).into_iter().flatten();
     let lists = services.filter_map(|(_, service)| service.get("ports")?.as_array());
     lists.flatten().map(|item| item.as_str().map_or(1, port::count)).sum()
 }
 
-/// Loads files; later ones go over earlier ones.
+/// Loads and merges documents. Later ones override earlier ones.
 ///
 /// # Errors
-/// The first thing that is wrong.
+///
+/// Returns the first error found.
 pub fn load(documents: &[Document], place: &mut Place) -> Result<Loaded, Trouble> {
     let mut loaded: Option<Loaded> = None;
     for document in documents {
@@ -143,7 +144,7 @@ pub fn load(documents: &[Document], place: &mut Place) -> Result<Loaded, Trouble
     loaded.ok_or_else(|| String::from("no files specified").into())
 }
 
-/// The version that a file says it has; the newest where it says nothing, or only `3`.
+/// The declared version, or the latest if it is missing or just `3`.
 fn version(config: &Map<String, Value>) -> String {
     match config.get("version").map(scalar::text).as_deref() {
         None | Some("" | "3") => "3.13".into(),
@@ -151,7 +152,7 @@ fn version(config: &Map<String, Value>) -> String {
     }
 }
 
-/// The number behind the point, of a version that is known.
+/// The minor number of a supported version.
 fn minor(version: &str) -> Option<u32> {
     (0..=13).find(|minor| format!("3.{minor}") == version)
 }
@@ -213,7 +214,8 @@ fn sections(config: &Map<String, Value>, version: String, minor: u32, place: &mu
     Ok(loaded)
 }
 
-/// Variables from files, and over them those of the service; one without a value takes that of the client's environment.
+/// Merges `env_file` and `environment`, which takes precedence. A variable without a value is taken from the client's
+/// environment.
 fn environment(service: &mut Map<String, Value>, place: &mut Place) -> Result<(), Trouble> {
     let mut all: BTreeMap<String, Value> = BTreeMap::new();
     let mut set = |name: String, value: Option<String>| {
@@ -227,7 +229,7 @@ fn environment(service: &mut Map<String, Value>, place: &mut Place) -> Result<()
         for line in environment_file(&path, &content)? {
             match line.split_once('=') {
                 Some((name, value)) => set(name.to_owned(), Some(value.to_owned())),
-                // Without a value it is the client's own, or nothing at all.
+                // A bare name is dropped unless the client's environment sets it.
                 None if place.variables.contains_key(&line) => set(line, None),
                 None => {}
             }
@@ -243,7 +245,7 @@ fn environment(service: &mut Map<String, Value>, place: &mut Place) -> Result<()
     Ok(())
 }
 
-/// The source of a bind mount as a whole path.
+/// Makes the source of a bind mount absolute.
 fn bind_source(mount: &mut Value, place: &mut Place) -> Result<(), Trouble> {
     if mount["type"] != "bind" {
         return Ok(());
@@ -261,7 +263,7 @@ fn bind_source(mount: &mut Value, place: &mut Place) -> Result<(), Trouble> {
     Ok(())
 }
 
-/// Something that is there already: its name, and what is said of the old way to name it.
+/// Normalises `external` and sets the object's name. If `deprecated`, warns about the use of `external.name`.
 fn external(
     kind: &str,
     key: &str,
@@ -291,7 +293,7 @@ fn external(
     Ok(())
 }
 
-/// A mapping's keys in Docker's order.
+/// Reorders a mapping's keys into Docker's output order.
 fn ordered(mut map: Map<String, Value>, keys: &keys::Keys) -> Map<String, Value> {
     let mut out = Map::new();
     for key in keys.keys {
@@ -301,7 +303,7 @@ fn ordered(mut map: Map<String, Value>, keys: &keys::Keys) -> Map<String, Value>
     out
 }
 
-/// A path from a folder, cleaned; an absolute one stays as it is.
+/// Resolves `path` against `directory` and normalises it. An absolute path is returned unchanged.
 pub fn absolute(directory: &str, path: &str) -> String {
     if path.starts_with('/') {
         return path.to_owned();
@@ -317,7 +319,7 @@ pub fn absolute(directory: &str, path: &str) -> String {
     format!("/{}", parts.join("/"))
 }
 
-/// Keys that a stack refuses, each with what to do instead.
+/// Keys that `stack deploy` rejects, each with Docker's advice.
 const FORBIDDEN: [(&str, &str); 8] = [
     ("extends", "Support for `extends` is not implemented yet."),
     (
@@ -358,7 +360,7 @@ const UNSUPPORTED: [&str; 16] = [
     "userns_mode",
 ];
 
-/// Keys that are passed over, each with the reason.
+/// Deprecated keys that are ignored, each with the reason.
 const DEPRECATED: [(&str, &str); 2] = [
     ("container_name", "Setting the container name is not supported."),
     (
@@ -377,20 +379,20 @@ fn properties(document: &Document, known: &[(&'static str, &'static str)]) -> BT
     found.copied().collect()
 }
 
-/// Keys in use that have no effect in a swarm.
+/// The `UNSUPPORTED` keys that the documents use.
 pub fn unsupported(documents: &[Document]) -> Vec<&'static str> {
     let used = |key: &&&str| documents.iter().flat_map(services).any(|service| service.contains_key(**key));
     let found: BTreeSet<&str> = UNSUPPORTED.iter().filter(used).copied().collect();
     found.into_iter().collect()
 }
 
-/// Keys in use that are passed over, each with the reason.
+/// The `DEPRECATED` keys that the documents use, each with the reason.
 pub fn deprecated(documents: &[Document]) -> BTreeMap<&'static str, &'static str> {
     documents.iter().flat_map(|document| properties(document, &DEPRECATED)).collect()
 }
 
 impl Project {
-    /// As `stack config` prints it.
+    /// Renders the project as `stack config` does.
     pub fn print(&self) -> String {
         let mut config = Map::new();
         let section = |section: &Section, keys: &keys::Keys| {
@@ -419,7 +421,7 @@ impl Project {
     }
 }
 
-/// What stands below a key of a mapping, read into a type; nothing where it is not there.
+/// Deserialises a mapping, falling back to the default value.
 fn read<T: serde::de::DeserializeOwned + Default>(map: &Map<String, Value>) -> T {
     serde_json::from_value(json!(map)).unwrap_or_default()
 }

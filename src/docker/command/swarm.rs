@@ -21,7 +21,7 @@ fn listen_addr(context: &Context) -> String {
     context.flags.text("listen-addr").and_then(|text| node_address(text).ok()).unwrap_or_else(|| LISTEN.to_owned())
 }
 
-/// Makes a swarm of this node, and says how others join.
+/// Initialises a swarm on this node and prints the join command.
 pub fn init(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let listen_addr = listen_addr(context);
@@ -69,7 +69,7 @@ pub fn init(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// `To add a worker to this swarm, ...`; nothing if the node is no Raft member.
+/// Prints the `docker swarm join` command, or nothing if the node is not a manager.
 fn join_command(context: &mut Context, node: &str, manager: bool) -> Result<(), Stop> {
     let node = context.node(node)??;
     let tokens = context.swarm()??.join_tokens.clone();
@@ -83,7 +83,7 @@ fn join_command(context: &mut Context, node: &str, manager: bool) -> Result<(), 
     Ok(())
 }
 
-/// Joins a swarm; the token decides as what.
+/// Joins a swarm. The token determines the role.
 pub fn join(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let text = |flag: &str| flags.text(flag).unwrap_or_default().to_owned();
@@ -101,7 +101,7 @@ pub fn join(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Shows or replaces a join token.
+/// Shows or rotates a join token.
 pub fn join_token(context: &mut Context) -> Result<Finish, Stop> {
     let role = context.arguments()[0].as_str();
     let manager = match role {
@@ -124,7 +124,7 @@ pub fn join_token(context: &mut Context) -> Result<Finish, Stop> {
         context.out(format!("{}\n", if manager { tokens.manager } else { tokens.worker }));
         return Ok(Finish::default());
     }
-    // The swarm is asked for before the node, so that the better error comes first.
+    // Inspect the swarm before the node, because its error message is more helpful.
     context.swarm()??;
     let node = context.info()??.swarm.node_id.clone();
     join_command(context, &node, manager)?;
@@ -138,7 +138,7 @@ pub fn leave(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Changes the settings of the swarm; without a flag it explains itself.
+/// Updates the swarm's settings. Prints help if no flag is given.
 pub fn update(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     if flags.given().next().is_none() {

@@ -1,5 +1,5 @@
-//! `docker swarm ca`, and the flags about certificates that `init`, `update` and `ca` share.
-//! cli.md §5.1, raft-and-security.md §5.5.
+//! `docker swarm ca`, and the certificate flags shared by `init`, `update` and `ca`. cli.md §5.1,
+//! raft-and-security.md §5.5.
 
 use crate::docker::format::quote;
 use crate::docker::invocation::usage_error;
@@ -8,7 +8,7 @@ use crate::docker::script::{Context, Finish, Stop, Wait};
 use crate::docker::value;
 use crate::swarm::api::{ClusterSpec, ExternalCa, Request, RotateFlags};
 
-/// A flag's value turns out to be unusable only now that a file has been read: the usage error that it is.
+/// Reports a usage error for a flag whose file turned out to be missing or invalid.
 fn bad_value(context: &mut Context, flag: &str, text: &str, problem: &str) -> Stop {
     let problem = format!("invalid argument {} for {} flag: {problem}", quote(text), quote(&format!("--{flag}")));
     let text = usage_error(context.command, &problem);
@@ -21,7 +21,7 @@ fn is_pem(content: &[u8]) -> bool {
     text.find("-----BEGIN ").is_some_and(|begin| text[begin..].contains("-----END "))
 }
 
-/// The content of a file that a flag names; empty without the flag.
+/// Reads the PEM file that `flag` names. Returns an empty string if the flag is not set.
 fn pem_file(context: &mut Context, flag: &str) -> Result<String, Stop> {
     let Some(path) = context.flags.text(flag).map(str::to_owned) else { return Ok(String::new()) };
     match context.file(&path)? {
@@ -31,8 +31,8 @@ fn pem_file(context: &mut Context, flag: &str) -> Result<String, Stop> {
     }
 }
 
-/// All `--external-ca`. The certificate that each one names is read, as by Docker, and then replaced by `root`, the one
-/// that the cluster has or shall have.
+/// Parses `--external-ca`. Like Docker, validates each `cacert` file and then replaces it with `root`, the cluster's
+/// current or desired root certificate.
 pub fn external_cas(context: &mut Context, root: &str) -> Result<Vec<ExternalCa>, Stop> {
     let mut found = Vec::new();
     for text in context.flags.all("external-ca") {
@@ -56,7 +56,7 @@ pub fn external_cas(context: &mut Context, root: &str) -> Result<Vec<ExternalCa>
     Ok(found)
 }
 
-/// Takes over `--cert-expiry` and `--external-ca`.
+/// Applies `--cert-expiry` and `--external-ca`.
 pub fn merge(context: &mut Context, spec: &mut ClusterSpec, root: &str) -> Result<(), Stop> {
     if let Some(expiry) = context.flags.duration("cert-expiry") {
         spec.node_cert_expiry = expiry;
@@ -67,10 +67,10 @@ pub fn merge(context: &mut Context, spec: &mut ClusterSpec, root: &str) -> Resul
     Ok(())
 }
 
-/// Shows the root certificate, or has it replaced.
+/// Shows or rotates the root CA certificate.
 pub fn ca(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
-    // Files are read while the flags are, before anybody is asked.
+    // Docker reads these files during flag parsing, before any request.
     let (certificate, key) = (pem_file(context, "ca-cert")?, pem_file(context, "ca-key")?);
     let external = external_cas(context, &certificate)?;
     let swarm = context.swarm()??;

@@ -3,7 +3,7 @@
 use crate::docker::script::{Context, Finish, Stop, TERMINAL};
 use crate::swarm::api::{Request, RotateFlags};
 
-/// Shows the key that unlocks managers, or replaces it first.
+/// Shows or rotates the unlock key.
 pub fn unlock_key(context: &mut Context) -> Result<Finish, Stop> {
     let quiet = context.flags.is_set("quiet");
     if context.flags.is_set("rotate") {
@@ -27,12 +27,12 @@ pub fn unlock_key(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// The key that unlocks managers; empty when they do not lock.
+/// Fetches the unlock key, which is empty if autolock is off.
 pub fn fetch(context: &mut Context) -> Result<String, Stop> {
     context.unlock_key()?.map_err(|refusal| Stop::Failed(format!("could not fetch unlock key: {}", refusal.text)))
 }
 
-/// How to unlock a manager; nothing without a key.
+/// Instructions for unlocking a manager, or an empty string if `key` is empty.
 pub fn instructions(key: &str) -> String {
     if key.is_empty() {
         return String::new();
@@ -45,14 +45,14 @@ pub fn instructions(key: &str) -> String {
     )
 }
 
-/// Asks for the key and hands it to the daemon.
+/// Reads the unlock key and sends it to the daemon.
 pub fn unlock(context: &mut Context) -> Result<Finish, Stop> {
     match context.info()??.swarm.local_node_state.as_str() {
         "inactive" => return Err(Stop::Failed("error: this node is not part of a swarm".into())),
         "locked" => {}
         _ => return Err(Stop::Failed("error: swarm is not locked".into())),
     }
-    // A pipe is read without a word; a terminal is asked, and what is typed there is not shown.
+    // Prompt only on a terminal, where the input is not echoed.
     let asked = context.environment.terminal_input;
     if asked {
         context.out("Enter unlock key: ");
@@ -61,7 +61,7 @@ pub fn unlock(context: &mut Context) -> Result<Finish, Stop> {
     if asked {
         context.out("\n");
     }
-    // Where nobody types, the input is at its end.
+    // Without piped input, stdin is at EOF.
     let line = line.unwrap_or_default();
     let text = String::from_utf8_lossy(&line);
     let key = text.lines().next().unwrap_or_default().trim().to_owned();

@@ -1,6 +1,6 @@
-//! `docker system df` and `prune`, `docker image prune`, `docker context ls`: what a host holds, and clearing it away.
+//! `docker system df`, `system prune`, `image prune` and `context ls`.
 //!
-//! Layouts and warnings are Docker's own; the model has no build cache and no dangling images.
+//! Layouts and warnings match Docker's. The model has no build cache and no dangling images.
 
 use super::network::asks;
 use crate::docker::format::decimal_size;
@@ -37,7 +37,7 @@ const CONTEXTS: Listing = Listing {
         ("Description", "DESCRIPTION"),
         ("DockerEndpoint", "DOCKER ENDPOINT"),
         ("Error", "ERROR"),
-        // It only marks the name, and not that of the column.
+        // Used only for the `*` after the name; it has no header.
         ("Current", ""),
     ],
     table: "{{.Name}}{{if .Current}} *{{end}}\t{{.Description}}\t{{.DockerEndpoint}}\t{{.Error}}",
@@ -45,10 +45,10 @@ const CONTEXTS: Listing = Listing {
     raw: &[("name", "Name")],
 };
 
-/// Shows how much of the disk images, containers and volumes take.
+/// Shows the disk usage of images, containers and volumes.
 pub fn df(context: &mut Context) -> Result<Finish, Stop> {
     let mut images = context.images()??.to_vec();
-    // One that has two names is there once.
+    // Count an image with several tags once.
     images.sort_by(|one, other| one.id.cmp(&other.id));
     images.dedup_by(|one, other| one.id == other.id);
     let containers = context.containers(true, None, Filters::default())??;
@@ -80,7 +80,8 @@ pub fn df(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Removes the images that no container is made of. Dangling ones, which go without `--all`, there are none.
+/// Removes unused images and returns the bytes reclaimed. Without `all` this does nothing, because the model has no
+/// dangling images.
 fn images(context: &mut Context, all: bool) -> Result<i64, Stop> {
     let mut freed = 0;
     let mut lines = String::new();
@@ -99,7 +100,7 @@ fn images(context: &mut Context, all: bool) -> Result<i64, Stop> {
     Ok(freed)
 }
 
-/// Removes images that nobody uses.
+/// Removes unused images.
 pub fn prune_images(context: &mut Context) -> Result<Finish, Stop> {
     let all = context.flags.is_set("all");
     let warning = match all {
@@ -114,7 +115,7 @@ pub fn prune_images(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Removes everything that nobody uses.
+/// Removes unused containers, networks, images and, optionally, volumes.
 pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     let (all, volumes) = (context.flags.is_set("all"), context.flags.is_set("volumes"));
     let mut gone = vec!["all stopped containers", "all networks not used by at least one container"];
@@ -149,7 +150,7 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Lists the one context that there is.
+/// Lists the only context, `default`.
 pub fn contexts(context: &mut Context) -> Result<Finish, Stop> {
     let only = row([
         ("Name", "default".into()),

@@ -1,4 +1,4 @@
-//! `docker volume`: the volumes of this host. cli.md §13; docker's own list formats.
+//! `docker volume`: manages local volumes. cli.md §13.
 
 use super::inspect;
 use super::network::asks;
@@ -51,7 +51,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     Ok(Finish::default())
 }
 
-/// Makes a volume; prints its name.
+/// Creates a volume and prints its name.
 pub fn create(context: &mut Context) -> Result<Finish, Stop> {
     let named = context.flags.text("name").unwrap_or_default();
     let name = match context.arguments().first() {
@@ -97,7 +97,7 @@ pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     Finish::with(errors)
 }
 
-/// Removes volumes that nobody uses.
+/// Removes unused volumes.
 pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     let all = context.flags.is_set("all");
     let warning = match all {

@@ -1,24 +1,25 @@
-//! Whose names stand where: read off the usage lines of the table, so that a new command is completed as soon as it is there.
+//! Completion of positional arguments. It is derived from the usage lines of the command table, so new commands need no
+//! extra code.
 
 use super::{Completion, Offer};
 use crate::docker::table::Command;
 
-/// Things with a name that only a daemon knows.
+/// A kind of object whose names must be looked up on the host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "each is Docker's own noun")]
 pub enum Objects {
     Configs,
     Containers,
-    /// Containers that do not run.
+    /// Stopped containers.
     Ended,
-    /// Files on the disk of the host: no daemon is asked.
+    /// Files on the host; listed without the daemon.
     Files,
     Images,
     Networks,
     Nodes,
-    /// Containers that are paused.
+    /// Paused containers.
     Paused,
-    /// Containers that run.
+    /// Running containers.
     Running,
     Secrets,
     Services,
@@ -27,7 +28,7 @@ pub enum Objects {
 }
 
 impl Objects {
-    /// The command by which a host's daemon lists them: a name in each line, behind a tab what is to be said of it.
+    /// The command that lists these objects, one `NAME<tab>DESCRIPTION` per line. `None` for files.
     pub fn listing(self) -> Option<&'static str> {
         Some(match self {
             Objects::Configs => r#"docker config ls --format "{{.Name}}\tcreated {{.CreatedAt}}""#,
@@ -51,7 +52,7 @@ impl Objects {
     }
 }
 
-/// What may stand at an argument of a command.
+/// The completions for the positional argument with index `number`.
 pub(super) fn argument(command: &Command, number: usize) -> Offer {
     let usage = command.usage.trim_start_matches("[OPTIONS]").trim_start();
     let tokens: Vec<&str> = usage.split(' ').filter(|token| !token.is_empty()).collect();
@@ -62,7 +63,7 @@ pub(super) fn argument(command: &Command, number: usize) -> Offer {
     for word in token.trim_matches(['[', ']', '(', ')']).split('|') {
         let word = word.trim_end_matches([']', '.']);
         match word {
-            // A name that is given now is nobody's yet.
+            // `create` takes a new name.
             "CONFIG" | "SECRET" | "NETWORK" | "VOLUME" if verb == "create" => {}
             "CONFIG" => offer.objects.push(Objects::Configs),
             "CONTAINER" => offer.objects.push(containers(verb)),
@@ -77,7 +78,7 @@ pub(super) fn argument(command: &Command, number: usize) -> Offer {
             }
             "STACK" => offer.objects.push(Objects::Stacks),
             "VOLUME" => offer.objects.push(Objects::Volumes),
-            // `docker inspect` takes the name of anything.
+            // `docker inspect` accepts any kind of object.
             "ID" => offer.objects.extend([
                 Objects::Containers,
                 Objects::Networks,
@@ -99,7 +100,7 @@ pub(super) fn argument(command: &Command, number: usize) -> Offer {
     offer
 }
 
-/// Which containers a command can do something to.
+/// The containers that a command applies to.
 fn containers(verb: &str) -> Objects {
     match verb {
         "attach" | "exec" | "kill" | "pause" | "port" | "stop" | "top" | "wait" => Objects::Running,
@@ -109,7 +110,7 @@ fn containers(verb: &str) -> Objects {
     }
 }
 
-/// What is worth doing inside a container.
+/// Suggested programs for `docker exec`.
 const PROGRAMS: &[(&str, &str)] = &[
     ("cat", "Print a file, such as /run/secrets/NAME"),
     ("env", "Print environment variables"),

@@ -1,4 +1,4 @@
-//! What may stand where, for every command of the table.
+//! Tests of command-line completion.
 
 use super::*;
 

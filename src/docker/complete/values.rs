@@ -1,12 +1,12 @@
-//! The values of flags: the few that a flag has, or whose names it takes.
+//! Completion of flag values: fixed choices or object names.
 //!
-//! cli.md §5, §7. What is offered is what the model and the client take.
+//! cli.md §5, §7. Only values that both the client and the model accept are offered.
 
 use super::{Completion, Objects, Offer};
 use crate::docker::flags::{Flag, Kind};
 use crate::docker::table::Command;
 
-/// What may be the value of a flag that begins with `typed`.
+/// The completions for a flag value that starts with `typed`.
 pub(super) fn of(command: &Command, flag: &Flag, typed: &str) -> Offer {
     let of_objects = |objects| Offer { objects: vec![objects], ..Offer::default() };
     let words = |words: &[(&str, &str)]| Offer {
@@ -31,7 +31,7 @@ pub(super) fn of(command: &Command, flag: &Flag, typed: &str) -> Offer {
     }
 }
 
-/// The values of a flag that has only a few.
+/// The fixed choices of a flag, with descriptions.
 fn few(flag: &str) -> &'static [(&'static str, &'static str)] {
     match flag {
         "availability" => &[
@@ -106,7 +106,7 @@ fn few(flag: &str) -> &'static [(&'static str, &'static str)] {
     }
 }
 
-/// Keys of filters; behind one of them, its values where it has only a few.
+/// Completes a filter key or, after `KEY=`, its value.
 fn words_of_filter(command: &str, typed: &str) -> Offer {
     let (group, verb) = command.split_once(' ').unwrap_or(("", command));
     let keys: &[&str] = match (group, verb) {

@@ -1,5 +1,5 @@
-//! A project into what the Engine API takes: names with the stack's in front, its label on everything, networks, secrets
-//! and configs to be made, and the services' specs (`service`, `mount`).
+//! Converts a project into Engine API types: networks, secrets, configs and service specs (`service`, `mount`). Names
+//! are prefixed with the stack name, and every object gets the stack's label.
 //!
 //! cli.md §10.3, §10.4.
 
@@ -13,12 +13,12 @@ use serde_json::{Map, Value};
 pub use service::service;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The label that says to which stack something belongs.
+/// The label that holds an object's stack name.
 pub const NAMESPACE: &str = "com.docker.stack.namespace";
-/// The label of services that keeps the image as the file names it.
+/// The service label that holds the image as written in the Compose file.
 pub const IMAGE: &str = "com.docker.stack.image";
 
-/// A name with the stack's in front.
+/// Prefixes a name with the stack name.
 pub fn scoped(stack: &str, name: &str) -> String {
     format!("{stack}_{name}")
 }
@@ -28,7 +28,7 @@ fn labelled(stack: &str, mut labels: Labels) -> Labels {
     labels
 }
 
-/// Whether a network is the user's own, rather than one that every host has.
+/// Whether a network is user-defined rather than built in.
 pub fn is_user_defined(network: &str) -> bool {
     !matches!(network, "" | "default" | "bridge" | "host" | "none") && !network.starts_with("container:")
 }
@@ -69,7 +69,7 @@ struct Object {
     template_driver: String,
 }
 
-/// The networks that the services use: those to be made, by name, and those that have to be there already.
+/// Returns the networks that the services use: those to create, by name, and the external ones.
 pub fn networks(stack: &str, project: &Project) -> (BTreeMap<String, NetworkCreateRequest>, BTreeSet<String>) {
     let mut used: BTreeSet<&str> = BTreeSet::new();
     for service in project.services.values() {
@@ -106,7 +106,7 @@ pub fn networks(stack: &str, project: &Project) -> (BTreeMap<String, NetworkCrea
     (made, external)
 }
 
-/// A subnet; a single address is a subnet of its own, and what is neither is left out, as the client does.
+/// Normalises a subnet as Docker does: a bare address becomes a /32 or /128, and invalid text becomes empty.
 fn prefix(text: &str) -> String {
     let (address, length) = text.split_once('/').unwrap_or((text, ""));
     match (address.parse::<std::net::IpAddr>(), length) {
@@ -116,15 +116,15 @@ fn prefix(text: &str) -> String {
     }
 }
 
-/// A secret or a config to be made, and the file that has its content.
+/// A secret or config to create, and the source of its content.
 pub struct Made {
-    /// Without its content.
+    /// The spec, with empty data.
     pub spec: FileSpec,
-    /// Where the content is; none: a driver has it.
+    /// The file to read, or `None` if a driver supplies the content.
     pub path: Option<String>,
 }
 
-/// The secrets or the configs that are to be made, by key.
+/// The non-external secrets or configs, ordered by key.
 pub fn files(kind: FileKind, stack: &str, project: &Project) -> Vec<Made> {
     let section = if kind == FileKind::Secret { &project.secrets } else { &project.configs };
     let objects = section.iter().map(|(key, map)| (key, read::<Object>(map)));
@@ -151,10 +151,11 @@ struct FileUse {
     mode: Option<u32>,
 }
 
-/// The secrets or the configs that a service is given: the name of each in the swarm, and its place.
+/// Returns the swarm name and the target of each secret or config that a service references.
 ///
 /// # Errors
-/// One is not in the file, or two go to one place.
+///
+/// Fails if one is undefined, or if two have the same target.
 pub fn uses(
     kind: FileKind,
     stack: &str,

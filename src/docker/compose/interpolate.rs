@@ -1,8 +1,8 @@
-//! Variables in a compose file: `$NAME`, `${NAME}`, defaults, demands, and `$$`.
+//! Variable interpolation in Compose files: `$NAME`, `${NAME}`, defaults, required variables and `$$`.
 //!
-//! cli.md §10.1. Every text of the file is looked at, keys are not. Where a number or a boolean belongs, a text that was
-//! put together is turned into one. Oddities of the real client are kept: a default may follow `$NAME` without braces,
-//! `-` is looked for before `?`, and a later variable that is well takes back the error of an earlier one.
+//! cli.md §10.1. Applies to string values, not to keys. Interpolated strings are cast where the schema expects a number
+//! or a boolean. Docker's quirks are reproduced: a default may follow `$NAME` without braces, `-` is matched before
+//! `?`, and a later successful substitution clears an earlier error.
 
 use super::yaml::{LONGEST, too_long};
 use crate::docker::format::quote;
@@ -10,13 +10,14 @@ use serde_json::{Map, Number, Value};
 use std::cell::Cell;
 use std::collections::BTreeMap;
 
-/// The environment.
+/// Environment variables by name.
 pub type Variables = BTreeMap<String, String>;
 
-/// Puts the variables' values into all texts.
+/// Substitutes variables in all string values.
 ///
 /// # Errors
-/// As Docker words them, with the place.
+///
+/// Returns Docker's message, which includes the path of the value.
 pub fn interpolate(config: &Map<String, Value>, variables: &Variables) -> Result<Map<String, Value>, String> {
     let spent = Cell::new(0);
     config.iter().map(|(key, value)| Ok((key.clone(), place(value, key, variables, &spent)?))).collect()
@@ -35,7 +36,7 @@ fn place(value: &Value, path: &str, variables: &Variables, spent: &Cell<usize>) 
                     "invalid interpolation format for {path}: {template}; you may need to escape any $ with another $"
                 )
             })?;
-            // One long variable may stand in many places.
+            // Limit the total size, since one long variable can be used many times.
             spent.set(spent.get() + new.len());
             if spent.get() > LONGEST {
                 return Err(too_long("the compose file"));
@@ -60,7 +61,7 @@ fn place(value: &Value, path: &str, variables: &Variables, spent: &Cell<usize>) 
     }
 }
 
-/// A text with its variables replaced; on an error what the real client calls the template.
+/// Substitutes the variables in one string. The error is the text that Docker reports as the template.
 fn substitute(text: &str, variables: &Variables) -> Result<String, String> {
     let mut out = String::new();
     let mut error = None;
@@ -99,7 +100,7 @@ fn substitute(text: &str, variables: &Variables) -> Result<String, String> {
     error.map_or(Ok(out), Err)
 }
 
-/// How long a name with its default or demand is; 0 where there is no name.
+/// The length of a variable name with its default or error message, or 0 if `text` does not start with a name.
 fn substitution(text: &str) -> usize {
     let name = text.bytes().position(|b| !b.is_ascii_alphanumeric() && b != b'_').unwrap_or(text.len());
     if name == 0 || text.as_bytes()[0].is_ascii_digit() {
@@ -128,7 +129,7 @@ fn value(inside: &str, variables: &Variables) -> Result<String, String> {
     Ok(set(inside).unwrap_or_default())
 }
 
-/// Where whole numbers, ratios and booleans belong: `*` is any key, `[]` an item of a list.
+/// Paths of integer values. `*` matches any key and `[]` a list item.
 const WHOLE: [&str; 14] = [
     "services.*.configs.[].mode",
     "services.*.secrets.[].mode",

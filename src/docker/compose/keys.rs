@@ -1,52 +1,52 @@
-//! The keys of a compose file: since which version of the format each is there, what may stand behind it, and which form
-//! its value takes once it is read. The order is that in which `stack config` prints them.
+//! The Compose file schema. Each key has the format version that introduced it, the shape of its value, and its
+//! normalised form. Keys are listed in the order that `stack config` prints them.
 //!
-//! Source: cli.md §10.2; the compose file reference, versions 3.0 to 3.13. Keys that `stack deploy` refuses outright
-//! (`extends`, `mem_limit`, ..) are not here: `load` tells them before anything is checked.
+//! Source: cli.md §10.2; the Compose file reference, versions 3.0 to 3.13. Forbidden keys (`extends`, `mem_limit`, ...)
+//! are not listed, because `load` rejects them before validation.
 
 use super::schema::{Names, Shape, Type};
 use Shape::{Dict, Duration, Is, List, Natural, OneOf, Port, Table, TableOr, Word};
 use Type::{Flag, Integer, Mapping, Null, Number, Text};
 
-/// Keys that belong together.
+/// The schema of a mapping.
 #[derive(Debug)]
 pub struct Keys {
-    /// In the order of Docker's own output.
+    /// The known keys, in Docker's output order.
     pub keys: &'static [Key],
-    /// What is said of others.
+    /// How unknown keys are handled.
     pub extra: Extra,
-    /// Those that have to be there.
+    /// Names of the required keys.
     pub required: &'static [&'static str],
 }
 
-/// What is said of keys that nobody knows.
+/// How a mapping handles unknown keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Extra {
-    /// They are refused.
+    /// Reject them.
     Refused,
-    /// They may begin with `x-`, from version 3.4 on.
+    /// Allow only `x-*` keys, from version 3.4.
     Extensions,
-    /// They are passed over.
+    /// Ignore them.
     Open,
 }
 
-/// A key.
+/// The schema of one key.
 #[derive(Debug)]
 pub struct Key {
-    /// As it is written.
+    /// The name in the file.
     pub name: &'static str,
-    /// The minor version of the format that brought it.
+    /// The minor format version that introduced the key.
     pub since: u32,
-    /// What may stand behind it.
+    /// The shape of a valid value.
     shape: &'static Shape,
-    /// Before this minor version, another shape.
+    /// The shape that applies before the given minor version.
     older: Option<(u32, &'static Shape)>,
-    /// What becomes of it.
+    /// How the value is normalised.
     pub form: Form,
 }
 
 impl Key {
-    /// What may stand behind it in a version of the format.
+    /// The shape of a valid value in the given minor version.
     pub fn shape(&self, version: u32) -> &'static Shape {
         match self.older {
             Some((before, shape)) if version < before => shape,
@@ -63,48 +63,48 @@ impl Key {
     }
 }
 
-/// The form of a value once it is read. "Kept": also where it is zero, for it was said.
+/// The normalised form of a value. Zero values are omitted unless noted otherwise.
 #[derive(Clone, Copy, Debug)]
 pub enum Form {
-    /// A text.
+    /// A string.
     Text,
-    /// True, or nothing.
+    /// A boolean.
     Flag,
-    /// True or false; kept.
+    /// A boolean, kept even if false.
     Switch,
-    /// A whole number.
+    /// An integer.
     Number,
-    /// A natural number of so many bits; kept.
+    /// An unsigned integer of the given bit width, kept even if zero.
     Count(u32),
-    /// A ratio.
+    /// A floating-point ratio.
     Ratio,
-    /// A duration, as Go writes it.
+    /// A Go duration string.
     Span,
-    /// The same; kept.
+    /// A Go duration string, kept even if zero.
     SpanKept,
-    /// Bytes, in digits.
+    /// A byte count, as a decimal string.
     Size,
-    /// Words of a command line.
+    /// A command line, split into words.
     Words,
     /// The test of a health check.
     Test,
-    /// Texts; those of a later file are added.
+    /// A list of strings, to which later files append.
     Texts,
-    /// The same; a single text is a list of one.
+    /// Like `Texts`, but also accepts a single string.
     OneOrMore,
-    /// Names and values.
+    /// A string mapping.
     Pairs,
-    /// The same; a name without a value is kept as such.
+    /// A string mapping that preserves names without a value.
     Variables,
-    /// `NAME:ADDRESS`.
+    /// A list of `NAME:ADDRESS` entries.
     Hosts,
-    /// Keys below it.
+    /// A nested mapping.
     Table(&'static Keys),
-    /// The same; kept.
+    /// A nested mapping, kept even if empty.
     TableKept(&'static Keys),
-    /// A list of such.
+    /// A list of mappings.
     Rows(&'static Keys),
-    /// What an image is built from: a folder, or keys.
+    /// A build context path or a `build` mapping.
     Build,
     /// Published ports.
     Ports,
@@ -114,9 +114,9 @@ pub enum Form {
     Files,
     /// Networks of a service, by name.
     Networks,
-    /// Limits of the process, by name.
+    /// Ulimits, by name.
     Ulimits,
-    /// Whether something is there already, outside of the file.
+    /// The `external` marker of an object that is created outside the stack.
     External,
 }
 
@@ -158,7 +158,7 @@ const fn extensible(keys: &'static [Key]) -> Keys {
     Keys { keys, extra: Extra::Extensions, required: &[] }
 }
 
-/// The whole file.
+/// The top level of the file.
 pub static TOP: Keys = extensible(&[
     text("version"),
     key("services", &Dict { names: Names::Object, of: &Table(&SERVICE), closed: true }, Form::Text),
@@ -229,7 +229,7 @@ pub static SERVICE: Keys = extensible(&[
     text("working_dir"),
 ]);
 
-/// What an image is built from; nothing is built here.
+/// The `build` section, which `docker stack` ignores.
 pub static BUILD: Keys = open(&[
     text("context"),
     text("dockerfile"),
@@ -241,15 +241,15 @@ pub static BUILD: Keys = open(&[
     text("target"),
 ]);
 
-/// Where a managed account's credentials are.
+/// The `credential_spec` section.
 pub static CREDENTIALS: Keys = closed(&[text("config").since(8), text("file"), text("registry")]);
 
-/// A secret or a config of a service, in the long form.
+/// A service's secret or config reference, in the long syntax.
 pub static FILE: Keys =
     open(&[text("source"), text("target"), text("uid"), text("gid"), key("mode", &NUMBER, Form::Count(32))]);
 const FILES: Shape = List { of: &OneOf(&[Is(&[Text]), Table(&FILE)]), unique: false };
 
-/// How a service is run in a swarm.
+/// The `deploy` section.
 pub static DEPLOY: Keys = closed(&[
     text("mode"),
     key("replicas", &INTEGER, Form::Count(64)),
@@ -262,7 +262,7 @@ pub static DEPLOY: Keys = closed(&[
     text("endpoint_mode").since(2),
 ]);
 
-/// How an update or a rollback goes.
+/// `update_config` and `rollback_config`.
 pub static UPDATE: Keys = closed(&[
     key("parallelism", &INTEGER, Form::Count(64)),
     key("delay", &Duration, Form::Span),
@@ -277,21 +277,21 @@ pub static RESOURCES: Keys = closed(&[
     key("limits", &Table(&LIMITS), Form::TableKept(&LIMITS)),
     key("reservations", &Table(&RESERVATIONS), Form::TableKept(&RESERVATIONS)),
 ]);
-/// What a task may not exceed.
+/// Resource limits.
 pub static LIMITS: Keys =
     closed(&[text("cpus"), key("memory", &TEXT, Form::Size), key("pids", &INTEGER, Form::Number).since(9)]);
-/// What its node must have free.
+/// Resource reservations.
 pub static RESERVATIONS: Keys = closed(&[
     text("cpus"),
     key("memory", &TEXT, Form::Size),
     key("generic_resources", &List { of: &Table(&GENERIC), unique: false }, Form::Rows(&GENERIC)).since(5),
 ]);
-/// A resource of the user's own kind.
+/// A generic resource.
 pub static GENERIC: Keys = closed(&[key("discrete_resource_spec", &Table(&DISCRETE), Form::TableKept(&DISCRETE))]);
-/// So many of a kind.
+/// A discrete generic resource: a kind and a count.
 pub static DISCRETE: Keys = closed(&[text("kind"), key("value", &NUMBER, Form::Number)]);
 
-/// Whether and when an ended task is replaced.
+/// The restart policy.
 pub static RESTART: Keys = closed(&[
     text("condition"),
     key("delay", &Duration, Form::SpanKept),
@@ -299,16 +299,16 @@ pub static RESTART: Keys = closed(&[
     key("window", &Duration, Form::SpanKept),
 ]);
 
-/// Where tasks may run.
+/// Placement constraints and preferences.
 pub static PLACEMENT: Keys = closed(&[
     key("constraints", &PLAIN_LIST, Form::Texts),
     key("preferences", &List { of: &Table(&PREFERENCE), unique: false }, Form::Rows(&PREFERENCE)).since(3),
     key("max_replicas_per_node", &INTEGER, Form::Number).since(8),
 ]);
-/// A label to spread over.
+/// A spread preference.
 pub static PREFERENCE: Keys = closed(&[text("spread")]);
 
-/// How a container's health is checked.
+/// The health check.
 pub static HEALTHCHECK: Keys = closed(&[
     key("test", &COMMAND, Form::Test),
     key("timeout", &Duration, Form::SpanKept).before(4, &TEXT),
@@ -319,13 +319,13 @@ pub static HEALTHCHECK: Keys = closed(&[
     key("disable", &FLAG, Form::Flag),
 ]);
 
-/// Where a container's output goes.
+/// The logging driver and its options.
 pub static LOGGING: Keys = closed(&[
     text("driver"),
     key("options", &Dict { names: Names::Any, of: &Is(&[Text, Number, Null]), closed: false }, Form::Pairs),
 ]);
 
-/// A network of a service.
+/// A service's network attachment.
 pub static SERVICE_NETWORK: Keys = closed(&[
     key("aliases", &TEXTS, Form::Texts),
     key("driver_opts", &OPTIONS, Form::Pairs).since(13),
@@ -337,7 +337,7 @@ const NETWORKS: Shape = OneOf(&[
     Dict { names: Names::Object, of: &OneOf(&[Table(&SERVICE_NETWORK), Is(&[Null])]), closed: true },
 ]);
 
-/// A published port, in the long form.
+/// A published port, in the long syntax.
 pub static PORT: Keys = closed(&[
     text("mode"),
     key("target", &INTEGER, Form::Number),
@@ -346,7 +346,7 @@ pub static PORT: Keys = closed(&[
 ]);
 const PORTS: Shape = List { of: &OneOf(&[Port(&[Number]), Port(&[Text]), Table(&PORT)]), unique: true };
 
-/// A limit of the process, in the long form.
+/// A ulimit, in the long syntax.
 pub static ULIMIT: Keys = Keys {
     keys: &[key("soft", &INTEGER, Form::Number), key("hard", &INTEGER, Form::Number)],
     extra: Extra::Refused,
@@ -354,7 +354,7 @@ pub static ULIMIT: Keys = Keys {
 };
 const ULIMITS: Shape = Dict { names: Names::Small, of: &OneOf(&[Is(&[Integer]), Table(&ULIMIT)]), closed: false };
 
-/// A mount, in the long form.
+/// A mount, in the long syntax.
 pub static MOUNT: Keys = Keys {
     keys: &[
         text("type"),
@@ -369,11 +369,11 @@ pub static MOUNT: Keys = Keys {
     extra: Extra::Refused,
     required: &["type"],
 };
-/// Of a path of the host.
+/// Bind mount options.
 pub static BIND: Keys = open(&[text("propagation")]);
-/// Of a volume.
+/// Volume mount options.
 pub static NAMED: Keys = open(&[key("nocopy", &FLAG, Form::Flag)]);
-/// Of memory.
+/// tmpfs mount options.
 pub static TMPFS: Keys = open(&[key("size", &Natural, Form::Number)]);
 const VOLUMES: Shape = List { of: &OneOf(&[Is(&[Text]), Table(&MOUNT)]), unique: false };
 
@@ -388,7 +388,7 @@ pub static NETWORK: Keys = extensible(&[
     key("attachable", &FLAG, Form::Flag).since(2),
     key("labels", &PAIRS, Form::Pairs),
 ]);
-/// Its addresses.
+/// A network's IPAM configuration.
 pub static IPAM: Keys =
     closed(&[text("driver"), key("config", &List { of: &Table(&POOL), unique: false }, Form::Rows(&POOL))]);
 /// A subnet.

@@ -1,11 +1,11 @@
-//! Mounts of a service: volumes of the stack, paths of the host, memory. cli.md §10.4; the texts are the client's.
+//! Converts a service's `volumes` entries into mounts, with Docker's error messages. cli.md §10.4.
 
 use super::{labelled, scoped};
 use crate::docker::compose::{Project, read};
 use crate::swarm::api::{BindOptions, ClusterOptions, Driver, Labels, Mount, TmpfsOptions, VolumeOptions};
 use serde::Deserialize;
 
-/// A mount as the file has it.
+/// A `volumes` entry in the long syntax.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct Wanted {
@@ -48,10 +48,11 @@ struct Volume {
     labels: Labels,
 }
 
-/// A mount as the API takes it.
+/// Converts an entry into an API mount.
 ///
 /// # Errors
-/// It does not fit its kind, or the volume is not in the file.
+///
+/// Fails if an option does not match the mount type, or if the volume is undefined.
 pub fn mount(wanted: &Wanted, stack: &str, project: &Project) -> Result<Mount, String> {
     let mut mount = Mount {
         kind: wanted.kind.clone(),
@@ -116,7 +117,7 @@ pub fn mount(wanted: &Wanted, stack: &str, project: &Project) -> Result<Mount, S
     Ok(mount)
 }
 
-/// The volume's name in the swarm, and what the file says of it.
+/// Returns a volume's swarm name and its definition.
 fn volume(key: &str, stack: &str, project: &Project) -> Result<(String, Volume), String> {
     let volume: Volume = project.volumes.get(key).map(read).ok_or_else(|| format!("undefined volume \"{key}\""))?;
     Ok((if volume.name.is_empty() { scoped(stack, key) } else { volume.name.clone() }, volume))

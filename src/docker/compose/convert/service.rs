@@ -1,4 +1,4 @@
-//! A service of a project into its spec. cli.md §10.2, §10.4; the texts are the client's.
+//! Converts a Compose service into a service spec, with Docker's error messages. cli.md §10.2, §10.4.
 
 use super::mount::{Wanted, mount};
 use super::{IMAGE, Network, is_user_defined, labelled, scoped};
@@ -186,16 +186,17 @@ enum Limit {
     Each { soft: i64, hard: i64 },
 }
 
-/// A duration in Go's words, in nanoseconds.
+/// Deserialises a Go duration string into nanoseconds.
 fn span<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<i64>, D::Error> {
     let text: Option<String> = Option::deserialize(deserializer)?;
     Ok(text.and_then(|text| value::duration(&text).ok()))
 }
 
-/// A service's spec; the secrets and configs that it is given have been found in the swarm.
+/// Builds a service spec. `secrets` and `configs` are already resolved to IDs.
 ///
 /// # Errors
-/// What does not fit together, in Docker's words.
+///
+/// Returns Docker's message for invalid or conflicting options.
 pub fn service(
     stack: &str,
     name: &str,
@@ -304,7 +305,7 @@ fn resources(amounts: &Amounts) -> Result<ResourceRequirements, String> {
     })
 }
 
-/// `deploy.restart_policy`, or else the service's `restart`.
+/// Converts `deploy.restart_policy`, falling back to `restart`.
 fn restart_policy(restart: &str, policy: Option<&Restart>) -> Result<Option<RestartPolicy>, String> {
     if let Some(policy) = policy {
         return Ok(Some(RestartPolicy {
@@ -361,7 +362,7 @@ fn healthcheck(check: Option<&Healthcheck>) -> Result<Option<HealthConfig>, Stri
     }))
 }
 
-/// The service's networks; on those of the user's own its key is a further name of it.
+/// Converts the service's networks. On user-defined networks, the service's key is added as an alias.
 fn networks(
     wanted: &BTreeMap<String, Option<Attachment>>,
     stack: &str,
@@ -408,7 +409,8 @@ fn credentials(given: &Credentials) -> Result<Option<CredentialSpec>, String> {
     }
 }
 
-/// Capabilities given and taken: in full, each once, by name; `ALL` stands for the others, and what is given is not taken.
+/// Normalises `cap_add` and `cap_drop` into sorted, unique `CAP_*` names. `ALL` subsumes the others, and adding takes
+/// precedence over dropping.
 fn capabilities(add: &[String], drop: &[String]) -> (Vec<String>, Vec<String>) {
     let set = |names: &[String]| {
         let names = names.iter().map(|name| name.trim().to_uppercase()).filter(|name| !name.is_empty());
@@ -425,7 +427,7 @@ fn capabilities(add: &[String], drop: &[String]) -> (Vec<String>, Vec<String>) {
     (add.into_iter().collect(), dropped)
 }
 
-/// `NAME=VALUE`, sorted; a name without a value stays alone.
+/// Formats variables as sorted `NAME=VALUE` entries, or `NAME` if there is no value.
 fn environment(variables: BTreeMap<String, Option<String>>) -> Vec<String> {
     let line = |(name, value): (String, Option<String>)| match value {
         Some(value) => format!("{name}={value}"),
@@ -436,7 +438,7 @@ fn environment(variables: BTreeMap<String, Option<String>>) -> Vec<String> {
     lines
 }
 
-/// `NAME:ADDRESS` as a line of `/etc/hosts`.
+/// Converts `NAME:ADDRESS` into an `/etc/hosts` line.
 fn host(line: &str) -> Option<String> {
     let (name, address) = line.split_once(':')?;
     Some(format!("{address} {name}"))
