@@ -1,4 +1,4 @@
-//! SHA-256 of a text, as Docker names it: `sha256:` and 64 hex digits. FIPS 180-4.
+//! SHA-256 digests (FIPS 180-4) in Docker's notation.
 
 use sha2::{Digest, Sha256};
 

@@ -1,6 +1,6 @@
-//! Flags as Go's pflag reads them: long and short forms, grouped booleans, and the errors for what is wrong.
+//! Flag parsing that matches Go's pflag: long and short forms, grouped boolean flags and error messages.
 //!
-//! cli.md §2 (last paragraph), §3.2, §14. The kinds of values are here; which flags a command has stands in `table`.
+//! cli.md §2 (last paragraph), §3.2, §14. This module defines the value types; `table` lists each command's flags.
 
 pub mod inert;
 
@@ -8,7 +8,7 @@ use super::{format, mount, port, value};
 use crate::swarm::api::{Filters, Labels, Mount, PlacementPreference, PortConfig};
 use std::collections::BTreeMap;
 
-/// What a flag takes. The name that help shows and the reader of values hang on it.
+/// The type of a flag's value. Determines its validation and its placeholder in help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each is the type of the values")]
 pub enum Kind {
@@ -41,7 +41,7 @@ pub enum Kind {
     Config,
     Preference,
     Words,
-    /// A list of which one value may hold several, with commas between them.
+    /// A list whose values may be comma-separated.
     Strings,
     Ulimit,
     GenericResource,
@@ -53,7 +53,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The word that help shows behind the flag.
+    /// The placeholder that help shows after the flag.
     pub fn name(self) -> &'static str {
         match self {
             Kind::Bool => "",
@@ -93,7 +93,7 @@ impl Kind {
         }
     }
 
-    /// Whether the flag may be given again, for another value.
+    /// Whether the flag can be repeated to give more values.
     pub fn is_list(self) -> bool {
         !matches!(
             self,
@@ -116,7 +116,7 @@ impl Kind {
         )
     }
 
-    /// Whether a value can be used; the error is what Docker says of it.
+    /// Validates a value, with Docker's error message.
     fn check(self, text: &str) -> Result<(), String> {
         match self {
             Kind::Bool => value::boolean(text).map(drop),
@@ -181,42 +181,42 @@ impl Kind {
 /// One flag of a command.
 #[derive(Clone, Copy, Debug)]
 pub struct Flag {
-    /// After the two dashes.
+    /// The long name, without `--`.
     pub long: &'static str,
-    /// After one dash.
+    /// The short name, without `-`.
     pub short: Option<char>,
-    /// What it takes.
+    /// The type of the value.
     pub kind: Kind,
     /// The default as help shows it.
     pub default: &'static str,
-    /// One sentence, ours.
+    /// Help text, written for swarmlab.
     pub help: &'static str,
-    /// False: the flag is known, its effect is not in the model.
+    /// Whether the model supports the flag. Using an unmodelled flag is an error.
     pub modelled: bool,
 }
 
 impl Flag {
-    /// A flag without short form and default.
+    /// Creates a flag with no short name or default.
     pub const fn new(long: &'static str, kind: Kind, help: &'static str) -> Flag {
         Flag { long, short: None, kind, default: "", help, modelled: true }
     }
 
-    /// With a short form.
+    /// Sets the short name.
     pub const fn short(self, short: char) -> Flag {
         Flag { short: Some(short), ..self }
     }
 
-    /// With a default for help to show.
+    /// Sets the default that help shows.
     pub const fn default(self, default: &'static str) -> Flag {
         Flag { default, ..self }
     }
 
-    /// Known, but without effect in the model: using it is an error.
+    /// Marks the flag as recognised but unmodelled, so using it is an error.
     pub const fn unmodelled(self) -> Flag {
         Flag { modelled: false, ..self }
     }
 
-    /// As errors name it: `-p, --publish`.
+    /// The flag's names as error messages show them: `-p, --publish`.
     fn names(&self) -> String {
         match self.short {
             Some(short) => format!("-{short}, --{}", self.long),
@@ -225,20 +225,20 @@ impl Flag {
     }
 }
 
-/// The flags that were given, in their order, and the positional arguments.
+/// A parsed command line: flags in order of appearance, and positional arguments.
 #[derive(Clone, Debug, Default)]
 pub struct Parsed {
     given: Vec<(&'static str, String)>,
     /// The positional arguments.
     pub arguments: Vec<String>,
-    /// `-h` was used rather than `--help`.
+    /// Whether `-h` was used rather than `--help`.
     pub short_help: bool,
 }
 
-/// Older names of flags that the real client still takes and does not show.
+/// Hidden legacy flag names that Docker still accepts, and their current names.
 const OLDER: [(&str, &str); 3] = [("net", "network"), ("net-alias", "network-alias"), ("dns-opt", "dns-option")];
 
-/// Reads the words behind a command.
+/// Parses the arguments after the command name. Unless `interspersed`, the first positional argument ends the flags.
 pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<Parsed, String> {
     let mut parsed = Parsed::default();
     let mut words = words.iter();
@@ -311,7 +311,7 @@ impl Parsed {
         Ok(())
     }
 
-    /// The names of the flags that were given, in their order.
+    /// The names of the flags that were given, in order.
     pub fn given(&self) -> impl Iterator<Item = &'static str> {
         self.given.iter().map(|(name, _)| *name)
     }
@@ -326,7 +326,7 @@ impl Parsed {
         names.iter().any(|name| self.changed(name))
     }
 
-    /// All values of a flag, in their order.
+    /// All values of a flag, in order.
     pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
         self.given.iter().filter(move |(given, _)| *given == name).map(|(_, value)| value.as_str())
     }
@@ -346,7 +346,7 @@ impl Parsed {
         self.text(name).and_then(|text| value::boolean(text).ok())
     }
 
-    /// A natural number, if given.
+    /// An unsigned integer, if given.
     pub fn unsigned(&self, name: &str) -> Option<u64> {
         self.text(name).and_then(|text| value::unsigned(text, 64).ok())
     }
@@ -366,7 +366,7 @@ impl Parsed {
         self.text(name).and_then(|text| value::duration(text).ok())
     }
 
-    /// Billionths of a CPU, if given.
+    /// NanoCPUs, if given.
     pub fn cpus(&self, name: &str) -> Option<i64> {
         self.text(name).and_then(|text| value::cpus(text).ok())
     }
@@ -381,7 +381,7 @@ impl Parsed {
         self.text(name).and_then(|text| if text == "-1" { Some(-1) } else { value::bytes(text).ok() })
     }
 
-    /// Words of a command line, if given.
+    /// The value split into shell words, if given.
     pub fn words(&self, name: &str) -> Option<Vec<String>> {
         self.text(name).and_then(|text| value::shell_words(text).ok())
     }
@@ -404,12 +404,12 @@ impl Parsed {
             .collect()
     }
 
-    /// All mounts; a relative path is taken from the folder `directory`.
+    /// All mounts. Relative paths are resolved against `directory`.
     pub fn mounts(&self, name: &str, directory: &str) -> Vec<Mount> {
         self.all(name).filter_map(|text| mount::parse(text, directory).ok()).collect()
     }
 
-    /// All values of a list of which one value may hold several.
+    /// All values of a list flag, split at commas.
     pub fn strings(&self, name: &str) -> Vec<String> {
         self.all(name).filter(|text| !text.is_empty()).flat_map(value::csv).collect()
     }

@@ -1,4 +1,4 @@
-//! How Docker writes ages, sizes, identifiers, image names and numbers. Text in, text out; knows no command.
+//! Docker's formatting of ages, sizes, IDs, image names and numbers.
 //!
 //! cli.md §4.4 to §4.7, and the natural order of §4.2.
 
@@ -29,7 +29,7 @@ fn significant(value: f64, digits: usize) -> String {
     if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.').to_owned() } else { text }
 }
 
-/// A size in decimal units with three digits that count, as image lists show it: `4.15MB`.
+/// Decimal sizes with three significant digits, as in image lists: `4.15MB`.
 pub fn decimal_size(bytes: i64) -> String {
     const UNITS: [&str; 5] = ["B", "kB", "MB", "GB", "TB"];
     let (mut size, mut unit) = (bytes as f64, 0);
@@ -40,18 +40,18 @@ pub fn decimal_size(bytes: i64) -> String {
     format!("{}{}", significant(size, 3), UNITS[unit])
 }
 
-/// CPUs of billionths: `0.5`, `4`.
+/// Formats NanoCPUs as CPUs: `0.5`, `4`.
 pub fn cpus(nano_cpus: i64) -> String {
     go_float(nano_cpus as f64 / 1e9)
 }
 
-/// The short form of an id: what follows the first `:`, 12 characters of it.
+/// The short form of an ID: its first 12 characters, after any `sha256:`-style prefix.
 pub fn truncate_id(id: &str) -> &str {
     let id = id.split_once(':').map_or(id, |(_, rest)| rest);
     id.char_indices().nth(12).map_or(id, |(end, _)| &id[..end])
 }
 
-/// Cuts to `width` columns, the last of which is `…`. Wide East Asian characters take two.
+/// Truncates to `width` columns, ending with `…`. Wide East Asian characters count as two.
 pub fn ellipsis(text: &str, width: usize) -> String {
     let columns = |c: char| if is_wide(c) { 2 } else { 1 };
     if width == 0 {
@@ -81,7 +81,7 @@ fn is_wide(c: char) -> bool {
         | 0xff00..=0xff60 | 0xffe0..=0xffe6 | 0x20000..=0x3fffd)
 }
 
-/// Docker's `PrettyPrint`: first letter large, the rest small (a single letter becomes small).
+/// Docker's `PrettyPrint`: capitalises the first letter and lowercases the rest. A single letter is lowercased.
 pub fn pretty(text: &str) -> String {
     let mut lower = text.to_lowercase();
     if lower.chars().nth(1).is_none() {
@@ -95,12 +95,12 @@ pub fn pretty(text: &str) -> String {
     letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
 }
 
-/// Reads an image reference; `None` where Docker's parser would refuse it.
+/// Parses an image reference, or returns `None` if it is invalid.
 pub fn reference(image: &str) -> Option<Reference> {
     Reference::parse(image).ok()
 }
 
-/// What the client sends: the familiar name, `:latest` added where there is neither tag nor digest.
+/// The familiar form of a reference, with `:latest` added if it has no tag or digest.
 pub fn with_default_tag(image: &str) -> String {
     match reference(image) {
         None => image.to_owned(),
@@ -115,7 +115,8 @@ pub fn with_default_tag(image: &str) -> String {
     }
 }
 
-/// An IMAGE cell of services and tasks: with a tag the familiar form without digest, else as stored.
+/// The IMAGE column of services and tasks: the familiar `name:tag` without the digest, or the stored reference if it
+/// has no tag.
 pub fn image_cell(image: &str) -> String {
     thread_local! {
         // The tasks of a service all have the same image.

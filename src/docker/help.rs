@@ -1,4 +1,4 @@
-//! Help texts, made from the table: Docker's layout, our own descriptions.
+//! Help output, generated from the command table. The layout is Docker's; the descriptions are swarmlab's.
 //!
 //! cli.md §3.3. Wrapping follows pflag at 80 columns.
 
@@ -8,10 +8,10 @@ use super::invocation::GLOBAL;
 use super::table::{COMMANDS, Command, GROUPS, UNMODELLED};
 
 const COLUMNS: usize = 79;
-/// The column of commands has room for names of this length, if there is none longer.
+/// Minimum width of the command name column.
 const NAMES: usize = 11;
 
-/// What Docker lists first, in its order.
+/// Docker's "Common Commands", in its order.
 const COMMON: [&str; 13] =
     ["run", "exec", "ps", "build", "bake", "pull", "push", "images", "login", "logout", "search", "version", "info"];
 
@@ -47,7 +47,7 @@ pub fn group(name: &str) -> String {
     text
 }
 
-/// The reference page of the client, in Markdown.
+/// Generates the CLI reference page in Markdown.
 pub fn documentation() -> String {
     let mut text = format!(
         "# The docker command line\n\nswarmlab simulates the Docker {VERSION} client and engine. Run `docker \
@@ -82,20 +82,20 @@ pub fn command(command: &Command) -> String {
     let mut names = vec![format!("docker {}", command.path)];
     names.extend(command.aliases.iter().map(|alias| format!("docker {group}{alias}")));
     names.extend(command.elsewhere.iter().map(|name| (*name).to_owned()));
-    // Those of the group come first, whichever was asked for.
+    // Grouped names come first, regardless of which alias was used.
     names.sort_by_key(|name| std::cmp::Reverse(name.split(' ').count()));
     if names.len() > 1 {
         text.push_str(&format!("\nAliases:\n  {}\n", names.join(", ")));
     }
     let mut flags = command.flags();
-    // An older way to say it.
+    // Hide this legacy flag.
     flags.retain(|flag| (command.path, flag.long) != ("volume create", "name"));
     options(&mut text, "Options", flags);
     text
 }
 
 fn options(text: &mut String, title: &str, mut flags: Vec<Flag>) {
-    // Where `-h` is something else, help is a flag like others.
+    // `--help` is listed only if `-h` belongs to another flag.
     let taken = flags.iter().any(|flag| flag.short == Some('h'));
     flags.retain(|flag| flag.long != "help" || taken);
     flags.iter_mut().filter(|flag| flag.long == "help").for_each(|flag| flag.help = "Show this help");
@@ -120,7 +120,7 @@ fn head(flag: &Flag) -> String {
     format!("  {short}--{}{space}{}", flag.long, flag.kind.name())
 }
 
-/// Breaks at spaces; a line that would only be a little too long stays whole, as in pflag.
+/// Wraps at spaces. As in pflag, a slightly too long last line is not broken.
 fn wrap(text: &str, width: usize) -> Vec<String> {
     const SLOP: usize = 5;
     let width = width.max(24) - SLOP;

@@ -1,7 +1,7 @@
-//! Several compose files into one: what a later file says goes over what an earlier one said.
+//! Merges Compose files: later files override earlier ones.
 //!
-//! cli.md §10.1. Services are merged key by key: lists grow, mappings are joined, texts and numbers are replaced unless
-//! the later one is empty. Networks, volumes, secrets and configs are replaced whole.
+//! cli.md §10.1. Services are merged key by key: lists are appended, mappings are merged, and scalars are replaced
+//! unless the later value is empty. Networks, volumes, secrets and configs are replaced entirely.
 
 use super::Project;
 use super::keys::{Form, Keys, SERVICE};
@@ -9,7 +9,7 @@ use super::normal::whole;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// Puts `over` onto `base`.
+/// Merges `over` into `base`.
 pub fn merge(base: &mut Project, over: Project) {
     for (name, service) in over.services {
         match base.services.get_mut(&name) {
@@ -17,7 +17,7 @@ pub fn merge(base: &mut Project, over: Project) {
             None => drop(base.services.insert(name, service)),
         }
     }
-    // What is sorted in a merge is sorted for every service.
+    // These lists are sorted in every service, including services that were not merged.
     for service in base.services.values_mut() {
         for key in ["ports", "secrets", "configs", "volumes"] {
             if let Some(Value::Array(items)) = service.get_mut(key) {
@@ -92,14 +92,14 @@ fn value(name: &str, base: &Value, over: &Value, form: Form) -> Value {
                 (_, over) => over.clone(),
             })
         }
-        // What was only said to be false or nothing does not go over what was said before.
+        // A `false` or zero value does not override an earlier value.
         (Form::Switch, base, Value::Bool(false)) => base.clone(),
         (Form::SpanKept, base, Value::String(over)) if over == "0s" => base.clone(),
         (_, _, over) => over.clone(),
     }
 }
 
-/// Lists whose items have a name: of one name the later holds.
+/// Merges two lists by key. The later item wins.
 fn by(base: &[Value], over: &[Value], name: impl Fn(&Value) -> String) -> Value {
     let all: BTreeMap<String, &Value> = base.iter().chain(over).map(|item| (name(item), item)).collect();
     Value::Array(all.into_values().cloned().collect())

@@ -1,7 +1,7 @@
-//! Values of a compose file into their one form: short forms written out, lists into mappings and back, durations and
-//! sizes as Go writes them, keys in Docker's order, what is zero left out.
+//! Normalises Compose values: expands short syntax, converts between lists and mappings, formats durations and sizes as
+//! Go does, orders keys as Docker does, and omits zero values.
 //!
-//! cli.md §10.2, §10.4. Errors carry the field's name as Go's decoder names it.
+//! cli.md §10.2, §10.4. Errors use the field names of Go's decoder.
 
 use super::keys::{self, Form, Key, Keys};
 use super::scalar::text;
@@ -11,18 +11,18 @@ use crate::docker::{port, value};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-/// Turns the values below a mapping's keys into their forms. What is wrong goes to `errors`, what is worth a warning to
-/// `warnings`.
+/// Normalises values, collecting errors and warnings.
 pub struct Normal {
     errors: Vec<String>,
-    /// What the user is told besides.
+    /// Warnings collected so far.
     pub warnings: Vec<String>,
 }
 
-/// Brings a mapping into its form.
+/// Normalises a mapping. Returns it with any warnings.
 ///
 /// # Errors
-/// All that is wrong in it, in Docker's words.
+///
+/// Lists every invalid field, in Docker's format.
 pub fn table(map: &Map<String, Value>, keys: &Keys) -> Result<(Map<String, Value>, Vec<String>), String> {
     let mut normal = Normal { errors: Vec::new(), warnings: Vec::new() };
     let table = normal.table(map, keys, "");
@@ -52,7 +52,7 @@ impl Normal {
         self.errors.push(format!("'{path}' {error}"));
     }
 
-    /// The form of a value; nothing where it is zero and need not be kept.
+    /// Normalises one value. Returns `None` for a zero value that is omitted.
     fn value(&mut self, given: &Value, key: &Key, path: &str) -> Option<Value> {
         let path = &field(path, key);
         match (key.form, given) {
@@ -217,7 +217,7 @@ impl Normal {
     }
 }
 
-/// A field as Go's decoder names it: keys of more than one word by the key, others by Go's own name.
+/// The path of a field in Go's decoder errors: usually the key if it contains `_`, otherwise the Go field name.
 fn field(path: &str, key: &Key) -> String {
     let go = match key.name {
         "cpus" | "memory" | "pids" | "tty" => key.name.to_owned(),
@@ -249,12 +249,12 @@ fn mapped(pairs: impl IntoIterator<Item = (String, Value)>) -> Option<Value> {
     (!map.is_empty()).then_some(Value::Object(map))
 }
 
-/// The whole part of a number.
+/// Truncates a number to an integer.
 pub fn whole(value: &Value) -> i64 {
     value.as_i64().or_else(|| value.as_f64().map(|value| value as i64)).unwrap_or_default()
 }
 
-/// `NAME=VALUE` lists and mappings alike, by name.
+/// Converts a `NAME=VALUE` list or a mapping into a sorted map.
 fn pairs(given: &Value) -> BTreeMap<String, Option<String>> {
     match given {
         Value::Object(map) => {
@@ -272,7 +272,7 @@ fn pairs(given: &Value) -> BTreeMap<String, Option<String>> {
     }
 }
 
-/// `[SOURCE:]TARGET[:OPTIONS]`, cut at the colons but for one behind a single letter, which is a Windows drive.
+/// Parses `[SOURCE:]TARGET[:OPTIONS]`. A colon after a single letter is part of a Windows drive, not a separator.
 fn short_volume(spec: &str) -> Result<Map<String, Value>, String> {
     if spec.is_empty() {
         return Err("invalid empty volume spec".into());

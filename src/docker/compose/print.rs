@@ -1,10 +1,10 @@
-//! Values into YAML, as Go's yaml.v3 writes them with an indent of two: `stack config`.
+//! YAML output for `stack config`, matching Go's yaml.v3 with an indent of two.
 
 use super::keys::{Form, Keys};
 use super::scalar;
 use serde_json::{Map, Value};
 
-/// A mapping as a file.
+/// Renders a mapping as a YAML document.
 pub fn print(config: &Map<String, Value>) -> String {
     let mut out = String::new();
     mapping(&mut out, config, 0, true);
@@ -109,9 +109,9 @@ fn leaf(out: &mut String, value: &Value, indent: usize) {
     }
 }
 
-/// A text in the plainest form that reads back as a text.
+/// Formats a string in the simplest style that parses back as the same string.
 fn scalar_text(text: &str, indent: usize) -> String {
-    // Blanks at a line's end, and tabs, would not be seen.
+    // Trailing spaces and tabs would be invisible.
     if text.contains(|c: char| !is_printable(c) || c == '\t')
         || text.contains(" \n")
         || (text.ends_with(' ') && text.contains('\n'))
@@ -132,7 +132,7 @@ fn is_printable(c: char) -> bool {
         && !matches!(c, '\u{feff}' | '\u{2028}' | '\u{2029}')
 }
 
-/// What older YAML reads as a boolean or as a number to the base of 60 is quoted for its sake.
+/// Whether YAML 1.1 would read `text` as a boolean or a base-60 number. yaml.v3 quotes these for compatibility.
 fn is_old(text: &str) -> bool {
     let boolean = matches!(
         text,
@@ -158,7 +158,7 @@ fn is_old(text: &str) -> bool {
     boolean || number
 }
 
-/// Whether a text can stand bare.
+/// Whether `text` can be written as a plain (unquoted) scalar.
 fn plain_is_clear(text: &str) -> bool {
     let mut before = ' ';
     let mut letters = text.chars().peekable();

@@ -1,13 +1,13 @@
-//! Plain scalars of YAML: which value a bare word stands for, and how values are written as text.
+//! Resolves plain YAML scalars to typed values, and formats scalars as text.
 //!
-//! The words are those of Go's yaml.v3, which Docker reads compose files with: booleans and nulls of YAML 1.2's core
-//! (`yes` and `on` are texts), integers in Go's prefixes (`0755` is octal), no numbers to the base of 60 (`22:22` is a text).
+//! The rules are those of Go's yaml.v3, which Docker uses: YAML 1.2 core booleans and nulls (`yes` and `on` are
+//! strings), Go's integer prefixes (`0755` is octal), and no base-60 numbers (`22:22` is a string).
 
 use crate::docker::format::go_float;
 use crate::docker::value::magnitude;
 use serde_json::{Number, Value};
 
-/// What a bare word stands for.
+/// Resolves a plain scalar to its value.
 pub fn resolve(word: &str) -> Value {
     match word {
         "" | "~" | "null" | "Null" | "NULL" => return Value::Null,
@@ -40,7 +40,7 @@ fn number(word: &str) -> Option<Number> {
     is_float(digits).then(|| plain.parse().ok().and_then(Number::from_f64)).flatten()
 }
 
-/// Digits with a point or an exponent, without a sign in front.
+/// Whether `text` is an unsigned decimal number with an optional fraction and exponent.
 fn is_float(text: &str) -> bool {
     let (mantissa, exponent) = match text.split_once(['e', 'E']) {
         Some((mantissa, exponent)) => (mantissa, exponent.strip_prefix(['+', '-']).unwrap_or(exponent)),
@@ -51,7 +51,7 @@ fn is_float(text: &str) -> bool {
     digits(whole) && digits(fraction) && whole.len() + fraction.len() > 0 && digits(exponent) && !exponent.is_empty()
 }
 
-/// A bare day is a moment to YAML; Docker then writes it as Go does.
+/// YAML reads a bare date as a timestamp, which Docker prints in Go's time format.
 fn day(word: &str) -> Option<String> {
     let parts: Vec<&str> = word.split('-').collect();
     let [year, month, day] = parts[..] else { return None };
@@ -61,7 +61,7 @@ fn day(word: &str) -> Option<String> {
     is_day.then(|| format!("{word} 00:00:00 +0000 UTC"))
 }
 
-/// A scalar as Go prints it; nothing for null.
+/// Formats a scalar as Go does. Null becomes an empty string.
 pub fn text(value: &Value) -> String {
     match value {
         Value::Null => String::new(),

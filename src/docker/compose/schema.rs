@@ -1,14 +1,14 @@
-//! Checks that a compose file has the right shape, and says what is wrong in Docker's words.
+//! Validates the structure of a Compose file, with Docker's error messages.
 //!
-//! Docker checks with a JSON schema and then picks one error out of many: the one that lies deepest in the file, and
-//! among equally deep ones the first that is about a type. Shapes here are made of the same parts as that schema, so that
-//! the same errors come up in the same order. Which keys there are: `keys`.
+//! Docker validates against a JSON schema and reports one error: the deepest, preferring the first type error among
+//! equally deep ones. [`Shape`] mirrors the constructs of that schema, so the same errors arise in the same order. The
+//! keys are defined in `keys`.
 
 use super::keys::{Extra, Key, Keys};
 use crate::docker::port;
 use serde_json::{Map, Value};
 
-/// A type of a value.
+/// A JSON type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the types of JSON")]
 pub enum Type {
@@ -22,7 +22,7 @@ pub enum Type {
 }
 
 impl Type {
-    /// As Docker's errors call it.
+    /// The name in Docker's error messages.
     fn name(self) -> &'static str {
         match self {
             Type::Text => "string",
@@ -51,51 +51,51 @@ impl Type {
     }
 }
 
-/// What may stand at a place.
+/// The schema of a value.
 #[derive(Debug)]
 pub enum Shape {
     /// A value of one of these types.
     Is(&'static [Type]),
-    /// A text that Go reads as a duration.
+    /// A Go duration string.
     Duration,
-    /// A value of one of these types that names published ports.
+    /// A port specification with one of these types.
     Port(&'static [Type]),
-    /// One of these words.
+    /// One of these strings.
     Word(&'static [&'static str]),
-    /// A whole number, not negative.
+    /// A non-negative integer.
     Natural,
-    /// A list; `unique`: no two items alike.
+    /// A list.
     List {
-        /// Of its items.
+        /// The schema of each item.
         of: &'static Shape,
-        /// No two items are alike.
+        /// Whether duplicate items are rejected.
         unique: bool,
     },
     /// A mapping with known keys.
     Table(&'static Keys),
-    /// The same, or a value of another of these types.
+    /// A mapping with known keys, or a value with another of these types.
     TableOr(&'static [Type], &'static Keys),
-    /// A mapping with the user's own keys.
+    /// A mapping with user-defined keys.
     Dict {
-        /// Which keys are looked at.
+        /// The pattern of the keys whose values are validated.
         names: Names,
-        /// Of their values.
+        /// The schema of those values.
         of: &'static Shape,
-        /// Other keys are refused.
+        /// Whether other keys are rejected.
         closed: bool,
     },
-    /// One of several.
+    /// JSON Schema's `oneOf`.
     OneOf(&'static [Shape]),
 }
 
-/// A kind of keys.
+/// A pattern for user-defined keys.
 #[derive(Clone, Copy, Debug)]
 pub enum Names {
-    /// Not empty.
+    /// Any non-empty key.
     Any,
     /// Letters, digits, `.`, `_`, `-`.
     Object,
-    /// Small letters.
+    /// Lowercase letters.
     Small,
 }
 
@@ -112,17 +112,18 @@ impl Names {
 
 struct Fault {
     path: String,
-    /// It is about a type.
+    /// Whether this is a type mismatch.
     typed: bool,
-    /// It is about a choice: what follows says which of the choices came nearest.
+    /// Whether this is a `oneOf` failure. The next error is then that of the closest alternative.
     choice: bool,
     text: String,
 }
 
-/// Checks a file against the keys of a version of the format: the minor number of `3.N`.
+/// Validates a file against format version `3.N`, where `version` is N.
 ///
 /// # Errors
-/// As Docker words them.
+///
+/// Returns the error that Docker would report.
 pub fn check(config: &Map<String, Value>, keys: &'static Keys, version: u32) -> Result<(), String> {
     let mut checker = Checker { version, faults: Vec::new() };
     checker.table("", config, keys);
@@ -139,7 +140,7 @@ pub fn check(config: &Map<String, Value>, keys: &'static Keys, version: u32) -> 
 fn names_ports(value: &Value) -> bool {
     match value {
         Value::String(text) => port::is_short(text),
-        // A fraction is found out later.
+        // Non-integer numbers are handled later.
         Value::Number(number) => number.as_i64().is_none_or(|number| port::is_short(&number.to_string())),
         _ => true,
     }
@@ -175,7 +176,7 @@ impl Checker {
         self.faults.push(Fault { path: shown(path), typed: true, choice: false, text: format!("must be a {wanted}") });
     }
 
-    /// Whether the value is of the shape's type at all, whatever is wrong inside.
+    /// Validates `value`. Returns whether its top-level type matches, regardless of nested errors.
     fn shape(&mut self, path: &str, value: &Value, shape: &Shape) -> bool {
         let types: &[Type] = match shape {
             Shape::Is(types) | Shape::Port(types) => types,
@@ -298,7 +299,7 @@ mod tests {
     use crate::docker::compose::keys;
     use crate::docker::compose::yaml::parse;
 
-    /// What is wrong with a file of version 3.13 that has this service.
+    /// Validates a version 3.13 file with this service body and returns the error.
     fn service(text: &str) -> String {
         let text: String = text.lines().map(|line| format!("    {line}\n")).collect();
         file(&format!("services:\n  web:\n{text}"))

@@ -1,8 +1,8 @@
-//! Whole compose files through the loader: what is printed of them again, what is refused, how several become one.
+//! End-to-end tests of the Compose loader: output, errors and merging.
 
 use super::*;
 
-/// Files that are read besides, by path.
+/// Additional files, as `(path, content)`.
 type Files<'a> = &'a [(&'a str, &'a str)];
 
 fn loaded(texts: &[&str], files: Files) -> Result<Loaded, Trouble> {
@@ -265,7 +265,7 @@ fn versions_of_the_format() {
 #[test]
 fn what_a_stack_refuses() {
     for (text, error) in [
-        // One that goes in circles is refused like any other.
+        // Circular `extends` is rejected like any other.
         (
             "services:\n  a: {extends: {service: b}}\n  b: {extends: {service: a}}\n",
             "extends: Support for `extends` is not implemented yet.; ",

@@ -1,8 +1,8 @@
-//! YAML into values, with the refusals of Go's yaml.v3 in its words, and limits that keep a hostile file harmless.
+//! Parses YAML into JSON values, with the error messages of Go's yaml.v3 and resource limits for untrusted files.
 //!
-//! The parser is a port of libyaml, as yaml.v3's is: both read the same grammar and fail at the same places with the same
-//! words. What yaml.v3 adds is here: merge keys (`<<`), keys that stand twice, aliases that grow without end, and which
-//! line an error is said to be on. Keys come in alphabetical order, for Docker's own order is that of a Go map.
+//! The parser is a port of libyaml, like that of yaml.v3, so both accept the same grammar and report the same syntax
+//! errors. This module adds yaml.v3's own behaviour: merge keys (`<<`), duplicate key errors, alias expansion limits
+//! and error line numbers. Keys are sorted alphabetically, since Docker's order is that of a Go map.
 
 use super::scalar;
 use crate::docker::format::quote;
@@ -10,30 +10,31 @@ use libyaml_safer::{ErrorKind, EventData, Parser, ScalarStyle};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// A file larger than this is refused unread, in bytes.
+/// Maximum file size in bytes.
 pub const LARGEST: usize = 1 << 20;
-/// How deep values may be nested. Docker's own limit is 10,000, which no compose file comes near.
+/// Maximum nesting depth. Docker's limit is 10,000, but real Compose files are far shallower.
 const DEEPEST: usize = 100;
-/// How many values a file may come to, with all its aliases written out.
+/// Maximum number of values after alias expansion.
 const MOST: usize = 200_000;
-/// How many bytes of text a file may come to, with all its aliases written out: one long text may stand behind many of them.
+/// Maximum total size of strings after alias expansion, which can repeat one long string many times.
 pub const LONGEST: usize = 16 << 20;
-/// As many keys that stand twice are told.
+/// Maximum number of duplicate keys to report.
 const TOLD: usize = 20;
 
-/// What a file says.
+/// A parsed Compose file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Document {
     /// The top-level mapping.
     pub config: Map<String, Value>,
-    /// Somewhere below stands a key that is no text: Docker trips over it when it checks the file.
+    /// Whether a nested mapping has a non-string key, which makes Docker's validation fail.
     pub odd_key: bool,
 }
 
-/// Reads a file.
+/// Parses a file.
 ///
 /// # Errors
-/// As Docker words them, or, where the limits are swarmlab's own, with `swarmlab: `.
+///
+/// Returns Docker's message, or one that starts with `swarmlab: ` if a swarmlab limit is exceeded.
 pub fn parse(name: &str, bytes: &[u8]) -> Result<Document, String> {
     if bytes.len() > LARGEST {
         return Err(format!("swarmlab: {name} has {} bytes; a compose file may have at most {LARGEST}", bytes.len()));
@@ -119,7 +120,7 @@ fn go_syntax(value: &Value) -> String {
     }
 }
 
-/// The text of a file; what is wrong with its bytes, as libyaml says it.
+/// Validates UTF-8 and rejects control characters, with libyaml's messages.
 fn octets(bytes: &[u8]) -> Result<&str, &'static str> {
     let text = std::str::from_utf8(bytes).map_err(|error| {
         let rest = &bytes[error.valid_up_to()..];
@@ -142,7 +143,7 @@ fn octets(bytes: &[u8]) -> Result<&str, &'static str> {
 }
 
 struct Node {
-    /// From 1.
+    /// 1-based line number.
     line: u64,
     content: Content,
 }
@@ -154,7 +155,7 @@ enum Content {
     Alias { name: String, node: usize },
 }
 
-/// The first document of a file as a graph: aliases point back.
+/// The node graph of a file's first document. Aliases refer to earlier nodes.
 struct Nodes {
     all: Vec<Node>,
     root: Option<usize>,
@@ -171,7 +172,7 @@ impl Nodes {
         parser.set_input_string(&mut input);
         let mut nodes = Nodes { all: Vec::new(), root: None };
         let mut anchors: BTreeMap<String, usize> = BTreeMap::new();
-        // What is open: a node, and the key that waits for its value.
+        // Stack of open collections, each with the key that awaits its value.
         let mut open: Vec<(usize, Option<usize>)> = Vec::new();
         loop {
             let event = parser.parse().map_err(|error| failure(&error))?;
@@ -210,7 +211,7 @@ impl Nodes {
         }
     }
 
-    /// Puts a node into what is open.
+    /// Adds a node to the innermost open collection, or makes it the root.
     fn place(&mut self, node: usize, open: &mut [(usize, Option<usize>)]) {
         let Some((parent, key)) = open.last_mut() else {
             self.root = Some(node);
@@ -224,7 +225,7 @@ impl Nodes {
         }
     }
 
-    /// Whether a mapping has a key that is no text.
+    /// Whether a mapping has a non-string key.
     fn has_odd_key(&self, node: usize) -> bool {
         let Content::Mapping(pairs) = &self.all[node].content else { return false };
         pairs.iter().any(|(key, _)| match &self.all[*key].content {
@@ -246,7 +247,7 @@ fn scalar_content(text: String, plain: bool, tag: Option<&str>) -> Content {
     Content::Scalar { text, value, merge }
 }
 
-/// That a file comes to more than [`LONGEST`].
+/// The error for exceeding [`LONGEST`].
 pub fn too_long(file: &str) -> String {
     format!("swarmlab: {file} has more than {LONGEST} bytes of text after expanding aliases and variables")
 }
@@ -255,8 +256,8 @@ fn too_deep(file: &str) -> String {
     format!("swarmlab: {file} is nested too deeply; a compose file may be {DEEPEST} levels deep at most")
 }
 
-/// The words of yaml.v3: the line is that of the construct, if it does not begin on the first, and the scanner counts
-/// from one, the parser from zero.
+/// Formats a syntax error like yaml.v3. Uses the line of the enclosing construct unless that is the first line. Scanner
+/// errors count lines from 1, parser errors from 0.
 fn failure(error: &libyaml_safer::Error) -> String {
     let lines = [error.context_mark(), error.problem_mark()];
     let line = lines.into_iter().flatten().map(|mark| mark.line).find(|line| *line != 0);
@@ -265,17 +266,17 @@ fn failure(error: &libyaml_safer::Error) -> String {
     format!("yaml: {place}{}", error.problem())
 }
 
-/// Turns nodes into values, aliases written out.
+/// Converts nodes into values, expanding aliases.
 struct Decoder<'a> {
     nodes: &'a Nodes,
     name: &'a str,
-    /// The anchors whose aliases are being written out.
+    /// Anchors currently being expanded, for cycle detection.
     inside: Vec<usize>,
     decoded: usize,
     aliased: usize,
-    /// Of text.
+    /// Total size of the strings decoded so far.
     bytes: usize,
-    /// Keys that stand twice.
+    /// Duplicate key errors.
     doubles: Vec<String>,
     odd: bool,
 }
@@ -307,7 +308,8 @@ impl Decoder<'_> {
         }
     }
 
-    /// Counts a value. yaml.v3 lets 99 of 100 come from aliases in a small file, and ever fewer in a large one.
+    /// Counts a value against the limits. yaml.v3 allows 99% of values to come from aliases in a small file, and fewer
+    /// in a large one.
     fn count(&mut self) -> Result<(), String> {
         self.decoded += 1;
         self.aliased += usize::from(!self.inside.is_empty());
@@ -321,7 +323,7 @@ impl Decoder<'_> {
         Ok(())
     }
 
-    /// Counts a text.
+    /// Counts a string against the size limit.
     fn length(&mut self, text: &str) -> Result<(), String> {
         self.bytes += text.len();
         if self.bytes > LONGEST { Err(too_long(self.name)) } else { Ok(()) }
@@ -359,7 +361,7 @@ impl Decoder<'_> {
         Ok(Value::Object(map.into_iter().collect()))
     }
 
-    /// Tells the keys that stand more than once; whether there are any.
+    /// Records duplicate key errors and returns whether it added any.
     fn stands_twice(&mut self, pairs: &[(usize, usize)]) -> bool {
         let before = self.doubles.len();
         let mut first: BTreeMap<&str, u64> = BTreeMap::new();
@@ -378,7 +380,7 @@ impl Decoder<'_> {
         self.doubles.len() > before
     }
 
-    /// The mappings of a merge key, the weightiest first.
+    /// The mappings of a merge key, highest precedence first.
     fn merge_sources(&self, node: usize) -> Result<Vec<usize>, String> {
         let is_mapping = |node: usize| match &self.nodes.all[node].content {
             Content::Mapping(_) => true,
