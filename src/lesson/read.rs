@@ -1,4 +1,4 @@
-//! Reads `lesson.toml` and checks all that can be checked before anything runs; every problem is collected.
+//! Parses and statically validates `lesson.toml`, collecting all problems.
 
 use super::{Choice, FORMAT, FileErrors, Lesson, Line, MAX_STEPS, Prediction, Problem, Rule, Step};
 use crate::docker;
@@ -11,12 +11,12 @@ use crate::scenario::read::{File, Table};
 use crate::scenario::text::Placed;
 use std::sync::Arc;
 
-/// How long a check must hold where the step does not say.
+/// The default of a step's `stable`.
 const STABLE: Duration = Duration::from_secs(1);
-/// How long a step takes at most where it does not say.
+/// The default of a step's `within`.
 const WITHIN: Duration = Duration::from_minutes(2);
 
-/// Reads a file's top table, and says all that is wrong with it.
+/// Parses a TOML file with `read` and returns all problems found, including unknown keys.
 pub(super) fn whole<T>(path: &str, text: &str, read: impl FnOnce(&File, &Table) -> T) -> Result<T, FileErrors> {
     if text.len() as u64 > SCENARIO_FILE_BYTES {
         let message = format!("the file has {} bytes; the limit is {SCENARIO_FILE_BYTES}", text.len());
@@ -33,12 +33,11 @@ pub(super) fn whole<T>(path: &str, text: &str, read: impl FnOnce(&File, &Table) 
     }
 }
 
-/// Reads a lesson.
 pub(super) fn lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
     whole(path, text, |file, top| Reader { file, cluster: Cluster::default() }.lesson(path, top))
 }
 
-/// The version of the format, where it is not ours.
+/// Checks that `format` is present and supported.
 pub(super) fn format(file: &File, top: &Table) {
     match top.number("format", i64::MIN, i64::MAX) {
         Some(format) if format != FORMAT => {
@@ -52,7 +51,7 @@ pub(super) fn format(file: &File, top: &Table) {
     }
 }
 
-/// An id: small letters, digits and `-`.
+/// Reads an id of lowercase letters, digits and hyphens.
 pub(super) fn id(file: &File, table: &Table, example: &str) -> Option<Placed> {
     let Some(id) = table.text("id") else {
         if !table.has("id") {
@@ -68,7 +67,7 @@ pub(super) fn id(file: &File, table: &Table, example: &str) -> Option<Placed> {
     Some(id)
 }
 
-/// A problem of a condition within a text of the file.
+/// Converts an error in a condition to a problem with a span in the file.
 pub(super) fn misread(text: &Placed, error: ConditionError) -> Problem {
     let problem = Problem::new(text.range(error.span.0, error.span.1), error.message).label("in this condition");
     match error.help {
@@ -116,7 +115,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// `commands = ["docker service ps"]`, by the names that the client itself uses.
+    /// Reads `commands = ["docker service ps"]` as the CLI's canonical command names.
     fn commands(&self, top: &Table) -> Vec<String> {
         let mut commands = Vec::new();
         for command in top.list_of_texts("commands") {
@@ -136,7 +135,7 @@ impl Reader<'_, '_> {
         commands
     }
 
-    /// Lines of the lab's shell, checked with a host's name in place of each value.
+    /// Parses a shell command template, and validates it with a host name in place of each expression.
     fn line(&self, text: &Placed) -> Option<Line> {
         match Line::parse(&text.text) {
             Ok(line) => {
@@ -200,7 +199,7 @@ impl Reader<'_, '_> {
         let fault = table.text("fault").and_then(|text| self.line(&text));
         let predictions =
             table.tables("predict").into_iter().filter_map(|table| self.prediction(table, asked)).collect();
-        // What is offered leads there, unless the file knows better.
+        // The solution defaults to the suggested commands.
         let suggested = self.lines(&table, "do");
         let solution = if table.has("solution") { self.lines(&table, "solution") } else { suggested.clone() };
         let step = Step {

@@ -1,21 +1,21 @@
-//! Follows a recording of a lesson from its beginning: whoever replays it knows how far its learner came, and by which way.
+//! Tracks a student's progress while a lesson recording is replayed.
 
 use super::flow::MARK;
 use super::{Flow, Lesson};
 use crate::session::{Input, Session, TerminalId};
 use std::sync::Arc;
 
-/// The lesson that a recording says it is of.
+/// The lesson that a recording claims to be an attempt at.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claim {
-    /// Its id.
+    /// The lesson's id.
     pub id: String,
     /// The revision that was worked on.
     pub revision: u32,
 }
 
 impl Claim {
-    /// The claim among some inputs, and its place.
+    /// Finds the claim and its index among the inputs.
     pub fn find<'a>(inputs: impl IntoIterator<Item = &'a Input>) -> Option<(usize, Self)> {
         inputs.into_iter().enumerate().find_map(|(place, input)| {
             let Input::Typed { text, .. } = input else { return None };
@@ -26,29 +26,29 @@ impl Claim {
     }
 }
 
-/// Somebody who watches a replay.
+/// A replay observer that rebuilds the student's progress.
 #[derive(Clone, Debug)]
 pub struct Follower {
     lesson: Arc<Lesson>,
-    /// The input that begins the lesson.
+    /// The index of the input that starts the lesson.
     begins: usize,
-    /// How far the learner has come; none before the beginning.
+    /// The student's progress, or `None` before the lesson starts.
     pub flow: Option<Flow>,
-    /// The flow as it was before each input, by position.
+    /// Snapshots of the flow before each input, by position.
     pub(super) kept: Vec<(u64, Flow)>,
-    /// The position behind the last thing that the lesson did.
+    /// The position after the last lesson action, from which the step restarts.
     pub(super) from: u64,
-    /// Where the learner types.
+    /// The student's terminal.
     pub learner: TerminalId,
 }
 
 impl Follower {
-    /// Watches the replay of a lesson that begins with this input.
+    /// Creates an observer for a lesson that starts at the input with index `begins`.
     pub fn new(lesson: Arc<Lesson>, begins: usize) -> Self {
         Self { lesson, begins, flow: None, kept: Vec::new(), from: 0, learner: TerminalId(0) }
     }
 
-    /// Something has been given or has happened.
+    /// Updates the progress. Call this after every input and event.
     pub fn follow(&mut self, session: &Session) {
         let Some(flow) = &mut self.flow else {
             if session.inputs().len() > self.begins
@@ -57,7 +57,7 @@ impl Follower {
                 let flow = Flow::new(self.lesson.clone(), terminal, session);
                 self.kept.push((session.position(), flow.clone()));
                 self.from = session.position();
-                // It was opened last before the lesson began.
+                // The student's terminal is the last one opened before the lesson starts.
                 self.learner = session.terminals().last().map_or(terminal, |last| last.id);
                 self.flow = Some(flow);
             }

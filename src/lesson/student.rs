@@ -1,10 +1,10 @@
-//! The student id of a lesson recording. It is stored as a remark, so the file format does not change.
+//! The student id of a lesson recording. It is stored as a note, so the file format does not change.
 
 use super::MARK;
 use super::grade::own_seed;
 use crate::session::{Input, Recording};
 
-/// The remark that stores an id. Characters that the shell could interpret are written as `%HEX%`.
+/// The note that stores an id. Characters that the shell could interpret are written as `%HEX%`.
 pub(super) fn remark(student: &str) -> String {
     let encode = |c: char| {
         if c.is_alphanumeric() || "-_.".contains(c) { c.to_string() } else { format!("%{:x}%", u32::from(c)) }

@@ -17,18 +17,18 @@ mod predictions;
 
 pub(super) use missing::field_labels;
 
-/// How wide texts are where nobody says otherwise.
+/// Default text width, in columns.
 const WIDTH: usize = 78;
 
-/// How much time an empty line lets pass at most.
+/// Maximum time that an empty line advances the clock.
 pub const PATIENCE: Duration = Duration::from_secs(10);
 
-/// What became of a line.
+/// The result of handling a typed line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Heard {
-    /// It was for the lesson, which says this.
+    /// The line was a lesson command, with this response.
     Told(String),
-    /// It is for the lab.
+    /// The line should be passed to the lab.
     Lab,
 }
 
@@ -48,27 +48,27 @@ enum Next {
 /// Presents a lesson to a student.
 #[derive(Clone, Debug)]
 pub struct Teller {
-    /// Who leads through it.
+    /// Drives the lesson.
     pub guide: Guide,
     words: Arc<Words>,
     locale: Locale,
     /// The lesson's number in the course.
     number: usize,
-    /// An answer that waits for how sure it is.
+    /// The chosen option, while waiting for a confidence level.
     answer: Option<usize>,
-    /// What was told last: the step and where its learner stood.
+    /// The step and phase that were last presented.
     told: (Option<usize>, Phase),
-    /// Columns.
+    /// Text width, in columns.
     width: usize,
-    /// On the screens time can be watched as it passes.
+    /// Running in the terminal UI, where time advances continuously.
     live: bool,
-    /// The lesson has changed since it was begun: it begins anew.
+    /// The lesson was restarted because it changed since the last attempt.
     changed: bool,
     next: Next,
 }
 
 impl Teller {
-    /// Tells this lesson.
+    /// Creates a presenter for the lesson with this number.
     pub fn new(guide: Guide, words: Arc<Words>, language: Language, number: usize) -> Self {
         Self::localized(guide, words, language.into(), number)
     }
@@ -95,7 +95,7 @@ impl Teller {
         (self.words, self.locale) = (words, locale);
     }
 
-    /// It is the last lesson of its course.
+    /// Marks this as the last lesson of its course.
     pub fn ends_course(&mut self) {
         self.next = Next::None;
     }
@@ -115,44 +115,44 @@ impl Teller {
         self.next == Next::Requested
     }
 
-    /// Texts are this wide from now on. True if they were not before.
+    /// Sets the text width. Returns whether it changed.
     pub fn resize(&mut self, width: usize) -> bool {
         std::mem::replace(&mut self.width, width.max(20)) != self.width
     }
 
-    /// Time can be watched as it passes: an empty line does not let it pass at once.
+    /// Selects terminal UI mode, in which an empty line does not advance the time.
     pub fn live(&mut self) {
         self.live = true;
     }
 
-    /// What was done of the lesson is void, since it has changed: its learner is told so.
+    /// Adds a notice to the greeting that the lesson has changed and restarts.
     pub fn begins_anew(&mut self) {
         self.changed = true;
     }
 
-    /// A text in lines; an empty line stays one.
+    /// Wraps text, keeping paragraph breaks.
     fn lines(&self, text: &str) -> String {
         wrap(text, self.width).join("\n")
     }
 
-    /// A text behind a mark, its other lines below its first.
+    /// Formats a list item with a hanging indent.
     fn item(&self, mark: &str, text: &str) -> String {
         let own = mark.width();
         let lines = wrap(text, self.width.saturating_sub(own).max(10)).join(&format!("\n{}", " ".repeat(own)));
         format!("{mark}{lines}\n")
     }
 
-    /// Commands that are offered: each on one line, where it may be copied.
+    /// Formats suggested commands. Plain mode leaves them unwrapped so that they can be copied.
     fn commands(&self, timeline: &Timeline, lines: &[Line]) -> String {
         let shown = |text: String| match self.live {
-            // What goes on must not look like another command.
+            // Indent continuation lines, so that they do not look like separate commands.
             true => format!("  {}\n", wrap(&text, self.width.saturating_sub(5).max(10)).join("\n     ")),
             false => format!("  {text}\n"),
         };
         self.offered(timeline, lines).into_iter().map(shown).collect()
     }
 
-    /// Lines of the step as they are typed now: whoever sits elsewhere than they are meant for goes there first.
+    /// Renders a step's commands, preceded by `on HOST` if the student is on the wrong host.
     fn offered(&self, timeline: &Timeline, lines: &[Line]) -> Vec<String> {
         let flow = &self.guide.flow;
         let session = timeline.present();
@@ -162,12 +162,12 @@ impl Teller {
         away.into_iter().chain(lines.iter().map(|line| self.filled(timeline, line))).collect()
     }
 
-    /// Whether a frame has room for what stands above and below a text.
+    /// Whether the text is shown in a frame with room for a heading and a footer.
     pub fn is_framed(&self) -> bool {
         self.live && self.width >= PAGE.0
     }
 
-    /// What stands above each text: the step; before and behind the steps the lesson. Empty where the text itself says it.
+    /// The frame's heading: the step's title, or the lesson's outside the steps. Empty without a frame.
     pub fn heading(&self) -> String {
         let flow = &self.guide.flow;
         match (flow.place(), self.step()) {
@@ -179,7 +179,7 @@ impl Teller {
         }
     }
 
-    /// What stands below it: how one goes on. Empty where the text itself says it, or nothing is to be said.
+    /// The frame's footer, which says how to continue. Empty without a frame, or if there is nothing to add.
     pub fn footing(&self) -> String {
         let footer = match self.guide.flow.phase() {
             _ if !self.is_framed() => return String::new(),
@@ -214,17 +214,17 @@ impl Teller {
         phrases(Language::of(self.locale.code()).unwrap_or_default())
     }
 
-    /// The lesson's words.
+    /// The lesson's text.
     pub fn words(&self) -> &Words {
         &self.words
     }
 
-    /// The step, and where its learner stands in it.
+    /// The current step's index and phase.
     pub fn stands(&self) -> (Option<usize>, Phase) {
         (self.guide.flow.place(), self.guide.flow.phase())
     }
 
-    /// What is said first.
+    /// The introduction.
     pub fn greeting(&self) -> String {
         let words = &self.words;
         let changed = if self.changed { format!("{}\n\n", self.message(t!(lesson_changed))) } else { String::new() };
@@ -238,12 +238,13 @@ impl Teller {
         format!("{changed}{text}\n\n{}\n\n{}\n", self.message(t!(lesson_help)), self.message(t!(lesson_begin)))
     }
 
-    /// Where the learner stands, told anew.
+    /// Renders the current step and phase in full.
     pub fn standing(&mut self, timeline: &Timeline) -> String {
         self.tell(timeline, true)
     }
 
-    /// The same at the moment that is looked at, which may be past, with what stands above and below it.
+    /// Like [`Teller::standing`], but at the viewed time, which may be in the past. Also returns the heading and
+    /// footer.
     pub fn stood(&self, timeline: &Timeline) -> (String, [String; 2]) {
         let (mut then, mut own) = (timeline.clone(), self.clone());
         if then.is_past() {
@@ -273,7 +274,7 @@ impl Teller {
         }
     }
 
-    /// A line was typed.
+    /// Handles a line typed by the student.
     pub fn hear(&mut self, timeline: &mut Timeline, line: &str) -> Heard {
         let typed = line.trim();
         let latin = other_layout(typed);
@@ -289,7 +290,7 @@ impl Teller {
             if let Some(told) = self.hear_answer(timeline, place, typed) {
                 return Heard::Told(told);
             }
-            // No command has one letter: it was meant as an answer.
+            // No command is a single letter, so treat it as an invalid answer.
             if typed.chars().count() == 1 && typed != "?" {
                 return Heard::Told(format!("{}\n\n{}", self.message(t!(lesson_no_option)), self.question(place)));
             }
@@ -302,7 +303,7 @@ impl Teller {
         }
         let told = match word.as_str() {
             "" | "next" | "n" => self.go_on(timeline),
-            // What is done is told to its end first.
+            // A completed step shows its result instead of a hint.
             "hint" | "h" if self.guide.flow.phase() == Phase::Done => self.done(timeline),
             "solution" if self.guide.flow.phase() == Phase::Done => {
                 format!("{}\n{}", self.solution(timeline), self.done(timeline))
@@ -312,7 +313,7 @@ impl Teller {
             "task" | "t" => self.standing(timeline),
             "solution" => self.solution(timeline),
             "again" => match self.guide.reset(timeline) {
-                // Beside the cluster one sees that.
+                // In the terminal UI the restart is visible without a message.
                 Ok(()) if self.is_framed() => self.standing(timeline),
                 Ok(()) => format!("{}\n\n{}", t!(lesson_restarted).render(self.locale), self.standing(timeline)),
                 Err(error) => format!("{error}\n"),
@@ -322,7 +323,7 @@ impl Teller {
                 Some(latin) => {
                     format!("{}\n", self.lines(&format!("{} `{latin}`?", t!(lesson_layout).render(self.locale))))
                 }
-                // Else it would be judged on another cluster than the one that it speaks of.
+                // A mutating command would change the cluster that the prediction is about.
                 None if asks && !is_reading_line(typed) => {
                     format!("{}\n\n{}", self.message(t!(lesson_predict_first)), self.standing(timeline))
                 }
@@ -332,7 +333,7 @@ impl Teller {
         Heard::Told(told)
     }
 
-    /// A line for the lab has ended: what the lesson says to that, if anything.
+    /// Returns the lesson's response, if any, after a lab command has finished.
     pub fn after(&mut self, timeline: &mut Timeline) -> String {
         if timeline.is_past() {
             return String::new();
@@ -343,19 +344,19 @@ impl Teller {
         if printed.is_empty() { news } else { format!("\n{printed}{news}") }
     }
 
-    /// What the lesson's own commands have printed: of a load, how many were answered.
+    /// Takes the output of the lesson's own commands, such as a load test's summary.
     fn printed(&self, timeline: &mut Timeline) -> String {
         let output = timeline.take_output(self.guide.teacher);
         output.into_iter().map(|chunk| chunk.text).filter(|text| !is_complaint(text)).collect()
     }
 
-    /// What is to be told since the learner stands somewhere else than when something was told last.
+    /// Renders the current step and phase if they changed since they were last presented.
     pub fn news(&mut self, timeline: &Timeline) -> Option<String> {
         let stands = self.stands();
         (stands != self.told).then(|| self.tell(timeline, false))
     }
 
-    /// Answers the question that is open for a room that has voted: what it says next.
+    /// Answers the current prediction with a classroom's vote and returns the next text.
     pub fn answer(&mut self, timeline: &mut Timeline, option: usize) -> String {
         self.answer = None;
         self.guide.answer(timeline, option, 2);
@@ -380,7 +381,7 @@ impl Teller {
         format!("{}{}\n\n{answers}{}\n{solution}", self.title(), self.lines(&note), self.message(t!(lesson_solution)))
     }
 
-    /// The next command that is offered and has not been typed.
+    /// The next suggested command that has not been typed yet.
     pub fn offer(&self, timeline: &Timeline) -> Option<String> {
         let (step, judging) = (self.guide.flow.step()?, self.guide.flow.judging()?);
         let inputs = timeline.present().inputs();
@@ -398,7 +399,7 @@ impl Teller {
         next.filter(|_| self.guide.flow.phase() == Phase::Works).cloned()
     }
 
-    /// Enter: the next thing that the lesson has.
+    /// Handles Enter, which advances the lesson.
     fn go_on(&mut self, timeline: &mut Timeline) -> String {
         match self.guide.flow.phase() {
             Phase::Intro | Phase::Done => self.guide.next(timeline),
@@ -407,9 +408,9 @@ impl Teller {
                 self.told = self.stands();
                 return self.task(timeline);
             }
-            // On the screens one can watch it pass.
+            // In the terminal UI, time already advances.
             Phase::Works if self.live => {}
-            // Who waits for something need not say for how long.
+            // In plain mode, advance the time so that the student need not type `wait`.
             Phase::Works => {
                 let until = timeline.now() + PATIENCE;
                 self.guide.work(timeline, until);
@@ -444,7 +445,7 @@ impl Teller {
         format!("{}\n\n", self.lines(&format!("{head}: {title}")))
     }
 
-    /// What is to be done, with the commands that are offered.
+    /// The step's instructions and suggested commands.
     fn task(&self, timeline: &Timeline) -> String {
         let (Some(step), Some(words)) = (self.guide.flow.step(), self.step()) else { return String::new() };
         let mut text = format!("{}\n", self.lines(&self.filled(timeline, &words.text)));
@@ -478,7 +479,7 @@ impl Teller {
     fn solution(&mut self, timeline: &mut Timeline) -> String {
         let Some(step) = self.guide.flow.step().cloned() else { return String::new() };
         self.guide.solution(timeline);
-        // Whoever has found a way may see another one.
+        // After the step is done, the solution is shown as an alternative.
         let head =
             if self.guide.flow.phase() == Phase::Done { t!(lesson_solution) } else { t!(lesson_solution_assisted) };
         format!("{}\n{}", self.message(head), self.commands(timeline, &step.solution))
@@ -494,7 +495,7 @@ impl Teller {
         format!("{}\n{seen}", self.message(t!(lesson_failed)))
     }
 
-    /// What was seen, what was predicted, and what came.
+    /// The completion text and the results of the predictions.
     fn done(&self, timeline: &Timeline) -> String {
         let done = self.step().map_or_else(String::new, |step| self.filled(timeline, &step.done));
         let mut text = format!("{}\n", self.lines(&format!("{} {done}", t!(lesson_done).render(self.locale))));
@@ -516,12 +517,13 @@ impl Teller {
     }
 }
 
-/// Whether a lesson's own command complains, such as that a host is off already: its learner can do nothing about it.
+/// Whether output from a lesson's own command is an error, such as "host is already off". The student cannot act on
+/// those.
 pub fn is_complaint(text: &str) -> bool {
     text.starts_with("swarmlab: ")
 }
 
-/// The predictions of the step that were answered and resolved: their words, the answer, and what came true.
+/// The step's answered and resolved predictions, as (text, chosen option, correct option).
 pub fn outcomes<'a>(
     flow: &'a Flow,
     words: &'a Words,
@@ -547,7 +549,7 @@ pub fn letter(place: usize) -> char {
     (b'a'..=b'z').nth(place).map_or('?', char::from)
 }
 
-/// A text in lines of at most so many columns.
+/// Wraps text to `width` columns.
 pub fn wrap(text: &str, width: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for (number, paragraph) in text.trim().split("\n\n").enumerate() {
@@ -569,7 +571,7 @@ pub fn wrap(text: &str, width: usize) -> Vec<String> {
     lines
 }
 
-/// A word that is wider than a line, in as many pieces as it needs.
+/// Splits a word that is wider than `width`.
 fn pieces(word: &str, width: usize) -> Vec<&str> {
     let (mut pieces, mut rest) = (Vec::new(), word);
     while rest.width() > width.max(1) {

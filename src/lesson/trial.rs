@@ -1,22 +1,22 @@
-//! Proves a lesson before anybody meets it: each step is open when it begins and done by its solution, each prediction has one
-//! true answer, wrong ways do not lead there, and all that with other seeds, too.
+//! Validates a lesson by playing it with several seeds. Each step must start incomplete, be completed by its solution
+//! and not by its `wrong` commands, and each prediction must have exactly one true option.
 
 use super::{Guide, Lesson, Line, Phase, Problem, Step};
 use crate::engine::{Duration, Time};
 use crate::session::{Entered, Stop, Timeline};
 use std::sync::Arc;
 
-/// So many other seeds a lesson must stand.
+/// Number of additional seeds that a lesson must pass with.
 pub const SEEDS: u64 = 5;
 
-/// How long one command may take.
+/// Timeout for each command.
 const PATIENCE: Duration = Duration::from_minutes(30);
 
-/// What is wrong with a lesson when it is played; nothing if it can be given to learners.
+/// Plays a lesson and returns its problems.
 pub fn prove(lesson: &Arc<Lesson>) -> Vec<Problem> {
     let mut problems = play(lesson, None, true);
     for seed in 1..=SEEDS {
-        // Once is enough to know.
+        // Stop at the first seed that fails.
         if !problems.is_empty() {
             break;
         }
@@ -83,7 +83,7 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, wrong: bool) -> Vec<Problem> {
     problems
 }
 
-/// A step that is done before anything was done for it.
+/// Reports a step whose check already passes when it starts.
 fn solved_before(guide: &Guide, step: &Step, timeline: &Timeline) -> Option<Problem> {
     let view = super::judging::StepView::new(timeline.present(), timeline.present());
     let done = step.check.judge(&view) == crate::predicate::Verdict::True;
@@ -93,7 +93,7 @@ fn solved_before(guide: &Guide, step: &Step, timeline: &Timeline) -> Option<Prob
     })
 }
 
-/// Types lines as a learner would, then waits for as long as the step may take. What was printed, or what went wrong.
+/// Types commands as a student would, then waits up to the step's time limit. Returns their output.
 fn work(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: &[Line]) -> Result<String, Problem> {
     let began = guide.flow.judging().map_or(timeline.now(), super::Judging::began);
     let mut printed = String::new();
@@ -129,7 +129,7 @@ fn work(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: &[Line])
     }
 }
 
-/// A wrong way that leads to the end of a step.
+/// Reports a `wrong` command that completes the step.
 fn passes(step: &Step, line: &Line, mut timeline: Timeline, mut guide: Guide) -> Option<Problem> {
     match work(&mut timeline, &mut guide, step, std::slice::from_ref(line)) {
         Ok(_) if guide.flow.phase() == Phase::Done => {
@@ -140,7 +140,7 @@ fn passes(step: &Step, line: &Line, mut timeline: Timeline, mut guide: Guide) ->
     }
 }
 
-/// Predictions whose answer is not the one that the file expects, or none.
+/// Reports predictions for which the expected option is not the only true one.
 fn predictions(step: &Step, guide: &Guide) -> Vec<Problem> {
     let record = guide.flow.record();
     let mut problems = Vec::new();

@@ -1,5 +1,5 @@
-//! The words of a lesson in one language: `en.toml`, `ru.toml`. They are held against the lesson, so that nothing is missing
-//! and nothing is left over, and against what fits a screen of 80 columns.
+//! The text of a lesson in one language (`en.toml`, `ru.toml`). It is validated against the lesson for missing and
+//! unused entries, and must fit an 80-column screen.
 
 use super::read::{misread, whole};
 use super::{FileErrors, Lesson, Line, Prediction, Problem, Step};
@@ -19,7 +19,7 @@ pub enum Language {
 }
 
 impl Language {
-    /// All of them.
+    /// All languages.
     pub const ALL: [Self; 2] = [Self::En, Self::Ru];
 
     /// Its code: `en`.
@@ -37,71 +37,70 @@ impl Language {
     }
 }
 
-/// The words of a lesson.
+/// The text of a lesson.
 #[derive(Clone, Debug, Default)]
 pub struct Words {
     /// Its title.
     pub title: String,
-    /// What its learner can do afterwards, in one sentence.
+    /// The learning objective, in one sentence.
     pub goal: String,
-    /// What is said before the first step.
+    /// The introduction, shown before the first step.
     pub intro: String,
-    /// What stays: facts, one a line.
+    /// The key facts, shown at the end.
     pub recap: Vec<String>,
-    /// By the steps' ids.
+    /// By step id.
     pub steps: BTreeMap<String, StepWords>,
-    /// By the predictions' ids.
+    /// By prediction id.
     pub predictions: BTreeMap<String, PredictionWords>,
 }
 
-/// The words of a step.
+/// The text of a step.
 #[derive(Clone, Debug)]
 pub struct StepWords {
     /// Its title.
     pub title: String,
-    /// What is to be done, and why.
+    /// The instructions.
     pub text: Line,
-    /// What is said when it is done.
+    /// Shown when the step is completed.
     pub done: Line,
-    /// What happens when the fault is released; empty without one.
+    /// Describes the fault; empty if the step has none.
     pub fault: Line,
     /// Hints, from a nudge to nearly the command.
     pub hints: Vec<Line>,
-    /// What must be so, for those parts of the check that have no words of their own
+    /// Descriptions of the parts of the check that cannot be described automatically
     /// ([`Condition::unspoken`](crate::predicate::Condition::unspoken)).
     pub missing: Vec<Line>,
-    /// What is said when something was done that must not be: one for all, or one for each rule of the step in the order of `always`
-    /// and `never`.
+    /// Shown when a rule is violated: a single message, or one per rule in the order of `always` and `never`.
     pub broken: Vec<Line>,
-    /// For who teaches; may be empty.
+    /// Notes for the instructor; may be empty.
     pub note: String,
 }
 
-/// The words of a prediction.
+/// The text of a prediction.
 #[derive(Clone, Debug, Default)]
 pub struct PredictionWords {
     /// The question.
     pub ask: String,
-    /// By the options' ids.
+    /// By option id.
     pub options: BTreeMap<String, OptionWords>,
 }
 
-/// The words of an answer.
+/// The text of a prediction's option.
 #[derive(Clone, Debug, Default)]
 pub struct OptionWords {
     /// The answer.
     pub text: String,
-    /// What is said to somebody who chose it, once it is known.
+    /// The explanation, shown once the outcome is known.
     pub why: String,
 }
 
-/// The most letters of a title, of a text of one step, and of any other text.
+/// Maximum lengths of a title and of a step's text, in characters.
 const TITLE: usize = 60;
 const TEXT: usize = 700;
-/// The longest word that fits beside the cluster; an address may be longer.
+/// The longest word that fits in the lesson pane. URLs and expressions are exempt.
 const WORD: usize = 44;
 
-/// Reads the words of a lesson.
+/// Parses the text of a lesson.
 pub(super) fn words(path: &str, text: &str, lesson: &Lesson, locale: Locale) -> Result<Words, FileErrors> {
     whole(path, text, |file, top| Reader { file, locale }.words(top, lesson))
 }
@@ -185,7 +184,7 @@ impl Reader<'_, '_> {
         Some(words)
     }
 
-    /// Whoever is stuck is told in words what is missing.
+    /// Checks that `missing` has an entry for each part of the check that needs a description.
     fn parts(&self, own: &Table, step: &Step, said: usize) {
         let unspoken = step.check.unspoken(step.challenge);
         if unspoken.len() != said {
@@ -217,7 +216,7 @@ impl Reader<'_, '_> {
         Some(words)
     }
 
-    /// The table of an id of the lesson.
+    /// Returns the subtable `id`, or reports that it is missing.
     fn part<'t, 'a>(&self, table: &Table<'t, 'a>, id: &str, of: &str) -> Option<Table<'t, 'a>> {
         let part = table.table(id);
         if part.is_none() && !table.has(id) {
@@ -263,7 +262,7 @@ impl Reader<'_, '_> {
         Line::parse(text.text.trim()).map_err(|error| self.file.problem(misread(text, error))).ok()
     }
 
-    /// Whether a text fits the screen and is in its language.
+    /// Checks that a text fits the screen and is in the file's language.
     fn fits(&self, text: &Placed, most: usize) {
         let letters = text.text.trim().chars().count();
         // Translations tend to be longer.

@@ -1,4 +1,4 @@
-//! The line of tabs and the line at the bottom.
+//! The tab bar and the status line.
 
 use super::canvas::{Canvas, columns};
 use super::keymap::Action;
@@ -11,13 +11,13 @@ use crate::i18n::t;
 use crate::session::Pace;
 use ratatui::layout::Rect;
 
-/// Below this width only what matters most has room.
+/// Below this width, the seed and the event number are omitted.
 const NARROW: u16 = 60;
 
 /// Columns reserved for the shortest quorum label.
 const QUORUM: u16 = 13;
 
-/// Lines of a sentence at the bottom.
+/// Maximum height of a status message, in rows.
 const SENTENCE: u16 = 4;
 
 /// The label and position of each view's tab.
@@ -59,7 +59,7 @@ pub fn tabs(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     canvas.text(x, area.y, end - 1, &filter, Ink::Differs);
 }
 
-/// Time, leader and the nearest keys.
+/// Draws the status line: time, leader and key hints.
 pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let (words, picture) = (lab.words, &lab.picture);
     let speed = Pace::Steady(lab.speed()).to_string();
@@ -80,7 +80,7 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
             canvas.text(x, area.y, area.right(), text, Ink::Strong);
             return;
         }
-        // What has no room beside the time has lines of its own.
+        // A message that does not fit beside the time replaces the status line.
         return sentence(canvas, area, text, Ink::Strong);
     }
     let leader = if picture.raft.members.is_empty() {
@@ -111,13 +111,13 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
             let always = [(Action::Pause, pause), (Action::Prompt, &*prompt), (Action::Help, words.key_help)];
             let mut hints: Vec<String> = own.iter().chain(&always).map(hint).collect();
             if lab.view == SCHEDULER {
-                // The key that this view exists for is dropped after the one that pauses.
+                // When space is short, keep the view's main key longer than the pause key.
                 hints.swap(1, 2);
             }
             hints
         }
     };
-    // The last ones matter most: they lead to all others.
+    // Drop hints from the front: the last one is the help key.
     let room = usize::from(area.right().saturating_sub(x + 3));
     let mut hints: &[String] = &hints;
     while hints.len() > 1 && hints.iter().map(|hint| hint.chars().count() + 2).sum::<usize>() > room + 2 {
@@ -126,7 +126,7 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     canvas.text_right(area.right() - 1, area.y, x + 1, &hints.join("  "), Ink::Quiet);
 }
 
-/// A sentence on the last line, and on those above it where it has no room.
+/// Draws a message on the last row, growing upwards if it wraps.
 pub fn sentence(canvas: &mut Canvas<'_>, area: Rect, text: &str, ink: Ink) {
     let lines = over::folded(text, usize::from(area.width.saturating_sub(2)));
     let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(SENTENCE).min(area.bottom());
@@ -137,7 +137,7 @@ pub fn sentence(canvas: &mut Canvas<'_>, area: Rect, text: &str, ink: Ink) {
     }
 }
 
-/// Says that there is no room.
+/// Reports that the terminal is too small.
 pub fn too_small(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let text = lab.words.render(&t!(ui_too_small, width = area.width, height = area.height));
     for (row, line) in (0..area.height).zip(over::folded(&text, usize::from(area.width))) {

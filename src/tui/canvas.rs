@@ -1,5 +1,5 @@
-//! What views draw on: text that is cut where its place ends, panes, lists that follow their selection. It keeps in mind
-//! where which thing stands, so that arrow keys and the mouse find it without a word from the view.
+//! Drawing primitives for views: clipped text, panes and scrolling lists. The canvas records the position of each
+//! selectable item for keyboard and mouse navigation.
 
 use super::theme::{Ink, Theme};
 use crate::engine::{Duration, EventId, Time};
@@ -9,31 +9,31 @@ use ratatui::style::Style;
 use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
 
-/// Something on the screen that can be selected, opened and asked about.
+/// A selectable item on the screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Subject {
     /// A node, by its host's name.
     Node(Arc<str>),
     /// A service, by its name.
     Service(Arc<str>),
-    /// A task: its id, and its name for people.
+    /// A task, by id and display name.
     Task(Arc<str>, Arc<str>),
-    /// Something that happened, by its event.
+    /// An event, by id.
     Event(EventId),
-    /// A member of the consensus, by its host's name.
+    /// A Raft member, by its host's name.
     Member(Arc<str>),
     /// An entry of the replicated log, by its index.
     Entry(u64),
-    /// A request for a page, by its number.
+    /// An HTTP request, by its number.
     Request(u64),
-    /// What stands between two hosts.
+    /// The link between two hosts.
     Link(Arc<str>, Arc<str>),
-    /// Anything else of a view, by a name of its own.
+    /// Any other item, by a view-specific name.
     Other(Arc<str>),
 }
 
 impl Subject {
-    /// What it is called where people ask about it.
+    /// The name used for searching and copying.
     pub fn name(&self) -> String {
         match self {
             Self::Node(name) | Self::Service(name) | Self::Task(_, name) | Self::Member(name) | Self::Other(name) => {
@@ -47,37 +47,37 @@ impl Subject {
     }
 }
 
-/// Where a subject stands. Rows above and below what is shown count on, so that one can go there.
+/// The position of a selectable item. Items scrolled out of view have off-screen rows, so navigation can reach them.
 #[derive(Clone, Debug)]
 pub struct Hit {
-    /// Its left upper cell.
+    /// The top-left cell.
     pub at: (i32, i32),
-    /// Its columns and rows.
+    /// Width and height.
     pub size: (u16, u16),
-    /// What.
+    /// The item.
     pub subject: Subject,
 }
 
-/// Where time stands on the screen: a moment for each column.
+/// A time axis, which maps columns to times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ruler {
-    /// The rows and columns in which a column is a moment.
+    /// The area that the axis covers.
     pub area: Rect,
-    /// What the first column stands for.
+    /// The time at the left edge.
     pub start: Time,
-    /// What comes behind the last one.
+    /// The time at the right edge (exclusive).
     pub end: Time,
 }
 
 impl Ruler {
-    /// The column of a moment, from the left edge of the area.
+    /// The column of a time, relative to the area.
     pub fn column(&self, at: Time) -> u16 {
         let (whole, part) = ((self.end - self.start).as_nanos().max(1), (at - self.start).as_nanos().max(0));
         let column = i128::from(part) * i128::from(self.area.width) / i128::from(whole);
         u16::try_from(column).unwrap_or(u16::MAX).min(self.area.width.saturating_sub(1))
     }
 
-    /// The moment at which a column ends.
+    /// The last instant of a column.
     pub fn moment(&self, column: u16) -> Time {
         let whole = i128::from((self.end - self.start).as_nanos());
         let nanos = whole * (i128::from(column) + 1) / i128::from(self.area.width.max(1)) - 1;
@@ -88,7 +88,7 @@ impl Ruler {
 /// A part of the screen to draw on.
 pub struct Canvas<'a> {
     buffer: &'a mut Buffer,
-    /// How things look.
+    /// Colours and symbols.
     pub theme: Theme,
     selected: Option<&'a Subject>,
     hits: Vec<Hit>,
@@ -97,16 +97,16 @@ pub struct Canvas<'a> {
     here: Option<Subject>,
 }
 
-/// What drawing has found out.
+/// Layout information collected while drawing.
 #[derive(Clone, Debug, Default)]
 pub struct Drawn {
-    /// Where things stand.
+    /// The positions of selectable items.
     pub hits: Vec<Hit>,
-    /// Where the terminal's own cursor belongs: at the text that is typed, or on what is selected.
+    /// The terminal cursor's position: in the text being edited, or on the selection.
     pub cursor: Option<Position>,
-    /// Where a click chooses a moment.
+    /// The clickable time axis.
     pub ruler: Option<Ruler>,
-    /// From where one moves on while nothing is selected.
+    /// The item where navigation starts if nothing is selected.
     pub here: Option<Subject>,
 }
 
@@ -116,12 +116,12 @@ impl<'a> Canvas<'a> {
         Self { buffer, theme, selected, hits: Vec::new(), cursor: None, ruler: None, here: None }
     }
 
-    /// What drawing has found out.
+    /// Finishes drawing and returns the layout information.
     pub fn drawn(self) -> Drawn {
         Drawn { hits: self.hits, cursor: self.cursor, ruler: self.ruler, here: self.here }
     }
 
-    /// What is drawn from here on belongs to something that is only looked at: nothing in it can be selected.
+    /// Runs `draw` without making anything selectable.
     pub fn only_shows(&mut self, draw: impl FnOnce(&mut Self)) {
         let (hits, ruler, here) = (self.hits.len(), self.ruler, self.here.clone());
         let (selected, cursor) = (self.selected.take(), self.cursor);
@@ -130,24 +130,24 @@ impl<'a> Canvas<'a> {
         (self.ruler, self.here, self.selected, self.cursor) = (ruler, here, selected, cursor);
     }
 
-    /// What is drawn stands beside the things of the view: whoever has selected nothing does not begin there.
+    /// Runs `draw` without changing the item where navigation starts.
     pub fn beside(&mut self, draw: impl FnOnce(&mut Self)) {
         let here = self.here.clone();
         draw(self);
         self.here = here;
     }
 
-    /// Time stands here: a click chooses a moment.
+    /// Registers a clickable time axis.
     pub fn set_ruler(&mut self, ruler: Ruler) {
         self.ruler = Some(ruler);
     }
 
-    /// The terminal's cursor belongs here.
+    /// Positions the terminal cursor.
     pub fn set_cursor(&mut self, x: u16, y: u16) {
         self.cursor = Some(Position { x, y });
     }
 
-    /// Writes text in one row, from a column up to but not including `end`; what has no room ends in an ellipsis. Gives the column behind it.
+    /// Writes text in columns `x..end` of a row, truncating it with an ellipsis. Returns the next column.
     pub fn text(&mut self, x: u16, y: u16, end: u16, text: &str, ink: Ink) -> u16 {
         self.styled(x, y, end, text, self.theme.style(ink))
     }
@@ -175,7 +175,7 @@ impl<'a> Canvas<'a> {
         self.buffer.set_stringn(next, y, self.theme.glyphs.more, 1, style).0
     }
 
-    /// Writes pieces one behind the other in a row of an area.
+    /// Writes consecutive spans in a row of an area. Returns the next column.
     pub fn row(&mut self, area: Rect, row: u16, pieces: &[(&str, Ink)]) -> u16 {
         let mut x = area.x;
         if row < area.height {
@@ -186,7 +186,7 @@ impl<'a> Canvas<'a> {
         x
     }
 
-    /// Writes text that ends at a column.
+    /// Writes right-aligned text that ends at `end`. Returns its first column.
     pub fn text_right(&mut self, end: u16, y: u16, start: u16, text: &str, ink: Ink) -> u16 {
         let width = u16::try_from(text.width()).unwrap_or(u16::MAX);
         let x = end.saturating_sub(width).max(start);
@@ -194,19 +194,19 @@ impl<'a> Canvas<'a> {
         x
     }
 
-    /// Makes an area blank, for what is laid over others.
+    /// Clears an area, for an overlay.
     pub fn clear(&mut self, area: Rect) {
         for position in area.intersection(self.buffer.area).positions() {
             self.buffer[position].reset();
         }
     }
 
-    /// Changes how an area looks, and leaves its text.
+    /// Restyles an area without changing its text.
     pub fn restyle(&mut self, area: Rect, style: Style) {
         self.buffer.set_style(area.intersection(self.buffer.area), style);
     }
 
-    /// A border with a title. Gives what is inside.
+    /// Draws a border with a title and returns the area inside it.
     pub fn pane(&mut self, area: Rect, title: &[(&str, Ink)], focused: bool) -> Rect {
         self.frame(area, title, if focused { Ink::Focus } else { Ink::Line }, false)
     }
@@ -243,7 +243,7 @@ impl<'a> Canvas<'a> {
         Rect { x: area.x + 1, y: area.y + 1, width: area.width - 2, height: area.height - 2 }
     }
 
-    /// A thing stands in this area: it can be selected, and is shown so when it is.
+    /// Registers a selectable item, and highlights it if it is selected.
     pub fn subject(&mut self, area: Rect, subject: Subject) {
         self.region(area, area, subject);
     }
@@ -257,14 +257,14 @@ impl<'a> Canvas<'a> {
         self.hits.push(Hit { at: (area.x.into(), area.y.into()), size: (area.width, area.height), subject });
     }
 
-    /// A list with one row for each thing, scrolled so that the selected one is seen. `draw` writes one into its row.
+    /// Draws a list with one row per item, scrolled to show the selection. `draw` renders one row.
     pub fn list(&mut self, area: Rect, subjects: &[Subject], draw: impl FnMut(&mut Self, Rect, usize)) {
         let selected = self.selected.and_then(|selected| subjects.iter().position(|subject| subject == selected));
         self.long_list(area, (subjects.len(), selected, None), |number| subjects[number].clone(), draw);
     }
 
-    /// The same for lists so long that not every row is looked at: how many there are, which one is selected, and which one is
-    /// to be seen while none is.
+    /// Like [`Self::list`], but visits only the rows near the viewport. The tuple holds the row count, the selected row
+    /// and the row to show if none is selected.
     pub fn long_list(
         &mut self,
         area: Rect,
@@ -314,31 +314,31 @@ pub(super) fn fitting(variants: impl IntoIterator<Item = String>, width: u16) ->
     chosen
 }
 
-/// A way to go from what is selected.
+/// A direction in which to move the selection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Way {
-    /// To the next thing on that side.
+    /// To the nearest item on the left.
     Left,
-    /// See above.
+    /// To the nearest item on the right.
     Right,
-    /// See above.
+    /// To the nearest item above.
     Up,
-    /// See above.
+    /// To the nearest item below.
     Down,
-    /// To the first thing.
+    /// To the first item.
     First,
-    /// To the last thing.
+    /// To the last item.
     Last,
-    /// Ten things up.
+    /// Ten items up.
     PageUp,
-    /// Ten things down.
+    /// Ten items down.
     PageDown,
 }
 
-/// So many things a page has.
+/// Items per page.
 const PAGE: usize = 10;
 
-/// The thing that one comes to from the selected one: the nearest on that side, things in the same row or column first.
+/// The nearest item in a direction from the selection, preferring the same row or column.
 pub fn towards(hits: &[Hit], selected: Option<&Subject>, way: Way) -> Option<Subject> {
     if let Way::PageUp | Way::PageDown = way {
         let way = if way == Way::PageUp { Way::Up } else { Way::Down };

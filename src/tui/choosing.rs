@@ -1,4 +1,4 @@
-//! Going from thing to thing: by arrow keys, by name, by the mouse; and what can be done with the one that is selected.
+//! Selecting items by arrow keys, search and mouse, and actions on the selection.
 
 use super::bars::tab_labels;
 use super::canvas::{Drawn, Subject, Way, towards};
@@ -12,14 +12,14 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
 
 impl Lab {
-    /// Where things stand.
+    /// Draws off-screen to find the positions of the items.
     fn drawn(&self) -> Drawn {
         self.draw(&mut Buffer::empty(self.size))
     }
 
     pub(super) fn go(&mut self, way: Way) {
         let drawn = self.drawn();
-        // While nothing is selected, one begins at the place that is in sight.
+        // Without a selection, start from the view's default item.
         let selected =
             self.selected[self.view].as_ref().filter(|own| drawn.hits.iter().any(|hit| hit.subject == **own));
         let subject = match (selected, drawn.here) {
@@ -31,7 +31,7 @@ impl Lab {
         }
     }
 
-    /// Selects the next thing whose name contains what is sought.
+    /// Selects the next item whose name contains the search query.
     pub(super) fn find(&mut self, back: bool) {
         let mut hits = self.drawn().hits;
         if back {
@@ -48,7 +48,7 @@ impl Lab {
         }
     }
 
-    /// Tells all of the selected thing: how it is, and why.
+    /// Opens the details of the selected item.
     pub(super) fn open(&mut self) {
         let subject = self.selected[self.view].clone().or_else(|| self.drawn().here);
         let Some(subject) = subject else {
@@ -65,7 +65,7 @@ impl Lab {
         self.over = Some(Over::Text { title, text, first: 0 });
     }
 
-    /// Copies what is selected: the id of a task, the name of anything else, all of a text that is open.
+    /// Copies the selected task's id, or any other item's name.
     pub(super) fn copy(&mut self) {
         let text = match &self.selected[self.view] {
             None => {
@@ -78,14 +78,14 @@ impl Lab {
         self.put_aside(text);
     }
 
-    /// This text is to be copied.
+    /// Queues text for the clipboard.
     pub(super) fn put_aside(&mut self, text: String) {
         let first = text.lines().next().unwrap_or_default().to_owned();
         self.flash = Some(self.words.render(&t!(ui_copied, text = first)));
         self.copied = Some(text);
     }
 
-    /// Writes what is on the screen to a file.
+    /// Saves the screen as an SVG file.
     pub(super) fn picture_file(&mut self) {
         let mut buffer = Buffer::empty(self.size);
         self.draw(&mut buffer);
@@ -94,7 +94,8 @@ impl Lab {
         self.files.push((name, export::svg(&buffer, false)));
     }
 
-    /// The mouse was used: a click selects and a second one opens, on the ruler it chooses a moment; the wheel moves.
+    /// Handles a mouse event. A click selects an item, or seeks on the time axis; a second click opens the item; the
+    /// wheel moves the selection.
     pub fn mouse(&mut self, event: &MouseEvent) {
         if matches!(event.kind, MouseEventKind::Moved | MouseEventKind::Drag(_) | MouseEventKind::Up(_)) {
             return;

@@ -1,7 +1,7 @@
-//! What has happened from the beginning to the present, gathered from the trace once and then gone on with: which events
-//! are worth a line, who led when, how many tasks ran of those that were wanted, how updates went.
+//! An incremental index of the trace: displayed events, leadership changes, running and desired task counts, and update
+//! states.
 //!
-//! It keeps numbers and no sentences: those are made for the few lines that are seen ([`events`](super::events)).
+//! It stores no text. [`events`](super::events) formats only the visible rows.
 
 use super::events::{Kind, kind_of};
 use super::filter::Filter;
@@ -13,82 +13,82 @@ use crate::swarm::world::{Fault, World};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// An event that is worth a line.
+/// An event that is displayed in the event list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Happened {
-    /// Which.
+    /// The event's id.
     pub event: EventId,
-    /// When.
+    /// The event's time.
     pub at: Time,
-    /// The nearest event that has led to it and is worth a line itself.
+    /// The nearest cause that is itself displayed.
     pub cause: EventId,
-    /// What it is about.
+    /// The event's category.
     pub kind: Kind,
 }
 
-/// How many tasks run, as their leader believes, and how many should.
+/// Running and desired task counts, as reported by the leader.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Level {
-    /// Believed to run.
+    /// Tasks reported as running.
     pub running: u32,
-    /// Wanted.
+    /// Desired tasks.
     pub wanted: u32,
 }
 
-/// How a rolling update stands.
+/// The state of a rolling update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rollout {
     /// Tasks are being replaced.
     Goes,
-    /// It was halted.
+    /// Paused.
     Halted,
-    /// It is over.
+    /// Completed.
     Over,
 }
 
-/// An election that somebody has won.
+/// A successful election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Election {
-    /// When.
+    /// When it was won.
     pub at: Time,
-    /// By which event.
+    /// The event in which it was won.
     pub event: EventId,
-    /// Who.
+    /// The new leader.
     pub host: HostId,
-    /// In which term.
+    /// Its term.
     pub term: u64,
-    /// When it had asked for votes.
+    /// When it became a candidate.
     pub asked: Option<Time>,
 }
 
-/// What has happened.
+/// An index of the trace.
 #[derive(Clone, Debug, Default)]
 pub struct Chronicle {
-    /// How much of the trace has been read.
+    /// The end of the indexed part of the trace.
     read: Option<Mark>,
-    /// Of events that lead on and are worth no line: what has led to them.
+    /// Maps notable events that are not displayed to their displayed causes.
     links: BTreeMap<EventId, EventId>,
-    /// The events, in the order in which they happened.
+    /// The displayed events, in chronological order.
     pub events: Vec<Happened>,
-    /// The places among them of those that a filter lets through; none without a filter.
+    /// The indices of the events that match the filter; `None` without a filter.
     pub chosen: Option<Vec<u32>>,
-    /// What was broken and mended, and when.
+    /// Faults and repairs.
     pub faults: Vec<(Time, EventId, Kind)>,
-    /// Elections, those before the lab began included.
+    /// Elections, including those before time zero.
     pub elections: Vec<Election>,
-    /// Who asked for votes last, in which term.
+    /// The latest candidacy: its time, host and term.
     asked: Option<(Time, HostId, u64)>,
-    /// From when on how many tasks ran and were wanted.
+    /// Task counts over time.
     pub levels: Vec<(Time, Level)>,
-    /// From when on who led.
+    /// The leader over time.
     pub reigns: Vec<(Time, Option<Arc<str>>)>,
-    /// From when on how the last update stood.
+    /// The state of the latest update over time.
     pub rollouts: Vec<(Time, Rollout)>,
-    /// Of each task whether it runs, whether its service does not say that it is wanted, and whether it is wanted itself.
+    /// Per task: whether it is running, desired without a replica count (global or job), and desired by its own state.
     tasks: BTreeMap<TaskKey, [bool; 3]>,
-    /// The replicas that services ask for.
+    /// The replica count of each service.
     replicas: BTreeMap<Arc<str>, u32>,
-    /// Tasks that run, that are wanted by what services say, and by what tasks say.
+    /// Totals of running tasks, tasks desired by services, and tasks desired by their own state.
     counts: [u32; 3],
     leader: Option<HostId>,
     /// The number of task containers that actually run, over time. `levels` has the managers' count.
@@ -98,13 +98,13 @@ pub struct Chronicle {
     pub(super) service_numbers: BTreeMap<Arc<str>, usize>,
 }
 
-/// The last of a row of changes that had come by a moment.
+/// The value of a time series at `time`.
 pub fn at<T>(changes: &[(Time, T)], time: Time) -> Option<&T> {
     let after = changes.partition_point(|(at, _)| *at <= time);
     after.checked_sub(1).map(|last| &changes[last].1)
 }
 
-/// Adds a change; several of one moment are one.
+/// Appends to a time series, merging simultaneous changes and skipping repeats.
 fn change<T: PartialEq>(changes: &mut Vec<(Time, T)>, time: Time, value: T) {
     match changes.last_mut() {
         Some((at, last)) if *at == time => *last = value,
@@ -114,7 +114,7 @@ fn change<T: PartialEq>(changes: &mut Vec<(Time, T)>, time: Time, value: T) {
 }
 
 impl Chronicle {
-    /// Reads what has come to the trace since the last time.
+    /// Indexes the records added since the last call.
     pub fn go_on(&mut self, world: &World, filter: Option<&Filter>) {
         let trace = &world.env.trace;
         let mark = trace.mark();
@@ -127,7 +127,7 @@ impl Chronicle {
         }
     }
 
-    /// Chooses events anew.
+    /// Reapplies the filter to all events.
     pub fn sift(&mut self, world: &World, filter: Option<&Filter>) {
         self.chosen = filter.map(|filter| {
             let chosen = (0..).zip(&self.events).filter(|(_, happened)| {
@@ -137,18 +137,18 @@ impl Chronicle {
         });
     }
 
-    /// What has led to an event, as far as that is worth a line.
+    /// The nearest displayed cause of an event.
     pub fn cause_of(&self, event: EventId) -> Option<EventId> {
         let happened = self.events.iter().rev().find(|happened| happened.event == event)?;
         (happened.cause != event).then_some(happened.cause)
     }
 
-    /// How many events are to be shown.
+    /// Number of events that match the filter.
     pub fn count(&self) -> usize {
         self.chosen.as_ref().map_or(self.events.len(), Vec::len)
     }
 
-    /// One of them.
+    /// The matching event at this index.
     pub fn shown(&self, place: usize) -> Option<&Happened> {
         match &self.chosen {
             Some(chosen) => self.events.get(*chosen.get(place)? as usize),
@@ -156,7 +156,7 @@ impl Chronicle {
         }
     }
 
-    /// How many of them had happened by a moment.
+    /// Number of matching events up to and including `time`.
     pub fn until(&self, time: Time) -> usize {
         match &self.chosen {
             Some(chosen) => chosen.partition_point(|place| self.events[*place as usize].at <= time),
@@ -185,7 +185,7 @@ impl Chronicle {
             return;
         };
         self.links.remove(&record.event);
-        // What was there before the lab began is no news.
+        // Events before time zero are setup and are not listed.
         if record.at < Time::ZERO {
             return;
         }
@@ -239,7 +239,7 @@ impl Chronicle {
             }
             What::ServiceRemoved { name } => before[1] = self.replicas.remove(name).unwrap_or(0),
             What::Task { task, by_node, state, desired, .. } => {
-                // Of a replicated service the service says how many are wanted.
+                // Tasks of a replicated service are counted through its replica count instead.
                 let job = *desired == TaskState::Complete && !state.is_terminal();
                 let alone = job || (*by_node && *desired == TaskState::Running);
                 let wanted = job || matches!(desired, TaskState::Ready | TaskState::Running);
@@ -252,7 +252,7 @@ impl Chronicle {
         for (count, (before, after)) in self.counts.iter_mut().zip(before.into_iter().zip(after)) {
             *count = (*count + after).saturating_sub(before);
         }
-        // What a new leader finds in its log it applies without a word: then the tasks that come of it tell.
+        // A new leader applies inherited log entries without trace records, so fall back to the tasks' desired states.
         let [running, asked, wanted] = self.counts;
         change(&mut self.levels, record.at, Level { running, wanted: asked.max(wanted) });
     }

@@ -1,4 +1,4 @@
-//! A person's settings: colours, letters, the mouse, other keys. A text in TOML comes in; who reads it from where is not known here.
+//! User settings: colours, character set, mouse and key bindings. This module parses TOML and does no I/O.
 //!
 //! ```toml
 //! theme = "okabe-ito"      # or ansi, high-contrast, mono
@@ -32,16 +32,16 @@ struct File {
     keys: BTreeMap<String, Keys>,
 }
 
-/// A person's settings.
+/// User settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// Colours and letters.
+    /// Colours and symbols.
     pub theme: Theme,
-    /// Keys.
+    /// Key bindings.
     pub keymap: Keymap,
-    /// The mouse is ours from the start.
+    /// Capture the mouse from the start.
     pub mouse: bool,
-    /// The labels, in this person's language.
+    /// The labels, in the user's language.
     pub words: &'static Messages,
 }
 
@@ -52,10 +52,11 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Reads settings; what they do not name stays as in `theme`.
+    /// Parses settings, with defaults from `theme`.
     ///
     /// # Errors
-    /// Everything that is wrong, a sentence each.
+    ///
+    /// Returns one message per problem.
     pub fn parse(text: &str, theme: Theme) -> Result<Self, Vec<String>> {
         let file: File = toml::from_str(text).map_err(|error| vec![error.to_string().trim_end().to_owned()])?;
         let keys = |(word, keys): (String, Keys)| match keys {
@@ -64,7 +65,7 @@ impl Config {
         };
         let keymap = Keymap::with(&file.keys.into_iter().map(keys).collect())?;
         let glyphs = file.ascii.map_or(theme.glyphs, |ascii| if ascii { &ASCII } else { &UNICODE });
-        // Who wants no colours in any program wants none here.
+        // A monochrome default, as with `NO_COLOR`, overrides the file.
         let palette = if theme.palette == Palette::Mono { Palette::Mono } else { file.theme.unwrap_or(theme.palette) };
         Ok(Self { theme: Theme { palette, glyphs }, keymap, mouse: file.mouse, ..Self::default() })
     }

@@ -1,4 +1,4 @@
-//! What is still missing in a step, in the learner's language.
+//! Describes the unmet conditions of a step in the student's language.
 
 use super::Teller;
 use crate::i18n::{Text, ToText, t};
@@ -7,7 +7,7 @@ use crate::predicate::{Lack, Relation};
 use crate::session::Timeline;
 
 impl Teller {
-    /// What is still missing.
+    /// Lists the conditions that are still unmet.
     pub fn goal(&self, timeline: &Timeline) -> String {
         match self.guide.flow.phase() {
             Phase::Broken => return self.broken(timeline),
@@ -25,7 +25,7 @@ impl Teller {
         format!("{}\n{missing}\n{}\n", t!(lesson_todo).render(self.locale), self.message(t!(lesson_todo_footer)))
     }
 
-    /// One thing that is missing, in words.
+    /// Describes one unmet condition.
     fn lack(&self, timeline: &Timeline, lack: &Lack) -> String {
         let early = |command: &str, shows: &Option<String>, well: &Option<bool>| {
             let judging = self.guide.flow.judging();
@@ -53,7 +53,7 @@ impl Teller {
         text.render(self.locale)
     }
 
-    /// A command that must be run again, since there was nothing to see.
+    /// A command that was run too early and must be repeated.
     pub(super) fn early(&self, timeline: &Timeline) -> Option<String> {
         let (judging, session) = (self.guide.flow.judging()?, timeline.present());
         judging.lacks(session).into_iter().find_map(|lack| match lack {
@@ -111,7 +111,7 @@ pub(in crate::lesson) fn field_labels() -> Vec<(&'static str, Text)> {
     ]
 }
 
-/// A text with images as people write them: without `@sha256:..`.
+/// Removes `@sha256:...` from image references.
 fn without_digests(text: &str) -> String {
     let mut parts = text.split("@sha256:");
     let first = parts.next().unwrap_or_default().to_owned();
