@@ -1,9 +1,9 @@
-//! An oracle for clusters at rest: what must have been reached, and what a task that waits must say, worked out from the
-//! specs, the nodes and the tasks alone, without a line of the scheduler's or the orchestrators' code.
+//! A test oracle for settled clusters. It derives the expected state and each pending task's error from the specs,
+//! nodes and tasks, without using scheduler or orchestrator code.
 //!
-//! What it knows: which nodes a task could go to and which filter is in the way on each other (control-plane.md §3.4, §3.7);
-//! how many slots each mode wants (§4.1-§4.3); which slots their policy gave up (§5); which updates stand still and why
-//! (§6.2, §6.4). Where the real Swarm leaves a cluster short of its spec, the rule that does so is written at its place here.
+//! It models which filter rejects each node (control-plane.md §3.4, §3.7), how many slots each mode needs (§4.1-§4.3),
+//! which slots have exhausted their restart policy (§5), and which updates are blocked (§6.2, §6.4). Cases where
+//! SwarmKit itself fails to converge are documented at the check that allows them.
 
 use super::World;
 use super::bench::{Line, Written};
@@ -14,32 +14,32 @@ use crate::swarm::object::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// An image that nobody has.
+/// An image that cannot be pulled.
 pub const MISSING: &str = "app:nopull";
-/// What is said of it.
+/// The task error for [`MISSING`].
 pub const NO_SUCH_IMAGE: &str = "No such image: app:nopull";
-/// What the constraint enforcer says.
+/// The task error set by the constraint enforcer.
 const ENFORCED: &str = "assigned node no longer meets constraints";
 
-/// What the oracle must be told of the past.
+/// History that the oracle cannot derive from the store.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Past {
-    /// Nodes came, went or changed since the service was last written.
+    /// A node was added, removed or changed since the service was last written.
     pub nodes_changed: bool,
 }
 
-/// What is wrong, in words.
+/// The result of a check, with a description on failure.
 pub type Verdict = Result<(), String>;
 
-/// So long is looked back: longer than any delay that the tests use, but for the minute that an old task has.
+/// How far back to look for activity, in milliseconds. Exceeds every delay in the tests except the one-minute wait for
+/// an old task.
 const LOOK_BACK: i64 = 20_000;
 
-/// What has been written of late, at a time when nothing need be any more.
+/// The services that are still changing after the cluster should have settled.
 ///
-/// Two things never come to rest: tasks whose image is missing are tried again and again; and on a node of which more is asked
-/// than it has, by those that run there and those that belong there and wait, the enforcer rejects whom it comes to last
-/// whenever the node is written, be it for an attachment of the task that replaces the rejected one (§4.4, §9). Both may
-/// move the tasks of other services, as room comes and goes.
+/// Two situations never settle. Tasks with a missing image are retried forever. On an overcommitted node, the enforcer
+/// rejects a task at every node update, including the attachment update caused by that task's replacement (§4.4, §9).
+/// Both free and take resources, which can affect other services.
 pub struct Rest<'a> {
     world: &'a World,
     moved: BTreeSet<String>,
@@ -64,7 +64,7 @@ impl<'a> Rest<'a> {
         }
     }
 
-    /// Nothing moves.
+    /// Whether no service changed recently.
     fn is_quiet(&self) -> bool {
         self.moved.is_empty()
     }
@@ -74,7 +74,7 @@ impl<'a> Rest<'a> {
     }
 }
 
-/// A filter's words, with a count; the last has none.
+/// Each filter's message in singular and plural; `#` stands for the node count.
 const WORDS: [(&str, &str); 6] = [
     ("1 node not available for new tasks", "# nodes not available for new tasks"),
     ("insufficient resources on 1 node", "insufficient resources on # nodes"),
@@ -92,7 +92,7 @@ fn is_available(node: &Node) -> bool {
     node.status.state == NodeState::Ready && node.spec.availability == Availability::Active
 }
 
-/// `key==value` or `key!=value`, over what the tests use.
+/// Evaluates `key==value` or `key!=value` for the keys that the tests use.
 fn satisfies(node: &Node, text: &str) -> bool {
     let (key, value, wanted) = match text.split_once("==") {
         Some((key, value)) => (key, value, true),
@@ -115,7 +115,7 @@ fn is_eligible(node: &Node, service: &Service) -> bool {
     constraints(service).iter().all(|text| satisfies(node, text))
 }
 
-/// Which filter is in a task's way on a node: the first of those that are.
+/// The index of the first filter that rejects `node` for `task`, ignoring the tasks in `without`.
 fn in_the_way(world: &World, task: &Task, node: &Node, without: &BTreeSet<TaskKey>) -> Option<usize> {
     let there: Vec<&Arc<Task>> = world
         .state
@@ -140,7 +140,7 @@ fn in_the_way(world: &World, task: &Task, node: &Node, without: &BTreeSet<TaskKe
         word(&platform.architecture) == word(&node.description.architecture)
     });
     let ports = |task: &Task| -> Vec<u16> {
-        // As the allocator gave them, which is of the service as it was then.
+        // The task's allocated ports, which reflect the service at allocation time.
         task.ports.iter().filter(|port| !port.ingress).map(|port| port.published).collect()
     };
     let taken = there.iter().any(|other| ports(other).iter().any(|port| ports(task).contains(port)));
@@ -157,7 +157,7 @@ fn in_the_way(world: &World, task: &Task, node: &Node, without: &BTreeSet<TaskKe
     stops.iter().position(|&stops| stops)
 }
 
-/// The words for so many nodes stopped by each filter, the most effective first.
+/// Formats the number of nodes that each filter rejected, highest first.
 fn words(counts: [u32; 6]) -> String {
     let mut order: Vec<usize> = (0..6).filter(|&filter| counts[filter] > 0).collect();
     order.sort_by_key(|&filter| (u32::MAX - counts[filter], filter));
@@ -168,13 +168,13 @@ fn words(counts: [u32; 6]) -> String {
     order.iter().map(say).collect::<Vec<_>>().join("; ")
 }
 
-/// A task that waits for a node says exactly why, and no node would do. While others come and go for ever, and take room for a
-/// moment each time, only that it says something.
+/// Checks that no node fits a pending task and that its error gives the exact reason. If the cluster never settles, any
+/// error is accepted.
 fn check_waiting(rest: &Rest<'_>, service: &Service, task: &Task) -> Verdict {
     let world = rest.world;
     let err = task.status.err.as_deref().unwrap_or("");
-    // §3.7: a task without a node that finds none while there is a newer spec is not looked at again, nor told anything; not
-    // even when a rollback makes its own spec the newest again.
+    // §3.7: an unschedulable task with an outdated spec is not retried and gets no error, even if a rollback makes its
+    // spec current again.
     if task.node.is_none() && world.versions[&service.key].iter().any(|&version| version > task.spec_version) {
         return Ok(());
     }
@@ -189,7 +189,7 @@ fn check_waiting(rest: &Rest<'_>, service: &Service, task: &Task) -> Verdict {
         },
         None => None,
     };
-    // A node that goes asks for no look (§3.1): where none is left, the words are still of those that were.
+    // Removing a node triggers no scheduling (§3.1), so with none left the error can be stale.
     if node.is_none() && world.state.nodes.values().next().is_none() && err.starts_with("no suitable node") {
         return Ok(());
     }
@@ -213,15 +213,14 @@ fn check_waiting(rest: &Rest<'_>, service: &Service, task: &Task) -> Verdict {
         Ok(now) => now,
         Err(host) => return Err(format!("{name} waits, though {host} would do: it says {err:?}")),
     };
-    // A task that belongs to a node and is confirmed there asks for no look at those that wait (§3.1): the words may be of the
-    // time before it came.
+    // Confirming a preassigned task does not retry pending tasks (§3.1), so the error may predate it.
     if err == now || right(&confirmed_since(world, task)).is_ok_and(|then| err == then) {
         return Ok(());
     }
     Err(format!("{name} waits: it says {err:?}, the oracle {now:?}"))
 }
 
-/// Tasks that have found their place since something was last said of this one.
+/// Tasks assigned since `waiting` was last updated.
 fn confirmed_since(world: &World, waiting: &Task) -> BTreeSet<TaskKey> {
     let of = |line: &Line| match &line.what {
         Written::Task { task, .. } => Some((task.key, task.status.state >= TaskState::Assigned)),
@@ -235,8 +234,7 @@ fn confirmed_since(world: &World, waiting: &Task) -> BTreeSet<TaskKey> {
     since.difference(&before).copied().collect()
 }
 
-/// The image is missing: an end in the slot says so, or the enforcer was faster; and its next task waits out its delay or is
-/// being tried.
+/// Checks that a task of the slot was rejected for the missing image, or by the enforcer before that.
 fn check_missing(world: &World, tasks: &[&Arc<Task>], name: &str) -> Verdict {
     let told = |task: &&&Arc<Task>| {
         task.status.state == TaskState::Rejected
@@ -248,15 +246,16 @@ fn check_missing(world: &World, tasks: &[&Arc<Task>], name: &str) -> Verdict {
     Err(format!("{name}: the image is missing and no task says so: {:?}", world.slots(name)))
 }
 
-/// A live task runs, or waits and says why, or cannot be heard, or has no image. `slot`: all tasks of its slot.
+/// Checks that a live task is running, is pending with a reason, is on an unreachable node, or lacks its image. `slot`
+/// holds all tasks of its slot.
 fn check_live(rest: &Rest<'_>, service: &Service, task: &Arc<Task>, slot: &[&Arc<Task>]) -> Verdict {
     let world = rest.world;
     let node = task.node.and_then(|node| world.state.nodes.get(node));
     match task.status.state {
         TaskState::Running => Ok(()),
-        // A job's task that ended well.
+        // A completed job task.
         TaskState::Complete if task.desired == TaskState::Complete => Ok(()),
-        // Its agent cannot be heard; the managers do not know what became of it.
+        // The agent is unreachable, so the task's status cannot advance.
         TaskState::Assigned | TaskState::Accepted | TaskState::Preparing | TaskState::Ready | TaskState::Starting
             if node.is_none_or(|node| node.status.state != NodeState::Ready) =>
         {
@@ -272,14 +271,14 @@ fn check_live(rest: &Rest<'_>, service: &Service, task: &Arc<Task>, slot: &[&Arc
     }
 }
 
-/// Whether the policy may have ended a slot for good (§5). It is the newest task's that counts when the orchestrator looks
-/// (§2.5); an older one which stops after that look is the newest from then on, and nobody looks again.
+/// Whether the restart policy may have stopped the slot permanently (§5). Reconciliation checks the newest task (§2.5),
+/// but an older task that stops afterwards becomes the newest without being checked, so any task qualifies.
 fn is_given_up(world: &World, slot: &[&Arc<Task>]) -> bool {
     slot.iter().any(|task| match task.spec.restart.condition {
-        // Not even what was lost with its node.
+        // Not even a task lost with its node is restarted.
         RestartCondition::None => true,
         RestartCondition::OnFailure if task.status.state == TaskState::Complete => true,
-        // Its attempts were made, and be it that the last one was scaled away: the slot counts as given up then (§2.5).
+        // The attempts are exhausted, even if the last one was removed by a scale-down (§2.5).
         _ => {
             let node =
                 task.node.filter(|_| world.state.services.get(task.service).is_some_and(|s| s.spec.mode.is_by_node()));
@@ -289,7 +288,7 @@ fn is_given_up(world: &World, slot: &[&Arc<Task>]) -> bool {
     })
 }
 
-/// The service's tasks by slot, or by node where it has one a node.
+/// Groups the service's tasks by slot number, or by node in global modes.
 fn by_slot<'a>(world: &'a World, service: &Service) -> BTreeMap<(u32, Option<NodeKey>), Vec<&'a Arc<Task>>> {
     let mut slots: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for task in world.state.tasks_of_service(service.key) {
@@ -299,7 +298,7 @@ fn by_slot<'a>(world: &'a World, service: &Service) -> BTreeMap<(u32, Option<Nod
     slots
 }
 
-/// Everything that must hold of a cluster at rest.
+/// Checks everything that must hold in a settled cluster.
 pub fn check(world: &World, past: impl Fn(&Service) -> Past) -> Verdict {
     let rest = &Rest::of(world)?;
     for task in world.state.tasks.values() {
@@ -338,8 +337,8 @@ fn live<'a>(slot: &[&'a Arc<Task>]) -> Vec<&'a Arc<Task>> {
     slot.iter().copied().filter(|task| is_live(task)).collect()
 }
 
-/// Two live tasks in a slot are a start-first update's that stands still (§6.2), or what it has left: where the request was
-/// sent again meanwhile its status is gone, so that its end writes nothing and no second pass comes (§6.1, §6.2).
+/// Whether a slot may have two live tasks. A blocked start-first update leaves them (§6.2). So does one whose status
+/// was cleared by a repeated request: it writes nothing on completion, so no second pass runs (§6.1, §6.2).
 fn may_be_double(world: &World, service: &Service) -> bool {
     let state = service.update_status.as_ref().map(|status| status.state);
     world.loops.orchestrators.is_updating(service.key)
@@ -347,7 +346,7 @@ fn may_be_double(world: &World, service: &Service) -> bool {
         || (state.is_none() && service.spec.update.order == UpdateOrder::StartFirst)
 }
 
-/// How many slots went in a scale-down whose policy might have ended them.
+/// The number of scaled-down slots whose restart policy could have been exhausted.
 fn scaled_away(world: &World, service: &Service) -> usize {
     let ends = |task: &Task| {
         let policy = &task.spec.restart;
@@ -375,7 +374,7 @@ fn replicated(rest: &Rest<'_>, service: &Service, slots: &Slots<'_>, replicas: u
             let node = task.node.map(|node| world.state.nodes.get(node));
             let invalid =
                 |node: &Node| node.status.state == NodeState::Down || node.spec.availability == Availability::Drain;
-            // An update's or a restart's task which still waits for its turn is not moved yet (§4.1 knows D <= RUNNING only).
+            // No live task may stay on an invalid node: §4.1 restarts all with desired state <= RUNNING.
             if node.is_some_and(|node| node.is_none_or(|node| invalid(node))) {
                 return Err(format!("{} stays on a node that is lost or drained", world.names[&task.key]));
             }
@@ -384,8 +383,8 @@ fn replicated(rest: &Rest<'_>, service: &Service, slots: &Slots<'_>, replicas: u
         occupied += usize::from(!live.is_empty());
         given_up += usize::from(live.is_empty() && is_given_up(world, slot));
     }
-    // A slot that its policy gave up is occupied (§2.5), but for the time of a rollback. One that was scaled away counts so
-    // too until its tasks are gone: a look meanwhile may take another slot away for it, and none comes after that (§4.1).
+    // An exhausted slot counts as occupied (§2.5), except during a rollback. So does a scaled-down one until its tasks
+    // are deleted: a reconciliation in that period may remove another slot instead, and none follows (§4.1).
     if occupied > replicas || occupied + given_up + scaled_away(world, service) < replicas {
         return Err(format!(
             "{}: {replicas} wanted, {occupied} slots are live and {given_up} given up: {:?}",
@@ -409,12 +408,12 @@ fn global(rest: &Rest<'_>, service: &Service, slots: &Slots<'_>) -> Verdict {
         for task in &live {
             check_live(rest, service, task, slot)?;
         }
-        // A paused node keeps what it has (§4.2).
+        // A paused node keeps its tasks (§4.2).
         if lost || node.spec.availability == Availability::Pause {
             continue;
         }
         if !is_eligible(node, service) && !live.is_empty() {
-            // The enforcer rejects whatever has not ended, and the attempt to restart it finds the node unfit (§4.2).
+            // The enforcer rejects the task and the orchestrator does not restart it (§4.2).
             return Err(format!("{place}: a task against the constraints: {:?}", world.counts(service.name())));
         }
         if is_eligible(node, service) && live.is_empty() && !is_given_up(world, slot) {
@@ -444,11 +443,11 @@ fn replicated_job(
         .filter(|task| task.status.state != TaskState::Complete && task.desired <= TaskState::Complete)
         .collect();
     for task in &running {
-        // §4.3: a lost node's tasks are not replaced; nobody hears how they are.
+        // §4.3: tasks on a lost node are not replaced, and their status is unknown.
         let slot = &slots[&(task.slot, None)];
         check_live(rest, service, task, slot)?;
     }
-    // A task that may not be restarted frees its place, but nobody looks until another one ends (§4.3).
+    // A non-restartable task frees its slot, but the job is not reconciled until another task terminates (§4.3).
     let mut stalled = false;
     for slot in slots.values() {
         let of_now: Vec<_> = slot.iter().filter(current).copied().collect();
@@ -484,7 +483,7 @@ fn global_job(rest: &Rest<'_>, service: &Service, slots: &Slots<'_>, past: Past)
         for task in current.iter().filter(|task| task.desired <= TaskState::Complete) {
             check_live(rest, service, task, slot)?;
         }
-        // §4.3 [R 47]: what becomes of nodes later is not this loop's business.
+        // §4.3, recording 47: the jobs orchestrator ignores later node changes.
         if !past.nodes_changed && is_available(node) && is_eligible(node, service) && current.is_empty() {
             return Err(format!("{} has no task on {}", service.name(), node.description.hostname));
         }
@@ -492,8 +491,8 @@ fn global_job(rest: &Rest<'_>, service: &Service, slots: &Slots<'_>, past: Past)
     Ok(())
 }
 
-/// The request came while the update to the same spec, just paused, had not ended: it counts as one that works towards this
-/// goal (§6.1), and nobody writes an end.
+/// Whether a request for the same spec arrived while the paused updater was still running. SwarmKit ignores such a
+/// request (§6.1), so no final status is written.
 fn is_disregarded(world: &World, service: &Service) -> bool {
     let status = |line: &Line| match &line.what {
         Written::Service { state, .. } if line.name == **service.name() => Some((line.at, *state)),
@@ -505,12 +504,12 @@ fn is_disregarded(world: &World, service: &Service) -> bool {
     paused.is_some_and(next)
 }
 
-/// An update that is under way at rest waits for a task that cannot run, or that was lost before it ran (§6.2).
+/// Checks that an unfinished update is blocked by a task that cannot run or was lost before running (§6.2).
 fn check_update(world: &World, service: &Service, slots: &Slots<'_>) -> Verdict {
     if !world.loops.orchestrators.is_updating(service.key) {
         let state = service.update_status.as_ref().map(|status| status.state);
         let under_way = matches!(state, Some(UpdateState::Updating | UpdateState::RollbackStarted));
-        // A global service's updater is not called while no node has a task of it (§4.2), and nobody comes back to it.
+        // A global service's updater is not called while no node has a task (§4.2), and is not retried.
         return if under_way && service.spec.mode != Mode::Global && !is_disregarded(world, service) {
             Err(format!("{}: nobody goes on with its update: {:?}", service.name(), world.slots(service.name())))
         } else {
@@ -527,11 +526,12 @@ fn check_update(world: &World, service: &Service, slots: &Slots<'_>) -> Verdict 
         });
         task.status.state == TaskState::Pending || unheard || paused
     };
-    // With "continue" an update whose tasks all fail begins again at its end, for ever: its last write makes one more look
-    // (§6.2), which finds the old tasks as outdated as before. And the task of a node that was removed comes no more.
+    // With failure action `continue`, an update whose tasks all fail repeats forever: its final write triggers a
+    // reconciliation (§6.2) that finds the tasks still dirty. An update also waits forever for a removed node's task.
     let again = &*service.spec.task.image == MISSING;
     let removed = service.spec.mode == Mode::Global && !world.state.gone_nodes.is_empty();
-    // Nor does a task that a scale-down took away while its slot was worked on; then only the status hangs (§12, 27).
+    // The same applies to a task that a scale-down removed mid-update; then only the status is stuck (§12, invariant
+    // 27).
     let done = slots
         .values()
         .flatten()

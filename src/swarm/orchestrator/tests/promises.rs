@@ -1,5 +1,5 @@
-//! What every leader is held to in every world (`world/check/leader`, `rest`, and the agents' part) bites: each promise is
-//! broken by hand once, and noticed by its name. The reaper's is broken by a mutant (`reaper`).
+//! Tests the invariant checks (`world/check/leader`, `rest` and the agent checks): each test violates one invariant
+//! directly and expects it to be reported by name. The reaper's invariant is tested with a mutant in `reaper`.
 
 use super::{Image, World, spec};
 use crate::net::HostId;
@@ -13,14 +13,14 @@ fn task(world: &World, name: &str) -> Task {
     Task::clone(world.task(name).expect("it was made"))
 }
 
-/// Writes a task as nobody may, and says what that breaks.
+/// Writes `task` to the store and returns the name of the violated invariant, if any.
 fn breaks(mut world: World, task: Task, why: Why) -> Option<&'static str> {
     assert_eq!(world.broken, None, "before");
     world.write_now(|tx| tx.put_task(task, why));
     world.broken.map(|broken| broken.0)
 }
 
-/// The task as if it were another one, new.
+/// A copy of `task` with a new identity, in state NEW.
 fn another(world: &World, task: &Task, slot: u32, desired: TaskState) -> Task {
     let key = world.state.tasks.next_key();
     let mut new = Task { key, id: Id(4711), slot, desired, node: None, node_id: None, ..task.clone() };

@@ -1,5 +1,5 @@
-//! Random services, users and failures. The invariants of control-plane.md §12 are checked at every commit (on the
-//! bench) and at quiescence (here).
+//! Property tests with random services, user actions and failures. The harness checks the invariants of
+//! control-plane.md §12 at every commit; this file checks those that hold at quiescence.
 
 use super::specs::Spec;
 use super::{Image, World, spec};
@@ -61,7 +61,7 @@ fn deed() -> impl Strategy<Value = Deed> {
     ]
 }
 
-/// A world under random deeds.
+/// A simulation driven by generated actions.
 struct Play {
     world: World,
     specs: BTreeMap<usize, Spec>,
@@ -77,7 +77,7 @@ impl Play {
         play
     }
 
-    /// A service as it is made.
+    /// The service's initial spec.
     fn begin(which: usize) -> Spec {
         let spec = spec(NAMES[which], 2, "app:v1");
         match which {
@@ -88,7 +88,7 @@ impl Play {
         }
     }
 
-    /// The service's spec with a change, as an update; or the service is made.
+    /// Applies `change` to the service's spec and updates the service, or creates it.
     fn change(&mut self, which: usize, change: impl FnOnce(&mut Spec)) {
         let known = self.specs.get(&which).cloned();
         let mut next = known.clone().unwrap_or_else(|| Self::begin(which));
@@ -170,7 +170,7 @@ impl Play {
         }
     }
 
-    /// Everything is made well, nodes are there, and time passes.
+    /// Restores all nodes, gives every service a healthy spec and lets the cluster converge.
     fn settle(&mut self) {
         for node in self.world.state.nodes.values().map(|node| node.key).collect::<Vec<_>>() {
             self.world.node_up(node);
@@ -185,22 +185,22 @@ impl Play {
                 spec.restart.max_attempts = 0;
                 spec.update.failure_action = FailureAction::Continue;
                 spec.update.parallelism = 0;
-                // All anew: a task that waits for a node under an older spec is not looked at again by the scheduler.
+                // Force new tasks: the scheduler does not retry a pending task with an outdated spec.
                 spec.force += 1;
             });
         }
         self.world.pass(300_000);
     }
 
-    /// 6, 8, 21, 27, 28.
+    /// Invariants 6, 8, 21, 27 and 28.
     fn check_quiescence(&mut self) -> Result<(), TestCaseError> {
         let state = &self.world.state;
         for task in state.tasks.values() {
             let service = state.services.get(task.service);
             prop_assert!(service.is_some(), "6: {task:?}");
-            // A job's replacement that was refused while it waited, before a leader change and before its job was updated:
-            // the new leader starts only what has not ended (§4.6), and a job leaves older executions that have ended as
-            // they are (§4.3).
+            // A job's replacement can stay READY if it was rejected during its delay, before a leader change and a job
+            // update. The new leader resumes only tasks that have not terminated (§4.6), and a job ignores terminated
+            // tasks of earlier iterations (§4.3).
             let iteration = service.and_then(|service| service.job_status).map(|status| status.iteration);
             let left = task.status.state.is_terminal() && task.job_iteration != iteration;
             prop_assert!(task.desired != TaskState::Ready || left, "8: {task:?}");
@@ -234,7 +234,7 @@ impl Play {
         self.check_idempotence()
     }
 
-    /// Looks at every service again.
+    /// Triggers a reconciliation of every service.
     fn reconcile_all(&mut self) {
         let mut out = Outbox::default();
         for service in self.world.state.services.values() {
@@ -246,9 +246,8 @@ impl Play {
         self.world.pass(1000);
     }
 
-    /// 28: looking at every service again writes nothing; neither does a new leader. Only what is left of slots that
-    /// were scaled away may go first: it stays until then (§4.1), and where the policy restarts nothing it takes a look
-    /// for each old task.
+    /// Invariant 28: neither another reconciliation nor a new leader writes anything. Leftover tasks of scaled-down
+    /// slots may be deleted first (§4.1); without restarts, that takes one reconciliation per old task.
     fn check_idempotence(&mut self) -> Result<(), TestCaseError> {
         for _ in 0..6 {
             let lines = self.world.log.len();
@@ -266,8 +265,7 @@ impl Play {
     }
 }
 
-/// Few cases, and the same in every run, unless the environment asks for more (`PROPTEST_CASES`) or for others
-/// (`PROPTEST_RNG_SEED`).
+/// Runs a few fixed cases by default. Override with `PROPTEST_CASES` and `PROPTEST_RNG_SEED`.
 fn config() -> ProptestConfig {
     ProptestConfig { cases: 96, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
 }
@@ -289,7 +287,7 @@ proptest! {
         play.check_quiescence()?;
     }
 
-    /// 19, 20: an update that nothing disturbs.
+    /// Invariants 19 and 20.
     #[test]
     fn an_undisturbed_update_keeps_its_parallelism_and_order(
         replicas in 1u32..9,
@@ -336,7 +334,7 @@ proptest! {
     }
 }
 
-/// Two runs of the same are the same, also from a copy in the middle.
+/// The simulation is deterministic, even when cloned mid-run.
 #[test]
 fn a_copy_goes_on_as_the_original_does() {
     let mut world = World::new(3).image("app:v2", Image::exits(900, 1));
@@ -352,7 +350,7 @@ fn a_copy_goes_on_as_the_original_does() {
     assert_eq!(show(&world), show(&copy));
 }
 
-/// A turn that comes when there is nothing left to do writes nothing.
+/// A write turn with no pending work writes nothing.
 #[test]
 fn a_turn_too_many_is_harmless() {
     let mut world = World::new(1);

@@ -1,4 +1,4 @@
-//! The task reaper: acceptance cases 55, 56, 59 of control-plane.md §13, recordings 42 and 43.
+//! Tests of the task reaper: upstream tests (control-plane.md §13) and recordings 42 and 43.
 
 use super::{Image, World, spec};
 use crate::engine::{Duration, Time};
@@ -14,7 +14,8 @@ fn limit(world: &mut World, limit: i64) {
     world.write_now(|tx| tx.put_cluster(cluster, Why::Request));
 }
 
-/// A store with one slot of tasks in these states, and what a reaper with this limit leaves of it.
+/// Runs the reaper on one slot with tasks in the given (desired, observed) states. Returns the number of remaining
+/// tasks and whether the reaper's queues are empty.
 fn left(history: i64, tasks: &[(TaskState, TaskState)]) -> (usize, bool) {
     let mut world = World::new(0);
     limit(&mut world, history);
@@ -36,7 +37,7 @@ fn left(history: i64, tasks: &[(TaskState, TaskState)]) -> (usize, bool) {
     (left, reaper.is_clean())
 }
 
-/// TestTick (55): history beyond the limit goes.
+/// Upstream: TestTick. History beyond the limit is deleted.
 #[test]
 fn test_tick() {
     let (run, stop) = (TaskState::Running, TaskState::Shutdown);
@@ -47,7 +48,7 @@ fn test_tick() {
     assert_eq!(left(1, &[(run, run), (run, run), (stop, stop)]), (2, false), "it looks again when two could not go");
 }
 
-/// TestTickHistoryCleanup (56): what will never run or has ended goes and what may run stays.
+/// Upstream: TestTickHistoryCleanup. Tasks that terminated or will never run are deleted; tasks that may run are kept.
 #[test]
 fn test_tick_history_cleanup() {
     use TaskState::{
@@ -65,7 +66,7 @@ fn test_tick_history_cleanup() {
     }
 }
 
-/// TestTaskReaperBatching (59): it works in batches of a quarter second or of a thousand.
+/// Upstream: TestTaskReaperBatching. A batch ends after 250 ms or when it exceeds 1,000 entries.
 #[test]
 fn test_task_reaper_batching() {
     let mut world = World::new(0);
@@ -108,7 +109,7 @@ fn test_task_reaper_batching() {
     assert!(out.turns.is_empty(), "and not again");
 }
 
-/// An event that needs no work starts the batch's clock all the same: a run comes 0 to 250 ms after a creation.
+/// Any task event starts a batch, so the reaper runs 0 to 250 ms after a task is created.
 #[test]
 fn any_event_of_a_task_starts_the_clock() {
     let mut world = World::new(0);
@@ -153,7 +154,7 @@ fn recording_43_a_limit_of_attempts_takes_the_place_of_the_history_limit() {
     assert!((2..=3).contains(&tasks), "{tasks}");
 }
 
-/// A changed limit takes effect at the next creation in a slot.
+/// A new limit takes effect when the next task is created in a slot.
 #[test]
 fn a_new_limit_waits_for_the_next_task() {
     let mut world = World::new(1);

@@ -1,5 +1,5 @@
-//! Restarts: acceptance cases 32-39 of control-plane.md §13, recordings 40, 41, 45, 56 (the delay), and the rules of §5
-//! that no recording reaches.
+//! Tests of restarts: upstream tests (control-plane.md §13), recordings 40, 41, 45 and 56, and the rules of §5 that no
+//! recording covers.
 
 use super::{Image, World, spec};
 use crate::engine::{Duration, Time};
@@ -10,7 +10,7 @@ use crate::swarm::store::Why;
 
 const FAILED: &str = "task: non-zero exit (1)";
 
-/// TestOrchestratorRestartOnAny, OnFailure, OnNone (32-34), and recording 40: which ends are followed by a restart.
+/// Upstream: TestOrchestratorRestartOnAny, OnFailure and OnNone; recording 40.
 #[test]
 fn test_orchestrator_restart_on_any() {
     let mut world = World::new(1).image("app:exit0", Image::exits(500, 0)).image("app:exit1", Image::exits(500, 1));
@@ -39,7 +39,7 @@ fn test_orchestrator_restart_on_any() {
             assert_eq!(world.counts(name), [format!("1 x {end}")], "{name}");
         }
     }
-    // 32: the replacement comes at once with desired state READY and later gets RUNNING.
+    // The replacement is created immediately with desired state READY, and moves to RUNNING later.
     let story: Vec<_> =
         world.log.iter().filter(|line| line.name == "any-exit1.1#2").map(|line| line.text.as_str()).collect();
     assert_eq!(
@@ -60,7 +60,7 @@ fn test_orchestrator_restart_on_any() {
     );
 }
 
-/// TestOrchestratorRestartDelay (35): a replacement starts when the delay is over.
+/// Upstream: TestOrchestratorRestartDelay.
 #[test]
 fn test_orchestrator_restart_delay() {
     let mut world = World::new(1);
@@ -71,7 +71,7 @@ fn test_orchestrator_restart_delay() {
     assert_eq!(world.when("web.1#1", "shutdown failed"), Some(1000));
     assert_eq!(world.when("web.1#2", "ready new"), Some(1000));
     assert_eq!(world.when("web.1#2", "running ready"), Some(1700));
-    // An explicit delay of nothing is honoured.
+    // An explicit zero delay is honoured.
     let mut world = World::new(1);
     world.create(&spec("web", 1, "app:v1").restart_delay(0));
     world.until(1000);
@@ -79,7 +79,7 @@ fn test_orchestrator_restart_delay() {
     assert_eq!(world.when("web.1#2", "running new"), Some(1000));
 }
 
-/// TestOrchestratorRestartMaxAttempts (36): attempts are counted a slot and begin anew with a new spec.
+/// Upstream: TestOrchestratorRestartMaxAttempts. Attempts are counted per slot and reset by a new spec.
 #[test]
 fn test_orchestrator_restart_max_attempts() {
     let mut world = World::new(2);
@@ -105,7 +105,7 @@ fn test_orchestrator_restart_max_attempts() {
     assert_eq!((world.made("web"), world.running("web")), (8, 0));
 }
 
-/// TestOrchestratorRestartWindow (37): attempts outside the window are forgiven.
+/// Upstream: TestOrchestratorRestartWindow. Attempts outside the window do not count.
 #[test]
 fn test_orchestrator_restart_window() {
     let mut world = World::new(1);
@@ -121,7 +121,7 @@ fn test_orchestrator_restart_window() {
     assert_eq!((world.made("web"), world.running("web")), (3, 0));
 }
 
-/// TestInitializationDelayStart (38): a new leader goes on with a delay.
+/// Upstream: TestInitializationDelayStart. A new leader resumes a restart delay.
 #[test]
 fn test_initialization_delay_start() {
     let mut world = World::new(1);
@@ -132,11 +132,11 @@ fn test_initialization_delay_start() {
     world.failover();
     world.until(6000);
     let ready = world.when("web.1#2", "ready ready").expect("prepared during the delay");
-    // It is counted from the replacement's last status now.
+    // The delay now counts from the replacement's last status.
     assert_eq!(world.when("web.1#2", "running ready"), Some(ready + 3000));
     assert!((1150..1200).contains(&ready));
 
-    // A delay that has run out meanwhile: at once.
+    // If the delay has already elapsed, the task starts immediately.
     let mut world = World::new(1);
     world.create(&spec("web", 1, "app:v1").restart_delay(3000));
     world.until(1000);
@@ -150,7 +150,8 @@ fn test_initialization_delay_start() {
     assert_eq!(silent.when("web.1#2", "running ready"), Some(20_000));
 }
 
-/// TestInitializationRestartHistory (39), for a replicated service: a new leader counts the attempts it can see.
+/// Upstream: TestInitializationRestartHistory, for a replicated service. A new leader counts the attempts still in the
+/// store.
 #[test]
 fn test_initialization_restart_history() {
     let mut world = World::new(1);
@@ -159,7 +160,7 @@ fn test_initialization_restart_history() {
     world.until(1000);
     world.update(&service.image("app:v1"));
     world.until(5000);
-    // One restart that falls out of the window, one that does not.
+    // One restart outside the window and one inside.
     for (at, until) in [(5000, 30_000), (30_000, 32_000)] {
         assert_eq!(world.millis(), at);
         assert!(world.exit("web", 1, 1));
@@ -193,7 +194,7 @@ fn recording_41_max_attempts() {
     assert!(world.made("c") > 10, "{}", world.made("c"));
     assert_eq!(world.counts("d"), [format!("6 x {failed}")]);
     assert_eq!(world.story("a"), [(0, "none".to_owned())]);
-    // A new spec revives an exhausted slot by an update.
+    // An update with a new spec revives an exhausted slot.
     world.until(12_100);
     world.update(&spec("a", 1, "app:v2").restart_delay(200).attempts(3, 0));
     world.until(16_000);
@@ -209,7 +210,7 @@ fn recording_41_max_attempts() {
     assert_eq!(world.status("d"), "none");
 }
 
-/// An exhausted slot is occupied; when it is one too many, it goes.
+/// An exhausted slot counts as occupied, so a scale-down can remove it.
 #[test]
 fn an_exhausted_slot_can_be_scaled_away() {
     let mut world = World::new(3);
@@ -260,12 +261,12 @@ fn recording_09_a_drained_nodes_tasks_move_without_delay_but_one_after_the_other
     assert_eq!(world.state.tasks_of_node(node).filter(|task| task.desired <= TaskState::Running).count(), 0, "stays");
 }
 
-/// §5: the predecessor that never stops is waited for a minute from the start of the delay.
+/// §5: the replacement waits at most one minute for the old task, counted from the start of the delay.
 #[test]
 fn a_predecessor_that_does_not_stop_has_a_minute() {
     for (delay, released) in [(8000, 62_000), (90_000, 92_000)] {
         let stubborn = Image::default().stop(1_000_000);
-        // This mutant restarts a task that runs on a sound node: nothing else makes both the delay and the wait long.
+        // The mutant restarts a running task on a healthy node, the only way to get both a delay and a wait.
         let mut world = World::new(1).image("app:v1", stubborn).mutant(Mutant::Rebalances);
         world.create(&spec("web", 1, "app:v1").restart_delay(delay));
         world.until(2000);
@@ -302,14 +303,14 @@ fn a_predecessor_whose_node_is_lost_is_not_waited_for() {
     }
 }
 
-/// §5, step 1: no tight loop when an image is not there.
+/// §5, step 1: a missing image does not cause a tight restart loop.
 #[test]
 fn a_task_that_fails_before_its_release_waits_for_its_delay() {
     let mut world = World::new(1).image("app:nopull", Image::rejected("No such image: app:nopull"));
     world.create(&spec("web", 1, "app:nopull").restart_delay(5000));
     world.until(11_000);
     let rejected = |name| world.when(name, "ready rejected").or_else(|| world.when(name, "running rejected"));
-    // The first at once, its successor while it waits; then one every 5 s.
+    // The first two tasks are rejected immediately, then one every 5 s.
     let times: Vec<_> = ["web.1#1", "web.1#2", "web.1#3", "web.1#4"].iter().filter_map(|name| rejected(name)).collect();
     assert_eq!(times.len(), 4, "{times:?}");
     let first = times[0];
@@ -324,7 +325,7 @@ fn a_task_that_fails_before_its_release_waits_for_its_delay() {
     assert_eq!(world.slots("web"), [shown]);
 }
 
-/// §5: a replacement has the service's spec of now, not its predecessor's.
+/// §5: a replacement uses the service's current spec, not its predecessor's.
 #[test]
 fn a_replacement_has_the_current_spec() {
     let mut world = World::new(1);
@@ -350,8 +351,8 @@ fn tasks_whose_service_vanished_while_no_leader_ran_are_deleted() {
     assert_eq!(world.state.tasks.len(), 0);
 }
 
-/// §4.6: what is left of a restart delay is counted on the leader's own clock, from the stamp on the task, which another
-/// clock may have written. Here it shows an hour more than the timers run by.
+/// §4.6: the remaining restart delay is the difference between the task's timestamp and the leader's wall clock, which
+/// may be skewed.
 #[test]
 fn a_new_leader_counts_what_is_left_of_a_delay_by_the_clock_that_shows_the_time() {
     let mut world = World::new(1);
@@ -372,7 +373,8 @@ fn a_new_leader_counts_what_is_left_of_a_delay_by_the_clock_that_shows_the_time(
     assert_eq!(alarm(stamp - hour), Some(Time::ZERO + Duration::from_secs(5)), "never more than the delay");
 }
 
-/// Recording 45: a crashed task comes back where the service has the fewest tasks, its own node if all are equal.
+/// Recording 45: the replacement goes to the node with the fewest tasks of the service. In a balanced cluster, that is
+/// the crashed task's node.
 #[test]
 fn recording_45_a_crashed_task_comes_back_on_its_own_node_when_all_are_equal() {
     let mut world = World::new(3);
@@ -385,7 +387,7 @@ fn recording_45_a_crashed_task_comes_back_on_its_own_node_when_all_are_equal() {
     assert!(node.is_some_and(|node| node != NodeKey(u32::MAX)));
 }
 
-/// A mutant that moves tasks to nodes that become ready is caught by "no rebalancing" (§4.7).
+/// §4.7: Swarm does not rebalance. The mutant confirms that the test would detect it.
 #[test]
 fn nothing_moves_to_a_node_that_returns() {
     let moved = |mutant: Option<Mutant>| {

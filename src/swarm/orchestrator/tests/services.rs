@@ -1,11 +1,11 @@
-//! Filling, scaling and removing services: acceptance cases 27-31, 57, 58 of control-plane.md §13, and recordings 04,
-//! 06, 07, 49, 50, 61.
+//! Tests of creating, scaling and removing services: upstream tests (control-plane.md §13) and recordings 04, 06, 07,
+//! 49, 50 and 61.
 
 use super::{World, spec};
 use crate::swarm::object::{Availability, NodeKey, Task, TaskState};
 use crate::swarm::store::{Decision, Why};
 
-/// The slots that are occupied.
+/// The sorted slot numbers of the service's live tasks.
 fn live(world: &World, name: &str) -> Vec<u32> {
     let tasks = world.state.tasks_of_service(world.service(name).key);
     let mut slots: Vec<_> = tasks.filter(|task| task.desired <= TaskState::Running).map(|task| task.slot).collect();
@@ -13,10 +13,11 @@ fn live(world: &World, name: &str) -> Vec<u32> {
     slots
 }
 
-/// TestReplicatedScaleDown (27-29): scale down keeps first copies then running ones then low slots.
+/// Upstream: TestReplicatedScaleDown. A scale-down prefers the first replica on each node, then running tasks, then low
+/// slot numbers.
 #[test]
 fn test_replicated_scale_down() {
-    // The fixture is written by hand: no agent, no scheduler at work on it.
+    // Disconnect the agents and write the task states directly.
     let mut world = World::new(3);
     for agent in world.agents.values_mut() {
         agent.connected = false;
@@ -34,7 +35,7 @@ fn test_replicated_scale_down() {
                 7 => TaskState::New,
                 _ => TaskState::Running,
             };
-            // Slot 7 stays without a node: its task asks for more than there is.
+            // Slot 7 stays unassigned.
             if task.slot != 7 {
                 tx.put_task(task, Why::Placed(Decision::default()));
             }
@@ -49,7 +50,7 @@ fn test_replicated_scale_down() {
     assert_eq!(live(&world, "web"), [2, 4], "then second copies, then what does not run");
 }
 
-/// TestReplicatedOrchestrator (30): a task deleted by hand is made again.
+/// Upstream: TestReplicatedOrchestrator. A deleted task is recreated.
 #[test]
 fn test_replicated_orchestrator() {
     let mut world = World::new(2);
@@ -63,7 +64,7 @@ fn test_replicated_orchestrator() {
     assert_eq!(world.when("web.2#2", "running new"), Some(1000));
 }
 
-/// TestDrain (31): tasks leave nodes that are down drained or deleted.
+/// Upstream: TestDrain. Tasks move off nodes that are down, drained or deleted.
 #[test]
 fn test_drain() {
     let mut world = World::new(4);
@@ -83,7 +84,7 @@ fn test_drain() {
     assert_eq!(on(&world, 3), 8);
     assert_eq!(live(&world, "web"), [1, 2, 3, 4, 5, 6, 7, 8]);
 
-    // The same found by a new leader.
+    // A new leader also finds a drained node.
     let mut world = World::new(3);
     world.create(&spec("web", 6, "app:v1"));
     world.until(1000);
@@ -97,7 +98,7 @@ fn test_drain() {
     assert_eq!([0, 1, 2].map(|node| on(&world, node)), [0, 3, 3]);
 }
 
-/// TestTaskStateRemoveOnScaledown (57): a task told to vanish goes when it has stopped.
+/// Upstream: TestTaskStateRemoveOnScaledown. A task with desired state REMOVE is deleted once it has stopped.
 #[test]
 fn test_task_state_remove_on_scaledown() {
     let mut world = World::new(2);
@@ -108,14 +109,14 @@ fn test_task_state_remove_on_scaledown() {
     assert_eq!(world.slots("web"), ["1: running/running app:v1 v1", "2: remove/running app:v1 v1"]);
     world.until(2000);
     assert_eq!(world.slots("web").len(), 2, "it still stops");
-    // 20 ms until its agent knows, a second's pause, 100 ms to stop, and at most 250 ms for the reaper.
+    // 20 ms for the assignment, a 1 s pause, 100 ms to stop, and at most 250 ms for the reaper.
     world.until(2119);
     assert_eq!(world.slots("web").len(), 2);
     world.until(2380);
     assert_eq!(world.slots("web"), ["1: running/running app:v1 v1"]);
 }
 
-/// TestServiceRemoveUnassignedTasks (57): a task without a node vanishes at once.
+/// Upstream: TestServiceRemoveUnassignedTasks. An unassigned task is deleted in the next reaper batch.
 #[test]
 fn test_service_remove_unassigned_tasks() {
     let mut world = World::new(0);
@@ -127,7 +128,7 @@ fn test_service_remove_unassigned_tasks() {
     assert_eq!(world.counts("web"), ["1 x running/pending app:v1 v1 no suitable node"]);
 }
 
-/// TestTaskStateRemoveOnServiceRemoval (58), and recording 49: what is on a lost node stays until it is back.
+/// Upstream: TestTaskStateRemoveOnServiceRemoval; recording 49. Tasks on a down node remain until it returns.
 #[test]
 fn test_task_state_remove_on_service_removal() {
     let mut world = World::new(3);
@@ -225,7 +226,7 @@ fn recording_61_a_large_scale_down_leaves_nodes_balanced() {
         counts.sort_unstable_by(|a, b| b.cmp(a));
         assert_eq!(counts, per_node);
     }
-    // Of equal candidates the lowest slots stay (in the real one, any).
+    // Ties keep the lowest slots; SwarmKit's choice is arbitrary.
     assert_eq!(live(&world, "web"), [1, 2, 3, 4]);
 }
 
@@ -275,7 +276,7 @@ fn a_large_service_is_made_and_removed_in_transactions_of_200() {
     world.create(&service);
     world.until(10);
     assert_eq!(live(&world, "web").len(), 950);
-    // The service, 5 for the tasks, 5 for "pending".
+    // One proposal for the service, five to create the tasks and five to make them PENDING.
     assert_eq!(world.proposals - before, 11);
     world.update(&service.replicas(100));
     assert_eq!(live(&world, "web"), (1..=100).collect::<Vec<_>>());
@@ -286,14 +287,14 @@ fn a_large_service_is_made_and_removed_in_transactions_of_200() {
     assert_eq!(world.state.tasks.len(), 0);
 }
 
-/// TestDesiredStateRemove (74): a task that is told to vanish is stopped, before its container exists; one that has ended
-/// is left as it is.
+/// Upstream: TestDesiredStateRemove. A task with desired state REMOVE is shut down even before its container exists; a
+/// terminated task keeps its state.
 #[test]
 fn test_desired_state_remove() {
     let mut world = World::new(1);
     let service = spec("web", 2, "app:v1");
     world.create(&service);
-    // Between its placement at 50 ms and its agent's hearing of it 20 ms later.
+    // After the task is scheduled at 50 ms and before its agent receives it 20 ms later.
     world.until(60);
     assert_eq!(world.task("web.2#1").map(|task| task.status.state), Some(TaskState::Assigned));
     world.update(&service.replicas(1));
@@ -302,7 +303,7 @@ fn test_desired_state_remove() {
         world.log.iter().filter(|line| line.name == name).map(|line| line.text.clone()).collect()
     };
     assert_eq!(states("web.2#1")[2..], ["running assigned", "remove assigned", "remove shutdown", "deleted"]);
-    // Terminal already: nothing but its deletion follows.
+    // An already terminated task is only deleted.
     assert!(world.exit("web", 1, 1));
     world.until(550);
     let lines = world.log.len();

@@ -1,4 +1,4 @@
-//! Services and images as the tests speak of them.
+//! Builders for service specs and scripted image behaviours.
 
 use crate::engine::Duration;
 use crate::swarm::api;
@@ -9,12 +9,12 @@ use crate::swarm::object::{
 use crate::swarm::scheduler::Constraint;
 use std::sync::Arc;
 
-/// A spec under construction.
+/// A service spec builder.
 #[derive(Clone, Debug)]
 pub struct Spec {
     pub name: &'static str,
     pub replicas: u32,
-    /// Another mode than replicated.
+    /// `None` means replicated.
     pub mode: Option<Mode>,
     pub image: &'static str,
     pub restart: RestartPolicy,
@@ -25,21 +25,21 @@ pub struct Spec {
     pub max_replicas: u32,
     pub nano_cpus: i64,
     pub memory_bytes: i64,
-    /// Of the kind `GPU`.
+    /// Number of generic resources of kind `GPU`.
     pub gpus: i64,
-    /// An architecture that the image is built for, if not for all.
+    /// The only architecture that the image supports, if restricted.
     pub built_for: Option<&'static str>,
     pub networks: Vec<NetworkKey>,
     pub label: &'static str,
     pub env: &'static str,
-    /// Empty: the service names none.
+    /// Empty if the service specifies no log driver.
     pub log_driver: &'static str,
     pub force: u64,
-    /// (published, ingress)
+    /// Pairs of (published port, ingress mode).
     pub ports: Vec<(u16, bool)>,
 }
 
-/// A service with the timings of the recordings: restart delay and monitor 1 s.
+/// A replicated service with the recordings' timings: a restart delay and update monitor of 1 s.
 pub fn spec(name: &'static str, replicas: u32, image: &'static str) -> Spec {
     let monitor = Duration::from_secs(1);
     let config = UpdateConfig { monitor, ..UpdateConfig::default() };
@@ -67,7 +67,7 @@ pub fn spec(name: &'static str, replicas: u32, image: &'static str) -> Spec {
     }
 }
 
-/// A service with one task on each node.
+/// A global service.
 pub fn global(name: &'static str, image: &'static str) -> Spec {
     spec(name, 0, image).mode(Mode::Global)
 }
@@ -157,7 +157,7 @@ impl Spec {
         let reservations = api::Resources {
             nano_cpus: self.nano_cpus,
             memory_bytes: self.memory_bytes,
-            // Stands for the generic resources too: only whether two specs are equal matters here.
+            // `pids` substitutes for the generic resources, because the spec is only compared for equality.
             pids: self.gpus,
             ..api::Resources::default()
         };
@@ -208,7 +208,7 @@ impl Spec {
         spec
     }
 
-    /// As the store keeps it.
+    /// Builds the store's representation of the spec.
     pub fn build(&self) -> ServiceSpec {
         let api = self.api();
         let port = |&(published, ingress): &(u16, bool)| PortConfig {
@@ -254,23 +254,23 @@ impl Spec {
     }
 }
 
-/// How a container of an image behaves.
+/// The scripted behaviour of an image's containers.
 #[derive(Clone, Debug)]
 pub struct Image {
-    /// Only in these slots; others behave well.
+    /// Restricts the behaviour to these slots.
     pub slots: Option<Vec<u32>>,
-    /// Only the first so many tasks of a slot...
+    /// Number of tasks per slot that the behaviour applies to.
     pub first: usize,
-    /// ... after so many that behave well.
+    /// Number of tasks per slot to skip before the behaviour applies.
     pub after: usize,
-    /// Only tasks of this image are counted, not all of the slot.
+    /// `first` and `after` count only the slot's tasks with this image.
     pub of_image: bool,
     pub prepare: Duration,
     pub start: Duration,
     pub stop: Duration,
-    /// Preparing fails for good.
+    /// Preparation fails permanently with this error.
     pub rejected: Option<Arc<str>>,
-    /// Ends by itself so long after its start.
+    /// The container exits this long after starting, with this code.
     pub exit: Option<(Duration, i32)>,
 }
 
@@ -292,18 +292,18 @@ impl Default for Image {
 }
 
 impl Image {
-    /// Ends after so long with this code.
+    /// A container that exits with `code` after `millis`.
     pub fn exits(millis: i64, code: i32) -> Self {
         Self { exit: Some((Duration::from_millis(millis), code)), ..Self::default() }
     }
-    /// Cannot be prepared.
+    /// An image whose preparation fails with `error`.
     pub fn rejected(error: &str) -> Self {
         Self { rejected: Some(error.into()), ..Self::default() }
     }
     pub fn first(self, first: usize) -> Self {
         Self { first, ..self }
     }
-    /// Only tasks of this image are counted.
+    /// Makes `first` and `after` count only tasks with this image.
     pub fn of_image(self) -> Self {
         Self { of_image: true, ..self }
     }

@@ -1,4 +1,4 @@
-//! Rolling updates: acceptance cases 47-54 of control-plane.md §13, and the rules of §6 that no recording reaches.
+//! Tests of rolling updates: upstream tests (control-plane.md §13) and the rules of §6 that no recording covers.
 
 use super::{Image, World, global_spec, spec};
 use crate::engine::{Duration, Seed};
@@ -10,15 +10,15 @@ use std::sync::Arc;
 
 const COMPLETED: &str = "completed (update completed)";
 
-/// Has the cluster name a logging driver for tasks whose service names none.
+/// Sets the cluster's default log driver.
 fn default_driver(world: &mut World, name: &str) {
     let mut cluster = Cluster::clone(world.state.cluster.as_ref().expect("made"));
     cluster.task_log_driver = Some(Arc::new(Driver { name: name.to_owned(), ..Driver::default() }));
     world.write_now(|tx| tx.put_cluster(cluster, Why::Request));
 }
 
-/// TestUpdater (47), the cluster's logging driver: a service's own goes first, the cluster's takes its place where there is
-/// none; a change of the cluster's replaces no task, and the next ones have it.
+/// Upstream: TestUpdater, log driver part. A service's driver overrides the cluster default. Changing the default
+/// replaces no task and applies to new ones.
 #[test]
 fn test_updater_log_driver() {
     let mut world = World::new(3);
@@ -60,7 +60,7 @@ fn test_updater_log_driver() {
     let mut drivers: Vec<_> = live(&world).into_iter().map(|(_, driver)| driver).collect();
     drivers.sort();
     assert_eq!(drivers, ["another", "clusterlogdriver", "clusterlogdriver"], "a restarted task has the new one");
-    // Tasks that belong to nodes, and a job's, are made in the same way.
+    // The default also applies to global services and jobs.
     world.create(&global_spec("agent", "app:v1"));
     world.create(&spec("job", 0, "app:v1").mode(Mode::ReplicatedJob { max_concurrent: 2, total: 2 }));
     world.pass(5000);
@@ -71,7 +71,7 @@ fn test_updater_log_driver() {
     }
 }
 
-/// TestUpdater (47): all tasks are replaced whatever the parallelism.
+/// Upstream: TestUpdater. All tasks are replaced at any parallelism.
 #[test]
 fn test_updater() {
     let mut world = World::new(3);
@@ -90,7 +90,7 @@ fn test_updater() {
     }
 }
 
-/// TestUpdaterFailureAction (50): a paused update stays paused until the status is cleared.
+/// Upstream: TestUpdaterFailureAction. An update stays paused until its status is cleared.
 #[test]
 fn test_updater_failure_action() {
     let mut world = World::new(3).image("app:bad", Image::rejected("no"));
@@ -100,7 +100,7 @@ fn test_updater_failure_action() {
     world.update(&service.clone().image("app:bad"));
     world.until(10_000);
     assert_eq!((world.status("web"), world.slots_with("web", "app:v1")), ("paused".to_owned(), vec![2, 3]));
-    // A new leader leaves it so.
+    // A new leader does not resume it.
     world.failover();
     world.until(20_000);
     assert_eq!((world.status("web"), world.slots_with("web", "app:v1")), ("paused".to_owned(), vec![2, 3]));
@@ -109,7 +109,7 @@ fn test_updater_failure_action() {
     assert_eq!((world.status("web"), world.slots_with("web", "app:bad")), ("completed".to_owned(), vec![1, 2, 3]));
 }
 
-/// TestUpdaterTaskTimeout (51): an old task that never stops has a minute.
+/// Upstream: TestUpdaterTaskTimeout. The updater waits one minute for an old task to stop.
 #[test]
 fn test_updater_task_timeout() {
     let mut world = World::new(3).image("app:v1", Image::default().stop(1_000_000));
@@ -123,7 +123,7 @@ fn test_updater_task_timeout() {
     assert_eq!(world.counts("web"), ["2 x running/running app:v2 v2", "2 x shutdown/running app:v1 v1"]);
 }
 
-/// TestUpdaterOrder (52): start first starts all before the old ones stop.
+/// Upstream: TestUpdaterOrder. With start-first, new tasks start before the old ones stop.
 #[test]
 fn test_updater_order() {
     let mut world = World::new(3).image("app:v1", Image::default().stop(30_000));
@@ -135,7 +135,7 @@ fn test_updater_order() {
     assert_eq!(world.counts("web"), ["3 x running/running app:v2 v2", "3 x shutdown/running app:v1 v1"]);
 }
 
-/// TestUpdaterRollback (53, 54): a rollback ends completed or paused.
+/// Upstream: TestUpdaterRollback. A rollback either completes or pauses.
 #[test]
 fn test_updater_rollback() {
     // Every other new task fails before it runs.
@@ -169,7 +169,7 @@ fn test_updater_rollback() {
     assert!(last.1.starts_with("rollback_paused (update paused due to failure"), "{last:?}");
 }
 
-/// [quirk] §6.3: a rollback whose own action is to roll back is paused, and completed a monitoring later.
+/// [quirk] §6.3: a rollback whose failure action is rollback pauses, then completes after the monitor period.
 #[test]
 fn a_rollback_that_wants_to_roll_back_is_paused_and_then_completed() {
     let mut world = World::new(3).image("app:v2", Image::exits(100, 1)).image("app:v1", Image::exits(100, 1).after(1));
@@ -183,7 +183,8 @@ fn a_rollback_that_wants_to_roll_back_is_paused_and_then_completed() {
     assert_eq!(states[4], COMPLETED, "{states:?}");
 }
 
-/// §6.1: the same spec again is ignored; another one cancels the update under way, whose slot in flight is not waited for.
+/// §6.1: a request with the same spec is ignored. A different spec cancels the running update without waiting for its
+/// current slot.
 #[test]
 fn a_second_request_during_an_update() {
     let mut world = World::new(3).image("app:v1", Image::default().stop(5000));
@@ -192,7 +193,7 @@ fn a_second_request_during_an_update() {
     world.until(1000);
     world.update(&service.clone().image("app:v2"));
     world.until(1500);
-    // Deep-equal: the updater goes on; the status, which the request cleared, stays cleared.
+    // With an equal spec the updater continues, but the status that the request cleared stays empty.
     world.update(&service.clone().image("app:v2"));
     world.until(2000);
     assert_eq!((world.status("web"), world.made("web")), ("none".to_owned(), 4));
@@ -200,13 +201,13 @@ fn a_second_request_during_an_update() {
     world.update(&service);
     assert_eq!(world.status("web"), "updating");
     world.until(2500);
-    // Slot 1's new task is shut down; its successor does not wait for the oldest, which still stops.
+    // Slot 1's new task is shut down. Its successor does not wait for the original task, which is still stopping.
     assert_eq!(world.made("web"), 5);
     world.until(40_000);
     assert_eq!((world.status("web"), world.slots_with("web", "app:v3")), ("completed".to_owned(), vec![1, 2, 3]));
 }
 
-/// §6.1, §6.2: a request that overtakes a slot starts another one at once.
+/// §6.1, §6.2: a request that supersedes a running update starts another slot immediately.
 #[test]
 fn two_slots_are_under_way_after_an_update_was_overtaken() {
     let mut world = World::new(3).image("app:v1", Image::default().stop(5000));
@@ -215,7 +216,7 @@ fn two_slots_are_under_way_after_an_update_was_overtaken() {
     world.until(1000);
     world.update(&service.clone().image("app:v2"));
     world.until(1500);
-    // Only replicas differ: the task in flight is clean now.
+    // Only the replica count differs, so the task in flight is not dirty.
     world.update(&service.image("app:v2").replicas(4));
     assert_eq!(world.when("web.2#2", "ready new"), Some(1500));
     assert_eq!(world.when("web.1#2", "running ready"), None, "the first is still waiting for its old task");
@@ -224,7 +225,7 @@ fn two_slots_are_under_way_after_an_update_was_overtaken() {
     assert_eq!(world.made("web"), 7);
 }
 
-/// §6.4: a new image with no replicas shows no status.
+/// §6.4: changing the image of a service with no replicas writes no update status.
 #[test]
 fn nothing_to_update_shows_no_status() {
     let mut world = World::new(1);
@@ -236,8 +237,8 @@ fn nothing_to_update_shows_no_status() {
     assert_eq!(world.status("web"), "none");
 }
 
-/// §4.1: with a new image, a scale-up's new slots have it at once, outside the parallelism; a scale-down's surplus goes
-/// at once, and leaves no rows.
+/// §4.1: a scale-up with a new image creates the new slots immediately, regardless of parallelism. A scale-down removes
+/// surplus tasks immediately and leaves no history.
 #[test]
 fn scaling_with_a_new_image() {
     let mut world = World::new(3);
@@ -255,7 +256,7 @@ fn scaling_with_a_new_image() {
     assert_eq!(world.status("web"), "completed");
 }
 
-/// §6.5: placement that changes and is still met hides changed ports [quirk]; ports alone are dirty.
+/// §6.5: a port change makes tasks dirty. [quirk] A simultaneous placement change that is still satisfied hides it.
 #[test]
 fn ports_are_dirty() {
     let mut world = World::new(2);
@@ -275,7 +276,7 @@ fn ports_are_dirty() {
     assert_eq!(world.made("web"), 4);
 }
 
-/// A slot that its policy gave up is updated all the same, and revived by it.
+/// An update also revives a slot whose restart attempts are exhausted.
 #[test]
 fn an_update_revives_what_ended_for_good() {
     let mut world = World::new(2);
@@ -292,8 +293,7 @@ fn an_update_revives_what_ended_for_good() {
     assert_eq!((world.status("web"), world.slots_with("web", "app:v2")), ("completed".to_owned(), vec![1, 2]));
 }
 
-/// Quirk 22 (control-plane.md §14). The order of slots, where a run asks for chance: drawn from the seed, the same again
-/// each time.
+/// Quirk 22 (control-plane.md §14): with shuffling enabled, the slot order is random but determined by the seed.
 #[test]
 fn quirk_22_slots_go_in_an_order_by_chance() {
     let order = |seed: Option<u64>| {
@@ -315,7 +315,7 @@ fn quirk_22_slots_go_in_an_order_by_chance() {
     assert!((0..5).any(|seed| order(Some(seed)) != [1, 2, 3, 4, 5, 6]));
 }
 
-/// With a latency for every write, everything ends as without.
+/// Write latency does not change the outcome.
 #[test]
 fn an_update_with_slow_commits() {
     let mut world = World::new(3);
@@ -335,7 +335,7 @@ fn an_update_with_slow_commits() {
     assert_eq!(world.slots_with("web", "app:v2"), [1, 2, 3, 4]);
 }
 
-/// One report must not cost a reconciliation: only writes of services do.
+/// Task status reports must not trigger a service reconciliation.
 #[test]
 fn reports_of_tasks_cost_no_turn() {
     let mut world = World::new(2);
@@ -345,11 +345,11 @@ fn reports_of_tasks_cost_no_turn() {
     let reports = world.log.len();
     assert!(world.exit("web", 1, 1));
     world.until(1001);
-    // The report, and one write with the restart; then "pending".
+    // Three proposals: the report, the restart, and the move to PENDING.
     assert_eq!((world.proposals - proposals, world.log.len() - reports), (3, 4));
 }
 
-/// TestUpdaterPlacement (48), TestIsTaskDirty (49): placement replaces only what violates it.
+/// Upstream: TestUpdaterPlacement, TestIsTaskDirty. A placement change replaces only the tasks that violate it.
 #[test]
 fn test_updater_placement() {
     let mut world = World::new(3);
@@ -406,14 +406,14 @@ fn a_start_first_update_without_room_hangs_and_the_old_ones_run_on() {
         .rev()
         .collect::<Vec<_>>()
     );
-    // A new update ends the hang.
+    // A new update unblocks the service.
     world.update(&service.image("app:v1"));
     world.until(110_000);
     assert_eq!(world.running("web"), 2);
     assert_eq!(world.slots_with("web", "app:v2"), [] as [u32; 0]);
 }
 
-/// What a drain moves within the monitoring counts as a failure of the update: its first task ended early.
+/// Draining a new task's node during the monitor period counts as an update failure.
 #[test]
 fn a_drain_during_an_update_counts_as_a_failure() {
     for (action, status) in [(FailureAction::Continue, "completed"), (FailureAction::Pause, "paused")] {
@@ -431,9 +431,9 @@ fn a_drain_during_an_update_counts_as_a_failure() {
     }
 }
 
-/// [quirk] §6.1: a paused update lives on until its slots in hand are done and their delay is slept. The same spec sent
-/// again meanwhile (a user has mended the image, say) is ignored for good: the status is gone, and nothing happens. Sent
-/// once more later it is taken up. Another spec is taken up at any moment.
+/// [quirk] §6.1: a paused updater keeps running until its current slots and their delay finish. Resubmitting the same
+/// spec in that period clears the status and is otherwise ignored; resubmitting it later works. A different spec is
+/// always accepted.
 #[test]
 fn the_same_spec_again_right_after_a_pause_is_ignored_another_one_is_not() {
     let service = spec("web", 4, "app:v1");
@@ -447,7 +447,7 @@ fn the_same_spec_again_right_after_a_pause_is_ignored_another_one_is_not() {
         assert_eq!(world.status("web"), "paused");
         world
     };
-    // The first slot has failed, the second one is in hand.
+    // The first slot has failed and the second is in progress.
     let mut world = paused(0);
     world.update(&crash(0));
     world.until(60_000);
@@ -455,7 +455,7 @@ fn the_same_spec_again_right_after_a_pause_is_ignored_another_one_is_not() {
     world.update(&crash(0).action(FailureAction::Continue));
     world.until(90_000);
     assert_eq!((world.status("web"), world.slots_with("web", "app:v1")), ("completed".to_owned(), vec![]));
-    // The first slot has failed, its delay is being slept.
+    // The first slot has failed and its update delay is running.
     for (at, status) in [(13_000, "none"), (13_500, "updating")] {
         let mut world = paused(10_000);
         world.until(at);
@@ -466,7 +466,7 @@ fn the_same_spec_again_right_after_a_pause_is_ignored_another_one_is_not() {
             (status.to_owned(), if at == 13_000 { 3 } else { 2 })
         );
     }
-    // Another spec.
+    // A different spec.
     for image in ["app:v1", "app:v3"] {
         let mut world = paused(10_000);
         world.update(&service.clone().image(image));
