@@ -1,6 +1,6 @@
-//! From words to a command: finds it in the table, reads its flags, counts its arguments; else the usage error.
+//! Resolves a command line: looks up the command, parses its flags and checks the argument count.
 //!
-//! cli.md §3.1 to §3.3. What Docker has and the model has not is refused here, by name.
+//! cli.md §3.1 to §3.3. Docker commands and flags that are not modelled are rejected here by name.
 
 use super::flags::{self, Flag, Kind, Parsed};
 use super::help;
@@ -11,9 +11,9 @@ use std::sync::Arc;
 /// A command with its flags and arguments.
 #[derive(Clone)]
 pub struct Invocation {
-    /// Which.
+    /// The entry in the command table.
     pub command: &'static Command,
-    /// How.
+    /// The parsed flags and arguments.
     pub flags: Parsed,
 }
 
@@ -23,16 +23,16 @@ impl std::fmt::Debug for Invocation {
     }
 }
 
-/// What becomes of the words.
+/// The result of resolving a command line.
 #[derive(Clone)]
 pub enum Resolved {
     /// A command to run.
     Run(Arc<Invocation>),
-    /// Help, a usage error, or the refusal of what is not modelled.
+    /// Output to print instead: help, a usage error or a "not modelled" error.
     Print {
-        /// For stdout.
+        /// Text for stdout.
         stdout: String,
-        /// For stderr.
+        /// Text for stderr.
         stderr: String,
         /// The exit status.
         status: i32,
@@ -47,12 +47,12 @@ fn error(stderr: String, status: i32) -> Resolved {
     Resolved::Print { stdout: String::new(), stderr, status }
 }
 
-/// `swarmlab: WHAT is not modelled yet`: the only words of our own on stderr.
+/// The error for a Docker feature that swarmlab does not model.
 pub fn unmodelled(what: &str) -> String {
     format!("swarmlab: {what} is not modelled yet")
 }
 
-/// The options that stand before the command.
+/// Global options, which precede the command.
 pub const GLOBAL: &[Flag] = &[
     Flag::new("config", Kind::Text, "Client configuration directory").default("\"/home/lab/.docker\""),
     Flag::new("context", Kind::Text, "Use this context instead of the current one").short('c').unmodelled(),
@@ -74,13 +74,13 @@ pub const GLOBAL: &[Flag] = &[
     Flag::new("version", Kind::Bool, "Print the client's version").short('v'),
 ];
 
-/// Before the text that follows; of `docker` itself, on stderr.
+/// Printed before the help text for `-h`. The root command prints it to stderr.
 const DEPRECATED_HELP: &str = "Flag shorthand -h has been deprecated, use --help\n";
 
-/// Reads the words behind `docker`.
+/// Resolves the arguments after `docker`.
 pub fn resolve(words: &[String]) -> Resolved {
     thread_local! {
-        // Every run of a sweep, and every round of a loop, types the same commands.
+        // Sweeps and loops repeat the same commands, so cache the results.
         static RESOLVED: Memo<Vec<String>, Resolved> = const { Memo::new() };
     }
     if words.iter().map(|word| word.len() + 1).sum::<usize>() > LONGEST_TEXT {
@@ -125,7 +125,7 @@ fn read_words(words: &[String]) -> Resolved {
     }
 }
 
-/// `docker help TOPIC..`
+/// Handles `docker help TOPIC...`.
 fn help_on(topic: &[String]) -> Resolved {
     let unknown = |words: &[String]| error(format!("unknown help topic: {}\n", words.join(" ")), 1);
     let Some((first, rest)) = topic.split_first() else { return out(help::root()) };
@@ -146,7 +146,7 @@ fn help_on(topic: &[String]) -> Resolved {
 
 fn in_group(group: &'static str, words: &[String]) -> Resolved {
     let path = format!("docker {group}");
-    // Two of them say more of themselves than others.
+    // These two groups have their own usage lines.
     let line = match group {
         "stack" => "docker stack [OPTIONS]",
         "volume" => "docker volume COMMAND",
@@ -180,7 +180,7 @@ fn in_group(group: &'static str, words: &[String]) -> Resolved {
     }
 }
 
-/// The command of a path, aliases included.
+/// Looks up a command by its path or an alias.
 pub fn find(path: &str) -> Option<&'static Command> {
     let (group, word) = path.rsplit_once(' ').unwrap_or(("", path));
     let in_group = |command: &Command| command.path.rsplit_once(' ').map_or("", |(own, _)| own) == group;
@@ -233,7 +233,7 @@ pub fn usage_error(command: &Command, problem: &str) -> String {
     usage(problem, &format!("docker {}", command.path), &command.usage_line(), "Run")
 }
 
-/// The shape of all usage errors.
+/// Formats a usage error.
 fn usage(problem: &str, path: &str, line: &str, see: &str) -> String {
     format!("{problem}\n\nUsage:  {line}\n\n{see} '{path} --help' for more information\n")
 }

@@ -1,12 +1,12 @@
-//! How the client finds out what is meant: `self`, names of nodes and services for ids, filters by node.
+//! Client-side name resolution: the `self` node, node filters, and names for node and service IDs.
 //!
-//! cli.md §5.2, §9. Answers are kept for the length of a command, as the real client does.
+//! cli.md §5.2, §9. As in Docker, results are cached for the duration of a command.
 
 use super::script::{Asked, Context, Refusal, Stop};
 use crate::swarm::api::Filters;
 use std::collections::BTreeMap;
 
-/// A node as typed, `self` turned into an id.
+/// Resolves `self` to the local node's ID. Other references are returned unchanged.
 pub fn node_reference(context: &mut Context, reference: &str) -> Asked<String> {
     if reference != "self" {
         return Ok(Ok(reference.to_owned()));
@@ -18,14 +18,14 @@ pub fn node_reference(context: &mut Context, reference: &str) -> Asked<String> {
     if !info.swarm.node_id.is_empty() {
         return Ok(Ok(info.swarm.node_id.clone()));
     }
-    // Outside of a swarm: the list of nodes has the better error.
+    // Outside a swarm, listing nodes gives a more helpful error.
     if let Err(refusal) = context.nodes(Filters::default())? {
         return Ok(Err(refusal));
     }
     Ok(Err(Refusal { text: "node ID not found in /info".into(), status: 0 }))
 }
 
-/// `--filter`, with `node=self` turned into an id.
+/// The `--filter` values, with `node=self` resolved to an ID.
 pub fn task_filters(context: &mut Context) -> Result<Filters, Stop> {
     let mut filters = context.flags.filters();
     if let Some(nodes) = filters.0.remove("node") {
@@ -37,7 +37,7 @@ pub fn task_filters(context: &mut Context) -> Result<Filters, Stop> {
     Ok(filters)
 }
 
-/// Names for ids.
+/// A caching resolver from IDs to names.
 pub struct Names {
     off: bool,
     nodes: BTreeMap<String, String>,
@@ -45,12 +45,12 @@ pub struct Names {
 }
 
 impl Names {
-    /// With `--no-resolve`, ids stay ids.
+    /// Creates a resolver. With `--no-resolve`, it returns IDs unchanged.
     pub fn new(off: bool) -> Names {
         Names { off, nodes: BTreeMap::new(), services: BTreeMap::new() }
     }
 
-    /// A node's name, else its hostname, else the id.
+    /// A node's name, falling back to its hostname and then its ID.
     pub fn node(&mut self, context: &mut Context, id: &str) -> Result<String, Stop> {
         if self.off || id.is_empty() {
             return Ok(id.to_owned());
@@ -69,7 +69,7 @@ impl Names {
         Ok(name)
     }
 
-    /// A service's name, or the id when it is gone.
+    /// A service's name, or its ID if the lookup fails.
     pub fn service(&mut self, context: &mut Context, id: &str) -> Result<String, Stop> {
         if self.off || id.is_empty() {
             return Ok(id.to_owned());

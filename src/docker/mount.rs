@@ -1,18 +1,18 @@
-//! `--mount`: fields of CSV into a mount.
+//! Parses the CSV value of `--mount`.
 //!
-//! cli.md §7.3. Returns the text after `invalid argument "V" for "--mount" flag: `.
+//! cli.md §7.3. Errors are the text that follows `invalid argument "V" for "--mount" flag: `.
 
 use super::format::quote;
 use super::value::{bytes, record};
 use crate::swarm::api::{BindOptions, Driver, Mount, TmpfsOptions, VolumeOptions};
 
-/// Keys that may stand without a value.
+/// Keys that are valid without a value.
 const SWITCHES: [&str; 5] = ["readonly", "ro", "volume-nocopy", "bind-nonrecursive", "bind-create-src"];
 
-/// Ways in which a mount is passed on between a host and its containers.
+/// Bind propagation modes.
 pub const PROPAGATIONS: [&str; 6] = ["rprivate", "private", "rshared", "shared", "rslave", "slave"];
 
-/// Reads one value of `--mount`. A relative path `./x` is taken from the folder `directory`.
+/// Parses one `--mount` value. A relative source such as `./x` is resolved against `directory`.
 pub fn parse(text: &str, directory: &str) -> Result<Mount, String> {
     let text = text.trim();
     if text.is_empty() {

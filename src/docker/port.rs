@@ -1,20 +1,20 @@
-//! `--publish`: the long form (`target=80,published=8080`) and the short one (`8080:80/tcp`, with ranges).
+//! Parses `--publish`: the long syntax (`target=80,published=8080`) and the short syntax (`8080:80/tcp`, with ranges).
 //!
-//! cli.md §7.2. Returns the text after `invalid argument "V" for "-p, --publish" flag: `.
+//! cli.md §7.2. Errors are the text that follows `invalid argument "V" for "-p, --publish" flag: `.
 
 use super::value::{NumberError, decimal_digits, record};
 use crate::swarm::api::PortConfig;
 
-/// Reads one value of `--publish`; a range gives several ports, ascending.
+/// Parses one `--publish` value. A range expands to several ports in ascending order.
 pub fn publish(text: &str) -> Result<Vec<PortConfig>, String> {
     if is_long(text) { long(text).map(|port| vec![port]) } else { short(text) }
 }
 
-/// The most ports of one command line or one compose file: each that there is, of each protocol, and a few more. Ranges can
-/// be written many times in little room.
+/// Maximum number of ports in one command line or Compose file, which bounds the expansion of repeated ranges. Slightly
+/// more than every port of every protocol.
 pub const MOST: usize = 200_000;
 
-/// How many ports a value of `--publish` comes to, if it can be read.
+/// The number of ports that a `--publish` value expands to. An invalid range counts as one.
 pub fn count(text: &str) -> usize {
     let (_, host, container) = split(text);
     let bare = container.split('/').next().unwrap_or_default();
@@ -22,7 +22,7 @@ pub fn count(text: &str) -> usize {
     of(host).max(of(bare))
 }
 
-/// Go's test for the long form: `\w+=\w+(,\w+=\w+)*` anywhere.
+/// Docker's test for the long syntax: `\w+=\w+(,\w+=\w+)*` matches anywhere.
 fn is_long(text: &str) -> bool {
     let word = |b: &u8| b.is_ascii_alphanumeric() || *b == b'_';
     let bytes = text.as_bytes();
@@ -62,8 +62,8 @@ fn long(text: &str) -> Result<PortConfig, String> {
     Ok(port)
 }
 
-/// Reads one port of a compose file in its short form: the ports in Docker's order, and what is said of an address, which
-/// is no error there but is passed over.
+/// Parses a short-syntax port in a Compose file. Returns the ports in Docker's order, and warnings if a host address is
+/// ignored.
 pub fn compose(text: &str) -> Result<(Vec<PortConfig>, Vec<String>), String> {
     let (address, mut ports) = ranges(text)?;
     ports.sort_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
@@ -84,7 +84,7 @@ fn short(text: &str) -> Result<Vec<PortConfig>, String> {
     }
 }
 
-/// What the short form names, before its ranges are told port by port.
+/// A short-syntax port specification, with ranges not yet expanded.
 struct Spec<'a> {
     address: &'a str,
     published: Option<(u32, u32)>,
@@ -92,12 +92,12 @@ struct Spec<'a> {
     protocol: String,
 }
 
-/// Whether a text is a port in the short form: many of them can be looked at without making each port.
+/// Whether `text` is valid short syntax. Does not expand ranges.
 pub fn is_short(text: &str) -> bool {
     spec(text).is_ok()
 }
 
-/// `[address:][published:]target[/protocol]`
+/// Parses `[address:][published:]target[/protocol]`.
 fn spec(text: &str) -> Result<Spec<'_>, String> {
     let (address, host, container) = split(text);
     let (container, protocol) = match container.split_once('/') {
@@ -128,7 +128,7 @@ fn spec(text: &str) -> Result<Spec<'_>, String> {
     Ok(Spec { address, published, target: (from, to), protocol })
 }
 
-/// The address, and a port for each number of the ranges.
+/// Returns the host address and the expanded ports.
 fn ranges(text: &str) -> Result<(&str, Vec<PortConfig>), String> {
     let Spec { address, published, target: (from, to), protocol } = spec(text)?;
     let port = |target_port, published_port| PortConfig {
@@ -146,7 +146,7 @@ fn ranges(text: &str) -> Result<(&str, Vec<PortConfig>), String> {
     Ok((address, ports))
 }
 
-/// Address, published part and target of `[address:][published:]target`.
+/// Splits `[address:][published:]target` into its three parts.
 fn split(text: &str) -> (&str, &str, &str) {
     match text.rsplit_once(':') {
         None => ("", "", text),

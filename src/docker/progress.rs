@@ -1,8 +1,8 @@
-//! The wait of an attached create, update, scale or rollback: polls the service and its tasks every 200 ms and draws
-//! how far they are, until the service has been converged for as long as the monitor says.
+//! The progress display of an attached create, update, scale or rollback. Polls the service and its tasks every 200 ms
+//! until the service has stayed converged for its monitor period.
 //!
-//! cli.md §6. What each mode counts and draws is in `updater`; how lines reach a terminal or a pipe is in `screen`; the
-//! wait for a new root certificate, which looks the same from outside, is in `rotation`.
+//! cli.md §6. `updater` computes the progress of each service mode, `screen` writes it to a terminal or a pipe, and
+//! `rotation` tracks a root CA rotation in the same way.
 
 mod job;
 mod rotation;
@@ -24,27 +24,27 @@ const TICK: i64 = 200_000_000;
 const MONITOR: i64 = 5_000_000_000;
 const SECOND: i64 = 1_000_000_000;
 
-/// What happened.
+/// An input to the progress state machine.
 pub enum Event {
-    /// It starts.
+    /// Start polling.
     Begin,
-    /// The daemon answered.
+    /// The pending request completed.
     Answer(Answer),
-    /// The tick is over.
+    /// The poll interval elapsed.
     Timer,
 }
 
-/// What comes next.
+/// The next action of the progress state machine.
 pub enum Then {
-    /// Ask this.
+    /// Send this request.
     Ask(Request),
-    /// Wait so long.
+    /// Sleep for this many nanoseconds.
     Sleep(i64),
-    /// The wait is over.
+    /// Finish with this result.
     Done(Result<(), String>),
 }
 
-/// A wait, whatever is waited for: it asks, draws what it was told, sleeps for a tick, and asks again.
+/// A polling loop: sends requests, draws the progress, sleeps for one interval and repeats.
 #[derive(Clone, Debug)]
 pub struct Machine {
     quiet: bool,
@@ -53,19 +53,19 @@ pub struct Machine {
     subject: Subject,
 }
 
-/// What is waited for.
+/// The operation being tracked.
 #[derive(Clone, Debug)]
 enum Subject {
-    /// A service.
+    /// Convergence of a service.
     Service(Progress),
-    /// A new root certificate.
+    /// A root CA rotation.
     Rotation(Rotation),
-    /// The tasks of a removed stack.
+    /// Termination of a removed stack's tasks.
     Stack(Ending),
 }
 
 impl Machine {
-    /// Before its first look; `terminal_width` is absent where stdout is no terminal.
+    /// Creates a poller. `terminal_width` is `None` if stdout is not a terminal.
     pub fn new(wait: &Wait, terminal_width: Option<u16>) -> Machine {
         let mut screen = Screen::new(terminal_width);
         let (quiet, subject) = match wait {
@@ -76,12 +76,12 @@ impl Machine {
         Machine { quiet, screen, asleep: false, subject }
     }
 
-    /// Whether it waits for an answer rather than for time.
+    /// Whether the poller is waiting for a response rather than a timer.
     pub fn asks(&self) -> bool {
         !self.asleep
     }
 
-    /// Ctrl-C: what is printed; the command ends with status 0.
+    /// Handles Ctrl-C and returns the text to print. The command then exits with status 0.
     pub fn interrupt(&mut self) -> String {
         let advice = match &self.subject {
             Subject::Service(progress) => progress.advice(),
@@ -95,7 +95,7 @@ impl Machine {
         self.output()
     }
 
-    /// Goes on; what is printed, and what comes next.
+    /// Handles an event. Returns the text to print and the next action.
     pub fn step(&mut self, event: Event, now: i64) -> (String, Then) {
         let then = match event {
             Event::Begin | Event::Timer => {
@@ -131,7 +131,7 @@ impl Machine {
     }
 }
 
-/// An answer that is none to what was asked.
+/// Fails on a response of the wrong type.
 fn out_of_place() -> Then {
     Then::Done(Err("swarmlab: unexpected response type from the daemon".into()))
 }
@@ -143,7 +143,7 @@ enum Phase {
     Nodes(Arc<Service>, Arc<Vec<Task>>),
 }
 
-/// The wait for one service.
+/// Tracks the convergence of one service.
 #[derive(Clone, Debug)]
 struct Progress {
     service: String,
@@ -157,7 +157,7 @@ struct Progress {
 }
 
 impl Progress {
-    /// For the service as it is addressed.
+    /// `service` is the name or ID as the user gave it.
     fn new(service: &str) -> Progress {
         Progress {
             service: service.to_owned(),
@@ -171,7 +171,7 @@ impl Progress {
         }
     }
 
-    /// What Ctrl-C says of going on; nothing once it has converged.
+    /// The hint to print on Ctrl-C, or `None` once the service has converged.
     fn advice(&self) -> Option<String> {
         (!self.converged).then(|| format!("Use `docker service ps {}` to check progress.", self.service))
     }
@@ -210,7 +210,7 @@ impl Progress {
         }
     }
 
-    /// What the service's own state says of the end.
+    /// Checks the update status and the monitor period. Returns the result if the wait is over.
     fn status(&mut self, service: &Service, screen: &mut Screen, now: i64) -> Option<Result<(), String>> {
         let monitor = service.spec.update_config.as_ref().map_or(0, |config| config.monitor);
         if monitor != 0 {
@@ -248,7 +248,7 @@ impl Progress {
         Some(Ok(()))
     }
 
-    /// Draws a tick; an end only for jobs.
+    /// Draws one poll's progress. Returns a result only when a job completes.
     fn draw(
         &mut self,
         screen: &mut Screen,

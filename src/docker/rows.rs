@@ -1,6 +1,6 @@
-//! Lists: rows through a format into a table, lines or JSON.
+//! List output: renders rows as a table, through a template, or as JSON.
 //!
-//! cli.md §4.1 to §4.3. A row holds the fields of Docker's list formats.
+//! cli.md §4.1 to §4.3. A row holds the fields that Docker's list templates can use.
 
 use super::script::{Context, Stop};
 use super::template::Template;
@@ -9,12 +9,12 @@ use crate::memo::Memo;
 use serde_json::{Map, Value};
 use std::sync::Arc;
 
-/// Go's type of a table's header: what it lacks prints as `<no value>`.
+/// Go type of the header row. Being a map, it prints a missing field as `<no value>`.
 const HEADER: &str = "map[string]string";
 
-/// One kind of list.
+/// The output formats of one list command.
 pub struct Listing {
-    /// Go's name of a row, for errors.
+    /// Go type name of a row, used in template errors.
     pub kind: &'static str,
     /// Fields and their headers.
     pub headers: &'static [(&'static str, &'static str)],
@@ -29,7 +29,7 @@ pub struct Listing {
 /// The fields of one row, in any order.
 pub struct Row(Vec<(&'static str, Value)>);
 
-/// A row of these fields.
+/// Creates a row.
 pub fn row(fields: impl IntoIterator<Item = (&'static str, Value)>) -> Row {
     Row(fields.into_iter().collect())
 }
@@ -52,13 +52,13 @@ impl Row {
     }
 }
 
-/// Whether a format is a table (rows of history are indented only there).
+/// Whether `format` produces a table.
 pub fn is_table(format: &str) -> bool {
     let format = format.trim();
     format.is_empty() || format.starts_with("table")
 }
 
-/// Prints rows as `--format` and `-q` want them.
+/// Prints rows according to `--format` and `-q`.
 pub fn print(context: &mut Context, listing: &Listing, rows: &[Row], quiet: bool) -> Result<(), Stop> {
     let format = context.flags.text("format").unwrap_or("").to_owned();
     let text = render(listing, rows, &format, quiet).map_err(|error| format!("template parsing error: {error}"))?;
@@ -76,7 +76,7 @@ fn render(listing: &Listing, rows: &[Row], format: &str, quiet: bool) -> Result<
         }
         "" | "table" => listing.table.to_owned(),
         "json" => return Ok(rows.iter().map(|row| json::compact(&row.to_json(), true) + "\n").collect()),
-        // Some lists know no such format, and take the word for a template.
+        // A list without a raw format treats `raw` as a template.
         "raw" if listing.raw.is_empty() => format.to_owned(),
         "raw" if quiet => {
             let (key, field) = listing.raw.first().ok_or("no raw format")?;

@@ -1,7 +1,7 @@
-//! The command table: every command of the client with its usage line, arguments and flags. Parsing, usage errors,
-//! help and completion all read it. It holds no behaviour but the name of the function that carries a command out.
+//! The command table: each command's usage line, arguments, flags and body. Parsing, usage errors, help and completion
+//! are all driven by it.
 //!
-//! cli.md §3.3 (usage lines, aliases, arguments), §5 and §7.1 (flags). Descriptions are in our own words.
+//! cli.md §3.3 (usage lines, aliases, arguments), §5 and §7.1 (flags). The descriptions are swarmlab's own.
 
 mod containers;
 mod distribution;
@@ -20,60 +20,60 @@ use super::script::{Context, Finish, Stop};
 /// How many positional arguments a command takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Arguments {
-    /// Exactly so many.
+    /// Exactly this many.
     Exactly(usize),
-    /// At least the first, at most the second.
+    /// An inclusive range.
     Between(usize, usize),
-    /// So many or more.
+    /// At least this many.
     AtLeast(usize),
 }
 
 /// One command.
 pub struct Command {
-    /// The words behind `docker`.
+    /// The command's name after `docker`, such as `service create`.
     pub path: &'static str,
-    /// Other last words of the same command.
+    /// Alternatives for the last word of the path.
     pub aliases: &'static [&'static str],
-    /// Commands elsewhere that do the same, as help lists them.
+    /// Equivalent commands under other paths, listed as aliases in help.
     pub elsewhere: &'static [&'static str],
-    /// What stands behind the path in the usage line.
+    /// The part of the usage line after the path.
     pub usage: &'static str,
-    /// How many arguments.
+    /// The allowed number of positional arguments.
     pub arguments: Arguments,
-    /// Flags may follow the first argument.
+    /// Whether flags may follow the first argument.
     pub interspersed: bool,
-    /// One sentence.
+    /// One-line description.
     pub summary: &'static str,
     /// Its flags, in groups.
     pub flags: &'static [&'static [Flag]],
-    /// What it does.
+    /// The function that runs the command.
     pub body: fn(&mut Context) -> Result<Finish, Stop>,
 }
 
 impl Command {
-    /// The line behind `Usage:  `.
+    /// The usage line, without the `Usage:` prefix.
     pub fn usage_line(&self) -> String {
         format!("docker {}{}{}", self.path, if self.usage.is_empty() { "" } else { " " }, self.usage)
     }
 
-    /// All flags, `--help` among them.
+    /// All flags, including `--help`.
     pub fn flags(&self) -> Vec<Flag> {
         let own = self.flags.iter().flat_map(|group| group.iter().copied());
         own.chain([Flag::new("help", Kind::Bool, "")]).collect()
     }
 }
 
-/// A word that only groups commands: its description in help.
+/// A command group, such as `docker service`.
 pub struct Group {
-    /// The word.
+    /// The group's name.
     pub name: &'static str,
-    /// One sentence.
+    /// One-line description.
     pub summary: &'static str,
-    /// It manages the swarm, and stands apart in help.
+    /// Whether help lists it under "Swarm Commands".
     pub swarm: bool,
 }
 
-/// The groups.
+/// All command groups.
 pub const GROUPS: &[Group] = &[
     Group { name: "compose", summary: "Build and push the images of a Compose file", swarm: false },
     Group { name: "config", summary: "Manage Swarm configs", swarm: true },
@@ -113,7 +113,7 @@ const fn aliased(command: Command, aliases: &'static [&'static str], elsewhere: 
 const OPTIONS: &str = "[OPTIONS]";
 const MANY_CONTAINERS: &str = "[OPTIONS] CONTAINER [CONTAINER...]";
 
-/// The table.
+/// All modelled commands.
 pub const COMMANDS: &[Command] = &[
     command(
         "config create",

@@ -1,24 +1,23 @@
-//! What is counted and drawn for jobs.
+//! Progress display for replicated and global jobs.
 //!
-//! Only tasks of the job's present iteration count: after a rollback the tasks of the iteration that first had this spec
-//! are up to date too. What is expected is fixed at the first look: how many completions, or on which nodes. One quirk is
-//! kept: a global job that, when its tasks are looked for, has only tasks of older iterations expects none and is complete at
-//! once.
+//! Only tasks of the current job iteration count, because after a rollback the tasks of an earlier iteration with the
+//! same spec are also up to date. The expected completions or nodes are fixed at the first poll. As in Docker, a global
+//! job that has only tasks of older iterations at that point expects none and completes immediately.
 //!
-//! Source: docker/cli 29, `cli/command/service/progress`; cli.md §6.2. Nodes are gone through in ascending order (the real
-//! client: in no order).
+//! Source: docker/cli 29, `cli/command/service/progress`; cli.md §6.2. Nodes are drawn in ascending order; Docker's
+//! order is random.
 
 use super::screen::{Bar, Screen};
 use super::updater::{COMPLETE, MOST_BARS, draw_any, number};
 use crate::swarm::api::{Service, Task};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The iteration that a job is in.
+/// The job's current iteration.
 fn iteration(service: &Service) -> Option<u64> {
     service.job_status.as_ref().map(|status| status.job_iteration.index)
 }
 
-/// The tasks of an iteration by slot or node; of several the one in the lowest state, the first of equal ones.
+/// Selects one task of an iteration per slot or node: the first with the earliest state.
 fn choose<'a, K: Ord>(tasks: &'a [Task], of: Option<u64>, key: impl Fn(&'a Task) -> K) -> BTreeMap<K, &'a Task> {
     let mut chosen: BTreeMap<K, &Task> = BTreeMap::new();
     for task in of_iteration(tasks, of) {
@@ -38,7 +37,7 @@ fn is_complete(task: &&&Task) -> bool {
     task.status.state == "complete"
 }
 
-/// How wide a number is.
+/// The number of decimal digits in `number`.
 fn digits(number: u64) -> usize {
     number.to_string().len()
 }
@@ -49,7 +48,7 @@ fn overall(screen: &mut Screen, completed: u64, total: u64) {
     screen.update("job progress", &format!("{completed:width$} out of {total} complete"), Some(bar));
 }
 
-/// The drawing of a replicated job.
+/// Progress state of a replicated job.
 #[derive(Clone, Debug)]
 pub struct ReplicatedJob {
     iteration: Option<u64>,
@@ -59,14 +58,14 @@ pub struct ReplicatedJob {
 }
 
 impl ReplicatedJob {
-    /// At the first look.
+    /// Captures the job's targets at the first poll.
     pub fn new(service: &Service, max_concurrent: Option<u64>, total_completions: Option<u64>) -> ReplicatedJob {
         let total = total_completions.unwrap_or(1);
         let concurrent = max_concurrent.unwrap_or(total);
         ReplicatedJob { iteration: iteration(service), total, concurrent, begun: false }
     }
 
-    /// Draws a tick; whether the job is complete.
+    /// Draws the progress and returns whether the job is complete.
     pub fn update(&mut self, screen: &mut Screen, tasks: &[Task]) -> bool {
         if !self.begun {
             self.overall(screen, 0, 0);
@@ -79,7 +78,7 @@ impl ReplicatedJob {
         }
         let chosen = choose(tasks, self.iteration, |task| task.slot);
         if self.total <= MOST_BARS {
-            // A job's slots begin at 0.
+            // Job slots are numbered from 0.
             for (slot, task) in &chosen {
                 draw_any(screen, &format!("{}/{}", slot + 1, self.total), task);
             }
@@ -98,15 +97,15 @@ impl ReplicatedJob {
     }
 }
 
-/// The drawing of a global job.
+/// Progress state of a global job.
 #[derive(Clone, Debug, Default)]
 pub struct GlobalJob {
-    /// The nodes that had a task at the first look, once there was one.
+    /// The nodes expected to run the job, fixed at the first poll that finds tasks.
     nodes: Option<BTreeSet<String>>,
 }
 
 impl GlobalJob {
-    /// Draws a tick; whether the job is complete.
+    /// Draws the progress and returns whether the job is complete.
     pub fn update(&mut self, screen: &mut Screen, service: &Service, tasks: &[Task], active: &BTreeSet<&str>) -> bool {
         let nodes = match &mut self.nodes {
             Some(nodes) => nodes,

@@ -1,5 +1,5 @@
-//! The wait of `swarm ca --rotate`: polls the cluster and its nodes every 200 ms and draws how many have a certificate of
-//! the new root, and how many trust it, until all do. Then the new root is printed.
+//! The progress display of `swarm ca --rotate`. Polls the cluster and its nodes every 200 ms until every node has a
+//! certificate from the new root and trusts that root, then prints it.
 //!
 //! cli.md §5.1, raft-and-security.md §5.5, §6.5.
 
@@ -17,24 +17,24 @@ const ROOTS: &str = "  rotated CA certificates";
 enum Phase {
     Swarm,
     Nodes(Arc<Swarm>),
-    /// All have the new root: it is asked for once more, to be printed.
+    /// The rotation is complete; fetch the new root to print it.
     Last,
 }
 
-/// The wait for a new root.
+/// Tracks a root CA rotation.
 #[derive(Clone, Debug)]
 pub struct Rotation {
-    /// The root is not asked for to be printed.
+    /// Whether to skip printing the new root.
     quiet: bool,
     phase: Phase,
     done: bool,
-    /// The root of which `digest` is.
+    /// The root certificate from which `digest` was computed.
     known: String,
     digest: String,
 }
 
 impl Rotation {
-    /// Before the first look.
+    /// Creates the tracker and draws its empty progress lines.
     pub fn new(quiet: bool, screen: &mut Screen) -> Rotation {
         screen.update(ROOT, "", None);
         screen.update(CERTIFICATES, "", None);
@@ -42,17 +42,17 @@ impl Rotation {
         Rotation { quiet, phase: Phase::Swarm, done: false, known: String::new(), digest: String::new() }
     }
 
-    /// A tick begins.
+    /// Starts a poll.
     pub fn begin(&mut self) {
         self.phase = Phase::Swarm;
     }
 
-    /// What Ctrl-C says of going on; nothing once it is done.
+    /// The hint to print on Ctrl-C, or `None` once the rotation is complete.
     pub fn advice(&self) -> Option<String> {
         (!self.done).then(|| "Use `swarmctl cluster inspect default` to check progress.".into())
     }
 
-    /// What is asked now.
+    /// The request for the current phase.
     pub fn request(&self) -> Request {
         match &self.phase {
             Phase::Nodes(_) => Request::NodeList(Filters::default()),
@@ -60,7 +60,7 @@ impl Rotation {
         }
     }
 
-    /// What comes of an answer.
+    /// Handles a response and returns the next action.
     pub fn answer(&mut self, response: Response, screen: &mut Screen) -> Then {
         match (self.phase.clone(), response) {
             (Phase::Swarm, Response::Swarm(_)) if self.done && self.quiet => Then::Done(Ok(())),
@@ -111,10 +111,11 @@ impl Rotation {
     }
 }
 
-/// The root that the cluster trusts, as `swarm ca` prints it.
+/// The cluster's root CA certificate, as `swarm ca` prints it.
 ///
 /// # Errors
-/// When there is none.
+///
+/// Fails if the cluster has no CA information.
 pub fn trust_root(swarm: &Swarm) -> Result<String, String> {
     match swarm.cluster.tls_info.trust_root.trim() {
         "" => Err("no CA information available".into()),

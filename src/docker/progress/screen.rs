@@ -1,20 +1,20 @@
-//! Lines of progress: on a terminal each id owns a line that is written again in place; in a pipe every text without
-//! a bar is a line of its own.
+//! Progress output. On a terminal, each ID has a line that is redrawn in place. In a pipe, each update without a bar is
+//! printed as a new line.
 //!
 //! cli.md §6.3 to §6.5.
 
-/// How full a bar is.
+/// The state of a progress bar.
 #[derive(Clone, Copy, Debug)]
 pub struct Bar {
-    /// So much.
+    /// The amount completed.
     pub current: u64,
-    /// Of so much.
+    /// The total amount.
     pub total: u64,
-    /// What is counted; empty: the counts are not shown.
+    /// The unit shown after the counts. If empty, the counts are hidden.
     pub units: &'static str,
 }
 
-/// The lines so far, and the output that is not yet taken.
+/// The IDs of the lines drawn so far, and buffered output.
 #[derive(Clone, Debug)]
 pub struct Screen {
     width: Option<u16>,
@@ -23,20 +23,20 @@ pub struct Screen {
 }
 
 impl Screen {
-    /// `None`: not a terminal.
+    /// Creates a screen. `width` is `None` if the output is not a terminal.
     pub fn new(width: Option<u16>) -> Screen {
         Screen { width, lines: Vec::new(), output: String::new() }
     }
 
-    /// What was written since the last time.
+    /// Returns and clears the buffered output.
     pub fn take(&mut self) -> String {
         std::mem::take(&mut self.output)
     }
 
-    /// Writes the line of an id.
+    /// Updates the line of `id`.
     pub fn update(&mut self, id: &str, text: &str, bar: Option<Bar>) {
         let Some(width) = self.width else {
-            // A bar that counts nothing is none.
+            // A 0/0 bar is treated as no bar.
             if bar.is_none_or(|bar| bar.current == 0 && bar.total == 0) {
                 self.output.push_str(&format!("{id}: {text}\n"));
             }
@@ -57,12 +57,12 @@ impl Screen {
         self.output.push_str(&format!("\x1b[{distance}A\x1b[2K\r{id}: {text} {bar}\r\x1b[{distance}B"));
     }
 
-    /// A text behind everything, whether the lines are shown or not.
+    /// Appends text verbatim.
     pub fn raw(&mut self, text: &str) {
         self.output.push_str(text);
     }
 
-    /// A text that is no progress: ends the table of lines.
+    /// Prints a message line. Later updates start new lines below it.
     pub fn message(&mut self, text: &str) {
         self.lines.clear();
         self.output.push_str(&format!("{text}\n"));

@@ -1,4 +1,4 @@
-//! The wait of `stack rm --detach=false`: looks at the stack's tasks every 200 ms, without a word, until all have ended.
+//! `stack rm --detach=false`: silently polls the stack's tasks every 200 ms until all are in a terminal state.
 //!
 //! cli.md §10.5.
 
@@ -6,24 +6,24 @@ use super::{TICK, Then, out_of_place};
 use crate::docker::command::stack;
 use crate::swarm::api::{Request, Response, Task};
 
-/// The wait for the tasks of a removed stack.
+/// Tracks the tasks of a removed stack.
 #[derive(Clone, Debug)]
 pub struct Ending {
     name: String,
 }
 
 impl Ending {
-    /// Before the first look.
+    /// Creates a tracker for the stack `name`.
     pub fn new(name: &str) -> Ending {
         Ending { name: name.to_owned() }
     }
 
-    /// What is asked.
+    /// The request that lists the stack's tasks.
     pub fn request(&self) -> Request {
         Request::TaskList(stack::filters(&self.name))
     }
 
-    /// What comes of an answer.
+    /// Handles a response and returns the next action.
     pub fn answer(&self, response: Response) -> Then {
         let ended = |task: &Task| matches!(task.status.state.as_str(), "complete" | "shutdown" | "failed" | "rejected");
         match response {

@@ -1,6 +1,6 @@
-//! What is counted and drawn for each mode of service; of jobs in `job`.
+//! Progress display for each service mode. Jobs are in `job`.
 //!
-//! cli.md §6.2. Slots and nodes are gone through in ascending order (the real client: in no order).
+//! cli.md §6.2. Slots and nodes are drawn in ascending order; Docker's order is random.
 
 use super::job::{GlobalJob, ReplicatedJob};
 use super::screen::{Bar, Screen};
@@ -8,12 +8,12 @@ use crate::docker::format::truncate_id;
 use crate::swarm::api::{Service, ServiceMode, Task};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// With more tasks than this there are no bars.
+/// Maximum number of tasks for which individual bars are drawn.
 pub(super) const MOST_BARS: u64 = 20;
 const RUNNING: u64 = 9;
 pub(super) const COMPLETE: u64 = 10;
 
-/// The number of a state; 0 for one that is not counted.
+/// The position of a task state in the progress bar, or 0 for a state that is ignored.
 pub(super) fn number(state: &str) -> u64 {
     match state {
         "new" => 1,
@@ -41,7 +41,7 @@ fn runs(task: &Task) -> bool {
     task.status.state == "running" && !is_terminal(&task.desired_state)
 }
 
-/// The drawing of one service, from tick to tick.
+/// Progress state of one service, kept between polls.
 #[derive(Clone, Debug)]
 pub enum Updater {
     /// A replicated or a global service.
@@ -53,7 +53,7 @@ pub enum Updater {
 }
 
 impl Updater {
-    /// At the first look at a service.
+    /// Chooses the updater for the service's mode.
     pub fn new(service: &Service) -> Updater {
         match service.spec.mode {
             ServiceMode::Replicated { .. } | ServiceMode::Global {} => Updater::Service(ServiceUpdater::default()),
@@ -64,7 +64,7 @@ impl Updater {
         }
     }
 
-    /// Draws a tick; whether the service is converged.
+    /// Draws the progress and returns whether the service has converged.
     pub fn update(
         &mut self,
         screen: &mut Screen,
@@ -86,7 +86,7 @@ impl Updater {
     }
 }
 
-/// The drawing of a service that runs until it is told to stop.
+/// Progress state of a replicated or global service.
 #[derive(Clone, Debug, Default)]
 pub struct ServiceUpdater {
     begun: bool,
@@ -95,7 +95,7 @@ pub struct ServiceUpdater {
 }
 
 impl ServiceUpdater {
-    /// The map from a service's slots to 1, 2, ... in the order in which they are first seen.
+    /// Maps slots to 1, 2, ... in the order in which they are first seen.
     fn place(&mut self, slot: u64) -> u64 {
         let next = self.slots.len() as u64 + 1;
         *self.slots.entry(slot).or_insert(next)
@@ -164,7 +164,7 @@ impl ServiceUpdater {
     }
 }
 
-/// One task a slot or node: the lowest desired state, then the lowest observed one.
+/// Selects one task per slot or node: the one with the lowest desired state, then the lowest observed state.
 fn choose<'a, K: Ord>(
     tasks: &'a [Task],
     key: impl Fn(&'a Task) -> K,
@@ -193,14 +193,14 @@ fn overall(screen: &mut Screen, running: u64, wanted: u64, rollback: bool) {
     screen.update("overall progress", &format!("{rolling}{running} out of {wanted} tasks"), None);
 }
 
-/// The line of one task that should run: its error, or its state with a bar, or nothing new.
+/// Draws a service task. A stopped or stopping task is skipped unless it has an error.
 fn draw(screen: &mut Screen, id: &str, task: &Task) {
     if !task.status.err.is_empty() || (!is_terminal(&task.desired_state) && !is_terminal(&task.status.state)) {
         draw_line(screen, id, task, RUNNING);
     }
 }
 
-/// The line of one task of a job, also at its end.
+/// Draws a job task, including one that has finished.
 pub(super) fn draw_any(screen: &mut Screen, id: &str, task: &Task) {
     draw_line(screen, id, task, COMPLETE);
 }
@@ -214,7 +214,7 @@ fn draw_line(screen: &mut Screen, id: &str, task: &Task, total: u64) {
     }
 }
 
-/// An error on one line, cut to 74 bytes and `…`.
+/// Puts an error on one line. One longer than 75 bytes is truncated to 74 bytes and `…`.
 fn cut(error: &str) -> String {
     const LONGEST: usize = 75;
     let line = error.replace('\n', " ");

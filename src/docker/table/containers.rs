@@ -1,4 +1,4 @@
-//! The commands that act on containers of this host, as the table has them.
+//! Command table entries for local containers.
 //!
 //! cli.md §3.3, §5.8.
 

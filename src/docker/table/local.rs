@@ -1,4 +1,4 @@
-//! The commands that act on what else a host has: its images, volumes, networks of its own, events; as the table has them.
+//! Command table entries for local images, volumes, network connections and events.
 //!
 //! cli.md §3.3, §5.8, §5.9.
 

@@ -1,11 +1,11 @@
-//! Flags of all commands but `service create` and `service update`.
+//! Flag sets for the node, swarm, network, secret, config, image and basic container commands.
 //!
 //! cli.md §5.
 
 use crate::docker::flags::{Flag, Kind};
 
 const FILTER: Flag = Flag::new("filter", Kind::Filter, "Show only entries that match a filter (key=value)").short('f');
-/// The form of a list.
+/// `--format` for list commands.
 pub const TEMPLATE: Flag = Flag::new(
     "format",
     Kind::Text,
@@ -15,13 +15,13 @@ const QUIET_IDS: Flag = Flag::new("quiet", Kind::Bool, "Print only the IDs").sho
 const WHOLE: Flag = Flag::new("no-trunc", Kind::Bool, "Print long values in full");
 const UNRESOLVED: Flag = Flag::new("no-resolve", Kind::Bool, "Print IDs instead of names");
 
-/// Of lists.
+/// Flags common to list commands.
 pub const LIST: &[Flag] = &[FILTER, TEMPLATE, QUIET_IDS];
-/// Of lists that truncate.
+/// `--no-trunc`, for lists that truncate values.
 pub const NO_TRUNC: &[Flag] = &[WHOLE];
-/// Of lists of tasks.
+/// Flags of task lists.
 pub const TASKS: &[Flag] = &[FILTER, TEMPLATE, QUIET_IDS, WHOLE, UNRESOLVED];
-/// Of `network create`.
+/// Flags of `network create`.
 pub const NETWORK_CREATE: &[Flag] = &[
     Flag::new("attachable", Kind::Bool, "Allow standalone containers to attach"),
     Flag::new("aux-address", Kind::Map, "Addresses reserved for the network driver").default("map[]").unmodelled(),
@@ -43,52 +43,52 @@ pub const NETWORK_CREATE: &[Flag] = &[
     Flag::new("scope", Kind::Text, "Network scope: local or swarm").unmodelled(),
     Flag::new("subnet", Kind::Strings, "A subnet in CIDR notation"),
 ];
-/// Of `network inspect`.
+/// Flags of `network inspect`.
 pub const NETWORK_INSPECT: &[Flag] = &[
     Flag::new("format", Kind::Text, "Output format: 'json' or a Go template").short('f'),
     Flag::new("verbose", Kind::Bool, "Also show the services attached to the network").short('v'),
 ];
-/// Of `network rm`.
+/// Flags of `network rm`.
 pub const NETWORK_RM: &[Flag] = &[Flag::new("force", Kind::Bool, "Ignore objects that do not exist").short('f')];
-/// Of `network prune`.
+/// Flags of `network prune`.
 pub const NETWORK_PRUNE: &[Flag] = &[
     Flag::new("filter", Kind::Filter, "Remove only objects that match a filter (key=value)"),
     Flag::new("force", Kind::Bool, "Skip the confirmation prompt").short('f'),
 ];
-/// Of `secret create`.
+/// Flags of `secret create`.
 pub const SECRET_CREATE: &[Flag] = &[
     Flag::new("driver", Kind::Text, "Driver that stores the secret").short('d').unmodelled(),
     Flag::new("label", Kind::LabelList, "Add a label to the secret").short('l'),
     Flag::new("template-driver", Kind::Text, "Template engine that expands the content for each task"),
 ];
-/// Of `config create`.
+/// Flags of `config create`.
 pub const CONFIG_CREATE: &[Flag] = &[
     Flag::new("label", Kind::LabelList, "Add a label to the config").short('l'),
     Flag::new("template-driver", Kind::Text, "Template engine that expands the content for each task"),
 ];
-/// Of info and version.
+/// `--format` for commands that print single objects, such as `info` and `version`.
 pub const FORMAT: &[Flag] = &[Flag::new("format", Kind::Text, "Output format: 'json' or a Go template").short('f')];
-/// Of `container inspect`.
+/// `--size` for `container inspect`.
 pub const SIZE: &[Flag] = &[Flag::new("size", Kind::Bool, "Include disk usage").short('s')];
-/// Of `image inspect`.
+/// `--platform` for `image inspect`.
 pub const PLATFORM: &[Flag] =
     &[Flag::new("platform", Kind::Text, "Select the image variant for this platform").unmodelled()];
-/// Of `volume ls`.
+/// `--cluster` for `volume ls`.
 pub const CLUSTER: &[Flag] = &[Flag::new("cluster", Kind::Bool, "List cluster volumes").unmodelled()];
-/// Of inspect.
+/// Flags of `inspect` for swarm objects.
 pub const INSPECT: &[Flag] = &[
     Flag::new("format", Kind::Text, "Output format: 'json' or a Go template").short('f'),
     Flag::new("pretty", Kind::Bool, "Print a readable summary instead of JSON"),
 ];
 
-/// Of `node update`.
+/// Flags of `node update`.
 pub const NODE_UPDATE: &[Flag] = &[
     Flag::new("availability", Kind::Text, r#"Scheduling availability: "active", "pause" or "drain""#),
     Flag::new("label-add", Kind::List, "Set a node label (key=value)"),
     Flag::new("label-rm", Kind::List, "Remove a node label"),
     Flag::new("role", Kind::Text, r#"Node role: "worker" or "manager""#),
 ];
-/// Of `node rm`.
+/// Flags of `node rm`.
 pub const NODE_RM: &[Flag] = &[Flag::new("force", Kind::Bool, "Remove the node even if it is not Down").short('f')];
 
 const AVAILABILITY: Flag =
@@ -105,7 +105,7 @@ const CERT_EXPIRY: Flag =
 const EXTERNAL_CA: Flag =
     Flag::new("external-ca", Kind::ExternalCa, "External certificate authority that signs node certificates");
 
-/// Of `swarm init`.
+/// Flags of `swarm init`.
 pub const SWARM_INIT: &[Flag] = &[
     ADVERTISE,
     AVAILABILITY,
@@ -118,7 +118,7 @@ pub const SWARM_INIT: &[Flag] = &[
         .default("24"),
     Flag::new("force-new-cluster", Kind::Bool, "Create a single-manager cluster from this manager's state"),
 ];
-/// Of `swarm init` and `swarm update`.
+/// Flags shared by `swarm init` and `swarm update`.
 pub const SWARM_SETTINGS: &[Flag] = &[
     CERT_EXPIRY,
     EXTERNAL_CA,
@@ -128,10 +128,10 @@ pub const SWARM_SETTINGS: &[Flag] = &[
     Flag::new("snapshot-interval", Kind::Uint, "Take a Raft snapshot after this many log entries").default("10000"),
     Flag::new("task-history-limit", Kind::Int, "Number of tasks to keep in each slot's history").default("5"),
 ];
-/// Of `swarm update`.
+/// `--autolock` for `swarm update`.
 pub const AUTOLOCK: &[Flag] =
     &[Flag::new("autolock", Kind::Bool, "Require the unlock key whenever a manager restarts (true|false)")];
-/// Of `swarm ca`.
+/// Flags of `swarm ca`.
 pub const SWARM_CA: &[Flag] = &[
     CERT_EXPIRY,
     EXTERNAL_CA,
@@ -141,20 +141,20 @@ pub const SWARM_CA: &[Flag] = &[
     Flag::new("quiet", Kind::Bool, "Hide progress output").short('q'),
     Flag::new("rotate", Kind::Bool, "Rotate the root CA, generating a new one unless --ca-cert is given"),
 ];
-/// Of `swarm join`.
+/// Flags of `swarm join`.
 pub const SWARM_JOIN: &[Flag] =
     &[ADVERTISE, AVAILABILITY, LISTEN, DATA_PATH, Flag::new("token", Kind::Text, "Worker or manager join token")];
-/// Of `swarm join-token`.
+/// Flags of `swarm join-token`.
 pub const JOIN_TOKEN: &[Flag] = &[
     Flag::new("quiet", Kind::Bool, "Print only the token").short('q'),
     Flag::new("rotate", Kind::Bool, "Generate a new token and invalidate the old one"),
 ];
-/// Of `swarm unlock-key`.
+/// Flags of `swarm unlock-key`.
 pub const UNLOCK_KEY: &[Flag] = &[
     Flag::new("quiet", Kind::Bool, "Print only the key").short('q'),
     Flag::new("rotate", Kind::Bool, "Generate a new unlock key"),
 ];
-/// Of `swarm leave`.
+/// Flags of `swarm leave`.
 pub const LEAVE: &[Flag] =
     &[Flag::new("force", Kind::Bool, "Leave even if this node is a manager or is locked").short('f')];
 
@@ -169,7 +169,7 @@ const TAIL: Flag =
 const FOLLOW: Flag = Flag::new("follow", Kind::Bool, "Keep streaming new log lines").short('f');
 const DETAILS: Flag = Flag::new("details", Kind::Bool, "Include extra log attributes");
 
-/// Of `service logs`.
+/// Flags of `service logs`.
 pub const SERVICE_LOGS: &[Flag] = &[
     DETAILS,
     FOLLOW,
@@ -181,7 +181,7 @@ pub const SERVICE_LOGS: &[Flag] = &[
     TAIL,
     TIMESTAMPS,
 ];
-/// Of `logs`.
+/// Flags of `logs`.
 pub const LOGS: &[Flag] = &[
     DETAILS,
     FOLLOW,
@@ -191,7 +191,7 @@ pub const LOGS: &[Flag] = &[
     Flag::new("until", Kind::Text, "Show only logs before a timestamp or relative time"),
 ];
 
-/// Of `ps`.
+/// Flags of `ps`.
 pub const PS: &[Flag] = &[
     Flag::new("all", Kind::Bool, "Include stopped containers").short('a'),
     FILTER,
@@ -202,24 +202,24 @@ pub const PS: &[Flag] = &[
     QUIET_IDS,
     Flag::new("size", Kind::Bool, "Show sizes").short('s'),
 ];
-/// Of `rm`.
+/// Flags of `rm`.
 pub const RM: &[Flag] = &[
     Flag::new("force", Kind::Bool, "Kill the container first if it is running").short('f'),
     Flag::new("link", Kind::Bool, "Remove a legacy link instead of the container").short('l').unmodelled(),
     Flag::new("volumes", Kind::Bool, "Also remove the container's anonymous volumes").short('v'),
 ];
-/// Of `stop`.
+/// Flags of `stop` and `restart`.
 pub const STOP: &[Flag] = &[
     Flag::new("signal", Kind::Text, "Signal used to stop the container").short('s'),
     Flag::new("timeout", Kind::Int, "Seconds to wait before sending SIGKILL").short('t'),
 ];
-/// Of `start`.
+/// Flags of `start`.
 pub const START: &[Flag] = &[
     Flag::new("attach", Kind::Bool, "Attach to the container's output").short('a'),
     Flag::new("detach-keys", Kind::Text, "Key sequence that detaches from the container").unmodelled(),
     Flag::new("interactive", Kind::Bool, "Attach to the container's standard input").short('i'),
 ];
-/// Of `images`.
+/// Flags of `images`.
 pub const IMAGES: &[Flag] = &[
     Flag::new("all", Kind::Bool, "Include intermediate and dangling images").short('a'),
     FILTER,
@@ -229,23 +229,23 @@ pub const IMAGES: &[Flag] = &[
     Flag::new("digests", Kind::Bool, "Show digests"),
     Flag::new("tree", Kind::Bool, "Show each image's platforms as a tree"),
 ];
-/// Of `pull`.
+/// Flags of `pull`.
 pub const PULL: &[Flag] = &[
     Flag::new("quiet", Kind::Bool, "Print only the name").short('q'),
     Flag::new("all-tags", Kind::Bool, "Pull every tag").short('a').unmodelled(),
     Flag::new("platform", Kind::Text, "Pull for another platform").unmodelled(),
 ];
-/// Of `rmi`.
+/// Flags of `rmi`.
 pub const RMI: &[Flag] = &[
     Flag::new("force", Kind::Bool, "Remove the image even if containers use it").short('f'),
     Flag::new("no-prune", Kind::Bool, "Keep untagged parent images").unmodelled(),
     Flag::new("platform", Kind::Strings, "Remove only the variants for these platforms").unmodelled(),
 ];
-/// Of `inspect`.
+/// Flags of `docker inspect`.
 pub const INSPECT_ANY: &[Flag] = &[
     Flag::new("format", Kind::Text, "Output format: 'json' or a Go template").short('f'),
     Flag::new("size", Kind::Bool, "Include the disk usage of containers").short('s'),
     Flag::new("type", Kind::Text, "Match only objects of this type"),
 ];
-/// Of `kill`.
+/// Flags of `kill`.
 pub const KILL: &[Flag] = &[Flag::new("signal", Kind::Text, "The signal to send").short('s')];

@@ -1,10 +1,10 @@
-//! Flags of `run`, `create`, `exec`, `events` and of the volumes.
+//! Flag sets for `run`, `create`, `exec`, `attach`, `events`, network connections and volumes.
 //!
 //! cli.md §5.8, §5.9.
 
 use crate::docker::flags::{Flag, Kind};
 
-/// Of `run` and `create`.
+/// Common flags of `run` and `create`.
 pub const CONTAINER: &[Flag] = &[
     Flag::new("add-host", Kind::HostList, "Add an entry to /etc/hosts (host:ip)"),
     Flag::new("attach", Kind::List, "Attach to a stream (STDIN, STDOUT, STDERR)").short('a'),
@@ -54,7 +54,7 @@ pub const CONTAINER: &[Flag] = &[
     Flag::new("volume", Kind::List, "Mount a volume or a host directory").short('v'),
     Flag::new("workdir", Kind::Text, "Working directory in the container").short('w'),
 ];
-/// Of `run` and `create` as well: what hardly anybody asks for.
+/// Rarely used flags of `run` and `create`.
 pub const UNUSUAL: &[Flag] = &[
     Flag::new("annotation", Kind::Map, "Add an OCI annotation"),
     Flag::new("blkio-weight", Kind::Uint16, "Relative block I/O weight"),
@@ -105,13 +105,13 @@ pub const UNUSUAL: &[Flag] = &[
     Flag::new("volume-driver", Kind::Text, "Driver for the container's volumes"),
     Flag::new("volumes-from", Kind::List, "Mount the volumes of another container").unmodelled(),
 ];
-/// Of `run` alone.
+/// Flags that only `run` takes.
 pub const RUN: &[Flag] = &[
     Flag::new("detach", Kind::Bool, "Run in the background and print the container ID").short('d'),
     Flag::new("detach-keys", Kind::Text, "Key sequence that detaches from the container").unmodelled(),
     Flag::new("sig-proxy", Kind::Bool, "Forward signals to the container").default("true"),
 ];
-/// Of `exec`.
+/// Flags of `exec`.
 pub const EXEC: &[Flag] = &[
     Flag::new("detach", Kind::Bool, "Run the command in the background").short('d'),
     Flag::new("detach-keys", Kind::Text, "Key sequence that detaches from the container").unmodelled(),
@@ -123,25 +123,25 @@ pub const EXEC: &[Flag] = &[
     Flag::new("user", Kind::Text, "User to run the command as").short('u'),
     Flag::new("workdir", Kind::Text, "Working directory for the command").short('w'),
 ];
-/// Of `attach`.
+/// Flags of `attach`.
 pub const ATTACH: &[Flag] = &[
     Flag::new("detach-keys", Kind::Text, "Key sequence that detaches from the container").unmodelled(),
     Flag::new("no-stdin", Kind::Bool, "Do not attach standard input"),
     Flag::new("sig-proxy", Kind::Bool, "Forward signals to the container").default("true"),
 ];
-/// Of `container prune`.
+/// Flags of `container prune`.
 pub const PRUNE: &[Flag] = &[
     Flag::new("filter", Kind::Filter, "Remove only objects that match a filter (key=value)"),
     Flag::new("force", Kind::Bool, "Skip the confirmation prompt").short('f'),
 ];
-/// Of `events`.
+/// Flags of `events`.
 pub const EVENTS: &[Flag] = &[
     Flag::new("filter", Kind::Filter, "Show only entries that match a filter (key=value)").short('f'),
     Flag::new("format", Kind::Text, "Output format: 'json' or a Go template"),
     Flag::new("since", Kind::Text, "Include past events since a timestamp or relative time"),
     Flag::new("until", Kind::Text, "Stop at a timestamp or relative time"),
 ];
-/// Of `network connect`.
+/// Flags of `network connect`.
 pub const NETWORK_CONNECT: &[Flag] = &[
     Flag::new("alias", Kind::Strings, "Additional DNS name on this network"),
     Flag::new("driver-opt", Kind::Strings, "Pass an option to the driver").unmodelled(),
@@ -151,10 +151,10 @@ pub const NETWORK_CONNECT: &[Flag] = &[
     Flag::new("link", Kind::List, "Add a legacy link to another container").unmodelled(),
     Flag::new("link-local-ip", Kind::Strings, "Add a link-local address").unmodelled(),
 ];
-/// Of `network disconnect`.
+/// Flags of `network disconnect`.
 pub const NETWORK_DISCONNECT: &[Flag] =
     &[Flag::new("force", Kind::Bool, "Disconnect even if the container no longer exists").short('f')];
-/// Of `volume create`.
+/// Flags of `volume create`.
 pub const VOLUME_CREATE: &[Flag] = &[
     Flag::new("availability", Kind::Text, "Availability of a cluster volume").default(r#""active""#).unmodelled(),
     Flag::new("driver", Kind::Text, "Volume driver").short('d').default(r#""local""#),
@@ -173,9 +173,9 @@ pub const VOLUME_CREATE: &[Flag] = &[
     Flag::new("topology-required", Kind::List, "Required topology for a cluster volume").unmodelled(),
     Flag::new("type", Kind::Text, "Access type of a cluster volume: mount or block").default(r#""block""#).unmodelled(),
 ];
-/// Of `volume rm`.
+/// Flags of `volume rm`.
 pub const VOLUME_RM: &[Flag] = &[Flag::new("force", Kind::Bool, "Ignore objects that do not exist").short('f')];
-/// Of `volume prune`.
+/// Flags of `volume prune`.
 pub const VOLUME_PRUNE: &[Flag] = &[
     Flag::new("all", Kind::Bool, "Include named volumes").short('a'),
     Flag::new("filter", Kind::Filter, "Remove only objects that match a filter (key=value)"),
