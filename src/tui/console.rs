@@ -1,6 +1,6 @@
-//! The prompt of the screens: what was printed, as a terminal shows it, and the line that is typed.
+//! The terminal UI's console: an emulated terminal for command output, and a line editor.
 //!
-//! The lab's shell does the work; here is only what reaches a person's eyes and fingers.
+//! Commands are executed by the lab's shell.
 
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::line::LineBuffer;
@@ -9,18 +9,18 @@ use crate::session::history;
 use std::num::NonZeroU16;
 use std::sync::OnceLock;
 
-/// Rows of what was printed that are kept.
+/// Rows of scrollback.
 const ROWS: u16 = 400;
 
-/// Bytes of it that are kept for another width.
+/// Bytes of raw output kept for reflowing after a resize.
 const MOST_PRINTED: usize = 64 << 10;
 
-/// What a key did to the line.
+/// The result of a key press in the line editor.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Edited {
-    /// It changed, or the cursor moved.
+    /// The text changed, or the cursor moved.
     Yes,
-    /// It is to be run.
+    /// The line was submitted.
     Entered(String),
     /// Ctrl-C.
     GivenUp,
@@ -28,27 +28,27 @@ pub enum Edited {
     Left,
     /// Tab.
     Complete,
-    /// The line has no use for this key.
+    /// The editor does not handle this key.
     No,
 }
 
-/// Ways to go on from the cursor, or lines that were typed before, of which one can be chosen.
+/// A menu of completions or history entries.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Menu {
-    /// The byte from which on the chosen word stands in the line.
+    /// The byte offset in the line at which the chosen item is inserted.
     start: usize,
-    /// The words, each with what it means.
+    /// All items, with their descriptions.
     all: Vec<(String, String)>,
-    /// Those that go with what has been typed since.
+    /// The items that match the typed text.
     pub found: Vec<(String, String)>,
-    /// The chosen one; none as long as nobody has moved in the menu.
+    /// The index of the highlighted item, if any.
     pub chosen: Option<usize>,
-    /// They are whole lines, and may hold what is typed anywhere.
+    /// The items are history lines and match by substring rather than by prefix.
     lines: bool,
 }
 
 impl Menu {
-    /// A menu of words for a place in the line.
+    /// Creates a completion menu for the word at offset `start`.
     pub fn new(start: usize, all: Vec<(String, String)>) -> Self {
         Self { start, found: all.clone(), all, chosen: None, lines: false }
     }
@@ -62,28 +62,28 @@ impl Menu {
     }
 }
 
-/// The prompt.
+/// The console's output and line editor.
 pub struct Console {
     screen: vt100::Parser,
-    /// What was printed, as it came: at another width it is laid out anew.
+    /// The raw output, replayed after a resize.
     printed: String,
     /// The layout of `screen`, computed on demand.
     scrollback: OnceLock<Scrollback>,
     /// Columns by which wide tables are scrolled to the right.
     pub panned: usize,
-    /// The line.
+    /// The line being edited.
     pub line: LineBuffer,
     history: Vec<String>,
-    /// So many rows above the end are looked at.
+    /// Rows scrolled up from the end.
     pub scrolled: u16,
-    /// Lines that were typed while a command ran: each has its turn.
+    /// Lines queued while a command was running.
     pub ahead: Vec<String>,
-    /// Lines of this lab that are to be remembered.
+    /// New history entries that have not been saved.
     pub typed: Vec<String>,
-    /// Which entry of the history is shown, from its end; 0 is the line itself.
+    /// The displayed history entry, counted from the end; 0 is the draft.
     back: usize,
     draft: String,
-    /// What can be chosen, while there is something.
+    /// The open menu, if any.
     pub menu: Option<Menu>,
 }
 
@@ -92,7 +92,7 @@ fn cells(count: u16) -> NonZeroU16 {
 }
 
 impl Console {
-    /// A prompt of so many columns, with what was typed before.
+    /// Creates a console of this width with an initial history.
     pub fn new(width: u16, history: Vec<String>) -> Self {
         Self {
             screen: vt100::Parser::new(cells(ROWS), cells(width), 0),
@@ -110,7 +110,7 @@ impl Console {
         }
     }
 
-    /// How a line that was typed before went on, which began as this one does.
+    /// The autosuggestion: the rest of the latest history entry that starts with the current line.
     pub fn ghost(&self) -> Option<&str> {
         let typed = self.line.text();
         let wanted = !typed.is_empty() && self.menu.is_none() && self.line.cursor() == typed.len();
@@ -119,7 +119,7 @@ impl Console {
         line[typed.len()..].lines().next()
     }
 
-    /// Offers what was typed before, the newest first.
+    /// Opens a menu of the history, newest first.
     fn offer_history(&mut self) {
         let mut all: Vec<(String, String)> = Vec::new();
         for line in self.history.iter().rev() {
@@ -132,7 +132,7 @@ impl Console {
         self.menu = Some(menu).filter(|menu| !menu.found.is_empty());
     }
 
-    /// A key while there is a menu. True: it was for the menu.
+    /// Handles a key in the open menu. Returns whether it was consumed.
     fn key_of_menu(&mut self, key: &KeyEvent) -> bool {
         let Some(menu) = &mut self.menu else { return false };
         let last = menu.found.len().saturating_sub(1);
@@ -160,12 +160,12 @@ impl Console {
         true
     }
 
-    /// Its columns.
+    /// The width in columns.
     pub fn width(&self) -> u16 {
         self.screen.screen().size().1.get()
     }
 
-    /// It has so many columns now.
+    /// Sets the width and reflows the output.
     pub fn resize(&mut self, width: u16) {
         if self.width() != width {
             self.screen = vt100::Parser::new(cells(ROWS), cells(width), 0);
@@ -174,16 +174,16 @@ impl Console {
         }
     }
 
-    /// Forgets what was printed.
+    /// Clears the output.
     pub fn clear(&mut self) {
         self.screen = vt100::Parser::new(cells(ROWS), cells(self.width()), 0);
         self.invalidate();
         self.printed.clear();
     }
 
-    /// Shows text behind what was printed.
+    /// Appends output.
     ///
-    /// Blanks at the end of a row of a table would only push the next one down where the prompt is narrow.
+    /// Trailing spaces are trimmed, because they would wrap into blank rows in a narrow console.
     pub fn print(&mut self, text: &str) {
         let lines = text.split_inclusive('\n').map(|line| match line.strip_suffix('\n') {
             Some(whole) => format!("{}\r\n", whole.trim_end_matches(' ')),
@@ -221,7 +221,7 @@ impl Console {
         u16::try_from(self.scrollback().rows.len()).unwrap_or(u16::MAX)
     }
 
-    /// A key while the line has them.
+    /// Handles a key while the console has the focus.
     pub fn key(&mut self, key: &KeyEvent) -> Edited {
         if self.key_of_menu(key) {
             return Edited::Yes;
@@ -299,7 +299,7 @@ impl Console {
         Edited::Entered(text)
     }
 
-    /// An older or a newer line.
+    /// Moves to the previous or next history entry.
     fn recall(&mut self, older: bool) {
         let to = if older { (self.back + 1).min(self.history.len()) } else { self.back.saturating_sub(1) };
         if to == self.back {

@@ -1,5 +1,4 @@
-//! What is told of the thing that was opened: how it is, then why it is so, with the scheduler's decision node by node where there
-//! was one.
+//! The details dialog of a selected item: its state, then its causes, including any scheduling decision.
 
 use super::canvas::Subject;
 use super::events::sentence;
@@ -11,13 +10,13 @@ use crate::observe::entries;
 use crate::observe::why::event::{causes, led_to};
 use crate::swarm::world::World;
 
-/// So many steps back to its cause are told of an event, and so many things that came of it.
+/// Maximum number of causes, and of effects, shown for an event.
 const STEPS: usize = 12;
 
-/// So many events behind one are asked whether it has led to them.
+/// Number of later events searched for indirect effects.
 const CANDIDATES: usize = 200;
 
-/// A stretch of time as precisely as it is read.
+/// Formats a duration, truncated to a readable precision.
 pub fn round(span: Duration) -> String {
     let micros = span.as_nanos() / 1_000;
     let step = match micros.abs() {
@@ -28,7 +27,7 @@ pub fn round(span: Duration) -> String {
     Duration::from_micros(micros / step * step).to_string()
 }
 
-/// What an event was, what had led to it, and what came of it.
+/// Describes an event with its causes and effects.
 fn event(lab: &Lab, event: EventId) -> String {
     let (words, world) = (lab.words, lab.timeline.present().world());
     let trace = &world.env.trace;
@@ -58,7 +57,7 @@ fn event(lab: &Lab, event: EventId) -> String {
     out
 }
 
-/// How a thing is, by what the leader believes of it; nothing where nothing is known.
+/// Describes an item's state as reported by the leader. Empty if the item is unknown.
 fn facts(lab: &Lab, subject: &Subject) -> String {
     let (words, picture) = (lab.words, &lab.picture);
     let mut lines: Vec<String> = Vec::new();
@@ -75,7 +74,7 @@ fn facts(lab: &Lab, subject: &Subject) -> String {
                     state = task.state,
                     desired = task.desired
                 )));
-                // An error says more than how far it had come.
+                // Prefer the error to the status message.
                 let said = [&task.error, &task.message].into_iter().find(|text| !text.is_empty());
                 lines.extend(said.map(|text| text.to_string()));
             }
@@ -128,7 +127,7 @@ fn facts(lab: &Lab, subject: &Subject) -> String {
     lines.join("\n") + end
 }
 
-/// When the wire between two hosts was last touched by a fault.
+/// Describes the link between two hosts and the faults that affected it.
 fn link(lab: &Lab, world: &World, a: &str, b: &str) -> String {
     let ids = (world.host_named(a), world.host_named(b));
     let (Some(first), Some(second)) = ids else { return String::new() };
@@ -156,7 +155,7 @@ fn link(lab: &Lab, world: &World, a: &str, b: &str) -> String {
 }
 
 impl Lab {
-    /// Everything that is told of a thing.
+    /// The full text of an item's details dialog.
     pub(super) fn detail(&mut self, subject: &Subject) -> String {
         match subject {
             Subject::Event(number) => return event(self, *number),
@@ -179,7 +178,7 @@ impl Lab {
         }
         let facts = facts(self, subject);
         let asked = match subject {
-            // Why somebody leads is another question than how its node came to be.
+            // For the leader, explain the election rather than the node's history.
             Subject::Member(name) if *name == self.picture.raft.leader => "leader".to_owned(),
             subject => subject.name(),
         };

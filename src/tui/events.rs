@@ -1,4 +1,4 @@
-//! What happened, for people: which records of the trace are worth a line or a stop, what each says, and whom it concerns.
+//! Classifies and describes trace records for the event list and for timeline navigation.
 
 use super::canvas::Subject;
 use super::messages::Messages;
@@ -11,30 +11,30 @@ use crate::swarm::object::{NodeState, TaskState};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, World};
 
-/// What an event is about; of several things the first counts.
+/// An event's category. If several apply, the first in this order wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// Something was broken.
+    /// A fault was injected.
     Fault,
-    /// Something was mended.
+    /// A fault was healed.
     Repair,
     /// A line was typed.
     Typed,
-    /// Who leads, and who votes.
+    /// Raft leadership or membership.
     Election,
     /// A node, or its daemon.
     Node,
-    /// Something has failed.
+    /// A failure of a task, container or daemon.
     Trouble,
     /// A service, or its update.
     Service,
     /// Tasks.
     Task,
-    /// The rest.
+    /// Anything else.
     Other,
 }
 
-/// Whether a fault mends something.
+/// Whether the action heals a fault.
 fn is_repair(fault: &Fault) -> bool {
     matches!(
         fault,
@@ -49,7 +49,7 @@ fn is_repair(fault: &Fault) -> bool {
     )
 }
 
-/// Whether it is what a lesson says to itself, for a replay.
+/// Whether the record is a lesson's internal note.
 fn is_aside(what: &What) -> bool {
     match what {
         What::Typed { line, .. } => line.starts_with(MARK),
@@ -58,7 +58,7 @@ fn is_aside(what: &What) -> bool {
     }
 }
 
-/// What a record is about; none where it is too small for a line.
+/// A record's category, or `None` if it is too minor to be listed.
 pub fn kind_of(what: &What) -> Option<Kind> {
     Some(match what {
         what if is_aside(what) => return None,
@@ -98,14 +98,14 @@ pub fn kind_of(what: &What) -> Option<Kind> {
     })
 }
 
-/// Whether it turns the course of things: a command, a fault, an election, a node that is lost, a task that fails.
+/// Whether a record is a key event, such as a typed line, a fault, an election, a node failure or a task failure.
 pub fn is_turning_point(what: &What) -> bool {
     match what {
         What::Task { state, .. } => {
             matches!(state, TaskState::Failed | TaskState::Rejected | TaskState::Orphaned)
         }
         What::Service { created, spec_changed, update, .. } => *created || *spec_changed || update.is_some(),
-        // After each election every node is unknown for a moment, and ready again.
+        // Ignore the brief `unknown` and `ready` states of all nodes after each election.
         What::Node { state, joined, .. } => *joined || *state == NodeState::Down,
         What::Command { .. }
         | What::Dropped { .. }
@@ -170,7 +170,7 @@ pub fn sentence(world: &World, event: EventId, labels: &Messages) -> Option<(Str
     (!parts.is_empty()).then(|| (labels.render(&text), reason.map(|reason| labels.render(reason))))
 }
 
-/// Whether a record is about something that can be selected.
+/// Whether a record refers to a selectable item.
 pub fn concerns(world: &World, what: &What, subject: &Subject) -> bool {
     let is = |host: &HostId, name: &str| &**world.env.name(*host) == name;
     match subject {

@@ -1,4 +1,4 @@
-//! A drawn buffer as plain text, as ANSI text, or as an SVG picture: what `shot` and the key for pictures write.
+//! Exports a drawn buffer as plain text, ANSI text, SVG or an asciinema recording.
 
 use super::lab::Lab;
 use crate::engine::{Duration, Time};
@@ -7,7 +7,7 @@ use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier, Style};
 use std::fmt::Write;
 
-/// The cells of a row, without those that a wide letter covers.
+/// The cells of a row, skipping those covered by a wide character.
 fn row(buffer: &Buffer, y: u16) -> impl Iterator<Item = (u16, &Cell)> {
     let mut next = buffer.area.x;
     (buffer.area.left()..buffer.area.right()).filter_map(move |x| {
@@ -20,7 +20,7 @@ fn row(buffer: &Buffer, y: u16) -> impl Iterator<Item = (u16, &Cell)> {
     })
 }
 
-/// The letters alone.
+/// The buffer as plain text.
 pub fn text(buffer: &Buffer) -> String {
     let mut out = String::new();
     for y in buffer.area.top()..buffer.area.bottom() {
@@ -30,7 +30,7 @@ pub fn text(buffer: &Buffer) -> String {
     out
 }
 
-/// Pieces of a row that look the same: their first column, their text, their style.
+/// Splits a row into runs of one style, as (first column, text, style).
 fn pieces(buffer: &Buffer, y: u16) -> Vec<(u16, String, Style)> {
     let mut pieces: Vec<(u16, String, Style)> = Vec::new();
     for (x, cell) in row(buffer, y) {
@@ -42,7 +42,7 @@ fn pieces(buffer: &Buffer, y: u16) -> Vec<(u16, String, Style)> {
     pieces
 }
 
-/// The number of one of the terminal's own colours.
+/// A colour's index in the 16-colour ANSI palette.
 fn number(colour: Option<Color>) -> Option<usize> {
     const COLOURS: [Color; 16] = [
         Color::Black,
@@ -65,7 +65,7 @@ fn number(colour: Option<Color>) -> Option<usize> {
     colour.and_then(|colour| COLOURS.iter().position(|known| *known == colour))
 }
 
-/// Text with the terminal's codes for colours.
+/// The buffer as text with ANSI escape codes.
 pub fn ansi(buffer: &Buffer) -> String {
     (buffer.area.top()..buffer.area.bottom()).map(|y| ansi_row(buffer, y) + "\n").collect()
 }
@@ -88,12 +88,12 @@ fn ansi_row(buffer: &Buffer, y: u16) -> String {
     out + "\x1b[0m"
 }
 
-/// Pictures of a film in a second.
+/// Frames per second of an asciinema recording.
 const FRAMES: i64 = 10;
 const MOST_FRAMES: usize = (crate::engine::limits::MAX_CAST_DURATION.as_secs() * FRAMES) as usize + 1;
 
-/// A film for asciinema (its version 2): from the moment that is looked at up to another, so many seconds of the lab in one. Only rows
-/// that have changed are written.
+/// An asciinema v2 recording from the viewed time to `until`, at `speed` virtual seconds per second. Each frame
+/// contains only the changed rows.
 pub fn film(lab: &mut Lab, area: Rect, until: Option<Time>, speed: u16) -> String {
     let header = serde_json::json!({ "version": 2, "width": area.width, "height": area.height, "title": "swarmlab" });
     let mut out = format!("{header}\n");
@@ -125,9 +125,9 @@ pub fn film(lab: &mut Lab, area: Rect, until: Option<Time>, speed: u16) -> Strin
     out
 }
 
-/// A column and a row of the picture, in its units.
+/// The width and height of a cell, in SVG units.
 const CELL: (u16, u16) = (10, 19);
-/// The ground and the letters of the picture, and the terminal's own colours, readable on that ground: dark, then light.
+/// The dark and light themes, as (background, foreground, ANSI palette).
 const GROUNDS: [(&str, &str, [&str; 16]); 2] = [
     (
         "#16181d",
@@ -147,7 +147,7 @@ const GROUNDS: [(&str, &str, [&str; 16]); 2] = [
     ),
 ];
 
-/// A picture, on a dark or on a light ground.
+/// The buffer as an SVG image with a dark or light background.
 pub fn svg(buffer: &Buffer, light: bool) -> String {
     let (area, (ground, plain, palette)) = (buffer.area, GROUNDS[usize::from(light)]);
     let (width, height) = (u32::from(area.width) * u32::from(CELL.0), u32::from(area.height) * u32::from(CELL.1));
@@ -178,7 +178,7 @@ pub fn svg(buffer: &Buffer, light: bool) -> String {
             let line =
                 if style.add_modifier.contains(Modifier::UNDERLINED) { " text-decoration=\"underline\"" } else { "" };
             let fill = if reversed { ground } else { &letters };
-            // Each word has its own place: letters of another font than ours would push what stands behind them.
+            // Position each word separately, so that a fallback font cannot shift the rest of the row.
             let mut left = left;
             for word in text.split(' ') {
                 let columns = u32::try_from(unicode_width::UnicodeWidthStr::width(word)).unwrap_or(0);

@@ -1,11 +1,10 @@
-//! The palette of faults: each is a line of the lab's shell, shown before it is done, so that it can be learned.
+//! The fault menu. Each entry is shown as a shell command, so that students learn the syntax.
 
 use super::canvas::Subject;
 use super::lab::Lab;
 use crate::observe::Container;
 
-/// The lines, with places for the host, the other hosts, one other host, and the task. What each does stands in the same
-/// order in the messages.
+/// Command templates, in the same order as their descriptions in `Messages::fault_about`.
 pub const FAULTS: [&str; 16] = [
     "kill HOST",
     "boot HOST",
@@ -25,7 +24,8 @@ pub const FAULTS: [&str; 16] = [
     "crash TASK exit 1",
 ];
 
-/// The lines for what is selected; without a selection, for the leader. None where there is no task.
+/// Fills in the templates for the selection, or else for the leader. An entry is `None` if it needs a task or another
+/// host and there is none.
 pub fn lines(lab: &Lab) -> Vec<Option<String>> {
     let (picture, hosts) = (&lab.picture, &lab.picture.hosts);
     let selected = lab.selected[lab.view].as_ref();
@@ -49,11 +49,11 @@ pub fn lines(lab: &Lab) -> Vec<Option<String>> {
             tasks.iter().find(|task| task.node == host && &*task.state == "running").map(|task| task.name.to_string())
         }),
     };
-    // While nobody leads the containers run on.
+    // Without a leader there is no task list, so fall back to running containers.
     let runs = |own: &&Container| own.running && !own.task.is_empty();
     let here = picture.containers.iter().filter(runs).find(|own| own.node == host);
     let task = task.or_else(|| here.or_else(|| picture.containers.iter().find(runs)).map(|own| own.task.to_string()));
-    // What is switched on is off.
+    // `boot` and `resume` target a host that is off or paused.
     let asleep = |template: &str| match template.split(' ').next() {
         Some("boot") => hosts.iter().find(|own| !own.up),
         Some("resume") => hosts.iter().find(|own| own.paused),

@@ -1,8 +1,8 @@
-//! What is to be seen: a condition on tasks, nodes or services in the language of all conditions, or plain words.
+//! The view filter: a condition on tasks, nodes or services, or a list of keywords.
 //!
-//! `task.state == "failed"`, `node.labels.zone == "a"`, `service.running < service.desired`: one of the three names stands for
-//! whatever is asked about. It is judged by the same machine as expectations are, over a view that holds that one thing. Events
-//! are judged by what they say of their task, node or service; words are looked for in their sentences.
+//! In a condition such as `task.state == "failed"` or `service.running < service.desired`, the name `task`, `node` or
+//! `service` is bound to each object in turn. It is evaluated like an expectation, over a view that holds only that
+//! object. For events, conditions apply to the object in the record, and keywords to the description.
 
 use super::events::told;
 use super::messages::Messages;
@@ -16,10 +16,10 @@ use crate::swarm::world::record::What;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// What is to be seen.
+/// A parsed filter.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Filter {
-    /// As it was typed.
+    /// The source text.
     pub text: String,
     rule: Rule,
 }
@@ -32,7 +32,7 @@ enum Rule {
     Services(Condition),
 }
 
-/// A view in which one thing is all that there is of its kind.
+/// A view in which one collection is replaced by a single object.
 struct One<'a> {
     world: Observed<'a>,
     tasks: Option<Arc<Vec<Task>>>,
@@ -76,7 +76,7 @@ impl View for One<'_> {
     }
 }
 
-/// Whether a name stands in a text as a word of its own, with a field behind it.
+/// Whether `text` uses `name` as a variable with a field access.
 fn names(text: &str, name: &str) -> bool {
     text.match_indices(&format!("{name}.")).any(|(at, _)| {
         !text[..at].ends_with(|before: char| before.is_alphanumeric() || matches!(before, '_' | '.' | '"' | '\''))
@@ -84,10 +84,11 @@ fn names(text: &str, name: &str) -> bool {
 }
 
 impl Filter {
-    /// Reads one; none where nothing is typed.
+    /// Parses a filter. Returns `None` for empty input.
     ///
     /// # Errors
-    /// What is wrong with a condition, and how to mend it.
+    ///
+    /// Returns the condition's parse error.
     pub fn parse(text: &str) -> Result<Option<Self>, String> {
         Self::parse_in(text, Locale::ENGLISH)
     }
@@ -114,7 +115,7 @@ impl Filter {
         Ok(Some(Self { text: text.to_owned(), rule }))
     }
 
-    /// A word that matches all of them, or a condition that holds.
+    /// Evaluates the condition on a view that the closure fills with one object.
     fn judge(&self, world: &World, one: impl FnOnce(&mut One<'_>)) -> bool {
         let (Rule::Tasks(condition) | Rule::Nodes(condition) | Rule::Services(condition)) = &self.rule else {
             return false;
@@ -129,7 +130,7 @@ impl Filter {
         matches!(&self.rule, Rule::Words(words) if words.iter().all(|word| text.contains(word)))
     }
 
-    /// Whether a record of the trace is to be seen.
+    /// Whether a trace record matches.
     pub fn lets_event(&self, world: &World, record: &Record<What>) -> bool {
         match (&self.rule, &record.what) {
             (Rule::Words(_), _) => {
@@ -176,7 +177,7 @@ impl Filter {
         }
     }
 
-    /// The picture without what is not to be seen.
+    /// Returns a copy of the snapshot with only the matching objects.
     pub fn sift(&self, world: &World, picture: &Picture) -> Picture {
         let mut seen = picture.clone();
         match &self.rule {
@@ -186,7 +187,7 @@ impl Filter {
                 };
                 let services =
                     |service: &Service| self.has_words(&format!("{} {} {}", service.name, service.mode, service.image));
-                // A name of a host chooses the host, with all that it has.
+                // A keyword that matches a host name selects that host and everything on it.
                 let named: BTreeSet<Text> = picture
                     .hosts
                     .iter()

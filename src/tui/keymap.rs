@@ -1,8 +1,8 @@
-//! Which key does what: one table, from which the keys work and from which every help is made.
+//! Key bindings. One table drives both key handling and the key help.
 //!
-//! A person may give an action other keys ([`Keymap::with`]); helps show those. Letters are for the one who types while the prompt
-//! has the keys; whatever is no letter (Esc, Tab, F1, Ctrl-L) works there too, unless the line editor knows it. On a Russian
-//! keyboard a key does what it does on the Latin one.
+//! Users can rebind actions with [`Keymap::with`]. While the prompt has the focus, only keys that the line editor does
+//! not handle (such as Esc, F1 and Ctrl-L) trigger actions. Keys in the Russian layout act like the Latin keys in the
+//! same position.
 
 use super::canvas::Way;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
@@ -13,23 +13,23 @@ use std::collections::BTreeMap;
 /// What a key does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// To a view, by its place in the table of views.
+    /// Switches to the view with this index.
     View(usize),
-    /// The other pane has the keys.
+    /// Moves the focus to the other pane.
     NextPane,
-    /// The pane that has the keys takes all the room, or gives it back.
+    /// Maximises the focused pane, or restores it.
     Zoom(bool),
-    /// To the next thing on that side.
+    /// Moves the selection.
     Move(Way),
     /// Opens what is selected.
     Open,
-    /// One level back.
+    /// Closes the current mode or clears the selection.
     Back,
-    /// The prompt has the keys.
+    /// Focuses the prompt.
     Prompt,
-    /// Shows the keys.
+    /// Shows the key help.
     Help,
-    /// Time stands still, or passes.
+    /// Pauses or resumes time.
     Pause,
     /// Time passes more slowly.
     Slower,
@@ -39,9 +39,9 @@ pub enum Action {
     StepBack,
     /// One event forward.
     StepOn,
-    /// To the previous turning point.
+    /// To the previous key event.
     TurnBack,
-    /// To the next turning point.
+    /// To the next key event.
     TurnOn,
     /// Ten seconds back.
     Earlier,
@@ -49,63 +49,63 @@ pub enum Action {
     Later,
     /// Back to the present.
     Now,
-    /// To the moment of what is selected.
+    /// Seeks to the time of the selected item.
     Go,
-    /// Takes the last change back.
+    /// Undoes the last change.
     Undo,
-    /// Goes on from here in a second world.
+    /// Starts a new branch at the viewed time.
     Fork,
-    /// Shows another future beside this one.
+    /// Shows another branch beside the current one.
     Compare,
-    /// Gives this moment a name.
+    /// Bookmarks the viewed time.
     Mark,
-    /// To the cause of what is selected.
+    /// Seeks to the cause of the selected item.
     Cause,
-    /// The palette of faults.
+    /// Opens the fault menu.
     Faults,
-    /// Looks for a thing by its name.
+    /// Searches for an item by name.
     Find,
-    /// The next one.
+    /// Selects the next match.
     FindNext,
-    /// The previous one.
+    /// Selects the previous match.
     FindPrevious,
-    /// Shows only some things.
+    /// Edits the filter.
     Filter,
     /// Copies what is selected.
     Copy,
-    /// The mouse is ours, or the terminal's.
+    /// Toggles mouse capture.
     Mouse,
-    /// Writes the picture to a file.
+    /// Saves a screenshot.
     Picture,
-    /// Everything is drawn again.
+    /// Redraws the screen.
     Redraw,
-    /// The program stops until it is brought back.
+    /// Suspends the process.
     Suspend,
-    /// Leaves.
+    /// Quits.
     Quit,
 }
 
-/// Keys that are shown together in the help.
+/// A section of the key help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
-    /// Everywhere.
+    /// General keys.
     Everywhere,
-    /// To move, and for what is selected.
+    /// Navigation and actions on the selection.
     Move,
-    /// Time.
+    /// Time controls.
     Time,
 }
 
-/// What one thing that keys do is called in the file of settings, and which keys do it.
+/// An action's name in the settings file, the action, and its default keys.
 type Own = (&'static str, Action, &'static [&'static str]);
 
-/// One line of the table. Its actions are related, and are shown together.
+/// Related actions that share one row of the key help.
 pub struct Binding {
-    /// With which others it is shown.
+    /// The section of the help.
     pub group: Group,
     /// The actions.
     pub actions: &'static [Own],
-    /// What they do.
+    /// Returns their description.
     pub about: fn(&Messages) -> &'static str,
 }
 
@@ -116,7 +116,7 @@ const fn binding(group: Group, actions: &'static [Own], about: fn(&Messages) -> 
 /// How the key help abbreviates the four arrow keys.
 pub(super) const ARROWS: &str = "arrows";
 
-/// The table.
+/// The default key bindings.
 pub const KEYS: &[Binding] = &[
     binding(
         Group::Everywhere,
@@ -201,7 +201,7 @@ pub const KEYS: &[Binding] = &[
     binding(Group::Time, &[("mark", Action::Mark, &["m"])], |m| m.key_mark),
 ];
 
-/// The reference page of the keys, in Markdown, with the words by which the file of settings gives them others.
+/// The Markdown reference page of the keys and their names in the settings file.
 pub fn documentation(messages: &Messages) -> String {
     let mut out = String::from(
         "# Terminal UI keys\n\nThese keys work while a view has the focus. `Esc` leaves the prompt and `i` returns to it.\n\n",
@@ -215,7 +215,7 @@ pub fn documentation(messages: &Messages) -> String {
     out
 }
 
-/// Which keys do what, for one person.
+/// A user's key bindings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Keymap {
     /// The keys of each action, in the order of the table.
@@ -230,10 +230,11 @@ impl Default for Keymap {
 }
 
 impl Keymap {
-    /// The usual keys, but for those actions that are given others.
+    /// The default bindings with `changes` applied.
     ///
     /// # Errors
-    /// Every word that is no action, every name that is no key, and every key that would do two things.
+    ///
+    /// Reports every unknown action, unknown key and conflicting binding.
     pub fn with(changes: &BTreeMap<String, Vec<String>>) -> Result<Self, Vec<String>> {
         let (mut map, mut problems) = (Self::default(), Vec::new());
         let table: Vec<&Own> = KEYS.iter().flat_map(|binding| binding.actions).collect();
@@ -268,19 +269,19 @@ impl Keymap {
         if problems.is_empty() { Ok(map) } else { Err(problems) }
     }
 
-    /// What a key does, when no line is typed.
+    /// The action bound to a key.
     pub fn action(&self, key: &KeyEvent) -> Option<Action> {
         let name = name(key)?;
         self.keys.iter().find(|(_, keys)| keys.contains(&name)).map(|(action, _)| *action)
     }
 
-    /// The first key of an action, as people write it.
+    /// The display name of an action's first key.
     pub fn key_of(&self, action: Action) -> String {
         let keys = self.keys.iter().find(|(own, _)| *own == action).and_then(|(_, keys)| keys.first());
         keys.map_or_else(String::new, |key| written(key))
     }
 
-    /// The keys of a line of the table, as a help shows them: the first of each action, then what has room of the others.
+    /// The keys of a help row: the first key of each action, then as many alternatives as fit.
     pub fn shown(&self, binding: &Binding) -> String {
         const ROOM: usize = 12;
         let keys: Vec<&Vec<String>> = binding
@@ -309,7 +310,7 @@ impl Keymap {
     }
 }
 
-/// The name of a key as people write it: `Ctrl-S`, `PgUp`.
+/// The display name of a key, such as `Ctrl-S` or `PgUp`.
 fn written(name: &str) -> String {
     if name.chars().count() == 1 {
         return name.to_owned();
@@ -322,7 +323,7 @@ fn written(name: &str) -> String {
     name.split('-').map(part).collect::<Vec<String>>().join("-")
 }
 
-/// The name of a key as the table writes it; none of keys that it cannot hold.
+/// A key's name in the binding table, or `None` if it cannot be bound.
 pub fn name(key: &KeyEvent) -> Option<String> {
     let plain = match key.code {
         KeyCode::Char(' ') => "space".to_owned(),
@@ -352,7 +353,7 @@ pub fn name(key: &KeyEvent) -> Option<String> {
     })
 }
 
-/// The key of a name.
+/// Parses a key name.
 pub fn key(name: &str) -> Option<KeyEvent> {
     const NAMED: [(&str, KeyCode); 12] = [
         ("space", KeyCode::Char(' ')),
@@ -383,7 +384,7 @@ pub fn key(name: &str) -> Option<KeyEvent> {
     named.or(letter).or_else(function).map(|code| KeyEvent::new(code, modifiers))
 }
 
-/// The letter that stands on the same key of a Latin keyboard.
+/// Maps a Russian letter to the Latin character on the same key.
 pub(super) fn latin(letter: char) -> char {
     const RUSSIAN: &str = "йцукенгшщзхъфывапролджэячсмитьбюёЙЦУКЕНГШЩЗХЪФЫВАПРОЛДЖЭЯЧСМИТЬБЮЁ";
     const LATIN: &str = "qwertyuiop[]asdfghjkl;'zxcvbnm,.`QWERTYUIOP{}ASDFGHJKL:\"ZXCVBNM<>~";

@@ -1,7 +1,7 @@
-//! The lab on the screens: a timeline, what is selected and open, and what each key does to them.
+//! The state of the terminal UI (timeline, selection and dialogs) and its key dispatch.
 //!
-//! It knows no terminal and no clock: keys and stretches of time come in, a buffer is drawn on. The same keys lead to the
-//! same screens.
+//! It uses no real terminal or clock: it takes keys and durations and draws to a buffer, so its output is
+//! deterministic.
 
 use super::canvas::{Canvas, Drawn, Subject};
 use super::chronicle::Chronicle;
@@ -30,35 +30,35 @@ use crate::session::{Stop, TerminalId, Timeline, localized_greeting};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-/// Speeds in thousandths of that of life.
+/// Playback speeds, in thousandths of real time.
 pub(super) const SPEEDS: [u32; 9] = [100, 300, 1_000, 3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000];
 
-/// That of life.
+/// Index of real-time speed.
 const NORMAL: usize = 2;
 
-/// The least of them at which time passes for a command.
+/// Index of the minimum speed while a command runs.
 const LENT: usize = 4;
 
-/// The view in which the arrow keys go through time.
+/// Index of the Time view, where the arrow keys seek.
 const TIME: usize = 3;
 
 /// The least height of a view beside a lesson: enough for the Raft diagram, or for six hosts and a service.
 const MIN_VIEW_ROWS: u16 = 8;
 
-/// What the owner of the real terminal is to do.
+/// A request to the front end that owns the real terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wish {
-    /// Go on.
+    /// Continue.
     Nothing,
-    /// Everything is drawn again.
+    /// Redraw the whole screen.
     Redraw,
-    /// The program stops until it is brought back.
+    /// Suspend the process.
     Suspend,
-    /// The lab is over.
+    /// Quit.
     Quit,
 }
 
-/// Who has the keys.
+/// The pane that has the keyboard focus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Focus {
     /// The view.
@@ -67,16 +67,16 @@ pub enum Focus {
     Prompt,
 }
 
-/// The lab on the screens.
+/// The terminal UI's state.
 pub struct Lab {
     pub(super) timeline: Timeline,
     pub(super) terminal: TerminalId,
     pub(super) picture: Picture,
-    /// The same without what is not to be seen.
+    /// The snapshot with the filter applied.
     sifted: Option<Picture>,
     pub(super) chronicle: Chronicle,
     pub(super) filter: Option<Filter>,
-    /// Another future that is looked at beside this one.
+    /// The branch being compared with the current one.
     pub(super) other: Option<Other>,
     pub(super) scheduling: Scheduling,
     pub(super) words: &'static Messages,
@@ -85,41 +85,41 @@ pub struct Lab {
     pub(super) view: usize,
     pub(super) selected: Vec<Option<Subject>>,
     pub(super) focus: Focus,
-    /// Whoever has the keys has all the room.
+    /// The focused pane fills the screen.
     zoomed: bool,
     pub(super) over: Option<Over>,
     pub(super) console: Console,
-    /// Time passes.
+    /// Time is running.
     pub(super) running: bool,
-    /// Time passes until the command that was typed is over, although it stood still.
+    /// Time runs until the typed command finishes, even while paused.
     pub(super) lent: bool,
-    /// Which of [`SPEEDS`].
+    /// Index into [`SPEEDS`].
     pub(super) speed: usize,
-    /// One line at the bottom, until the next key.
+    /// A status message, shown until the next key press.
     pub(super) flash: Option<String>,
-    /// What was looked for last.
+    /// The last search query.
     pub(super) sought: String,
-    /// The event that was gone to last, from which one goes on to its cause.
+    /// The last event visited while following a chain of causes.
     pub(super) followed: Option<EventId>,
-    /// How much of the journal has been printed.
+    /// Number of journal entries printed.
     pub(super) told: usize,
-    /// What stood at other terminals and is printed when the command here is over.
+    /// Output from other terminals, deferred until the current command finishes.
     pub(super) held: String,
-    /// Files to be written, each with its text.
+    /// Files for the front end to write, as (name, content).
     pub(super) files: Vec<(String, String)>,
-    /// The mouse is ours.
+    /// Mouse capture is enabled.
     pub(super) mouse: bool,
-    /// What is to be copied.
+    /// Text for the front end to copy to the clipboard.
     pub(super) copied: Option<String>,
     pub(super) size: Rect,
-    /// The lesson that is given here.
+    /// The current lesson, if any.
     pub(super) lesson: Option<super::lesson::Pane>,
-    /// Something is to be drawn.
+    /// A redraw is needed.
     pub(super) changed: bool,
 }
 
 impl Lab {
-    /// The lab on a timeline. Whoever has sat at a terminal there goes on at it; otherwise commands begin on the first host.
+    /// Creates the UI for a timeline. It reuses the latest idle interactive terminal, or opens one on the first host.
     pub fn new(mut timeline: Timeline, config: Config, history: Vec<String>) -> Self {
         timeline.set_locale(config.words.locale());
         let left = timeline.present().terminals().iter().rev().find(|terminal| terminal.width.is_some());
@@ -140,7 +140,7 @@ impl Lab {
             keymap: config.keymap,
             view: 0,
             selected: vec![None; VIEWS.len()],
-            // Who watches has nothing to type yet.
+            // A replay starts with the focus on the view.
             focus: if running { Focus::Prompt } else { Focus::View },
             zoomed: false,
             over: None,
@@ -173,42 +173,42 @@ impl Lab {
         }
     }
 
-    /// The timeline, to be looked at.
+    /// The timeline.
     pub fn timeline(&self) -> &Timeline {
         &self.timeline
     }
 
-    /// The timeline, for whoever owns real files.
+    /// The timeline, for a front end that does file I/O.
     pub fn timeline_mut(&mut self) -> &mut Timeline {
         &mut self.timeline
     }
 
-    /// What was typed since the last time of asking, for the history.
+    /// Takes the new history entries.
     pub fn take_typed(&mut self) -> Vec<String> {
         std::mem::take(&mut self.console.typed)
     }
 
-    /// Files to be written since the last time of asking, each with its text.
+    /// Takes the files to be written, as (name, content).
     pub fn take_files(&mut self) -> Vec<(String, String)> {
         std::mem::take(&mut self.files)
     }
 
-    /// What is to be copied.
+    /// The pending clipboard text.
     pub fn copied(&self) -> Option<&str> {
         self.copied.as_deref()
     }
 
-    /// What is to be copied since the last time of asking.
+    /// Takes the pending clipboard text.
     pub fn take_copied(&mut self) -> Option<String> {
         self.copied.take()
     }
 
-    /// Whether clicks are for the lab, and not for the terminal.
+    /// Whether mouse capture is enabled.
     pub fn has_mouse(&self) -> bool {
         self.mouse
     }
 
-    /// Says something at the bottom, until the next key.
+    /// Shows a status message until the next key press.
     pub fn say(&mut self, text: String) {
         (self.flash, self.changed) = (Some(text), true);
     }
@@ -222,31 +222,31 @@ impl Lab {
         self.say(self.words.render(&message));
     }
 
-    /// How fast time passes, in thousandths of the speed of life; 0 while it stands still.
+    /// The effective speed in thousandths of real time; 0 while paused.
     pub fn speed(&self) -> u32 {
         let waits = || self.lesson_waits() || (self.lent && self.command_runs() && !self.wants_line());
         match self.running {
-            // Whoever has slowed time down wants to see it pass.
+            // Respect a speed below real time even while a command runs.
             true if self.speed < NORMAL || !waits() => SPEEDS[self.speed],
             false if !waits() => 0,
-            // Nobody wants to watch a command wait: it goes on as fast as at the prompt without screens.
+            // Fast-forward while a command or the lesson is waiting.
             _ => SPEEDS[self.speed.max(LENT)],
         }
     }
 
-    /// A command has been typed and is not over.
+    /// Whether a command is running at the present time.
     pub(super) fn command_runs(&self) -> bool {
         !self.timeline.is_past() && !self.timeline.present().is_idle(self.terminal)
     }
 
-    /// Whether something has changed since the last drawing.
+    /// Whether a redraw is needed.
     pub fn is_changed(&self) -> bool {
         self.changed
     }
 
-    /// Where what stands.
+    /// Computes the screen layout.
     pub(super) fn areas(&self, area: Rect) -> Option<Areas> {
-        // The view of time has lanes of its own; of two futures more of them differ.
+        // The Time view draws its own lanes. A comparison needs more lanes.
         let lanes = match (self.view, &self.other) {
             (TIME, _) => 0,
             _ if self.shows_rerun() => 0,
@@ -272,30 +272,30 @@ impl Lab {
         Quorum::of(self.timeline.session().world(), &self.picture)
     }
 
-    /// The terminal has this size now.
+    /// Sets the terminal size.
     pub fn resize(&mut self, width: u16, height: u16) {
         let size = Rect { x: 0, y: 0, width, height };
         if self.size != size {
             (self.size, self.changed) = (size, true);
-            // Whoever has the keys, the prompt is as wide.
+            // The prompt's width does not depend on the focus.
             if let Some(areas) = layout::areas(size, Focus::Prompt, false, 0, None) {
                 let width = areas.prompt.width.saturating_sub(2);
                 self.console.resize(width);
                 self.timeline.resize(self.terminal, Some(width));
             }
-            // A lesson has other lines now.
+            // Rewrap the lesson text.
             self.hear_news();
         }
     }
 
-    /// Lets virtual time pass.
+    /// Advances virtual time.
     pub fn pass(&mut self, time: Duration) {
         let past = self.timeline.is_past();
         if let Stop::Broken(text) = self.let_pass(self.timeline.now() + time) {
             (self.running, self.flash) = (false, Some(text));
         }
         if past && !self.timeline.is_past() {
-            // What comes now has not happened yet.
+            // Playback has caught up with the present.
             self.now();
         }
         self.go_on_typing();
@@ -303,7 +303,7 @@ impl Lab {
         self.changed = true;
     }
 
-    /// Reads the picture again, after another moment or another world has come into sight.
+    /// Rebuilds the snapshot after a seek or a branch switch.
     pub(super) fn look(&mut self) {
         self.hear_news();
         self.picture = Picture::of(self.timeline.session());
@@ -311,7 +311,7 @@ impl Lab {
         self.follow();
     }
 
-    /// The way to the present is another one: what has happened is read anew.
+    /// Rebuilds the event history after the past has changed.
     pub(super) fn look_back(&mut self) {
         self.sit_down();
         self.scheduling.invalidate();
@@ -321,14 +321,14 @@ impl Lab {
         self.chronicle.sift(world, self.filter.as_ref());
     }
 
-    /// Brings picture and prompt to the present moment.
+    /// Updates the console and the snapshot to the current time.
     pub(super) fn catch_up(&mut self) {
         self.tell();
         self.picture.go_on(self.timeline.session());
         self.follow();
     }
 
-    /// What depends on the picture goes on with it.
+    /// Updates the state derived from the snapshot.
     fn follow(&mut self) {
         self.chronicle.go_on(self.timeline.present().world(), self.filter.as_ref());
         let world = self.timeline.session().world();
@@ -344,14 +344,14 @@ impl Lab {
         self.follow_scheduling();
     }
 
-    /// Shows only some things, or all again.
+    /// Sets or clears the filter.
     pub(super) fn set_filter(&mut self, filter: Option<Filter>) {
         (self.filter, self.sifted) = (filter, None);
         self.chronicle.sift(self.timeline.present().world(), self.filter.as_ref());
         self.follow();
     }
 
-    /// A key was pressed.
+    /// Handles a key press.
     pub fn key(&mut self, key: &KeyEvent) -> Wish {
         self.catch_up();
         self.changed = true;
@@ -362,7 +362,7 @@ impl Lab {
         if self.is_vote(key) {
             return Wish::Nothing;
         }
-        // No line begins so: whoever types it there looks for help.
+        // `?` on an empty line opens the help, since no command starts with it.
         let asks = self.console.line.is_empty() && keymap::name(key).as_deref() == Some("?");
         if self.scrolls(key) {
             return Wish::Nothing;
@@ -373,7 +373,7 @@ impl Lab {
                 Edited::Entered(text) => return self.enter(&text),
                 Edited::GivenUp => {
                     self.console.ahead.clear();
-                    // At a prompt that waits there is nothing to end.
+                    // There is nothing to interrupt at an idle prompt.
                     if self.command_runs() {
                         self.timeline.interrupt(self.terminal);
                     }
@@ -390,7 +390,7 @@ impl Lab {
         }
         match self.keymap.action(key) {
             Some(action) => self.act(action),
-            // Whoever does not know how to leave tries this.
+            // Ctrl-C shows how to quit, and quits if pressed again.
             None if keymap::name(key).as_deref() == Some("ctrl-c") => {
                 if said.as_deref() == Some(self.words.how_to_leave) {
                     return self.act(Action::Quit);
@@ -402,7 +402,7 @@ impl Lab {
         }
     }
 
-    /// Does what a key of the table does.
+    /// Performs an action.
     pub fn act(&mut self, action: Action) -> Wish {
         if action != Action::Cause {
             self.followed = None;
@@ -459,7 +459,7 @@ impl Lab {
         Wish::Nothing
     }
 
-    /// One level back: the prompt, what was enlarged, the other future, the filter, the selection.
+    /// Leaves the innermost mode: prompt, zoom, comparison, selection, then filter.
     fn back(&mut self) {
         if self.focus == Focus::Prompt {
             self.focus = Focus::View;
@@ -475,7 +475,7 @@ impl Lab {
         }
     }
 
-    /// Shows another future beside this one: the newest that was left, then those before it, then none.
+    /// Cycles the comparison through the other branches, newest first, and then turns it off.
     fn compare(&mut self) {
         let branches = self.timeline.branches();
         let shown = self.other.take().and_then(|other| branches.iter().position(|branch| branch.name == other.name));
@@ -488,7 +488,7 @@ impl Lab {
         self.flash = Some(self.words.render(&t!(ui_comparing, branch = name)));
     }
 
-    /// What views may look at.
+    /// The read-only context for drawing views.
     pub(super) fn scene(&self) -> Scene<'_> {
         fn task(selected: &Option<Subject>) -> Option<&str> {
             if let Some(Subject::Task(_, name)) = selected { Some(name) } else { None }
@@ -507,7 +507,7 @@ impl Lab {
         }
     }
 
-    /// Draws everything.
+    /// Draws the whole screen.
     pub fn draw(&self, buffer: &mut Buffer) -> Drawn {
         let area = buffer.area;
         let selected = if self.focus == Focus::View { self.selected[self.view].as_ref() } else { None };
@@ -537,7 +537,7 @@ impl Lab {
         canvas.drawn()
     }
 
-    /// The same for the real terminal: what has been drawn need not be drawn again.
+    /// Catches up with the timeline, draws the screen and clears the redraw flag.
     pub fn show(&mut self, buffer: &mut Buffer) -> Drawn {
         self.catch_up();
         self.changed = false;

@@ -1,38 +1,38 @@
-//! Where what stands, by the size of the terminal and by who has the keys. The only place that divides it.
+//! Screen layout, based on the terminal size and the focus.
 
 use super::lab::Focus;
 use super::strip::RULER;
 use ratatui::layout::Rect;
 
-/// The smallest size at which there is anything to see.
+/// The minimum terminal size.
 pub const SMALLEST: (u16, u16) = (40, 12);
 
-/// Below this size the view and the prompt take turns.
+/// Below this size only the focused pane is shown.
 const BOTH: (u16, u16) = (60, 18);
 
-/// From this height on the prompt has the same room whoever has the keys.
+/// From this height, the prompt's size does not depend on the focus.
 pub(super) const HIGH: u16 = 30;
 
 /// From this height on the quorum banner has three rows.
 const TALL_BANNER: u16 = 36;
 
-/// The areas of the screen; what is not to be seen has no height.
+/// The areas of the screen. Hidden ones have zero height.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Areas {
-    /// The names of the views.
+    /// The tab bar.
     pub tabs: Rect,
     /// The view.
     pub view: Rect,
-    /// The prompt with what was printed.
+    /// The console.
     pub prompt: Rect,
-    /// Time as a strip.
+    /// The timeline strip.
     pub strip: Rect,
-    /// Time, seed, leader, keys.
+    /// The status line.
     pub status: Rect,
 }
 
-/// Divides a terminal; nothing if it is too small. `zoomed`: whoever has the keys takes all the room. `lanes`: so many are to stand
-/// below the prompt, where there is room for them. `lesson`: so many rows of the view are enough.
+/// Divides the screen, or returns `None` if it is too small. `zoomed` maximises the focused pane, `lanes` is the number
+/// of timeline lanes to show if they fit, and `lesson` is the view height that a lesson needs.
 pub fn areas(area: Rect, focus: Focus, zoomed: bool, lanes: u16, lesson: Option<u16>) -> Option<Areas> {
     divide(area, focus, zoomed, lanes, lesson, false)
 }
@@ -60,14 +60,14 @@ pub(super) fn divide(
     let lanes = if area.height >= HIGH && lanes > 0 { RULER + lanes } else { 0 };
     let strip = Rect { y: middle.bottom() - lanes, height: lanes, ..middle };
     let middle = Rect { height: middle.height - lanes, ..middle };
-    // The world on the left, what one types on the right, where Docker's tables have room in one half.
+    // Place the panes side by side if Docker's tables fit in half the width.
     let (view, prompt) = if area.width >= 200 && area.height >= HIGH {
         let width = area.width / 2;
         (Rect { width, ..middle }, Rect { x: area.x + width, width: area.width - width, ..middle })
     } else {
         let height = match focus {
             Focus::View if area.height < HIGH => 5,
-            // Whoever learns reads what is printed.
+            // In a lesson, give all spare rows to the command output.
             _ if let (Some(view), true) = (lesson, area.height < HIGH) => middle.height.saturating_sub(view).max(6),
             _ => (middle.height * 3 / 8).max(6),
         };

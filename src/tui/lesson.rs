@@ -1,5 +1,5 @@
-//! A lesson on the screens: its text stands in a pane beside the view, and never over it. It hears what is typed at the prompt
-//! before the lab does, and follows every event. The empty line goes on, as it does line by line.
+//! The lesson pane, shown beside the view. The lesson handles typed lines before the lab does and tracks every event.
+//! An empty line advances the lesson, as in plain mode.
 
 mod poll;
 
@@ -16,24 +16,24 @@ use poll::{Vote, histogram, tally};
 use ratatui::layout::Rect;
 use std::sync::Arc;
 
-/// A lesson and what it said last.
+/// A lesson and its displayed text.
 #[derive(Debug)]
 pub struct Pane {
     teller: Teller,
     text: String,
     /// The first line that is shown.
     first: usize,
-    /// Time passes until then, or until the step is done.
+    /// Time runs until this deadline, or until the step is done.
     waits: Option<Time>,
-    /// What is missing is shown, and kept true.
+    /// The pane shows the unmet conditions and keeps them up to date.
     goal: bool,
-    /// What it said at an earlier moment is shown: what stands above and below that.
+    /// While viewing the past, the heading and footer of that time.
     looks_back: Option<[String; 2]>,
     /// When presenting, the votes on the open question.
     votes: Option<Vec<Vote>>,
-    /// The hands of questions that were answered in this step.
+    /// The vote counts of the questions answered in this step.
     polls: Vec<Vec<usize>>,
-    /// Somebody wants to leave: once more, and the show is over.
+    /// Quit was pressed once, and a second press confirms it.
     leaves: bool,
 }
 
@@ -43,12 +43,12 @@ impl Pane {
         u16::try_from(self.text.lines().skip(self.first).count() + 2).map_or(ROWS, |rows| rows.min(ROWS))
     }
 
-    /// Says something, from its first line on.
+    /// Replaces the text and scrolls to its start.
     fn say(&mut self, text: String) {
         (self.text, self.first, self.goal) = (text, 0, false);
     }
 
-    /// How many of so many lines are free for a text that goes on behind them: without a frame that says so one is not.
+    /// Rows available for a page that is not the last. Without a frame, one row is reserved for the "more" marker.
     fn room(&self, height: usize) -> usize {
         if self.teller.is_framed() { height } else { height.saturating_sub(1).max(1) }
     }
@@ -57,16 +57,16 @@ impl Pane {
 /// The rows of a page with its frame.
 pub(super) const ROWS: u16 = PAGE.1 as u16 + 2;
 
-/// The columns of most terminals.
+/// The standard terminal width.
 const COMMON: u16 = 80;
 
-/// How many of these lines are one page: they end before what belongs together, where there is such a place.
+/// The number of lines on the first page, breaking at a paragraph or list item if possible.
 fn page(lines: &[&str], height: usize) -> usize {
     if lines.len() <= height {
         return lines.len();
     }
     let indent = |line: &str| line.len() - line.trim_start().len();
-    // What goes on below an item stands as far to the right as its text.
+    // Continuation lines of a list item are indented like commands.
     let in_list =
         |at: usize| lines[..at].iter().rev().take_while(|line| !line.is_empty()).any(|line| line.starts_with("- "));
     let ends = |at: &usize| {
@@ -74,14 +74,14 @@ fn page(lines: &[&str], height: usize) -> usize {
         let item = behind.starts_with("- ") || (indent(behind) == 2 && !in_list(*at));
         if before.trim().is_empty() { 2 } else { u8::from(item) }
     };
-    // The last of the best places, unless next to nothing would be left of the page.
+    // Take the last of the best break points, but fill at least a quarter of the page.
     let places = height.div_ceil(4)..=height;
     places.max_by_key(|at| (ends(at), *at)).filter(|at| ends(at) > 0).unwrap_or(height).max(1)
 }
 
-/// The view, and the pane beside it.
+/// Splits an area into the view and the lesson pane.
 fn areas(area: Rect) -> (Rect, Rect) {
-    // The commands that a lesson offers have room in one line there.
+    // At this width, suggested commands fit on one line.
     let least = if area.width >= COMMON { PAGE.0 as u16 + 2 } else { 30 };
     let width = (area.width * 2 / 5).clamp(least, 60).min(area.width);
     let view = area.width - width;
@@ -89,13 +89,12 @@ fn areas(area: Rect) -> (Rect, Rect) {
 }
 
 impl Lab {
-    /// A lesson is given in this lab. Time stands while its learner reads and types: it passes for commands, and when the empty
-    /// line lets it.
+    /// Starts a lesson. Time is paused except while a command runs or after an empty line.
     pub fn teach(&mut self, mut teller: Teller) {
         self.terminal = teller.guide.learner;
         self.timeline.set_locale(teller.locale());
         self.timeline.set_in_lesson(true);
-        // The lesson says what to type.
+        // The lesson replaces the greeting.
         self.console.clear();
         teller.resize(WIDTH);
         teller.live();
@@ -117,14 +116,14 @@ impl Lab {
         self.act(Action::Faster);
     }
 
-    /// The recording of a lesson is looked at: beside each moment stands what the lesson said then.
+    /// Replays a lesson recording, showing the lesson text of each moment.
     pub fn watch(&mut self, teller: Teller) {
         self.teach(teller);
         self.rewind();
         self.hear_news();
     }
 
-    /// The lesson that is given.
+    /// The current lesson, if any.
     pub fn lesson(&self) -> Option<&Teller> {
         self.lesson.as_ref().map(|pane| &pane.teller)
     }
@@ -143,7 +142,7 @@ impl Lab {
         self.look();
     }
 
-    /// The same in front of a room: hands are counted, and no key ends it by accident.
+    /// Starts a lesson in presenter mode, which counts votes and asks for confirmation before quitting.
     pub fn present(&mut self, teller: Teller) {
         self.teach(teller);
         if let Some(pane) = &mut self.lesson {
@@ -166,9 +165,9 @@ impl Lab {
         Some(format!("{}\n{}\n", teller.note(), Text::join(lines, "\n").render(teller.locale())))
     }
 
-    /// A key that counts a hand, or goes on, while the view has the keys. True if it was one.
+    /// Handles a presenter key that counts a vote or advances the lesson. Returns whether it was consumed.
     pub(super) fn is_vote(&mut self, key: &KeyEvent) -> bool {
-        // At an empty prompt no command begins with one letter of an answer.
+        // At the prompt, option letters count as votes only while the line is empty.
         let free = self.console.line.is_empty() && self.console.menu.is_none();
         let typing = self.focus == Focus::Prompt;
         let leaving = match typing {
@@ -183,7 +182,7 @@ impl Lab {
             return false;
         }
         let Phase::Asks(place) = teller.guide.flow.phase() else {
-            // A presenter's remote control has two keys.
+            // Presentation remotes send PageDown.
             let enter = key.code == KeyCode::Enter && !typing && self.selected[self.view].is_none();
             return (enter || key.code == KeyCode::PageDown) && self.is_heard("");
         };
@@ -218,7 +217,7 @@ impl Lab {
         true
     }
 
-    /// Whether the lab may be left: in front of a room only when asked twice.
+    /// Whether quitting may proceed. Presenter mode requires a second request.
     pub(super) fn may_leave(&mut self) -> bool {
         let Some(pane) = self.lesson.as_mut().filter(|pane| pane.votes.is_some() && !pane.leaves) else { return true };
         pane.leaves = true;
@@ -227,12 +226,12 @@ impl Lab {
         false
     }
 
-    /// The lesson, when its learner leaves.
+    /// Removes and returns the lesson.
     pub fn take_lesson(&mut self) -> Option<Teller> {
         self.lesson.take().map(|pane| pane.teller)
     }
 
-    /// Lines of the pane that can be seen at once, and its columns.
+    /// The lesson pane's inner size, as (rows, columns).
     fn lesson_size(&self) -> (usize, usize) {
         let pane = self.areas(self.size).map_or(Rect::default(), |own| areas(own.view).1);
         (usize::from(pane.height.saturating_sub(2)).max(2), usize::from(pane.width.saturating_sub(2)))
@@ -246,12 +245,12 @@ impl Lab {
         }
     }
 
-    /// Whether the lesson has time pass, although it stands still otherwise.
+    /// Whether the lesson is advancing time, even while paused.
     pub(super) fn lesson_waits(&self) -> bool {
         self.lesson.as_ref().is_some_and(|pane| pane.waits.is_some()) && !self.timeline.is_past()
     }
 
-    /// Lets time pass.
+    /// Advances time, keeping the lesson in sync.
     pub(super) fn let_pass(&mut self, until: Time) -> Stop {
         let Some(pane) = self.lesson.as_mut().filter(|_| !self.timeline.is_past()) else {
             return self.timeline.run(until);
@@ -265,14 +264,14 @@ impl Lab {
         stop
     }
 
-    /// Whether a line was for the lesson.
+    /// Passes a line to the lesson. Returns whether it was consumed.
     pub(super) fn is_heard(&mut self, text: &str) -> bool {
         let (height, _) = self.lesson_size();
         let Some(pane) = &mut self.lesson else { return false };
         let left: Vec<&str> = pane.text.lines().skip(pane.first).collect();
         if text.trim().is_empty() && left.len() > height {
             let read = page(&left, pane.room(height));
-            // A page does not begin with nothing.
+            // Skip blank lines at the top of the next page.
             pane.first += read + left[read..].iter().take_while(|line| line.trim().is_empty()).count();
             return true;
         }
@@ -284,9 +283,9 @@ impl Lab {
                 if pane.teller.guide.flow.phase() == Phase::Works && !self.timeline.is_past() {
                     let goal = pane.teller.goal(&self.timeline);
                     match before {
-                        // What was released has to happen.
+                        // Give the injected fault time to take effect.
                         Phase::Ready => pane.waits = Some(self.timeline.now() + Duration::from_secs(1)),
-                        // Whoever waits is shown for what.
+                        // Show the unmet conditions while waiting.
                         Phase::Works if text.trim().is_empty() => {
                             pane.waits = Some(self.timeline.now() + PATIENCE);
                             pane.say(goal.clone());
@@ -309,14 +308,14 @@ impl Lab {
             }
         };
         if self.timeline.present().position() < position {
-            // The step has begun anew: what was printed since has not been.
+            // The step was restarted, so discard the later history and output.
             self.look_back();
             self.arrive(Ok(()));
         }
         heard
     }
 
-    /// Shows what the lesson says to what has happened.
+    /// Updates the lesson pane for the current state.
     pub(super) fn hear_news(&mut self) {
         let (_, width) = self.lesson_size();
         let idle = self.speed() == 0 && !self.command_runs();
@@ -336,7 +335,7 @@ impl Lab {
             pane.say(text);
         }
         if idle {
-            // What is so has only to last a moment.
+            // Run through the check's stability period.
             pane.teller.guide.settle(&mut self.timeline);
         }
         let resized = pane.teller.resize(width);
@@ -359,23 +358,24 @@ impl Lab {
         }
     }
 
-    /// Puts the next command that the lesson offers into an empty line. False where no lesson is given.
+    /// Inserts the next suggested command into an empty line. Returns false if there is no lesson or the line is not
+    /// empty.
     pub(super) fn take_offer(&mut self) -> bool {
         let offer = self.lesson.as_ref().and_then(|pane| pane.teller.offer(&self.timeline));
         if self.lesson.is_none() || !self.console.line.text().is_empty() {
             return false;
         }
-        // A list of all commands would hide what the lesson says.
+        // Suppress normal completion, whose menu would cover the lesson.
         let Some(offer) = offer else { return true };
         self.console.line = offer.as_str().into();
         true
     }
 }
 
-/// Before the size of the screen is known.
+/// The text width until the screen size is known.
 const WIDTH: usize = 34;
 
-/// Draws the lesson, if there is one. Gives what is left for the view.
+/// Draws the lesson pane, if any, and returns the area left for the view.
 pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
     let Some(pane) = &lab.lesson else { return area };
     let (view, own) = areas(area);

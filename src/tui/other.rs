@@ -1,15 +1,15 @@
-//! A future that was left, looked at beside the present one and always at the same moment.
+//! Another branch, shown beside the current one at the same virtual time.
 //!
-//! Where it was left earlier than that moment, it goes on by itself: what would have come.
+//! If the branch ended earlier, it is simulated further without inputs.
 
 use super::chronicle::Chronicle;
 use super::picture::Picture;
 use crate::engine::Time;
 use crate::session::Timeline;
 
-/// The other future.
+/// The branch being compared.
 pub struct Other {
-    /// The name of its branch.
+    /// The branch's name.
     pub name: String,
     timeline: Timeline,
     picture: Picture,
@@ -17,7 +17,7 @@ pub struct Other {
 }
 
 impl Other {
-    /// The branch of that name, at a moment.
+    /// Opens the named branch at time `at`.
     pub fn new(timeline: &Timeline, name: &str, at: Time) -> Option<Self> {
         let timeline = timeline.beside(name)?;
         let picture = Picture::of(timeline.session());
@@ -26,11 +26,11 @@ impl Other {
         Some(other)
     }
 
-    /// Goes to a moment.
+    /// Seeks or advances to time `to`.
     pub fn go(&mut self, to: Time) {
         let before = self.timeline.now();
         if to < before {
-            // That it cannot be rebuilt would be a bug of the model, and then it stays where it is.
+            // Seeking fails only on a simulator bug. In that case, stay at the current time.
             let _ = self.timeline.seek(to);
         } else if to > before {
             while self.timeline.now() < to {
@@ -49,7 +49,7 @@ impl Other {
         self.chronicle.go_on(self.timeline.present().world(), None);
     }
 
-    /// The moment up to which it is known.
+    /// The time up to which the branch has been simulated.
     pub fn now(&self) -> Time {
         self.timeline.present().world().now()
     }
@@ -59,12 +59,12 @@ impl Other {
         &self.timeline
     }
 
-    /// Belief and truth there.
+    /// The branch's reported and actual state.
     pub fn picture(&self) -> &Picture {
         &self.picture
     }
 
-    /// What has happened there.
+    /// The branch's event history.
     pub fn chronicle(&self) -> &Chronicle {
         &self.chronicle
     }
