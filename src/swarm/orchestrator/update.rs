@@ -1,13 +1,13 @@
-//! The rolling update of one service: hands dirty slots to workers, counts failures, keeps the update's status.
+//! The rolling update of one service: dispatches dirty slots to workers, counts failures and writes the update status.
 //!
-//! An updater keeps a copy of the service as of its start and works towards that. It is a small machine of two kinds of
-//! parts, as in the real code: the *run*, which hands out slots and judges failures, and up to `parallelism` *workers*
-//! (`update_worker`), one a slot. Their writes queue for the turn one by one.
+//! An updater works from a snapshot of the service taken at its start. As in SwarmKit, a main loop dispatches slots and
+//! evaluates failures, and up to `parallelism` workers (`update_worker`) each update one slot. Each write takes its own
+//! turn.
 //!
-//! Failures are judged when they are handled, not when they happen: the run looks at them only while a slot waits for a
-//! worker and in the final monitoring. So a failure during the last slots is judged late, and may be missed.
+//! The main loop evaluates failures only while a slot waits for a worker and during the final monitor period. A failure
+//! during the last slots is therefore evaluated late and may be missed.
 //!
-//! A cancelled updater is dropped; writes that it still wanted are dropped with it.
+//! Cancelling an updater drops it together with its pending writes.
 //!
 //! Source: control-plane.md §6.1-§6.4, §1.4; `manager/orchestrator/update/updater.go`.
 
@@ -29,7 +29,7 @@ use crate::swarm::store::{Transaction, Why};
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// Now, and where to ask for what follows.
+/// The current time and the outbox for timers and write requests.
 pub(super) struct Context<'a> {
     pub(super) now: Time,
     pub(super) out: &'a mut Outbox,
@@ -38,89 +38,89 @@ pub(super) struct Context<'a> {
 /// The rolling update of one service.
 #[derive(Clone, Debug)]
 pub(super) struct Updater {
-    /// Tells the updates of one service apart.
+    /// Distinguishes successive updates of one service.
     pub(super) run: u32,
     /// The service as of the update's start.
     pub(super) service: Arc<Service>,
     pub(super) config: UpdateConfig,
-    /// Dirty slots, as they were at the start.
+    /// The dirty slots at the start of the update.
     pub(super) slots: Arc<[Slot]>,
-    /// The next slot to hand out.
+    /// Index of the next slot to dispatch.
     next: usize,
     pub(super) workers: Workers,
-    /// Writes that wait for the turn.
+    /// Writes waiting for a turn.
     pub(super) wanted: VecDeque<Write>,
-    /// The write that is not committed yet.
+    /// The write in flight.
     writing: Option<Write>,
-    /// Ends of tasks of this update that nobody has judged yet.
+    /// Terminated tasks of this update that have not been evaluated yet.
     ends: VecDeque<(TaskKey, Id)>,
-    /// Tasks already counted.
+    /// Tasks already counted as failures.
     failed: BTreeSet<TaskKey>,
-    /// How long after its start the end of a task is a failure.
+    /// A task that terminates within this period of starting counts as a failure.
     monitor: Duration,
     phase: Phase,
-    /// Paused or rolled back: ends without being completed.
+    /// The update was paused or rolled back, and ends without completing.
     stopped: bool,
     #[cfg(any(test, feature = "mutants"))]
     mutant: Option<Mutant>,
 }
 
-/// How far the run is.
+/// The state of the main loop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     /// The status "updating" is being written.
     Starting,
-    /// Slots wait for workers.
+    /// Slots are waiting for workers.
     Handing,
-    /// All are handed out, or no more will be; workers finish.
+    /// No more slots will be dispatched; waiting for the workers to finish.
     Finishing,
-    /// The last tasks are watched until then.
+    /// Monitoring the last tasks until the given time.
     Monitoring(Time),
     /// The status "completed" is being written.
     Completing,
     Done,
 }
 
-/// A time that an update lets pass, for readers. Times are those of the leader's clock.
+/// A wait within an update. Times are on the leader's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UpdatePause {
-    /// The delay behind a task, before the next is taken.
+    /// The update delay between slots.
     Delay {
-        /// It is over then.
+        /// When the delay ends.
         until: Time,
-        /// So long it is in all.
+        /// The total length of the delay.
         lasts: Duration,
     },
-    /// All tasks are replaced; it watches whether they fail.
+    /// All tasks are replaced and are being monitored for failures.
     Monitor {
-        /// It is complete then.
+        /// When monitoring ends and the update completes.
         until: Time,
-        /// So long it watches in all.
+        /// The total length of the monitor period.
         lasts: Duration,
     },
 }
 
-/// A write that an update wants.
+/// A pending write of an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Write {
-    /// Status "updating".
+    /// Set the status to "updating".
     Start,
-    /// The new task of a slot in, and in stop-first order the old ones down.
+    /// Create the slot's new task and, with stop-first, shut down the old ones.
     Slot(usize),
-    /// Start-first: the old ones down.
+    /// Start-first: shut down the slot's old tasks.
     StopOld(usize),
-    /// Status "paused", because of this task.
+    /// Pause the update because this task failed.
     Pause(Id),
-    /// A rollback that wants to roll back is paused, because of this task.
+    /// Pause a rollback whose failure action is rollback, because this task failed.
     PauseRollback(Id),
-    /// The previous spec is put back, because of this task.
+    /// Restore the previous spec because this task failed.
     Rollback(Id),
-    /// Status "completed".
+    /// Set the status to "completed".
     Complete,
 }
 
 impl Updater {
-    /// Begins; `None` if there is nothing to do.
+    /// Starts an update. Returns `None` if it is paused or there is nothing to do.
     pub(super) fn start(run: u32, service: &Arc<Service>, dirty: Vec<Slot>, out: &mut Outbox) -> Option<Self> {
         let state = service.update_status.as_ref().map(|status| status.state);
         if matches!(state, Some(UpdateState::Paused | UpdateState::RollbackPaused)) {
@@ -180,7 +180,7 @@ impl Updater {
         self
     }
 
-    /// Draws the order of the slots that it has not handed out yet again, unless a scale-down has given it.
+    /// Reshuffles the slots that are not dispatched yet, unless a scale-down determined their order.
     #[cfg(any(test, feature = "mutants"))]
     pub(super) fn redraw(&mut self, seed: Seed) {
         let before = self.service.previous_spec.as_ref().map(|spec| spec.mode);
@@ -195,18 +195,17 @@ impl Updater {
         self.slots = slots.into();
     }
 
-    /// The slot that it hands out next.
+    /// The next slot to dispatch.
     #[cfg(test)]
     pub(super) fn next_slot(&self) -> Option<u32> {
         Some(self.slots.get(self.next)?.first()?.slot)
     }
 
-    /// It has ended.
     pub(super) fn is_done(&self) -> bool {
         self.phase == Phase::Done
     }
 
-    /// The time that it lets pass, if that is all that it does.
+    /// The delay or monitor period that the update is in, if it is doing nothing else.
     pub(super) fn pause(&self) -> Option<UpdatePause> {
         match self.phase {
             Phase::Monitoring(until) => Some(UpdatePause::Monitor { until, lasts: self.monitor }),
@@ -223,7 +222,7 @@ impl Updater {
         out.turn(Writer::Update(self.service.key));
     }
 
-    /// Gives slots to workers as long as there are both.
+    /// Dispatches slots while workers are free.
     fn hand_out(&mut self, out: &mut Outbox) {
         while self.next < self.slots.len() && self.workers.take(self.next) {
             self.want(Write::Slot(self.next), out);
@@ -234,10 +233,10 @@ impl Updater {
         }
     }
 
-    /// Goes on as far as it can.
+    /// Advances the main loop until it blocks.
     pub(super) fn advance(&mut self, cx: &mut Context<'_>) {
         if self.phase == Phase::Handing {
-            // Both wait for the run at once: a failure is taken before a free worker, so that it can still stop it.
+            // Evaluate failures before dispatching, so that a failure can still stop the next slot.
             if self.judge_all(cx) {
                 self.phase = Phase::Finishing;
             } else {
@@ -269,7 +268,7 @@ impl Updater {
         }
     }
 
-    /// Judges the ends seen so far; true if the run must stop handing out or watching.
+    /// Evaluates the terminated tasks. Returns true if dispatching or monitoring must stop.
     fn judge_all(&mut self, cx: &mut Context<'_>) -> bool {
         while let Some((task, id)) = self.ends.pop_front() {
             if self.judge(task, id, cx) {
@@ -299,7 +298,7 @@ impl Updater {
                 self.stopped = true;
                 self.want(Write::Pause(id), cx.out);
             }
-            // [quirk] Never back and forth; but then the update is not stopped, and in the end it completes.
+            // [quirk] A rollback is never rolled back. It is paused without being stopped, so it eventually completes.
             FailureAction::Rollback if self.rolling_back() => self.want(Write::PauseRollback(id), cx.out),
             FailureAction::Rollback => {
                 self.stopped = true;
@@ -309,7 +308,7 @@ impl Updater {
         true
     }
 
-    /// A task of the service was written.
+    /// Handles an update to one of the service's tasks.
     pub(super) fn task_updated(&mut self, task: &Task, cx: &mut Context<'_>) {
         let mut news = false;
         if task.status.state.is_terminal()
@@ -319,7 +318,7 @@ impl Updater {
             self.ends.push_back((task.key, task.id));
             news = true;
             if self.phase == Phase::Handing {
-                // The run sees it before the worker does.
+                // The main loop sees the failure before the worker does.
                 self.advance(cx);
             }
         }
@@ -328,20 +327,20 @@ impl Updater {
         }
     }
 
-    /// A delayed start is over.
+    /// Handles the end of a task's delayed start.
     pub(super) fn released(&mut self, task: TaskKey, cx: &mut Context<'_>) {
         if self.worker_released(task, cx) {
             self.advance(cx);
         }
     }
 
-    /// A worker has slept its delay, or the monitoring is over.
+    /// Handles the expiry of an update delay or the monitor period.
     pub(super) fn alarm(&mut self, cx: &mut Context<'_>) {
         self.workers.wake(cx.now);
         self.advance(cx);
     }
 
-    /// It is the update's turn to write.
+    /// Writes the next pending write to `tx`.
     pub(super) fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, supervisor: &mut Supervisor, out: &mut Outbox) {
         let Some(write) = self.wanted.pop_front() else { return };
         self.writing = Some(write);
@@ -355,7 +354,7 @@ impl Updater {
         }
     }
 
-    /// Its write is committed.
+    /// Called when the write in flight has committed.
     pub(super) fn written(&mut self, cx: &mut Context<'_>) {
         match self.writing.take() {
             Some(Write::Start) => self.phase = Phase::Handing,
@@ -366,8 +365,8 @@ impl Updater {
         self.advance(cx);
     }
 
-    /// Writes the update's status, and at a rollback the spec. The status is gone when the service was updated since
-    /// this update began: then another one is about to replace it.
+    /// Writes the update status and, for a rollback, the spec. A missing status means that the service was updated
+    /// again, and a new updater is about to replace this one.
     fn write_status(&self, write: Write, tx: &mut Transaction) {
         let Some(service) = tx.state().services.get(self.service.key) else { return };
         let mut service = Service::clone(service);
@@ -410,7 +409,7 @@ impl Updater {
         match write {
             Write::Complete => status.completed_at = Some(now),
             Write::Rollback(_) => {
-                // Without a previous spec the real code logs an error and writes nothing.
+                // Without a previous spec, SwarmKit logs an error and writes nothing.
                 let Some(previous) = service.previous_spec.take() else { return };
                 service.spec = previous;
                 service.spec_version = std::mem::take(&mut service.previous_spec_version);

@@ -1,8 +1,8 @@
-//! The workers of a rolling update: what happens to one slot, step by step.
+//! The workers of a rolling update. Each updates one slot at a time.
 //!
-//! A worker keeps a task that is already as it should be, or makes a new one (desired READY), tells the old ones to
-//! stop in the order that the configuration asks for, waits without any time-out until the new one runs or has ended,
-//! and sleeps the delay. It works on the slot as it was listed when the update began.
+//! A worker keeps an up-to-date task or creates one with desired state READY, and shuts down the old tasks in the
+//! configured order. It waits, without a timeout, until the new task runs or terminates, then sleeps for the update
+//! delay. It uses the slot's task list from the start of the update.
 //!
 //! Source: control-plane.md §6.2; `manager/orchestrator/update/updater.go`.
 
@@ -22,27 +22,27 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub(super) struct Workers {
     parallelism: usize,
-    /// Slots being worked on, by their place in the update's list.
+    /// Slots in progress, by index in the update's slot list.
     busy: BTreeMap<usize, Step>,
-    /// Which slot waits for this task.
+    /// The index of the slot that is waiting for each task.
     by_task: BTreeMap<TaskKey, usize>,
     sleeping: BTreeSet<(Time, usize)>,
-    /// Tasks made by this update, and when a worker saw them run or end.
+    /// Tasks created by this update, with the time at which a worker saw them run or terminate.
     made: BTreeMap<TaskKey, Option<Time>>,
 }
 
-/// How far a slot is.
+/// The state of a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
-    /// Waits for a write to be granted or committed.
+    /// Waiting for a write turn or a commit.
     Writing,
-    /// When its write is committed, nothing is left to do but to sleep.
+    /// Only the update delay remains once the write commits.
     Written,
-    /// The task's delayed start is awaited. `seen`: how it ended meanwhile, if it did.
+    /// Waiting for the task's delayed start. `seen` is the first state from RUNNING on that it reached meanwhile.
     Release { task: TaskKey, seen: Option<TaskState>, made: bool },
-    /// The new task must run, or end.
+    /// Waiting for the new task to run or terminate.
     Up { task: TaskKey },
-    /// The delay after each slot.
+    /// Sleeping for the update delay.
     Sleeping,
 }
 
@@ -57,7 +57,7 @@ impl Workers {
         }
     }
 
-    /// Gives the slot to a worker if one is free.
+    /// Assigns the slot to a worker. Returns false if none is free.
     pub(super) fn take(&mut self, index: usize) -> bool {
         let free = self.busy.len() < self.parallelism;
         if free {
@@ -66,18 +66,17 @@ impl Workers {
         free
     }
 
-    /// None works.
     pub(super) fn is_idle(&self) -> bool {
         self.busy.is_empty()
     }
 
-    /// When the first of them goes on, if all of them sleep their delay.
+    /// The earliest wake-up time, if all busy workers are sleeping.
     pub(super) fn sleeps(&self) -> Option<Time> {
         let all = !self.busy.is_empty() && self.busy.values().all(|step| *step == Step::Sleeping);
         self.sleeping.first().filter(|_| all).map(|(until, _)| *until)
     }
 
-    /// The new tasks that must run, or end, before their workers go on.
+    /// The new tasks that workers are waiting on to run or terminate.
     pub(super) fn awaits(&self) -> impl Iterator<Item = TaskKey> {
         self.busy.values().filter_map(|step| match step {
             Step::Up { task } | Step::Release { task, made: true, .. } => Some(*task),
@@ -85,12 +84,12 @@ impl Workers {
         })
     }
 
-    /// When a worker saw this task run or end (`Some(None)`: not yet); `None` if it is no task of this update.
+    /// When a worker saw the task run or terminate: `Some(None)` if not yet, `None` if this update did not create it.
     pub(super) fn started(&self, task: TaskKey) -> Option<Option<Time>> {
         self.made.get(&task).copied()
     }
 
-    /// Workers whose delay is over are free.
+    /// Frees the workers whose delay has elapsed.
     pub(super) fn wake(&mut self, now: Time) {
         while let Some(&(until, index)) = self.sleeping.first()
             && until <= now
@@ -101,11 +100,11 @@ impl Workers {
     }
 }
 
-/// What became of the old tasks of a slot.
+/// Whether a worker can take over a slot from its old tasks.
 enum Stopped {
-    /// These can be told to stop, and the last of the slot's that were dealt with is this one.
+    /// `stop` must be shut down, and the new task waits for `last`.
     Yes { stop: Vec<Arc<Task>>, last: Arc<Task> },
-    /// None of them: something else has taken the slot over, and the whole batch fails.
+    /// A restart has taken over the slot, so the worker's transaction is abandoned.
     No,
 }
 
@@ -121,7 +120,7 @@ impl Updater {
         }
     }
 
-    /// A task was written: whether a worker went on.
+    /// Handles a task update. Returns true if a worker advanced.
     pub(super) fn worker_sees(&mut self, task: &Task, cx: &mut Context<'_>) -> bool {
         let state = task.status.state;
         if state < TaskState::Running {
@@ -141,7 +140,7 @@ impl Updater {
         }
     }
 
-    /// The new task runs or has ended.
+    /// Called when the new task is running or has terminated.
     fn came_up(&mut self, index: usize, task: TaskKey, state: TaskState, cx: &mut Context<'_>) {
         self.workers.by_task.remove(&task);
         self.workers.made.insert(task, Some(cx.now));
@@ -153,7 +152,7 @@ impl Updater {
         }
     }
 
-    /// A delayed start is over: whether a worker went on.
+    /// Handles the end of a delayed start. Returns true if a worker advanced.
     pub(super) fn worker_released(&mut self, task: TaskKey, cx: &mut Context<'_>) -> bool {
         let Some(&index) = self.workers.by_task.get(&task) else { return false };
         let Some(&Step::Release { seen, made, .. }) = self.workers.busy.get(&index) else { return false };
@@ -170,14 +169,14 @@ impl Updater {
         true
     }
 
-    /// A worker's write is committed.
+    /// Called when a worker's write has committed.
     pub(super) fn worker_written(&mut self, index: usize, cx: &mut Context<'_>) {
         if self.workers.busy.get(&index) == Some(&Step::Written) {
             self.sleep(index, cx);
         }
     }
 
-    /// The slot's batch.
+    /// Writes the first transaction of a slot's update.
     pub(super) fn write_slot(
         &mut self,
         index: usize,
@@ -198,7 +197,7 @@ impl Updater {
         self.workers.busy.insert(index, step);
     }
 
-    /// A task of the slot that is as it should be: one that should run, or else one that should not yet.
+    /// An up-to-date task of the slot, preferring desired state RUNNING over READY.
     fn clean_task(&self, slot: &[Arc<Task>], tx: &Transaction) -> Option<Arc<Task>> {
         let mut test = DirtyTest::new(&self.service, tx.state());
         let mut waiting = None;
@@ -213,7 +212,7 @@ impl Updater {
         waiting
     }
 
-    /// The others are told to stop; a task that should not yet run is released when they have.
+    /// Keeps an up-to-date task and shuts down the others. A READY task starts once they have stopped.
     fn keep(
         &mut self,
         slot: &[Arc<Task>],
@@ -240,7 +239,7 @@ impl Updater {
         Step::Release { task: keep.key, seen: None, made: false }
     }
 
-    /// A new task takes the slot.
+    /// Creates a new task in the slot and, with stop-first, shuts down the old ones.
     fn replace(
         &mut self,
         slot: &[Arc<Task>],
@@ -271,7 +270,7 @@ impl Updater {
         Step::Release { task: new, seen: None, made: true }
     }
 
-    /// Start-first: the new task runs, the old ones go.
+    /// Start-first: shuts down the old tasks once the new one is running.
     pub(super) fn write_stop_old(&mut self, index: usize, tx: &mut Transaction, supervisor: &mut Supervisor) {
         if let Stopped::Yes { stop, .. } = stoppable(&self.slots[index].clone(), tx, supervisor) {
             stop_tasks(&stop, tx);
@@ -280,8 +279,8 @@ impl Updater {
     }
 }
 
-/// Which of a slot's listed tasks can be told to stop now. One that was shut down meanwhile is passed over if it will
-/// not be restarted; otherwise its replacement has the slot.
+/// Selects the listed tasks to shut down. A task that is already shut down counts only if it will not be restarted;
+/// otherwise its replacement owns the slot.
 fn stoppable(tasks: &[Arc<Task>], tx: &Transaction, supervisor: &mut Supervisor) -> Stopped {
     let mut stop = Vec::new();
     let mut last = None;

@@ -1,4 +1,4 @@
-//! The rolling updates of one orchestrator's services: at most one a service (control-plane.md §6.1).
+//! One orchestrator's rolling updates, at most one per service (control-plane.md §6.1).
 
 #[cfg(any(test, feature = "mutants"))]
 use super::Mutant;
@@ -13,28 +13,27 @@ use crate::swarm::store::{State, Transaction};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The updates under way.
+/// The updates in progress.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Updaters {
     running: BTreeMap<ServiceKey, Updater>,
-    /// Tells the updaters of one service apart.
+    /// The ID of the next updater.
     next_run: u32,
-    /// Turns that updaters asked for while events came in. When one end of a task both restarts it and rolls the update
-    /// back, the restart was measured to be written first, always.
+    /// Write turns requested while handling store events, deferred until the commit event. When a task failure causes
+    /// both a restart and a rollback, SwarmKit was always observed to write the restart first.
     after_restarts: Vec<Writer>,
-    /// Updates take dirty slots in an order drawn from this seed instead of by number.
+    /// If set, dirty slots are shuffled with this seed instead of being updated in order.
     shuffle: Option<Seed>,
     #[cfg(any(test, feature = "mutants"))]
     pub(super) mutant: Option<Mutant>,
 }
 
 impl Updaters {
-    /// Lets updates take dirty slots in an order drawn from `seed`.
     pub(super) fn shuffle_slots(&mut self, seed: Seed) {
         self.shuffle = Some(seed);
     }
 
-    /// Draws the order of the slots that updates under way have not taken yet again.
+    /// Reshuffles the remaining slots of running updates.
     #[cfg(any(test, feature = "mutants"))]
     pub(super) fn redraw(&mut self, seed: Seed) {
         for updater in self.running.values_mut() {
@@ -42,38 +41,37 @@ impl Updaters {
         }
     }
 
-    /// Whether no service's update is under way.
     pub(super) fn is_empty(&self) -> bool {
         self.running.is_empty()
     }
 
-    /// Whether a service's update is under way.
+    /// Whether the service has an update in progress.
     pub(super) fn contains(&self, service: ServiceKey) -> bool {
         self.running.contains_key(&service)
     }
 
-    /// The new tasks that a service's update waits for.
+    /// The new tasks that the service's update is waiting for.
     pub(super) fn awaits(&self, service: ServiceKey) -> Vec<TaskKey> {
         self.running.get(&service).map_or_else(Vec::new, |updater| updater.workers.awaits().collect())
     }
 
-    /// The time that a service's update lets pass.
+    /// The delay or monitor period that the service's update is in.
     pub(super) fn pause(&self, service: ServiceKey) -> Option<UpdatePause> {
         self.running.get(&service)?.pause()
     }
 
-    /// The slot that a service's update takes next.
+    /// The next slot that the service's update will replace.
     #[cfg(test)]
     pub(super) fn next_slot(&self, service: ServiceKey) -> Option<u32> {
         self.running.get(&service)?.next_slot()
     }
 
-    /// The service is gone.
+    /// Cancels the update of a removed service.
     pub(super) fn forget(&mut self, service: ServiceKey) {
         self.running.remove(&service);
     }
 
-    /// Puts slots in the order in which an update takes them, where it is not given.
+    /// Puts slots in update order. Not used after a scale-down, which has its own order.
     pub(super) fn in_order(&self, service: &Service, mut slots: Vec<Slot>) -> Vec<Slot> {
         if let Some(seed) = self.shuffle {
             seed.stream("update.slots", &(&**service.name(), service.spec_version)).shuffle(&mut slots);
@@ -81,7 +79,7 @@ impl Updaters {
         slots
     }
 
-    /// Starts a rolling update over these slots, unless one is under way to the same spec.
+    /// Starts a rolling update of the dirty `slots`, unless an update to the same spec is running.
     pub(super) fn start(&mut self, service: &Arc<Service>, slots: Vec<Slot>, state: &State, out: &mut Outbox) {
         if let Some(running) = self.running.get(&service.key)
             && (Arc::ptr_eq(&running.service.spec, &service.spec) || running.service.spec.api == service.spec.api)
@@ -100,7 +98,7 @@ impl Updaters {
         }
     }
 
-    /// A task was written. What the update asks for waits until [`Self::committed`].
+    /// Handles a task update. Resulting write requests are deferred until [`Self::committed`].
     pub(super) fn task_written(&mut self, task: &Task, now: Time, out: &mut Outbox) {
         if self.contains(task.service) {
             let mut asked = Outbox::default();
@@ -110,12 +108,12 @@ impl Updaters {
         }
     }
 
-    /// All events of a transaction have been told, and restarts have asked for their turn.
+    /// Releases the deferred write requests, after the restarts have requested theirs.
     pub(super) fn committed(&mut self, out: &mut Outbox) {
         out.turns.append(&mut self.after_restarts);
     }
 
-    /// An alarm of an update.
+    /// Forwards a timer to its updater, unless that has been replaced.
     pub(super) fn alarm(&mut self, alarm: Alarm, now: Time, out: &mut Outbox) {
         if let Alarm::Update(service, run) = alarm {
             self.drive(service, now, out, |updater, cx| {
@@ -126,7 +124,7 @@ impl Updaters {
         }
     }
 
-    /// It is the turn of a service's update.
+    /// Lets the service's updater write to `tx`.
     pub(super) fn write(
         &mut self,
         service: ServiceKey,
@@ -140,7 +138,7 @@ impl Updaters {
         }
     }
 
-    /// Lets a service's update go on, and forgets it when it is done.
+    /// Runs `step` on the service's updater, and drops the updater if it is done.
     pub(super) fn drive(
         &mut self,
         service: ServiceKey,

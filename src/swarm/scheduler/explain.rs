@@ -1,6 +1,7 @@
-//! Why a node was chosen or passed over: asked for by a reader, worked out then, never stored.
+//! Explains why the scheduler chooses or rejects each node for a task. Explanations are computed on demand and never
+//! stored.
 //!
-//! To see a decision of the past, go back to the moment before it and ask there.
+//! To explain a past decision, rewind the simulation to just before it.
 //!
 //! Source: control-plane.md §3.4, §3.5.
 
@@ -17,41 +18,41 @@ use crate::swarm::store::State;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What the scheduler thinks of one node for one task.
+/// The scheduler's evaluation of one node for one task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeVerdict {
     /// The node.
     pub node: NodeKey,
-    /// Its values of the labels that the task is spread over, outermost first.
+    /// The node's values for the task's placement preferences, outermost first.
     pub branch: Vec<String>,
-    /// Active tasks of the service on it.
+    /// Number of the service's active tasks on the node.
     pub of_service: u32,
-    /// Active tasks on it.
+    /// Total number of active tasks on the node.
     pub total: u32,
-    /// Failures of this spec on it that are remembered.
+    /// Number of recent failures of this spec version on the node.
     pub failures: u32,
-    /// Stopped by a filter, or its rank.
+    /// The filter that rejected the node, or its rank.
     pub verdict: Verdict,
-    /// Of a node that was stopped: what exactly is in the way, in a student's words.
+    /// For a rejected node, a plain-language description of the cause.
     pub detail: Option<String>,
-    /// Whose tasks hold there what this one lacks: the names of their services.
+    /// The services whose tasks hold the resource or port that this task needs.
     pub held_by: Vec<Arc<str>>,
-    /// The task reserves more than the node has, even when it is empty.
+    /// The task's reservations exceed the node's total capacity.
     pub too_small: bool,
 }
 
-/// Whether a node may have a task, and how good it is.
+/// Whether a node is eligible for a task, and its rank if so.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// This filter stopped it; later ones were not asked.
+    /// This filter rejected the node; later filters were not evaluated.
     Stopped(Filter),
-    /// It passed; 1 is the best, nodes that tie have the same rank. Branches are evened before ranks count.
+    /// The node is eligible. 1 is best, and ties share a rank. Placement preferences take precedence over ranks.
     Rank(u32),
 }
 
 impl Scheduler {
-    /// As [`explain`](Self::explain), once these tasks have their nodes: of many tasks that are placed in one turn, each
-    /// finds the nodes as those before it have left them.
+    /// Like [`explain`](Self::explain), with the tasks in `placed` already assigned. Use it for a task in the middle of
+    /// a scheduling batch.
     pub fn explain_after(
         &self,
         placed: &[(TaskKey, NodeKey)],
@@ -62,7 +63,7 @@ impl Scheduler {
         self.after(placed, state).explain_with(placed, state, task, now)
     }
 
-    /// The [`NodeVerdict::detail`] of each rejected node, in no particular language.
+    /// The [`NodeVerdict::detail`] of each rejected node, as localisable text.
     pub(crate) fn obstacles(
         &self,
         placed: &[(TaskKey, NodeKey)],
@@ -107,7 +108,7 @@ impl Scheduler {
         later
     }
 
-    /// Whether it looks for a node for this task. It forgets those of an older version of their service.
+    /// Whether the task is queued for scheduling. Tasks with an outdated spec version are dropped from the queue.
     pub fn looks_at(&self, task: TaskKey) -> bool {
         self.unassigned.contains(&task) || self.preassigned.contains(&task)
     }
@@ -119,8 +120,8 @@ impl Scheduler {
         self.load(task.clone()).first_failing(info, of_service).is_none()
     }
 
-    /// Every node in its natural order with what speaks for or against it, as the scheduler sees the cluster now.
-    /// Empty if there is no such task.
+    /// Evaluates every node for the task, in natural order, against the scheduler's current state. Empty if the task
+    /// does not exist.
     pub fn explain(&self, state: &State, task: TaskKey, now: Time) -> Vec<NodeVerdict> {
         state.tasks.get(task).map_or_else(Vec::new, |task| self.explain_with(&[], state, task, now))
     }
@@ -181,7 +182,7 @@ impl Scheduler {
     }
 }
 
-/// What exactly is in the way of a task on a node that a filter has stopped.
+/// Describes why `filter` rejected the node.
 fn detail(filter: Filter, info: &NodeInfo, task: &Task, of_service: u32) -> Text {
     let node = &info.node;
     match filter {
@@ -214,13 +215,13 @@ fn detail(filter: Filter, info: &NodeInfo, task: &Task, of_service: u32) -> Text
     }
 }
 
-/// How much of a kind there is.
+/// The total amount of one kind of generic resource.
 fn amount(all: &[Generic], kind: &str) -> i64 {
     let of_kind = all.iter().filter(|generic| **generic.kind() == *kind);
     of_kind.map(|generic| if let Generic::Discrete { amount, .. } = generic { *amount } else { 1 }).sum()
 }
 
-/// Whether a task reserves more than a node has in all.
+/// Whether the task's reservations exceed the node's total capacity.
 fn is_too_small(info: &NodeInfo, spec: &TaskSpec) -> bool {
     let (has, wanted) = (&info.node.description, &spec.reserved);
     has.nano_cpus < wanted.nano_cpus
@@ -228,7 +229,7 @@ fn is_too_small(info: &NodeInfo, spec: &TaskSpec) -> bool {
         || spec.generic.iter().any(|request| amount(&has.generic, &request.kind) < request.amount)
 }
 
-/// Which of what a task reserves a node has too little of, and by how much.
+/// Describes the resources that the node lacks for the task's reservations.
 fn lacking(info: &NodeInfo, spec: &TaskSpec) -> Text {
     let (has, free, wanted) = (&info.node.description, info.free(), &spec.reserved);
     let mut lacking = Vec::new();
@@ -249,7 +250,7 @@ fn lacking(info: &NodeInfo, spec: &TaskSpec) -> Text {
     t!(why_filter_resources, resources)
 }
 
-/// Which tasks hold what a task lacks on a node.
+/// The tasks on the node that hold the resource or port that `task` needs.
 fn holders<'s>(
     filter: Filter,
     info: &NodeInfo,
@@ -287,7 +288,7 @@ fn held(obstacle: Text, holders: &[&Arc<Task>]) -> Text {
     }
 }
 
-/// Billionths of a CPU in decimals: `0.5`.
+/// Formats nano-CPUs as a decimal number of CPUs, such as `0.5`.
 fn cpus(nano: i64) -> String {
     let text = format!("{}.{:09}", nano / 1_000_000_000, nano.abs() % 1_000_000_000);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()

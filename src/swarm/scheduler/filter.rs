@@ -1,8 +1,8 @@
-//! The filters: whether a node may have a task, and the words that say why not.
+//! The scheduler's filters, which decide whether a node is eligible for a task, and their error messages.
 //!
-//! A node is checked in the order of [`Filter`] and stops at the first failure, which that filter counts. When a node
-//! passes, **all counts go back to zero**: after a partial success an explanation tells only of the nodes checked since.
-//! A node whose engine has not told of itself passes the plugin filter.
+//! Filters run in the order of [`Filter`], and the first failure increments that filter's count. A passing node
+//! **resets all counts**, so after a partial success the error covers only the nodes checked since. A node that has
+//! reported no plugins passes the plugin filter.
 //!
 //! Source: control-plane.md §3.4; SwarmKit's `filter.go`, `pipeline.go`.
 
@@ -11,12 +11,12 @@ use crate::swarm::object::{Availability, NodeState, Task};
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-/// A filter, in the order in which they are asked.
+/// A scheduler filter. Variants are in evaluation order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Filter {
     /// The node is READY and ACTIVE.
     Ready,
-    /// The node has free what the task reserves.
+    /// The node has enough free resources for the task's reservations.
     Resource,
     /// The node has the plugins for the task's networks, volumes and log driver.
     Plugin,
@@ -26,12 +26,12 @@ pub enum Filter {
     Platform,
     /// No other task holds a host-mode port of this one.
     HostPort,
-    /// The service has fewer tasks on the node than it allows.
+    /// The service is below its maximum number of replicas on the node.
     MaxReplicas,
 }
 
 impl Filter {
-    /// All, in order.
+    /// All filters, in evaluation order.
     pub const ALL: [Filter; 7] = [
         Filter::Ready,
         Filter::Resource,
@@ -42,7 +42,7 @@ impl Filter {
         Filter::MaxReplicas,
     ];
 
-    /// What a reader calls it.
+    /// The filter's display name.
     pub fn name(self) -> &'static str {
         match self {
             Filter::Ready => "ready",
@@ -55,7 +55,7 @@ impl Filter {
         }
     }
 
-    /// SwarmKit's words for so many nodes that it stopped.
+    /// SwarmKit's message for `nodes` nodes rejected by this filter.
     pub fn explain(self, nodes: u32) -> String {
         let (one, many) = match self {
             Filter::Ready => ("1 node not available for new tasks", " nodes not available for new tasks"),
@@ -66,7 +66,7 @@ impl Filter {
             }
             Filter::Platform => ("unsupported platform on 1 node", "unsupported platform on "),
             Filter::HostPort => ("host-mode port already in use on 1 node", "host-mode port already in use on "),
-            // The wording is theirs; it has no count.
+            // SwarmKit's exact wording, which has no count.
             Filter::MaxReplicas => return "max replicas per node limit exceed".to_owned(),
         };
         match (self, nodes) {
@@ -77,23 +77,23 @@ impl Filter {
     }
 }
 
-/// The filters that a task needs, and how many nodes each has stopped.
+/// The filters enabled for a task, with the number of nodes that each has rejected.
 #[derive(Clone, Debug)]
 pub(super) struct Pipeline {
     task: Arc<Task>,
-    /// By [`Filter`].
+    /// Indexed by [`Filter`].
     enabled: [bool; 7],
-    /// By [`Filter`].
+    /// Rejections per filter since a node last passed.
     stopped: [u32; 7],
-    /// By [`Filter`], never set back: what a decision is remembered by.
+    /// Total rejections per filter, recorded with the scheduling decision.
     seen: [u16; 7],
-    /// A deliberate fault: down nodes count as ready.
+    /// Injected bug: down nodes count as ready.
     #[cfg(any(test, feature = "mutants"))]
     pub(super) ignores_down: bool,
 }
 
 impl Pipeline {
-    /// Loads a task; nothing is counted yet.
+    /// Enables the filters that apply to `task`.
     pub(super) fn new(task: Arc<Task>) -> Self {
         let spec = &task.spec;
         let enabled = Filter::ALL.map(|filter| match filter {
@@ -117,7 +117,7 @@ impl Pipeline {
         }
     }
 
-    /// The first filter that a node fails. `of_service`: active tasks of the task's service on the node.
+    /// The first filter that rejects the node. `of_service` is the service's number of active tasks on it.
     #[inline]
     pub(super) fn first_failing(&self, node: &NodeInfo, of_service: u32) -> Option<Filter> {
         let passes = |filter| match filter {
@@ -150,7 +150,7 @@ impl Pipeline {
         node.node.status.state == NodeState::Ready && node.node.spec.availability == Availability::Active
     }
 
-    /// Whether a node passes all filters; counts.
+    /// Returns whether the node passes all filters, and updates the counts.
     #[inline]
     pub(super) fn process(&mut self, node: &NodeInfo, of_service: u32) -> bool {
         let failing = self.first_failing(node, of_service);
@@ -165,15 +165,15 @@ impl Pipeline {
         failing.is_none()
     }
 
-    /// How many nodes each filter has stopped in all, in the order of the filters.
+    /// Total rejections per filter, in evaluation order.
     pub(super) fn seen(&self) -> [u16; 7] {
         self.seen
     }
 
-    /// Why no node was found: the filters that stopped some, the most effective first; empty if none did.
+    /// Lists the filters that rejected nodes, highest count first. Empty if none did.
     pub(super) fn explain(&self) -> String {
         let mut counts = Filter::ALL.map(|filter| (filter, self.stopped[filter as usize]));
-        // A stable sort: among equals the order of asking stays.
+        // The sort is stable, so ties stay in evaluation order.
         counts.sort_by_key(|&(_, stopped)| std::cmp::Reverse(stopped));
         let mut text = String::new();
         for (filter, stopped) in counts.into_iter().filter(|&(_, stopped)| stopped > 0) {

@@ -1,8 +1,8 @@
-//! The scheduler's own picture of the cluster: every node with what is taken on it, and where its tasks count.
+//! The scheduler's in-memory view of the cluster: nodes, their reserved resources and their task counts.
 //!
-//! It is kept by the store's events and runs ahead of them by the scheduler's own decisions. It is laid out for a tick over
-//! many tasks: what is looked at for every node lies apart from what is looked at for the few that are any good, and a service
-//! counts only on nodes where it has tasks, so that many small services take little room.
+//! It is updated from store events and from the scheduler's own uncommitted decisions. To keep large ticks fast, the
+//! task counts, which are read for every node, are stored apart from the node details. Per-service counts are sparse,
+//! so many small services use little memory.
 //!
 //! Source: control-plane.md §2.6, §3.1.
 
@@ -16,49 +16,49 @@ use crate::swarm::store::{Key, Table};
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-/// Nodes, counts, and the tasks that the scheduler knows.
+/// The nodes, task counts and tasks that the scheduler tracks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Mirror {
     pub(super) nodes: Table<NodeKey, NodeInfo>,
     /// The nodes in their natural order: hostname, then id.
     pub(super) order: Arc<Vec<NodeKey>>,
-    /// Where the real scheduler's map has them.
+    /// The nodes' positions in a model of SwarmKit's Go map.
     pub(super) slots: Arc<Slots>,
-    /// Active tasks, by node; nodes beyond the end have none.
+    /// Number of active tasks, indexed by node key. Missing entries are zero.
     active: Vec<u32>,
-    /// Active tasks of a service on each node that has some, in the order of their keys.
+    /// Per service: the non-zero active task counts, sorted by node key.
     counts: Table<ServiceKey, Arc<Vec<(NodeKey, u32)>>>,
     known: Table<TaskKey, Known>,
 }
 
-/// A task between PENDING and RUNNING.
+/// A task in a state from PENDING to RUNNING.
 #[derive(Clone, Copy, Debug, Default)]
 struct Known {
-    /// Where it takes resources.
+    /// The node on which it holds resources.
     node: Option<NodeKey>,
-    /// It counts there: it is not told to stop.
+    /// Whether it is included in the node's task counts.
     active: bool,
-    /// It came with a node, so its failures say nothing about the scheduler's choice.
+    /// The task was created with a node, so its failure is not held against that node.
     preassigned: bool,
 }
 
-/// Whether a task counts where tasks are spread. One that is told to stop does not, though it keeps its resources.
+/// Whether a task counts for spreading. A task that is shutting down does not, although it keeps its resources.
 fn is_active(task: &Task) -> bool {
     task.desired <= TaskState::Complete
 }
 
 impl Mirror {
-    /// Whether the task is known.
+    /// Whether the task is tracked.
     pub(super) fn knows(&self, task: TaskKey) -> bool {
         self.known.get(task).is_some()
     }
 
-    /// A task without a node is known from now on.
+    /// Starts tracking a task that holds no resources yet.
     pub(super) fn learn(&mut self, task: TaskKey, preassigned: bool) {
         self.known.put(task, Known { preassigned, ..Known::default() });
     }
 
-    /// A task is on its node, or is still there and perhaps was told to stop.
+    /// Accounts for a task on its node, or updates its active flag if it is already accounted for.
     pub(super) fn hold(&mut self, task: &Task) {
         let Some(node) = task.node else { return };
         let mut known = self.known.get(task.key).copied().unwrap_or_default();
@@ -77,7 +77,7 @@ impl Mirror {
         self.known.put(task.key, known);
     }
 
-    /// Forgets a task; says whether that gave something back on a node.
+    /// Stops tracking a task. Returns whether it held resources on a node.
     pub(super) fn release(&mut self, task: &Task) -> bool {
         let Some(Known { node: Some(node), active, .. }) = self.known.remove(task.key) else { return false };
         let held = self.nodes.update(node, |info| info.give_back(task)).is_some();
@@ -113,7 +113,7 @@ impl Mirror {
         }
     }
 
-    /// Active tasks on a node.
+    /// The number of active tasks on a node.
     #[inline]
     pub(super) fn active(&self, node: NodeKey) -> u32 {
         self.active.get(node.index()).copied().unwrap_or(0)
@@ -123,19 +123,19 @@ impl Mirror {
         self.counts.get(service).map_or(&[], |row| row)
     }
 
-    /// The nodes that have active tasks of a service, with their number.
+    /// The nodes that have active tasks of a service, with their counts.
     pub(super) fn replicas(&self, service: ServiceKey) -> impl Iterator<Item = (&Node, u32)> {
         self.row(service).iter().filter_map(|&(node, count)| Some((&*self.nodes.get(node)?.node, count)))
     }
 
-    /// How many tasks a node has, of a service and of all.
+    /// A node's active task counts, for the service and in total.
     pub(super) fn load(&self, service: ServiceKey, node: NodeKey) -> Load {
         let row = self.row(service);
         let of_service = row.binary_search_by_key(&node, |&(on, _)| on).map_or(0, |place| row[place].1);
         Load { of_service, active: self.active(node) }
     }
 
-    /// Active tasks of a service, by node, for who asks of all of them; nodes beyond the end have none.
+    /// The service's active task counts, indexed by node key. Missing entries are zero.
     pub(super) fn of_service(&self, service: ServiceKey) -> Vec<u32> {
         let row = self.row(service);
         let mut counts = vec![0; row.last().map_or(0, |&(last, _)| last.index() + 1)];
@@ -143,7 +143,7 @@ impl Mirror {
         counts
     }
 
-    /// A task of the scheduler's choosing has failed on its node.
+    /// Records a task failure against its node, unless the task was preassigned.
     pub(super) fn failed(&mut self, task: &Task, now: Time) {
         let preassigned = self.known.get(task.key).is_some_and(|known| known.preassigned);
         if let (Some(node), false) = (task.node, preassigned) {
@@ -151,7 +151,7 @@ impl Mirror {
         }
     }
 
-    /// A node was created or updated.
+    /// Adds or updates a node.
     pub(super) fn put_node(&mut self, node: &Arc<Node>) {
         let moved = match self.nodes.get(node.key) {
             Some(old) if old.node.description.hostname == node.description.hostname => false,
@@ -177,7 +177,7 @@ impl Mirror {
         }
     }
 
-    /// A node is gone, with what was known of it.
+    /// Removes a node and its accounting.
     pub(super) fn remove_node(&mut self, node: NodeKey) {
         if self.nodes.remove(node).is_some() {
             if let Some(active) = self.active.get_mut(node.index()) {

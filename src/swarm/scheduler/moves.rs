@@ -1,4 +1,4 @@
-//! Finds running tasks for which the current policy prefers another node. Only the rebalancer asks.
+//! Finds running tasks for which the current policy prefers another node. Used only by the rebalancer.
 
 use super::Scheduler;
 use super::mirror::Mirror;
@@ -42,7 +42,7 @@ impl<'a> MovePlanner<'a> {
 
     /// The worst-placed of one service's tasks that has a strictly better node, and the best such node.
     pub(crate) fn best_move(&mut self, tasks: &[Arc<Task>]) -> Option<(Arc<Task>, NodeKey)> {
-        // Replicas on one node are interchangeable, so one of them stands for all.
+        // Replicas on one node are interchangeable, so evaluate only one per node.
         let mut seen = BTreeSet::new();
         let mut sources = Vec::new();
         for task in tasks.iter().rev().filter(|task| seen.insert(task.node)) {

@@ -1,16 +1,16 @@
-//! Deliberate faults of the scheduler, to prove that the tests bite. Never in a release.
+//! Injected scheduler bugs for mutation testing. Not part of release builds.
 
 use super::Scheduler;
 
-/// A rule that the scheduler is made to break.
+/// A bug to inject into the scheduler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutant {
-    /// The ready filter does not see that a node is down.
+    /// The ready filter accepts nodes that are down.
     IgnoresDown,
 }
 
 impl Scheduler {
-    /// Breaks a rule, or none.
+    /// Injects a bug, or clears it with `None`.
     pub fn set_mutant(&mut self, mutant: Option<Mutant>) {
         self.mutant = mutant;
     }

@@ -1,10 +1,10 @@
-//! The natural order of names: runs of digits count as numbers, so that `w2` stands before `w10`.
+//! Natural sort order for names: runs of digits compare as numbers, so `w2` sorts before `w10`.
 //!
-//! Only for ties that the real Swarm leaves to chance. Source: none; a choice of this model (docs/randomness.md).
+//! The simulator uses it only to break ties that are random in SwarmKit (docs/randomness.md).
 
 use std::cmp::Ordering;
 
-/// Compares two names, digit runs as numbers. Names that differ in leading zeros only are told apart by their bytes.
+/// Compares two names in natural order. Names that differ only in leading zeros are compared bytewise.
 pub(super) fn natural(a: &str, b: &str) -> Ordering {
     let (mut left, mut right) = (a.as_bytes(), b.as_bytes());
     loop {
@@ -26,7 +26,7 @@ pub(super) fn natural(a: &str, b: &str) -> Ordering {
     }
 }
 
-/// Takes the digits at the front, without their leading zeros.
+/// Consumes the leading digits and returns them without leading zeros.
 fn take_number<'a>(text: &mut &'a [u8]) -> &'a [u8] {
     let digits = text.iter().take_while(|b| b.is_ascii_digit()).count();
     let (number, rest) = text.split_at(digits);

@@ -1,4 +1,4 @@
-//! One node as the scheduler sees it: the object, what is taken on it, and who failed there.
+//! The scheduler's per-node state: the node object, its allocated resources and its recent task failures.
 //!
 //! Source: control-plane.md §2.6, §3.1, §3.5 "Failure memory"; SwarmKit's `nodeinfo.go`.
 
@@ -6,23 +6,22 @@ use crate::engine::{Duration, Time};
 use crate::swarm::object::{Generic, Node, PortConfig, Protocol, Resources, ServiceKey, Task, TaskSpec};
 use std::sync::Arc;
 
-/// How long a failure is remembered.
+/// How long a task failure counts against a node.
 const MONITOR_FAILURES: Duration = Duration::from_minutes(5);
 
-/// One node.
 #[derive(Clone, Debug)]
 pub(super) struct NodeInfo {
-    /// As stored.
+    /// The stored node object.
     pub(super) node: Arc<Node>,
-    /// Reserved by all its tasks that have not stopped.
+    /// The total reservations of its tasks that have not stopped.
     pub(super) reserved: Resources,
-    /// How many of those tasks reserve no CPU, and how many no memory.
+    /// Numbers of those tasks without a CPU reservation and without a memory reservation.
     pub(super) unreserved: [i64; 2],
-    /// Generic resources given to them; hardly ever any.
+    /// Generic resources assigned to those tasks. Usually empty.
     generic: Vec<Generic>,
-    /// Host ports held by them; hardly ever more than a few.
+    /// Host-mode ports held by those tasks. Usually few.
     ports: Vec<(Protocol, u16)>,
-    /// Oldest first; hardly ever any.
+    /// Recent failures, oldest first. Usually empty.
     failures: Vec<Failure>,
 }
 
@@ -34,7 +33,6 @@ struct Failure {
 }
 
 impl NodeInfo {
-    /// A node with no tasks known yet.
     pub(super) fn new(node: Arc<Node>) -> Self {
         Self {
             node,
@@ -46,7 +44,7 @@ impl NodeInfo {
         }
     }
 
-    /// Takes what a task needs.
+    /// Accounts for a task's reservations, generic resources and host ports.
     pub(super) fn take(&mut self, task: &Task) {
         self.reserved.nano_cpus += task.spec.reserved.nano_cpus;
         self.reserved.memory_bytes += task.spec.reserved.memory_bytes;
@@ -56,7 +54,7 @@ impl NodeInfo {
         self.ports.extend(host_ports(&task.ports));
     }
 
-    /// Gives back what a task had taken.
+    /// Reverses [`Self::take`].
     pub(super) fn give_back(&mut self, task: &Task) {
         self.reserved.nano_cpus -= task.spec.reserved.nano_cpus;
         self.reserved.memory_bytes -= task.spec.reserved.memory_bytes;
@@ -74,7 +72,7 @@ impl NodeInfo {
         }
     }
 
-    /// Whether as much is free of each. Where a node is overbooked, not even nothing is free.
+    /// Whether the spec's reservations fit. An overcommitted resource rejects even a zero reservation.
     pub(super) fn has_free(&self, spec: &TaskSpec) -> bool {
         let (description, wanted) = (&self.node.description, &spec.reserved);
         (spec.generic.is_empty() || self.claim(spec).is_some())
@@ -82,7 +80,7 @@ impl NodeInfo {
             && description.memory_bytes - self.reserved.memory_bytes >= wanted.memory_bytes
     }
 
-    /// What a task of this spec would be given of the generic resources that are free; `None`: not enough.
+    /// The generic resources that a task of this spec would be assigned, or `None` if too few are free.
     pub(super) fn claim(&self, spec: &TaskSpec) -> Option<Vec<Generic>> {
         let mut claimed = Vec::new();
         if !spec.generic.is_empty() {
@@ -94,14 +92,14 @@ impl NodeInfo {
         Some(claimed)
     }
 
-    /// Generic resources that no task was given.
+    /// The unassigned generic resources.
     pub(super) fn free_generic(&self) -> Vec<Generic> {
         let mut free = self.node.description.generic.clone();
         self.generic.iter().for_each(|given| given.take_from(&mut free));
         free
     }
 
-    /// What is not reserved; below zero where a node is overbooked.
+    /// The unreserved resources. Negative if the node is overcommitted.
     pub(super) fn free(&self) -> Resources {
         Resources {
             nano_cpus: self.node.description.nano_cpus - self.reserved.nano_cpus,
@@ -109,17 +107,17 @@ impl NodeInfo {
         }
     }
 
-    /// Whether a task on it holds this port.
+    /// Whether a task on the node holds this host port.
     pub(super) fn holds(&self, port: (Protocol, u16)) -> bool {
         self.ports.contains(&port)
     }
 
-    /// Whether a task on it holds one of these ports.
+    /// Whether a task on the node holds any of the host-mode ports in `ports`.
     pub(super) fn holds_any(&self, ports: &[PortConfig]) -> bool {
         !self.ports.is_empty() && host_ports(ports).any(|port| self.ports.contains(&port))
     }
 
-    /// What is taken here, in a form that can be compared.
+    /// The reservations and sorted host ports, for comparison in tests.
     #[cfg(test)]
     pub(super) fn taken(&self) -> (Resources, Vec<(Protocol, u16)>) {
         let mut ports = self.ports.clone();
@@ -127,13 +125,13 @@ impl NodeInfo {
         (self.reserved, ports)
     }
 
-    /// Remembers that a task failed here.
+    /// Records a task failure and drops expired ones.
     pub(super) fn failed(&mut self, service: ServiceKey, spec_version: u64, now: Time) {
         self.failures.retain(|failure| now - failure.at < MONITOR_FAILURES);
         self.failures.push(Failure { at: now, service, spec_version });
     }
 
-    /// How often tasks of this spec failed here lately.
+    /// The number of recent failures of this service and spec version on the node.
     pub(super) fn recent_failures(&self, service: ServiceKey, spec_version: u64, now: Time) -> u32 {
         let counts = |failure: &&Failure| {
             (failure.service, failure.spec_version) == (service, spec_version) && now - failure.at <= MONITOR_FAILURES
@@ -142,7 +140,7 @@ impl NodeInfo {
     }
 }
 
-/// The ports that a task opens on its node itself, with a number that was asked for.
+/// The host-mode ports that have an explicit published port number.
 pub(super) fn host_ports(ports: &[PortConfig]) -> impl Iterator<Item = (Protocol, u16)> {
     ports.iter().filter(|port| !port.ingress && port.published != 0).map(|port| (port.protocol, port.published))
 }

@@ -1,33 +1,31 @@
-//! Which of two nodes is better: the rule that spreads tasks, behind a seam where other rules stand beside it.
+//! Node ranking for Swarm mode's spread policy and for the Classic Swarm strategies.
 //!
-//! Only [`Policy::Swarm`] is what Docker Swarm does. The others are what the first Swarm, the proxy before Docker 1.12, could be
-//! told to do; whoever chooses one is told that it is not today's Swarm. All of them come after the filters and within the
-//! branches of a placement preference.
+//! Only [`Policy::Swarm`] exists in Swarm mode. The others come from Classic Swarm, the standalone proxy that preceded
+//! Docker 1.12. Every policy ranks the nodes that passed the filters (`filter`), within one branch of the placement
+//! preferences (`preference`).
 //!
-//! Not here: whether a node may have the task at all (`filter`), and how branches of labels are evened (`preference`).
-//!
-//! Source: control-plane.md §3.5, "Node comparison"; for the others the first Swarm's `scheduler/strategy`.
+//! Source: control-plane.md §3.5, "Node comparison"; Classic Swarm's `scheduler/strategy`.
 
 use super::MAX_SCORE_TERMS;
 use super::node_info::NodeInfo;
 use crate::swarm::object::Resources;
 pub use crate::swarm::object::policy::Policy;
 
-/// From so many failures on a node is avoided.
+/// Number of recent failures at which a node is penalised.
 const MAX_FAILURES: u32 = 5;
-/// What the first Swarm gives a node for a resource that is not asked for, and the most that it lets a node have of one.
+/// Classic Swarm's maximum score for one resource, also used for a resource that the task does not reserve.
 pub(super) const FULL: i64 = 100;
 
-/// How many tasks a node has that are not told to stop.
+/// A node's active task counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Load {
-    /// Of the task's service.
+    /// Tasks of the service being scheduled.
     pub(super) of_service: u32,
-    /// Of all.
+    /// Tasks of all services.
     pub(super) active: u32,
 }
 
-/// What a node is worth for one task: the smaller, the better. Equal ranks are a tie.
+/// A node's rank for one task. Lower is better, and equal ranks tie.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Rank(pub(super) [u64; MAX_SCORE_TERMS]);
 
@@ -36,7 +34,7 @@ impl Rank {
 }
 
 impl Policy {
-    /// A rank that no node of this load is better than, whatever else there is to say of it; `None`: the load alone says nothing.
+    /// A lower bound on the rank of any node with this load, or `None` if the load gives no bound.
     #[inline]
     pub(super) fn at_best(self, load: Load) -> Option<Rank> {
         match self {
@@ -45,11 +43,11 @@ impl Policy {
         }
     }
 
-    /// Ranks a node that has this load and saw `failures` of the service recently, for a task that reserves `wanted`.
+    /// Ranks a node for a task that reserves `wanted`, given the service's recent `failures` on it.
     #[inline]
     pub(super) fn rank(self, node: &NodeInfo, wanted: &Resources, load: Load, failures: u32) -> Rank {
         match self {
-            // "If either has five failures, the one with fewer such failures is better" is the same as counting none below five.
+            // SwarmKit compares failures only if either node has at least five, which equals treating fewer as zero.
             Policy::Swarm => {
                 let failures = if failures >= MAX_FAILURES { failures } else { 0 };
                 Rank([u64::from(failures), u64::from(load.of_service), u64::from(load.active)])
@@ -61,8 +59,8 @@ impl Policy {
     }
 }
 
-/// The first Swarm's weight of a node: per cent of its CPUs and of its memory that are reserved once the task is there, together;
-/// a resource that the task does not reserve counts as full.
+/// Classic Swarm's node weight: the sum of the CPU and memory percentages reserved once the task is placed. A resource
+/// that the task does not reserve counts as 100.
 pub(super) fn weight(node: &NodeInfo, wanted: &Resources) -> u64 {
     let description = &node.node.description;
     let free = node.free();

@@ -1,8 +1,9 @@
-//! Placement preferences: the tree of branches over which the tasks of a group are spread, and the candidates in its leaves.
+//! The decision tree for placement preferences. Tasks are spread over its branches, and its leaves hold the candidate
+//! nodes.
 //!
-//! A node hangs below the values that it has of the labels, outermost first; a label that it lacks is a branch of its own.
-//! A branch counts the service's active tasks on *all* nodes below it, also on those that fail the filters.
-//! Without preferences the tree is one leaf.
+//! A node's path is its values for the preferred labels, outermost first; a missing label forms its own branch. A
+//! branch counts the service's active tasks on *all* its nodes, including those that fail the filters. Without
+//! preferences the tree is a single leaf.
 //!
 //! Source: control-plane.md §3.5, "Candidate collection"; SwarmKit's `nodeset.go`, `nodeheap.go`, `decision_tree.go`.
 
@@ -13,27 +14,26 @@ use crate::swarm::object::{Node, NodeKey};
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-/// The tree; its root is the first branch.
+/// The decision tree. Branch 0 is the root.
 #[derive(Debug)]
 pub(super) struct Tree {
     pub(super) branches: Vec<Branch>,
 }
 
-/// One branch: inner with children, or a leaf with candidates.
+/// An inner branch with children, or a leaf with candidates.
 #[derive(Debug, Default)]
 pub(super) struct Branch {
     value: Box<str>,
-    /// Active tasks of the service below; *not* raised by what is placed in this tick.
+    /// Number of the service's active tasks in this subtree, *excluding* those placed in this tick.
     pub(super) tasks: u32,
-    /// Branches below, by value in natural order.
+    /// Child branches, in natural order of their label values.
     pub(super) children: Vec<usize>,
     pub(super) leaf: Leaf,
 }
 
-/// The best nodes of a leaf: a heap with the worst on top while they are collected, best first once it has been used.
+/// The best nodes of a leaf: a heap with the worst on top during collection, then sorted best first.
 ///
-/// How the heap is kept shows where nodes are equal: who was looked at first is not first in the end. So it is kept step by
-/// step as Go's `container/heap` does.
+/// The heap operations determine the order of tied nodes, so they mirror Go's `container/heap` exactly.
 #[derive(Debug, Default)]
 pub(super) struct Leaf {
     pub(super) nodes: Vec<Candidate>,
@@ -44,15 +44,14 @@ pub(super) struct Leaf {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Candidate {
     pub(super) rank: Rank,
-    /// Breaks ties in the natural order: the place in it. All 0 where ties fall as they do in the real scheduler.
+    /// Tie-breaker: the node's position in natural order. Always 0 when ties are resolved as in SwarmKit.
     place: u32,
     pub(super) node: NodeKey,
-    /// It has failed a filter since.
+    /// The node has failed a filter since it was collected.
     pub(super) full: bool,
 }
 
 impl Candidate {
-    /// A node as it was looked at; `place` breaks ties.
     pub(super) fn new(rank: Rank, place: usize, node: NodeKey) -> Self {
         let place = u32::try_from(place).expect("limits keep every table below 2^32 rows");
         Self { rank, place, node, full: false }
@@ -72,17 +71,16 @@ impl PartialOrd for Candidate {
 }
 
 impl Leaf {
-    /// How many nodes it keeps.
     pub(super) fn len(&self) -> usize {
         self.nodes.len()
     }
 
-    /// The worst node while they are collected.
+    /// The worst node. Valid only during collection.
     pub(super) fn worst(&self) -> Option<&Candidate> {
         self.nodes.first()
     }
 
-    /// Keeps one more.
+    /// Adds a candidate to the heap.
     pub(super) fn push(&mut self, candidate: Candidate) {
         self.nodes.push(candidate);
         let mut at = self.nodes.len() - 1;
@@ -92,7 +90,7 @@ impl Leaf {
         }
     }
 
-    /// Keeps a better one instead of the worst.
+    /// Replaces the worst candidate with a better one.
     pub(super) fn replace_worst(&mut self, candidate: Candidate) {
         self.nodes[0] = candidate;
         self.sink(0, self.nodes.len());
@@ -103,8 +101,8 @@ impl Leaf {
         self.used = true;
     }
 
-    /// Puts the nodes in order, best first. What was used before is looked at again, and `passes` says who may stay and with
-    /// what rank.
+    /// Sorts the nodes, best first. If the leaf was used before, `passes` first re-ranks each node or drops it by
+    /// returning `None`.
     pub(super) fn order(&mut self, mut passes: impl FnMut(NodeKey) -> Option<Rank>) {
         if std::mem::replace(&mut self.used, true) {
             let mut at = 0;
@@ -130,7 +128,7 @@ impl Leaf {
         }
     }
 
-    /// Lets a node of the heap's first `end` sink below those that are worse.
+    /// Sifts the element at `at` down within the first `end` elements of the heap.
     fn sink(&mut self, mut at: usize, end: usize) {
         loop {
             let mut below = 2 * at + 1;
@@ -150,12 +148,11 @@ impl Leaf {
 }
 
 impl Tree {
-    /// A tree without nodes.
     pub(super) fn new() -> Self {
         Self { branches: vec![Branch::default()] }
     }
 
-    /// Walks down to a node's leaf, making branches on the way and counting its tasks on each.
+    /// Returns the node's leaf, creating branches as needed and adding the node's task count to each.
     pub(super) fn descend(&mut self, preferences: &[Arc<str>], node: &Node, of_service: u32) -> &mut Leaf {
         let mut at = 0;
         self.branches[at].tasks += of_service;

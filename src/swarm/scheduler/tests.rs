@@ -1,4 +1,5 @@
-//! Tests of the scheduler against SwarmKit's own cases, and by random clusters. (Recordings: `orchestrator/tests/conformance`.)
+//! Scheduler tests: ports of SwarmKit's tests and property tests. Recordings are replayed in
+//! `orchestrator/tests/conformance`.
 
 mod acceptance;
 mod debounce;

@@ -1,4 +1,4 @@
-//! What users and fate do to the bench.
+//! User actions and failures for the test harness.
 
 use super::agents::Agent;
 use super::bench::World;
@@ -15,7 +15,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 impl World {
-    /// A write from outside, committed at once.
+    /// Commits an external write immediately.
     pub fn write_now<R>(&mut self, write: impl FnOnce(&mut Transaction) -> R) -> R {
         self.wait_for_turn();
         let mut tx = Transaction::new(&self.state, self.now);
@@ -30,7 +30,7 @@ impl World {
         result
     }
 
-    /// A write of which the loops do not hear, for what the next leader must find by itself.
+    /// Writes to the store without notifying the loops, so that only the next leader sees the change.
     pub fn while_no_leader_looks(&mut self, write: impl FnOnce(&mut Transaction)) {
         let mut tx = Transaction::new(&self.state, self.now);
         write(&mut tx);
@@ -45,7 +45,7 @@ impl World {
         self.add_node_as(|_| {})
     }
 
-    /// A node that differs from the others.
+    /// Adds a node after applying `differs` to the default.
     pub fn add_node_as(&mut self, differs: impl FnOnce(&mut Node)) -> NodeKey {
         let key = self.state.nodes.next_key();
         let number = key.0 + 1;
@@ -68,7 +68,7 @@ impl World {
         self.change_node(key, |node| node.spec.availability = availability);
     }
 
-    /// The managers lose a node; its containers go on.
+    /// Disconnects a node and marks it down. Its containers keep running.
     pub fn node_down(&mut self, key: NodeKey) {
         self.agents.get_mut(&key).expect("a node of the test").connected = false;
         self.change_node(key, |node| node.status.state = NodeState::Down);
@@ -83,7 +83,7 @@ impl World {
         self.arm_assign(key);
     }
 
-    /// What the API does when a node is removed.
+    /// Removes a node and orphans its tasks, as the control API does.
     pub fn remove_node(&mut self, key: NodeKey) {
         self.agents.remove(&key);
         self.write_now(|tx| {
@@ -122,7 +122,7 @@ impl World {
         self.write_now(|tx| tx.put_service(service, Why::Request));
     }
 
-    /// False: there is no previous spec.
+    /// Rolls the service back. Returns false if it has no previous spec.
     pub fn rollback(&mut self, name: &str) -> bool {
         let mut service = Service::clone(self.service(name));
         let Some(previous) = service.previous_spec.take() else { return false };
@@ -147,12 +147,12 @@ impl World {
         self.write_now(|tx| tx.remove_service(key, Why::Request));
     }
 
-    /// Ends the container of a slot's running task.
+    /// Makes the running container of a slot exit with `code`.
     pub fn exit(&mut self, name: &str, slot: u32, code: i32) -> bool {
         self.exit_where(name, code, |task| task.slot == slot)
     }
 
-    /// Ends the container of a running task.
+    /// Makes the first running container that matches `which` exit with `code`.
     pub fn exit_where(&mut self, name: &str, code: i32, which: impl Fn(&Task) -> bool) -> bool {
         let service = self.service(name).key;
         let runs = |task: &Task| task.status.state == TaskState::Running && task.desired <= TaskState::Complete;

@@ -1,4 +1,4 @@
-//! SwarmKit's own cases (control-plane.md §13, cases 1 to 23), each named after its source.
+//! Ports of SwarmKit's scheduler tests (control-plane.md §13), named after the originals.
 
 use super::lab::*;
 use crate::engine::Duration;
@@ -6,7 +6,6 @@ use crate::swarm::object::*;
 use crate::swarm::scheduler::{Mutant, Ties, Verdict};
 use crate::swarm::store::Why;
 
-/// Cases 1 to 4.
 #[test]
 fn test_scheduler() {
     for mut lab in labs() {
@@ -16,7 +15,7 @@ fn test_scheduler() {
             task.node = Some(n1);
             task.status.state = TaskState::Assigned;
         });
-        // 1: one-off tasks (each of a service of its own) go where there are fewest.
+        // One-off tasks, each in its own service, go to the least loaded nodes.
         let (a, b) = (lab.add(services[1], 1)[0], lab.add(services[2], 1)[0]);
         lab.run();
         let mut nodes = [lab.node_of(a), lab.node_of(b)];
@@ -24,12 +23,12 @@ fn test_scheduler() {
         assert_eq!(nodes, [Some(n2), Some(n3)]);
         assert_eq!(lab.task(a).status.message, "scheduler assigned task to node");
         assert_eq!(lab.task(a).status.state, TaskState::Assigned);
-        // 2: the emptied node is the least loaded one.
+        // The emptied node is now the least loaded.
         lab.delete(&first);
         let c = lab.add(services[3], 1)[0];
         lab.run();
         assert_eq!(lab.node_of(c), Some(n1));
-        // 3: a node that came and went in one transaction is not used.
+        // A node that was added and removed in one transaction is not used.
         lab.commit(|tx| {
             let key = tx.state().nodes.next_key();
             tx.put_node(plain_node(key, "n4"), Why::Joined);
@@ -38,7 +37,7 @@ fn test_scheduler() {
         let d = lab.add(services[4], 1)[0];
         lab.run();
         assert!(lab.node_of(d).is_some_and(|node| [n1, n2, n3].contains(&node)));
-        // 4: a node that is not ready gets nothing, until it is.
+        // A node gets no tasks until it is ready.
         let n5 = lab.node("n5", |node| node.status.state = NodeState::Down);
         let e = lab.add(services[5], 1)[0];
         lab.run();
@@ -50,7 +49,6 @@ fn test_scheduler() {
     }
 }
 
-/// Cases 5 and 5b.
 #[test]
 fn test_ha() {
     for mut lab in labs() {
@@ -71,7 +69,7 @@ fn test_ha() {
         lab.run();
         assert_eq!(lab.shape(b), [1, 1, 1, 0, 0]);
         assert!(nodes.iter().all(|&node| lab.tasks_on(a, node).len() < 5 || lab.tasks_on(b, node).is_empty()));
-        // 5b: a node that has lost everything.
+        // A node that lost all its tasks is refilled first.
         let gone: Vec<_> = [a, b].iter().flat_map(|&service| lab.tasks_on(service, nodes[0])).collect();
         lab.delete(&gone);
         lab.add(a, 4);
@@ -81,7 +79,6 @@ fn test_ha() {
     }
 }
 
-/// Case 5c.
 #[test]
 fn test_preferences() {
     for mut lab in labs() {
@@ -95,7 +92,6 @@ fn test_preferences() {
     }
 }
 
-/// Case 6.
 #[test]
 fn test_scheduler_no_ready_nodes() {
     for mut lab in labs() {
@@ -111,7 +107,7 @@ fn test_scheduler_no_ready_nodes() {
     }
 }
 
-/// Cases 7 and 9.
+/// A node is avoided after five failures, which are counted per spec version.
 #[test]
 fn test_scheduler_faulty_node() {
     for mut lab in labs() {
@@ -138,7 +134,7 @@ fn test_scheduler_faulty_node() {
                     .collect()
             };
             assert_eq!(attempts(&mut lab), [n2, n2, n2, n2, n2, n1, n1, n1]);
-            // The memory ends after five minutes.
+            // Failures expire after five minutes.
             lab.wait(Duration::from_minutes(6));
             assert_eq!(attempts(&mut lab)[..5], [n2; 5]);
             lab.wait(Duration::from_minutes(6));
@@ -146,7 +142,7 @@ fn test_scheduler_faulty_node() {
     }
 }
 
-/// Case 8.
+/// Failures of preassigned tasks do not count against the node.
 #[test]
 fn test_scheduler_faulty_node_preassigned() {
     let mut lab = Lab::new(Ties::Natural);
@@ -167,7 +163,6 @@ fn test_scheduler_faulty_node_preassigned() {
     assert_eq!(lab.node_of(task), Some(n2), "the failures were not counted");
 }
 
-/// Case 10.
 #[test]
 fn test_scheduler_resource_constraint() {
     for mut lab in labs() {
@@ -185,7 +180,7 @@ fn test_scheduler_resource_constraint() {
     }
 }
 
-/// Case 11.
+/// A task keeps its reservations until it has stopped.
 #[test]
 fn test_scheduler_resource_constraint_dead_task() {
     for mut lab in labs() {
@@ -203,7 +198,6 @@ fn test_scheduler_resource_constraint_dead_task() {
     }
 }
 
-/// Case 12.
 #[test]
 fn test_scheduler_preexisting_dead_task() {
     let mut lab = Lab::new(Ties::Natural);
@@ -220,7 +214,6 @@ fn test_scheduler_preexisting_dead_task() {
     assert_eq!(lab.node_of(task), Some(node));
 }
 
-/// Case 14.
 #[test]
 fn test_scheduler_host_port() {
     for mut lab in labs() {
@@ -237,7 +230,6 @@ fn test_scheduler_host_port() {
     }
 }
 
-/// Case 15.
 #[test]
 fn test_scheduler_max_replicas() {
     for mut lab in labs() {
@@ -254,7 +246,6 @@ fn test_scheduler_max_replicas() {
     }
 }
 
-/// Case 17.
 #[test]
 fn test_scheduler_constraint() {
     for mut lab in labs() {
@@ -266,7 +257,7 @@ fn test_scheduler_constraint() {
     }
 }
 
-/// Case 18.
+/// An unschedulable task with an outdated spec moves to SHUTDOWN when that is its desired state.
 #[test]
 fn test_unscheduleable_task() {
     for mut lab in labs() {
@@ -289,7 +280,7 @@ fn test_unscheduleable_task() {
     }
 }
 
-/// Case 19.
+/// Tasks of a removed service leave the queue.
 #[test]
 fn test_scheduler_unassigned_map() {
     let mut lab = Lab::new(Ties::Natural);
@@ -301,7 +292,6 @@ fn test_scheduler_unassigned_map() {
     assert!(lab.scheduler.unassigned.is_empty());
 }
 
-/// Case 20.
 #[test]
 fn test_preassigned_tasks() {
     for mut lab in labs() {
@@ -313,14 +303,13 @@ fn test_preassigned_tasks() {
         let third = lab.add_with(service, 1, |task| task.node = Some(n2))[0];
         lab.run();
         assert_eq!((lab.node_of(first), lab.node_of(second)), (Some(n1), Some(n2)));
-        // One of the two on n2 does not fit; it is told so without the usual words around it.
+        // One of the two tasks on n2 does not fit. Its error has no "no suitable node" prefix.
         let errs = [lab.err(second), lab.err(third)];
         assert!(errs == ["", "insufficient resources on 1 node"] || errs == ["insufficient resources on 1 node", ""]);
         assert_eq!(lab.err(ordinary), "no suitable node (insufficient resources on 2 nodes)");
     }
 }
 
-/// Case 21.
 #[test]
 fn test_ignore_tasks() {
     let mut lab = Lab::new(Ties::Natural);
@@ -332,7 +321,6 @@ fn test_ignore_tasks() {
     assert_eq!((lab.node_of(task), lab.err(task)), (None, ""));
 }
 
-/// Case 22.
 #[test]
 fn test_multiple_preferences() {
     for mut lab in labs() {
@@ -362,7 +350,6 @@ fn test_multiple_preferences() {
     }
 }
 
-/// Case 23.
 #[test]
 fn test_multiple_preferences_scale_up() {
     for mut lab in labs() {
@@ -388,8 +375,7 @@ fn test_multiple_preferences_scale_up() {
     }
 }
 
-/// A branch that is above its share already: the first of the others takes all, since the level that is aimed at counts what
-/// the full branch has too much.
+/// The target count per branch includes an overfull branch's excess, so the next branch takes all new tasks.
 #[test]
 fn an_overfull_branch_makes_the_next_one_take_too_much() {
     let mut lab = Lab::new(Ties::Natural);
@@ -407,7 +393,7 @@ fn an_overfull_branch_makes_the_next_one_take_too_much() {
 #[test]
 fn a_placement_can_be_explained() {
     let mut lab = Lab::new(Ties::Natural);
-    // w2 stands before w10, and both joined in the other order.
+    // Natural order puts w2 before w10, although they join in the opposite order.
     let w10 = lab.node("w10", |node| label(node, "az", "a"));
     let w2 = lab.node("w2", |_| {});
     let w3 = lab.node("w3", |node| node.spec.availability = Availability::Drain);
@@ -438,7 +424,7 @@ fn ties_go_by_hostname_and_tasks_by_slot() {
     assert_eq!(tasks.iter().map(hostname).collect::<Vec<_>>(), ["w1", "w2", "w10", "w1"]);
 }
 
-/// The mutant is caught: the check of every decision sees a task on a node that is down.
+/// The per-decision check detects a task assigned to a down node.
 #[test]
 #[should_panic(expected = "the node is ready and active")]
 fn a_scheduler_that_ignores_down_nodes_is_caught() {

@@ -1,4 +1,4 @@
-//! When the scheduler acts (control-plane.md §3.2).
+//! Tests of the scheduler's debouncing and retries (control-plane.md §3.2).
 
 use super::lab::*;
 use crate::engine::{Duration, Time};
@@ -19,7 +19,7 @@ fn it_waits_until_commits_have_paused_for_50_ms() {
     let mut last = start;
     for _ in 0..5 {
         lab.now = last + Duration::from_millis(30);
-        // Alarms that ring early change nothing.
+        // A timer that fires early has no effect.
         while lab.out.alarms.first().is_some_and(|&(at, _)| at <= lab.now) {
             lab.out.alarms.clear();
             lab.scheduler.alarm(&lab.state, lab.now, &mut lab.out);
@@ -65,7 +65,7 @@ fn quirk_04_an_unschedulable_task_is_retried_once_and_then_left_in_peace() {
     lab.run();
     assert_eq!((lab.writes, lab.now), (1, ms(100)));
     assert_eq!(lab.task(task).status.timestamp, ms(50));
-    // Nothing that happens to others calls for another try.
+    // Unrelated changes do not trigger a retry.
     lab.commit(|tx| {
         let service = Service::clone(tx.state().services.get(service).unwrap());
         tx.put_service(service, crate::swarm::store::Why::Request);
@@ -106,8 +106,8 @@ fn a_new_leader_asks_at_once() {
     assert_eq!(lab.task(task).status.applied_at, before);
 }
 
-/// Quirk 5 (control-plane.md §14), recording 19 in slow motion: after a partial success only what was looked at since is
-/// counted; quirk 4: so its text is written twice.
+/// Quirks 4 and 5 (control-plane.md §14), recording 19: after a partial success the error counts only the nodes checked
+/// since, and the retry then corrects it.
 #[test]
 fn quirk_05_the_first_message_after_a_partial_success_is_incomplete() {
     let mut lab = Lab::new(Ties::Natural);

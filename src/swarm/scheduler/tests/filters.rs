@@ -1,5 +1,4 @@
-//! The filters that look at engines and images: acceptance cases 13 and 16 of control-plane.md §13, and generic resources
-//! (§3.4, filter 2).
+//! Tests of the platform, plugin and generic resource filters (control-plane.md §3.4, §13).
 
 use super::lab::*;
 use crate::swarm::object::*;
@@ -13,7 +12,7 @@ fn describe(node: &mut Node) -> &mut NodeDescription {
     Arc::make_mut(&mut node.description)
 }
 
-/// Case 13: TestSchedulerCompatiblePlatform.
+/// Upstream: TestSchedulerCompatiblePlatform.
 #[test]
 fn test_scheduler_compatible_platform() {
     for mut lab in labs() {
@@ -47,7 +46,7 @@ fn test_scheduler_compatible_platform() {
     }
 }
 
-/// Case 16: TestSchedulerPluginConstraint.
+/// Upstream: TestSchedulerPluginConstraint.
 #[test]
 fn test_scheduler_plugin_constraint() {
     for mut lab in labs() {
@@ -70,7 +69,7 @@ fn test_scheduler_plugin_constraint() {
         let n4 = lab.node("n4", |node| describe(node).plugins = with(PluginKind::Volume, &["local", "plugin1:latest"]));
         lab.run();
         assert_eq!(lab.node_of(task), Some(n4));
-        // A node that has not told of its engine passes.
+        // A node that has not reported its plugins passes.
         let n5 = lab.node("n5", |node| describe(node).plugins = None);
         let other = lab.add(service, 1)[0];
         lab.run();
@@ -78,7 +77,7 @@ fn test_scheduler_plugin_constraint() {
     }
 }
 
-/// Generic resources are given out, held until the task has stopped, and given back.
+/// Generic resources stay assigned until their task has stopped.
 #[test]
 fn generic_resources_are_held_by_their_tasks() {
     for mut lab in labs() {
@@ -104,8 +103,8 @@ fn generic_resources_are_held_by_their_tasks() {
     }
 }
 
-/// Quirk 3 (control-plane.md §14): a task that is told to stop weighs nothing any more at once; what it reserves and its
-/// host port are free when it has stopped.
+/// Quirk 3 (control-plane.md §14): a task stops counting for spreading as soon as it is shut down, but keeps its
+/// reservations and host port until it has stopped.
 #[test]
 fn quirk_03_a_stopping_task_weighs_nothing_and_still_holds_what_it_reserved() {
     for mut lab in labs() {
@@ -118,7 +117,7 @@ fn quirk_03_a_stopping_task_weighs_nothing_and_still_holds_what_it_reserved() {
         let next = lab.add(plain, 1)[0];
         lab.run();
         assert_eq!(lab.node_of(next), Some(n1), "its place in the spread is free at once");
-        // Both nodes' CPUs are reserved; one of the two tasks is told to stop.
+        // Reserve both nodes' CPUs, then shut one task down.
         let big = lab.service("big", |spec| {
             spec.reserved.nano_cpus = 3 * CPU;
             spec.ports = host_port(8080);
