@@ -1,4 +1,4 @@
-//! Go's `text/tabwriter` as Docker sets it: minimal width 10, three spaces between columns.
+//! Go's `text/tabwriter` with Docker's settings: minimum cell width 10, padding 3.
 //!
 //! cli.md §4.1. A row is cells joined by TAB; the last cell of a row is not padded.
 
@@ -12,11 +12,11 @@ pub fn layout(text: &str) -> String {
     spread(text, MINIMUM, PADDING)
 }
 
-/// The same with another least width and another padding.
+/// Like [`layout`], with a custom minimum width and padding.
 pub fn spread(text: &str, minimum: usize, padding: usize) -> String {
-    // Each cell that a tab ends, with its length in characters and the width of its column.
+    // Each tab-terminated cell, with its length in characters and the width of its column.
     let mut cells: Vec<(&str, usize, usize)> = Vec::new();
-    // Of each line: its part of `cells`, and the text after its last tab.
+    // For each line: its range in `cells`, and the text after its last tab.
     let mut rows: Vec<(Range<usize>, &str)> = Vec::new();
     for line in text.lines() {
         let (first, mut start, mut length) = (cells.len(), 0, 0);

@@ -1,54 +1,55 @@
-//! A scripted daemon for tests: the fixed cluster of cli.md §12 (node1 leads, node2 works, node3 is drained).
+//! A stub daemon for tests, serving the fixed cluster of cli.md §12: node1 is the leader, node2 is a worker and node3
+//! is drained.
 //!
-//! Not a model: it answers from constants, and changes nothing.
+//! It returns constant responses and keeps no state.
 
 use super::{Client, Effect, Environment, Input, value};
 use crate::swarm::api::*;
 use std::sync::Arc;
 
-/// The moment of the examples.
+/// The virtual time at which the examples run.
 pub const NOW: i64 = 10_000 * SECOND;
 /// A second of virtual time.
 pub const SECOND: i64 = 1_000_000_000;
 
-/// What a command did.
+/// The result of running a command.
 #[derive(Debug, Default)]
 pub struct Ran {
     /// All of stdout.
     pub stdout: String,
     /// All of stderr.
     pub stderr: String,
-    /// The exit status; `None`: it still waits.
+    /// The exit status, or `None` if the command has not exited.
     pub status: Option<i32>,
-    /// What it asked, in order.
+    /// The requests that it sent, in order.
     pub requests: Vec<Request>,
-    /// How long it took, in nanoseconds.
+    /// Elapsed virtual time in nanoseconds.
     pub took: i64,
 }
 
 impl Ran {
-    /// Stdout, stderr and status at once.
+    /// Returns `(stdout, stderr, status)`.
     pub fn all(&self) -> (&str, &str, Option<i32>) {
         (&self.stdout, &self.stderr, self.status)
     }
 }
 
-/// Words of a line, split as a shell does.
+/// Splits a line into shell words.
 pub fn words(line: &str) -> Vec<String> {
     value::shell_words(line).expect("a line of a test")
 }
 
-/// Runs `docker LINE` on the fixed cluster, stdout no terminal.
+/// Runs `docker LINE` against the fixed cluster, without a terminal.
 pub fn run(line: &str) -> Ran {
     run_with(line, |request, _| cluster(request))
 }
 
-/// Runs `docker LINE` against a daemon that takes no time to answer.
+/// Runs `docker LINE` against a daemon that responds instantly.
 pub fn run_with(line: &str, daemon: impl FnMut(&Request, i64) -> Answer) -> Ran {
     run_in(&words(line), Environment { host: "node1".into(), ..Environment::default() }, daemon)
 }
 
-/// The same in any environment. Gives up after 100,000 steps.
+/// Like [`run_with`], with a custom environment. Stops after 100,000 steps.
 pub fn run_in(words: &[String], environment: Environment, mut daemon: impl FnMut(&Request, i64) -> Answer) -> Ran {
     let mut ran = Ran::default();
     let mut now = NOW;
@@ -88,12 +89,12 @@ pub fn run_in(words: &[String], environment: Environment, mut daemon: impl FnMut
     ran
 }
 
-/// An error of the daemon.
+/// Builds an API error response.
 pub fn refuse(status: u16, message: &str) -> Answer {
     Err(ApiError::new(status, message).into())
 }
 
-/// The fixed cluster's answer.
+/// The fixed cluster's response to a request.
 pub fn cluster(request: &Request) -> Answer {
     let node = |id: &str| nodes().into_iter().find(|node| node.id == id || node.description.hostname == id);
     let service = |id: &str| services().into_iter().find(|service| service.id == id || service.spec.name == id);
@@ -177,12 +178,12 @@ pub fn cluster(request: &Request) -> Answer {
     })
 }
 
-/// What unlocks the cluster's managers.
+/// The cluster's unlock key.
 pub const KEY: &str = "SWMKEY-1-j77HE8cHqbwpLrbvJYBtwdmxTIlP48/FOJZ6X9sXfhs";
 
 const TOKEN: &str = "SWMTKN-1-ufatznbce0hlbf0w2f7nyw91kh7exwuvmgsasi2hlwsdixg101";
 
-/// The cluster.
+/// The cluster object.
 pub fn cluster_info() -> ClusterInfo {
     ClusterInfo {
         id: "er2od6zeb4h2rhvm3wtndlitu".into(),
@@ -209,7 +210,7 @@ pub fn cluster_info() -> ClusterInfo {
     }
 }
 
-/// What all of its nodes trust.
+/// The root CA that all nodes trust.
 pub fn tls_info() -> TlsInfo {
     TlsInfo {
         trust_root: "-----BEGIN CERTIFICATE-----\nMIIBajCCARCgAwIBAgIUXXXX\n-----END CERTIFICATE-----\n".into(),
@@ -218,7 +219,7 @@ pub fn tls_info() -> TlsInfo {
     }
 }
 
-/// node1's engine.
+/// The `docker info` response of node1.
 pub fn info() -> Info {
     Info {
         id: "6df5e102-d2e0-4205-a8ed-4b95bb8b49d4".into(),
@@ -254,7 +255,7 @@ pub fn info() -> Info {
     }
 }
 
-/// The three nodes, not in the order of their names.
+/// The three nodes, deliberately not sorted by name.
 pub fn nodes() -> Vec<Node> {
     let node = |id: &str, name: &str, last: &str, availability: &str| Node {
         id: id.into(),

@@ -1,5 +1,5 @@
-//! The client against a scripted daemon, byte for byte: the verbatim examples of cli.md §12, the usage errors of
-//! §3.2, the progress of §6, and random words.
+//! Byte-exact tests of the client against a stub daemon: the examples of cli.md §12, usage errors (§3.2), progress
+//! output (§6) and random command lines.
 
 mod carried;
 mod errors;

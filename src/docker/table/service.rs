@@ -1,4 +1,4 @@
-//! Flags of `service create` and `service update`, all of them; those without effect in the model say so.
+//! All flags of `service create` and `service update`.
 //!
 //! cli.md §7.1, §8.
 
@@ -8,12 +8,12 @@ const DETACHED: Flag =
     Flag::new("detach", Kind::Bool, "Return immediately, without waiting for the service to converge").short('d');
 const QUIET: Flag = Flag::new("quiet", Kind::Bool, "Hide progress output").short('q');
 
-/// Of `service scale`.
+/// Flags of `service scale`.
 pub const DETACH: &[Flag] = &[DETACHED];
-/// Of `service rollback`.
+/// Flags of `service rollback`.
 pub const WAIT: &[Flag] = &[DETACHED, QUIET];
 
-/// Of create and update alike.
+/// Flags shared by `create` and `update`.
 pub const COMMON: &[Flag] = &[
     DETACHED,
     QUIET,
@@ -53,7 +53,7 @@ pub const COMMON: &[Flag] = &[
     Flag::new("workdir", Kind::Text, "Working directory in the container").short('w'),
 ];
 
-/// Of create only.
+/// Flags that only `create` takes.
 pub const CREATE: &[Flag] = &[
     Flag::new("config", Kind::Config, "Give the service access to a config"),
     Flag::new("constraint", Kind::List, "Run tasks only on nodes that match a placement constraint"),
@@ -80,7 +80,7 @@ pub const CREATE: &[Flag] = &[
     Flag::new("ulimit", Kind::Ulimit, "Set a process resource limit (ulimit)").default("[]"),
 ];
 
-/// Of create: what update has without a default.
+/// Shared flags, with the defaults that the help of `create` shows.
 pub const CREATE_DEFAULTS: &[Flag] = &[
     ENDPOINT_MODE.default(r#""vip""#),
     STOP_GRACE.default("10s"),
@@ -102,7 +102,7 @@ pub const CREATE_DEFAULTS: &[Flag] = &[
     UPDATE_PARALLELISM.default("1"),
 ];
 
-/// Of update: the same without defaults.
+/// The flags of [`CREATE_DEFAULTS`] without their defaults, for `update`.
 pub const UPDATE_DEFAULTS: &[Flag] = &[
     ENDPOINT_MODE,
     STOP_GRACE,
@@ -159,7 +159,7 @@ const UPDATE_ORDER: Flag =
 const UPDATE_PARALLELISM: Flag =
     Flag::new("update-parallelism", Kind::Uint, "Number of tasks to update at a time (0 for all)");
 
-/// Of update only.
+/// Flags that only `update` takes.
 pub const UPDATE: &[Flag] = &[
     Flag::new("args", Kind::Words, "Arguments for the container's command"),
     Flag::new("config-add", Kind::Config, "Give the service access to a config"),

@@ -1,4 +1,4 @@
-//! The commands of `docker stack`, and their flags. cli.md §3.3, §10.
+//! Command table entries for `docker stack`. cli.md §3.3, §10.
 
 use super::{
     Arguments::{AtLeast, Exactly},
@@ -31,7 +31,7 @@ const RM_FLAGS: &[Flag] =
         .short('d')
         .default("true")];
 
-/// What the files say, put together.
+/// Prints the merged Compose files.
 pub const CONFIG: Command = command(
     "stack config",
     OPTIONS,
@@ -41,7 +41,7 @@ pub const CONFIG: Command = command(
     "Print the merged Compose files with variables substituted",
 );
 
-/// Makes or updates a stack.
+/// Creates or updates a stack.
 pub const DEPLOY: Command = aliased(
     command(
         "stack deploy",

@@ -1,4 +1,4 @@
-//! The commands about the disk and the client itself, as the table has them.
+//! Command table entries for disk usage, pruning and contexts.
 
 use super::Arguments::Exactly;
 use super::{Command, OPTIONS, aliased, command, other};

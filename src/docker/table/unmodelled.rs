@@ -1,6 +1,6 @@
 //! The Docker commands that report "not modelled".
 
-/// Commands that Docker has and this client does not carry out yet: the one list of them.
+/// Docker commands that the client recognises but does not implement.
 pub const UNMODELLED: &[&str] = &[
     "bake",
     "builder",

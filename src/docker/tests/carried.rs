@@ -1,5 +1,5 @@
-//! Flags that are carried in a service's spec, generic resources and logging drivers: what `service create` and
-//! `service update` send, what they refuse, and how `inspect` shows it. cli.md §7.5, §8, §5.3.
+//! Pass-through flags, generic resources and logging drivers: the specs that `service create` and `service update`
+//! send, their validation errors, and `inspect` output. cli.md §7.5, §8, §5.3.
 
 use super::pretty::{has, service};
 use super::specs::{created, updated};

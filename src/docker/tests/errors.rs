@@ -1,11 +1,11 @@
-//! Usage errors (cli.md §3.2), client-side refusals (§7), what is not modelled, and a daemon that does not answer.
+//! Usage errors (cli.md §3.2), client-side validation (§7), unmodelled features and connection errors.
 
 use crate::docker::testing::{refuse, run, run_with};
 use crate::swarm::api::{Failure, NoAnswer};
 
 const CREATE: &str = "\n\nUsage:  docker service create [OPTIONS] IMAGE [COMMAND] [ARG...]\n\n";
 
-/// The first line of a flag error of `service create`; checks the rest of its shape.
+/// Returns the first line of a `service create` flag error, and asserts the usage text that follows.
 fn flag_error(line: &str) -> String {
     let ran = run(line);
     assert_eq!((ran.stdout.as_str(), ran.status), ("", Some(125)), "{line}: {}", ran.stderr);
@@ -161,7 +161,7 @@ fn help_goes_to_stdout_and_a_bare_group_to_stderr() {
     assert!(
         group.stderr.starts_with("Usage:  docker service COMMAND\n\nManage Swarm services\n\nCommands:\n  create ")
     );
-    // Docker's columns (docker-29/05), whose names are shorter than their room.
+    // Docker pads short command names to a minimum width (docker-29/05).
     assert!(group.stderr.contains("\n  ls          List services\n"), "{}", group.stderr);
     assert!(run("swarm join --help").stdout.contains("\n      --token string            Worker or manager join token"));
     let aliases = "\nAliases:\n  docker container ls, docker container list, docker container ps, docker ps\n";

@@ -1,4 +1,4 @@
-//! Verbatim examples of cli.md §12; the numbers are those of the section.
+//! The verbatim examples of cli.md §12. Comments give the example numbers.
 
 use crate::docker::testing::{cluster, refuse, run, run_with, services};
 use crate::swarm::api::{Request, Response};
@@ -10,7 +10,7 @@ fn stdout(line: &str) -> String {
     ran.stdout
 }
 
-/// Those that no course of events comes to, as `tests/verbatim.txt` has them.
+/// Checks the examples in `tests/verbatim.txt` that no simulated cluster reproduces.
 #[test]
 fn the_fixed_cluster_shows_what_no_other_does() {
     let text = include_str!("../../../tests/verbatim.txt");
@@ -33,7 +33,7 @@ fn the_fixed_cluster_shows_what_no_other_does() {
     assert!(seen >= 9, "{seen} examples");
 }
 
-/// A service of twelve tasks, two of which have written something.
+/// Stub daemon with a 12-replica service, two of whose tasks have log output.
 fn big(request: &Request) -> crate::swarm::api::Answer {
     let ids = [("n2dhiecr3gup", 3, "from three"), ("96ywwe74mdy0", 12, "from twelve")];
     let whole = |id: &str| format!("{id}aaaaaaaaaaaaa");

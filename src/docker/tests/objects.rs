@@ -1,5 +1,5 @@
-//! Networks, secrets and configs: what is printed, and what `service create` and `service update` send of them. cli.md §5.5,
-//! §5.6, §7.4, §8, examples 12.67 to 12.78.
+//! Networks, secrets and configs: command output, and the references that `service create` and `service update` send.
+//! cli.md §5.5, §5.6, §7.4, §8, examples 12.67 to 12.78.
 
 use crate::docker::testing::{cluster, refuse, run, run_with, services};
 use crate::swarm::api::{
@@ -33,7 +33,7 @@ fn network_commands() {
 
 #[test]
 fn what_is_removed_for_good_is_asked_about() {
-    // The scripted input is the unlock key: that is no yes.
+    // The stub's stdin holds the unlock key, which counts as "no".
     let ran = run("network rm ingress");
     assert!(ran.stdout.ends_with("Are you sure you want to continue? [y/N] "), "{}", ran.stdout);
     assert!(!ran.requests.iter().any(|request| matches!(request, Request::NetworkRemove(_))));

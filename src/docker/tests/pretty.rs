@@ -1,4 +1,4 @@
-//! Blocks of `inspect --pretty` that the plain examples do not have. cli.md §5.2, §5.3; values as recorded.
+//! Sections of `inspect --pretty` that the basic examples do not cover, with recorded values. cli.md §5.2, §5.3.
 
 use crate::docker::testing::{NOW, SECOND, cluster, nodes, run_with, services};
 use crate::swarm::api::{
@@ -129,7 +129,7 @@ fn a_manager_with_labels_that_is_down() {
     has(&ran.stdout, "Engine Version:\t\t29.7.2\nEngine Labels:\n - engine=label\nTLS Info:\n");
 }
 
-/// cli.md 12.99: the line of the last test ends with a blank.
+/// cli.md 12.99: the last `Test` line has a trailing space.
 #[test]
 fn health_checks_stand_at_the_end() {
     let text = service(|service| {

@@ -1,4 +1,4 @@
-//! The progress of attached commands, in a pipe and on a terminal. cli.md §6.
+//! Progress output of attached commands, in a pipe and on a terminal. cli.md §6.
 
 use crate::docker::testing::{NOW, Ran, SECOND, cluster, nodes, run_in, run_with, services, tasks, words};
 use crate::docker::{Client, Effect, Environment, Input};
@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 const VERIFY: &str = "Waiting {} seconds to verify that tasks are stable...";
 
-/// Lines of the verification: five times each second.
+/// The expected countdown lines, five per second.
 fn verify(seconds: std::ops::RangeInclusive<u64>) -> String {
     let line = |n: u64| format!("verify: {}\n", VERIFY.replace("{}", &n.to_string()));
     seconds.rev().map(|n| line(n).repeat(5)).collect()
@@ -29,7 +29,7 @@ fn task(slot: u64, state: &str) -> Task {
     task
 }
 
-/// A daemon whose tasks have the states of each tick (the last one stays).
+/// Stub daemon that returns the next task states on each poll, repeating the last.
 fn ticks<'a>(states: &'a [&'a [&'a str]], status: Option<UpdateStatus>) -> impl FnMut(&Request, i64) -> Answer + 'a {
     let mut tick = 0;
     move |request, _| match request {
@@ -191,7 +191,7 @@ fn on_terminal(line: &str, daemon: impl FnMut(&Request, i64) -> Answer) -> Ran {
     run_in(&words(line), environment, daemon)
 }
 
-/// The recorded grammar: `[\n] ESC[dA ESC[2K \r TEXT " " [BAR] \r ESC[dB`.
+/// Parses updates in the recorded format: `[\n] ESC[dA ESC[2K \r TEXT " " [BAR] \r ESC[dB`.
 fn updates(bytes: &str) -> Vec<(bool, usize, String)> {
     let mut found = Vec::new();
     let mut rest = bytes;
@@ -295,7 +295,7 @@ fn control_c_before_an_answer_ends_with_130() {
     assert!(client.step(Input::Timer, NOW).is_empty());
 }
 
-/// A daemon with a job in its second iteration; the tasks of each tick as (iteration, slot or node, state).
+/// Stub daemon with a job in iteration 2. Each poll's tasks are given as `(iteration, slot or node, state)`.
 fn job<'a>(mode: ServiceMode, ticks: &'a [&'a [(u64, u64, &'a str)]]) -> impl FnMut(&Request, i64) -> Answer + 'a {
     let mut tick = 0;
     move |request, _| match request {
@@ -349,7 +349,7 @@ fn a_global_job_waits_for_the_nodes_of_its_first_look() {
     ];
     let ran = run_with("service rollback web", job(ServiceMode::GlobalJob {}, &ticks));
     assert_eq!(ran.all(), ("web\njob progress: waiting for tasks\njob complete\n", "", Some(0)));
-    // [quirk] With tasks of older iterations only it expects nothing.
+    // [quirk] With only tasks of older iterations, the job expects none.
     let ran = run_with("service rollback web", job(ServiceMode::GlobalJob {}, &[&[(0, 0, "complete")]]));
     let nothing = "job progress: 0 out of 0 complete\n".repeat(2);
     assert_eq!(ran.all(), (format!("web\n{nothing}job complete\n").as_str(), "", Some(0)));

@@ -1,4 +1,5 @@
-//! Random words: no panic, always an exit status, and the same again after a clone at any moment.
+//! Property tests with random command lines: the client never panics, always exits, and behaves identically after being
+//! cloned.
 
 use crate::docker::flags::{Flag, Kind};
 use crate::docker::testing::{cluster, refuse, run_in, services, tasks};
@@ -54,7 +55,7 @@ const VALUES: [&str; 44] = [
     "node=self",
 ];
 
-/// A flag of the command, or an argument: such as mean something, and some that do not.
+/// Generates a flag of the command or an argument, with valid and invalid values.
 fn word(flags: Vec<Flag>) -> impl Strategy<Value = Vec<String>> {
     let value = || prop::sample::select(VALUES.to_vec()).prop_map(str::to_owned);
     let given = (prop::sample::select(flags), value(), 0..4).prop_map(|(flag, value, form)| match (form, flag.short) {
@@ -76,15 +77,15 @@ fn line() -> impl Strategy<Value = Vec<String>> {
         let words = prop::collection::vec(word(command.flags()), 0..4);
         (words, arguments, 0..20_u8).prop_map(move |(words, arguments, cut)| {
             let whole = path.iter().cloned().chain(words.into_iter().flatten()).chain(arguments);
-            // Now and then the command's own words are missing.
+            // Occasionally drop the first word of the command name.
             whole.skip(usize::from(cut == 0)).collect()
         })
     })
 }
 
-/// Answers plausibly, and refuses now and then.
+/// A stub daemon that occasionally fails, depending on `mood`.
 fn moody(request: &Request, now: i64, mood: u8) -> Answer {
-    // Attached commands wait for ever on a daemon that never converges: end that by a refusal in the end.
+    // Fail eventually, or attached commands would wait forever for convergence.
     if now > 20_000 * 1_000_000_000 {
         return refuse(500, "enough");
     }
@@ -92,7 +93,7 @@ fn moody(request: &Request, now: i64, mood: u8) -> Answer {
         0 => refuse(503, "This node is not a swarm manager."),
         1 => Err(Failure::NoAnswer(NoAnswer::Died)),
         2 => refuse(404, "nothing found"),
-        // So that attached commands converge, but not always.
+        // Let attached commands converge most of the time.
         3..90 => match request {
             Request::TaskList(filters) if !filters.get("_up-to-date").is_empty() => {
                 let running = tasks().into_iter().filter(|task| task.desired_state == "running");
