@@ -1,4 +1,4 @@
-//! What lies over the screen and takes the keys: help, the palette of faults, a text, a question.
+//! Modal popups: the help, the fault menu, text dialogs and input lines.
 
 use super::bars::sentence;
 use super::canvas::{Canvas, Way};
@@ -12,37 +12,37 @@ use super::theme::{Ink, Theme};
 use crate::i18n::t;
 use ratatui::layout::Rect;
 
-/// What lies over the screen.
+/// The open popup, which receives all keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Over {
-    /// The keys, from a line on where not all have room.
+    /// The key help, with its scroll offset.
     Help(usize),
-    /// A line that would change the past waits for a yes.
+    /// Asks for confirmation before this line, typed in the past, forks the timeline.
     Fork(String),
-    /// The palette of faults, and which is chosen.
+    /// The fault menu, with the selected index.
     Faults(usize),
     /// The choice of a policy for a rerun.
     Policy(Picker),
-    /// A text, from a line on.
+    /// A scrollable text.
     Text {
-        /// What it is about.
+        /// The dialog's title.
         title: String,
         /// The text.
         text: String,
         /// The first line that is shown.
         first: usize,
     },
-    /// What is looked for, while it is typed.
+    /// The search query being typed.
     Find(String),
-    /// What is to be seen, while it is typed, and what was wrong with it.
+    /// The filter being typed, and its parse error.
     Filter(String, Option<String>),
 }
 
-/// Further down there is no help at any size.
+/// Maximum scroll offset of the help.
 const LONGEST_HELP: usize = 50;
 
 impl Lab {
-    /// A key, while something lies over the screen.
+    /// Handles a key while a popup is open.
     pub(super) fn key_over(&mut self, over: Over, key: &KeyEvent) -> Wish {
         let action = self.keymap.action(key);
         match over {
@@ -139,7 +139,7 @@ impl Lab {
     }
 }
 
-/// Draws it.
+/// Draws the open popup, if any.
 pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let line = Rect { y: area.bottom() - 1, height: 1, ..area };
     match &lab.over {
@@ -153,7 +153,7 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
             canvas.set_cursor(x.min(line.right() - 1), line.y);
         }
         Some(Over::Filter(typed, problem)) => {
-            // What can be typed, or what was wrong, stands above.
+            // Show the syntax help or the error above the input line.
             let above = Rect { y: line.y.saturating_sub(1), ..line };
             let (said, ink) = problem.as_deref().map_or((lab.words.filter_help, Ink::Quiet), |own| (own, Ink::Bad));
             sentence(canvas, above, said, ink);
@@ -168,7 +168,7 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     }
 }
 
-/// A pane in the middle, with so many columns and rows inside if there is room.
+/// Draws a centred pane of the given inner size, clamped to `area`, and returns its inside.
 pub(super) fn middle(canvas: &mut Canvas<'_>, area: Rect, title: &str, width: usize, height: usize) -> Rect {
     let size = |wanted: usize, most: u16| u16::try_from(wanted + 2).unwrap_or(u16::MAX).min(most);
     let (width, height) = (size(width, area.width), size(height, area.height));
@@ -177,8 +177,8 @@ pub(super) fn middle(canvas: &mut Canvas<'_>, area: Rect, title: &str, width: us
     canvas.pane(place, &[(title, Ink::Plain)], true)
 }
 
-/// The keys, from their table, what else there is to type, and what signs mean: in two columns where they have no room in one, and
-/// from a line on where they have none at all.
+/// Draws the keys, commands and symbol legend. Uses two columns if one is too tall, and scrolls if that is still too
+/// tall.
 fn help(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: usize) {
     let (words, glyphs) = (lab.words, lab.theme.glyphs);
     let mut lines: Vec<(String, String)> = Vec::new();
@@ -205,7 +205,7 @@ fn help(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: usize) {
     let room = usize::from(area.height.saturating_sub(2));
     let columns = if lines.len() > room && area.width >= TWO_COLUMNS { 2 } else { 1 };
     if columns == 2 && lines.len() > 2 * room {
-        // The first heading is the line that is easiest to do without.
+        // Drop the first heading to save a row.
         lines.remove(0);
     }
     let rows = lines.len().div_ceil(columns);
@@ -234,7 +234,8 @@ fn help(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: usize) {
 /// From this width on the help has two columns.
 const TWO_COLUMNS: u16 = 76;
 
-/// What a fault does has so many columns beside its line at least; otherwise that of the chosen one stands below.
+/// Minimum width for showing descriptions beside the commands. Otherwise only the selected one is shown, below the
+/// list.
 const ABOUT: u16 = 44;
 
 fn palette(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, chosen: usize) {
@@ -279,7 +280,7 @@ fn reading(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, title: &str, text: &s
     canvas.row(inside, height, &[(" ", Ink::Plain), (&more, Ink::Strong), (lab.words.text_keys, Ink::Quiet)]);
 }
 
-/// Where the text of a line begins: behind its indentation, and behind a moment that stands before it.
+/// The offset of a line's text, after its indentation and any leading timestamp.
 fn text_at(line: &str) -> usize {
     let indent = line.len() - line.trim_start().len();
     let moment = line[indent..].split_once("  ").filter(|(moment, _)| {
@@ -288,7 +289,7 @@ fn text_at(line: &str) -> usize {
     moment.map_or(indent, |(moment, text)| indent + moment.len() + 2 + text.len() - text.trim_start().len())
 }
 
-/// A line in pieces that have room, cut between words; those behind the first stand below its text.
+/// Word-wraps a line, aligning continuation lines with its text.
 pub(super) fn folded(line: &str, width: usize) -> Vec<String> {
     let indent = text_at(line).min(width / 3);
     let mut pieces = vec![String::new()];
@@ -303,15 +304,15 @@ pub(super) fn folded(line: &str, width: usize) -> Vec<String> {
     pieces.iter().map(|piece| piece.trim_end().to_owned()).collect()
 }
 
-/// The columns in which an explanation comes, broken between words.
+/// The width at which explanations are already wrapped.
 const FOLDED_AT: usize = 80;
 
-/// An explanation whose broken lines are whole again, for a terminal that is narrower.
+/// Rejoins an explanation's wrapped lines, so that it can be rewrapped for a narrower terminal.
 fn unfolded(text: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
     for line in text.lines() {
         let indent = line.len() - line.trim_start().len();
-        // Where something happened was not parted from it.
+        // "at TIME" was wrapped together with the word before it.
         let mut words = line.split_whitespace();
         let first = words.next().unwrap_or_default().chars().count();
         let word = first + if words.next() == Some("at") { 4 + words.next().map_or(0, str::len) } else { 0 };

@@ -1,4 +1,4 @@
-//! What the screens know of a world: belief beside truth, read once for each moment and shared by all views.
+//! A snapshot of the reported and actual cluster state, shared by all views.
 
 use crate::engine::Time;
 use crate::observe::{Container, Host, Node, Observed, Raft, Root, Service, Task, Text, View};
@@ -6,33 +6,33 @@ use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The picture of a moment.
+/// The cluster's state at one instant.
 #[derive(Clone, Debug)]
 pub struct Picture {
-    /// When.
+    /// The snapshot's time.
     pub at: Time,
-    /// After so many events.
+    /// Number of events handled.
     pub event: u64,
-    /// What the leader believes of nodes; none without a leader.
+    /// The nodes that the leader reports; `None` without a leader.
     pub nodes: Option<Arc<Vec<Node>>>,
-    /// What the leader believes of services; none without a leader.
+    /// The services that the leader reports; `None` without a leader.
     pub services: Option<Arc<Vec<Service>>>,
-    /// What the leader believes of tasks; none without a leader.
+    /// The tasks that the leader reports; `None` without a leader.
     pub tasks: Option<Arc<Vec<Task>>>,
-    /// The machines as they are.
+    /// The actual state of the hosts.
     pub hosts: Arc<Vec<Host>>,
-    /// The containers as they are.
+    /// The actual state of the containers.
     pub containers: Arc<Vec<Container>>,
-    /// The consensus as it is.
+    /// The actual Raft state.
     pub raft: Arc<Raft>,
-    /// By host, in the order of [`hosts`](Self::hosts): which of [`tasks`](Self::tasks) are believed to be there.
+    /// For each of [`hosts`](Self::hosts), the indices of the [`tasks`](Self::tasks) assigned to it.
     pub placed: Arc<Vec<Vec<usize>>>,
-    /// How many containers truly run, by service.
+    /// Number of containers actually running, by service.
     pub truly: Arc<BTreeMap<Text, u64>>,
     stamps: [u64; 4],
 }
 
-/// Which tasks are believed to be on which host.
+/// Groups task indices by host.
 fn placed(hosts: &[Host], tasks: Option<&[Task]>) -> Arc<Vec<Vec<usize>>> {
     let mut placed = vec![Vec::new(); hosts.len()];
     for (number, task) in tasks.unwrap_or_default().iter().enumerate() {
@@ -51,13 +51,13 @@ fn truly(containers: &[Container]) -> Arc<BTreeMap<Text, u64>> {
     Arc::new(truly)
 }
 
-/// What differs whenever a part of the picture may have changed: belief, consensus, hosts, containers.
+/// Change counters of the store, Raft, the hosts and the containers.
 fn stamps(view: &Observed<'_>) -> [u64; 4] {
     [Root::Tasks, Root::Raft, Root::Hosts, Root::Containers].map(|root| view.stamp(root))
 }
 
 impl Picture {
-    /// The picture of a session as it stands.
+    /// Takes a snapshot of a session.
     pub fn of(session: &Session) -> Self {
         let view = Observed(session.world());
         let (moment, hosts, tasks, containers) = (session.moment(), view.hosts(), view.tasks(), view.containers());
@@ -76,7 +76,7 @@ impl Picture {
         }
     }
 
-    /// Takes over the moment of the picture that this one was made of, if nothing else has changed there since.
+    /// Returns whether this copy of `other` is still current, and if so updates its time.
     pub fn is_still_of(&mut self, other: &Self) -> bool {
         let same = self.stamps == other.stamps;
         if same {
@@ -85,7 +85,7 @@ impl Picture {
         same
     }
 
-    /// Leaves only some of the hosts, with what is on them.
+    /// Keeps only the matching hosts and their containers.
     pub fn retain_hosts(&mut self, keep: impl Fn(&Host) -> bool) {
         Arc::make_mut(&mut self.hosts).retain(keep);
         let hosts = self.hosts.clone();
@@ -94,7 +94,7 @@ impl Picture {
         self.placed = placed(&self.hosts, self.tasks.as_deref().map(Vec::as_slice));
     }
 
-    /// Leaves only some of the tasks, and the containers that are theirs.
+    /// Keeps only the matching tasks and their containers.
     pub fn retain_tasks(&mut self, keep: impl Fn(&Task) -> bool) {
         let Some(tasks) = &mut self.tasks else { return };
         Arc::make_mut(tasks).retain(keep);
@@ -104,21 +104,21 @@ impl Picture {
         self.placed = placed(&self.hosts, self.tasks.as_deref().map(Vec::as_slice));
     }
 
-    /// Leaves only some of the services.
+    /// Keeps only the matching services.
     pub fn retain_services(&mut self, keep: impl Fn(&Service) -> bool) {
         if let Some(services) = &mut self.services {
             Arc::make_mut(services).retain(keep);
         }
     }
 
-    /// The picture of the same session after some time has passed: only what may have changed is read again.
+    /// Updates the snapshot from a later state of the same session, rereading only the parts that changed.
     pub fn go_on(&mut self, session: &Session) {
         let (view, moment) = (Observed(session.world()), session.moment());
         (self.at, self.event) = (moment.at, moment.event);
         let stamps = stamps(&view);
         let [belief, raft, hosts, containers] = std::array::from_fn(|part| stamps[part] != self.stamps[part]);
         self.stamps = stamps;
-        // Who leads decides whose belief it is.
+        // A change of leader changes whose store is reported.
         if belief || raft {
             (self.nodes, self.services, self.tasks) = (view.nodes(), view.services(), view.tasks());
         }

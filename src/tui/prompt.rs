@@ -1,4 +1,4 @@
-//! The pane of the prompt: what was printed, and the line that is typed.
+//! The console pane: command output and the input line.
 
 use super::canvas::Canvas;
 use super::console::Menu;
@@ -9,7 +9,7 @@ use crate::i18n::t;
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
-/// Draws it.
+/// Draws the console pane.
 pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let focused = lab.focus == Focus::Prompt;
     let prompt = lab.timeline.prompt(lab.terminal);
@@ -18,7 +18,7 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     if inside.height == 0 || inside.width == 0 {
         return;
     }
-    // What was typed while a command runs stands below what that prints.
+    // Type-ahead is shown below the running command's output.
     let ahead = || lab.console.ahead.iter().map(|line| line.to_owned() + "\n").collect();
     let before: String = if lab.command_runs() { ahead() } else { prompt.to_string() };
     let typed = lab.console.line.text();
@@ -36,7 +36,7 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         canvas.text_right(area.right() - 2, area.bottom() - 1, inside.x, &hint, Ink::Key);
     }
     if above > lab.console.scrolled && focused {
-        // There is more than is seen.
+        // Indicate that earlier output is scrolled out of view.
         let hint = format!(" PgUp {} ", canvas.theme.glyphs.more);
         let width = u16::try_from(hint.width()).unwrap_or(0);
         if area.width > width + 20 {
@@ -89,10 +89,10 @@ impl Lab {
     }
 }
 
-/// So many of the ways to go on are seen at once.
+/// Maximum number of visible menu items.
 const MENU: usize = 8;
 
-/// The ways to go on, above the line that is typed.
+/// Draws the completion menu above the input line.
 fn menu(lab: &Lab, canvas: &mut Canvas<'_>, menu: &Menu, line: Rect) {
     let chosen = menu.chosen.unwrap_or(0);
     let room = usize::from(line.y.saturating_sub(2)).clamp(1, MENU);
@@ -116,7 +116,7 @@ fn menu(lab: &Lab, canvas: &mut Canvas<'_>, menu: &Menu, line: Rect) {
     }
 }
 
-/// A text in lines of so many columns.
+/// Hard-wraps text to `width` columns.
 fn wrapped(text: &str, width: u16) -> Vec<String> {
     let mut lines = vec![String::new()];
     let mut column = 0;

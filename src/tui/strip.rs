@@ -1,4 +1,4 @@
-//! Time as a strip: a ruler with the moment that is looked at, and below it lanes that tell what went on when.
+//! The timeline strip: a time axis with a cursor, and lanes that plot the history.
 
 use super::canvas::{Canvas, Ruler};
 use super::chronicle::{Chronicle, Rollout, at};
@@ -10,36 +10,36 @@ use crate::swarm::network::connection::Outcome;
 use crate::swarm::world::Story;
 use ratatui::layout::Rect;
 
-/// Columns before the lanes.
+/// Width of the lane labels.
 const LABEL: u16 = 11;
 
-/// Rows of the ruler.
+/// Height of the time axis.
 pub const RULER: u16 = 2;
 
-/// Stretches of time that are easy to read, in seconds.
+/// Candidate tick intervals, in seconds.
 const ROUND: [i64; 20] = [
     1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800,
 ];
 
-/// A lane, in the order in which they go where there is no room.
+/// A lane of the strip. Later lanes are dropped first when space is short.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lane {
-    /// What was broken and mended.
+    /// Faults and repairs.
     Faults,
-    /// Who led.
+    /// The leader.
     Leader,
     /// How many task containers actually ran.
     Running,
     /// Rolling updates.
     Update,
-    /// Requests for pages.
+    /// HTTP requests.
     Requests,
 }
 
 /// All lanes.
 pub const LANES: [Lane; 5] = [Lane::Faults, Lane::Leader, Lane::Running, Lane::Update, Lane::Requests];
 
-/// How the whole way is laid out: it ends at a round moment, so that the strip does not shift while time passes.
+/// Builds the time axis. Its end is rounded up, so that the strip does not rescale continuously.
 fn ruler(end: Time, area: Rect) -> Ruler {
     let seconds = (end - Time::ZERO).as_secs().max(9) + 1;
     let step = ROUND.iter().copied().find(|step| step * 6 >= seconds).unwrap_or(seconds / 6 + 1);
@@ -47,7 +47,7 @@ fn ruler(end: Time, area: Rect) -> Ruler {
     Ruler { area, start: Time::ZERO, end }
 }
 
-/// A moment in few letters.
+/// Formats seconds compactly.
 fn short(seconds: i64) -> String {
     let (hours, minutes, rest) = (seconds / 3_600, seconds / 60 % 60, seconds % 60);
     match (hours, minutes, rest) {
@@ -59,7 +59,7 @@ fn short(seconds: i64) -> String {
     }
 }
 
-/// Draws the ruler and as many lanes as have room.
+/// Draws the time axis and as many lanes as fit.
 pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, lanes: &[Lane]) {
     let present = scene.timeline.present();
     let end = present.world().now().max(scene.other.map_or(Time::ZERO, |other| other.now()));
@@ -70,13 +70,13 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, lanes: &[Lan
     let ruler = ruler(end, right);
     canvas.set_ruler(ruler);
     marks(scene, canvas, &ruler, area);
-    // Two futures are measured by the same rule.
+    // Both branches share one scale.
     let most = highest(scene.chronicle).max(scene.other.map_or(0, |other| highest(other.chronicle())));
     let mut row = area.y + RULER;
     for lane in lanes {
         let own = present.world().now();
         let of: &[(&str, &Chronicle, Time)] = match (lane, scene.other) {
-            // Of two futures both are shown where they may differ.
+            // When comparing, these lanes are drawn once per branch.
             (Lane::Leader | Lane::Running, Some(other)) => {
                 &[(" A", scene.chronicle, own), (" B", other.chronicle(), other.now())]
             }
@@ -101,11 +101,11 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, lanes: &[Lan
     }
 }
 
-/// Round moments, names that were given, and where one stands.
+/// Draws the ticks, bookmarks and cursor.
 fn marks(scene: &Scene<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, area: Rect) {
     let (place, glyphs) = (ruler.area, canvas.theme.glyphs);
     let seconds = (ruler.end - ruler.start).as_secs().max(1);
-    // Each moment with its name needs some columns.
+    // Allow nine columns per tick label.
     let most = i64::from(place.width / 9).max(1);
     let step = ROUND.iter().copied().find(|step| seconds / step <= most).unwrap_or(seconds);
     let line = place.y + 1;
@@ -136,7 +136,7 @@ fn marks(scene: &Scene<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, area: Rect) 
 
 fn faults(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chronicle) {
     let glyphs = canvas.theme.glyphs;
-    // Where a column has both, what was broken is seen.
+    // Faults are drawn last, so they win if a column also has a repair.
     for wanted in [Kind::Repair, Kind::Fault] {
         let (glyph, ink) = if wanted == Kind::Fault { (glyphs.down, Ink::Bad) } else { (glyphs.mended, Ink::Good) };
         for (at, ..) in chronicle.faults.iter().filter(|(_, _, kind)| *kind == wanted) {
@@ -146,7 +146,7 @@ fn faults(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chron
     }
 }
 
-/// The names of the leaders, each from when on it led.
+/// Draws each leader's tenure, labelled with its name.
 fn leader(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chronicle, end: Time) {
     let glyphs = canvas.theme.glyphs;
     for (number, (from, leader)) in chronicle.reigns.iter().enumerate() {
@@ -168,13 +168,13 @@ fn leader(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chron
     }
 }
 
-/// What a column shows of a lane whose value changes: the value at its end.
+/// Each screen column up to `end`, with the time at which it is sampled.
 fn columns(ruler: &Ruler, place: Rect, end: Time) -> impl Iterator<Item = (u16, Time)> {
     let (ruler, last) = (*ruler, ruler.column(end));
     (0..=last).map(move |column| (place.x + column, ruler.moment(column).min(end)))
 }
 
-/// The highest that a lane of running tasks has to show.
+/// The maximum of the running-tasks lane.
 fn highest(chronicle: &Chronicle) -> usize {
     let desired = chronicle.levels.iter().map(|(_, level)| level.wanted as usize);
     chronicle.actual.iter().map(|(_, count)| *count).chain(desired).max().unwrap_or(0)
@@ -215,7 +215,7 @@ fn updates(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chro
         let rollout = at(&chronicle.rollouts, moment);
         let (glyph, ink) = match rollout {
             Some(Rollout::Goes) => (glyphs.bar[1], Ink::Busy),
-            // Halted at the cross, and not gone on with since.
+            // A pause is drawn as one cross followed by dots.
             Some(Rollout::Halted) if halted => (glyphs.none, Ink::Bad),
             Some(Rollout::Halted) => (glyphs.down, Ink::Bad),
             _ => (" ", Ink::Plain),
@@ -229,7 +229,7 @@ fn updates(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chro
     }
 }
 
-/// Pages that were asked for: what came of the last ones, and of crowds of clients when they were not served.
+/// Plots the outcomes of recent requests, and the spans and outages of load tests.
 fn requests(scene: &Scene<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect) {
     let (glyphs, asking) = (canvas.theme.glyphs, &scene.timeline.present().world().env.asking);
     let mut line = |from: Time, until: Time, glyph: &str, ink: Ink| {

@@ -1,16 +1,16 @@
-//! Columns for views: each as wide as its widest cell; what has no room at the right is cut.
+//! Table layout for views. Each column is as wide as its widest cell, and overflow is clipped on the right.
 
 use super::canvas::Canvas;
 use super::theme::Ink;
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
-/// Where columns stand.
+/// Column widths.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Columns(Vec<u16>);
 
 impl Columns {
-    /// For these heads and rows.
+    /// Computes the widths for these headers and rows.
     pub fn of<'c>(heads: &[&str], rows: impl IntoIterator<Item = &'c [String]>) -> Self {
         let mut widths: Vec<usize> = heads.iter().map(|head| head.width()).collect();
         for row in rows {
@@ -21,7 +21,7 @@ impl Columns {
         Self(widths.into_iter().map(|width| u16::try_from(width + 2).unwrap_or(u16::MAX)).collect())
     }
 
-    /// Without those at the right that are not whole in so many columns: half a number tells another one.
+    /// Drops trailing columns that do not fit completely, since a truncated number would mislead.
     pub fn that_fit(mut self, width: u16) -> Self {
         let whole =
             |columns: &[u16]| columns.iter().fold(0, |sum: u16, column| sum.saturating_add(*column)) <= width + 2;
@@ -41,24 +41,24 @@ impl Columns {
         }
     }
 
-    /// Writes the heads.
+    /// Writes the header row.
     pub fn heads(&self, canvas: &mut Canvas<'_>, area: Rect, heads: &[&str]) {
         self.draw(canvas, area, heads.iter().map(|head| (*head, Ink::Strong)));
     }
 }
 
-/// The row of an area with that number; one without height where there is none.
+/// One row of an area, with zero height if it is out of range.
 pub fn row(area: Rect, number: u16) -> Rect {
     Rect { y: area.y.saturating_add(number), height: u16::from(number < area.height), ..area }
 }
 
-/// What is below the first rows of an area.
+/// The area without its first `rows` rows.
 pub fn below(area: Rect, rows: u16) -> Rect {
     let rows = rows.min(area.height);
     Rect { y: area.y + rows, height: area.height - rows, ..area }
 }
 
-/// An area with a free column at its left.
+/// The area without its first column.
 pub fn indented(area: Rect) -> Rect {
     Rect { x: area.x + u16::from(area.width > 0), width: area.width.saturating_sub(1), ..area }
 }

@@ -1,4 +1,4 @@
-//! The real terminal: entered, left and restored here, and nowhere else; its keys and the real clock drive the lab.
+//! The real terminal: setup, restoration and the event loop that drives the UI from keys and the wall clock.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a person waits by the real clock")]
 
@@ -19,14 +19,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration as RealDuration, Instant};
 
-/// From one picture to the next.
+/// The frame interval.
 const FRAME: RealDuration = RealDuration::from_millis(50);
-/// How long nothing is looked after while time stands still.
+/// The poll timeout while time is paused.
 const IDLE: RealDuration = RealDuration::from_millis(500);
-/// So long the lab may work between two looks at the keys.
+/// Maximum simulation time between two polls for input.
 const WORK: RealDuration = RealDuration::from_millis(25);
 
-/// What the environment says of colours and letters.
+/// The theme implied by the locale and `NO_COLOR`.
 pub fn theme() -> Theme {
     let set = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty());
     let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(set);
@@ -39,12 +39,12 @@ pub fn theme() -> Theme {
     Theme { palette, glyphs }
 }
 
-/// The screen of the terminal, in our hands.
+/// The terminal in raw mode on the alternate screen. Dropping it restores the terminal.
 pub struct Screen {
     terminal: Terminal<CrosstermBackend<Stdout>>,
-    /// The signal that ends the program, once it has come.
+    /// The terminating signal, or 0 if none has arrived.
     ended: Arc<AtomicUsize>,
-    /// Clicks come to us.
+    /// Mouse capture is enabled.
     mouse: bool,
 }
 
@@ -53,14 +53,14 @@ fn enter() -> std::io::Result<()> {
     execute!(stdout(), EnterAlternateScreen, EnableBracketedPaste)
 }
 
-/// The terminal as its owner left it.
+/// Restores the terminal.
 fn leave() {
     let _ = execute!(stdout(), DisableMouseCapture, DisableBracketedPaste, LeaveAlternateScreen, cursor::Show);
     let _ = disable_raw_mode();
 }
 
-/// A terminal that is closed leaves crossterm waiting for keys for ever (it takes the end of its input for nothing to read yet):
-/// the program ends beside it.
+/// Exits from a separate thread on SIGHUP. When the terminal closes, crossterm mistakes EOF for "no input yet" and
+/// waits forever.
 fn end_with_the_terminal() -> std::io::Result<()> {
     #[cfg(unix)]
     {
@@ -82,10 +82,11 @@ impl Drop for Screen {
 }
 
 impl Screen {
-    /// Takes the terminal.
+    /// Switches the terminal to raw mode and the alternate screen.
     ///
     /// # Errors
-    /// When there is none.
+    ///
+    /// Fails if there is no terminal.
     pub fn open() -> std::io::Result<Self> {
         let told = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
@@ -100,10 +101,11 @@ impl Screen {
         Ok(Self { terminal: Terminal::new(CrosstermBackend::new(stdout()))?, ended, mouse: false })
     }
 
-    /// Lets a person choose a lab; none when they leave.
+    /// Runs the start menu. Returns `None` if the user quits.
     ///
     /// # Errors
-    /// When the terminal is gone.
+    ///
+    /// Fails on a terminal I/O error.
     pub fn welcome(&mut self, welcome: &Welcome) -> std::io::Result<Option<Choice>> {
         let mut welcome = welcome.clone();
         loop {
@@ -131,11 +133,11 @@ impl Screen {
         }
     }
 
-    /// Lets a person work in the lab until they leave. `serve` reads and writes the real files that the lab asks for. Gives the
-    /// number of the signal that has ended it, if one has.
+    /// Runs the UI until the user quits. `serve` performs the lab's file I/O. Returns the terminating signal, if any.
     ///
     /// # Errors
-    /// When the terminal is gone.
+    ///
+    /// Fails on a terminal I/O error.
     pub fn run(&mut self, lab: &mut Lab, mut serve: impl FnMut(&mut Lab)) -> std::io::Result<Option<u8>> {
         let mut last = Instant::now();
         loop {
@@ -169,7 +171,7 @@ impl Screen {
                         lab.paste(&text);
                         Wish::Nothing
                     }
-                    // A terminal that was smaller for a moment has lost a part of the picture.
+                    // Even a temporary shrink erases part of the screen.
                     Event::Resize(..) => Wish::Redraw,
                     _ => Wish::Nothing,
                 };
@@ -181,13 +183,13 @@ impl Screen {
                     }
                     Wish::Suspend => {
                         self.suspend()?;
-                        // Entered anew, it has no mouse.
+                        // Suspending disabled mouse capture.
                         self.mouse = false;
                     }
                     Wish::Quit => return Ok(None),
                 }
                 if let Some(text) = lab.copied() {
-                    // A terminal that does not know this ignores it.
+                    // Terminals without OSC 52 support ignore this.
                     execute!(stdout(), CopyToClipboard::to_clipboard_from(text))?;
                 }
                 serve(lab);
@@ -213,7 +215,7 @@ impl Screen {
         Ok(())
     }
 
-    /// Stops the program as Ctrl-Z does everywhere, and takes the terminal again when it is brought back.
+    /// Suspends the process like Ctrl-Z, and sets the terminal up again on resume.
     fn suspend(&mut self) -> std::io::Result<()> {
         leave();
         #[cfg(unix)]
@@ -222,8 +224,8 @@ impl Screen {
         self.clear()
     }
 
-    /// Empties the screen, so that the next picture is drawn whole. ratatui's own `clear` asks the terminal where its cursor is,
-    /// and fails when the answer is late or is mistaken for a key, as after Esc.
+    /// Clears the screen to force a full redraw. ratatui's own `clear` queries the cursor position, and fails if the
+    /// reply is late or is mistaken for a key, as after Esc.
     fn clear(&mut self) -> std::io::Result<()> {
         let size = self.terminal.size()?;
         self.terminal.resize(Rect::from(size))

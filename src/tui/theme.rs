@@ -1,58 +1,58 @@
-//! How things look: inks for meanings, and glyphs. No view names a colour or a special letter itself.
+//! Semantic styles and glyphs. Views never name a colour or a special character directly.
 //!
-//! The terminal's own sixteen colours and its default ground, so that light and dark terminals both stay readable. Colour is
-//! never alone: what it says stands there as a letter or a shape too, and without colours bold, underlined and reversed remain.
+//! The default palette uses the terminal's 16 colours and its own background, so it works on light and dark terminals.
+//! Colour is never the only cue: every state also has a letter or shape, and bold, underline and reverse video remain
+//! without colour.
 
 use ratatui::style::{Color, Modifier, Style};
 
-/// What a piece of text means.
+/// The semantic role of a piece of text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ink {
-    /// Text.
+    /// Normal text.
     Plain,
-    /// A heading, or the name of a thing.
+    /// A heading or a name.
     Strong,
-    /// Less important, but still to be read.
+    /// Secondary text.
     Quiet,
-    /// What may come, and is not there yet.
+    /// A suggestion, or other dimmed text.
     Ghost,
     /// Borders.
     Line,
-    /// The border and title of what has the keys.
+    /// The border and title of the focused pane.
     Focus,
     /// A key to press.
     Key,
-    /// Runs, as it should.
+    /// Healthy.
     Good,
-    /// On its way.
+    /// In progress.
     Busy,
-    /// Waits for something.
+    /// Pending or degraded.
     Waiting,
-    /// Has failed, or is gone.
+    /// Failed or down.
     Bad,
-    /// Ended, as it should.
+    /// Finished normally.
     Ended,
-    /// Who leads.
+    /// The Raft leader.
     Leader,
-    /// Belief and truth differ.
+    /// The reported and actual states differ.
     Differs,
-    /// The past is looked at.
+    /// The past is being viewed.
     Past,
 }
 
-/// Which colours stand for the meanings.
+/// A colour scheme.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Palette {
-    /// The terminal's own sixteen.
+    /// The terminal's 16 ANSI colours.
     #[default]
     Ansi,
-    /// Those of Okabe and Ito, which people who see colours otherwise can tell apart; each made so dark or so light that it is
-    /// read on black as well as on white.
+    /// The colour-blind-safe Okabe-Ito palette, adjusted to be legible on both black and white.
     OkabeIto,
-    /// No colour: bold for what goes well, reversed for what does not.
+    /// No colour: bold for healthy, reverse video for failed.
     HighContrast,
-    /// No colour, and as little else as possible.
+    /// No colour and minimal attributes.
     Mono,
 }
 
@@ -64,51 +64,51 @@ pub const PALETTES: [(&str, Palette); 4] = [
     ("mono", Palette::Mono),
 ];
 
-/// Colours, and special letters.
+/// A palette and a glyph set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Theme {
-    /// Which colours.
+    /// The colour scheme.
     pub palette: Palette,
-    /// Special letters.
+    /// The glyph set.
     pub glyphs: &'static Glyphs,
 }
 
-/// Special letters, each one column wide.
+/// Special characters, each one column wide.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Glyphs {
-    /// Who leads.
+    /// The Raft leader.
     pub leader: &'static str,
-    /// Gone.
+    /// Down or failed.
     pub down: &'static str,
-    /// The current one of a list, and where something leads.
+    /// The current item of a list, or a pointer.
     pub current: &'static str,
-    /// Belief and truth differ.
+    /// The reported and actual states differ.
     pub differs: &'static str,
-    /// Text was cut off.
+    /// The ellipsis.
     pub more: &'static str,
-    /// Nothing there.
+    /// An empty value.
     pub none: &'static str,
     /// A full cell of a bar, and an empty one.
     pub bar: [&'static str; 2],
     /// An arrow to the right, and one to the left.
     pub arrows: [&'static str; 2],
-    /// Eight heights.
+    /// Eight bar heights, for sparklines.
     pub heights: [&'static str; 8],
-    /// On the ruler of time: a round moment, one that was given a name, and where one stands.
+    /// A tick on the time axis.
     pub tick: &'static str,
-    /// See above.
+    /// A bookmark on the time axis.
     pub mark: &'static str,
-    /// See above.
+    /// The cursor on the time axis.
     pub here: &'static str,
-    /// Mended.
+    /// A repair.
     pub mended: &'static str,
-    /// Done, as it should be.
+    /// Success.
     pub done: &'static str,
-    /// Borders: horizontal, vertical, corners from the upper left in the way of the clock.
+    /// Borders: horizontal, vertical, then the corners clockwise from the top left.
     pub border: [&'static str; 6],
 }
 
-/// For every terminal of today.
+/// Glyphs for UTF-8 terminals.
 pub const UNICODE: Glyphs = Glyphs {
     leader: "★",
     down: "✗",
@@ -127,7 +127,7 @@ pub const UNICODE: Glyphs = Glyphs {
     border: ["─", "│", "┌", "┐", "┘", "└"],
 };
 
-/// For the others.
+/// Glyphs for ASCII-only terminals.
 pub const ASCII: Glyphs = Glyphs {
     leader: "*",
     down: "x",
@@ -179,13 +179,12 @@ const ASCII_SYMBOLS: Symbols = Symbols {
     heartbeat: "^",
 };
 
-/// A colour by its parts.
 const fn rgb(red: u8, green: u8, blue: u8) -> Option<Color> {
     Some(Color::Rgb(red, green, blue))
 }
 
 impl Theme {
-    /// The style of an ink.
+    /// The style of a role.
     pub fn style(&self, ink: Ink) -> Style {
         let bold = matches!(ink, Ink::Strong | Ink::Focus | Ink::Key | Ink::Bad | Ink::Leader | Ink::Differs);
         let mut modifier = if bold { Modifier::BOLD } else { Modifier::empty() };
@@ -247,7 +246,7 @@ impl Theme {
         Style { fg: colour, ..Style::new() }
     }
 
-    /// What is selected is reversed, in any theme.
+    /// The selection style: reverse video in every theme.
     pub fn selected() -> Style {
         Style::new().add_modifier(Modifier::REVERSED)
     }
@@ -263,7 +262,7 @@ impl Default for Theme {
 mod tests {
     use super::*;
 
-    /// How bright a colour is, as the guidelines for contrast have it.
+    /// Relative luminance, as defined by WCAG.
     fn brightness(parts: [u8; 3]) -> f64 {
         let linear = |part: u8| {
             let part = f64::from(part) / 255.0;

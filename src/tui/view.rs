@@ -1,4 +1,4 @@
-//! The views: one file each, one line each in the table.
+//! The views. Each has its own module and an entry in [`VIEWS`].
 
 mod cluster;
 pub mod compare;
@@ -18,36 +18,36 @@ use crate::session::Timeline;
 use crate::swarm::world::World;
 use ratatui::layout::Rect;
 
-/// Everything that a view may look at.
+/// The read-only context from which a view is drawn.
 #[derive(Clone, Copy)]
 pub struct Scene<'a> {
     /// The labels.
     pub words: &'a Messages,
-    /// Belief and truth at the moment that is looked at.
+    /// The reported and actual state at the viewed time.
     pub picture: &'a Picture,
-    /// The world at that moment, for what the picture lacks.
+    /// The world at the viewed time, for data that the snapshot lacks.
     pub world: &'a World,
-    /// The way from the beginning to the present, with marks and branches.
+    /// The timeline, with its bookmarks and branches.
     pub timeline: &'a Timeline,
-    /// What has happened on that way.
+    /// The current branch's event history.
     pub chronicle: &'a Chronicle,
-    /// Another future that is looked at beside this one.
+    /// The branch being compared, if any.
     pub other: Option<&'a Other>,
-    /// What is to be seen, where not everything is.
+    /// The active filter, if any.
     pub filter: Option<&'a Filter>,
-    /// The task that was selected last, in whichever view.
+    /// The task selected in this view or, failing that, in another.
     pub task: Option<&'a str>,
-    /// What is selected.
+    /// The selected item.
     pub selected: Option<&'a Subject>,
-    /// The view has the keys.
+    /// The view has the focus.
     pub focused: bool,
 }
 
-/// A view: a pure function from what it may look at and its size to what stands on the canvas.
+/// A view: a pure function that draws its context into an area.
 pub struct View {
-    /// Its name.
+    /// Returns the tab title.
     pub title: fn(&Messages) -> &'static str,
-    /// Draws it.
+    /// Draws the view.
     pub draw: fn(&Scene<'_>, &mut Canvas<'_>, Rect),
 }
 

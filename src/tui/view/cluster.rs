@@ -15,18 +15,18 @@ use crate::tui::theme::Ink;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-/// The narrowest box, its border included.
+/// Minimum width of a host box, including its border.
 const NARROWEST: u16 = 25;
 /// From this width on there are two columns.
 const WIDE: u16 = 110;
-/// The lowest box: its border, what is believed of the node, and one task.
+/// Minimum height of a host box: the border, the status line and one task.
 const LOWEST: u16 = 4;
 
-/// So many tasks make no box higher.
+/// A box stops growing at this many tasks.
 const FULL: usize = 12;
-/// With fewer rows left, events are not worth a place.
+/// Minimum height of the event list.
 const NEWS: u16 = 6;
-/// Below this width a service is told in fewer columns.
+/// Below this width the service table omits the mode.
 const SHORT: u16 = 50;
 
 /// A task or a container on a host.
@@ -97,9 +97,9 @@ fn capitalised(state: &str) -> String {
     state.chars().take(1).flat_map(char::to_uppercase).chain(state.chars().skip(1)).collect()
 }
 
-/// Draws it.
+/// Draws the Cluster view.
 pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
-    // Where there is room, what happens stands beside what is.
+    // On a wide screen, show the event list on the right.
     let news = if area.width >= WIDE { area.width / 3 } else { 0 };
     let area = Rect { width: area.width - news, ..area };
     let services = scene.picture.services.as_ref().map_or(0, |services| services.len());
@@ -109,12 +109,13 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let count = u16::try_from(scene.picture.hosts.len()).unwrap_or(u16::MAX).max(1);
     let lines = count.div_ceil((area.width / NARROWEST).max(1));
     let boxes_fit = room / lines >= LOWEST;
-    // Boxes are no higher than they need to be where something else can use the room; lines leave theirs to the services.
+    // Boxes shrink to their content if the event list can use the rows. The compact layout leaves spare rows to the
+    // services.
     let (hosts, height) = match boxes_fit {
         true if news == 0 => (needed(scene).saturating_mul(lines).min(room), height),
         true => (room, height),
         false => {
-            // A line for each, if that leaves the services their heads and a line.
+            // Use one row per host if that leaves room for the table header and one service.
             let hosts = if count <= area.height.saturating_sub(2) { count } else { room };
             (hosts, wanted.max(4).min(area.height - hosts))
         }
@@ -137,7 +138,7 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     }
 }
 
-/// The height that the fullest box needs; by steps, so that boxes do not grow and shrink with every task.
+/// The height of the fullest box, rounded up so that boxes do not resize with every task.
 fn needed(scene: &Scene<'_>) -> u16 {
     const STEP: usize = 3;
     let by_host = scene.picture.containers.chunk_by(|a, b| a.node == b.node);
@@ -146,7 +147,7 @@ fn needed(scene: &Scene<'_>) -> u16 {
     u16::try_from(most.div_ceil(STEP) * STEP + 3).unwrap_or(u16::MAX)
 }
 
-/// One box a host, as many beside each other as have room.
+/// Draws a grid of host boxes with `lines` rows.
 fn boxes(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, lines: u16) {
     let hosts = &scene.picture.hosts;
     let count = u16::try_from(hosts.len()).unwrap_or(u16::MAX).max(1);
@@ -167,7 +168,7 @@ fn boxes(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, lines: u16) {
     }
 }
 
-/// What is the matter with a machine, if anything is.
+/// The label of a host's fault, if it has one.
 fn trouble(scene: &Scene<'_>, host: &Host) -> Option<&'static str> {
     let words = scene.words;
     match host {
@@ -181,7 +182,7 @@ fn trouble(scene: &Scene<'_>, host: &Host) -> Option<&'static str> {
 fn node_of<'a>(scene: &'a Scene<'_>, host: &Host) -> Option<&'a Node> {
     let nodes = scene.picture.nodes.as_ref()?;
     let first = nodes.partition_point(|node| node.name < host.name);
-    // Whoever has left and come again stands in the list twice: the living one is meant.
+    // A host that left and rejoined has two node entries. Prefer the ready one.
     nodes[first..].iter().take_while(|node| node.name == host.name).max_by_key(|node| &*node.status == "ready")
 }
 
@@ -251,7 +252,7 @@ fn status_line(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Ho
     canvas.row(area, 0, &[(&fault, Ink::Bad), (&status, ink)]);
 }
 
-/// The letter and the ink of a task's state.
+/// The letter and style of a task's state.
 fn letter(state: &str) -> (&'static str, Ink) {
     match state {
         "new" => ("N", Ink::Waiting),
@@ -269,7 +270,7 @@ fn letter(state: &str) -> (&'static str, Ink) {
     }
 }
 
-/// What is believed to be on a host, and what is there besides.
+/// The tasks reported on a host, plus containers that no reported task accounts for.
 fn cells(scene: &Scene<'_>, number: usize, trouble: bool) -> Vec<Cell> {
     let (picture, host) = (scene.picture, &scene.picture.hosts[number]);
     let first = picture.containers.partition_point(|container| container.node < host.name);
@@ -325,11 +326,11 @@ fn cells(scene: &Scene<'_>, number: usize, trouble: bool) -> Vec<Cell> {
     cells
 }
 
-/// The services with want and have.
+/// Draws the service table.
 fn table(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let words = scene.words;
     let count = scene.picture.services.as_ref().map_or(0, |services| services.len());
-    // Where a border would take the room of a service there is none.
+    // Omit the border if it would hide a service.
     let inside = match usize::from(area.height) < count.max(1) + 3 && area.height <= 4 {
         true => area,
         false => canvas.pane(area, &[(words.services, Ink::Plain)], scene.focused),
@@ -369,9 +370,9 @@ fn table(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let widths: [u16; 7] = std::array::from_fn(width);
     let line = |canvas: &mut Canvas<'_>, area: Rect, cells: &[&str; 7], inks: &dyn Fn(usize) -> Ink| {
         let mut x = area.x;
-        // How many run matters more than in which mode.
+        // On a narrow screen, drop the mode to keep the replica counts.
         for (column, cell) in cells.iter().enumerate().filter(|(column, _)| area.width >= SHORT || *column != 1) {
-            // Half a port is another port.
+            // A truncated port number would mislead.
             if column == 5 && x + widths[column] > area.right() + 2 {
                 break;
             }

@@ -1,5 +1,5 @@
-//! The network: the last requests and the way of one of them hop by hop, who answered, what names mean inside a container, and
-//! which wires and ports are not as the others.
+//! The Network view: recent requests, the path of the selected one, responses per backend, DNS answers inside a
+//! container, and link faults.
 
 use super::Scene;
 use crate::engine::Time;
@@ -21,22 +21,22 @@ use std::sync::Arc;
 /// From this width on there are two columns.
 const WIDE: u16 = 100;
 
-/// Below this width there is one.
+/// Below this width there is a single column.
 const NARROW: u16 = 50;
 
-/// So many rows are enough for all that is told here.
+/// The maximum height that the view's panes need.
 const HIGH: u16 = 26;
 
-/// With fewer rows left, events are not worth a place.
+/// Minimum height of the event list.
 const NEWS: u16 = 6;
 
 /// Columns of a bar.
 const BAR: usize = 12;
 
-/// So many names are looked up at most.
+/// Maximum number of DNS names to resolve.
 const NAMES: usize = 12;
 
-/// Draws it.
+/// Draws the Network view.
 pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let stories: Vec<&Arc<Story>> = scene.world.env.asking.stories().rev().collect();
     let chosen = match scene.selected {
@@ -45,7 +45,7 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     };
     let story = stories.get(chosen.unwrap_or(0)).copied();
     let part = |rect: Rect, rows: u16| (Rect { height: rows.min(rect.height), ..rect }, below(rect, rows));
-    // More rows than these would stay empty: what happens can use them.
+    // Give surplus rows to the event list.
     let (area, rest) = part(area, if area.height >= HIGH + NEWS { HIGH } else { area.height });
     if rest.height > 0 {
         canvas.beside(|canvas| super::time::events(scene, canvas, rest));
@@ -70,14 +70,14 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         }
         requests(scene, canvas, lower, &stories);
     } else {
-        // The last place of a way tells how it ended: it is to be seen.
+        // Make room for the last hop, which shows how the request ended.
         let needed = story.map_or(0, |story| way(scene, story, area.width.saturating_sub(3)).len() + 2);
         let needed = u16::try_from(needed).unwrap_or(u16::MAX).max(area.height * 2 / 5);
         let (upper, lower) = part(area, needed.min(area.height * 3 / 5));
         let width = lower.width / 2;
         let (left, right) = (Rect { width, ..lower }, Rect { x: lower.x + width, width: lower.width - width, ..lower });
         if stories.is_empty() {
-            // Nobody has asked for anything: the wires have more to tell.
+            // Without requests, give the top pane to the links.
             wires(scene, canvas, upper);
             requests(scene, canvas, left, &stories);
             return names(scene, canvas, right);
@@ -94,7 +94,7 @@ fn is_good(story: &Story) -> bool {
     matches!(&story.outcome, Some(Outcome::Answered(page)) if page.status < 500)
 }
 
-/// An address as people know it: the name of its host, where it has one.
+/// A request's target, with a host's name in place of its address.
 fn target(scene: &Scene<'_>, story: &Story) -> String {
     let Target::Address(address, port) = &story.to else { return story.to.to_string() };
     let host = scene.world.hosts().iter().find(|host| host.interface == *address);
@@ -140,7 +140,7 @@ fn requests(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, stories: &[&
     });
 }
 
-/// The way of one request.
+/// Draws the path of one request.
 fn hops(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, story: Option<&Arc<Story>>) {
     let (words, world) = (scene.words, scene.world);
     let Some(story) = story else {
@@ -155,7 +155,7 @@ fn hops(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, story: Option<&A
     let ink = if is_good(story) { Ink::Good } else { Ink::Bad };
     let inside = indented(canvas.pane(area, &[(&title, Ink::Strong), (&end, ink)], false));
     if area.width < NARROW {
-        // There the places alone have room, and the last one is to be seen.
+        // Show only the hop names, so that the last one still fits.
         let places: Vec<String> = last_path(scene, story).into_iter().map(|(place, _)| place).collect();
         let places = places.join(&format!(" {} ", canvas.theme.glyphs.arrows[0]));
         for (row, line) in (0..inside.height).zip(folded(&places, usize::from(inside.width))) {
@@ -179,7 +179,7 @@ fn last_path(scene: &Scene<'_>, story: &Story) -> Vec<(String, String)> {
     steps.map(|step| (scene.words.render(&step.place), scene.words.render(&step.what))).collect()
 }
 
-/// The last way of a request in lines of so many columns: each with the place, as wide as the widest, and what is done there.
+/// Lays out the last attempt's hops in two wrapped columns: the place and the action.
 fn way(scene: &Scene<'_>, story: &Story, width: u16) -> Vec<(String, String)> {
     let way = last_path(scene, story);
     let width = usize::from(width);
@@ -188,7 +188,7 @@ fn way(scene: &Scene<'_>, story: &Story, width: u16) -> Vec<(String, String)> {
     for (number, (place, what)) in (1..).zip(way) {
         let mut places = folded(&format!("{number} {place}"), longest + 2).into_iter();
         let mut whats = folded(&what, width.saturating_sub(longest + 4).max(10)).into_iter();
-        // Whichever of the two is longer goes on alone.
+        // Pad the shorter column.
         loop {
             let (place, what) = (places.next(), whats.next());
             if place.is_none() && what.is_none() {
@@ -201,13 +201,13 @@ fn way(scene: &Scene<'_>, story: &Story, width: u16) -> Vec<(String, String)> {
     lines
 }
 
-/// Who has answered how often: of crowds of clients, or of the last requests.
+/// Draws a bar chart of responses per backend.
 fn answered(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, stories: &[&Arc<Story>]) {
     let (words, world) = (scene.words, scene.world);
     let inside = indented(canvas.pane(area, &[(words.answered, Ink::Plain)], false));
     let mut by: BTreeMap<_, u64> = BTreeMap::new();
     let last = stories.first().map_or(Time::ZERO, |story| story.begun);
-    // Whoever came last counts: a crowd, or single ones.
+    // Use the latest load test if it is more recent than the individual requests.
     if let Some(load) = world.env.asking.loads().last().filter(|load| load.span().1 >= last) {
         load.by().for_each(|(endpoint, count)| *by.entry(endpoint).or_default() += count);
     } else {
@@ -229,7 +229,7 @@ fn answered(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, stories: &[&
     if counts.is_empty() {
         canvas.row(inside, 0, &[(words.nobody_answered, Ink::Quiet)]);
     }
-    // Not the whole height of a row, or bars below each other would be one block.
+    // Use a partial block, so that adjacent bars do not merge.
     let full = canvas.theme.glyphs.heights[4];
     let rows: Vec<Vec<String>> = counts
         .iter()
@@ -246,10 +246,10 @@ fn answered(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, stories: &[&
     }
 }
 
-/// So many containers are asked which one knows a name.
+/// Maximum number of containers to try as the DNS client.
 const ASKED: usize = 4;
 
-/// The container from which names are looked up: the one that was selected last, or one that knows any of them.
+/// The container in which names are resolved: the selected task, or else one that resolves any of them.
 fn client<'a>(scene: &'a Scene<'_>, names: &[String]) -> Option<&'a Container> {
     let mut running =
         scene.picture.containers.iter().filter(|container| container.running && !container.service.is_empty());
@@ -267,11 +267,11 @@ fn is_address(text: &str) -> bool {
     text.starts_with(|first: char| first.is_ascii_digit())
 }
 
-/// What names mean inside a container.
+/// Draws the DNS answers seen from inside a container.
 fn names(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let words = scene.words;
     let believed = scene.picture.services.iter().flat_map(|services| services.iter()).map(|service| &service.name);
-    // A name is there as long as its containers are, whoever leads.
+    // Names resolve while their containers run, even without a leader.
     let known: BTreeSet<&Text> = believed.chain(scene.picture.truly.keys()).filter(|name| !name.is_empty()).collect();
     let asked = known.into_iter().flat_map(|name| [name.to_string(), format!("tasks.{name}")]);
     let asked: Vec<String> = asked.take(NAMES).collect();
@@ -293,7 +293,7 @@ fn names(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     }
 }
 
-/// Wires that are cut or unlike the others, ports that are closed.
+/// Draws cut links, links with custom quality, and blocked ports.
 fn wires(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let (words, world) = (scene.words, scene.world);
     let (net, glyphs) = (&world.env.net, canvas.theme.glyphs);

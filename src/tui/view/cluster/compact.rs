@@ -1,4 +1,4 @@
-//! Many hosts: a line for each with the letters of its tasks, and where there is no room for that, a cell.
+//! The compact layouts for large clusters: one line per host or, if that does not fit, one cell per host.
 
 use super::{Cell, Role, Scene, capitalised, cells, node_of, role, trouble};
 use crate::i18n::t;
@@ -9,10 +9,10 @@ use ratatui::layout::Rect;
 use std::collections::{BTreeMap, BTreeSet};
 use unicode_width::UnicodeWidthStr;
 
-/// Columns of a host's line at least: its mark, its name, some letters.
+/// Minimum width of a host's line.
 const LINE: u16 = 20;
 
-/// Draws them.
+/// Draws the hosts.
 pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let count = scene.picture.hosts.len();
     let columns = count.div_ceil(usize::from(area.height.max(1))).min(usize::from(area.width / LINE)).max(1);
@@ -94,7 +94,7 @@ pub(super) fn task_line(scene: &Scene<'_>, canvas: &mut Canvas<'_>, line: Rect, 
     }
 }
 
-/// What makes a host unlike the others.
+/// The marker of a failed host or of the leader.
 fn mark(scene: &Scene<'_>, canvas: &Canvas<'_>, number: usize) -> Option<(&'static str, Ink)> {
     let (host, glyphs) = (&scene.picture.hosts[number], canvas.theme.glyphs);
     match trouble(scene, host) {
@@ -103,8 +103,8 @@ fn mark(scene: &Scene<'_>, canvas: &Canvas<'_>, number: usize) -> Option<(&'stat
     }
 }
 
-/// The hosts in groups by a label, each group with its name: by the label that most nodes have, if it tells them apart. One
-/// group without a name where there is none.
+/// Groups hosts by the most common node label that has 2 to `most` distinct values. Returns one unnamed group if there
+/// is no such label.
 fn groups(scene: &Scene<'_>, most: usize) -> Vec<(String, Vec<usize>)> {
     let (hosts, nodes) = (&scene.picture.hosts, scene.picture.nodes.as_deref().map_or(&[][..], Vec::as_slice));
     let mut keys: BTreeMap<&str, (usize, BTreeSet<&str>)> = BTreeMap::new();
@@ -114,7 +114,7 @@ fn groups(scene: &Scene<'_>, most: usize) -> Vec<(String, Vec<usize>)> {
         values.insert(value);
     }
     let tells_apart = |(_, (_, values)): &(&str, (usize, BTreeSet<&str>))| (2..=most).contains(&values.len());
-    // Of several the first by name.
+    // On a tie, take the first label by name.
     let best = keys.into_iter().filter(tells_apart).rev().max_by_key(|(_, (count, _))| *count);
     let Some((key, _)) = best else { return vec![(String::new(), (0..hosts.len()).collect())] };
     let mut groups: BTreeMap<String, Vec<usize>> = BTreeMap::new();
@@ -126,13 +126,13 @@ fn groups(scene: &Scene<'_>, most: usize) -> Vec<(String, Vec<usize>)> {
     groups.into_iter().collect()
 }
 
-/// The highest of a cell's heights that leaves a gap to the row above.
+/// The index of the tallest bar glyph that leaves a gap to the row above.
 const HIGHEST: usize = 5;
 
-/// Columns for the name of a group.
+/// Width of a group's name.
 const GROUP: usize = 16;
 
-/// One cell a host, the higher the more tasks.
+/// Draws one cell per host, as a bar of its running tasks.
 fn cells_only(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let (picture, glyphs) = (scene.picture, canvas.theme.glyphs);
     let tasks = picture.tasks.as_deref().map_or(&[][..], Vec::as_slice);
