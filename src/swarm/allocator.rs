@@ -1,12 +1,11 @@
-//! The allocator: gives networks their subnets, services their ports and virtual addresses, nodes and tasks their
-//! addresses, and lets new tasks go on to the scheduler.
+//! The allocator assigns subnets to networks, ports and VIPs to services, and IP addresses to nodes and tasks. It moves
+//! new tasks to PENDING for the scheduler.
 //!
-//! Networks, nodes and services are seen to in the order of their events, each in a write of its own (nodes that wait
-//! together are written together: fewer proposals, the same addresses). New tasks follow when nothing of that is left.
-//! What cannot be allocated stays as it is, without a reason that a user could see, and is tried again when something was
-//! given back or five minutes have passed.
+//! Networks, nodes and services are allocated in event order, one per transaction; consecutive nodes share one. New
+//! tasks follow once that queue is empty. A failed allocation reports no error to the user, and is retried when a
+//! resource is freed or after five minutes.
 //!
-//! Where SwarmKit goes through new tasks in the order of a Go map, they come here by row: the order of their slots.
+//! SwarmKit iterates over new tasks in Go map order. Here they are allocated in key order, which is slot order.
 //!
 //! Source: control-plane.md §9, networking.md §1.2-§1.4.
 
@@ -31,39 +30,39 @@ use port::Ports;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// What could not be allocated is tried again after so long, or when something was freed.
+/// Interval between retries of failed allocations, if nothing is freed earlier.
 const RETRY: Duration = Duration::from_minutes(5);
-/// SwarmKit packs a batch into transactions of at most so many changes.
+/// Maximum number of changes per transaction, as in SwarmKit's batches.
 const MAX_CHANGES: usize = 200;
 const MESSAGE_PENDING: &str = "pending task scheduling";
 
-/// The allocator of one leader.
+/// The leader's allocator.
 #[derive(Clone, Debug)]
 pub struct Allocator {
     ports: Ports,
     networks: Networks,
     users: Users,
-    /// The network of the routing mesh.
+    /// The ingress network of the routing mesh.
     ingress: Option<NetworkKey>,
-    /// Objects to look at, in the order of their events.
+    /// Objects to allocate, in event order. `waiting` holds the same entries, for deduplication.
     work: VecDeque<Work>,
     waiting: BTreeSet<Work>,
-    /// Networks whose subnets are not to be had.
+    /// Networks whose allocation failed.
     unallocated_networks: BTreeSet<NetworkKey>,
-    /// Services whose ports or addresses are not to be had.
+    /// Services whose allocation failed.
     unallocated: BTreeSet<ServiceKey>,
-    /// New tasks.
+    /// New tasks to allocate.
     tasks: BTreeSet<TaskKey>,
-    /// Tasks that wait for something, by what they wait for: when the first of them cannot go on, the others cannot.
+    /// Blocked tasks, grouped by cause. If the first of a group is still blocked, so are the rest.
     kept_aside: BTreeMap<Blocker, BTreeSet<TaskKey>>,
-    /// By task, where it is kept.
+    /// The cause of each blocked task.
     kept: BTreeMap<TaskKey, Blocker>,
-    /// Something was given back since the last retry.
+    /// A resource was freed since the last retry.
     freed: bool,
     last_retry: Time,
 }
 
-/// An object to look at.
+/// An object to allocate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Work {
     Network(NetworkKey),
@@ -71,17 +70,17 @@ enum Work {
     Service(ServiceKey),
 }
 
-/// What a task waits for.
+/// Why a task cannot be allocated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Blocker {
     /// Its service is not allocated.
     Service(ServiceKey),
-    /// A network of its is not allocated, or has no address left.
+    /// One of its networks is unallocated or has no free address.
     Network(NetworkKey),
 }
 
 impl Allocator {
-    /// Starts on a new leader: takes note of what is given, and finds what is still to be done.
+    /// Starts the allocator on a new leader: restores existing allocations and queues the missing ones.
     pub fn start(state: &State, now: Time, out: &mut Outbox) -> Self {
         let mut allocator = Self {
             ports: Ports::default(),
@@ -99,7 +98,7 @@ impl Allocator {
             last_retry: now,
         };
         allocator.restore(state);
-        // The ingress network comes before the others.
+        // Allocate the ingress network first.
         let mut networks: Vec<&Arc<Network>> =
             state.networks.values().filter(|network| network.allocated.is_none()).collect();
         networks.sort_by_key(|network| !network.spec.ingress);
@@ -116,14 +115,14 @@ impl Allocator {
                 allocator.push(Work::Service(service.key));
             }
         }
-        // Tasks are looked at once, at the start.
+        // Scan all tasks only at startup; events report later ones.
         allocator.tasks =
             state.tasks.values().filter(|task| task.status.state == TaskState::New).map(|task| task.key).collect();
         allocator.ask(out);
         allocator
     }
 
-    /// Takes note of everything that was given before.
+    /// Marks everything that is allocated in the store as in use.
     fn restore(&mut self, state: &State) {
         for network in state.networks.values() {
             self.networks.restore(network);
@@ -163,7 +162,7 @@ impl Allocator {
         }
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, state: &State, now: Time, out: &mut Outbox) {
         match event {
             Event::Network { old, new } => self.watch_network(old.as_deref(), new.as_ref(), state),
@@ -240,7 +239,7 @@ impl Allocator {
                 self.networks.remove(old);
                 self.users.forget_network(old.key);
                 self.freed = true;
-                // Asked of users only: a network is removed by hand.
+                // Scanning all nodes is acceptable: networks are removed only by user request.
                 let on_it = |node: &&Arc<Node>| node.attachments.iter().any(|place| place.network.key == old.key);
                 let nodes: Vec<NodeKey> = state.nodes.values().filter(on_it).map(|node| node.key).collect();
                 for node in nodes {
@@ -253,7 +252,7 @@ impl Allocator {
                 if new.spec.ingress && self.ingress != Some(new.key) {
                     self.ingress = Some(new.key);
                 }
-                // Every node joins the routing mesh as soon as there is one.
+                // Attach every node to a newly allocated ingress network.
                 if new.spec.ingress && old.is_some_and(|old| old.allocated.is_none()) {
                     let nodes: Vec<NodeKey> = state.nodes.values().map(|node| node.key).collect();
                     for node in nodes {
@@ -265,7 +264,7 @@ impl Allocator {
         }
     }
 
-    /// What could not be allocated is to be looked at again.
+    /// Requeues the failed allocations.
     fn retry(&mut self) {
         for network in std::mem::take(&mut self.unallocated_networks) {
             self.push(Work::Network(network));
@@ -276,7 +275,7 @@ impl Allocator {
         for node in self.users.with_waiting_guests() {
             self.push(Work::Node(node));
         }
-        // The first of those that wait for the same thing tells whether the others can go on.
+        // Retry only the first task of each group; its success queues the next.
         for tasks in self.kept_aside.values() {
             self.tasks.extend(tasks.first());
         }
@@ -288,7 +287,7 @@ impl Allocator {
         }
     }
 
-    /// A task waits no more. Gives the next of those that wait for the same thing.
+    /// Removes a task from the blocked set. Returns the next task with the same cause.
     fn let_go(&mut self, task: TaskKey) -> Option<TaskKey> {
         let blocker = self.kept.remove(&task)?;
         let tasks = self.kept_aside.get_mut(&blocker)?;
@@ -306,7 +305,7 @@ impl Allocator {
             && let Some(tasks) = self.kept_aside.get_mut(&known)
         {
             tasks.remove(&task);
-            // Those behind it may wait for what it waited for no more.
+            // The cause may have cleared for the other tasks of its old group too.
             self.tasks.extend(tasks.first());
             if tasks.is_empty() {
                 self.kept_aside.remove(&known);
@@ -315,7 +314,7 @@ impl Allocator {
         self.kept_aside.entry(blocker).or_default().insert(task);
     }
 
-    /// It is the allocator's turn to write: one object (or the nodes that wait together), or else the tasks.
+    /// Allocates one object or a run of nodes into `tx`, or else a batch of tasks.
     pub fn write(&mut self, tx: &mut Transaction) {
         let mut nodes_only = true;
         while let Some(&work) = self.work.front() {
@@ -340,13 +339,13 @@ impl Allocator {
                 self.allocate_task(task, tx);
             }
         }
-        // What is left is asked for at the commit event of this write: it is not empty then.
+        // If work remains, this transaction is not empty, and its commit event requests another turn.
     }
 
     fn allocate_network(&mut self, key: NetworkKey, tx: &mut Transaction) {
         let Some(network) = tx.state().networks.get(key).filter(|network| network.allocated.is_none()) else { return };
         let network = network.clone();
-        // A second one is never allocated.
+        // A second ingress network is never allocated.
         if network.spec.ingress && self.ingress.is_some_and(|ingress| ingress != key) {
             return;
         }
@@ -382,7 +381,7 @@ impl Allocator {
         }
         let mut service = Service::clone(service);
         let wanted = port::reconcile(&service);
-        // Its old ports are free before the new ones are taken: it may want the same again.
+        // Free the old ports first, because the service may request them again.
         let had = service.endpoint.ports.clone();
         let mut freed = false;
         for port in had.iter().flat_map(|ports| ports.iter()) {
@@ -408,8 +407,8 @@ impl Allocator {
                 service.endpoint.vips = vips;
                 tx.put_service(service, Why::Allocated);
             }
-            // The real code logs the error and leaves the service as it was stored. What it was given before is kept for
-            // it here (there it is free, though the store still shows it).
+            // SwarmKit logs the error and leaves the stored service unchanged. Its old ports stay reserved here;
+            // SwarmKit frees them although the store still lists them.
             None => {
                 for port in had.iter().flat_map(|ports| ports.iter()) {
                     self.ports.take(port);

@@ -1,8 +1,8 @@
-//! The replicated store: what one manager has applied of the Raft log.
+//! The replicated store: the state that a manager has applied from the Raft log.
 //!
-//! A [`State`] is a value: cloning it costs a few pointers a hundred objects, so managers that have applied the same
-//! history share one (`lineage`), a transaction works on its own copy, and a checkpoint holds them all.
-//! Writing goes through a [`Transaction`] on the leader and a Raft proposal; followers apply the same changes.
+//! A [`State`] is cheap to clone (a few pointers per hundred objects). Managers that have applied the same log share
+//! one (`lineage`), and transactions and checkpoints hold their own copies. The leader turns a [`Transaction`] into a
+//! Raft proposal, and followers apply the same changes.
 //!
 //! Source: control-plane.md §11.
 

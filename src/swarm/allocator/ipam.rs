@@ -1,8 +1,8 @@
-//! Addresses: which blocks the networks have, and which addresses of a block are given.
+//! IP address management (IPAM): the allocated subnets, and the allocated addresses in each.
 //!
-//! A network gets the lowest free block of the cluster's pools. Inside a block addresses are given serially: the next free
-//! one behind the last that was given, from the start again at the end. What is given back is not given again before that.
-//! A new leader knows what is given, not where its predecessor stood.
+//! A network gets the lowest free subnet of the cluster's address pools. Within a subnet, allocation is serial: it
+//! continues after the last allocated address and wraps around, so freed addresses are not reused immediately. A new
+//! leader restores the allocations but not the cursor.
 //!
 //! Source: networking.md §1.2, §1.4 (libnetwork's `ipams/defaultipam`, `bitmap`).
 
@@ -10,42 +10,42 @@ use crate::swarm::object::Subnet;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
-/// Why there is no address. The real code only logs it.
+/// An allocation failure. SwarmKit only logs these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(in crate::swarm) enum IpamError {
-    /// The network has its blocks already.
+    /// The network is already allocated.
     #[error("network ID already allocated")]
     Twice,
-    /// Another network has a part of the block.
+    /// The subnet overlaps another network's.
     #[error("Pool overlaps with other one on this address space")]
     Overlap,
-    /// All of the pools is given.
+    /// The address pools are exhausted.
     #[error("could not find an available predefined network")]
     NoPool,
-    /// All of the block is given.
+    /// The subnet has no free address.
     #[error("could not find an available IP")]
     NoAddress,
-    /// The address that is asked for has been given.
+    /// The requested address is already allocated.
     #[error("Address already in use")]
     InUse,
-    /// The address that is asked for is not in the block.
+    /// The requested address is outside the subnet.
     #[error("Requested address is out of range")]
     OutOfRange,
 }
 
-/// The blocks that are given, by their first address.
+/// The allocated subnets, keyed by first address.
 #[derive(Clone, Debug, Default)]
 pub(in crate::swarm) struct Blocks(BTreeMap<u32, Subnet>);
 
 impl Blocks {
-    /// A block that is given and has an address in common with this one.
+    /// An allocated subnet that overlaps `block`.
     fn overlapping(&self, block: Subnet) -> Option<Subnet> {
-        // Given blocks do not overlap each other: the last one that begins before the end of this one tells.
+        // Allocated subnets are disjoint, so only the last one that starts before the end of `block` matters.
         let (_, last) = self.0.range(..=block.last()).next_back()?;
         last.overlaps(block).then_some(*last)
     }
 
-    /// Takes a block.
+    /// Allocates a specific subnet.
     pub(in crate::swarm) fn take(&mut self, block: Subnet) -> Result<(), IpamError> {
         if self.overlapping(block).is_some() {
             return Err(IpamError::Overlap);
@@ -54,7 +54,7 @@ impl Blocks {
         Ok(())
     }
 
-    /// Takes the lowest free block of a length from the first pool that has one.
+    /// Allocates the lowest free subnet with prefix `length` from the first pool that has one.
     pub(in crate::swarm) fn take_lowest(&mut self, pools: &[Subnet], length: u8) -> Result<Subnet, IpamError> {
         let found = pools.iter().find_map(|pool| self.lowest(*pool, length)).ok_or(IpamError::NoPool)?;
         self.0.insert(found.first(), found);
@@ -65,7 +65,7 @@ impl Blocks {
         let mut block = Subnet::around(pool.base, length.max(pool.length));
         while let Some(taken) = self.overlapping(block) {
             let next = taken.last().max(block.last()).checked_add(1)?;
-            // Behind the block that is in the way, at the next multiple of the wanted size.
+            // Skip past the conflict to the next aligned subnet.
             block = Subnet::around(Ipv4Addr::from(next), block.length);
             if block.first() < next {
                 let next = block.last().checked_add(1)?;
@@ -75,28 +75,27 @@ impl Blocks {
         (block.last() <= pool.last()).then_some(block)
     }
 
-    /// Gives a block back.
+    /// Releases a subnet.
     pub(in crate::swarm) fn free(&mut self, block: Subnet) {
         self.0.remove(&block.first());
     }
 }
 
-/// The addresses of one block.
+/// The address allocator of one subnet.
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct Pool {
-    /// The block.
     pub(in crate::swarm) subnet: Subnet,
-    /// Addresses that are not asked for by name are from here, first and last.
+    /// First and last address of the range for dynamic allocation.
     low: u32,
     high: u32,
-    /// Where the search begins; 0: at the start.
+    /// Where the next search starts. 0 means the start of the range.
     cursor: u32,
-    /// Given addresses: runs of them, first to last.
+    /// Allocated addresses, as inclusive ranges from first to last.
     taken: BTreeMap<u32, u32>,
 }
 
 impl Pool {
-    /// A block whose addresses are all free but for that of the network and that of its broadcasts.
+    /// Creates a pool in which only the network and broadcast addresses are reserved.
     pub(in crate::swarm) fn new(subnet: Subnet, range: Option<Subnet>) -> Self {
         let part = range.unwrap_or(subnet);
         let mut pool = Self { subnet, low: part.first(), high: part.last(), cursor: 0, taken: BTreeMap::new() };
@@ -126,7 +125,7 @@ impl Pool {
         self.taken.insert(run.0, run.1);
     }
 
-    /// The first free address from a place on, up to the end of the range.
+    /// The first free address in the dynamic range at or after `from`.
     fn free_from(&self, from: u32) -> Option<u32> {
         let free = match self.taken.range(..=from).next_back() {
             Some((_, last)) if *last >= from => last.checked_add(1)?,
@@ -135,7 +134,7 @@ impl Pool {
         (free <= self.high).then_some(free)
     }
 
-    /// Gives the next address.
+    /// Allocates the next free address.
     pub(in crate::swarm) fn take_any(&mut self) -> Result<Ipv4Addr, IpamError> {
         let from_cursor = if self.cursor > self.low { self.free_from(self.cursor) } else { None };
         let number = from_cursor.or_else(|| self.free_from(self.low)).ok_or(IpamError::NoAddress)?;
@@ -144,7 +143,7 @@ impl Pool {
         Ok(number.into())
     }
 
-    /// Gives this address. The search for others is not moved by it.
+    /// Allocates a specific address without moving the cursor.
     pub(in crate::swarm) fn take(&mut self, address: Ipv4Addr) -> Result<(), IpamError> {
         if !self.subnet.contains(address) {
             return Err(IpamError::OutOfRange);
@@ -157,7 +156,7 @@ impl Pool {
         Ok(())
     }
 
-    /// Gives an address back; whether it was given.
+    /// Releases an address. Returns whether it was allocated.
     pub(in crate::swarm) fn free(&mut self, address: Ipv4Addr) -> bool {
         let number = u32::from(address);
         let Some((&first, &last)) = self.taken.range(..=number).next_back() else { return false };
@@ -174,21 +173,21 @@ impl Pool {
         true
     }
 
-    /// How many addresses are given, those that nobody can have included.
+    /// The number of allocated addresses, including reserved ones.
     #[cfg(test)]
     pub(in crate::swarm) fn in_use(&self) -> u64 {
         self.taken.iter().map(|(first, last)| u64::from(last - first) + 1).sum()
     }
 }
 
-/// The VXLAN ids that are given, and where the search begins.
+/// The allocated VXLAN IDs and the search cursor.
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct VxlanIds {
     taken: BTreeSet<u32>,
     next: u32,
 }
 
-/// The first VXLAN id that is chosen for a network, and the last one there is.
+/// The range of automatically assigned VXLAN IDs.
 const VXLAN: std::ops::RangeInclusive<u32> = 4096..=(1 << 24) - 1;
 
 impl Default for VxlanIds {
@@ -198,7 +197,7 @@ impl Default for VxlanIds {
 }
 
 impl VxlanIds {
-    /// The next free id behind the last that was chosen.
+    /// Allocates the next free ID after the cursor, wrapping around.
     pub(in crate::swarm) fn take_any(&mut self) -> Option<u32> {
         let found = (self.next..=*VXLAN.end()).chain(*VXLAN.start()..self.next).find(|id| !self.taken.contains(id))?;
         self.taken.insert(found);
@@ -206,12 +205,12 @@ impl VxlanIds {
         Some(found)
     }
 
-    /// This id; whether it was free.
+    /// Allocates a specific ID. Returns whether it was free.
     pub(in crate::swarm) fn take(&mut self, id: u32) -> bool {
         self.taken.insert(id)
     }
 
-    /// Gives an id back.
+    /// Releases an ID.
     pub(in crate::swarm) fn free(&mut self, id: u32) {
         self.taken.remove(&id);
     }
@@ -294,7 +293,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(64))]
 
-        /// The runs of a pool say the same as a set of its addresses.
+        /// The range representation agrees with a plain set of addresses.
         #[test]
         fn a_pool_is_a_set(steps in prop::collection::vec((any::<bool>(), 0u32..32), 1..200)) {
             let block = subnet("10.9.0.0/27");

@@ -1,6 +1,7 @@
-//! What the allocator gives on networks: their blocks and VXLAN ids, and the addresses on them.
+//! Per-network allocation: subnets, VXLAN IDs and IP addresses.
 //!
-//! It is memory only: what it gives is written by [`super::Allocator`], and a new leader takes note of what is written.
+//! This state is in memory only. [`super::Allocator`] writes the results to the store, and a new leader restores it
+//! from there.
 //!
 //! Source: networking.md §1.2-§1.4; libnetwork's `cnmallocator`, `drivers/overlay/ovmanager`.
 
@@ -10,10 +11,10 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// The pool that a cluster without one of its own has.
+/// The default address pool.
 const BUILT_IN_POOL: Subnet = Subnet { base: Ipv4Addr::new(10, 0, 0, 0), length: 8 };
 
-/// The networks of the swarm that are allocated, and what is given on each.
+/// The allocation state of all swarm networks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Networks {
     blocks: Blocks,
@@ -24,12 +25,12 @@ pub(super) struct Networks {
 /// An allocated network.
 #[derive(Clone, Debug)]
 struct Known {
-    /// As it was allocated: what attachments hold.
+    /// The network object as it was allocated, shared by its attachments.
     network: Arc<Network>,
     pools: Vec<Pool>,
 }
 
-/// The blocks that networks are cut from, and their length.
+/// The cluster's address pools and the prefix length of new subnets.
 fn cluster_pools(cluster: Option<&Cluster>) -> (Vec<Subnet>, u8) {
     let texts = cluster.map(|cluster| &*cluster.default_addr_pool).unwrap_or_default();
     let mut pools: Vec<Subnet> = texts.iter().filter_map(|text| text.parse().ok()).collect();
@@ -41,12 +42,12 @@ fn cluster_pools(cluster: Option<&Cluster>) -> (Vec<Subnet>, u8) {
 }
 
 impl Networks {
-    /// Takes note of a network that is allocated.
+    /// Restores an allocated network from the store.
     pub(super) fn restore(&mut self, network: &Arc<Network>) {
         let Some(state) = &network.allocated else { return };
         let mut pools = Vec::new();
         for allocated in &state.pools {
-            // They did not overlap when they were given.
+            // Cannot fail: the subnets were disjoint when allocated.
             let _ = self.blocks.take(allocated.subnet);
             let mut pool = Pool::new(allocated.subnet, allocated.range);
             let _ = pool.take(allocated.gateway);
@@ -58,7 +59,7 @@ impl Networks {
         self.known.insert(network.key, Known { network: network.clone(), pools });
     }
 
-    /// Takes note of an address that is given.
+    /// Restores an allocated address from the store.
     pub(super) fn restore_address(&mut self, attachment: &Attachment) {
         let Some(known) = self.known.get_mut(&attachment.network.key) else { return };
         if let Some(address) = attachment.address {
@@ -66,7 +67,7 @@ impl Networks {
         }
     }
 
-    /// Gives a network its subnets, gateways and VXLAN ids: all of them, or nothing.
+    /// Allocates a network's subnets, gateways and VXLAN IDs atomically.
     pub(super) fn allocate(&mut self, network: &Network, cluster: Option<&Cluster>) -> Result<NetworkState, IpamError> {
         if network.is_node_local() {
             return Ok(NetworkState { driver: network.spec.driver.clone(), ..NetworkState::default() });
@@ -96,7 +97,7 @@ impl Networks {
         if network.spec.ipam.is_empty() {
             let (pools, length) = cluster_pools(cluster);
             let subnet = self.blocks.take_lowest(&pools, length)?;
-            // Recorded before the gateway is asked for: a failure gives it back.
+            // Record the subnet before allocating the gateway, so that a failure releases it.
             state.pools.push(AllocatedPool { subnet, range: None, gateway: subnet.base });
             state.pools[0].gateway = Pool::new(subnet, None).take_any()?;
             return Ok(());
@@ -114,7 +115,7 @@ impl Networks {
         Ok(())
     }
 
-    /// One a subnet: those that the user names first, then the next free ones.
+    /// Allocates one VXLAN ID per subnet: the user's IDs first, then free ones.
     fn allocate_vxlan_ids(&mut self, network: &Network, state: &mut NetworkState) -> Result<(), IpamError> {
         let named = network.spec.options.get(VXLAN_IDS).map(String::as_str).unwrap_or_default();
         let mut named = named.split(',').filter_map(|id| id.trim().parse::<u32>().ok());
@@ -128,7 +129,7 @@ impl Networks {
         Ok(())
     }
 
-    /// The network is written as allocated: addresses on it can be given.
+    /// Enables address allocation on a network whose own allocation has committed.
     pub(super) fn allocated(&mut self, network: &Arc<Network>) {
         let Some(state) = &network.allocated else { return };
         if self.known.contains_key(&network.key) {
@@ -136,7 +137,7 @@ impl Networks {
         }
         let pools = state.pools.iter().enumerate().map(|(place, allocated)| {
             let mut pool = Pool::new(allocated.subnet, allocated.range);
-            // The gateway is the first that is given, and the search goes on behind it; unless it was asked for by name.
+            // A default gateway takes the first address and advances the cursor. An explicit one does not move it.
             if network.spec.ipam.get(place).is_some_and(|config| config.gateway.is_some()) {
                 let _ = pool.take(allocated.gateway);
             } else {
@@ -157,7 +158,7 @@ impl Networks {
         }
     }
 
-    /// The network is gone: its blocks and ids are free, and so is every address on it.
+    /// Releases a removed network's subnets, VXLAN IDs and addresses.
     pub(super) fn remove(&mut self, network: &Network) {
         self.known.remove(&network.key);
         if let Some(state) = &network.allocated {
@@ -165,11 +166,12 @@ impl Networks {
         }
     }
 
-    /// Gives a place on a network: an address from its first subnet that has one. A network that every node has for
-    /// itself has none to give.
+    /// Allocates an address from the network's first subnet that has one. Attachments to node-local networks have no
+    /// address.
     ///
     /// # Errors
-    /// The network is not allocated, or has no address left.
+    ///
+    /// The network is unallocated or has no free address.
     pub(super) fn attach(&mut self, key: NetworkKey) -> Result<Attachment, IpamError> {
         let known = self.known.get_mut(&key).ok_or(IpamError::NoPool)?;
         let network = known.network.clone();
@@ -180,10 +182,11 @@ impl Networks {
         Ok(Attachment { network, address: Some(address) })
     }
 
-    /// Gives this very place.
+    /// Allocates a specific address.
     ///
     /// # Errors
-    /// The network is not allocated, does not have that address, or somebody else has it.
+    ///
+    /// The network is unallocated, or the address is out of range or in use.
     pub(super) fn attach_at(&mut self, key: NetworkKey, address: Ipv4Addr) -> Result<Attachment, IpamError> {
         let known = self.known.get_mut(&key).ok_or(IpamError::NoPool)?;
         let pool = known.pools.iter_mut().find(|pool| pool.subnet.contains(address)).ok_or(IpamError::OutOfRange)?;
@@ -191,23 +194,24 @@ impl Networks {
         Ok(Attachment { network: known.network.clone(), address: Some(address) })
     }
 
-    /// Gives a place back; whether an address became free by that.
+    /// Releases an attachment. Returns whether an address was freed.
     pub(super) fn detach(&mut self, attachment: &Attachment) -> bool {
         let Some(known) = self.known.get_mut(&attachment.network.key) else { return false };
         let Some(address) = attachment.address else { return false };
         known.pools.iter_mut().any(|pool| pool.subnet.contains(address) && pool.free(address))
     }
 
-    /// How many addresses are given on all networks.
+    /// The number of allocated addresses on all networks.
     #[cfg(test)]
     pub(super) fn in_use(&self) -> u64 {
         self.known.values().flat_map(|known| known.pools.iter()).map(Pool::in_use).sum()
     }
 
-    /// Gives places on all of these networks, or none.
+    /// Allocates an attachment on each network atomically.
     ///
     /// # Errors
-    /// The network that has none left, or is not allocated.
+    ///
+    /// Returns the first network that is unallocated or has no free address.
     pub(super) fn attach_all(&mut self, keys: &[NetworkKey]) -> Result<Vec<Attachment>, NetworkKey> {
         let mut given: Vec<Attachment> = Vec::with_capacity(keys.len());
         for &key in keys {
@@ -230,7 +234,6 @@ mod tests {
     use super::*;
     use crate::swarm::object::{Id, Meta, NetworkSpec};
 
-    /// Case 5 of networking.md §11.
     #[test]
     fn a_network_is_allocated_once() {
         let spec = Arc::new(NetworkSpec { name: "app".into(), ..NetworkSpec::default() });

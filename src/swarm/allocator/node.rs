@@ -1,10 +1,10 @@
-//! The nodes' own places on networks: one load balancer's address for each network that is in use there.
+//! Node attachments: one load balancer address for each network in use on a node.
 //!
-//! A node is on the ingress network always, and on an overlay network while a task that has not ended uses it there. Who
-//! uses what is counted as tasks come and go, so no task is looked at twice.
+//! A node is always attached to the ingress network, and to an overlay network while one of its live tasks uses it.
+//! Usage is counted incrementally from task events.
 //!
-//! Containers that no service owns (*guests*) get their addresses here, too, and need the balancer as tasks do: first they,
-//! then it.
+//! Standalone containers on attachable networks also get their addresses here. They need the load balancer too, which
+//! is allocated after them.
 //!
 //! Source: networking.md §1.4, §1.7, control-plane.md §9 (`allocator/network.go`, `reallocateNode`).
 
@@ -13,32 +13,32 @@ use crate::swarm::object::{Attachment, Guest, NetworkKey, Node, NodeKey, Task, T
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Who uses which network where.
+/// Tracks which networks each node needs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Users {
-    /// Tasks that have not ended, by node and network; in the order in which they first came.
+    /// Per node: the number of live tasks on each network, in order of first use.
     counts: BTreeMap<NodeKey, Vec<(NetworkKey, u32)>>,
-    /// Nodes that did not get an address: they are looked at again with the next event of theirs.
+    /// Nodes whose attachment failed. They are retried at their next event.
     wanting: BTreeSet<NodeKey>,
-    /// The networks on which guests of a node have addresses.
+    /// Per node: the networks on which its standalone containers have addresses.
     guests: BTreeMap<NodeKey, Vec<NetworkKey>>,
-    /// Nodes with a guest that did not get one.
+    /// Nodes with a standalone container whose allocation failed.
     waiting_guests: BTreeSet<NodeKey>,
 }
 
-/// Where a task uses networks that a node must be on for it, while it has not ended.
+/// The node and attachments of a live, assigned task that has networks.
 fn used(task: &Task) -> Option<(NodeKey, &Arc<[Attachment]>)> {
     let node = task.node.filter(|_| task.status.state <= TaskState::Running)?;
     (!task.networks.is_empty()).then_some((node, &task.networks))
 }
 
-/// Only overlays need a load balancer; the ingress network has one everywhere.
+/// Whether the attachment needs an on-demand load balancer. The ingress network has one on every node.
 fn counts(attachment: &Attachment) -> bool {
     !attachment.network.is_node_local() && !attachment.network.spec.ingress
 }
 
 impl Users {
-    /// A task was written. Gives its node if that must be looked at.
+    /// Updates the counts for a task change. Returns the task's node if it must be reallocated.
     pub(super) fn task(&mut self, old: Option<&Task>, new: Option<&Task>) -> Option<NodeKey> {
         let (before, after) = (old.and_then(used), new.and_then(used));
         let mut changed = None;
@@ -78,7 +78,7 @@ impl Users {
         changed.or_else(|| self.wanting.contains(&node).then_some(node))
     }
 
-    /// A node's guests are these.
+    /// Records the networks of the node's standalone containers.
     pub(super) fn guests(&mut self, node: &Node) {
         let there = node.guests.iter().filter(|guest| guest.place.address.is_some());
         let networks: Vec<NetworkKey> = there.map(|guest| guest.place.network.key).collect();
@@ -89,12 +89,12 @@ impl Users {
         }
     }
 
-    /// Nodes with a guest that did not get an address.
+    /// Takes the set of nodes with a standalone container whose allocation failed.
     pub(super) fn with_waiting_guests(&mut self) -> BTreeSet<NodeKey> {
         std::mem::take(&mut self.waiting_guests)
     }
 
-    /// Gives addresses to the guests that have none; the new list if there is one.
+    /// Allocates addresses for standalone containers that lack one. Returns the new list if it changed.
     pub(super) fn allocate_guests(&mut self, node: &Node, networks: &mut Networks) -> Option<Arc<[Guest]>> {
         let mut guests = node.guests.to_vec();
         let mut given = false;
@@ -113,14 +113,14 @@ impl Users {
         given.then(|| guests.into())
     }
 
-    /// A network is gone: nobody needs a place on it any more, tasks that still die there included.
+    /// Drops the counts of a removed network, including those of tasks that are still stopping.
     pub(super) fn forget_network(&mut self, network: NetworkKey) {
         for known in self.counts.values_mut() {
             known.retain(|(key, _)| *key != network);
         }
     }
 
-    /// A node is gone.
+    /// Drops the state of a removed node.
     pub(super) fn forget(&mut self, node: NodeKey) {
         self.wanting.remove(&node);
         self.guests.remove(&node);
@@ -132,7 +132,7 @@ impl Users {
         self.counts.get(&node).into_iter().flatten().map(|(network, _)| *network).chain(guests)
     }
 
-    /// Whether a node's places are those that it should have.
+    /// Whether the node has exactly the attachments that it needs.
     pub(super) fn is_allocated(&self, node: &Node, ingress: Option<NetworkKey>) -> bool {
         let has = |key: NetworkKey| node.attachments.iter().any(|attachment| attachment.network.key == key);
         let wanted = |key: NetworkKey| Some(key) == ingress || self.networks(node.key).any(|used| used == key);
@@ -141,15 +141,15 @@ impl Users {
             && node.attachments.iter().all(|attachment| wanted(attachment.network.key))
     }
 
-    /// The places that a node should have: those that it has and needs, then new ones, then the ingress network's if that is
-    /// new. What it needs no more is given back. Gives the new list if it is another, and whether something became free.
+    /// Reconciles a node's attachments: keeps those still needed, appends new ones (ingress last) and releases the
+    /// rest. Returns the new list if it changed, and whether anything was released.
     pub(super) fn allocate(
         &mut self,
         node: &Node,
         ingress: Option<NetworkKey>,
         networks: &mut Networks,
     ) -> (Option<Arc<[Attachment]>>, bool) {
-        // A node whose address pool is full comes here at each change of its tasks, so that case allocates nothing.
+        // With a full address pool this runs at every task change on the node, so that case avoids heap allocation.
         let wanted = || self.networks(node.key).chain(ingress);
         let (mut added, mut lacks) = (Vec::new(), false);
         for key in wanted() {
@@ -158,7 +158,7 @@ impl Users {
             }
             match networks.attach(key) {
                 Ok(attachment) => added.push(attachment),
-                // The real code logs it; the tasks there wait for half a minute and are rejected.
+                // SwarmKit logs the error. The node's tasks wait 30 s and are then rejected.
                 Err(_) => lacks = true,
             }
         }

@@ -1,47 +1,46 @@
-//! Published ports: which are taken, which a service gets. Source: control-plane.md §9;
-//! `manager/allocator/cnmallocator/portallocator.go`.
+//! Allocation of published ports. Source: control-plane.md §9; `manager/allocator/cnmallocator/portallocator.go`.
 
 use crate::swarm::object::{PortConfig, Protocol, Service};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-/// Ports that are chosen for users who do not choose.
+/// The range of automatically assigned ports.
 const DYNAMIC: RangeInclusive<u16> = 30000..=32767;
 
-/// Why ports could not be had. The real code only logs it.
+/// A port allocation failure. SwarmKit only logs these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum PortError {
-    /// Another service has it.
+    /// Another service uses the port.
     #[error("requested bit is already allocated")]
     Taken,
-    /// All of the range are given.
+    /// The dynamic range is exhausted.
     #[error("no bit available")]
     Exhausted,
 }
 
-/// The ports of the routing mesh, each protocol for itself. Host-mode ports are never reserved.
+/// The allocated ingress ports, per protocol. Host-mode ports are never reserved.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ports {
     taken: BTreeMap<Protocol, BTreeSet<u16>>,
-    /// The port after the one that was chosen last. A new leader begins anew.
+    /// Where the search for a dynamic port starts. Reset by a leader change.
     next: BTreeMap<Protocol, u16>,
 }
 
 impl Ports {
-    /// Takes a port that was given before.
+    /// Marks an ingress port as allocated.
     pub(super) fn take(&mut self, port: &PortConfig) {
         if port.ingress && port.published != 0 {
             self.taken.entry(port.protocol).or_default().insert(port.published);
         }
     }
 
-    /// Gives a port back; whether it was taken.
+    /// Releases a port. Returns whether it was allocated.
     pub(super) fn free(&mut self, port: &PortConfig) -> bool {
         port.ingress && self.taken.get_mut(&port.protocol).is_some_and(|taken| taken.remove(&port.published))
     }
 
-    /// Takes all of them, or none.
+    /// Allocates the ports atomically, assigning dynamic numbers where needed.
     pub(super) fn take_all(&mut self, wanted: Vec<PortConfig>) -> Result<Arc<[PortConfig]>, PortError> {
         let mut given: Vec<PortConfig> = Vec::new();
         for mut port in wanted {
@@ -75,7 +74,8 @@ impl Ports {
     }
 }
 
-/// Takes out of `given` a port for the same protocol and target: the one asked for, or any if it may be chosen.
+/// Removes and returns the allocated port that satisfies `wanted`: same protocol and target, and the same number unless
+/// that is dynamic.
 fn take_match(given: &mut Vec<PortConfig>, wanted: &PortConfig) -> Option<PortConfig> {
     let place = given.iter().position(|port| {
         port.ingress
@@ -85,7 +85,7 @@ fn take_match(given: &mut Vec<PortConfig>, wanted: &PortConfig) -> Option<PortCo
     Some(given.remove(place))
 }
 
-/// Whether what the service was given is what its spec asks for.
+/// Whether the service's allocated ports match its spec.
 pub(super) fn is_allocated(service: &Service) -> bool {
     let wanted = &service.spec.task.ports;
     let Some(given) = &service.endpoint.ports else { return wanted.is_empty() };
@@ -94,14 +94,14 @@ pub(super) fn is_allocated(service: &Service) -> bool {
     }
     let mut left = given.to_vec();
     let host = |port: &&PortConfig| !port.ingress;
-    // Those with a number first: one that may be chosen must not take theirs.
+    // Match explicit numbers first, so that a dynamic port does not consume their entry.
     let ingress = |chosen: bool| wanted.iter().filter(move |port| port.ingress && (port.published == 0) == chosen);
     wanted.iter().filter(host).all(|port| given.contains(port))
         && ingress(false).chain(ingress(true)).all(|port| take_match(&mut left, port).is_some())
 }
 
-/// The ports to take for a service: as the spec says, but a number that was chosen before is kept. That holds only as
-/// long as the number of ports is the same.
+/// The ports to allocate for a service's spec. Dynamic ports keep their previous numbers if the number of ports is
+/// unchanged.
 pub(super) fn reconcile(service: &Service) -> Vec<PortConfig> {
     let wanted = &service.spec.task.ports;
     let mut given = match &service.endpoint.ports {

@@ -1,4 +1,4 @@
-//! Virtual addresses of services: which are wanted, and whether what is given is that.
+//! Allocation of virtual IPs (VIPs) for services.
 //!
 //! Source: networking.md §1.4; SwarmKit's `allocator/network.go` and libnetwork's `cnmallocator` (`AllocateService`,
 //! `IsServiceAllocated`).
@@ -8,7 +8,7 @@ use super::port;
 use crate::swarm::object::{Attachment, NetworkKey, Service};
 use std::sync::Arc;
 
-/// Whether a service has what its spec asks for: ports, and a virtual address on each of its networks.
+/// Whether the service has the ports in its spec and, in VIP mode, a VIP on each of its networks.
 pub(super) fn is_allocated(service: &Service, ingress: Option<NetworkKey>) -> bool {
     let networks = &service.spec.task.uses.networks;
     let vips = &service.endpoint.vips;
@@ -28,11 +28,12 @@ pub(super) fn is_allocated(service: &Service, ingress: Option<NetworkKey>) -> bo
     port::is_allocated(service)
 }
 
-/// The addresses that a service is to have, those that it keeps in their places; and those that it gives back.
+/// Reconciles a service's VIPs. Returns the new list, with retained VIPs first, and the VIPs to release.
 ///
 /// # Errors
-/// A network has none left or is not allocated, or there is no ingress network though a port is published on it. Nothing is
-/// taken then.
+///
+/// A network is unallocated or full, or an ingress port is published without an ingress network. Nothing is allocated
+/// in that case.
 pub(super) fn vips(
     service: &Service,
     ingress: Option<NetworkKey>,

@@ -1,4 +1,4 @@
-//! Ports and new tasks: acceptance case 72 of control-plane.md §13, and the rules of §9.
+//! Tests of port and task allocation (control-plane.md §9, §13).
 
 mod networks;
 
@@ -21,7 +21,7 @@ fn spec(ports: &[PortConfig]) -> Arc<ServiceSpec> {
     plain_service(ServiceKey(0), "web", TaskSpec { ports: ports.into(), ..plain_task_spec() }).spec
 }
 
-/// A task as an orchestrator makes it.
+/// A task in state NEW, as an orchestrator creates it.
 fn new_task(key: TaskKey, service: &Service, now: Time) -> Task {
     let mut task =
         Task { id: Id(u128::from(key.0)), spec_version: 0, ports: Arc::default(), ..plain_task(key, service, 1) };
@@ -30,7 +30,7 @@ fn new_task(key: TaskKey, service: &Service, now: Time) -> Task {
     task
 }
 
-/// A store and an allocator over it. Turns are granted at once.
+/// A store and an allocator. Writes commit immediately.
 struct Bench {
     state: State,
     allocator: Allocator,
@@ -112,7 +112,7 @@ impl Bench {
     }
 }
 
-/// TestAllocate (72): a port is given once.
+/// Upstream: TestAllocate. A port is allocated only once.
 #[test]
 fn test_allocate() {
     for number in [30_000, 10_000] {
@@ -166,7 +166,7 @@ fn a_service_without_ports_is_not_written() {
 fn a_service_gets_its_ports_and_its_tasks_get_them_too() {
     let mut bench = Bench::new();
     let key = bench.create(&[port(80, 0), port(81, 8081), host(82, 0)]);
-    // What is asked for by number, and host-mode ports, come first only when a former allocation is kept.
+    // The first allocation keeps spec order. Explicit and host-mode ports move to the front only on reallocation.
     assert_eq!(bench.ports(key), Some(vec![30_000, 8081, 0]));
     let task = bench.task(key);
     let task = bench.state.tasks.get(task).expect("made");
@@ -182,7 +182,7 @@ fn automatic_ports_stay_over_updates() {
     assert_eq!(bench.proposals, 1, "only the order has changed");
     bench.update(key, &[port(81, 0), port(80, 8080)]);
     assert_eq!(bench.ports(key), Some(vec![8080, 30_001]));
-    // Another number of ports: chosen anew.
+    // Changing the number of ports reassigns the dynamic ones.
     bench.update(key, &[port(81, 0)]);
     assert_eq!(bench.ports(key), Some(vec![30_002]));
     bench.update(key, &[]);
@@ -203,7 +203,7 @@ fn what_cannot_be_had_is_tried_again_when_something_was_freed_or_after_five_minu
     assert_eq!(bench.state_of(task), TaskState::New);
     bench.write(|tx| tx.remove_service(first, Why::Request));
     assert_eq!((bench.ports(second), bench.state_of(task)), (Some(vec![8080]), TaskState::Pending));
-    // After five minutes it is tried too, in vain here.
+    // The retry after five minutes fails here.
     let third = bench.create(&[port(80, 8080)]);
     bench.now += Duration::from_minutes(6);
     bench.write(|tx| tx.remove_service(other, Why::Request));
@@ -226,7 +226,7 @@ fn a_new_leader_knows_what_is_given_and_searches_from_the_lowest() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
-    /// Published ingress ports are unique, and automatic ones lie in their range (14 of control-plane.md §12).
+    /// Published ingress ports are unique and non-zero (control-plane.md §12, invariant 14).
     #[test]
     fn ports_are_unique(steps in prop::collection::vec((0usize..6, prop::collection::vec((80u16..84, prop::sample::select(vec![0, 0, 8080, 8081, 30_000, 30_001]), any::<bool>()), 0..4)), 1..30)) {
         let mut bench = Bench::new();

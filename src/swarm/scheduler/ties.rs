@@ -1,10 +1,9 @@
-//! How ties are broken that the real Swarm leaves to the order of Go's maps.
+//! Tie-breaking where SwarmKit depends on Go's map iteration order.
 //!
-//! That order is chance, but not even chance. A map of up to eight entries keeps them in eight slots, each new one in the
-//! first that is free; who ranges over it begins at a slot drawn anew each time and walks round. So of two entries the
-//! first comes first seven times in eight, and from one walk to the next only the beginning changes. (Recorded: a task
-//! whose two nodes tie was put on the first of them nine times in ten.) A map that has held more than eight entries keeps
-//! them by their hashes and never shrinks: then no order is likelier than another.
+//! That order is random but not uniform. A map with up to eight entries stores each in the first free of eight slots,
+//! and iteration starts at a random slot and wraps around. Of two entries, the first therefore comes first seven times
+//! in eight (recorded: nine in ten). A map that has ever held more than eight entries is ordered by hash and never
+//! shrinks, so all orders are equally likely.
 //!
 //! Source: control-plane.md §3.3-§3.5, every "[unspecified]"; §15; Go's `internal/runtime/maps`, whose groups have eight
 //! slots as the buckets before them had.
@@ -13,7 +12,7 @@ use crate::engine::Stream;
 use crate::swarm::object::NodeKey;
 use std::sync::Arc;
 
-/// How many entries a Go map keeps side by side.
+/// Number of slots in one group of a Go map.
 const GROUP: usize = 8;
 
 /// How ties that real Swarm leaves to Go's map order are broken.
@@ -23,7 +22,7 @@ pub enum Ties {
     /// The natural order: nodes by hostname (digit runs as numbers), then id; tasks by service name, slot, then age;
     /// branches by label value.
     Natural,
-    /// An order drawn anew each time, as Go does.
+    /// A new random order for each iteration, as in Go.
     Shuffled(Stream),
 }
 
@@ -33,20 +32,20 @@ impl Ties {
         matches!(self, Ties::Natural)
     }
 
-    /// Ranges over a map into which these were put in this order, unless it is the natural order that counts. `grown`: it
-    /// has held more than eight.
+    /// Reorders `items` from insertion order to Go's map iteration order, unless ties are natural. `grown` means that
+    /// the map has held more than eight entries.
     pub(super) fn walk<T>(&mut self, items: &mut [T], grown: bool) {
         let Ties::Shuffled(stream) = self else { return };
         if grown || items.len() > GROUP {
             stream.shuffle(items);
         } else {
             let begin = stream.below(GROUP as u64) as usize;
-            // The slots behind the last entry are empty: the walk goes on at the first.
+            // Starting at an empty slot wraps around to the first entry.
             items.rotate_left(if begin < items.len() { begin } else { 0 });
         }
     }
 
-    /// The same for the nodes, which are not copied unless they must be.
+    /// Like [`Self::walk`] for the nodes. The natural order is shared rather than copied.
     pub(super) fn nodes(&mut self, natural: &Arc<Vec<NodeKey>>, slots: &Slots) -> Arc<Vec<NodeKey>> {
         let Ties::Shuffled(stream) = self else { return natural.clone() };
         let mut places = slots.0.clone();
@@ -60,12 +59,12 @@ impl Ties {
     }
 }
 
-/// Which node is in which slot of the scheduler's map; more than eight slots: the map has grown.
+/// The slots of SwarmKit's node map. More than eight means that the map has grown.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Slots(Vec<Option<NodeKey>>);
 
 impl Slots {
-    /// A node that was not there comes in.
+    /// Puts a new node in the first free slot.
     pub(super) fn add(&mut self, node: NodeKey) {
         match self.0.iter_mut().find(|slot| slot.is_none()) {
             Some(free) => *free = Some(node),
@@ -73,7 +72,7 @@ impl Slots {
         }
     }
 
-    /// A node goes and leaves its slot free.
+    /// Frees the node's slot.
     pub(super) fn remove(&mut self, node: NodeKey) {
         for slot in &mut self.0 {
             if *slot == Some(node) {
@@ -88,7 +87,7 @@ mod tests {
     use super::*;
     use crate::engine::Seed;
 
-    /// How often each order comes in so many walks over this map.
+    /// How often each order occurs in `walks` iterations over the map.
     fn orders(slots: &Slots, walks: u64) -> Vec<(Vec<u32>, usize)> {
         let natural = Arc::new(Vec::new());
         let mut ties = Ties::Shuffled(Seed(5).stream("ties", &walks));
@@ -113,7 +112,7 @@ mod tests {
     #[test]
     fn a_small_map_is_walked_round_from_anywhere() {
         let times = |slots: &Slots| -> Vec<(Vec<u32>, usize)> {
-            // To the next eighth.
+            // Rounded to eighths.
             orders(slots, 8000).into_iter().map(|(order, times)| (order, (times + 500) / 1000)).collect()
         };
         assert_eq!(times(&map(0..2)), [(vec![0, 1], 7), (vec![1, 0], 1)]);
@@ -122,7 +121,7 @@ mod tests {
             [(vec![0, 1, 2, 3], 5), (vec![1, 2, 3, 0], 1), (vec![2, 3, 0, 1], 1), (vec![3, 0, 1, 2], 1)]
         );
         assert_eq!(orders(&map(0..8), 8000).len(), 8);
-        // The next node gets the slot of the one that went.
+        // A new node reuses the removed node's slot.
         let mut slots = map(0..3);
         slots.remove(NodeKey(0));
         assert_eq!(times(&slots), [(vec![1, 2], 7), (vec![2, 1], 1)]);

@@ -1,34 +1,33 @@
-//! The shared history of the stores: managers that have applied the same log share one state.
+//! The applied history shared by a cluster's managers, so that each store state is computed only once.
 //!
-//! The first manager to apply an index computes the state; the others take it. That is sound because Raft lets no two
-//! members apply different entries at one index (State Machine Safety), and it is where that promise is checked: the
-//! history remembers which proposal stood at each index, for as long as any member may still apply it.
-//! A cluster that is begun anew from one manager's state starts a new line of history.
+//! The first manager to apply an index computes the state, and the others reuse it. This is sound by Raft's State
+//! Machine Safety: no two members apply different entries at the same index. The lineage also checks that property, by
+//! recording which proposal was applied at each index. Force-new-cluster starts a new lineage.
 
 use super::state::State;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Which line of history: one a cluster, and one more for each force-new-cluster.
+/// Identifies a lineage. Each cluster has one, and each force-new-cluster creates another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LineageId(pub u32);
 
-/// States kept for members that lag; one that lags further computes its own.
+/// Number of states cached for lagging members. A member further behind computes its own.
 const KEPT: usize = 64;
 
-/// One line of history.
+/// The applied entries and recent states of one cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Lineage {
-    /// Newest last; indexes without a gap.
+    /// Recent states with consecutive indexes, newest last.
     states: VecDeque<Arc<State>>,
-    /// Identity of the entry at each index from 1: its term and its proposal (0: none).
+    /// The term and proposal ID (0 for none) of each entry, starting at index 1.
     entries: EntryLog,
 }
 
-/// An entry's term and its proposal.
+/// An entry's term and proposal ID.
 type Identity = (u64, u64);
 
-/// Identities of all entries ever applied, in chunks that copies share.
+/// The identities of all applied entries, in chunks that clones share.
 #[derive(Clone, Debug, Default)]
 struct EntryLog {
     full: Arc<Vec<Arc<Vec<Identity>>>>,
@@ -78,7 +77,8 @@ impl Lineage {
     /// Records that a member applies the entry (`term`, `proposal`) at `index`.
     ///
     /// # Errors
-    /// The entry that another member applied at this index, if it is a different one: State Machine Safety is broken.
+    ///
+    /// Returns the different entry that another member applied at this index, which violates State Machine Safety.
     pub fn check(&mut self, index: u64, term: u64, proposal: u64) -> Result<(), (u64, u64)> {
         let place = usize::try_from(index - 1).expect("limits keep the log short");
         match self.entries.get(place) {
@@ -92,8 +92,7 @@ impl Lineage {
         }
     }
 
-    /// The line of history that a cluster begins which goes on alone from this one's committed entries (force-new-cluster, or a
-    /// backup that is restored): the same up to that index.
+    /// Copies the lineage up to `commit`, for force-new-cluster or a restored backup.
     pub fn fork(&self, commit: u64) -> Self {
         let mut fork = self.clone();
         fork.entries.truncate(usize::try_from(commit).expect("limits keep the log short"));
@@ -101,20 +100,20 @@ impl Lineage {
         fork
     }
 
-    /// The last entry before a term that any member has applied: its index and its term.
+    /// The index and term of the last applied entry with a term lower than `term`.
     pub fn last_before(&self, term: u64) -> Option<(u64, u64)> {
         let places = (0..self.entries.len()).rev();
         let mut entries = places.filter_map(|place| Some((place as u64 + 1, self.entries.get(place)?.0)));
         entries.find(|(_, committed)| *committed < term)
     }
 
-    /// The state after an index, if it is still kept.
+    /// The state at `index`, if it is still cached.
     pub fn state_at(&self, index: u64) -> Option<&Arc<State>> {
         let first = self.states.front()?.index;
         self.states.get(usize::try_from(index.checked_sub(first)?).ok()?)
     }
 
-    /// Keeps a state that follows the newest one.
+    /// Caches `state` if it directly follows the newest one.
     pub fn keep(&mut self, state: Arc<State>) {
         if self.states.back().is_some_and(|newest| state.index != newest.index + 1) {
             return;

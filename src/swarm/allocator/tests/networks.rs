@@ -1,5 +1,4 @@
-//! Subnets, virtual addresses, tasks' and nodes' addresses: recording 04 of the data plane, the acceptance cases 1, 2, 4,
-//! 6-8 and 46 of networking.md §11, and the invariants 1-6 of its §10.
+//! Tests of subnet, VIP, task and node address allocation (networking.md §11, and invariants 1-6 of §10).
 
 use super::*;
 use crate::swarm::api;
@@ -53,7 +52,7 @@ impl Bench {
         key
     }
 
-    /// So many tasks in one write, by slot.
+    /// Creates `count` tasks in one transaction.
     fn tasks(&mut self, service: ServiceKey, count: u32) -> Vec<TaskKey> {
         let owner = self.state.services.get(service).expect("made").clone();
         let first = self.state.tasks.next_key().0;
@@ -102,7 +101,7 @@ impl Bench {
     }
 }
 
-/// Recording 04 of the data plane, from its start on: which address goes to whom, in the real order.
+/// Addresses are allocated in the order recorded on a real cluster.
 #[test]
 fn addresses_go_out_as_they_were_recorded() {
     let mut bench = Bench::new();
@@ -121,21 +120,21 @@ fn addresses_go_out_as_they_were_recorded() {
     }
     let places = ["10.0.0.2/24 10.0.1.6/24", "10.0.0.3/24 10.0.1.7/24", "10.0.0.4/24", "10.0.0.5/24 10.0.1.8/24"];
     assert_eq!(bench.places(&nodes), places);
-    // Scale to 5: two tasks on the node that had none.
+    // Scale to 5: both new tasks go to the node that had none.
     let more = bench.tasks(a, 2);
     more.iter().for_each(|task| bench.assign(*task, nodes[2]));
     assert_eq!(bench.addresses(&more), ["10.0.1.9/24", "10.0.1.10/24"]);
     assert_eq!(bench.places(&nodes[2..3]), ["10.0.0.4/24 10.0.1.11/24"]);
-    // To 2: the two idle nodes are on the network no more.
+    // Scale to 2: the two idle nodes are detached from the network.
     bench.end(&[first[2], more[0], more[1]]);
     assert_eq!(bench.places(&nodes[2..]), ["10.0.0.4/24", "10.0.0.5/24"]);
-    // To 4: nothing that was given back is given again.
+    // Scale to 4: released addresses are not reused.
     let again = bench.tasks(a, 2);
     bench.assign(again[1], nodes[3]);
     bench.assign(again[0], nodes[2]);
     assert_eq!(bench.addresses(&again), ["10.0.1.12/24", "10.0.1.13/24"]);
     assert_eq!(bench.places(&nodes[2..]), ["10.0.0.4/24 10.0.1.15/24", "10.0.0.5/24 10.0.1.14/24"]);
-    // A service with a port: ingress first. One without a virtual address.
+    // A service with a published port gets its ingress VIP first. A DNSRR service gets no VIP.
     let b = bench.create_on(&[net1], &[port(80, 8011)]);
     assert_eq!(bench.vips(b), ["10.0.0.6/24", "10.0.1.16/24"]);
     let tasks = bench.tasks(b, 2);
@@ -145,13 +144,13 @@ fn addresses_go_out_as_they_were_recorded() {
     assert!(bench.vips(c).is_empty());
     let tasks = bench.tasks(c, 2);
     assert_eq!(bench.addresses(&tasks), ["10.0.1.19/24", "10.0.1.20/24"]);
-    // Removed and made again: a new address.
+    // A recreated service gets new VIPs.
     bench.write(|tx| tx.remove_service(b, Why::Request));
     let b = bench.create_on(&[net1], &[port(80, 8011)]);
     assert_eq!(bench.vips(b), ["10.0.0.9/24", "10.0.1.21/24"]);
 }
 
-/// Cases 2 and 4, and the re-use of subnets and VXLAN ids.
+/// Each subnet gets a VXLAN ID. Released subnets are reused immediately; VXLAN IDs are not.
 #[test]
 fn subnets_and_vxlan_ids() {
     let mut bench = Bench::new();
@@ -168,7 +167,7 @@ fn subnets_and_vxlan_ids() {
     assert_eq!(bench.pools(named), pools, "ids beyond the subnets are dropped");
 }
 
-/// Case 1, with another length.
+/// A custom default address pool and subnet size apply to new networks.
 #[test]
 fn the_clusters_own_pool_is_used() {
     let mut bench = Bench::new();
@@ -181,8 +180,8 @@ fn the_clusters_own_pool_is_used() {
     assert_eq!(bench.pools(two), ["20.20.0.64/26 20.20.0.65 4098"]);
 }
 
-/// A subnet that overlaps another: the network is there and has nothing, its services wait, and so do their tasks, until the
-/// other is removed.
+/// A network with an overlapping subnet stays unallocated, as do its services and tasks, until the other network is
+/// removed.
 #[test]
 fn an_overlapping_subnet_leaves_everything_waiting() {
     let mut bench = Bench::new();
@@ -197,10 +196,10 @@ fn an_overlapping_subnet_leaves_everything_waiting() {
     assert_eq!((bench.vips(service), bench.state_of(task)), (vec!["10.0.1.2/25".into()], TaskState::Pending));
 }
 
-/// Networks, ports and endpoint mode of a spec, and the addresses that follow.
+/// A spec's networks, ports and endpoint mode, and the expected VIPs.
 type Wanted<'a> = (&'a [NetworkKey], &'a [PortConfig], &'a str, &'a [&'a str]);
 
-/// Cases 6 and 7: addresses follow the spec, and those that stay are the same.
+/// VIPs follow the spec, and retained ones keep their addresses.
 #[test]
 fn virtual_addresses_follow_the_spec() {
     let mut bench = Bench::new();
@@ -234,8 +233,8 @@ fn the_hosts_own_networks_have_no_addresses_to_give() {
     assert_eq!(bench.places(&[node]), ["10.0.0.2/24"], "no load balancer is needed there");
 }
 
-/// Case 46 and recording 04: a /29 with five replicas. Four get addresses; no load balancer does until something is given
-/// back, and then the node's own event comes before the task that waits.
+/// Recorded with a /29 and five replicas: four tasks get addresses and no load balancer does. A released address goes
+/// to a waiting node before the waiting task.
 #[test]
 fn a_small_subnet_is_used_up() {
     let mut bench = Bench::new();
@@ -260,7 +259,7 @@ fn a_small_subnet_is_used_up() {
     assert_eq!(bench.addresses(&tasks[4..]), ["10.66.0.5/29"]);
 }
 
-/// A removed network takes every address on it along, those of tasks that still die among them.
+/// Removing a network releases all its addresses, including those of tasks that are still stopping.
 #[test]
 fn a_removed_network_is_left() {
     let mut bench = Bench::new();
@@ -280,7 +279,7 @@ fn a_removed_network_is_left() {
     assert_eq!(bench.addresses(&tasks), ["10.0.1.3/24"], "the dead one's address was not on this network");
 }
 
-/// Case 8: a new leader knows what is given; its searches begin at the lowest free address.
+/// A new leader restores the allocations and searches from the lowest free address.
 #[test]
 fn a_new_leader_gives_nothing_twice() {
     let mut bench = Bench::new();
@@ -299,7 +298,7 @@ fn a_new_leader_gives_nothing_twice() {
     assert_eq!(bench.pools(other), ["10.0.2.0/24 10.0.2.1 4098"]);
 }
 
-/// What is done to a swarm.
+/// A generated action.
 #[derive(Clone, Debug)]
 enum Step {
     Network(usize, Option<u8>),
@@ -330,7 +329,7 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// A swarm that random steps are done to.
+/// A cluster driven by generated actions.
 struct Walk {
     bench: Bench,
     nodes: Vec<NodeKey>,
@@ -408,7 +407,7 @@ impl Walk {
         }
     }
 
-    /// The promises about addresses, on the whole store.
+    /// Checks the address invariants on the whole store.
     fn check(&self) -> Result<(), TestCaseError> {
         let state = &self.bench.state;
         let mut blocks: Vec<Subnet> = Vec::new();
@@ -429,7 +428,7 @@ impl Walk {
         let services = state.services.values().flat_map(|service| service.endpoint.vips.iter());
         let nodes = state.nodes.values().flat_map(|node| node.attachments.iter());
         for place in services.chain(nodes).chain(live().flat_map(|task| task.networks.iter())) {
-            // On a removed network an address is nobody's.
+            // Addresses on a removed network no longer count.
             if let (Some(address), Some(_)) = (place.address, state.networks.get(place.network.key)) {
                 prop_assert!(taken.insert((place.network.key, address)), "{} twice", address);
             }
@@ -452,8 +451,8 @@ impl Walk {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(96))]
 
-    /// No two owners of one address, no overlap of subnets, and all is given back in the end; whatever comes, and whoever
-    /// leads.
+    /// Under any actions and leader changes, addresses are unique, subnets are disjoint, and everything is released in
+    /// the end.
     #[test]
     fn nothing_is_given_twice_and_all_is_given_back(steps in prop::collection::vec(step(), 1..60)) {
         let mut bench = Bench::new();
@@ -463,7 +462,7 @@ proptest! {
             walk.take(step);
             walk.check()?;
         }
-        // Everything is taken away: what remains is the ingress network with its gateway and the nodes on it.
+        // After removing everything, only the ingress network's reserved and node addresses remain.
         let live = walk.live();
         walk.bench.end(&live);
         while !walk.services.is_empty() {

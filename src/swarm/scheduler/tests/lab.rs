@@ -1,5 +1,5 @@
-//! A store and a scheduler without anything around them: commits are told at once, turns are granted at once, and every
-//! decision is held against the invariants 11 to 13 of control-plane.md §12.
+//! Test harness with only a store and a scheduler. Writes commit immediately, and every decision is checked against
+//! invariants 11 to 13 of control-plane.md §12.
 
 use super::super::{Scheduler, Ties};
 use crate::engine::{Duration, Seed, Time};
@@ -21,11 +21,11 @@ pub(super) struct Lab {
     pub(super) now: Time,
     ties: Ties,
     pub(super) out: Outbox,
-    /// Writes that the scheduler made.
+    /// Number of changes that the scheduler has written.
     pub(super) writes: usize,
 }
 
-/// A laboratory for each way of breaking ties: what does not depend on ties must hold in all.
+/// One harness with natural tie-breaking and eight with shuffled ties, for results that must not depend on ties.
 pub(super) fn labs() -> impl Iterator<Item = Lab> {
     std::iter::once(Ties::Natural)
         .chain((0..8).map(|seed| Ties::Shuffled(Seed(seed).stream("scheduler", &()))))
@@ -39,13 +39,13 @@ impl Lab {
         Self { state: State::default(), scheduler, now: Time::ZERO, ties, out, writes: 0 }
     }
 
-    /// Another leader takes over.
+    /// Simulates a leader change.
     pub(super) fn restart(&mut self) {
         self.out = Outbox::default();
         self.scheduler = Scheduler::start(self.ties.clone(), &self.state, self.now, &mut self.out);
     }
 
-    /// Commits a transaction and tells the scheduler.
+    /// Commits a transaction and notifies the scheduler.
     pub(super) fn commit<R>(&mut self, write: impl FnOnce(&mut Transaction) -> R) -> R {
         let mut tx = Transaction::new(&self.state, self.now);
         let result = write(&mut tx);
@@ -64,7 +64,7 @@ impl Lab {
         }
     }
 
-    /// One step: grants a turn, or rings the next alarm; false if there is neither.
+    /// Grants a write turn or fires the next timer. Returns false if there is neither.
     pub(super) fn step(&mut self) -> bool {
         if let Some(writer) = self.out.turns.pop() {
             assert_eq!(writer, Writer::Scheduler);
@@ -85,7 +85,7 @@ impl Lab {
         true
     }
 
-    /// Steps until nothing is left to do.
+    /// Steps until the scheduler is idle.
     pub(super) fn run(&mut self) {
         for _ in 0..100 {
             if !self.step() {
@@ -99,7 +99,7 @@ impl Lab {
         self.now += time;
     }
 
-    /// A ready node of 4 CPUs and 8 GiB, but for what `change` says.
+    /// Adds a ready node with 4 CPUs and 8 GiB, after applying `change`.
     pub(super) fn node(&mut self, hostname: &str, change: impl FnOnce(&mut Node)) -> NodeKey {
         self.commit(|tx| {
             let key = tx.state().nodes.next_key();
@@ -132,7 +132,7 @@ impl Lab {
         })
     }
 
-    /// New pending tasks of a service, all in one commit.
+    /// Adds pending tasks to a service in one commit.
     pub(super) fn add(&mut self, service: ServiceKey, count: usize) -> Vec<TaskKey> {
         self.add_with(service, count, |_| {})
     }
@@ -163,7 +163,7 @@ impl Lab {
         });
     }
 
-    /// The agent reports a state.
+    /// Sets the observed state of `tasks`, as an agent's report would.
     pub(super) fn report(&mut self, tasks: &[TaskKey], state: TaskState) {
         self.change(tasks, |task| task.status.state = state);
     }
@@ -180,12 +180,12 @@ impl Lab {
         self.task(key).node
     }
 
-    /// What is said of a task that has no node.
+    /// The task's error, or an empty string.
     pub(super) fn err(&self, key: TaskKey) -> &str {
         self.task(key).status.err.as_deref().unwrap_or("")
     }
 
-    /// Active tasks of a service, by node.
+    /// The service's number of active tasks on each node.
     pub(super) fn spread(&self, service: ServiceKey) -> Vec<usize> {
         let on = |node| {
             let counts = |task: &&Arc<Task>| {
@@ -198,14 +198,13 @@ impl Lab {
         self.state.nodes.iter().map(|(node, _)| on(node)).collect()
     }
 
-    /// The same in descending order: the shape of the spread, whichever nodes were drawn.
+    /// [`Self::spread`] in descending order, which does not depend on tie-breaking.
     pub(super) fn shape(&self, service: ServiceKey) -> Vec<usize> {
         let mut spread = self.spread(service);
         spread.sort_unstable_by(|a, b| b.cmp(a));
         spread
     }
 
-    /// The tasks of a service on a node.
     pub(super) fn tasks_on(&self, service: ServiceKey, node: NodeKey) -> Vec<TaskKey> {
         self.state.tasks_of_service(service).filter(|task| task.node == Some(node)).map(|task| task.key).collect()
     }
@@ -228,7 +227,7 @@ pub(super) fn host_port(published: u16) -> Arc<[PortConfig]> {
     [PortConfig { protocol: Protocol::Tcp, target: 80, published, ingress: false }].into()
 }
 
-/// Holds every decision of one write against invariants 11 to 13, each on the state that the decisions before it have made.
+/// Checks each decision of a transaction against invariants 11 to 13, on the state left by the preceding decisions.
 pub(super) fn check(before: &State, changes: &[(Change, Why)]) {
     let mut state = before.clone();
     for (change, why) in changes {

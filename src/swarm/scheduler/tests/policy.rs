@@ -1,11 +1,11 @@
-//! Policies that are not today's Swarm: what the first Swarm's strategies would choose, and that they leave the filters alone.
+//! Tests of the policies that Swarm mode lacks: Classic Swarm's strategies, and power of two choices.
 
 use super::lab::{CPU, GIB, Lab, capacity};
 use crate::engine::Seed;
 use crate::swarm::object::ServiceKey;
 use crate::swarm::scheduler::{Policy, Strategy, Ties};
 
-/// Three nodes of four CPUs.
+/// A cluster of three nodes with four CPUs each.
 fn lab(policy: Policy, seed: u64) -> Lab {
     let mut lab = Lab::new(Ties::Natural);
     lab.scheduler.set_policy(policy);
@@ -16,7 +16,7 @@ fn lab(policy: Policy, seed: u64) -> Lab {
     lab
 }
 
-/// A service whose tasks reserve so many CPUs, with so many tasks, scheduled.
+/// Creates and schedules a service with `tasks` tasks that each reserve `cpus` CPUs.
 fn service(lab: &mut Lab, name: &str, tasks: usize, cpus: i64) -> ServiceKey {
     let service = lab.service(name, |spec| spec.reserved.nano_cpus = cpus * CPU);
     lab.add(service, tasks);
@@ -29,7 +29,7 @@ fn binpack_fills_one_node_before_it_touches_the_next() {
     let mut lab = lab(Policy::Binpack, 1);
     let a = service(&mut lab, "a", 6, 1);
     assert_eq!(lab.spread(a), [4, 2, 0]);
-    // Another service joins the fuller node that has room.
+    // Another service goes to the fullest node that has capacity.
     let b = service(&mut lab, "b", 2, 1);
     assert_eq!(lab.spread(b), [0, 2, 0]);
 }
@@ -39,7 +39,7 @@ fn the_first_swarms_spread_looks_at_reservations_and_not_at_services() {
     let mut lab = lab(Policy::Spread, 1);
     let big = service(&mut lab, "big", 1, 3);
     assert_eq!(lab.spread(big), [1, 0, 0]);
-    // n1 has three quarters reserved, the others end with half.
+    // n1 stays at 75 % reserved, and the others reach 50 %.
     let small = service(&mut lab, "small", 4, 1);
     assert_eq!(lab.spread(small), [0, 2, 2]);
 }
@@ -61,7 +61,7 @@ fn random_takes_any_node_that_passes_the_same_for_the_same_seed() {
         seen.iter_mut().zip(&counts).for_each(|(sum, count)| *sum += count);
         shapes.insert(counts);
     }
-    // Three nodes share 540 tasks, and not evenly each time.
+    // The 540 tasks are roughly balanced overall, but individual runs vary.
     assert!(seen.iter().all(|count| (140..=220).contains(count)), "{seen:?}");
     assert!(shapes.len() > 8, "{shapes:?}");
 }

@@ -1,5 +1,5 @@
-//! Random clusters and random histories: every decision keeps the invariants (`lab::check`), the picture of the nodes
-//! stays that of the store, tasks wait only where nothing fits, and equal nodes get equally many.
+//! Property tests over random clusters and histories: every decision satisfies the invariants (`lab::check`), the
+//! mirror matches the store, tasks stay pending only if no node fits, and equal nodes get equal shares.
 
 use super::super::{Scheduler, Ties};
 use super::lab::*;
@@ -8,7 +8,7 @@ use crate::swarm::component::Outbox;
 use crate::swarm::object::*;
 use proptest::prelude::*;
 
-/// One thing that happens, with draws that pick the objects.
+/// A generated action. Its indexes select objects modulo their number.
 #[derive(Clone, Debug)]
 enum Step {
     Node { cpus: i64, memory: i64, zone: u8 },
@@ -122,7 +122,7 @@ fn take(lab: &mut Lab, step: &Step) {
     }
 }
 
-/// The picture that was kept by events is the one that a new leader would load.
+/// Checks that the incrementally updated mirror equals one rebuilt from the store.
 fn compare_with_a_new_leader(lab: &Lab) {
     let fresh = Scheduler::start(Ties::Natural, &lab.state, lab.now, &mut Outbox::default());
     let (kept, loaded) = (&lab.scheduler.mirror, &fresh.mirror);
@@ -131,21 +131,21 @@ fn compare_with_a_new_leader(lab: &Lab) {
         assert_eq!(kept.nodes.get(key).unwrap().taken(), info.taken(), "on {}", info.node.description.hostname);
         for (service, _) in lab.state.services.iter() {
             assert_eq!(kept.load(service, key), loaded.load(service, key));
-            // All at once is the same; counts on nodes that are gone are never asked for.
+            // The dense counts must agree too. Counts of removed nodes are never read.
             let at = |row: &[u32]| row.get(key.0 as usize).copied().unwrap_or(0);
             assert_eq!(at(&kept.of_service(service)), kept.load(service, key).of_service);
         }
     }
 }
 
-/// Tasks without a node, but for those under a limit a node: a task that is told to stop frees its place there at once, yet
-/// it asks for no tick (control-plane.md §3.1), so they may wait although a node would do.
+/// Unassigned pending tasks, except those with `max_replicas`. Shutting a task down frees its replica count without
+/// triggering a tick (control-plane.md §3.1), so those may stay pending although a node fits.
 fn waiting(lab: &Lab) -> impl Iterator<Item = &Task> {
     let waits = |task: &&Task| task.status.state == TaskState::Pending && task.node.is_none();
     lab.state.tasks.values().map(AsRef::as_ref).filter(waits).filter(|task| task.spec.max_replicas == 0)
 }
 
-/// At rest a task waits only if no node passes.
+/// Checks that a task stays pending only if no node passes the filters.
 fn check_waiting(lab: &Lab) {
     for task in waiting(lab) {
         let verdicts = lab.scheduler.explain(&lab.state, task.key, lab.now);
@@ -169,7 +169,7 @@ proptest! {
             }
         }
         lab.run();
-        // A new leader may word a message anew (a deleted node asks for no tick), but it finds nothing to place.
+        // A new leader may rewrite an error (deleting a node triggers no tick), but must find nothing to place.
         let waiting: Vec<_> = waiting(&lab).map(|task| task.key).collect();
         lab.restart();
         lab.run();
