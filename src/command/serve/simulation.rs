@@ -217,6 +217,9 @@ impl Simulation {
                 (job.drives_clock, job.deadline) = (false, Time::MAX);
             }
         }
+        if !job.is_control && exit.is_some() && !timed_out {
+            self.session.record_update_outcome(job.terminal, &job.line, &part.text);
+        }
         let has_news = !part.text.is_empty() || exit.is_some();
         let connected = if has_news { job.output.try_send(part).is_ok() } else { !job.output.is_closed() };
         if connected && exit.is_none() {

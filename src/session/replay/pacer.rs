@@ -4,11 +4,12 @@
 //! shift by the same delay. Ids and tokens stay valid because they derive from the seed and from names, not from timing.
 
 use super::ReplayError;
+use super::versions::Versions;
 use crate::engine::{Duration, Time};
 use crate::session::{Entry, Input, Recording, Session, Stop};
 
 /// The longest that an input waits for the command before it.
-const MAX_WAIT: Duration = Duration::from_minutes(2);
+pub(super) const MAX_WAIT: Duration = Duration::from_minutes(2);
 
 /// Maps recorded times to the times of a replay.
 pub(crate) struct Pacer {
@@ -38,8 +39,9 @@ impl Pacer {
         }
         let until = session.world().now() + span.max(Duration::ZERO);
         let stop = session.run(until, |session| {
+            let proceeds = session.moment().event <= self.max_events && proceed(session);
             session.forget_output();
-            session.moment().event <= self.max_events && proceed(session)
+            proceeds
         });
         proceed(session);
         match stop {
@@ -72,6 +74,13 @@ impl Pacer {
         entry: &Entry,
         each: &mut dyn FnMut(&Session),
     ) -> Result<(), String> {
+        self.wait_for(session, entry, each)?;
+        session.apply_recorded(&entry.input)?;
+        each(session);
+        Ok(())
+    }
+
+    fn wait_for(&mut self, session: &mut Session, entry: &Entry, each: &mut dyn FnMut(&Session)) -> Result<(), String> {
         self.run_to(session, entry.at.at, each)?;
         if let Input::Typed { terminal, .. } | Input::HandIn { terminal, .. } = entry.input {
             self.run_while(session, MAX_WAIT, &mut |session| {
@@ -82,8 +91,6 @@ impl Pacer {
             })?;
         }
         self.align(session, entry.at.at);
-        session.apply_recorded(&entry.input)?;
-        each(session);
         Ok(())
     }
 }
@@ -91,9 +98,12 @@ impl Pacer {
 /// Replays a whole recording by its times.
 pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
     let (mut session, mut pacer) = (Session::new(&recording.start), Pacer::new(u64::MAX));
+    let mut versions = Versions::default();
     for (index, entry) in recording.inputs.iter().enumerate() {
         let failed = |problem| ReplayError::Input { number: index + 1, at: entry.at.at, problem };
-        pacer.apply(&mut session, entry, &mut |_| {}).map_err(failed)?;
+        pacer.wait_for(&mut session, entry, &mut |session| versions.observe(session)).map_err(failed)?;
+        let translated = versions.translate(&session, entry, &recording.inputs[index + 1..]);
+        session.apply_recorded(translated.as_ref().unwrap_or(&entry.input)).map_err(failed)?;
     }
     pacer.run_to(&mut session, recording.end.at, &mut |_| {}).map_err(ReplayError::End)?;
     Ok(session)

@@ -1,0 +1,226 @@
+//! Keeps the outcome of recorded Engine API updates in a replay by time.
+//!
+//! An update names the version of the object that it replaces. Versions are Raft indexes, so another model has other
+//! numbers, and the recorded one must be translated:
+//!
+//! | Recorded outcome | Version in the replay |
+//! | --- | --- |
+//! | Accepted | The object's current version |
+//! | Out of sequence | 0, which no object has |
+//! | None | The version that the client would have sent: see [`Versions::infer`] |
+
+use super::pacer::MAX_WAIT;
+use crate::session::{Entry, Input, Session, TerminalId};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The comments that follow an update in a recording.
+const ACCEPTED: &str = "# version accepted";
+const OUT_OF_SEQUENCE: &str = "# version out of sequence";
+
+/// A recorded line that updates a swarm, node, service, secret or config.
+struct Update<'a> {
+    /// The path of the object.
+    path: &'a str,
+    version: u64,
+    /// The line before and after the version.
+    around: (&'a str, &'a str),
+}
+
+impl<'a> Update<'a> {
+    fn parse(line: &'a str) -> Option<Self> {
+        const PREFIX: &str = "docker lab-api POST '";
+        let target = line.strip_prefix(PREFIX)?.split(' ').next()?;
+        let (path, _) = target.split_once("/update?")?;
+        let key = target.find("?version=").or_else(|| target.find("&version="))?;
+        let (before, rest) = line.split_at(PREFIX.len() + key + "?version=".len());
+        let (version, after) = rest.split_at(rest.find(['&', '\''])?);
+        Some(Self { path, version: version.parse().ok()?, around: (before, after) })
+    }
+}
+
+/// The id and version of each object in the output of a terminal's API call.
+fn returned_objects(session: &Session, terminal: TerminalId) -> Vec<(String, u64)> {
+    let bodies = session.terminal(terminal).output.iter().filter_map(|it| it.chunk.text.strip_prefix("200 json\n"));
+    let objects = bodies.filter_map(|body| body.parse().ok()).flat_map(|body| match body {
+        Value::Array(objects) => objects,
+        object => vec![object],
+    });
+    objects.filter_map(|it| Some((it["ID"].as_str()?.to_owned(), it["Version"]["Index"].as_u64()?))).collect()
+}
+
+/// The object that a request sent now would find. It is read in a copy of the session, which accounts for name
+/// resolution and for changes while the request is under way.
+fn inspect(session: &Session, terminal: TerminalId, path: &str) -> Option<(String, u64)> {
+    let mut copy = session.clone();
+    copy.forget_output();
+    copy.type_lines(terminal, &format!("docker lab-api GET '{path}'")).ok()?;
+    copy.run_terminal(terminal, session.world().now() + MAX_WAIT);
+    returned_objects(&copy, terminal).pop()
+}
+
+/// What the API clients of a replay know about versions, by object id.
+#[derive(Default)]
+pub(super) struct Versions {
+    last_read: BTreeMap<String, u64>,
+    /// The translation of each recorded version that an update has used.
+    translated: BTreeMap<(String, u64), u64>,
+}
+
+impl Versions {
+    /// Notes the versions in unread API responses.
+    pub(super) fn observe(&mut self, session: &Session) {
+        for terminal in session.terminals().iter().filter(|terminal| !terminal.output.is_empty()) {
+            self.last_read.extend(returned_objects(session, terminal.id));
+        }
+    }
+
+    /// Returns `entry` with a translated version if it is an update. `later` are the inputs that follow it.
+    pub(super) fn translate(&mut self, session: &Session, entry: &Entry, later: &[Entry]) -> Option<Input> {
+        let Input::Typed { terminal, text } = &entry.input else { return None };
+        let update = Update::parse(text)?;
+        let (id, current) = inspect(session, *terminal, update.path)?;
+        let outcome = later.iter().find_map(|entry| match &entry.input {
+            Input::Typed { terminal: other, text } if other == terminal => Some(text.as_str()),
+            _ => None,
+        });
+        let version = match outcome {
+            Some(ACCEPTED) => current,
+            Some(OUT_OF_SEQUENCE) => 0,
+            _ => self.infer(&id, update.version, entry.at.event),
+        };
+        self.translated.insert((id, update.version), version);
+        let (before, after) = update.around;
+        Some(Input::Typed { terminal: *terminal, text: format!("{before}{version}{after}") })
+    }
+
+    /// Assumes that a client sends the version that it last read. The update is therefore rejected if the object has
+    /// changed since that read, or if an earlier update has used the same version or a later one.
+    fn infer(&self, id: &str, recorded: u64, events: u64) -> u64 {
+        // Every Raft entry takes at least one event.
+        let possible = 1..=events;
+        if !possible.contains(&recorded) {
+            return 0;
+        }
+        let mut not_older = self.translated.range((id.to_owned(), recorded)..=(id.to_owned(), events));
+        match not_older.find(|(_, translated)| **translated != 0) {
+            Some(((_, used), translated)) if *used == recorded => *translated,
+            Some(_) => 0,
+            None => self.last_read.get(id).copied().unwrap_or(recorded),
+        }
+    }
+}
+
+impl Session {
+    /// Records whether the API call `line`, which has ended with `output`, passed its version check.
+    pub fn record_update_outcome(&mut self, terminal: TerminalId, line: &str, output: &str) {
+        let outcome = match output {
+            _ if Update::parse(line).is_none() => return,
+            _ if output.starts_with("200 ") => ACCEPTED,
+            _ if output.contains("update out of sequence") => OUT_OF_SEQUENCE,
+            _ => return,
+        };
+        self.type_lines(terminal, outcome).expect("a comment is a valid line");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::net::HostId;
+    use crate::swarm::world::DataCentre;
+    use std::sync::Arc;
+
+    /// Makes API calls as `swarmlab serve` does.
+    struct Client {
+        session: Session,
+        records_outcomes: bool,
+    }
+
+    impl Client {
+        fn new(records_outcomes: bool) -> Self {
+            let mut session = Session::new(&DataCentre::swarm(1, 1, 1));
+            session.open(HostId(0), None);
+            Self { session, records_outcomes }
+        }
+
+        fn run(&mut self, line: &str) -> String {
+            let terminal = TerminalId(0);
+            self.session.type_lines(terminal, line).unwrap();
+            self.session.run_terminal(terminal, self.session.world().now() + MAX_WAIT);
+            let output: String = self.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
+            if self.records_outcomes {
+                self.session.record_update_outcome(terminal, line, &output);
+            }
+            output
+        }
+
+        fn node(&mut self) -> Value {
+            self.run("docker lab-api GET /nodes/w1").strip_prefix("200 json\n").unwrap().parse().unwrap()
+        }
+
+        fn version(&mut self) -> u64 {
+            self.node()["Version"]["Index"].as_u64().unwrap()
+        }
+
+        /// Replaces the labels of w1. Returns whether the update was accepted.
+        fn label(&mut self, version: u64, label: &str) -> bool {
+            let id = inspect(&self.session, TerminalId(0), "/nodes/w1").unwrap().0;
+            let spec = format!(r#"{{"Labels":{{"by":"{label}"}},"Role":"worker","Availability":"active"}}"#);
+            self.run(&format!("docker lab-api POST '/nodes/{id}/update?version={version}' '{spec}'")).starts_with("200")
+        }
+
+        /// Checks the label after replays in which the recorded versions are too low, right and too high.
+        fn assert_replayed_label(&self, expected: &str) {
+            for drift in [-1, 0, 1] {
+                let mut recording = self.session.recording();
+                recording.model = "another".into();
+                recording.end.event += 1;
+                for entry in Arc::make_mut(&mut recording.inputs) {
+                    if let Input::Typed { text, .. } = &mut entry.input
+                        && let Some(Update { version, around: (before, after), .. }) = Update::parse(text)
+                    {
+                        *text = format!("{before}{}{after}", version.saturating_add_signed(drift));
+                    }
+                }
+                let session = Session::replay(&recording).unwrap().session;
+                assert_eq!(
+                    Self { session, records_outcomes: false }.node()["Spec"]["Labels"]["by"],
+                    expected,
+                    "{drift}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn updates_keep_their_outcomes_whether_or_not_those_were_recorded() {
+        for records_outcomes in [true, false] {
+            let mut client = Client::new(records_outcomes);
+            let first = client.version();
+            assert!(!client.label(1_000_000, "invented version"));
+            assert!(client.label(first, "first"));
+            let second = client.version();
+            assert!(!client.label(first, "used version"));
+            client.assert_replayed_label("first");
+
+            client.run("docker node update --label-add by=operator w1");
+            assert!(!client.label(second, "changed since the read"));
+            client.assert_replayed_label("operator");
+
+            let third = client.version();
+            assert!(client.label(third, "retry"));
+            client.assert_replayed_label("retry");
+        }
+    }
+
+    #[test]
+    fn a_recorded_rejection_holds_although_another_client_has_read_the_current_version() {
+        let mut client = Client::new(true);
+        let stale = client.version();
+        client.run("docker node update --label-add by=operator w1");
+        client.version();
+        assert!(!client.label(stale, "stale"));
+        client.assert_replayed_label("operator");
+    }
+}
