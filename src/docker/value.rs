@@ -1,7 +1,7 @@
-//! Values of flags: how Go and Docker read numbers, durations, sizes, lists, and the words they refuse them with.
+//! Parsers for flag values (numbers, durations, sizes, lists), with the error messages of Go and Docker.
 //!
-//! cli.md §3.2, §4.6, §4.7, §7.3 to §7.5; published ports are in `port`. Each reader returns the text that stands
-//! after `invalid argument "V" for "--flag" flag: `.
+//! cli.md §3.2, §4.6, §4.7, §7.3 to §7.5; published ports are in `port`. Errors are the text that follows `invalid
+//! argument "V" for "--flag" flag: `.
 
 use super::format;
 pub use crate::swarm::api::go::{NumberError, decimal_digits, magnitude, signed, unsigned};
@@ -78,7 +78,7 @@ pub fn duration(text: &str) -> Result<i64, String> {
     i64::try_from(if negative { -total } else { total }).map_err(|_| invalid())
 }
 
-/// CPUs as a rational number, in billionths.
+/// Parses a decimal or fractional CPU count into NanoCPUs.
 pub fn cpus(text: &str) -> Result<i64, String> {
     let failed = || format!("failed to parse {text} as a rational number");
     let (numerator, denominator) = match text.split_once('/') {
@@ -109,7 +109,7 @@ pub fn cpus(text: &str) -> Result<i64, String> {
     i64::try_from(nano / denominator).map_err(|_| failed())
 }
 
-/// A size with a binary suffix: `20m`, `1.5 GiB`.
+/// Parses a size with a binary suffix: `20m`, `1.5 GiB`.
 pub fn bytes(text: &str) -> Result<i64, String> {
     let invalid = || format!("invalid size: '{text}'");
     let Some(end) = text.rfind(|c: char| c.is_ascii_digit() || c == '.' || c == ' ') else {
@@ -139,7 +139,7 @@ pub fn bytes(text: &str) -> Result<i64, String> {
     }
 }
 
-/// A number as the real client's processor makes a whole one of it: what is too large becomes the lowest there is.
+/// Converts like Go's `int64(f)` on amd64, where overflow yields `i64::MIN`.
 fn whole(value: f64) -> i64 {
     if value >= 9_223_372_036_854_775_808.0 { i64::MIN } else { value as i64 }
 }
@@ -186,7 +186,8 @@ pub fn ip_address(text: &str) -> Result<(), String> {
     if ok { Ok(()) } else { Err(format!("IP address is not correctly formatted: {text}")) }
 }
 
-/// `--dns-search`: labels of letters, digits and dashes in between, and some letter among them. A dot at the end is left out.
+/// Validates a `--dns-search` domain: labels of letters, digits and inner hyphens, with at least one letter overall.
+/// Strips a trailing dot.
 pub fn domain(text: &str) -> Result<&str, String> {
     let name = text.trim_matches(' ');
     let bare = name.strip_suffix('.').unwrap_or(name);
@@ -215,14 +216,14 @@ pub fn extra_host(text: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// The line of `/etc/hosts` of a `--host` that is well formed: the address, then the name.
+/// Converts a valid `--host` value into an `/etc/hosts` line.
 pub fn host_line(text: &str) -> String {
     let (name, address) = text.split_once('=').or_else(|| text.split_once(':')).unwrap_or((text, ""));
     let bare = address.strip_prefix('[').and_then(|address| address.strip_suffix(']'));
     format!("{} {name}", bare.unwrap_or(address))
 }
 
-/// What a process can be limited in.
+/// Valid ulimit names.
 const ULIMITS: [&str; 15] = [
     "core",
     "cpu",
@@ -241,7 +242,7 @@ const ULIMITS: [&str; 15] = [
     "stack",
 ];
 
-/// `--ulimit NAME=SOFT[:HARD]`; -1 is without limit.
+/// Parses `--ulimit NAME=SOFT[:HARD]`. -1 means unlimited.
 pub fn ulimit(text: &str) -> Result<Ulimit, String> {
     let (name, values) = text.split_once('=').ok_or_else(|| format!("invalid ulimit argument: {text}"))?;
     if !ULIMITS.contains(&name) {
@@ -276,7 +277,7 @@ pub fn ulimit(text: &str) -> Result<Ulimit, String> {
     Ok(Ulimit { name: name.to_owned(), hard, soft })
 }
 
-/// Fields of the CSV forms: each `key=value`.
+/// Parses a CSV record of `key=value` fields.
 pub fn key_values(text: &str) -> Result<Vec<(String, String)>, String> {
     record(text)?
         .into_iter()
@@ -287,8 +288,7 @@ pub fn key_values(text: &str) -> Result<Vec<(String, String)>, String> {
         .collect()
 }
 
-/// The first line of CSV as Go's `encoding/csv` reads it: a field may stand between quotes as a whole, and nothing else may
-/// have any.
+/// Parses the first CSV record like Go's `encoding/csv`. Quotes are allowed only in fields that are entirely quoted.
 pub fn record(text: &str) -> Result<Vec<String>, String> {
     let text = text.trim_start_matches(['\r', '\n']);
     if text.is_empty() {
@@ -332,12 +332,12 @@ pub fn record(text: &str) -> Result<Vec<String>, String> {
     }
 }
 
-/// The same of a value that has been checked.
+/// Like [`record`], for a value that has already been validated.
 pub fn csv(text: &str) -> Vec<String> {
     record(text).unwrap_or_default()
 }
 
-/// `--secret` and `--config`: a name, or fields.
+/// Validates `--secret` or `--config`: a name, or `key=value` fields.
 pub fn file_reference(text: &str, kind: &str) -> Result<(), String> {
     if matches!(&record(text)?[..], [name] if !name.contains('=')) {
         return Ok(());
@@ -375,7 +375,7 @@ pub fn network(text: &str) -> Result<(), String> {
     if named { Ok(()) } else { Err("network name/id is not specified".into()) }
 }
 
-/// Splits a command line as a shell does: quotes and backslashes, nothing else.
+/// Splits a command line into shell words. Handles only quotes and backslashes.
 pub fn shell_words(text: &str) -> Result<Vec<String>, String> {
     let mut words: Vec<String> = Vec::new();
     let mut word: Option<String> = None;
@@ -405,7 +405,7 @@ pub fn shell_words(text: &str) -> Result<Vec<String>, String> {
     Ok(words)
 }
 
-/// An address to listen on, completed by host and port; the error is Docker's.
+/// Parses a listen address, filling in the default host and port.
 pub fn node_address(text: &str) -> Result<String, String> {
     let bare = text.strip_prefix("tcp://").unwrap_or(text);
     if bare.is_empty() {
@@ -414,7 +414,7 @@ pub fn node_address(text: &str) -> Result<String, String> {
     if bare.contains("://") {
         return Err(format!("invalid proto, expected tcp: {text}"));
     }
-    // What Go says of a URL with such a host.
+    // Errors of Go's `url.Parse`.
     let refused = |why: String| Err(format!("parse {}: {why}", format::quote(&format!("tcp://{bare}"))));
     if let Some(blank) = bare.chars().find(|c| " <>\"^`{|}".contains(*c)) {
         return refused(format!("invalid character {} in host name", format::quote(&blank.to_string())));
@@ -424,7 +424,7 @@ pub fn node_address(text: &str) -> Result<String, String> {
     {
         return refused(format!("invalid port {} after host", format::quote(&format!(":{port}"))));
     }
-    // Colons without brackets are of an address of version 6, which has no port.
+    // Several colons without brackets mean an IPv6 address with no port.
     let (host, port) = match bare.rsplit_once(':') {
         Some((host, port)) if !host.contains(':') || host.ends_with(']') => (host, port),
         _ => (bare, ""),
@@ -433,7 +433,8 @@ pub fn node_address(text: &str) -> Result<String, String> {
     Ok(if host.contains(':') && !host.starts_with('[') { format!("[{host}]:{port}") } else { format!("{host}:{port}") })
 }
 
-/// `protocol=cfssl,url=URL[,cacert=FILE][,OPTION=VALUE..]`, and the file that is yet to be read.
+/// Parses `protocol=cfssl,url=URL[,cacert=FILE][,OPTION=VALUE...]`. Also returns the `cacert` path for the caller to
+/// read.
 pub fn external_ca(text: &str) -> Result<(ExternalCa, Option<String>), String> {
     let (mut ca, mut file) = (ExternalCa::default(), None);
     let (mut protocol, mut url) = (false, false);

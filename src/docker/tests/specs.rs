@@ -1,4 +1,4 @@
-//! What `service create` and `service update` send. cli.md §7, §8.
+//! The specs that `service create` and `service update` send. cli.md §7, §8.
 
 use crate::docker::testing::{cluster, run, run_with, services};
 use crate::swarm::api::distribution::Operation;
@@ -17,7 +17,7 @@ pub fn created(line: &str) -> ServiceSpec {
     }
 }
 
-/// Updates `web` after `change`.
+/// Applies `change` to the stored spec of `web`, runs the update and returns the spec sent.
 pub fn updated(line: &str, change: impl Fn(&mut ServiceSpec)) -> ServiceSpec {
     let ran = run_with(&format!("service update -d {line} web"), |request, _| match request {
         Request::ServiceInspect { .. } => {
@@ -203,7 +203,7 @@ fn health_flags_make_a_check() {
             .stderr
             .starts_with("invalid argument \"-1s\" for \"--health-interval\" flag: duration cannot be negative")
     );
-    // An update edits what was there; a given flag ends a NONE; an empty command leaves the image's.
+    // An update edits the existing check. Any health flag clears `NONE`; an empty command inherits the image's.
     let update = |line: &str, before: &HealthConfig| {
         updated(line, |spec| spec.task_template.container_spec.healthcheck = Some(before.clone()))
             .task_template
@@ -246,7 +246,7 @@ fn hands_on_containers_are_one_request_each() {
     assert_eq!(request("rmi -f x"), Some(Request::ImageRemove { name: "x".into(), force: true }));
 }
 
-/// docker-29, topic 14.
+/// Matches the recording docker-29/14.
 #[test]
 fn images_are_listed_as_recorded() {
     let image = |reference: &str, id: &str, containers| ImageSummary {

@@ -1,4 +1,4 @@
-//! `docker stack` against a scripted daemon: what it asks, what it prints, and the texts of its refusals. cli.md §10, §12.
+//! `docker stack` against a stub daemon: requests, output and error messages. cli.md §10, §12.
 
 use crate::docker::testing::{NOW, Ran, cluster, refuse, services, words};
 use crate::docker::{Client, Effect, Environment, Input};
@@ -11,7 +11,7 @@ use std::sync::Arc;
 const NOTICE: &str = "Since --detach=false was not specified, tasks will be created in the background.\nIn a future release, \
                       --detach=false will become the default.\n";
 
-/// Runs `docker LINE` in /home/lab, where these files lie.
+/// Runs `docker LINE` in `/home/lab` with the given files.
 fn run(line: &str, files: &[(&str, &str)], mut daemon: impl FnMut(&Request) -> Answer) -> Ran {
     let mut ran = Ran::default();
     let environment = Environment { host: "node1".into(), directory: "/home/lab".into(), ..Environment::default() };
@@ -40,7 +40,7 @@ fn run(line: &str, files: &[(&str, &str)], mut daemon: impl FnMut(&Request) -> A
     ran
 }
 
-/// A swarm without anything in it.
+/// Stub daemon for an empty swarm.
 fn empty(request: &Request) -> Answer {
     Ok(match request {
         Request::ServiceList { .. } => Response::Services(Arc::default()),
@@ -57,7 +57,7 @@ fn deployed(text: &str) -> Ran {
     run("stack deploy -c x.yml demo", &[("x.yml", text), ("/home/lab/f", "content")], empty)
 }
 
-/// The spec of the only service of a file.
+/// Deploys a file with one service and returns the spec sent.
 fn spec(service: &str, rest: &str) -> ServiceSpec {
     let lines: String = service.lines().map(|line| format!("    {line}\n")).collect();
     let ran = deployed(&format!("services:\n  web:\n    image: nginx\n{lines}{rest}"));
@@ -69,7 +69,7 @@ fn spec(service: &str, rest: &str) -> ServiceSpec {
     created.expect("a service is created")
 }
 
-/// What goes wrong with a service of these keys.
+/// Deploys a file with one service and returns the error message.
 fn fault(service: &str, rest: &str) -> String {
     let lines: String = service.lines().map(|line| format!("    {line}\n")).collect();
     let ran = deployed(&format!("services:\n  web:\n    image: nginx\n{lines}{rest}"));
@@ -92,7 +92,7 @@ fn the_first_deployment_makes_everything() {
         ran.stdout,
         "Creating network demo_default\nCreating network demo_front\nCreating network rear\nCreating secret demo_s\n"
     );
-    // The scripted swarm keeps nothing, so the secret is not found again.
+    // The stub daemon stores nothing, so the new secret is not found.
     assert_eq!(ran.stderr, format!("{NOTICE}service web: secret not found: demo_s\n"));
     let networks: Vec<_> = ran
         .requests
@@ -198,7 +198,7 @@ fn what_does_not_fit_together_names_the_service() {
              \"swarm\"",
         ),
     ] {
-        // One letter is a drive of Windows, so the first of these volumes has no name.
+        // `d:` parses as a Windows drive, so `d:/d` is an anonymous volume.
         assert_eq!(fault(service, rest), error, "{service}");
     }
 }

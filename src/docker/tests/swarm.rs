@@ -1,4 +1,5 @@
-//! The swarm and node commands against a scripted daemon: texts of cli.md §5.1, §5.2 and of the recordings 01, 03, 05, 14.
+//! The swarm and node commands against a stub daemon. Expected output is from cli.md §5.1, §5.2 and recordings 01, 03,
+//! 05 and 14.
 
 use crate::docker::Environment;
 use crate::docker::testing::{
@@ -28,7 +29,7 @@ fn error(line: &str, text: &str) {
     assert_eq!(run(line).all(), ("", format!("{text}\n").as_str(), Some(1)), "{line}");
 }
 
-/// The usage error of a flag.
+/// Asserts that `line` fails with a flag usage error.
 fn flag_error(line: &str, text: &str) {
     let ran = run(line);
     assert_eq!((ran.stdout.as_str(), ran.status), ("", Some(125)), "{line}");
@@ -131,7 +132,7 @@ fn update_sends_the_whole_spec() {
     (spec.node_cert_expiry, spec.heartbeat_period) = (2 * 3_600_000_000_000, 9_000_000_000);
     let wanted = Request::SwarmUpdate { version: 10, spec: Box::new(spec), rotate: RotateFlags::default() };
     assert_eq!(ran.requests, [Request::SwarmInspect, wanted]);
-    // The key is shown when the lock is turned on, not when it was on or is turned off.
+    // The key is printed only when autolock is switched on.
     assert_eq!(run("swarm update --autolock").stdout, format!("Swarm updated.\n{BLOCK}"));
     assert_eq!(run("swarm update --autolock=false").stdout, "Swarm updated.\n");
 }
@@ -201,7 +202,7 @@ fn unlock_takes_the_key_from_a_pipe_or_a_terminal() {
         assert_eq!(run_with("swarm unlock", in_state(state)).stderr, "error: swarm is not locked\n", "{state}");
     }
     assert_eq!(run_with("swarm unlock", in_state("locked")).all(), ("", "", Some(0)));
-    // At a terminal; the one of the tests has nobody who types.
+    // On the test's terminal no key is typed, so the key is empty.
     let environment = Environment { terminal_input: true, ..Environment::default() };
     let ran: Ran = run_in(&words("swarm unlock"), environment, in_state("locked"));
     let wrong = "Error response from daemon: swarm could not be unlocked: invalid key provided\n";
@@ -236,7 +237,8 @@ fn ca_prints_the_root_or_says_which_flag_is_missing() {
     assert_eq!((given.force_rotate, &given.signing_ca_cert, &given.signing_ca_key), (0, &root, &root));
 }
 
-/// A rotation that takes three looks: the first node at the first, all at the second, the root at the third.
+/// Stub daemon for a rotation that takes three polls: one node is reissued, then all nodes, then the rotation
+/// completes.
 fn rotating() -> impl FnMut(&Request, i64) -> Answer {
     let mut looks = 0;
     move |request, _| match request {

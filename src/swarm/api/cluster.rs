@@ -1,5 +1,5 @@
-//! The cluster object as the Engine API shows it, and the requests that make and change it
-//! (moby `api/types/swarm/swarm.go`).
+//! The Engine API's cluster object, and the requests that create, join and update a swarm (moby
+//! `api/types/swarm/swarm.go`).
 
 use super::{Labels, ObjectVersion, TlsInfo, is_zero};
 use serde::{Serialize, Serializer};
@@ -7,84 +7,84 @@ use serde::{Serialize, Serializer};
 /// The cluster object.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ClusterInfo {
-    /// 25 characters.
+    /// Cluster ID (25 characters).
     #[serde(rename = "ID")]
     pub id: String,
-    /// Of the object.
+    /// Object version, for optimistic concurrency control.
     #[serde(rename = "Version")]
     pub version: ObjectVersion,
-    /// RFC 3339 with nanoseconds.
+    /// Creation time (RFC 3339 with nanoseconds).
     #[serde(rename = "CreatedAt")]
     pub created_at: String,
-    /// RFC 3339 with nanoseconds.
+    /// Time of the last update (RFC 3339 with nanoseconds).
     #[serde(rename = "UpdatedAt")]
     pub updated_at: String,
-    /// Its settings.
+    /// The cluster's settings.
     #[serde(rename = "Spec")]
     pub spec: ClusterSpec,
-    /// The root that nodes shall trust, and who shall have issued their certificates: during a rotation the new ones.
+    /// The desired trust root and certificate issuer. During a root rotation, these are the new ones.
     #[serde(rename = "TLSInfo")]
     pub tls_info: TlsInfo,
-    /// A root rotation is under way.
+    /// Whether a root CA rotation is in progress.
     #[serde(rename = "RootRotationInProgress")]
     pub root_rotation_in_progress: bool,
-    /// Empty until leadership has changed once, as in Docker.
+    /// Address pools for overlay subnets. As in Docker, empty until leadership has changed once.
     #[serde(rename = "DefaultAddrPool")]
     pub default_addr_pool: Option<Vec<String>>,
-    /// Prefix length of a network from the pool.
+    /// Prefix length of subnets allocated from the pool.
     #[serde(rename = "SubnetSize")]
     pub subnet_size: u32,
-    /// VXLAN's port.
+    /// UDP port for VXLAN traffic.
     #[serde(rename = "DataPathPort")]
     pub data_path_port: u32,
 }
 
-/// The cluster's settings. Flat here; the JSON is nested as moby's.
+/// The cluster's settings. The struct is flat, but serialises to moby's nested JSON.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ClusterSpec {
-    /// `default`
+    /// Always `default`.
     pub name: String,
     /// Labels.
     pub labels: Labels,
-    /// Tasks kept a slot, the live one included; negative: all.
+    /// Number of tasks kept per slot, including the current one. Negative keeps all.
     pub task_history_retention_limit: i64,
-    /// Raft: entries between snapshots.
+    /// Number of Raft log entries between snapshots.
     pub snapshot_interval: u64,
-    /// Raft: old snapshots kept.
+    /// Number of old Raft snapshots to keep.
     pub keep_old_snapshots: u64,
-    /// Raft: ticks.
+    /// Raft heartbeat interval, in ticks.
     pub heartbeat_tick: u32,
-    /// Raft: ticks.
+    /// Raft election timeout, in ticks.
     pub election_tick: u32,
-    /// Nanoseconds.
+    /// Agent heartbeat period, in nanoseconds.
     pub heartbeat_period: i64,
-    /// Nanoseconds that a node certificate is valid.
+    /// Validity of node certificates, in nanoseconds.
     pub node_cert_expiry: i64,
-    /// Where else certificates are signed.
+    /// External CAs that sign node certificates.
     pub external_cas: Vec<ExternalCa>,
-    /// A root certificate that the user gives (PEM); empty: the cluster's own.
+    /// A user-supplied root certificate (PEM). If empty, the cluster generates one.
     pub signing_ca_cert: String,
-    /// Its key (PEM). The daemon takes it and never shows it.
+    /// The key of that certificate (PEM). The daemon never returns it.
     pub signing_ca_key: String,
-    /// Counted up by one to ask for a new root.
+    /// Incremented to request a root CA rotation.
     pub force_rotate: u64,
-    /// Managers start locked.
+    /// Whether managers need the unlock key after a restart.
     pub auto_lock_managers: bool,
 }
 
-/// A place outside of the swarm that signs certificates.
+/// An external certificate authority.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ExternalCa {
-    /// `cfssl`
+    /// Always `cfssl`.
     #[serde(rename = "Protocol", skip_serializing_if = "String::is_empty")]
     pub protocol: String,
-    /// Where it listens.
+    /// The signing endpoint.
     #[serde(rename = "URL", skip_serializing_if = "String::is_empty")]
     pub url: String,
-    /// More words of its protocol.
+    /// Protocol-specific options.
     #[serde(rename = "Options", skip_serializing_if = "Labels::is_empty")]
     pub options: Labels,
-    /// The root certificate that it signs for (PEM); empty: the cluster's.
+    /// The root certificate that it signs for (PEM). If empty, the cluster's root.
     #[serde(rename = "CACert", skip_serializing_if = "String::is_empty")]
     pub ca_cert: String,
 }
@@ -183,7 +183,7 @@ pub struct Swarm {
     /// The cluster object.
     #[serde(flatten)]
     pub cluster: ClusterInfo,
-    /// The secrets that let nodes join.
+    /// The worker and manager join tokens.
     #[serde(rename = "JoinTokens")]
     pub join_tokens: JoinTokens,
 }
@@ -192,44 +192,44 @@ pub struct Swarm {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct JoinTokens {
-    /// `SWMTKN-1-...`
+    /// The worker token, `SWMTKN-1-...`.
     pub worker: String,
-    /// `SWMTKN-1-...`
+    /// The manager token, `SWMTKN-1-...`.
     pub manager: String,
 }
 
-/// `POST /swarm/init`. What is absent or zero is the daemon's own default.
+/// `POST /swarm/init`. Absent and zero fields take the daemon's defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct SwarmInitRequest {
-    /// `<ip|interface>[:port]`; the client sends `0.0.0.0:2377` unless told otherwise.
+    /// Listen address, `<ip|interface>[:port]`. The client's default is `0.0.0.0:2377`.
     pub listen_addr: String,
-    /// As typed; empty: the host's own address.
+    /// Address to advertise. If empty, the host's address.
     pub advertise_addr: String,
-    /// As typed; empty: the advertised address.
+    /// Address for overlay traffic. If empty, the advertised address.
     pub data_path_addr: String,
-    /// 0: 4789.
+    /// VXLAN port; 0 means 4789.
     pub data_path_port: u32,
-    /// Networks in CIDR notation.
+    /// Address pools in CIDR notation.
     pub default_addr_pool: Vec<String>,
-    /// Prefix length of a network from the pool; the client sends 24 unless told otherwise.
+    /// Prefix length of subnets allocated from the pool. The client's default is 24.
     pub subnet_size: u32,
-    /// Start a new cluster of one from this manager's state.
+    /// Whether to create a single-manager cluster from this manager's state.
     pub force_new_cluster: bool,
-    /// Managers shall lock.
+    /// Whether to enable manager autolock.
     pub autolock: bool,
-    /// Of this node: `active`, `pause`, `drain`.
+    /// This node's availability: `active`, `pause` or `drain`.
     pub availability: String,
-    /// Nanoseconds; absent: 90 days.
+    /// Certificate validity in nanoseconds (default: 90 days).
     pub cert_expiry: Option<i64>,
-    /// Absent: 5.
+    /// Task history retention limit (default: 5).
     pub task_history_limit: Option<i64>,
-    /// Nanoseconds; absent: 5 s.
+    /// Agent heartbeat period in nanoseconds (default: 5 s).
     pub heartbeat_period: Option<i64>,
-    /// Absent: 10,000.
+    /// Raft log entries between snapshots (default: 10,000).
     pub snapshot_interval: Option<u64>,
-    /// Absent: 0.
+    /// Old Raft snapshots to keep (default: 0).
     pub max_snapshots: Option<u64>,
-    /// Where else certificates are signed.
+    /// External CAs that sign node certificates.
     pub external_cas: Vec<ExternalCa>,
 }
 
@@ -238,19 +238,19 @@ pub struct SwarmInitRequest {
 pub struct SwarmJoinRequest {
     /// `HOST[:PORT]` of a manager.
     pub remote_addr: String,
-    /// `<ip|interface>[:port]`; the client sends `0.0.0.0:2377` unless told otherwise.
+    /// Listen address, `<ip|interface>[:port]`. The client's default is `0.0.0.0:2377`.
     pub listen_addr: String,
-    /// As typed; empty: the address that the manager sees.
+    /// Address to advertise. If empty, the source address that the manager sees.
     pub advertise_addr: String,
-    /// As typed; empty: the advertised address.
+    /// Address for overlay traffic. If empty, the advertised address.
     pub data_path_addr: String,
-    /// As typed.
+    /// The join token.
     pub token: String,
-    /// Of this node: `active`, `pause`, `drain`.
+    /// This node's availability: `active`, `pause` or `drain`.
     pub availability: String,
 }
 
-/// Which secrets an update of the cluster replaces.
+/// The credentials that a cluster update rotates.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RotateFlags {
     /// The workers' join token.

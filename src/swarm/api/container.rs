@@ -1,4 +1,4 @@
-//! Containers of one host as the Engine API shows them (moby `api/types/container`).
+//! The Engine API's container and image types (moby `api/types/container`).
 
 use super::{ContainerHealth, ContainerHostConfig, Labels, is_zero};
 use serde::Serialize;
@@ -7,307 +7,307 @@ use serde::Serialize;
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ContainerSummary {
-    /// 64 hex digits.
+    /// Container ID (64 hex digits).
     #[serde(rename = "ID")]
     pub id: String,
-    /// Without the leading slash of the real API.
+    /// Names, without the leading slash that the real API adds.
     pub names: Vec<String>,
-    /// As stored.
+    /// The image reference.
     pub image: String,
-    /// What runs in it, as one line.
+    /// The command line.
     pub command: String,
-    /// Nanoseconds of virtual time.
+    /// Creation time, in nanoseconds of virtual time.
     pub created: i64,
     /// `created`, `running`, `paused`, `exited`, `dead`.
     pub state: String,
-    /// `Up 5 seconds`, `Exited (137) 3 seconds ago`, `Created`: the daemon writes it.
+    /// Human-readable status: `Up 5 seconds`, `Exited (137) 3 seconds ago`, `Created`.
     pub status: String,
     /// `none`, `starting`, `healthy`, `unhealthy`.
     pub health: String,
-    /// `80/tcp`, `0.0.0.0:8080->80/tcp`: as the client shows them, joined with `, `.
+    /// Ports, formatted for display and joined with `, `: `80/tcp`, `0.0.0.0:8080->80/tcp`.
     pub ports: String,
-    /// Labels, those of the swarm included.
+    /// Labels, including those set by Swarm.
     pub labels: Labels,
-    /// Names of volumes, and paths of the host.
+    /// Volume names and bind mount sources.
     pub mounts: Vec<String>,
-    /// The networks that it is on, by name.
+    /// Names of the attached networks.
     pub networks: Vec<String>,
-    /// Bytes that it has written; shown only where somebody asks.
+    /// Size of the writable layer, in bytes.
     pub size_rw: i64,
-    /// The same with its image.
+    /// Total size including the image, in bytes.
     pub size_root_fs: i64,
 }
 
-/// `docker inspect` of a container.
+/// The response to `docker inspect` for a container.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ContainerInspect {
-    /// 64 hex digits.
+    /// Container ID (64 hex digits).
     pub id: String,
-    /// RFC 3339 with nanoseconds.
+    /// Creation time (RFC 3339 with nanoseconds).
     pub created: String,
-    /// Its program.
+    /// The executable.
     pub path: String,
     /// The program's arguments.
     pub args: Vec<String>,
-    /// How it is.
+    /// Runtime state.
     pub state: ContainerState,
-    /// The reference's digest.
+    /// The image's digest.
     pub image: String,
-    /// A file of its host.
+    /// Host path of the container's `resolv.conf`.
     pub resolv_conf_path: String,
-    /// A file of its host.
+    /// Host path of the container's `hostname` file.
     pub hostname_path: String,
-    /// A file of its host.
+    /// Host path of the container's `hosts` file.
     pub hosts_path: String,
-    /// A file of its host.
+    /// Host path of the container's log file.
     pub log_path: String,
-    /// With the leading slash.
+    /// The name, with a leading slash.
     pub name: String,
-    /// How often its restart policy has started it again.
+    /// Number of restarts by the restart policy.
     pub restart_count: u32,
-    /// `overlayfs`
+    /// Storage driver: `overlayfs`.
     pub driver: String,
-    /// `linux`
+    /// Operating system: `linux`.
     pub platform: String,
-    /// Labels of security modules.
+    /// SELinux mount label.
     pub mount_label: String,
-    /// Labels of security modules.
+    /// SELinux process label.
     pub process_label: String,
-    /// Labels of security modules.
+    /// AppArmor profile.
     pub app_armor_profile: String,
-    /// Commands that run in it beside its own.
+    /// IDs of exec instances.
     #[serde(rename = "ExecIDs")]
     pub exec_ids: Option<Vec<String>>,
-    /// What its host grants it.
+    /// Host-specific configuration.
     pub host_config: ContainerHostConfig,
-    /// What is mounted into it.
+    /// Mount points.
     pub mounts: Vec<MountPoint>,
-    /// What it was made from.
+    /// Host-independent configuration.
     pub config: ContainerConfig,
-    /// Its ports and networks.
+    /// Ports and network endpoints.
     pub network_settings: NetworkSettings,
 }
 
-/// Something mounted into a container.
+/// A mount point in a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct MountPoint {
     /// `bind`, `volume` or `tmpfs`.
     #[serde(rename = "Type")]
     pub kind: String,
-    /// Of a volume.
+    /// The volume's name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// On the host.
+    /// Path on the host.
     pub source: String,
-    /// In the container.
+    /// Path in the container.
     pub destination: String,
-    /// Of a volume.
+    /// The volume's driver.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub driver: String,
-    /// `z` with volumes.
+    /// Mount mode; `z` for volumes.
     pub mode: String,
-    /// It can be written to.
+    /// Whether the mount is writable.
     #[serde(rename = "RW")]
     pub rw: bool,
-    /// `rprivate` with folders.
+    /// Propagation mode; `rprivate` for bind mounts.
     pub propagation: String,
 }
 
 /// A container's ports and networks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct NetworkSettings {
-    /// Of its network namespace, 64 hex digits; empty where it does not run.
+    /// ID of the network sandbox (64 hex digits). Empty unless running.
     #[serde(rename = "SandboxID")]
     pub sandbox_id: String,
-    /// A file of its host.
+    /// Host path of the network namespace.
     #[serde(rename = "SandboxKey")]
     pub sandbox_key: String,
-    /// `80/tcp`, and where it is published.
+    /// Host bindings by container port, such as `80/tcp`.
     #[serde(rename = "Ports")]
     pub ports: std::collections::BTreeMap<String, Option<Vec<HostPort>>>,
-    /// By name.
+    /// Endpoints by network name.
     #[serde(rename = "Networks")]
     pub networks: std::collections::BTreeMap<String, EndpointSettings>,
 }
 
-/// Where a port is published.
+/// The host side of a port binding.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct HostPort {
-    /// `0.0.0.0`
+    /// Host address, such as `0.0.0.0`.
     pub host_ip: String,
-    /// As text.
+    /// Host port number.
     pub host_port: String,
 }
 
-/// A container's place on a network.
+/// A container's endpoint on a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct EndpointSettings {
-    /// What the network gives addresses by.
+    /// IPAM configuration.
     #[serde(rename = "IPAMConfig")]
     pub ipam_config: Option<Labels>,
-    /// Of older times.
+    /// Legacy container links.
     #[serde(rename = "Links")]
     pub links: Option<Vec<String>>,
-    /// Other names there.
+    /// Network-scoped aliases.
     #[serde(rename = "Aliases")]
     pub aliases: Option<Vec<String>>,
-    /// Options of the driver.
+    /// Driver options.
     #[serde(rename = "DriverOpts")]
     pub driver_opts: Option<Labels>,
-    /// Which of several gateways.
+    /// Priority when choosing the default gateway.
     #[serde(rename = "GwPriority")]
     pub gw_priority: i64,
-    /// The network.
+    /// Network ID.
     #[serde(rename = "NetworkID")]
     pub network_id: String,
-    /// 64 hex digits; empty where it does not run.
+    /// Endpoint ID (64 hex digits). Empty unless running.
     #[serde(rename = "EndpointID")]
     pub endpoint_id: String,
-    /// Of the network.
+    /// The network's gateway address.
     #[serde(rename = "Gateway")]
     pub gateway: String,
-    /// Its address.
+    /// The container's IPv4 address.
     #[serde(rename = "IPAddress")]
     pub ip_address: String,
-    /// `02:42:0a:00:01:03`
+    /// MAC address, such as `02:42:0a:00:01:03`.
     #[serde(rename = "MacAddress")]
     pub mac_address: String,
-    /// Of its address.
+    /// Prefix length of the IPv4 address.
     #[serde(rename = "IPPrefixLen")]
     pub ip_prefix_len: u8,
-    /// Never here.
+    /// Always empty: IPv6 is not modelled.
     #[serde(rename = "IPv6Gateway")]
     pub ipv6_gateway: String,
-    /// Never here.
+    /// Always empty.
     #[serde(rename = "GlobalIPv6Address")]
     pub global_ipv6_address: String,
-    /// Never here.
+    /// Always 0.
     #[serde(rename = "GlobalIPv6PrefixLen")]
     pub global_ipv6_prefix_len: u8,
-    /// The names by which others on the network find it.
+    /// DNS names of the container on this network.
     #[serde(rename = "DNSNames")]
     pub dns_names: Option<Vec<String>>,
 }
 
-/// How a container is.
+/// The runtime state of a container.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ContainerState {
     /// `created`, `running`, `paused`, `exited`, `dead`.
     pub status: String,
-    /// It runs.
+    /// Whether the container is running.
     pub running: bool,
-    /// It stands still.
+    /// Whether it is paused.
     pub paused: bool,
-    /// It is being started again.
+    /// Whether it is restarting.
     pub restarting: bool,
-    /// The kernel killed it for its memory.
+    /// Whether the OOM killer terminated it.
     #[serde(rename = "OOMKilled")]
     pub oom_killed: bool,
-    /// It could not be removed.
+    /// Whether its removal failed.
     pub dead: bool,
-    /// Process id on its host, 0 when it does not run.
+    /// Process ID on the host, or 0 if not running.
     pub pid: i64,
-    /// Once it ended.
+    /// Exit code of the last run.
     pub exit_code: i64,
-    /// Why it could not be started.
+    /// The error from a failed start.
     pub error: String,
-    /// RFC 3339 with nanoseconds.
+    /// Time of the last start (RFC 3339 with nanoseconds).
     pub started_at: String,
-    /// RFC 3339 with nanoseconds.
+    /// Time of the last exit (RFC 3339 with nanoseconds).
     pub finished_at: String,
-    /// How well it is, if that is checked.
+    /// Health status, if there is a health check.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub health: Option<ContainerHealth>,
 }
 
-/// What a container was made from.
+/// A container's host-independent configuration.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ContainerConfig {
-    /// Its hostname.
+    /// The container's hostname.
     pub hostname: String,
-    /// Never here.
+    /// Always empty.
     pub domainname: String,
-    /// Who its program runs as.
+    /// The user that the process runs as.
     pub user: String,
-    /// Somebody reads what it writes.
+    /// Whether stdin is attached.
     pub attach_stdin: bool,
-    /// Somebody reads what it writes.
+    /// Whether stdout is attached.
     pub attach_stdout: bool,
-    /// Somebody reads what it writes.
+    /// Whether stderr is attached.
     pub attach_stderr: bool,
-    /// Ports that it makes known.
+    /// Exposed ports.
     #[serde(skip_serializing_if = "std::collections::BTreeMap::is_empty")]
     pub exposed_ports: std::collections::BTreeMap<String, Labels>,
-    /// It has a terminal.
+    /// Whether a pseudo-terminal is allocated.
     pub tty: bool,
-    /// Its stdin stays open.
+    /// Whether stdin is kept open.
     pub open_stdin: bool,
-    /// Its stdin ends with the first reader.
+    /// Whether stdin is closed when the first attached client disconnects.
     pub stdin_once: bool,
-    /// `KEY=VALUE`
+    /// Environment variables, as `KEY=VALUE`.
     pub env: Vec<String>,
-    /// Arguments.
+    /// The command, or the arguments of the entrypoint.
     pub cmd: Option<Vec<String>>,
-    /// The reference.
+    /// The image reference.
     pub image: String,
-    /// Where its program begins.
+    /// Working directory.
     pub working_dir: String,
-    /// Program.
+    /// The entrypoint.
     pub entrypoint: Option<Vec<String>>,
-    /// How its health is checked, if the image or the service says so.
+    /// The health check from the image or the service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub healthcheck: Option<super::HealthConfig>,
-    /// Labels, those of the swarm included.
+    /// Labels, including those set by Swarm.
     pub labels: Labels,
-    /// The signal that asks it to stop, where it is not SIGTERM.
+    /// The stop signal; empty means SIGTERM.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub stop_signal: String,
 }
 
-/// `docker image inspect`, as far as the model has it.
+/// The modelled fields of `docker image inspect`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ImageInspect {
-    /// `sha256:` and 64 hex digits.
+    /// Image ID: `sha256:` and 64 hex digits.
     pub id: String,
-    /// `nginx:1.25`
+    /// Tags, such as `nginx:1.25`.
     pub repo_tags: Vec<String>,
-    /// `nginx@sha256:...`
+    /// Digest references, such as `nginx@sha256:...`.
     pub repo_digests: Vec<String>,
-    /// RFC 3339.
+    /// Creation time (RFC 3339).
     pub created: String,
-    /// How containers are made from it.
+    /// Defaults for containers of this image.
     pub config: ImageConfig,
     /// `amd64`
     pub architecture: String,
     /// `linux`
     pub os: String,
-    /// In bytes, as the registry gives it.
+    /// Compressed size in bytes.
     pub size: i64,
 }
 
-/// How containers are made from an image.
+/// An image's defaults for its containers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ImageConfig {
-    /// Ports that it makes known.
+    /// Exposed ports.
     #[serde(skip_serializing_if = "std::collections::BTreeMap::is_empty")]
     pub exposed_ports: std::collections::BTreeMap<String, Labels>,
-    /// Variables.
+    /// Environment variables.
     pub env: Vec<String>,
-    /// The program that is always started.
+    /// The entrypoint.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub entrypoint: Option<Vec<String>>,
-    /// Program and arguments.
+    /// The default command.
     pub cmd: Vec<String>,
-    /// Where its program begins.
+    /// Working directory.
     pub working_dir: String,
-    /// The signal that asks it to stop, where it is not SIGTERM.
+    /// The stop signal; empty means SIGTERM.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub stop_signal: String,
 }
@@ -316,17 +316,17 @@ pub struct ImageConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ImageSummary {
-    /// `nginx:1.25`, as people write it.
+    /// The familiar reference, such as `nginx:1.25`.
     pub reference: String,
-    /// `sha256:` and 64 hex digits.
+    /// Image ID: `sha256:` and 64 hex digits.
     pub id: String,
-    /// Unpacked, in bytes.
+    /// Unpacked size in bytes.
     pub size: i64,
-    /// As the registry gives it, in bytes.
+    /// Compressed size in bytes.
     pub content_size: i64,
-    /// When it was made, in nanoseconds of virtual time.
+    /// Creation time, in nanoseconds of virtual time.
     pub created: i64,
-    /// Containers here that were made from it.
+    /// Number of local containers that use the image.
     #[serde(skip_serializing_if = "is_zero")]
     pub containers: i64,
 }

@@ -1,6 +1,6 @@
-//! What a service says of its containers, as the Engine API shows it (moby `api/types/swarm/container.go`).
+//! The Engine API's container spec of a service (moby `api/types/swarm/container.go`).
 //!
-//! Fields stand in moby's order: `inspect` prints them so.
+//! Fields are declared in moby's order, which determines the output of `inspect`.
 
 use super::{ConfigReference, HealthConfig, Labels, Mount, SecretReference, is_zero};
 use serde::Serialize;
@@ -9,7 +9,7 @@ use serde::Serialize;
 #[derive(Clone, Debug, Default, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ContainerSpec {
-    /// Reference, with its digest once pinned.
+    /// Image reference, including the digest once pinned.
     pub image: String,
     /// Container labels.
     #[serde(skip_serializing_if = "Labels::is_empty")]
@@ -23,7 +23,7 @@ pub struct ContainerSpec {
     /// The container's hostname.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub hostname: String,
-    /// `KEY=VALUE`
+    /// Environment variables, as `KEY=VALUE`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub env: Vec<String>,
     /// Working directory.
@@ -32,118 +32,117 @@ pub struct ContainerSpec {
     /// User.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub user: String,
-    /// Further groups of the user.
+    /// Supplementary groups.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
-    /// Rights beyond the usual.
+    /// Security options.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub privileges: Option<Privileges>,
-    /// Run an init process; `service inspect` shows false where it was left out.
+    /// Whether to run an init process. `service inspect` shows `false` if unset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub init: Option<bool>,
-    /// The signal that asks it to stop.
+    /// The signal that stops the container.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub stop_signal: String,
-    /// It has a terminal.
+    /// Whether to allocate a pseudo-terminal.
     #[serde(rename = "TTY", skip_serializing_if = "std::ops::Not::not")]
     pub tty: bool,
-    /// Its stdin stays open.
+    /// Whether to keep stdin open.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub open_stdin: bool,
-    /// Its root file system cannot be written to.
+    /// Whether the root file system is read-only.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub read_only: bool,
-    /// What else stands in its file system.
+    /// Volume, bind and tmpfs mounts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub mounts: Vec<Mount>,
     /// Nanoseconds between the stop signal and SIGKILL; absent means 10 s.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop_grace_period: Option<i64>,
-    /// How its health is checked; what is left out is the image's.
+    /// The health check. Unset fields are inherited from the image.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub healthcheck: Option<HealthConfig>,
     /// Lines of `/etc/hosts`: address, then names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hosts: Vec<String>,
-    /// Always there in the API's JSON.
+    /// DNS configuration. Always present in API responses.
     #[serde(rename = "DNSConfig", skip_serializing_if = "Option::is_none")]
     pub dns_config: Option<DnsConfig>,
-    /// Secrets to be given.
+    /// Secrets exposed to the container.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub secrets: Vec<SecretReference>,
-    /// Configs to be given.
+    /// Configs exposed to the container.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub configs: Vec<ConfigReference>,
-    /// `default`
+    /// Isolation mode, normally `default`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub isolation: String,
-    /// Kernel settings.
+    /// Kernel parameters.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub sysctls: Labels,
-    /// Capabilities given: `CAP_..` or `ALL`.
+    /// Capabilities to add: `CAP_*` or `ALL`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub capability_add: Vec<String>,
-    /// Capabilities taken.
+    /// Capabilities to drop.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub capability_drop: Vec<String>,
-    /// Limits of the process, by name.
+    /// Process resource limits.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ulimits: Vec<Ulimit>,
-    /// How readily the host kills it for memory, from -1000 to 1000.
+    /// OOM killer score adjustment, from -1000 to 1000.
     #[serde(skip_serializing_if = "is_zero")]
     pub oom_score_adj: i64,
 }
 
-/// What `/etc/resolv.conf` says.
+/// Settings for the container's `/etc/resolv.conf`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct DnsConfig {
     /// Addresses of name servers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub nameservers: Vec<String>,
-    /// Domains in which bare names are looked up.
+    /// Search domains.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub search: Vec<String>,
-    /// Options of the resolver.
+    /// Resolver options.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub options: Vec<String>,
 }
 
-/// Rights of a container beyond the usual. Only the first is asked for here; the others stand in the JSON as moby has
-/// them.
+/// Security options of a container. Only `credential_spec` is used; the other fields exist to match moby's JSON.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Privileges {
-    /// A managed account (Windows).
+    /// Managed service account credentials (Windows).
     #[serde(rename = "CredentialSpec")]
     pub credential_spec: Option<CredentialSpec>,
-    /// Labels of SELinux.
+    /// SELinux labels.
     #[serde(rename = "SELinuxContext")]
     pub selinux_context: Option<()>,
-    /// Nothing may gain privileges.
+    /// Whether processes are prevented from gaining privileges.
     #[serde(rename = "NoNewPrivileges")]
     pub no_new_privileges: bool,
 }
 
-/// Where a managed account's credentials are; one of the three.
+/// The source of a credential spec. Exactly one field is set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct CredentialSpec {
-    /// Id of a config.
+    /// ID of a config.
     pub config: String,
     /// A file on the node.
     pub file: String,
-    /// A value in the node's registry.
+    /// A value in the node's Windows registry.
     pub registry: String,
 }
 
-/// A limit of a process; -1: without limit.
+/// A process resource limit. -1 means unlimited.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Ulimit {
-    /// `nofile`
+    /// The resource, such as `nofile`.
     pub name: String,
-    /// What the process may raise it to.
+    /// The hard limit.
     pub hard: i64,
-    /// What holds.
+    /// The soft limit.
     pub soft: i64,
 }

@@ -1,5 +1,5 @@
-//! Secrets and configs as the Engine API shows them (moby `api/types/swarm/secret.go`, `config.go`), and how services
-//! name them.
+//! The Engine API's secrets and configs (moby `api/types/swarm/secret.go`, `config.go`), and service references to
+//! them.
 
 use super::{Labels, ObjectVersion};
 use serde::{Serialize, Serializer};
@@ -7,24 +7,24 @@ use serde::{Serialize, Serializer};
 /// A secret or a config.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct File {
-    /// 25 characters.
+    /// Object ID (25 characters).
     #[serde(rename = "ID")]
     pub id: String,
-    /// Quoted by updates.
+    /// Object version, which an update must match.
     #[serde(rename = "Version")]
     pub version: ObjectVersion,
-    /// RFC 3339 with nanoseconds.
+    /// Creation time (RFC 3339 with nanoseconds).
     #[serde(rename = "CreatedAt")]
     pub created_at: String,
-    /// RFC 3339 with nanoseconds.
+    /// Time of the last update (RFC 3339 with nanoseconds).
     #[serde(rename = "UpdatedAt")]
     pub updated_at: String,
-    /// What the user gave; of a secret without its content.
+    /// The spec. A secret's data is omitted.
     #[serde(rename = "Spec")]
     pub spec: FileSpec,
 }
 
-/// What a user gives.
+/// The user-supplied definition of a secret or config.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct FileSpec {
@@ -32,10 +32,10 @@ pub struct FileSpec {
     pub name: String,
     /// Labels.
     pub labels: Labels,
-    /// The content; base 64 in JSON.
+    /// The content, Base64-encoded in JSON.
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "base64")]
     pub data: Vec<u8>,
-    /// The content is a template.
+    /// The templating driver, if the content is a template.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub templating: Option<Driver>,
 }
@@ -49,18 +49,18 @@ fn base64<S: Serializer>(data: &[u8], serializer: S) -> Result<S::Ok, S::Error> 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Driver {
-    /// Its name.
+    /// Driver name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// Its options.
+    /// Driver options.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub options: Labels,
 }
 
-/// Where a task finds a secret or a config.
+/// The file through which a task reads a secret or config.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct FileTarget {
-    /// Of a secret relative to `/run/secrets`, of a config to `/`.
+    /// File path, relative to `/run/secrets` for a secret and to `/` for a config.
     #[serde(rename = "Name")]
     pub name: String,
     /// Owner.
@@ -74,30 +74,30 @@ pub struct FileTarget {
     pub mode: u32,
 }
 
-/// A secret that a service is given.
+/// A service's reference to a secret.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct SecretReference {
-    /// Where.
+    /// The target file.
     #[serde(rename = "File")]
     pub file: FileTarget,
-    /// Its id.
+    /// The secret's ID.
     #[serde(rename = "SecretID")]
     pub id: String,
-    /// Its name.
+    /// The secret's name.
     #[serde(rename = "SecretName")]
     pub name: String,
 }
 
-/// A config that a service is given.
+/// A service's reference to a config.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ConfigReference {
-    /// Where.
+    /// The target file.
     #[serde(rename = "File")]
     pub file: FileTarget,
-    /// Its id.
+    /// The config's ID.
     #[serde(rename = "ConfigID")]
     pub id: String,
-    /// Its name.
+    /// The config's name.
     #[serde(rename = "ConfigName")]
     pub name: String,
 }
@@ -105,9 +105,9 @@ pub struct ConfigReference {
 /// Secret or config.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum FileKind {
-    /// Its content is shown to nobody but its tasks.
+    /// A secret, whose data only tasks can read.
     Secret,
-    /// Its content may be shown.
+    /// A config, whose data the API returns.
     Config,
 }
 
@@ -120,7 +120,7 @@ impl FileKind {
         }
     }
 
-    /// A content must have fewer bytes than this.
+    /// Exclusive upper bound on the content size, in bytes.
     pub fn limit(self) -> usize {
         match self {
             FileKind::Secret => 500 << 10,

@@ -1,5 +1,5 @@
-//! The filters of list requests, and how an engine reads them (moby `daemon/internal/filters`): unknown keys and senseless
-//! values are refused, names and ids are looked for by pattern. The swarm's objects are found by the beginnings of theirs.
+//! Filters of list requests (moby `daemon/internal/filters`). Unknown keys and invalid values are rejected. The engine
+//! matches names and IDs by regular expression; swarm objects are matched by prefix.
 
 use super::ApiError;
 use regex::Regex;
@@ -20,10 +20,11 @@ impl Filters {
         self.0.get(key).map_or(&[], Vec::as_slice)
     }
 
-    /// Refuses keys that are not among the known ones.
+    /// Validates the filter keys against `known`.
     ///
     /// # Errors
-    /// Names the first such key.
+    ///
+    /// Reports the first unknown key.
     pub fn check(&self, known: &[&str]) -> Result<(), ApiError> {
         match self.0.keys().find(|key| !known.contains(&key.as_str())) {
             Some(key) => Err(ApiError::new(400, format!("invalid filter '{key}'"))),
@@ -31,10 +32,11 @@ impl Filters {
         }
     }
 
-    /// The value of a key that is true or false; none where it is not filtered by.
+    /// The value of a boolean filter, or `None` if it is not set.
     ///
     /// # Errors
-    /// Neither, or both.
+    ///
+    /// Fails if the values include neither true nor false, or both.
     pub fn truth(&self, key: &str) -> Result<Option<bool>, ApiError> {
         let values = self.get(key);
         if values.is_empty() {
@@ -48,13 +50,13 @@ impl Filters {
         }
     }
 
-    /// Any of the accepted values passes the test, or the key is not filtered by.
+    /// Whether any value of `key` passes `test`. True if the filter is not set.
     pub fn any(&self, key: &str, test: impl Fn(&str) -> bool) -> bool {
         let values = self.get(key);
         values.is_empty() || values.iter().any(|value| test(value))
     }
 
-    /// Some accepted value, read as a pattern, is found in the text, or the key is not filtered by.
+    /// Whether any value of `key` matches `text` as a regular expression. True if the filter is not set.
     pub fn finds(&self, key: &str, text: &str) -> bool {
         self.any(key, |value| {
             let plain = regex::escape(value) == *value;
@@ -63,7 +65,7 @@ impl Filters {
         })
     }
 
-    /// All wanted labels (`KEY` or `KEY=VALUE`) are there.
+    /// Whether `labels` satisfies every `KEY` or `KEY=VALUE` in the filter.
     pub fn labelled(&self, key: &str, labels: &super::Labels) -> bool {
         self.get(key).iter().all(|wanted| match wanted.split_once('=') {
             Some((key, value)) => labels.get(key).is_some_and(|own| own == value),

@@ -1,48 +1,49 @@
-//! Generic resources as the Engine API shows them (moby `api/types/swarm/task.go`), and the terms in which command lines
-//! speak of them (SwarmKit's `api/genericresource`).
+//! The Engine API's generic resources (moby `api/types/swarm/task.go`), and their command-line syntax (SwarmKit's
+//! `api/genericresource`).
 
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// A generic resource; a reservation asks for a number of a kind.
+/// A user-defined node resource. Reservations are always discrete.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct GenericResource {
-    /// One with a name of its own.
+    /// Set for a named resource.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub named_resource_spec: Option<NamedResource>,
-    /// So many that are all alike.
+    /// Set for a discrete resource.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub discrete_resource_spec: Option<DiscreteResource>,
 }
 
-/// A generic resource with a name.
+/// A single identifiable resource, such as `GPU=UUID1`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NamedResource {
-    /// The user's word.
+    /// The user-defined resource type.
     pub kind: String,
-    /// Its name.
+    /// The name of this instance.
     pub value: String,
 }
 
-/// A number of a generic resource.
+/// A count of interchangeable resources, such as `SSD=3`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct DiscreteResource {
-    /// The user's word.
+    /// The user-defined resource type.
     pub kind: String,
-    /// How many.
+    /// The count.
     pub value: i64,
 }
 
 impl GenericResource {
-    /// Reads `KIND=VALUE` terms as `docker service create --generic-resource` and the daemon's
-    /// `--node-generic-resource` do: one number of a kind is an amount, other values are names. Kinds come in the order
-    /// of their names; Docker's own order is that of a Go map.
+    /// Parses `KIND=VALUE` terms, as used by `--generic-resource` and the daemon's `--node-generic-resource`. A single
+    /// integer for a kind is a count; other values are names. The result is sorted by kind, whereas Docker's order is
+    /// random.
     ///
     /// # Errors
-    /// In SwarmKit's words.
+    ///
+    /// Returns SwarmKit's message for a malformed, negative or mixed term.
     pub fn parse<'a>(terms: impl IntoIterator<Item = &'a str>) -> Result<Vec<Self>, String> {
         let failed = |text: String| Err(format!("could not parse GenericResource: {text}"));
         let mut kinds: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -69,13 +70,13 @@ impl GenericResource {
         Ok(all)
     }
 
-    /// So many of a kind.
+    /// Creates a discrete resource.
     pub fn discrete(kind: &str, value: i64) -> Self {
         let discrete_resource_spec = Some(DiscreteResource { kind: kind.to_owned(), value });
         Self { named_resource_spec: None, discrete_resource_spec }
     }
 
-    /// One with a name.
+    /// Creates a named resource.
     pub fn named(kind: &str, value: &str) -> Self {
         let named_resource_spec = Some(NamedResource { kind: kind.to_owned(), value: value.to_owned() });
         Self { named_resource_spec, discrete_resource_spec: None }

@@ -74,7 +74,7 @@ pub(super) fn quote_with(text: &str, delimiter: char, ascii: bool) -> String {
     out
 }
 
-/// Why Go could not read a number.
+/// An integer parsing error, as in Go's `strconv`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum NumberError {
     /// Not a number.
@@ -84,7 +84,7 @@ pub enum NumberError {
 }
 
 impl NumberError {
-    /// Go's words.
+    /// Go's error message.
     pub fn text(self) -> &'static str {
         match self {
             NumberError::Syntax => "invalid syntax",
@@ -93,7 +93,7 @@ impl NumberError {
     }
 }
 
-/// Digits with Go's prefixes for base 0 (`0x`, `0o`, `0b`, a leading 0).
+/// Parses an unsigned integer with Go's base prefixes (`0x`, `0o`, `0b`, a leading 0).
 pub fn magnitude(text: &str) -> Result<u64, NumberError> {
     let lower = text.to_ascii_lowercase();
     let (radix, digits) = match lower.as_bytes() {
@@ -106,7 +106,7 @@ pub fn magnitude(text: &str) -> Result<u64, NumberError> {
     decimal_digits(digits, radix)
 }
 
-/// Digits of one base, without a sign.
+/// Parses unsigned digits in the given radix.
 pub fn decimal_digits(digits: &str, radix: u32) -> Result<u64, NumberError> {
     if digits.is_empty() || !digits.chars().all(|c| c.is_digit(radix)) {
         return Err(NumberError::Syntax);

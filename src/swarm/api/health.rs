@@ -1,28 +1,28 @@
-//! Health checks as the Engine API shows them (moby `api/types/container`: `HealthConfig`, `Health`).
+//! The Engine API's health check types (moby `api/types/container`: `HealthConfig`, `Health`).
 
 use super::is_zero;
 use serde::Serialize;
 
-/// A health check as a user or an image asks for it; what is zero is left to the image or to the engine.
+/// A health check configuration. Zero fields are inherited from the image or the engine's defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct HealthConfig {
-    /// `["NONE"]`, `["CMD", WORD..]`, `["CMD-SHELL", LINE]`; empty: the image's.
+    /// `["NONE"]`, `["CMD", ARG...]` or `["CMD-SHELL", COMMAND]`. If empty, inherited from the image.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub test: Vec<String>,
     /// Nanoseconds between probes.
     #[serde(skip_serializing_if = "is_zero")]
     pub interval: i64,
-    /// Nanoseconds that a probe may take.
+    /// Probe timeout, in nanoseconds.
     #[serde(skip_serializing_if = "is_zero")]
     pub timeout: i64,
-    /// Nanoseconds from the start in which failures do not count.
+    /// Initial period in which failures are not counted, in nanoseconds.
     #[serde(skip_serializing_if = "is_zero")]
     pub start_period: i64,
-    /// Nanoseconds between probes in that time.
+    /// Nanoseconds between probes during the start period.
     #[serde(skip_serializing_if = "is_zero")]
     pub start_interval: i64,
-    /// Failures in a row that mean unhealthy.
+    /// Consecutive failures after which the container is unhealthy.
     #[serde(skip_serializing_if = "is_zero")]
     pub retries: i64,
 }
@@ -33,22 +33,22 @@ pub struct HealthConfig {
 pub struct ContainerHealth {
     /// `starting`, `healthy`, `unhealthy`.
     pub status: String,
-    /// Failures in a row that count.
+    /// Number of consecutive counted failures.
     pub failing_streak: u64,
     /// The last five results.
     pub log: Vec<HealthcheckResult>,
 }
 
-/// What one probe found.
+/// The result of one probe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct HealthcheckResult {
-    /// RFC 3339 with nanoseconds.
+    /// Start time (RFC 3339 with nanoseconds).
     pub start: String,
-    /// RFC 3339 with nanoseconds.
+    /// End time (RFC 3339 with nanoseconds).
     pub end: String,
-    /// 0: healthy; 1: unhealthy; -1: it took too long.
+    /// 0 if healthy, 1 if unhealthy, -1 on timeout.
     pub exit_code: i64,
-    /// What the test wrote.
+    /// The probe's output.
     pub output: String,
 }

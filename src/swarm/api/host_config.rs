@@ -1,64 +1,64 @@
-//! What its host grants a container (moby `api/types/container`: HostConfig), in moby's order. Left out is what only other
-//! systems than Linux have, and the lists of paths that are masked.
+//! A container's `HostConfig` (moby `api/types/container`), with fields in moby's order. Non-Linux fields and the
+//! masked path lists are omitted.
 
 use super::{HostPort, Labels, Ulimit};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// What a container may ask of its host beside what the model acts on: carried, and shown by `docker inspect`.
+/// Host options that are stored and shown by `docker inspect`, but mostly not simulated.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct HostOptions {
-    /// Where its output goes; no name: the daemon's own driver.
+    /// Logging configuration. An empty driver name means the daemon's default.
     pub log: LogConfig,
-    /// What keeps its volumes.
+    /// Volume driver.
     pub volume_driver: String,
-    /// Metadata for the runtime.
+    /// OCI annotations.
     pub annotations: Labels,
-    /// Whose control groups it sees.
+    /// Cgroup namespace mode.
     pub cgroupns: String,
-    /// Whose memory segments it shares.
+    /// IPC namespace mode.
     pub ipc: String,
-    /// Whose processes it sees.
+    /// PID namespace mode.
     pub pid: String,
-    /// Whose hostname it has.
+    /// UTS namespace mode.
     pub uts: String,
-    /// Whose users it has.
+    /// User namespace mode.
     pub userns: String,
-    /// Options of the system's security.
+    /// Security options.
     pub security: Vec<String>,
-    /// Options of the storage driver.
+    /// Storage driver options.
     pub storage: Labels,
-    /// Bytes of `/dev/shm`.
+    /// Size of `/dev/shm` in bytes.
     pub shm_size: i64,
-    /// What runs it.
+    /// OCI runtime.
     pub runtime: String,
-    /// Of no meaning on Linux.
+    /// Isolation technology; unused on Linux.
     pub isolation: String,
-    /// Its share of the CPUs.
+    /// Relative CPU weight.
     pub cpu_shares: i64,
-    /// The group that it is counted in.
+    /// Parent cgroup.
     pub cgroup_parent: String,
-    /// Its share of the disk.
+    /// Relative block I/O weight.
     pub blkio_weight: u64,
-    /// Microseconds of the span in which its CPU time is counted.
+    /// CFS period in microseconds.
     pub cpu_period: i64,
-    /// Microseconds of CPU time in such a span.
+    /// CPU time per CFS period, in microseconds.
     pub cpu_quota: i64,
     /// CPUs that it may use.
     pub cpuset_cpus: String,
     /// Memory nodes that it may use.
     pub cpuset_mems: String,
-    /// Devices of the host.
+    /// Host devices to expose.
     pub devices: Vec<Device>,
-    /// Bytes that it is left with when there is little.
+    /// Memory soft limit in bytes.
     pub memory_reservation: i64,
-    /// Bytes of memory and swap together; -1: without limit.
+    /// Limit on memory plus swap in bytes; -1 means unlimited.
     pub memory_swap: i64,
-    /// How readily its memory is swapped out.
+    /// Memory swappiness, from 0 to 100.
     pub memory_swappiness: Option<i64>,
-    /// Never kill it for memory.
+    /// Whether the OOM killer is disabled.
     pub oom_kill_disable: Option<bool>,
-    /// How many processes it may have.
+    /// Maximum number of processes.
     pub pids_limit: Option<i64>,
 }
 
@@ -95,138 +95,138 @@ impl Default for HostOptions {
     }
 }
 
-/// What its host grants a container.
+/// The `HostConfig` section of `docker inspect`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ContainerHostConfig {
-    /// Where its output goes.
+    /// Logging configuration.
     pub log_config: LogConfig,
-    /// Its first network.
+    /// The primary network.
     pub network_mode: String,
-    /// Where the host was asked to publish its ports.
+    /// Requested host port bindings.
     pub port_bindings: BTreeMap<String, Vec<HostPort>>,
-    /// When it is started again.
+    /// Restart policy.
     pub restart_policy: HostRestartPolicy,
-    /// Gone when it has ended.
+    /// Whether the container is removed when it exits.
     pub auto_remove: bool,
-    /// What keeps its volumes.
+    /// Volume driver.
     pub volume_driver: String,
-    /// Metadata for the runtime.
+    /// OCI annotations.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub annotations: Labels,
-    /// Capabilities given; null for none.
+    /// Added capabilities, if any.
     pub cap_add: Option<Vec<String>>,
-    /// Capabilities taken; null for none.
+    /// Dropped capabilities, if any.
     pub cap_drop: Option<Vec<String>>,
-    /// Whose control groups it sees.
+    /// Cgroup namespace mode.
     pub cgroupns_mode: String,
-    /// Name servers; null for the network's.
+    /// Custom name servers, if any.
     pub dns: Option<Vec<String>>,
-    /// Options of the resolver; null for none.
+    /// Resolver options, if any.
     pub dns_options: Option<Vec<String>>,
-    /// Domains in which bare names are looked up; null for none.
+    /// DNS search domains, if any.
     pub dns_search: Option<Vec<String>>,
-    /// Further lines of `/etc/hosts`, `NAME:ADDRESS`; null for none.
+    /// Extra `/etc/hosts` entries as `NAME:ADDRESS`, if any.
     pub extra_hosts: Option<Vec<String>>,
-    /// Further groups; null for none.
+    /// Supplementary groups, if any.
     pub group_add: Option<Vec<String>>,
-    /// Whose memory segments it shares.
+    /// IPC namespace mode.
     pub ipc_mode: String,
-    /// How readily the host kills it for memory.
+    /// OOM killer score adjustment.
     pub oom_score_adj: i64,
-    /// Whose processes it sees.
+    /// PID namespace mode.
     pub pid_mode: String,
-    /// It may do everything.
+    /// Whether the container is privileged.
     pub privileged: bool,
-    /// Every port of its image is published.
+    /// Whether all exposed ports are published.
     pub publish_all_ports: bool,
-    /// Its root file system cannot be written to.
+    /// Whether the root file system is read-only.
     pub readonly_rootfs: bool,
-    /// Options of the system's security; null for none.
+    /// Security options, if any.
     pub security_opt: Option<Vec<String>>,
-    /// Options of the storage driver.
+    /// Storage driver options.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub storage_opt: Labels,
-    /// Whose hostname it has.
+    /// UTS namespace mode.
     #[serde(rename = "UTSMode")]
     pub uts_mode: String,
-    /// Whose users it has.
+    /// User namespace mode.
     pub userns_mode: String,
-    /// Bytes of `/dev/shm`.
+    /// Size of `/dev/shm` in bytes.
     pub shm_size: i64,
-    /// Kernel settings.
+    /// Kernel parameters.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub sysctls: Labels,
-    /// What runs it.
+    /// OCI runtime.
     pub runtime: String,
-    /// Of no meaning on Linux.
+    /// Isolation technology; unused on Linux.
     pub isolation: String,
-    /// Its share of the CPUs.
+    /// Relative CPU weight.
     pub cpu_shares: i64,
-    /// Bytes; 0: without limit.
+    /// Memory limit in bytes; 0 means unlimited.
     pub memory: i64,
-    /// Billionths of a CPU; 0: without limit.
+    /// CPU limit in NanoCPUs; 0 means unlimited.
     pub nano_cpus: i64,
-    /// The group that it is counted in.
+    /// Parent cgroup.
     pub cgroup_parent: String,
-    /// Its share of the disk.
+    /// Relative block I/O weight.
     pub blkio_weight: u64,
-    /// Microseconds of the span in which its CPU time is counted.
+    /// CFS period in microseconds.
     pub cpu_period: i64,
-    /// Microseconds of CPU time in such a span.
+    /// CPU time per CFS period, in microseconds.
     pub cpu_quota: i64,
     /// CPUs that it may use.
     pub cpuset_cpus: String,
     /// Memory nodes that it may use.
     pub cpuset_mems: String,
-    /// Devices of the host.
+    /// Exposed host devices.
     pub devices: Vec<Device>,
-    /// Bytes that it is left with when there is little.
+    /// Memory soft limit in bytes.
     pub memory_reservation: i64,
-    /// Bytes of memory and swap together; -1: without limit.
+    /// Limit on memory plus swap in bytes; -1 means unlimited.
     pub memory_swap: i64,
-    /// How readily its memory is swapped out.
+    /// Memory swappiness, from 0 to 100.
     pub memory_swappiness: Option<i64>,
-    /// Never kill it for memory.
+    /// Whether the OOM killer is disabled.
     pub oom_kill_disable: Option<bool>,
-    /// How many processes it may have.
+    /// Maximum number of processes.
     pub pids_limit: Option<i64>,
-    /// Limits of its process; null for the daemon's.
+    /// Process resource limits, or `None` for the daemon's defaults.
     pub ulimits: Option<Vec<Ulimit>>,
-    /// Run an init process.
+    /// Whether to run an init process.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub init: Option<bool>,
 }
 
-/// Where a container's output goes.
+/// A container's logging configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct LogConfig {
-    /// The driver.
+    /// The logging driver.
     #[serde(rename = "Type")]
     pub driver: String,
-    /// Its options.
+    /// Driver options.
     pub config: Labels,
 }
 
-/// A device of the host in a container.
+/// A host device exposed to a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Device {
-    /// There.
+    /// Device path on the host.
     pub path_on_host: String,
-    /// Here.
+    /// Device path in the container.
     pub path_in_container: String,
-    /// `rwm`
+    /// Access permissions, such as `rwm`.
     pub cgroup_permissions: String,
 }
 
-/// When a container is started again.
+/// A container's restart policy.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct HostRestartPolicy {
     /// `no`, `always`, `unless-stopped`, `on-failure`.
     pub name: String,
-    /// So often at most; 0: without limit.
+    /// Maximum number of restarts; 0 means unlimited.
     pub maximum_retry_count: u32,
 }

@@ -1,11 +1,11 @@
-//! Durations in words, as Docker's engine and client both write them (cli.md §4.5).
+//! Human-readable durations, as formatted by Docker's engine and client (cli.md §4.5).
 
-/// `5 seconds`, `About a minute`, `2 hours`: whole units, the largest that fits. Nanoseconds in.
+/// Formats nanoseconds in the largest unit that fits: `5 seconds`, `About a minute`, `2 hours`.
 pub fn human_duration(nanos: i64) -> String {
     const SECOND: i64 = 1_000_000_000;
     let seconds = nanos / SECOND;
     let minutes = seconds / 60;
-    // Hours are rounded, not cut: half an hour counts as one more.
+    // Hours are rounded to the nearest, not truncated.
     let hours = (nanos.max(0) + 1800 * SECOND) / (3600 * SECOND);
     match () {
         () if seconds < 1 => "Less than a second".into(),
