@@ -1,8 +1,8 @@
-//! The read-only picture of a world at a moment: what conditions, stories and screens look at.
+//! Read-only views of a world, used by conditions, reports and the terminal UI.
 //!
-//! It holds types, one trait ([`View`]) that a world implements, and one table ([`roots`]) that documents every name and
-//! from which conditions are checked. It computes nothing and changes nothing. It follows docs/architecture.md §5: bare names
-//! are *belief*, the leader's store (no leader: nothing is known); `truth` is the world itself; `raft` is truth too.
+//! This module defines the view's types, the [`View`] trait, and the table ([`roots`]) against which conditions are
+//! checked. As in docs/architecture.md §5, plain names show the *reported* state from the leader's store, which is
+//! unknown without a leader. `truth` and `raft` show the *actual* state.
 
 pub mod decision;
 pub mod entries;
@@ -30,10 +30,10 @@ pub use nearest::nearest;
 pub use thing::{Datum, Thing, Things};
 pub use world::Observed;
 
-/// A text that many objects may share.
+/// A shared immutable string.
 pub type Text = Arc<str>;
 
-/// A service, as the leader's store has it.
+/// A service in the leader's store.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Service {
     /// Its name.
@@ -44,30 +44,30 @@ pub struct Service {
     pub image: Text,
     /// `replicated`, `global`, `replicated-job` or `global-job`.
     pub mode: Text,
-    /// How many replicas are asked for (global: one on each eligible node).
+    /// The desired number of replicas (for a global service, one per eligible node).
     pub replicas: u64,
-    /// How many of its tasks are believed to run.
+    /// Number of tasks reported as running.
     pub running: u64,
-    /// How many of its tasks should run.
+    /// Desired number of running tasks.
     pub desired: u64,
-    /// Its constraints as `node.role==worker`, with commas between them.
+    /// Comma-separated placement constraints, such as `node.role==worker`.
     pub constraints: Text,
-    /// How far its last update or rollback has come.
+    /// The status of its latest update or rollback.
     pub update: Update,
     /// Its published ports.
     pub ports: Vec<Port>,
-    /// Its virtual address on its first network; empty without one.
+    /// Its virtual IP (VIP) on its first network; empty if there is none.
     pub vip: Text,
-    /// Its virtual addresses by network, the routing mesh's among them.
+    /// Its VIPs by network, including `ingress`.
     pub vips: Arc<BTreeMap<Text, Text>>,
 }
 
 /// The state of a rolling update.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Update {
-    /// Docker's word (`updating`, `paused`, `completed`, `rollback_started`, ..); empty before the first update.
+    /// The state (`updating`, `paused`, `completed`, `rollback_started`, ...); empty before the first update.
     pub state: Text,
-    /// Docker's sentence.
+    /// The status message.
     pub message: Text,
 }
 
@@ -82,7 +82,7 @@ pub struct Port {
     pub protocol: Text,
 }
 
-/// A node, as the leader's store has it.
+/// A node in the leader's store.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Node {
     /// Its host's name.
@@ -95,9 +95,9 @@ pub struct Node {
     pub status: Text,
     /// `active`, `pause` or `drain`.
     pub availability: Text,
-    /// Whether it leads.
+    /// Whether it is the Raft leader.
     pub leader: bool,
-    /// Of a manager `reachable`, `unreachable` or `unknown`; empty of a worker.
+    /// `reachable`, `unreachable` or `unknown` for a manager; empty for a worker.
     pub reachability: Text,
     /// Its labels in the swarm.
     pub labels: Arc<BTreeMap<Text, Text>>,
@@ -105,7 +105,7 @@ pub struct Node {
     pub address: Text,
 }
 
-/// A task, as the leader's store has it; its history included.
+/// A task in the leader's store, which includes task history.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Task {
     /// Its id.
@@ -118,11 +118,11 @@ pub struct Task {
     pub name: Text,
     /// Its node's name; empty before it has one.
     pub node: Text,
-    /// The state it should have, in small letters: `running`, `shutdown`, ..
+    /// The desired state, in lowercase: `running`, `shutdown`, ...
     pub desired: Text,
-    /// The state it is believed to have.
+    /// The last reported state.
     pub state: Text,
-    /// Docker's sentence about its state.
+    /// The status message.
     pub message: Text,
     /// Why it failed; empty otherwise.
     pub error: Text,
@@ -134,7 +134,7 @@ pub struct Task {
     pub addresses: Arc<BTreeMap<Text, Text>>,
 }
 
-/// A network of the swarm, as the leader's store has it.
+/// A swarm network in the leader's store.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Network {
     /// Its name.
@@ -149,13 +149,13 @@ pub struct Network {
     pub gateway: Text,
     /// The VXLAN id of its first subnet; 0 without one.
     pub vxlan: u64,
-    /// Whether it carries the routing mesh.
+    /// Whether it is the ingress network.
     pub ingress: bool,
     /// The load balancers' addresses on it by node.
     pub balancers: Arc<BTreeMap<Text, Text>>,
 }
 
-/// The consensus as it is, not as anyone believes it to be.
+/// The actual state of the Raft cluster.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Raft {
     /// The leader of the highest term; empty if there is none.
@@ -170,7 +170,7 @@ pub struct Raft {
     pub members: Vec<Member>,
 }
 
-/// A member of the consensus.
+/// A Raft member.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Member {
     /// Its host's name.
@@ -187,22 +187,22 @@ pub struct Member {
     pub up: bool,
 }
 
-/// A machine as it is.
+/// The actual state of a host.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Host {
     /// Its name.
     pub name: Text,
     /// Whether it has power and has booted.
     pub up: bool,
-    /// Whether its docker daemon runs.
+    /// Whether its Docker daemon is running.
     pub daemon: bool,
-    /// Whether that daemon is frozen.
+    /// Whether its Docker daemon is paused.
     pub paused: bool,
-    /// Whether a manager runs in it, of whatever cluster.
+    /// Whether it is running a manager of any swarm.
     pub manager: bool,
 }
 
-/// A container as it is, whatever the swarm believes of its task.
+/// The actual state of a container, regardless of its task's reported state.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Container {
     /// Its id.
@@ -215,21 +215,21 @@ pub struct Container {
     pub node: Text,
     /// Its image.
     pub image: Text,
-    /// Whether its program runs.
+    /// Whether it is running.
     pub running: bool,
-    /// The status its program ended with, once it has.
+    /// Its exit code, once it has exited.
     pub exit_code: Option<i64>,
-    /// Docker's word: `created`, `running`, `paused`, `exited`.
+    /// `created`, `running`, `paused` or `exited`.
     pub state: Text,
-    /// Docker's word: `starting`, `healthy`, `unhealthy`; empty where nothing is checked.
+    /// `starting`, `healthy` or `unhealthy`; empty without a health check.
     pub health: Text,
-    /// The kernel ended its program for its memory.
+    /// Whether it was OOM-killed.
     pub oom_killed: bool,
-    /// What was written where it can read it, by path: in itself, in its volumes, in folders of its host.
+    /// The contents of files written in the container and its mounts, by path.
     pub files: Arc<BTreeMap<Text, Text>>,
 }
 
-/// A part of the picture that is read and changes by itself.
+/// A part of the view whose changes are tracked separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Root {
     /// `services`
@@ -248,56 +248,59 @@ pub enum Root {
     Containers,
     /// `time`
     Time,
-    /// What `answer` and `resolve` look at.
+    /// The state that `answer` and `resolve` depend on.
     Reach,
-    /// What was typed since the step of a lesson began, and how it ended.
+    /// The commands run during the current lesson step, and their results.
     Typed,
 }
 
-/// What a world lets itself be asked. Nothing here may change it, nor draw from its randomness.
+/// Read-only queries on a world. Implementations must not mutate it or draw from its random streams.
 ///
-/// Each list comes in the natural order: services, nodes and hosts by name, tasks by service, slot and age, containers by host
-/// and age, members by name.
+/// Lists are sorted: services, nodes, hosts and members by name; tasks by service, slot and age; containers by host and
+/// age.
 pub trait View {
-    /// The moment.
+    /// The current time.
     fn now(&self) -> Time;
-    /// What the leader believes of services; none without a leader.
+    /// The services that the leader reports; `None` without a leader.
     fn services(&self) -> Option<Arc<Vec<Service>>>;
-    /// What the leader believes of nodes; none without a leader.
+    /// The nodes that the leader reports; `None` without a leader.
     fn nodes(&self) -> Option<Arc<Vec<Node>>>;
-    /// What the leader believes of tasks; none without a leader.
+    /// The tasks that the leader reports; `None` without a leader.
     fn tasks(&self) -> Option<Arc<Vec<Task>>>;
-    /// What the leader believes of networks; none without a leader.
+    /// The networks that the leader reports; `None` without a leader.
     fn networks(&self) -> Option<Arc<Vec<Network>>>;
-    /// The consensus as it is.
+    /// The actual Raft state.
     fn raft(&self) -> Arc<Raft>;
-    /// The machines as they are.
+    /// The actual state of the hosts.
     fn hosts(&self) -> Arc<Vec<Host>>;
-    /// The containers as they are.
+    /// The actual state of the containers.
     fn containers(&self) -> Arc<Vec<Container>>;
-    /// What a client outside of the cluster would meet at a port of a host: `ok`, `refused`, `timeout`, ..
+    /// The result of connecting to a host's port from outside the cluster: `ok`, `refused`, `timeout`, ...
     ///
     /// # Errors
-    /// Why that cannot be known.
+    ///
+    /// Returns the reason if the result cannot be determined.
     fn answer(&self, host: &str, port: u16) -> Result<Text, String>;
-    /// The addresses that a name stands for inside a task.
+    /// The addresses to which a name resolves inside a task.
     ///
     /// # Errors
-    /// Why that cannot be known.
+    ///
+    /// Returns the reason if the result cannot be determined.
     fn resolve(&self, client: &str, name: &str) -> Result<Text, String>;
     /// Statistics of the requests that `load` has sent: all of them, or those of one scenario step.
     fn requests(&self, _step: Option<&str>) -> Option<&RequestStats> {
         None
     }
-    /// The same picture at the moment at which the step of a lesson began, where one has.
+    /// The view at the start of the current lesson step, if there is one.
     fn before(&self) -> Option<&dyn View> {
         None
     }
-    /// Whether a command with these words has ended since that moment: well, badly or either, with this text printed if one
-    /// is asked for.
+    /// Whether a command with these words has finished during the current lesson step, optionally with the given output
+    /// text and success status.
     ///
     /// # Errors
-    /// Why that cannot be known.
+    ///
+    /// Fails outside a lesson step.
     fn typed(&self, _words: &str, _printed: Option<&str>, _well: Option<bool>) -> Result<bool, String> {
         Err("no step of a lesson has begun".into())
     }
@@ -305,7 +308,7 @@ pub trait View {
     fn as_world(&self) -> Option<&World> {
         None
     }
-    /// A number that differs whenever what `root` shows may have changed.
+    /// A change counter for `root`. It may also change when the data does not.
     fn stamp(&self, root: Root) -> u64;
 }
 

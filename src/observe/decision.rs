@@ -1,9 +1,9 @@
-//! A decision of the scheduler's, node by node: who was stopped by what, who ranked where, and who was chosen; of a service
-//! that has one task on every node, who may have one.
+//! Explains a scheduling decision node by node: which filter rejected each node, how the others ranked, and which was
+//! selected. For a global service it shows the eligible nodes.
 //!
-//! The trace remembers of a decision only when it was made, who was chosen, and how many nodes each filter stopped. The rest
-//! is worked out again: whoever asks goes back to the moment before the decision and asks the scheduler of then. What a task
-//! that has no node is waiting for is asked of the scheduler of now.
+//! The trace records only a decision's time, the selected node and the number of nodes that each filter rejected. The
+//! caller rewinds to just before the decision, and this module queries the scheduler of that moment for the rest. A
+//! pending task is explained by the current scheduler.
 
 mod scores;
 mod spread;
@@ -26,44 +26,44 @@ use crate::swarm::world::World;
 use crate::swarm::world::record::What;
 use std::sync::Arc;
 
-/// A service's name that is longer than this stands in no head of a column.
+/// The longest service name that is used in a column header.
 const WIDEST: usize = 10;
 
-/// Clusters of more nodes are told in part: whoever passed and was near the best, and some of each kind that was stopped.
+/// In larger clusters the table shows only the best nodes and a few rejected by each filter.
 const ROWS: usize = 24;
 
-/// What is known of a task's placement without going back.
+/// What the trace records about a task's placement.
 #[derive(Clone, Debug)]
 pub struct Placement {
     /// The task.
     pub task: TaskKey,
-    /// What was decided; none while it waits for a node.
+    /// The decision, or `None` while the task is pending.
     pub made: Option<Made>,
 }
 
-/// A decision that was made.
+/// A completed scheduling decision.
 #[derive(Clone, Debug)]
 pub struct Made {
-    /// What the trace remembers.
+    /// The trace's record of the decision.
     pub decision: Decision,
-    /// The node that was chosen.
+    /// The selected node's name.
     pub node: Arc<str>,
-    /// The same: a name may be there twice.
+    /// The selected node's key, since names need not be unique.
     pub key: Option<NodeKey>,
-    /// Since when it had waited for a node; none where it did not.
+    /// When the task first failed to be scheduled, if it did.
     pub waited: Option<Time>,
-    /// Tasks that were placed before it in the same turn, and where.
+    /// The assignments that preceded this one in the same scheduler turn.
     pub earlier: Vec<(TaskKey, Arc<str>)>,
-    /// Where tasks of its service were placed in that turn, itself included.
+    /// The nodes of all tasks of this service assigned in that turn, including this one.
     pub together: Vec<Arc<str>>,
 }
 
-/// A decision in words.
+/// A decision rendered in English.
 #[derive(Clone, Debug)]
 pub struct Told {
-    /// The table, with what its columns mean.
+    /// The table and its legend.
     pub text: String,
-    /// The nodes that a filter stopped.
+    /// The nodes that a filter rejected.
     pub stopped: Vec<Stopped>,
 }
 
@@ -85,8 +85,8 @@ impl Table {
 /// Why each rejected node failed its filter.
 type Obstacles = BTreeMap<NodeKey, Text>;
 
-/// The newest placement of a slot, or of a node's task, of the live one if there is one; none where the trace no longer
-/// knows of it.
+/// The placement of the newest task of a slot or node, preferring a live task. Returns `None` if the trace no longer
+/// has it.
 pub fn newest(world: &World, named: &Named) -> Option<Placement> {
     let (_, manager) = Observed(world).leader()?;
     let state = &manager.state;
@@ -102,12 +102,12 @@ pub fn newest(world: &World, named: &Named) -> Option<Placement> {
             }
         })
         .max_by_key(|task| (task.desired <= TaskState::Complete, task.key))?;
-    // One that is to go, or that its node may not have now, is not explained by how it was placed.
+    // Placement does not explain a task that is being removed, or a global task that was shut down.
     let by_node = matches!(named, Named::OnNode(..));
     if task.desired == TaskState::Remove || (by_node && task.desired > TaskState::Complete) {
         return None;
     }
-    // Nor is a slot that was scaled away by an older task of it.
+    // Nor does an older task explain a slot that was removed by scaling down.
     if task.desired > TaskState::Complete && !by_node && has_newer(world, task) {
         return None;
     }
@@ -136,7 +136,7 @@ pub fn newest(world: &World, named: &Named) -> Option<Placement> {
     Some(Placement { task: key, made: Some(made) })
 }
 
-/// Whether a task was followed by another in its slot, as the trace has it.
+/// Whether the trace has a later task in the same slot.
 fn has_newer(world: &World, task: &Task) -> bool {
     world.env.trace.iter().any(|record| match &record.what {
         What::Task { task: key, service, slot, from: None, .. } => {
@@ -146,18 +146,18 @@ fn has_newer(world: &World, task: &Task) -> bool {
     })
 }
 
-/// Whether a scheduler has just begun to write what it decided at that moment: the world of one event ago is the one in
-/// which it decided.
+/// Whether a scheduler has just started committing its decisions of time `at`. If so, it decided in the state one event
+/// earlier.
 pub fn is_made(world: &World, at: Time) -> bool {
     world.hosts().iter().any(|host| leads(world, host.id).is_some_and(|leader| leader.scheduler_writes(at)))
 }
 
-/// A number that changes with the store of the leader's.
+/// The Raft index of the leader's store, or 0 without a leader.
 pub fn stored(world: &World) -> u64 {
     Observed(world).leader().map_or(0, |(_, manager)| manager.state.index)
 }
 
-/// Whether a node passes all filters for a task, as the scheduler of this world sees it.
+/// Whether a node passes all scheduler filters for a task.
 pub fn passes(world: &World, task: TaskKey, node: &str) -> bool {
     let passes = || {
         let (_, manager) = Observed(world).leader()?;
@@ -172,13 +172,13 @@ fn leads(world: &World, host: HostId) -> Option<&crate::swarm::manager::Leader> 
     world.host(host).manager.as_ref()?.leader.as_deref()
 }
 
-/// The table of a decision, as the scheduler of this world sees the nodes; `world` is the one before the decision, or the
-/// present one for a task that waits. None if nobody schedules in it.
+/// The table of a decision. `world` is the state just before the decision, or the current state for a pending task.
+/// Returns `None` if no scheduler is running.
 pub fn explain(world: &World, placement: &Placement) -> Option<Told> {
     of_placement(world, placement).map(Table::in_english)
 }
 
-/// Like [`explain`], in no particular language.
+/// Like [`explain`], but not yet rendered in a language.
 pub(crate) fn of_placement(world: &World, placement: &Placement) -> Option<Table> {
     let (_, manager) = Observed(world).leader()?;
     let state = &manager.state;
@@ -206,12 +206,12 @@ fn scheduler(world: &World) -> Option<(Scheduler, &State)> {
     Some((scheduler, &manager.state))
 }
 
-/// The same, as of now, of a service that has one task on every node; none of another service.
+/// The table of the nodes currently eligible for a global service. Returns `None` for other services.
 pub fn everywhere(world: &World, service: &str) -> Option<Told> {
     of_global_service(world, service).map(Table::in_english)
 }
 
-/// Like [`everywhere`], in no particular language.
+/// Like [`everywhere`], but not yet rendered in a language.
 pub(crate) fn of_global_service(world: &World, service: &str) -> Option<Table> {
     let (_, manager) = Observed(world).leader()?;
     let state = &manager.state;
@@ -226,7 +226,7 @@ pub(crate) fn of_global_service(world: &World, service: &str) -> Option<Table> {
     }
 }
 
-/// The task that a service without any would have.
+/// A hypothetical task for a service that has none.
 fn would_be(service: &Service, now: Time) -> Task {
     Task {
         key: TaskKey(u32::MAX),
@@ -260,10 +260,10 @@ fn would_be(service: &Service, now: Time) -> Task {
     }
 }
 
-/// Nodes that are not compared: each may have a task, or may not.
+/// The table for a global task, where nodes are filtered but not ranked.
 fn eligible(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], when: Option<Time>) -> Option<Table> {
     let (verdicts, mut stopped, obstacles) = verdicts(world, task, earlier)?;
-    // A node that has its task already is held up by nobody.
+    // A node that already has its task does not count as rejected, unless it is not ready.
     stopped.retain(|stopped| {
         let own = verdicts.iter().find(|verdict| node_name(world, verdict.node) == stopped.node);
         stopped.filter == Filter::Ready || own.is_none_or(|own| own.of_service == 0)
@@ -273,7 +273,7 @@ fn eligible(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], whe
     let left_out = verdicts.len() - shown.len();
     let ended = ended(world, task);
     for verdict in shown {
-        // Where it has its task already, that is what takes the place, the port or the resources.
+        // If the node already has its task, that task is what uses up the replica limit, port or resources.
         let by_itself = matches!(
             verdict.verdict,
             Verdict::Rank(_) | Verdict::Stopped(Filter::Resource | Filter::HostPort | Filter::MaxReplicas)
@@ -314,7 +314,7 @@ fn eligible(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], whe
     Some(Table { text, stopped })
 }
 
-/// The nodes whose newest task like this one has ended: how, and whether another is to take its place.
+/// The nodes whose newest task of this spec has terminated, with its state and whether it will be restarted.
 fn ended(world: &World, task: &Task) -> BTreeMap<NodeKey, (TaskState, bool)> {
     let Some((_, manager)) = Observed(world).leader() else { return BTreeMap::new() };
     let mut newest: BTreeMap<NodeKey, &Arc<Task>> = BTreeMap::new();
@@ -341,7 +341,7 @@ fn node_name(world: &World, key: NodeKey) -> Arc<str> {
     name().unwrap_or_default()
 }
 
-/// What the scheduler of this world thinks of each node, and which it stops.
+/// The scheduler's verdict on each node, with details of the rejected ones.
 fn verdicts(
     world: &World,
     task: &Arc<Task>,
@@ -355,7 +355,7 @@ fn verdicts(
             continue;
         };
         let failing = task.spec.constraints.iter().find(|constraint| !constraint.matches(node));
-        // One that is away, and would not do if it was back, is stopped by what stays.
+        // If a node is down and also fails a constraint, report the constraint, which is the lasting cause.
         let is_away = filter == Filter::Ready && node.spec.availability == Availability::Active;
         let filter = if is_away && failing.is_some() { Filter::Constraint } else { filter };
         let failing = failing.filter(|_| filter == Filter::Constraint);
@@ -372,7 +372,7 @@ fn verdicts(
     Some((verdicts, stopped, scheduler.obstacles(earlier, state, task)))
 }
 
-/// Nodes that are compared.
+/// The table for a replicated task, where nodes are ranked.
 fn ranked(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], made: Option<&Made>) -> Option<Table> {
     let (mut verdicts, stopped, obstacles) = verdicts(world, task, earlier)?;
     let branches = !task.spec.preferences.is_empty();
@@ -456,7 +456,7 @@ fn ranked(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], made:
     Some(Table { text: out, stopped })
 }
 
-/// What the columns and the ranks mean, as far as the table has them.
+/// The legend for the columns that the table uses.
 fn legend(verdicts: &[NodeVerdict], task: &Task, world: &World) -> Vec<Text> {
     let stopped = verdicts.iter().any(|verdict| matches!(verdict.verdict, Verdict::Stopped(_)));
     let passed = verdicts.iter().filter(|verdict| matches!(verdict.verdict, Verdict::Rank(_))).count();
@@ -473,7 +473,7 @@ fn legend(verdicts: &[NodeVerdict], task: &Task, world: &World) -> Vec<Text> {
     lines
 }
 
-/// The filter that stopped a node and what is in the way, or its rank.
+/// A node's filter and result cells.
 fn words(verdict: &NodeVerdict, obstacles: &Obstacles) -> (Text, Text) {
     match (verdict.verdict, obstacles.get(&verdict.node)) {
         (Verdict::Rank(rank), _) => (t!(why_filters_passed), t!(why_rank, rank)),
@@ -481,7 +481,8 @@ fn words(verdict: &NodeVerdict, obstacles: &Obstacles) -> (Text, Text) {
     }
 }
 
-/// Those worth showing: all of a few nodes; of many, the chosen one, the best, and some of each kind that was stopped.
+/// Selects the rows: all nodes of a small cluster, or else the selected node, the best ones and a few rejected by each
+/// filter.
 fn pick(verdicts: &[NodeVerdict], chosen: impl Fn(NodeKey) -> bool) -> Vec<&NodeVerdict> {
     if verdicts.len() <= ROWS {
         return verdicts.iter().collect();

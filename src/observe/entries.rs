@@ -8,32 +8,32 @@ use crate::swarm::store::{Change, Proposal, ProposalKind};
 use crate::swarm::world::{Host, World};
 use std::sync::Arc;
 
-/// So many objects of an entry are named in a line.
+/// Maximum number of changes in an entry's summary.
 const NAMED: usize = 4;
 
-/// ... and so many where there is room.
+/// Maximum number of changes in an entry's details.
 const LISTED: usize = 200;
 
-/// How far a manager is with an entry.
+/// The replication state of a log entry on one manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Held {
-    /// Its store has it.
+    /// Applied to the store.
     Applied,
-    /// It knows that a majority has it.
+    /// Known to be committed.
     Committed,
-    /// It is in its log.
+    /// Appended to the log.
     Written,
-    /// It is in its snapshot, and in the log no more.
+    /// Compacted into a snapshot.
     Compacted,
 }
 
-/// The log of a host's manager, of one that does not run as it is on the disk.
+/// A host's Raft log, read from disk if its manager is not running.
 pub fn log(host: &Host) -> Option<&Log<Arc<Proposal>>> {
     let disk = || host.disk.raft.as_ref().map(|disk| &disk.stored.log);
     host.manager.as_ref().map(|manager| manager.raft.log()).or_else(disk)
 }
 
-/// The term of an entry as a host has it, and how far it is with it; none where it does not have it.
+/// An entry's term and state on a host, or `None` if the host lacks it.
 pub fn held(host: &Host, index: Index) -> Option<(Term, Held)> {
     let log = log(host)?;
     let (commit, applied) = match &host.manager {

@@ -1,30 +1,30 @@
-//! The table of every name that a condition may use: roots, their fields, types and meaning.
+//! The schema of conditions: the root names, and their fields, types and descriptions.
 //!
-//! Conditions are checked against it and the reference page is made from it ([`documentation`]); a test holds it
-//! against what [`Thing::get`](super::Thing::get) gives. It follows docs/architecture.md §5.
+//! Conditions are type-checked against it, and [`documentation`] renders it as the reference page. A test checks that
+//! it matches [`Thing::get`](super::Thing::get). See docs/architecture.md §5.
 
 use super::Root;
 
 /// The type of a field.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Kind {
-    /// true or false
+    /// A boolean.
     Bool,
-    /// a whole number
+    /// An integer.
     Int,
-    /// a number with a fraction
+    /// A floating-point number.
     Double,
-    /// a text
+    /// A string.
     Text,
-    /// a whole number or null
+    /// An integer or null.
     IntOrNull,
-    /// texts by text
+    /// A map from strings to strings.
     Labels,
-    /// an object
+    /// An object.
     Object(&'static Object),
-    /// a list of objects
+    /// A list of objects.
     List(&'static Object),
-    /// a list of objects that are also found by name
+    /// A list of objects that can also be indexed by name.
     Named(&'static Object),
 }
 
@@ -52,11 +52,11 @@ pub struct Field {
     pub name: &'static str,
     /// Its type.
     pub kind: Kind,
-    /// What it means.
+    /// Its description.
     pub about: &'static str,
 }
 
-/// A kind of object.
+/// An object type.
 #[derive(Debug, PartialEq)]
 pub struct Object {
     /// Its name in the documentation.
@@ -66,7 +66,7 @@ pub struct Object {
 }
 
 impl Object {
-    /// Its field of that name.
+    /// Finds a field by name.
     pub fn field(&self, name: &str) -> Option<&'static Field> {
         self.fields.iter().find(|field| field.name == name)
     }
@@ -77,11 +77,11 @@ impl Object {
 pub struct RootDoc {
     /// The name: `services`, or `truth.hosts`.
     pub name: &'static str,
-    /// What is read.
+    /// The part of the view that it reads.
     pub root: Root,
     /// Its type.
     pub kind: Kind,
-    /// What it means.
+    /// Its description.
     pub about: &'static str,
 }
 

@@ -1,8 +1,8 @@
-//! The known name nearest to a mistyped one, for every "did you mean".
+//! Spelling suggestions for "did you mean" messages.
 //!
-//! It is not a search and knows no dictionary: the caller brings the names. Every room above uses this one.
+//! The caller supplies the candidate names.
 
-/// The name that differs least from `word`, if it differs little; the first of several.
+/// The first name with the smallest edit distance to `word`, if that distance is small.
 ///
 /// ```
 /// use swarmlab::observe::nearest;

@@ -1,8 +1,8 @@
-//! The table holds what the objects give; and a small picture that other tests look at too, and where snapshots go.
+//! Checks the schema against the view's objects, and provides fixtures for other tests.
 
 use super::*;
 
-/// Snapshots go to the top of the project.
+/// insta settings that store snapshots in the top-level `snapshots` folder.
 pub(crate) fn settings() -> insta::Settings {
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path(concat!(env!("CARGO_MANIFEST_DIR"), "/snapshots"));
@@ -11,7 +11,7 @@ pub(crate) fn settings() -> insta::Settings {
     settings
 }
 
-/// A picture that a test writes down.
+/// A view with fixed contents.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Picture {
     pub now: Time,
@@ -61,7 +61,7 @@ impl View for Picture {
     }
 }
 
-/// Two nodes, one of them down with a container that lives on; a service of three, two of them believed to run.
+/// A fixture with three nodes, one of them down, and a service with three replicas, two reported as running.
 pub(crate) fn picture() -> Picture {
     let port = Port { published: 8080, target: 80, protocol: "tcp".into() };
     let web = Service {
@@ -147,7 +147,7 @@ fn every_field_of_the_table_is_there() {
     }
 }
 
-/// What is given has the kind that the table says, all the way down.
+/// Asserts recursively that a value has the type in the schema.
 fn check(kind: Kind, datum: Datum) {
     match (kind, datum) {
         (Kind::Bool, Datum::Bool(_))

@@ -1,32 +1,32 @@
-//! Reading the picture by name: an object of it, its fields, lists of objects.
+//! Dynamic access to the view's objects, fields and lists by name.
 //!
-//! Nothing is copied but counters of references. The names are those of the table in `fields`, which a test holds.
+//! Values share their data through `Arc`. The field names match the schema in `fields`, which a test checks.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Container, Host, Member, Network, Node, Port, Raft, Service, Task, Text};
 
-/// What a field holds.
+/// The value of a field.
 #[derive(Clone, Debug)]
 pub enum Datum {
-    /// true or false
+    /// A boolean.
     Bool(bool),
-    /// a whole number
+    /// An integer.
     Int(i64),
-    /// a text
+    /// A string.
     Text(Text),
-    /// nothing
+    /// No value.
     Null,
-    /// texts by text
+    /// A map from strings to strings.
     Labels(Arc<BTreeMap<Text, Text>>),
-    /// an object
+    /// An object.
     Thing(Thing),
-    /// objects
+    /// A list of objects.
     Things(Things),
 }
 
-/// One object: the list that holds it, and its place in it.
+/// A reference to one object: its list and its index.
 #[derive(Clone, Debug)]
 pub enum Thing {
     /// A service.
@@ -41,9 +41,9 @@ pub enum Thing {
     Task(Arc<Vec<Task>>, usize),
     /// A network.
     Network(Arc<Vec<Network>>, usize),
-    /// The consensus.
+    /// The Raft cluster.
     Raft(Arc<Raft>),
-    /// A member of the consensus.
+    /// A Raft member.
     Member(Arc<Raft>, usize),
     /// A host.
     Host(Arc<Vec<Host>>, usize),
@@ -64,7 +64,7 @@ pub enum Things {
     Tasks(Arc<Vec<Task>>),
     /// Networks.
     Networks(Arc<Vec<Network>>),
-    /// The members of the consensus.
+    /// The Raft members.
     Members(Arc<Raft>),
     /// Hosts.
     Hosts(Arc<Vec<Host>>),
@@ -81,7 +81,7 @@ fn text(text: &Text) -> Datum {
 }
 
 impl Thing {
-    /// What a field holds; none if it has no such field.
+    /// The value of a field, or `None` if there is no such field.
     pub fn get(&self, field: &str) -> Option<Datum> {
         match self {
             Self::Service(list, at) => {
@@ -125,7 +125,7 @@ impl Thing {
         }
     }
 
-    /// What it is called in an explanation: `service web`, `task web.1`.
+    /// Its name in explanations, such as `service web` or `task web.1`.
     pub fn title(&self) -> String {
         let (kind, field) = match self {
             Self::Service(..) => ("service", "name"),
@@ -244,7 +244,7 @@ fn container_field(container: &Container, field: &str) -> Option<Datum> {
 }
 
 impl Things {
-    /// How many there are.
+    /// Number of objects.
     pub fn len(&self) -> usize {
         match self {
             Self::Services(list) => list.len(),
@@ -258,12 +258,12 @@ impl Things {
         }
     }
 
-    /// Whether there is none.
+    /// Whether the list is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The object at a place (from 0).
+    /// The object at an index.
     pub fn at(&self, place: usize) -> Option<Thing> {
         if place >= self.len() {
             return None;
@@ -280,7 +280,7 @@ impl Things {
         })
     }
 
-    /// The object of that name; none in a list whose objects have none of their own.
+    /// Finds an object by name. Ports, tasks and containers have no unique names and are never found.
     pub fn named(&self, name: &str) -> Option<Thing> {
         let place = match self {
             Self::Services(list) => list.iter().position(|service| &*service.name == name),
@@ -293,7 +293,7 @@ impl Things {
         self.at(place?)
     }
 
-    /// What one of them is called: `service`.
+    /// The name of the element type, such as `service`.
     pub fn noun(&self) -> &'static str {
         match self {
             Self::Services(_) => "service",

@@ -1,4 +1,4 @@
-//! What one sees first: which labs there are to open.
+//! The start menu.
 
 use super::canvas::{Canvas, Drawn, Subject, Way, towards};
 use super::config::Config;
@@ -19,7 +19,7 @@ use unicode_width::UnicodeWidthStr;
 pub enum Choice {
     /// A new swarm of three managers and three workers.
     Sandbox,
-    /// New machines without a swarm.
+    /// New hosts that are not in a swarm.
     Machines,
     /// A scenario or a recording.
     File(PathBuf),
@@ -34,48 +34,48 @@ impl Choice {
     }
 }
 
-/// What there is to open beside new labs, each with what is said of it.
+/// The menu entries other than new labs.
 #[derive(Clone, Debug, Default)]
 pub struct Shelf {
-    /// The lab that was left last.
+    /// The last session.
     pub last: Option<PathBuf>,
     /// The lessons: number and title.
     pub lessons: Vec<(usize, String)>,
     /// Recordings.
     pub recordings: Vec<PathBuf>,
-    /// Scenarios, and what each is about.
+    /// Scenarios, with their descriptions.
     pub scenarios: Vec<(PathBuf, String)>,
 }
 
-/// What one sees first.
+/// The start menu.
 #[derive(Clone, Debug)]
 pub struct Welcome {
     words: &'static Messages,
     theme: Theme,
     keymap: Keymap,
-    /// Each with its name, what is said of it, and its kind.
+    /// The entries, as (choice, title, description, kind).
     choices: Vec<(Choice, String, String, &'static str)>,
     selected: Subject,
 }
 
-/// What came of a key.
+/// The result of a key press in the start menu.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Chosen {
-    /// Nothing yet.
+    /// The menu stays open.
     Waits,
-    /// This one.
+    /// The user opened this entry.
     Opens(Choice),
-    /// Whoever it was leaves.
+    /// The user quit.
     Leaves,
 }
 
-/// More columns are harder to read.
+/// Maximum width of the menu.
 const WIDEST: u16 = 110;
 
-/// The columns of the kinds.
+/// Width of the kind column.
 const KIND: usize = 12;
 
-/// With fewer rows every one is for something to choose.
+/// Below this height, only the list is shown.
 const LOW: u16 = 14;
 
 fn subject(number: usize) -> Subject {
@@ -83,7 +83,7 @@ fn subject(number: usize) -> Subject {
 }
 
 impl Welcome {
-    /// With these things to open.
+    /// Creates a menu with the built-in entries and those of `shelf`.
     pub fn new(config: &Config, shelf: Shelf) -> Self {
         let words = config.words;
         let file = |path: PathBuf, about: String, kind| {
@@ -103,7 +103,7 @@ impl Welcome {
         Self { words, theme: config.theme, keymap: config.keymap.clone(), choices, selected: subject(0) }
     }
 
-    /// A key was pressed.
+    /// Handles a key press.
     pub fn key(&mut self, key: &KeyEvent, size: Rect) -> Chosen {
         match self.keymap.action(key) {
             Some(Action::Move(way)) => {
@@ -125,7 +125,8 @@ impl Welcome {
         }
     }
 
-    /// What is said of the selected one stands below the list where its row is too short for it. Gives what is left for the list.
+    /// Draws the selected entry's description below the list if it does not fit in its row. Returns the area left for
+    /// the list.
     fn whole(&self, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
         let found = (0..).zip(&self.choices).find(|(number, _)| subject(*number) == self.selected);
         let Some((_, (_, title, about, _))) = found else { return area };
@@ -142,14 +143,14 @@ impl Welcome {
         Rect { height: area.height - height - 1, ..area }
     }
 
-    /// Draws it.
+    /// Draws the menu.
     pub fn draw(&self, buffer: &mut Buffer) -> Drawn {
         let area = buffer.area;
         let mut canvas = Canvas::new(buffer, self.theme, Some(&self.selected));
         let width = area.width.min(WIDEST);
         let place = Rect { x: area.x + (area.width - width) / 2, width, ..area };
         let inside = canvas.pane(place, &[(self.words.welcome, Ink::Strong)], true);
-        // What this is, and how to choose; where there is little room, only that.
+        // Omit the introduction on a short terminal.
         let mut lines = folded(self.words.about, usize::from(inside.width.saturating_sub(2)));
         if inside.height < LOW {
             lines.clear();

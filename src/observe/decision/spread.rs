@@ -1,7 +1,7 @@
-//! The part of a decision that placement preferences have: how the tasks of a service are spread over the branches of a label.
+//! Explains the effect of placement preferences: how a service's tasks are spread over the values (branches) of a
+//! label.
 //!
-//! Branches are evened first, with all that is placed in one turn; only then nodes are compared, each with those of its own
-//! branch.
+//! The scheduler first balances all tasks of a turn across branches, then ranks the nodes within each branch.
 //!
 //! Source: control-plane.md §3.5.
 
@@ -16,13 +16,13 @@ use crate::swarm::scheduler::{NodeVerdict, Verdict};
 use crate::swarm::world::World;
 use std::sync::Arc;
 
-/// A node's values of the labels that tasks are spread over.
+/// Formats a node's values of the spread labels.
 pub(super) fn branch_name(values: &[String]) -> Text {
     let shown = values.iter().map(|value| if value.is_empty() { t!(why_no_label) } else { value.to_text() });
     Text::join(shown, "/")
 }
 
-/// Nodes are compared with those of their own branch.
+/// Renumbers the ranks within each branch.
 pub(super) fn rank_within_branches(verdicts: &mut [NodeVerdict]) {
     let mut ranks: BTreeMap<Vec<String>, BTreeSet<u32>> = BTreeMap::new();
     for verdict in &*verdicts {
@@ -37,13 +37,13 @@ pub(super) fn rank_within_branches(verdicts: &mut [NodeVerdict]) {
     }
 }
 
-/// Whether a task is of the same service as another.
+/// Whether task `key` belongs to the same service as `task`.
 fn is_of_service(world: &World, key: TaskKey, task: &Task) -> bool {
     let state = Observed(world).leader().map(|(_, manager)| &manager.state);
     state.and_then(|state| state.tasks.get(key)).is_some_and(|other| other.service == task.service)
 }
 
-/// How the tasks of a service are spread over its branches: before the turn in which one was placed, and by that turn.
+/// Appends a table of each branch's tasks before this scheduler turn, and those that the turn added.
 pub(super) fn tell_branches(world: &World, task: &Task, verdicts: &[NodeVerdict], made: &Made, out: &mut Explanation) {
     let count = |nodes: &mut dyn Iterator<Item = &Arc<str>>| {
         nodes.fold(BTreeMap::new(), |mut counts: BTreeMap<Arc<str>, u32>, node| {
@@ -52,7 +52,7 @@ pub(super) fn tell_branches(world: &World, task: &Task, verdicts: &[NodeVerdict]
         })
     };
     let got = count(&mut made.together.iter());
-    // What the verdicts count includes those that were placed earlier in the turn.
+    // The verdicts' counts include earlier assignments of this turn, so subtract them.
     let own = made.earlier.iter().filter(|(key, _)| is_of_service(world, *key, task));
     let earlier = count(&mut own.map(|(_, node)| node));
     let mut branches: BTreeMap<&[String], (u32, u32, bool, bool)> = BTreeMap::new();

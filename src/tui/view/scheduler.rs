@@ -22,7 +22,7 @@ const WIDE: u16 = 56;
 /// The width of a metric's value.
 const VALUE: u16 = 9;
 
-/// Draws the view from the scene alone, without scores or a rerun.
+/// Draws the view from the context alone, without scores or a rerun.
 pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     draw_with(scene, &Scheduling::default(), canvas, area);
 }

@@ -1,5 +1,4 @@
-//! Time: the whole way from the beginning to the present with its lanes, and below it what happened, event by event, each with
-//! what caused it and what it led to.
+//! The Time view: the timeline strip, the event list, and the causes and effects of the selected event.
 
 use super::Scene;
 use crate::engine::EventId;
@@ -16,13 +15,13 @@ use ratatui::layout::Rect;
 /// From this width on the selected event has a column of its own.
 const WIDE: u16 = 100;
 
-/// So many steps back to what began an event are told beside the list.
+/// Maximum number of causes shown beside the list.
 const STEPS: usize = 6;
 
-/// Draws it.
+/// Draws the Time view.
 pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let lanes = u16::try_from(LANES.len()).unwrap_or(0) + if scene.other.is_some() { 2 } else { 0 };
-    // Half of the room at most: without events the lanes say little.
+    // Leave at least half of the height to the events.
     let height = (RULER + lanes).min(area.height / 2);
     strip::draw(scene, canvas, Rect { height, ..indented(area) }, &LANES);
     let rest = below(area, height);
@@ -31,7 +30,7 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         events(scene, canvas, Rect { width, ..rest });
         about(scene, canvas, Rect { x: rest.x + width, width: rest.width - width, ..rest });
     } else {
-        // A line or two for the cause of what is selected.
+        // Reserve one or two rows for the selected event's cause.
         let room = match rest.height {
             0..7 => 0,
             7..10 => 3,
@@ -42,7 +41,7 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     }
 }
 
-/// What a kind of event looks like at the beginning of its line.
+/// The marker of an event category.
 fn mark(canvas: &Canvas<'_>, kind: Kind) -> (&'static str, Ink) {
     let glyphs = canvas.theme.glyphs;
     match kind {
@@ -55,7 +54,7 @@ fn mark(canvas: &Canvas<'_>, kind: Kind) -> (&'static str, Ink) {
     }
 }
 
-/// Which of the shown events is selected.
+/// The index of the selected event in the filtered list.
 fn selected(scene: &Scene<'_>) -> Option<usize> {
     let Some(Subject::Event(event)) = scene.selected else { return None };
     let chronicle = scene.chronicle;
@@ -65,7 +64,7 @@ fn selected(scene: &Scene<'_>) -> Option<usize> {
     }
 }
 
-/// The list of events, around the moment that is looked at or the one that is selected.
+/// Draws the event list, scrolled to the selection or else to the viewed time.
 pub(super) fn events(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let (words, chronicle, world) = (scene.words, scene.chronicle, scene.timeline.present().world());
     let count = chronicle.count();
@@ -83,14 +82,14 @@ pub(super) fn events(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let here = now.checked_sub(1).or(Some(0));
     let subject =
         |place: usize| Subject::Event(chronicle.shown(place).map_or(EventId::ROOT, |happened| happened.event));
-    // As wide as the last moment needs it, and a column between that and the border.
+    // Size the time column for the latest timestamp.
     let last = chronicle.shown(count - 1).map_or(0, |last| last.at.to_string().len());
     let moments = u16::try_from(last).unwrap_or(u16::MAX).max(7);
     canvas.long_list(inside, (count, selected(scene), here), subject, |canvas, row, place| {
         let Some(Happened { event, at, kind, .. }) = chronicle.shown(place).copied() else { return };
         let (glyph, own_ink) = mark(canvas, kind);
         let (text, _) = sentence(world, event, words).unwrap_or_else(|| (words.forgotten.to_owned(), None));
-        // What lies ahead of the moment that is looked at is known, but has not happened there.
+        // Events after the viewed time are dimmed.
         let future = place >= now;
         let moment = at.to_string();
         let stands = Some(place) == here && scene.timeline.is_past();
@@ -107,7 +106,7 @@ pub(super) fn events(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     });
 }
 
-/// The selected event, or the last one: why, caused by what, and what came of it.
+/// Draws the reason, causes and effects of the selected event, or else of the latest one.
 fn about(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let (words, chronicle, world) = (scene.words, scene.chronicle, scene.timeline.present().world());
     let inside = indented(canvas.pane(area, &[(words.because, Ink::Plain)], false));
@@ -127,7 +126,7 @@ fn about(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         causes.push((nothing.to_owned(), Ink::Quiet));
     }
     if inside.height <= 2 {
-        // What the event itself says is nearer than what came before it.
+        // When space is short, the event's own reason comes before its causes.
         lines.extend(why.map(|why| (why, Ink::Plain)));
         lines.extend(causes);
     } else {

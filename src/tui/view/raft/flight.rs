@@ -1,4 +1,4 @@
-//! What is on its way between the managers, with the paper's names.
+//! The pane of Raft messages in flight, named as in the Raft paper.
 
 use super::{Scene, Seat, called};
 use crate::engine::{Duration, Time};
@@ -12,10 +12,10 @@ use crate::tui::theme::Ink;
 use ratatui::layout::Rect;
 use std::sync::Arc;
 
-/// Columns of the way.
+/// Width of a message's progress bar.
 const WAY: usize = 5;
 
-/// Draws it.
+/// Draws the pane.
 pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, seats: &[Seat<'_>]) {
     let (words, world) = (scene.words, scene.world);
     let raft = |event: &Event| match event {
@@ -36,7 +36,7 @@ pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, seats
     for (number, (at, packet)) in (0..inside.height).zip(&flying) {
         let Body::Raft(message) = &packet.body else { continue };
         let left = *at - now;
-        // How far it has come: by what the link takes at most.
+        // Estimate the progress from the link's maximum latency.
         let link = world.env.net.link(packet.from, packet.to);
         let whole = (link.latency + link.jitter).max(Duration::from_nanos(1));
         let gone =
