@@ -1,31 +1,31 @@
-//! The daemon as the Engine API shows it (moby `api/types/system`).
+//! The Engine API's system information (moby `api/types/system`).
 
 use super::{ClusterInfo, GenericResource, is_zero};
 use serde::Serialize;
 
-/// `docker info`, as far as the model has it; the client fills in the constant rest.
+/// The modelled fields of `docker info`. The client adds the constant ones.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Info {
-    /// A UUID.
+    /// The engine's UUID.
     #[serde(rename = "ID")]
     pub id: String,
-    /// All containers.
+    /// Total number of containers.
     pub containers: u64,
-    /// Those that run.
+    /// Number of running containers.
     pub containers_running: u64,
-    /// Those that are paused.
+    /// Number of paused containers.
     pub containers_paused: u64,
-    /// Those that ended.
+    /// Number of stopped containers.
     pub containers_stopped: u64,
-    /// Images on this host.
+    /// Number of local images.
     pub images: u64,
-    /// CPUs.
+    /// Number of CPUs.
     #[serde(rename = "NCPU")]
     pub ncpu: u64,
-    /// Bytes.
+    /// Total memory in bytes.
     pub mem_total: i64,
-    /// What the daemon was told of kinds that users name; null for nothing.
+    /// Generic resources from the daemon's configuration, if any.
     pub generic_resources: Option<Vec<GenericResource>>,
     /// The host's name.
     pub name: String,
@@ -34,59 +34,59 @@ pub struct Info {
     /// `linux`
     #[serde(rename = "OSType")]
     pub os_type: String,
-    /// `29.7.2`
+    /// Engine version, such as `29.7.2`.
     pub server_version: String,
     /// Engine labels, `key=value`.
     pub labels: Vec<String>,
-    /// The swarm's part.
+    /// Swarm state.
     pub swarm: SwarmInfo,
-    /// What people should know.
+    /// Warnings for the user.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }
 
-/// The swarm's part of `docker info`.
+/// The `Swarm` section of `docker info`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct SwarmInfo {
-    /// Empty outside of a swarm.
+    /// This node's ID, or empty outside a swarm.
     #[serde(rename = "NodeID")]
     pub node_id: String,
-    /// The address that others use for this node.
+    /// This node's advertised address.
     #[serde(rename = "NodeAddr")]
     pub node_addr: String,
     /// `inactive`, `pending`, `active`, `error`, `locked`.
     #[serde(rename = "LocalNodeState")]
     pub local_node_state: String,
-    /// It is a manager.
+    /// Whether this node is a manager.
     #[serde(rename = "ControlAvailable")]
     pub control_available: bool,
-    /// Why the cluster's part is missing.
+    /// The error that prevented reading the cluster state.
     #[serde(rename = "Error")]
     pub error: String,
     /// Known managers, sorted by address.
     #[serde(rename = "RemoteManagers")]
     pub remote_managers: Option<Vec<Peer>>,
-    /// Nodes in the store.
+    /// Number of nodes in the store.
     #[serde(rename = "Nodes", skip_serializing_if = "is_zero")]
     pub nodes: u64,
-    /// Raft members.
+    /// Number of Raft members.
     #[serde(rename = "Managers", skip_serializing_if = "is_zero")]
     pub managers: u64,
-    /// Only on a manager that has a leader.
+    /// The cluster object. Present only on a manager that can reach a leader.
     #[serde(rename = "Cluster", skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterInfo>,
-    /// What people should know of it.
+    /// Warnings about the swarm.
     #[serde(rename = "Warnings", skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }
 
-/// A manager that a node knows.
+/// A manager known to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Peer {
-    /// Its node id.
+    /// The manager's node ID.
     #[serde(rename = "NodeID")]
     pub node_id: String,
-    /// `ADDRESS:2377`
+    /// The manager's address, as `ADDRESS:2377`.
     #[serde(rename = "Addr")]
     pub addr: String,
 }
@@ -94,10 +94,10 @@ pub struct Peer {
 /// `GET /version`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Version {
-    /// `29.7.2`
+    /// Engine version, such as `29.7.2`.
     pub version: String,
-    /// `1.55`
+    /// Highest supported API version, such as `1.55`.
     pub api_version: String,
-    /// `1.40`
+    /// Lowest supported API version, such as `1.40`.
     pub min_api_version: String,
 }

@@ -1,47 +1,47 @@
-//! Logs: which lines are wanted, and the lines as they come.
+//! Log request options and log lines.
 //!
 //! Source: moby `api/types/container` (logs options), `daemon/cluster/services.go`; cli.md §5.3, §5.8.
 
 use super::Labels;
 use std::sync::Arc;
 
-/// Which lines of a log.
+/// Selects the lines of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LogOptions {
-    /// Only the last so many of each task or container.
+    /// Maximum number of most recent lines per task or container.
     pub tail: Option<u64>,
-    /// Only those since this moment (nanoseconds of virtual time).
+    /// Earliest timestamp to include, in nanoseconds of virtual time.
     pub since: Option<i64>,
-    /// And those that are yet to be written. (Of a service's log: a container's is followed by attaching to it.)
+    /// Whether to stream new lines. Applies to service logs only; a container's log is followed by attaching.
     pub follow: bool,
 }
 
-/// One line that a container wrote.
+/// One line of container output.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LogLine {
-    /// When, in nanoseconds of virtual time.
+    /// Timestamp in nanoseconds of virtual time.
     pub at: i64,
-    /// It went to stderr.
+    /// Whether the line was written to stderr.
     pub stderr: bool,
-    /// The task that wrote it (its full id), when a task's container did.
+    /// Full task ID, if the container belongs to a task.
     pub task: Option<String>,
-    /// Its service's id.
+    /// The task's service ID.
     pub service: Option<String>,
-    /// Its node's id.
+    /// The task's node ID.
     pub node: Option<String>,
-    /// What the log driver was told to keep with every line.
+    /// Extra attributes that the logging driver attaches to each line.
     pub details: Labels,
-    /// The line without its end.
+    /// The text, without the newline.
     pub text: String,
 }
 
 impl LogLine {
-    /// The details as the API sends them in front of a line: escaped, in the order of their keys.
+    /// The details as the API sends them before a line: URL-escaped and sorted by key.
     pub fn attributes(&self) -> String {
         pairs(&self.details)
     }
 
-    /// The same with who wrote the line, which comes with every line of a service's log.
+    /// Like [`Self::attributes`], plus the node, service and task IDs that service logs include.
     pub fn attributes_in_swarm(&self) -> String {
         let mut all = self.details.clone();
         for (key, value) in [("node", &self.node), ("service", &self.service), ("task", &self.task)] {
@@ -56,7 +56,7 @@ fn pairs(all: &Labels) -> String {
     pairs.join(",")
 }
 
-/// As a query of a URL writes it.
+/// Go's `url.QueryEscape`.
 fn escaped(text: &str) -> String {
     let mut escaped = String::new();
     for byte in text.bytes() {
@@ -70,14 +70,14 @@ fn escaped(text: &str) -> String {
     escaped
 }
 
-/// A part of a service's or a task's log.
+/// A chunk of a service or task log stream.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogPart {
-    /// To be quoted by whoever wants the next part.
+    /// Stream ID, used to request the next chunk.
     pub stream: u64,
-    /// What has come since the last part.
+    /// Lines received since the previous chunk.
     pub lines: Arc<Vec<LogLine>>,
-    /// Nothing follows; or nothing could follow, and why.
+    /// Set when the stream has ended, with the error if it failed.
     pub ended: Option<Result<(), String>>,
 }
 

@@ -1,97 +1,97 @@
-//! Mounts of a service's containers as the Engine API shows them (moby `api/types/mount`).
+//! The Engine API's mount types (moby `api/types/mount`).
 
 use super::{Driver, Labels, is_zero};
 use serde::Serialize;
 
-/// Something that stands in a container's file system without being of its image.
+/// A mount in a service's containers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Mount {
     /// `bind`, `volume`, `tmpfs`, `npipe`, `cluster` or `image`.
     #[serde(rename = "Type", skip_serializing_if = "String::is_empty")]
     pub kind: String,
-    /// A path of the host, or the name of a volume; empty: a volume without a name.
+    /// A host path or volume name. Empty for an anonymous volume.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub source: String,
-    /// The place in the container.
+    /// The path in the container.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub target: String,
-    /// It cannot be written to.
+    /// Whether the mount is read-only.
     #[serde(skip_serializing_if = "is_zero")]
     pub read_only: bool,
-    /// Of no meaning on Linux.
+    /// Consistency mode; unused on Linux.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub consistency: String,
-    /// Of a bind mount.
+    /// Options for a bind mount.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bind_options: Option<BindOptions>,
-    /// Of a volume.
+    /// Options for a volume mount.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub volume_options: Option<VolumeOptions>,
-    /// Of an image.
+    /// Options for an image mount.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub image_options: Option<ImageOptions>,
-    /// Of memory.
+    /// Options for a tmpfs mount.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tmpfs_options: Option<TmpfsOptions>,
-    /// Of a cluster volume.
+    /// Options for a cluster volume mount.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_options: Option<ClusterOptions>,
 }
 
-/// How a path of the host is mounted.
+/// Options for a bind mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct BindOptions {
-    /// `rprivate` and the like.
+    /// Propagation mode, such as `rprivate`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub propagation: String,
-    /// Without the mounts below it.
+    /// Whether to exclude submounts.
     #[serde(skip_serializing_if = "is_zero")]
     pub non_recursive: bool,
-    /// The path is made where it is missing.
+    /// Whether to create a missing source path.
     #[serde(skip_serializing_if = "is_zero")]
     pub create_mountpoint: bool,
-    /// The mounts below it can be written to.
+    /// Whether submounts of a read-only mount stay writable.
     #[serde(skip_serializing_if = "is_zero")]
     pub read_only_non_recursive: bool,
-    /// It is an error where the mounts below it could be written to.
+    /// Whether to fail if submounts cannot be made read-only.
     #[serde(skip_serializing_if = "is_zero")]
     pub read_only_force_recursive: bool,
 }
 
-/// How a volume is made and mounted.
+/// Options for a volume mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct VolumeOptions {
-    /// What the image has there is not copied into it.
+    /// Whether to skip copying the image's files into the volume.
     #[serde(skip_serializing_if = "is_zero")]
     pub no_copy: bool,
     /// Labels of the volume.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
-    /// A folder in it.
+    /// Subdirectory of the volume to mount.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub subpath: String,
-    /// What keeps it.
+    /// The volume driver and its options.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub driver_config: Option<Driver>,
 }
 
-/// Which part of an image is mounted.
+/// Options for an image mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ImageOptions {
-    /// A folder in it.
+    /// Subdirectory of the image to mount.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub subpath: String,
 }
 
-/// How much memory a mount may take.
+/// Options for a tmpfs mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct TmpfsOptions {
-    /// Bytes; 0: without limit.
+    /// Size limit in bytes; 0 means unlimited.
     #[serde(skip_serializing_if = "is_zero")]
     pub size_bytes: i64,
     /// Permissions.
@@ -99,6 +99,6 @@ pub struct TmpfsOptions {
     pub mode: u32,
 }
 
-/// Of a cluster volume: nothing to say.
+/// Options for a cluster volume mount. Empty, as in moby.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ClusterOptions {}

@@ -1,79 +1,79 @@
-//! Networks as the Engine API shows them: once as the engine's (moby `api/types/network`), and once as parts of services
-//! and tasks (`api/types/swarm/network.go`).
+//! The Engine API's network types: the engine's own (moby `api/types/network`), and those embedded in services and
+//! tasks (`api/types/swarm/network.go`).
 
 use super::{Driver, Labels, ObjectVersion, is_zero};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// A network, of a host or of the swarm.
+/// A local or swarm-scoped network.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Network {
-    /// Its name.
+    /// Network name.
     #[serde(rename = "Name")]
     pub name: String,
-    /// 64 hex digits, or 25 characters for a network of the swarm.
+    /// Network ID: 64 hex digits, or 25 characters if swarm-scoped.
     #[serde(rename = "Id")]
     pub id: String,
-    /// RFC 3339 with nanoseconds.
+    /// Creation time (RFC 3339 with nanoseconds).
     #[serde(rename = "Created")]
     pub created: String,
     /// `local` or `swarm`.
     #[serde(rename = "Scope")]
     pub scope: String,
-    /// `bridge`, `host`, `null`, `overlay`; empty for one that could not be allocated.
+    /// `bridge`, `host`, `null` or `overlay`. Empty if allocation failed.
     #[serde(rename = "Driver")]
     pub driver: String,
-    /// Always.
+    /// Whether IPv4 is enabled.
     #[serde(rename = "EnableIPv4")]
     pub enable_ipv4: bool,
-    /// Never here.
+    /// Always false: IPv6 is not modelled.
     #[serde(rename = "EnableIPv6")]
     pub enable_ipv6: bool,
-    /// Its addresses.
+    /// IP address management configuration.
     #[serde(rename = "IPAM")]
     pub ipam: Ipam,
-    /// No way out.
+    /// Whether external access is blocked.
     #[serde(rename = "Internal")]
     pub internal: bool,
-    /// Containers that no service owns may join it.
+    /// Whether standalone containers can attach.
     #[serde(rename = "Attachable")]
     pub attachable: bool,
-    /// It carries the routing mesh.
+    /// Whether this is the routing mesh's ingress network.
     #[serde(rename = "Ingress")]
     pub ingress: bool,
-    /// Empty here.
+    /// Always empty.
     #[serde(rename = "ConfigFrom")]
     pub config_from: ConfigFrom,
-    /// Never here.
+    /// Always false.
     #[serde(rename = "ConfigOnly")]
     pub config_only: bool,
-    /// Of the driver.
+    /// Driver options.
     #[serde(rename = "Options")]
     pub options: Option<Labels>,
-    /// Labels; null where the engine has none at all.
+    /// Labels, or `None` for a nil map.
     #[serde(rename = "Labels")]
     pub labels: Option<Labels>,
-    /// Nodes that gossip about it; absent where it is not in use.
+    /// Nodes in this network's gossip group. Empty if the network is not in use.
     #[serde(rename = "Peers", skip_serializing_if = "Vec::is_empty")]
     pub peers: Vec<NetworkPeer>,
-    /// Those of this host's containers that are on it, by id.
+    /// Endpoints of local containers, by container ID.
     #[serde(rename = "Containers")]
     pub containers: BTreeMap<String, NetworkEndpoint>,
-    /// Services with tasks on it, by name, as this host balances them; only where they are asked for.
+    /// Services by name, as seen by this host's load balancer. Only with `--verbose`.
     #[serde(rename = "Services", skip_serializing_if = "BTreeMap::is_empty")]
     pub services: BTreeMap<String, NetworkService>,
-    /// How many addresses are in use; only where a manager tells.
+    /// Address usage. Reported only by managers.
     #[serde(rename = "Status", skip_serializing_if = "Option::is_none")]
     pub status: Option<NetworkStatus>,
 }
 
-/// The addresses of a network.
+/// A network's IP address management configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Ipam {
-    /// `default`
+    /// IPAM driver: `default`.
     pub driver: String,
-    /// Of the driver.
+    /// IPAM driver options.
     pub options: Option<Labels>,
     /// Subnets.
     pub config: Option<Vec<IpamConfig>>,
@@ -82,18 +82,18 @@ pub struct Ipam {
 /// A subnet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct IpamConfig {
-    /// `10.0.1.0/24`
+    /// The subnet in CIDR notation.
     #[serde(rename = "Subnet", skip_serializing_if = "String::is_empty")]
     pub subnet: String,
-    /// The part of it that addresses come from.
+    /// The sub-range from which addresses are allocated.
     #[serde(rename = "IPRange", skip_serializing_if = "String::is_empty")]
     pub ip_range: String,
-    /// `10.0.1.1`
+    /// The gateway address.
     #[serde(rename = "Gateway", skip_serializing_if = "String::is_empty")]
     pub gateway: String,
 }
 
-/// Where a network's settings come from: nowhere else, here.
+/// The network from which a configuration is copied. Not modelled.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ConfigFrom {
@@ -101,13 +101,13 @@ pub struct ConfigFrom {
     pub network: String,
 }
 
-/// A node that gossips about a network.
+/// A node in a network's gossip group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkPeer {
-    /// 12 hex digits, drawn anew with each start of its daemon.
+    /// Gossip node name: 12 hex digits, regenerated on each daemon start.
     #[serde(rename = "Name")]
     pub name: String,
-    /// Its address.
+    /// The node's address.
     #[serde(rename = "IP")]
     pub ip: String,
 }
@@ -115,16 +115,16 @@ pub struct NetworkPeer {
 /// A service on a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkService {
-    /// Its virtual address; empty where its name stands for its tasks.
+    /// The virtual IP (VIP). Empty in DNS round-robin mode.
     #[serde(rename = "VIP")]
     pub vip: String,
-    /// `Target: 80, Publish: 8010`, on the network of the routing mesh.
+    /// Published ports on the ingress network, such as `Target: 80, Publish: 8010`.
     #[serde(rename = "Ports")]
     pub ports: Vec<String>,
-    /// The mark by which this host's kernel knows it.
+    /// The firewall mark of the service in this host's load balancer.
     #[serde(rename = "LocalLBIndex")]
     pub index: u32,
-    /// Its tasks.
+    /// The service's tasks.
     #[serde(rename = "Tasks")]
     pub tasks: Vec<NetworkTask>,
 }
@@ -135,68 +135,68 @@ pub struct NetworkTask {
     /// The name of its container.
     #[serde(rename = "Name")]
     pub name: String,
-    /// 64 hex digits.
+    /// Endpoint ID (64 hex digits).
     #[serde(rename = "EndpointID")]
     pub endpoint_id: String,
-    /// Its address there.
+    /// The task's address on this network.
     #[serde(rename = "EndpointIP")]
     pub address: String,
-    /// `Host IP`: the address of its node.
+    /// Holds `Host IP`, the address of the task's node.
     #[serde(rename = "Info")]
     pub info: BTreeMap<String, String>,
 }
 
-/// A container on a network.
+/// A container's endpoint on a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkEndpoint {
     /// The container's name.
     #[serde(rename = "Name")]
     pub name: String,
-    /// 64 hex digits.
+    /// Endpoint ID (64 hex digits).
     #[serde(rename = "EndpointID")]
     pub endpoint_id: String,
-    /// `02:42:0a:00:01:03`
+    /// MAC address, such as `02:42:0a:00:01:03`.
     #[serde(rename = "MacAddress")]
     pub mac_address: String,
-    /// With its prefix length.
+    /// IPv4 address with prefix length.
     #[serde(rename = "IPv4Address")]
     pub ipv4_address: String,
-    /// Empty.
+    /// Always empty.
     #[serde(rename = "IPv6Address")]
     pub ipv6_address: String,
 }
 
 impl NetworkEndpoint {
-    /// Its address without the length of the prefix.
+    /// The IPv4 address without its prefix length.
     pub fn address(&self) -> Option<std::net::Ipv4Addr> {
         self.ipv4_address.split('/').next()?.parse().ok()
     }
 }
 
-/// How many addresses are in use.
+/// The runtime status of a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkStatus {
-    /// By subnet.
+    /// Address usage.
     #[serde(rename = "IPAM")]
     pub ipam: IpamStatus,
 }
 
-/// How many addresses are in use, by subnet.
+/// Address usage of a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct IpamStatus {
-    /// By subnet.
+    /// Usage by subnet.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub subnets: BTreeMap<String, SubnetStatus>,
 }
 
-/// How many addresses of a subnet are in use.
+/// Address usage of a subnet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct SubnetStatus {
-    /// Those that nobody can have included.
+    /// Number of addresses in use, including reserved ones.
     #[serde(rename = "IPsInUse")]
     pub in_use: u64,
-    /// The rest.
+    /// Number of addresses available for allocation.
     #[serde(rename = "DynamicIPsAvailable")]
     pub available: u64,
 }
@@ -204,33 +204,33 @@ pub struct SubnetStatus {
 /// `POST /networks/create`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct NetworkCreateRequest {
-    /// Its name.
+    /// Network name.
     pub name: String,
-    /// `bridge` unless the user says otherwise.
+    /// Network driver; the client's default is `bridge`.
     pub driver: String,
-    /// Subnets; none: chosen.
+    /// Subnets. If empty, one is allocated automatically.
     pub ipam: Vec<IpamConfig>,
-    /// No way out.
+    /// Whether to block external access.
     pub internal: bool,
-    /// Containers that no service owns may join it.
+    /// Whether standalone containers can attach.
     pub attachable: bool,
-    /// It is to carry the routing mesh.
+    /// Whether to create the ingress network.
     pub ingress: bool,
-    /// It shall have addresses of version 4.
+    /// Whether to enable IPv4.
     pub enable_ipv4: Option<bool>,
-    /// Of the driver.
+    /// Driver options.
     pub options: Labels,
     /// Labels.
     pub labels: Labels,
 }
 
-/// A network that a service's tasks shall be on.
+/// A network to which a service's tasks attach.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NetworkAttachmentConfig {
-    /// Its id, or its name.
+    /// Network ID or name.
     pub target: String,
-    /// Other names of the service there.
+    /// DNS aliases of the service on this network.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub aliases: Vec<String>,
     /// Options of the driver.
@@ -238,94 +238,94 @@ pub struct NetworkAttachmentConfig {
     pub driver_opts: Labels,
 }
 
-/// A task's place on a network.
+/// A task's attachment to a network.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NetworkAttachment {
     /// The network as it was when the task was allocated.
     pub network: SwarmNetwork,
-    /// Its addresses there, with prefix length.
+    /// The task's addresses, with prefix length.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<String>,
 }
 
-/// A network of the swarm as tasks show it.
+/// A swarm network, as embedded in a task.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct SwarmNetwork {
-    /// 25 characters.
+    /// Network ID (25 characters).
     #[serde(rename = "ID")]
     pub id: String,
-    /// Of the object.
+    /// Object version.
     #[serde(rename = "Version")]
     pub version: ObjectVersion,
-    /// RFC 3339 with nanoseconds.
+    /// Creation time (RFC 3339 with nanoseconds).
     #[serde(rename = "CreatedAt")]
     pub created_at: String,
-    /// RFC 3339 with nanoseconds.
+    /// Time of the last update (RFC 3339 with nanoseconds).
     #[serde(rename = "UpdatedAt")]
     pub updated_at: String,
-    /// What the user wants.
+    /// The requested configuration.
     #[serde(rename = "Spec")]
     pub spec: SwarmNetworkSpec,
-    /// What the driver was given.
+    /// The driver and its allocated options.
     #[serde(rename = "DriverState")]
     pub driver_state: Driver,
-    /// The subnets that it got.
+    /// The allocated subnets.
     #[serde(rename = "IPAMOptions", skip_serializing_if = "Option::is_none")]
     pub ipam_options: Option<IpamOptions>,
 }
 
-/// What a user wants of a network, as tasks show it.
+/// The requested configuration of a swarm network.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct SwarmNetworkSpec {
-    /// Its name.
+    /// Network name.
     #[serde(rename = "Name")]
     pub name: String,
     /// Labels.
     #[serde(rename = "Labels")]
     pub labels: Labels,
-    /// The driver as asked for.
+    /// The requested driver.
     #[serde(rename = "DriverConfiguration", skip_serializing_if = "Option::is_none")]
     pub driver_configuration: Option<Driver>,
-    /// No way out.
+    /// Whether external access is blocked.
     #[serde(rename = "Internal", skip_serializing_if = "is_zero")]
     pub internal: bool,
-    /// Containers that no service owns may join it.
+    /// Whether standalone containers can attach.
     #[serde(rename = "Attachable", skip_serializing_if = "is_zero")]
     pub attachable: bool,
-    /// It carries the routing mesh.
+    /// Whether this is the ingress network.
     #[serde(rename = "Ingress", skip_serializing_if = "is_zero")]
     pub ingress: bool,
-    /// Subnets as asked for.
+    /// The requested subnets.
     #[serde(rename = "IPAMOptions", skip_serializing_if = "Option::is_none")]
     pub ipam_options: Option<IpamOptions>,
-    /// `swarm`
+    /// Network scope: `swarm`.
     #[serde(rename = "Scope", skip_serializing_if = "String::is_empty")]
     pub scope: String,
 }
 
-/// Subnets, as tasks show them.
+/// The IPAM configuration of a swarm network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct IpamOptions {
-    /// Who gives addresses.
+    /// The IPAM driver.
     pub driver: Driver,
     /// Subnets.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub configs: Vec<SwarmIpamConfig>,
 }
 
-/// A subnet, as tasks show it.
+/// A subnet of a swarm network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct SwarmIpamConfig {
-    /// `10.0.1.0/24`
+    /// The subnet in CIDR notation.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub subnet: String,
-    /// The part of it that addresses come from.
+    /// The sub-range from which addresses are allocated.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub range: String,
-    /// `10.0.1.1`
+    /// The gateway address.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub gateway: String,
 }

@@ -1,9 +1,9 @@
-//! Nodes as the Engine API shows them (moby `api/types/swarm/node.go`).
+//! The Engine API's node types (moby `api/types/swarm/node.go`).
 
 use super::{GenericResource, Labels, is_zero};
 use serde::Serialize;
 
-/// Version of an object: what an update must quote.
+/// An object's version. An update is rejected unless it carries the current one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ObjectVersion {
@@ -15,33 +15,33 @@ pub struct ObjectVersion {
 /// A node.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Node {
-    /// 25 characters.
+    /// Node ID (25 characters).
     #[serde(rename = "ID")]
     pub id: String,
-    /// Quoted by updates.
+    /// Object version, which an update must match.
     #[serde(rename = "Version")]
     pub version: ObjectVersion,
-    /// RFC 3339 with nanoseconds.
+    /// Creation time (RFC 3339 with nanoseconds).
     #[serde(rename = "CreatedAt")]
     pub created_at: String,
-    /// RFC 3339 with nanoseconds.
+    /// Time of the last update (RFC 3339 with nanoseconds).
     #[serde(rename = "UpdatedAt")]
     pub updated_at: String,
-    /// What the user wants.
+    /// The desired configuration.
     #[serde(rename = "Spec")]
     pub spec: NodeSpec,
-    /// What the node reported.
+    /// The properties that the node reported.
     #[serde(rename = "Description")]
     pub description: NodeDescription,
-    /// What the managers believe.
+    /// The node's status as recorded by the managers.
     #[serde(rename = "Status")]
     pub status: NodeStatus,
-    /// Only of Raft members.
+    /// Raft status; present only for managers.
     #[serde(rename = "ManagerStatus", skip_serializing_if = "Option::is_none")]
     pub manager_status: Option<ManagerStatus>,
 }
 
-/// What the user wants of a node.
+/// The desired configuration of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NodeSpec {
@@ -56,22 +56,22 @@ pub struct NodeSpec {
     pub availability: String,
 }
 
-/// What a node reported of itself.
+/// The properties that a node's agent reports.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct NodeDescription {
-    /// Empty until the node has reported.
+    /// Hostname; empty until the node has reported.
     #[serde(rename = "Hostname", skip_serializing_if = "String::is_empty")]
     pub hostname: String,
     /// Architecture and OS.
     #[serde(rename = "Platform")]
     pub platform: Platform,
-    /// What it has.
+    /// Total resources.
     #[serde(rename = "Resources")]
     pub resources: NodeResources,
-    /// Its engine.
+    /// The Docker Engine on the node.
     #[serde(rename = "Engine")]
     pub engine: EngineDescription,
-    /// Its trust.
+    /// The node's trust root and certificate issuer.
     #[serde(rename = "TLSInfo")]
     pub tls_info: TlsInfo,
 }
@@ -79,24 +79,24 @@ pub struct NodeDescription {
 /// Architecture (`x86_64`) and OS (`linux`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Platform {
-    /// As `uname -m` says.
+    /// CPU architecture, as `uname -m` prints it.
     #[serde(rename = "Architecture", skip_serializing_if = "String::is_empty")]
     pub architecture: String,
-    /// Lower-case.
+    /// Operating system, in lower case.
     #[serde(rename = "OS", skip_serializing_if = "String::is_empty")]
     pub os: String,
 }
 
-/// CPUs in billionths and memory in bytes.
+/// The total resources of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NodeResources {
-    /// 1 CPU = 1,000,000,000.
+    /// CPUs, in units of 10⁻⁹.
     #[serde(rename = "NanoCPUs", skip_serializing_if = "is_zero")]
     pub nano_cpus: i64,
-    /// Bytes.
+    /// Memory in bytes.
     #[serde(rename = "MemoryBytes", skip_serializing_if = "is_zero")]
     pub memory_bytes: i64,
-    /// Of kinds that the node's daemon was told of.
+    /// Generic resources from the daemon's configuration.
     #[serde(rename = "GenericResources", skip_serializing_if = "Vec::is_empty")]
     pub generic_resources: Vec<GenericResource>,
 }
@@ -105,13 +105,13 @@ pub struct NodeResources {
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct EngineDescription {
-    /// `29.7.2`
+    /// Engine version, such as `29.7.2`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub engine_version: String,
     /// Engine labels.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
-    /// Sorted by type, then name.
+    /// Plugins, sorted by type and then name.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub plugins: Vec<Plugin>,
 }
@@ -123,32 +123,32 @@ pub struct Plugin {
     /// `Log`, `Network` or `Volume`.
     #[serde(rename = "Type")]
     pub kind: String,
-    /// Its name.
+    /// Plugin name.
     pub name: String,
 }
 
-/// What a node trusts.
+/// A trust root and a certificate issuer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct TlsInfo {
     /// PEM text of the cluster's root certificate.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub trust_root: String,
-    /// Base64.
+    /// The issuer's subject, Base64-encoded.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub cert_issuer_subject: String,
-    /// Base64.
+    /// The issuer's public key, Base64-encoded.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub cert_issuer_public_key: String,
 }
 
-/// What the managers believe of a node.
+/// A node's status as recorded by the managers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NodeStatus {
     /// `unknown`, `down`, `ready`, `disconnected`.
     pub state: String,
-    /// Why.
+    /// The reason for the state.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub message: String,
     /// The node's address.
@@ -156,15 +156,15 @@ pub struct NodeStatus {
     pub addr: String,
 }
 
-/// A node as a Raft member.
+/// A manager's status in the Raft cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ManagerStatus {
-    /// It leads.
+    /// Whether it is the leader.
     #[serde(skip_serializing_if = "is_zero")]
     pub leader: bool,
     /// `reachable` or `unreachable`.
     pub reachability: String,
-    /// `ADDRESS:2377`
+    /// The manager's address, as `ADDRESS:2377`.
     pub addr: String,
 }

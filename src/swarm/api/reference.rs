@@ -1,10 +1,10 @@
-//! Names of images as Docker reads them, with its words for those that it refuses.
+//! Image reference parsing, with Docker's error messages.
 //!
-//! The grammar of distribution's references: `[domain/]path[:tag][@digest]`, where what stands before the first `/` is a
-//! domain if it looks like one, and else Docker Hub is meant.
+//! The grammar is that of `distribution/reference`: `[domain/]path[:tag][@digest]`. The first path component is a
+//! domain if it looks like one; otherwise the domain is Docker Hub.
 
 const HUB: &str = "docker.io";
-/// The folder of Docker Hub's own images.
+/// The namespace of Docker Hub's official images.
 const OFFICIAL: &str = "library/";
 const LONGEST_NAME: usize = 255;
 
@@ -49,48 +49,49 @@ fn split_suffix(text: &str, separator: char) -> (&str, Option<&str>) {
     text.split_once(separator).map_or((text, None), |(head, suffix)| (head, Some(suffix)))
 }
 
-/// Why a text names no image.
+/// An error from parsing an image reference.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadReference {
-    /// It does not have the form of a name.
+    /// The text does not match the grammar.
     #[error("invalid reference format")]
     Format,
-    /// Capital letters in the repository's name.
+    /// The repository name contains upper-case letters.
     #[error("invalid reference format: repository name ({0}) must be lowercase")]
     Capitals(String),
-    /// An ID.
+    /// The text is an image ID.
     #[error("invalid repository name ({0}), cannot specify 64-byte hexadecimal strings")]
     Id(String),
-    /// Too long a name.
+    /// The repository name is too long.
     #[error("repository name must not be more than {LONGEST_NAME} characters")]
     Long,
-    /// A digest of another length than its kind has.
+    /// The digest has the wrong length for its algorithm.
     #[error("invalid checksum digest length")]
     DigestLength,
-    /// A digest with other letters than its kind has.
+    /// The digest contains invalid characters.
     #[error("invalid checksum digest format")]
     DigestFormat,
-    /// A digest of a kind that nobody knows.
+    /// The digest algorithm is unknown.
     #[error("unsupported digest algorithm")]
     DigestKind,
 }
 
-/// The name of an image, taken apart.
+/// A parsed image reference.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reference {
     /// The familiar name: without `docker.io/library/` or `docker.io/`.
     pub name: String,
-    /// After the colon.
+    /// The tag, if any.
     pub tag: Option<String>,
-    /// After the `@`.
+    /// The digest, if any.
     pub digest: Option<String>,
 }
 
 impl Reference {
-    /// Reads a name.
+    /// Parses a reference.
     ///
     /// # Errors
-    /// Docker's own words where it is none.
+    ///
+    /// Returns Docker's error for an invalid reference.
     pub fn parse(text: &str) -> Result<Reference, BadReference> {
         if text.len() == 64 && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f')) {
             return Err(BadReference::Id(text.to_owned()));
@@ -122,11 +123,11 @@ impl Reference {
     }
 }
 
-/// The registry, and what it knows an image by.
+/// Splits a reference into the registry domain and the remainder.
 fn split_domain(text: &str) -> (&str, String) {
     let (domain, rest) = match text.split_once('/') {
         Some((first, rest)) if first == HUB || first == "index.docker.io" => (HUB, rest),
-        // Capitals cannot be a folder's, so they are taken for a domain's.
+        // A repository path cannot contain upper case, so this must be a domain.
         Some((first, rest)) if first == "localhost" || first.contains(['.', ':']) || first.to_lowercase() != first => {
             (first, rest)
         }
@@ -187,7 +188,7 @@ mod tests {
         assert_eq!(name("index.docker.io/a/b"), ("a/b".into(), None));
         assert_eq!(name("10.0.0.1:5000/a/b:X"), ("10.0.0.1:5000/a/b".into(), Some("X".into())));
         assert_eq!(name("localhost/a__b--c.d"), ("localhost/a__b--c.d".into(), None));
-        // A capital before the first / makes a domain of it.
+        // An upper-case first component is treated as a domain.
         assert_eq!(name("Foo/bar"), ("Foo/bar".into(), None));
         let digest = format!("nginx@sha256:{}", "0a".repeat(32));
         assert!(Reference::parse(&digest).expect("a digest").digest.is_some());

@@ -1,5 +1,5 @@
-//! Containers that people make themselves, and what is done inside of containers (moby `api/types/container`: create, exec,
-//! wait, top).
+//! Engine API types for standalone containers (moby `api/types/container`: create, exec, wait, top), volumes and
+//! events.
 
 use super::{ContainerSpec, Labels, LogLine, Resources};
 use serde::Serialize;
@@ -8,120 +8,120 @@ use std::sync::Arc;
 /// `POST /containers/create`
 #[derive(Clone, Debug, Default, PartialEq, Hash)]
 pub struct ContainerCreate {
-    /// Empty: the engine makes one up.
+    /// Container name. If empty, the engine generates one.
     pub name: String,
-    /// What runs in it, as for a service's container.
+    /// The container configuration, in the same form as for a service.
     pub spec: ContainerSpec,
-    /// What it may not exceed.
+    /// Resource limits.
     pub limits: Resources,
     /// Published ports.
     pub ports: Vec<PortRequest>,
-    /// Every port of the image is published, too.
+    /// Whether to publish all exposed ports.
     pub publish_all: bool,
-    /// Ports that are made known beside the image's.
+    /// Ports to expose in addition to the image's, with their protocols.
     pub expose: Vec<(u16, String)>,
     /// `default`, `bridge`, `host`, `none`, or a network by name or id.
     pub network: String,
-    /// Its place on that network, and on further ones.
+    /// Endpoint settings for that network and any others.
     pub endpoints: Vec<EndpointRequest>,
     /// `no`, `always`, `unless-stopped`, `on-failure`.
     pub restart: String,
-    /// Restarts at most, of `on-failure`; 0: without limit.
+    /// Maximum restarts for `on-failure`; 0 means unlimited.
     pub restart_limit: u32,
-    /// Gone when it has ended.
+    /// Whether to remove the container when it exits.
     pub auto_remove: bool,
-    /// It has a terminal.
+    /// Whether to allocate a pseudo-terminal.
     pub tty: bool,
-    /// Its stdin stays open.
+    /// Whether to keep stdin open.
     pub open_stdin: bool,
-    /// Somebody sees what it writes from the start.
+    /// Whether a client is attached from the start.
     pub attached: bool,
-    /// Volumes, folders of the host and memory in it.
+    /// Volume, bind and tmpfs mounts.
     pub mounts: Vec<MountRequest>,
-    /// Further lines of its `/etc/hosts`: name and address.
+    /// Extra `/etc/hosts` entries, as name and address.
     pub hosts: Vec<(String, String)>,
     /// Nameservers.
     pub dns: Vec<String>,
-    /// Its domain for short names.
+    /// DNS search domains.
     pub dns_search: Vec<String>,
-    /// It may do everything.
+    /// Whether the container is privileged.
     pub privileged: bool,
-    /// It cannot write.
+    /// Whether the root file system is read-only.
     pub read_only: bool,
-    /// What it asks of its host beside.
+    /// Other host options.
     pub host: super::HostOptions,
 }
 
-/// A port that is to be published.
+/// A port to publish.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct PortRequest {
-    /// In the container.
+    /// The container port.
     pub target: u16,
     /// `tcp`, `udp` or `sctp`.
     pub protocol: String,
-    /// On the host; 0: a free one.
+    /// The host port; 0 picks a free one.
     pub published: u16,
-    /// The host's address; empty: all.
+    /// The host address to bind; empty means all.
     pub address: String,
 }
 
-/// A place on a network as asked for.
+/// A requested network endpoint.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct EndpointRequest {
-    /// By name or id.
+    /// Network name or ID.
     pub network: String,
-    /// Other names there.
+    /// Network-scoped aliases.
     pub aliases: Vec<String>,
-    /// The address; empty: a free one.
+    /// A static address. If empty, one is allocated.
     pub address: String,
 }
 
-/// Something mounted into a container.
+/// A requested mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct MountRequest {
     /// `bind`, `volume` or `tmpfs`.
     pub kind: String,
-    /// A volume's name or a folder; empty: a volume without a name.
+    /// A volume name or host path. Empty for an anonymous volume.
     pub source: String,
-    /// Where.
+    /// The path in the container.
     pub target: String,
-    /// It cannot be written to.
+    /// Whether the mount is read-only.
     pub read_only: bool,
-    /// A folder of the host that is not there is made (`-v`, not `--mount`).
+    /// Whether to create a missing host path, as `-v` does and `--mount` does not.
     pub makes_source: bool,
 }
 
-/// `POST /containers/{id}/exec`, and its start.
+/// Creates and starts an exec instance (`POST /containers/{id}/exec`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ExecRequest {
-    /// Id, name or unique prefix of an id.
+    /// Container ID, name or unique ID prefix.
     pub id: String,
     /// Program and arguments.
     pub command: Vec<String>,
-    /// Variables, `KEY=VALUE`.
+    /// Environment variables, as `KEY=VALUE`.
     pub env: Vec<String>,
-    /// User; empty: the container's.
+    /// User to run as. If empty, the container's.
     pub user: String,
-    /// Folder; empty: the container's.
+    /// Working directory. If empty, the container's.
     pub dir: String,
-    /// It has a terminal.
+    /// Whether to allocate a pseudo-terminal.
     pub tty: bool,
-    /// What it reads.
+    /// Standard input.
     pub stdin: String,
-    /// Nobody waits for its end.
+    /// Whether to return without waiting for the command.
     pub detach: bool,
-    /// A line typed at a shell that was started before: how that shell stands. What it leaves is answered.
+    /// The state of an interactive shell in which to run the command. The response carries the new state.
     pub shell: Option<ShellState>,
-    /// That shell is the container's own program: its end is the container's.
+    /// Whether the shell is the container's main process, so that its exit stops the container.
     pub main: bool,
 }
 
-/// How a shell inside a container stands between two lines.
+/// The state of an interactive shell between commands.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ShellState {
-    /// Where it is.
+    /// Working directory.
     pub dir: String,
-    /// Its variables.
+    /// Shell variables.
     pub variables: Labels,
     /// Status of the last command.
     pub status: i32,
@@ -133,8 +133,8 @@ const HANDLE: &str = "swarmlab.exec";
 const RUNNING: &str = "swarmlab.running";
 
 impl ExecRequest {
-    /// Asks for output while the command runs. The state in such an answer [is running](ShellState::is_running), and a
-    /// request with that state fetches the next piece.
+    /// Requests output while the command runs. The state in a partial response [is running](ShellState::is_running),
+    /// and a request with that state fetches the next chunk.
     pub(crate) fn streaming(mut self) -> Self {
         self.env.push(STREAM.into());
         self
@@ -168,34 +168,34 @@ impl ShellState {
     }
 }
 
-/// What came of an [`ExecRequest`].
+/// The result of an [`ExecRequest`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Executed {
-    /// What it wrote.
+    /// Standard output.
     pub stdout: String,
-    /// What it wrote to the errors.
+    /// Standard error.
     pub stderr: String,
-    /// Its exit status.
+    /// Exit status.
     pub status: i32,
-    /// How the shell stands now; none: it has ended, or there was none.
+    /// The shell's new state, or `None` if it exited or there was no shell.
     pub shell: Option<ShellState>,
-    /// It has sent this signal to the container's own program.
+    /// A signal that the command sent to the container's main process.
     pub signal: Option<i32>,
 }
 
-/// A part of what a container writes.
+/// A chunk of an attached container's output.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Attached {
-    /// Lines.
+    /// New output lines.
     pub lines: Arc<Vec<LogLine>>,
-    /// How many there have been in all: quoted for the next part.
+    /// Cursor to pass when requesting the next chunk.
     pub seen: u64,
-    /// It has ended with this status.
+    /// The exit code, once the container has exited.
     pub ended: Option<i32>,
 }
 
 impl Attached {
-    /// In the details of a line that has no newline.
+    /// Detail key that marks a line without a trailing newline.
     pub(crate) const PARTIAL: &str = "partial_message";
 }
 
@@ -208,85 +208,85 @@ pub struct Top {
     pub processes: Vec<Vec<String>>,
 }
 
-/// What was cleared away.
+/// The result of a prune.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pruned {
-    /// Ids or names.
+    /// IDs or names of the removed objects.
     pub names: Vec<String>,
-    /// Bytes that are free now.
+    /// Disk space reclaimed, in bytes.
     pub reclaimed: i64,
 }
 
-/// A volume of one host.
+/// A local volume.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Volume {
-    /// RFC 3339, whole seconds.
+    /// Creation time (RFC 3339, whole seconds).
     pub created_at: String,
-    /// `local`
+    /// Volume driver, such as `local`.
     pub driver: String,
-    /// Labels; null where there are none.
+    /// Labels, if any.
     pub labels: Option<Labels>,
-    /// Its folder on the host.
+    /// The volume's path on the host.
     pub mountpoint: String,
-    /// Its name.
+    /// Volume name.
     pub name: String,
-    /// Of the driver; null where there are none.
+    /// Driver options, if any.
     pub options: Option<Labels>,
-    /// `local`
+    /// Scope: `local`.
     pub scope: String,
 }
 
 /// `POST /volumes/create`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct VolumeCreate {
-    /// Empty: 64 hex digits.
+    /// Volume name. If empty, the engine generates 64 hex digits.
     pub name: String,
-    /// `local`
+    /// Volume driver, such as `local`.
     pub driver: String,
     /// Labels.
     pub labels: Labels,
-    /// Of the driver.
+    /// Driver options.
     pub options: Labels,
 }
 
-/// Which events.
+/// `GET /events`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct EventsRequest {
-    /// Only those since this moment (nanoseconds of virtual time, by the host's clock); none: those from now on.
+    /// Start time, in virtual nanoseconds on the host's clock. If `None`, only new events are returned.
     pub since: Option<i64>,
-    /// Only those until then; none: without end.
+    /// End time. If `None`, the stream does not end.
     pub until: Option<i64>,
-    /// Only those behind the one of this number: quoted from the last part.
+    /// Resume after this sequence number, taken from [`Events::last`].
     pub after: Option<u64>,
-    /// Conditions.
+    /// Event filters.
     pub filters: super::Filters,
 }
 
-/// A part of what happened.
+/// A chunk of the event stream.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Events {
-    /// In their order.
+    /// The events, oldest first.
     pub events: Vec<EventMessage>,
-    /// Quoted for the next part.
+    /// Sequence number to resume from.
     pub last: u64,
-    /// There will be no more.
+    /// Whether the stream has ended.
     pub over: bool,
 }
 
-/// Something that happened at a daemon.
+/// A daemon event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventMessage {
     /// `container`, `network`, `image`, `volume`, `node`, `service`, `secret`, `config`, `daemon`.
     pub kind: &'static str,
-    /// `create`, `exec_start: sh`.
+    /// The action, such as `create` or `exec_start: sh`.
     pub action: String,
-    /// Of the object.
+    /// ID of the affected object.
     pub id: String,
-    /// What is told of it.
+    /// Attributes of that object.
     pub attributes: Labels,
     /// `local` or `swarm`.
     pub scope: &'static str,
-    /// Nanoseconds of virtual time, by the host's clock.
+    /// Event time, in virtual nanoseconds on the host's clock.
     pub at: i64,
 }

@@ -1,6 +1,6 @@
-//! Services as the Engine API shows them (moby `api/types/swarm/service.go`, `task.go`, `container.go`).
+//! The Engine API's service types (moby `api/types/swarm/service.go`, `task.go`, `container.go`).
 //!
-//! What the user left out is absent (`None`), as in the real API: SwarmKit's defaults are applied at use.
+//! As in the real API, unset fields are `None`; SwarmKit's defaults are applied where they are used.
 
 use super::{
     ContainerSpec, Driver, GenericResource, Labels, NetworkAttachmentConfig, ObjectVersion, Platform, is_zero,
@@ -10,104 +10,104 @@ use serde::Serialize;
 /// A service.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Service {
-    /// 25 characters.
+    /// Service ID (25 characters).
     #[serde(rename = "ID")]
     pub id: String,
-    /// Quoted by updates.
+    /// Object version, which an update must match.
     #[serde(rename = "Version")]
     pub version: ObjectVersion,
-    /// RFC 3339 with nanoseconds.
+    /// Creation time (RFC 3339 with nanoseconds).
     #[serde(rename = "CreatedAt")]
     pub created_at: String,
-    /// RFC 3339 with nanoseconds.
+    /// Time of the last update (RFC 3339 with nanoseconds).
     #[serde(rename = "UpdatedAt")]
     pub updated_at: String,
-    /// What the user wants.
+    /// The desired state.
     #[serde(rename = "Spec")]
     pub spec: ServiceSpec,
-    /// What a rollback goes back to.
+    /// The spec that a rollback restores.
     #[serde(rename = "PreviousSpec", skip_serializing_if = "Option::is_none")]
     pub previous_spec: Option<ServiceSpec>,
-    /// What was allocated.
+    /// The allocated ports and virtual IPs.
     #[serde(rename = "Endpoint")]
     pub endpoint: Endpoint,
-    /// The update under way or the last one.
+    /// Status of the current or most recent update.
     #[serde(rename = "UpdateStatus", skip_serializing_if = "Option::is_none")]
     pub update_status: Option<UpdateStatus>,
-    /// Only in lists that asked for it.
+    /// Task counts; present only if the list request asked for them.
     #[serde(rename = "ServiceStatus", skip_serializing_if = "Option::is_none")]
     pub service_status: Option<ServiceStatus>,
-    /// Of jobs.
+    /// Present only for jobs.
     #[serde(rename = "JobStatus", skip_serializing_if = "Option::is_none")]
     pub job_status: Option<JobStatus>,
 }
 
-/// How often a job was asked for.
+/// The execution status of a job.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct JobStatus {
-    /// From 0; one more with each update.
+    /// The current iteration. Starts at 0 and increases with each update.
     pub job_iteration: ObjectVersion,
-    /// RFC 3339 with nanoseconds.
+    /// Start of the last execution (RFC 3339 with nanoseconds).
     pub last_execution: String,
 }
 
-/// The numbers of `service ls`.
+/// The task counts that `service ls` shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ServiceStatus {
-    /// Tasks whose state is running, whatever is desired of them.
+    /// Tasks in the running state, regardless of their desired state.
     pub running_tasks: u64,
     /// Tasks that should run.
     pub desired_tasks: u64,
-    /// Of jobs.
+    /// Completed tasks of a job.
     pub completed_tasks: u64,
 }
 
-/// What the user wants to run.
+/// The desired state of a service.
 #[derive(Clone, Debug, Default, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ServiceSpec {
-    /// Empty on creation: the engine makes one up.
+    /// Service name. If empty on creation, the engine generates one.
     pub name: String,
     /// Service labels.
     pub labels: Labels,
-    /// What each task runs.
+    /// The template for the service's tasks.
     pub task_template: TaskSpec,
-    /// How many.
+    /// The scheduling mode.
     pub mode: ServiceMode,
-    /// Absent: the defaults.
+    /// Rolling update settings; `None` means the defaults.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub update_config: Option<UpdateConfig>,
-    /// Absent: the defaults.
+    /// Rollback settings; `None` means the defaults.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rollback_config: Option<UpdateConfig>,
-    /// Absent: virtual IP, no ports.
+    /// Endpoint settings; `None` means VIP mode with no published ports.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint_spec: Option<EndpointSpec>,
 }
 
-/// Replicated, global, or one of the two jobs.
+/// A service's scheduling mode.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum ServiceMode {
-    /// So many replicas.
+    /// A fixed number of replicas.
     Replicated {
-        /// Absent means 1.
+        /// Number of replicas (default: 1).
         #[serde(rename = "Replicas", skip_serializing_if = "Option::is_none")]
         replicas: Option<u64>,
     },
-    /// One on each node.
+    /// One task on each node.
     Global {},
-    /// Run to completion.
+    /// A number of tasks that run to completion.
     ReplicatedJob {
-        /// At most so many at once.
+        /// Maximum number of concurrent tasks.
         #[serde(rename = "MaxConcurrent", skip_serializing_if = "Option::is_none")]
         max_concurrent: Option<u64>,
-        /// So many in all.
+        /// Number of tasks that must complete.
         #[serde(rename = "TotalCompletions", skip_serializing_if = "Option::is_none")]
         total_completions: Option<u64>,
     },
-    /// Run to completion, once on each node.
+    /// One task on each node that runs to completion.
     GlobalJob {},
 }
 
@@ -117,7 +117,7 @@ impl Default for ServiceMode {
     }
 }
 
-/// What a task runs.
+/// The specification of a task.
 #[derive(Clone, Debug, Default, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct TaskSpec {
@@ -126,21 +126,21 @@ pub struct TaskSpec {
     /// Limits and reservations.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourceRequirements>,
-    /// Absent: the defaults.
+    /// Restart policy; `None` means the defaults.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restart_policy: Option<RestartPolicy>,
-    /// Where it may run.
+    /// Placement constraints and preferences.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub placement: Option<Placement>,
-    /// Networks to be on.
+    /// Networks to attach to.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<NetworkAttachmentConfig>,
-    /// Absent: the engine's own.
+    /// Logging driver; `None` means the engine's default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub log_driver: Option<Driver>,
-    /// Counts the `--force` updates.
+    /// Counter incremented by `--force` to trigger an update.
     pub force_update: u64,
-    /// `container`
+    /// Task runtime: `container`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub runtime: String,
 }
@@ -149,16 +149,16 @@ pub struct TaskSpec {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ResourceRequirements {
-    /// What it may not exceed.
+    /// Upper limits on the task's usage.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limits: Option<Resources>,
-    /// What its node must have free.
+    /// Resources that the scheduler reserves on the node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reservations: Option<Resources>,
-    /// Memory and swap together, in bytes; -1: without limit.
+    /// Limit on memory plus swap in bytes; -1 means unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub swap_bytes: Option<i64>,
-    /// Inclination to swap, from 0 to 100; -1: the host's.
+    /// Memory swappiness from 0 to 100; -1 means the host's setting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub memory_swappiness: Option<i64>,
 }
@@ -166,34 +166,34 @@ pub struct ResourceRequirements {
 /// An amount of resources.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Resources {
-    /// 1 CPU = 1,000,000,000.
+    /// CPUs, in units of 10⁻⁹.
     #[serde(rename = "NanoCPUs", skip_serializing_if = "is_zero")]
     pub nano_cpus: i64,
-    /// Bytes.
+    /// Memory in bytes.
     #[serde(rename = "MemoryBytes", skip_serializing_if = "is_zero")]
     pub memory_bytes: i64,
-    /// Processes (limits only).
+    /// Number of processes (limits only).
     #[serde(rename = "Pids", skip_serializing_if = "is_zero")]
     pub pids: i64,
-    /// Of kinds that users name (reservations only).
+    /// Generic resources (reservations only).
     #[serde(rename = "GenericResources", skip_serializing_if = "Vec::is_empty")]
     pub generic_resources: Vec<GenericResource>,
 }
 
-/// Whether and when an ended task is replaced.
+/// Controls whether and when a terminated task is replaced.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct RestartPolicy {
     /// `none`, `on-failure` or `any`; empty means any.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub condition: String,
-    /// Nanoseconds; absent means 5 s.
+    /// Delay before a restart, in nanoseconds (default: 5 s).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub delay: Option<i64>,
-    /// 0 or absent: without limit.
+    /// Maximum restart attempts; 0 or `None` means unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_attempts: Option<u64>,
-    /// Nanoseconds in which attempts are counted; absent: ever.
+    /// Window in which attempts are counted, in nanoseconds; `None` means unbounded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub window: Option<i64>,
 }
@@ -202,16 +202,16 @@ pub struct RestartPolicy {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Placement {
-    /// All must hold.
+    /// Constraints that a node must all satisfy.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub constraints: Vec<String>,
-    /// In order.
+    /// Spread preferences, in order of precedence.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub preferences: Vec<PlacementPreference>,
-    /// 0: without limit.
+    /// Maximum replicas per node; 0 means unlimited.
     #[serde(skip_serializing_if = "is_zero")]
     pub max_replicas: u64,
-    /// What the image is built for; empty: unknown.
+    /// Platforms that the image supports; empty if unknown.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub platforms: Vec<Platform>,
 }
@@ -232,11 +232,11 @@ pub struct SpreadOver {
     pub spread_descriptor: String,
 }
 
-/// How an update or a rollback goes.
+/// Settings for a rolling update or rollback.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct UpdateConfig {
-    /// Slots at a time; 0 means all.
+    /// Number of slots updated at a time; 0 means all.
     pub parallelism: u64,
     /// Nanoseconds between one batch and the next.
     #[serde(skip_serializing_if = "is_zero")]
@@ -244,10 +244,10 @@ pub struct UpdateConfig {
     /// `pause`, `continue` or `rollback`; empty means pause.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub failure_action: String,
-    /// Nanoseconds in which the end of a new task counts as a failure of the update.
+    /// Time during which a new task's failure counts against the update, in nanoseconds.
     #[serde(skip_serializing_if = "is_zero")]
     pub monitor: i64,
-    /// Failed share that is tolerated, in millionths on the inside; JSON shows the number.
+    /// Fraction of tasks that may fail before the failure action is taken.
     pub max_failure_ratio: f32,
     /// `stop-first` or `start-first`.
     pub order: String,
@@ -264,7 +264,7 @@ impl std::hash::Hash for UpdateConfig {
     }
 }
 
-/// How a service is reached.
+/// The requested endpoint mode and published ports of a service.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct EndpointSpec {
@@ -286,10 +286,10 @@ pub struct PortConfig {
     /// `tcp`, `udp` or `sctp`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub protocol: String,
-    /// In the container.
+    /// The container port.
     #[serde(skip_serializing_if = "is_zero")]
     pub target_port: u32,
-    /// On the nodes; 0: chosen by the allocator.
+    /// The port on the nodes; 0 lets the allocator choose.
     #[serde(skip_serializing_if = "is_zero")]
     pub published_port: u32,
     /// `ingress` or `host`.
@@ -297,45 +297,45 @@ pub struct PortConfig {
     pub publish_mode: String,
 }
 
-/// What was allocated for a service.
+/// The allocated endpoint of a service.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Endpoint {
     /// The spec that it was allocated for.
     #[serde(rename = "Spec")]
     pub spec: EndpointSpec,
-    /// With the chosen numbers.
+    /// Published ports, with dynamic ones assigned.
     #[serde(rename = "Ports", skip_serializing_if = "Vec::is_empty")]
     pub ports: Vec<PortConfig>,
-    /// One a network.
+    /// One virtual IP per network.
     #[serde(rename = "VirtualIPs", skip_serializing_if = "Vec::is_empty")]
     pub virtual_ips: Vec<VirtualIp>,
 }
 
-/// A virtual address of a service.
+/// A service's virtual IP (VIP) on one network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct VirtualIp {
-    /// The network.
+    /// Network ID.
     #[serde(rename = "NetworkID")]
     pub network_id: String,
-    /// With its prefix length; empty on a network that every node has for itself.
+    /// The address with prefix length. Empty on a node-local network.
     #[serde(rename = "Addr", skip_serializing_if = "String::is_empty")]
     pub addr: String,
 }
 
-/// How an update stands.
+/// The status of a rolling update.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct UpdateStatus {
     /// `updating`, `paused`, `completed`, `rollback_started`, `rollback_paused`, `rollback_completed`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub state: String,
-    /// RFC 3339 with nanoseconds.
+    /// Start time (RFC 3339 with nanoseconds).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub started_at: Option<String>,
-    /// RFC 3339 with nanoseconds.
+    /// Completion time (RFC 3339 with nanoseconds).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub completed_at: Option<String>,
-    /// In words.
+    /// Human-readable status.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub message: String,
 }

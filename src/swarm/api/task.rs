@@ -1,4 +1,4 @@
-//! Tasks as the Engine API shows them (moby `api/types/swarm/task.go`).
+//! The Engine API's task types (moby `api/types/swarm/task.go`).
 
 use super::{GenericResource, Labels, NetworkAttachment, ObjectVersion, PortConfig, TaskSpec, is_zero};
 use serde::Serialize;
@@ -6,19 +6,19 @@ use serde::Serialize;
 /// A task.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Task {
-    /// 25 characters.
+    /// Task ID (25 characters).
     #[serde(rename = "ID")]
     pub id: String,
-    /// Of the object.
+    /// Object version.
     #[serde(rename = "Version")]
     pub version: ObjectVersion,
-    /// RFC 3339 with nanoseconds.
+    /// Creation time (RFC 3339 with nanoseconds).
     #[serde(rename = "CreatedAt")]
     pub created_at: String,
-    /// RFC 3339 with nanoseconds.
+    /// Time of the last update (RFC 3339 with nanoseconds).
     #[serde(rename = "UpdatedAt")]
     pub updated_at: String,
-    /// The task's name annotations: empty in practice.
+    /// Task labels; empty in practice.
     #[serde(rename = "Labels")]
     pub labels: Labels,
     /// A copy of the service's template at the task's creation.
@@ -27,48 +27,48 @@ pub struct Task {
     /// The service's id.
     #[serde(rename = "ServiceID", skip_serializing_if = "String::is_empty")]
     pub service_id: String,
-    /// From 1; 0 for a global service.
+    /// Slot number, starting at 1. Always 0 for a global service.
     #[serde(rename = "Slot", skip_serializing_if = "is_zero")]
     pub slot: u64,
-    /// Empty while unassigned.
+    /// ID of the assigned node; empty until scheduled.
     #[serde(rename = "NodeID", skip_serializing_if = "String::is_empty")]
     pub node_id: String,
-    /// What was observed.
+    /// The observed status.
     #[serde(rename = "Status")]
     pub status: TaskStatus,
     /// `ready`, `running`, `shutdown`, `remove`, `complete`.
     #[serde(rename = "DesiredState")]
     pub desired_state: String,
-    /// Its networks and its addresses there.
+    /// Attached networks and the task's addresses on them.
     #[serde(rename = "NetworksAttachments", skip_serializing_if = "Vec::is_empty")]
     pub networks_attachments: Vec<NetworkAttachment>,
-    /// What it was given of its node's generic resources.
+    /// The generic resources assigned from the node.
     #[serde(rename = "GenericResources", skip_serializing_if = "Vec::is_empty")]
     pub generic_resources: Vec<GenericResource>,
-    /// Of a job: for which of its executions.
+    /// The job iteration that the task belongs to.
     #[serde(rename = "JobIteration", skip_serializing_if = "Option::is_none")]
     pub job_iteration: Option<ObjectVersion>,
 }
 
-/// What was observed of a task.
+/// The observed status of a task.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct TaskStatus {
-    /// RFC 3339 with nanoseconds.
+    /// Time of the status change (RFC 3339 with nanoseconds).
     #[serde(rename = "Timestamp")]
     pub timestamp: String,
-    /// The same in nanoseconds of virtual time: what a client computes ages from.
+    /// The timestamp in nanoseconds of virtual time, from which the client computes ages.
     #[serde(skip)]
     pub timestamp_nanos: i64,
     /// `new`, `pending`, `assigned`, ... `running`, `complete`, `shutdown`, `failed`, `rejected`, `orphaned`.
     #[serde(rename = "State")]
     pub state: String,
-    /// In words.
+    /// Human-readable status.
     #[serde(rename = "Message", skip_serializing_if = "String::is_empty")]
     pub message: String,
-    /// Why not.
+    /// The error, if the task failed or cannot progress.
     #[serde(rename = "Err", skip_serializing_if = "String::is_empty")]
     pub err: String,
-    /// Once there is a container.
+    /// Present once the container has been created.
     #[serde(rename = "ContainerStatus", skip_serializing_if = "Option::is_none")]
     pub container_status: Option<ContainerStatus>,
     /// Host-mode ports.
@@ -79,13 +79,13 @@ pub struct TaskStatus {
 /// The container of a task.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ContainerStatus {
-    /// 64 hex digits.
+    /// Container ID (64 hex digits).
     #[serde(rename = "ContainerID")]
     pub container_id: String,
-    /// Process id on its host, 0 when it does not run.
+    /// Process ID on the host, or 0 if not running.
     #[serde(rename = "PID")]
     pub pid: i64,
-    /// Once it ended.
+    /// Exit code, once the container has exited.
     #[serde(rename = "ExitCode")]
     pub exit_code: i64,
 }

@@ -1,8 +1,8 @@
-//! The subset of Go's `text/template` for `--format` and for services: fields, pipelines, `if`/`else`/`end`, `range`, `with`,
-//! variables, literals, trim markers, and the functions of `functions`.
+//! The subset of Go's `text/template` used by `--format` and service templates: fields, pipelines, `if`/`else`/`end`,
+//! `range`, `with`, variables, literals, trim markers, and the functions in `functions`.
 //!
-//! cli.md §4.3. Not here: `define`, `template`, `block`, `break`, `continue`, and methods but `.Label "key"`. Values
-//! are JSON with the names of their Go types (`typed`, `types`).
+//! cli.md §4.3. Not supported: `define`, `template`, `block`, `break`, `continue`, and methods other than `.Label
+//! "key"` and those of timestamps. Values are JSON tagged with Go type names (`typed`, `types`).
 
 pub mod expand;
 mod functions;
@@ -16,7 +16,7 @@ use parse::{Command, Node, Pipeline, Place, Term};
 use serde_json::Value;
 use typed::Typed;
 
-/// A template that was understood.
+/// A parsed template.
 #[derive(Clone, Debug)]
 pub struct Template {
     nodes: Vec<Node>,
@@ -25,19 +25,19 @@ pub struct Template {
 }
 
 impl Template {
-    /// Reads a template; the error is Go's text after `template parsing error: `.
+    /// Parses a template. The error is Go's text after `template parsing error: `.
     pub fn parse(text: &str) -> Result<Template, String> {
         parse::parse(text, functions::exists).map(|nodes| Template { nodes, has_variables: text.contains('$') })
     }
 
-    /// Fills it in with a value of this Go type (`types`; a row of a list is of a type that is not there, and has the
-    /// fields of its JSON); the error is Go's text after `template parsing error: `.
+    /// Executes the template on `value`, whose Go type is `kind`. A type not listed in `types`, such as a list row, has
+    /// the fields of its JSON. The error is Go's text after `template parsing error: `.
     pub fn execute(&self, value: &Value, kind: &'static str) -> Result<String, String> {
         let (text, result) = self.written(value, kind);
         result.map(|()| text)
     }
 
-    /// The same for commands that write as they go: what stands before the mistake has been written.
+    /// Like [`Self::execute`], but also returns the output produced before an error.
     pub fn written(&self, value: &Value, kind: &'static str) -> (String, Result<(), String>) {
         let dot = Typed::new(value.clone(), kind);
         let variables = if self.has_variables { vec![("$".into(), dot.clone())] } else { Vec::new() };
@@ -47,8 +47,8 @@ impl Template {
         (run.out, result)
     }
 
-    /// Appends the output for a row of a list if the template only prints its texts and tests its flags, as the default
-    /// tables do. Otherwise it appends nothing and returns false, and [`Self::execute`] is needed.
+    /// Fast path for list rows: appends the output if the template only prints string fields and tests boolean fields,
+    /// as the default tables do. Otherwise appends nothing and returns false, and [`Self::execute`] is needed.
     pub(crate) fn substitute(&self, row: &[(&str, Value)], out: &mut String) -> bool {
         let start = out.len();
         let done = substitute(&self.nodes, row, out, start + MAX_BYTES).is_some();
@@ -56,7 +56,8 @@ impl Template {
         done
     }
 
-    /// As `inspect` does it: with the object, and if that fails with its bare JSON, whose error is the one that is told.
+    /// Executes like `docker inspect`: on the typed object, then, if that fails, on its raw JSON, whose error is
+    /// returned.
     pub fn inspect(&self, value: &Value, kind: &'static str) -> Result<String, String> {
         self.execute(value, kind).or_else(|_| self.execute(value, typed::RAW))
     }
@@ -262,7 +263,7 @@ fn fields(value: &Typed, names: &[String], place: &Place) -> Result<Typed, Strin
     found.map_err(|error| place.error(&error))
 }
 
-/// What stands above the column of one label: the last part of its key.
+/// The column header for a label: the last component of its key.
 fn heading(key: &str) -> String {
     key.rsplit('.').next().unwrap_or(key).replace(['-', '_'], " ")
 }
@@ -450,7 +451,7 @@ mod tests {
         let error = |template: &str| inspect(template).unwrap_err();
         assert!(error("{{.Spec.Foo}}").ends_with(r#"at <.Spec.Foo>: map has no entry for key "Foo""#));
         assert!(error("{{.UpdateStatus.State}}").ends_with(r#"map has no entry for key "UpdateStatus""#));
-        // No second try where Docker keeps no JSON.
+        // `info` has no raw JSON fallback.
         let info = json!({"Swarm": {"LocalNodeState": "active"}});
         let run = |text: &str| Template::parse(text)?.execute(&info, "system.dockerInfo");
         assert_eq!(run("{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}").as_deref(), Ok("active 0"));

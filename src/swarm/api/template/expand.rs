@@ -102,7 +102,7 @@ pub fn container_spec(spec: &ContainerSpec, context: &Value) -> Result<Container
     Ok(spec)
 }
 
-/// The manager's check of a new spec: it must expand for a made-up task of a service without labels.
+/// Validates a new spec as the manager does, by expanding it for a placeholder task of a service without labels.
 pub fn validate(spec: &ContainerSpec) -> Result<(), String> {
     if !has_templates(spec) {
         return Ok(());

@@ -1,4 +1,4 @@
-//! The functions of templates: Docker's own and those of Go that `--format` documents.
+//! Template functions: Docker's own, and the Go built-ins that `--format` documents.
 //!
 //! cli.md §4.3.
 
@@ -17,10 +17,10 @@ pub fn exists(name: &str) -> bool {
     NAMES.contains(&name)
 }
 
-/// How errors about the number of arguments begin.
+/// Prefix of argument count errors.
 pub const WRONG_NUMBER: &str = "wrong number of args for ";
 
-/// How many arguments a function takes: so many, or at least so many.
+/// The minimum number of arguments, and whether it is also the maximum.
 fn arity(name: &str) -> (usize, bool) {
     match name {
         "not" | "json" | "upper" | "lower" | "title" | "len" => (1, true),
@@ -67,7 +67,7 @@ pub fn call(name: &str, arguments: &[Typed]) -> Result<Typed, String> {
             })
         }
         "json" => {
-            // A row of a list writes its own JSON, HTML's characters escaped.
+            // List rows use their own JSON marshaller, which escapes HTML characters.
             let argument = argument(0)?;
             Value::String(argument.json(argument.is_row()))
         }
@@ -132,7 +132,7 @@ pub fn call(name: &str, arguments: &[Typed]) -> Result<Typed, String> {
     Ok(value.into())
 }
 
-/// A letter between the quotes of a JavaScript text.
+/// Escapes a character for a JavaScript string literal.
 fn in_script(letter: char) -> String {
     match letter {
         '\\' | '\'' | '"' => format!("\\{letter}"),
@@ -141,7 +141,7 @@ fn in_script(letter: char) -> String {
     }
 }
 
-/// A byte of a value behind the question mark of an address.
+/// Escapes a byte for a URL query.
 fn in_query(byte: u8) -> String {
     match byte {
         b' ' => "+".into(),
@@ -151,7 +151,7 @@ fn in_query(byte: u8) -> String {
     }
 }
 
-/// Padding and widths stop here, so that a template cannot ask for more memory than there is.
+/// Maximum padding and field width, which bounds memory use.
 pub(super) const WIDEST: usize = 10_000;
 
 /// Word boundaries as in Go's `strings.Title`.
@@ -164,7 +164,7 @@ fn capitalised(word: &str) -> String {
     letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
 }
 
-/// As Go's `Sprint`: a blank stands only between two of which neither is a text.
+/// Go's `fmt.Sprint`: adds a space between operands only when neither is a string.
 fn printed(arguments: &[Typed]) -> String {
     let mut out = String::new();
     for (place, argument) in arguments.iter().enumerate() {
@@ -175,7 +175,7 @@ fn printed(arguments: &[Typed]) -> String {
     out
 }
 
-/// A number, a text and a truth cannot be compared with each other.
+/// Whether two values have different basic types (number, string, boolean) and so cannot be compared.
 fn unlike(left: &Typed, right: &Typed) -> bool {
     let kind = |value: &Value| match value {
         Value::Number(_) => 1,

@@ -1,4 +1,4 @@
-//! Reads a template into a tree; errors carry Go's words and the place.
+//! Parses a template into a syntax tree, with Go's error messages and positions.
 
 use super::{functions, literal, unsupported};
 use serde_json::Value;
@@ -6,10 +6,10 @@ use serde_json::Value;
 /// Maximum number of `{{ }}` in one template.
 const MAX_ACTIONS: usize = 10_000;
 
-/// A piece of a template.
+/// A node of the syntax tree.
 #[derive(Clone, Debug)]
 pub enum Node {
-    /// As it stands.
+    /// Literal text.
     Text(String),
     /// `{{ pipeline }}`
     Action(Pipeline),
@@ -21,16 +21,16 @@ pub enum Node {
     Range { pipeline: Pipeline, body: Vec<Node>, otherwise: Vec<Node> },
 }
 
-/// Commands joined by `|`, perhaps assigned to variables.
+/// Commands joined by `|`, optionally assigned to variables.
 #[derive(Clone, Debug)]
 pub struct Pipeline {
     /// `$x` or `$i, $x`.
     pub variables: Vec<String>,
-    /// `:=` rather than `=`.
+    /// Whether the assignment uses `:=` rather than `=`.
     pub declares: bool,
-    /// One behind the other.
+    /// The commands, in order.
     pub commands: Vec<Command>,
-    /// Where it begins.
+    /// Start position.
     pub place: Place,
 }
 
@@ -39,7 +39,7 @@ pub struct Pipeline {
 pub struct Command {
     /// The function or value, then the arguments.
     pub terms: Vec<Term>,
-    /// As it was written.
+    /// The source text, for error messages.
     pub text: String,
 }
 
@@ -60,7 +60,7 @@ pub enum Term {
     Function(String, Place),
 }
 
-/// Where something stands, for errors.
+/// A source position, for error messages.
 #[derive(Clone, Debug)]
 pub struct Place {
     line: usize,
@@ -69,12 +69,12 @@ pub struct Place {
 }
 
 impl Place {
-    /// Go's words for an error while filling in.
+    /// Formats an execution error as Go does.
     pub fn error(&self, problem: &str) -> String {
         format!(r#"template: :{}:{}: executing "" at <{}>: {problem}"#, self.line, self.column, self.text)
     }
 
-    /// The same for a function that failed in this command; one that was given too little or too much was not called.
+    /// Formats an error from a function call. Argument count errors have no "error calling" prefix.
     pub fn call_error(&self, name: &str, command: &Command, problem: &str) -> String {
         if problem.starts_with(functions::WRONG_NUMBER) {
             return self.error(problem);
@@ -112,7 +112,7 @@ enum Part {
     Action { tokens: Vec<Lexed>, line: usize },
 }
 
-/// Reads a whole template.
+/// Parses a template.
 pub fn parse(text: &str, is_function: fn(&str) -> bool) -> Result<Vec<Node>, String> {
     if text.matches("{{").count() > MAX_ACTIONS {
         return Err(format!("swarmlab: a template may have at most {MAX_ACTIONS} actions"));
@@ -131,7 +131,7 @@ fn at(line: usize, problem: &str) -> String {
     format!("template: :{line}: {problem}")
 }
 
-/// Texts and actions; trim markers applied, comments dropped.
+/// Splits a template into text and actions, applying trim markers and dropping comments.
 fn split(text: &str) -> Result<Vec<Part>, String> {
     let mut parts = Vec::new();
     let mut rest = 0;
@@ -173,7 +173,8 @@ fn split(text: &str) -> Result<Vec<Part>, String> {
     Ok(parts)
 }
 
-/// The tokens of one action, from behind `{{`; then where the text goes on and whether it is trimmed.
+/// Tokenises one action, starting after `{{`. Also returns the offset after `}}` and whether the following text is
+/// trimmed.
 fn lex(
     text: &str,
     start: usize,
@@ -247,7 +248,7 @@ enum Terminator {
     Else(Option<Vec<Lexed>>),
 }
 
-/// Nesting that is still understood; deeper templates are refused rather than followed.
+/// Maximum nesting depth.
 const DEPTH: usize = 100;
 
 struct Parser {
