@@ -17,23 +17,23 @@ use crate::swarm::world::record::What;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Of more holders of a kind only these are named.
+/// Maximum number of address holders listed per kind.
 const MOST: usize = 4;
 
-/// What a task without addresses waits for.
+/// Why a task has no IP address.
 pub(super) enum Lacks {
     /// Its network was removed.
     Gone,
-    /// It has none yet, or its node's load balancer has none.
+    /// The task, or its node's load balancer, is waiting for an address.
     Addresses {
-        /// In words.
+        /// Describes which of the two is waiting.
         place: Text,
-        /// The network that has none left.
+        /// The network whose subnet is exhausted.
         full: Option<Arc<Network>>,
     },
 }
 
-/// Of a task that waits for addresses: what it lacks.
+/// Why the task with this id is waiting for an address, if it is.
 pub(super) fn lacks(world: &World, id: &str) -> Option<Lacks> {
     let (_, manager) = Observed(world).leader()?;
     let state = &manager.state;
@@ -56,7 +56,7 @@ pub(super) fn lacks(world: &World, id: &str) -> Option<Lacks> {
     (full.is_some() || waits.is_none()).then_some(Lacks::Addresses { place, full })
 }
 
-/// The same in words.
+/// Describes why the task with this id is waiting for an address.
 pub(super) fn addressless(world: &World, id: &str) -> Option<Text> {
     let (_, manager) = Observed(world).leader()?;
     let service = manager.state.tasks.values().find(|task| task.id.text() == id)?.service_name.clone();
@@ -70,10 +70,10 @@ pub(super) fn addressless(world: &World, id: &str) -> Option<Text> {
     })
 }
 
-/// The subnet of a network, and how many addresses it has to give.
+/// A network's subnet and its number of usable addresses.
 fn size(network: &Network) -> Option<(String, u64)> {
     let pool = network.allocated.as_ref()?.pools.first()?;
-    // The first and the last address of a subnet are nobody's.
+    // Exclude the network and broadcast addresses.
     Some((pool.subnet.to_string(), (1u64 << (32 - u32::from(pool.subnet.length))).saturating_sub(2)))
 }
 
@@ -88,7 +88,7 @@ fn is_full(state: &State, network: &Network) -> bool {
     size(network).is_some_and(|(_, usable)| taken.len() as u64 >= usable)
 }
 
-/// Who holds the addresses of a network.
+/// Lists the services, tasks, containers and load balancers that hold a network's addresses.
 fn holders(world: &World, state: &State, network: &Network) -> Text {
     let holds = |places: &[crate::swarm::object::Attachment]| {
         places.iter().any(|place| place.network.key == network.key && place.address.is_some())
@@ -126,7 +126,8 @@ fn holders(world: &World, state: &State, network: &Network) -> Text {
 }
 
 impl History<'_> {
-    /// Of a subject whose tasks wait for addresses of a network that has none left: who holds them, and who made it so small.
+    /// If the subject's tasks are waiting on an exhausted subnet, reports the address holders and the command that
+    /// created the network.
     pub(super) fn tell_full_network(&self, subject: &Subject, told: &mut Vec<usize>, out: &mut Explanation) {
         let Some((_, manager)) = Observed(self.world).leader() else { return };
         let state = &manager.state;
@@ -155,7 +156,7 @@ impl History<'_> {
         }
     }
 
-    /// Of a task that had waited for its addresses: what set some free.
+    /// For a task that waited for an address, the record that made one available.
     pub(super) fn addresses_freed(&self, at: usize) -> Option<usize> {
         let What::Task { task, state: TaskState::Pending, from: Some((TaskState::New, _)), .. } = self.what(at) else {
             return None;
@@ -164,12 +165,12 @@ impl History<'_> {
         if self.records[at].at - self.records[birth].at < Duration::from_secs(1) {
             return None;
         }
-        // Without a leader nobody gives addresses.
+        // Only a leader allocates addresses, so an election may also be the cause.
         let leads = self.before(at, |what| matches!(what, What::Leads { .. }));
         leads.max(self.gave_addresses(at)).filter(|freed| *freed > birth)
     }
 
-    /// What last set addresses free before a place.
+    /// The last service removal or scale-down before `at`.
     fn gave_addresses(&self, at: usize) -> Option<usize> {
         self.before(at, |what| {
             matches!(
@@ -179,7 +180,7 @@ impl History<'_> {
         })
     }
 
-    /// Of a task that runs after others had been rejected for want of an address: the line for what set some free.
+    /// For a running task whose predecessors were rejected for lack of an address, the event that freed one.
     pub(super) fn address_found(&self, chain: &[usize]) -> Option<Line> {
         let newest = self.runs(chain)?;
         let birth = chain.iter().find_map(|place| match self.what(*place) {

@@ -9,29 +9,29 @@ use crate::swarm::object::{TaskState, UpdateState};
 use crate::swarm::scheduler::Filter;
 use crate::swarm::world::record::What;
 
-/// A part of what is asked for.
+/// A group of settings in a service spec.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Part {
-    /// What runs: the image, its command and arguments.
+    /// The image, command and arguments.
     Program,
-    /// The same, and how its health is checked.
+    /// The health check, and the program that it checks.
     Health,
-    /// What its node must have free.
+    /// Resource reservations.
     Reservation,
-    /// Where it may run.
+    /// Placement constraints.
     Constraint,
-    /// What it publishes.
+    /// Published ports.
     Port,
-    /// How many may be on a node.
+    /// The limit of replicas per node.
     MaxReplicas,
-    /// What stands in its file system.
+    /// Mounts.
     Mount,
-    /// What it may use, and how.
+    /// Resource limits and options.
     Resources,
 }
 
 impl Part {
-    /// The parts that a task without a node was told of.
+    /// The settings named in a pending task's scheduler error.
     fn in_the_way(reasons: &str) -> impl Iterator<Item = Part> {
         let told = [
             ("insufficient resources", Part::Reservation),
@@ -42,7 +42,7 @@ impl Part {
         told.into_iter().filter(|(words, _)| reasons.contains(words)).map(|(_, part)| part)
     }
 
-    /// The part for which a node refuses to make or to start a container; none where that is not the container's own fault.
+    /// The setting behind an error in creating or starting a container, or `None` if the spec is not at fault.
     fn refused(err: &str) -> Option<Part> {
         if err.starts_with("starting container failed") {
             return (!err.contains(" store")).then_some(Part::Program);
@@ -64,7 +64,7 @@ impl Part {
         }
     }
 
-    /// Whether two services differ in it.
+    /// Whether two service records differ in this setting.
     fn differs(self, one_service: &What, other_service: &What) -> bool {
         let (What::Service { task: one, ports: one_ports, .. }, What::Service { task: other, ports: other_ports, .. }) =
             (one_service, other_service)
@@ -102,13 +102,13 @@ impl Part {
 }
 
 impl History<'_> {
-    /// The changes of the service, or its creation, that put into it what a chain of causes comes down to; with what that is.
+    /// The settings responsible for a chain's failure, each with the record that introduced it.
     fn behind(&self, chain: &[usize]) -> Vec<(Part, usize)> {
         let mut behind: Vec<(Part, usize)> = Vec::new();
         for (link, place) in chain.iter().enumerate() {
             let What::Task { service, state, desired, err, .. } = self.what(*place) else { continue };
             let parts: Vec<Part> = match (state, err) {
-                // One that is to go lacks nothing any more.
+                // A task that is being shut down no longer needs a node.
                 (TaskState::Pending, Some(err)) if link == 0 && *desired <= TaskState::Complete => {
                     Part::in_the_way(err).collect()
                 }
@@ -136,10 +136,10 @@ impl History<'_> {
         behind
     }
 
-    /// The record by which a part of a service became as it is at a place.
+    /// The record that gave a service's setting the value that it has at `at`.
     fn put_in(&self, at: usize, service: &str, part: Part) -> Option<usize> {
         let mut newer: Option<usize> = None;
-        // What a rollback brings back was asked for by whoever had put it in at first.
+        // A value restored by a rollback is attributed to the change that first introduced it.
         let mut back: Option<usize> = None;
         for place in (0..at).rev() {
             let What::Service { name, created, spec_changed, .. } = self.what(place) else { continue };
@@ -167,7 +167,7 @@ impl History<'_> {
         newer
     }
 
-    /// In what alone a service was changed, if it is where its tasks may run, or what they publish.
+    /// Describes a service update that changed only the placement or only the ports.
     pub(super) fn changed_in(&self, at: usize) -> Option<Text> {
         let What::Service { name, task, ports, .. } = self.what(at) else { return None };
         let What::Service { task: before, ports: before_ports, .. } = self.what(self.wanted(at, name)?) else {
@@ -181,7 +181,7 @@ impl History<'_> {
         }
     }
 
-    /// Since when the tasks of a service hold what is lacked where this filter stops others.
+    /// The record since which a service's tasks hold the resources or ports that make this filter reject other tasks.
     pub(super) fn holds_since(&self, at: usize, service: &str, lacks: Filter) -> Option<usize> {
         let part = match lacks {
             Filter::Resource => Part::Reservation,
@@ -191,23 +191,22 @@ impl History<'_> {
         self.put_in(at, service, part)
     }
 
-    /// Whether a record is the return of a service to what it was before.
+    /// Whether a record starts a rollback.
     pub(super) fn is_rollback(&self, place: usize) -> bool {
         matches!(self.what(place), What::Service { update: Some((UpdateState::RollbackStarted, _)), .. })
     }
 
-    /// Whether the reason of a chain is one that was told: what its newest task was made for, and whoever asked for what fails
-    /// or is in the way.
+    /// Whether a chain's root cause and its responsible settings have all been reported.
     pub(super) fn is_told(&self, chain: &[usize], told: &[usize]) -> bool {
         let is_told = |place: &usize| told.contains(place);
         let behind = self.behind(chain);
         chain.last().is_none_or(is_told) && behind.iter().all(|(_, wish)| is_told(wish))
     }
 
-    /// Who put into a service what a chain of causes comes down to, as far as the chain does not lead there: a line for each
-    /// part, and the places that are told by them.
+    /// Reports the commands that introduced the responsible settings, unless the chain includes them, and adds them to
+    /// `told`.
     pub(super) fn tell_behind(&self, told: &mut Vec<usize>, out: &mut Explanation) {
-        // One command may have asked for several of them.
+        // One command may have introduced several settings.
         let mut by: Vec<(usize, Vec<Text>)> = Vec::new();
         let behind = self.behind(told);
         for (part, wish) in &behind {

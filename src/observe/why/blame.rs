@@ -1,8 +1,8 @@
 //! Attributes task failures to an image or a registry.
 //!
-//! A container that ends by itself, is killed for its memory or never gets healthy does what its image is made to do; a
-//! task that is rejected, or prepares for ever, met the registry as it was then. The line that made them so is the second
-//! beginning of such a chain, beside the order that asked for the image.
+//! A container that exits, is OOM-killed or never becomes healthy is following its image's configured behaviour. A task
+//! that is rejected or stuck preparing was affected by the registry's state at the time. The fault that configured
+//! either is reported as a second root cause, beside the command that deployed the image.
 //!
 //! Source: control-plane.md §2.1 (table of images that cannot be pulled).
 
@@ -23,33 +23,32 @@ use crate::swarm::world::record::What;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// An image that takes no longer to come is not slow.
+/// The threshold above which a pull or start counts as slow.
 pub(super) const LONG: Duration = Duration::from_secs(10);
 
-/// What went wrong.
+/// The kind of a task failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Trouble {
     /// The registry refused the image.
     Refused,
-    /// The registry was not reached, or lost.
+    /// The registry was unreachable, or the connection was lost.
     Unreached,
-    /// It takes long.
+    /// The pull is slow.
     Slow,
-    /// Its container takes long to start.
+    /// The container is slow to start.
     Late,
     /// The node's disk was full.
     Full,
-    /// The program ended by itself: with this code, after so long where its start is known.
+    /// The process exited with this code. `ran` is its lifetime, if its start is known.
     Ended { code: i32, ran: Option<Duration> },
-    /// It used more memory than it may.
+    /// The container exceeded its memory limit.
     Grew,
-    /// Its health check says that it is not well.
+    /// The health check fails.
     Sick,
 }
 
 impl History<'_> {
-    /// The lines for the failures of a chain that an image or a registry is behind, as far as they are told, and for the
-    /// newest; the oldest first.
+    /// Explains the image and registry failures in the displayed part of a chain, and its newest failure, oldest first.
     pub(super) fn blame(&self, chain: &[usize]) -> Vec<Line> {
         let newest = (0..chain.len()).find(|link| !self.troubles(chain, *link).is_empty());
         let told: BTreeSet<usize> =
@@ -69,7 +68,7 @@ impl History<'_> {
         lines
     }
 
-    /// The line for one failure.
+    /// Explains one failure.
     fn blamed(&self, chain: &[usize], link: usize, trouble: Trouble) -> Option<Vec<Line>> {
         let at = chain[link];
         let id = chain[..=link].iter().rev().chain(&chain[link..]).find_map(|place| match self.what(*place) {
@@ -86,7 +85,7 @@ impl History<'_> {
         }
         let placed = self.placed_place(at, id);
         let until = match trouble {
-            // A container does what its image did when it was made.
+            // A container keeps the behaviour that its image had when it was created.
             Trouble::Ended { .. } | Trouble::Grew | Trouble::Sick | Trouble::Late => {
                 self.prepared(placed, at, id).unwrap_or(at)
             }
@@ -130,7 +129,7 @@ impl History<'_> {
             });
         };
         let mut lines: Vec<Line> = check.into_iter().chain([self.because_of(fault)?]).collect();
-        // What runs now does so since that is over; a container that started late all the same had its delay.
+        // If the task runs now, also report the fix. A slow start ends without one.
         if let Some(runs) = self.runs(chain).filter(|_| trouble != Trouble::Late) {
             let parts: Vec<Part> = match trouble {
                 Trouble::Unreached => registries.into_iter().flatten().collect(),
@@ -143,14 +142,14 @@ impl History<'_> {
         Some(lines)
     }
 
-    /// The line for a fault that is behind a failure.
+    /// The line that names a fault as a contributing cause.
     pub(super) fn because_of(&self, fault: usize) -> Option<Line> {
         let What::Fault { text, fault: done } = self.what(fault) else { return None };
         let event = with_reason(self.done(text, done), self.typed_at(fault));
         Some(Line::event(self.records[fault].at, t!(why_also_fault, event)))
     }
 
-    /// Since when the task runs that a chain begins with, be it that the chain tells of its making only.
+    /// If the chain's first task is running now, the record in which it started running.
     pub(super) fn runs(&self, chain: &[usize]) -> Option<usize> {
         let What::Task { task: own, .. } = self.what(*chain.first()?) else { return None };
         let newest = self.newest(|what| matches!(what, What::Task { task, .. } if task == own))?;
@@ -158,7 +157,7 @@ impl History<'_> {
         runs(&newest).then(|| (chain[0]..=newest).find(runs)).flatten()
     }
 
-    /// The page that the health check of a task asks for, and its web server does not have.
+    /// The path that a task's health check requests, if its web server does not serve it.
     fn page_missed(&self, at: usize, id: Id) -> Option<String> {
         let of_task = |container: &&Container| container.task().is_some_and(|task| task.id == id);
         let mut hosts = self.world.hosts().iter();
@@ -190,7 +189,7 @@ impl History<'_> {
         Some(Line::event(None, text))
     }
 
-    /// The health check of a task, if it is one that fails by itself: `false`.
+    /// A task's health check command, if it always fails, like `false`.
     fn fails_in_any(&self, at: usize, id: Id) -> Option<String> {
         let What::Service { task, .. } = service_of(self, at, id)? else { return None };
         let test = &task.container_spec.healthcheck.as_ref()?.test;
@@ -198,14 +197,14 @@ impl History<'_> {
         (!succeeds).then(|| test[1..].join(" "))
     }
 
-    /// The line for what ended a trouble.
+    /// The line that names the command that fixed a failure.
     fn until(&self, mended: usize) -> Option<Line> {
         let What::Fault { text, .. } = self.what(mended) else { return None };
         let event = with_reason(t!(why_repair, command = text), self.typed_at(mended));
         Some(Line::event(self.records[mended].at, t!(why_until, event)))
     }
 
-    /// Of a container that lacked a secret or a config: who had removed it.
+    /// For a task that lacked a secret or config, the command that removed it.
     fn removed_file(&self, at: usize) -> Option<Line> {
         let What::Task { err: Some(err), .. } = self.what(at) else { return None };
         let of_kind = ["secret", "config"].into_iter().find(|kind| err.contains(&format!("from {kind} store")))?;
@@ -216,7 +215,7 @@ impl History<'_> {
         Some(Line::event(self.records[command].at, t!(why_also, event = text)))
     }
 
-    /// The newest line that took this trouble from an image, if nothing has brought it back.
+    /// The latest change of the image that affects this failure, if that change fixed it.
     fn image_mended(&self, until: usize, image: &str, trouble: Trouble, node: Option<&str>) -> Option<usize> {
         let newest = self.newest_fault(until, |fault| match fault {
             Fault::Image { reference, behaviour, before } => {
@@ -228,19 +227,18 @@ impl History<'_> {
         (!trouble.is_made_by(behaviour, node)).then_some(newest)
     }
 
-    /// The newest line since which an image can be reached from a node, if it could not before.
+    /// The latest command that made an image reachable from a node again.
     pub(super) fn image_reached(&self, image: &str, node: &str) -> Option<usize> {
         self.image_mended(self.records.len(), image, Trouble::Unreached, Some(node))
     }
 
-    /// Where a task got its node, before a place.
+    /// The record that assigned a task, or `at` if there is none.
     pub(super) fn placed_place(&self, at: usize, id: Id) -> usize {
         let placed = |what: &What| matches!(what, What::Task { id: own, state: TaskState::Assigned, .. } if *own == id);
         self.before(at + 1, placed).unwrap_or(at)
     }
 
-    /// The newest line that made an image do what was seen, the exact time included if there is one; a line that only let it
-    /// be otherwise, or mended it, is not behind a failure.
+    /// The latest fault that configured an image to fail in this way, preferring one whose timing also matches.
     fn image_made_so(&self, until: usize, image: &str, trouble: Trouble, node: Option<&str>) -> Option<usize> {
         let made_so = |exactly: bool| {
             self.newest_fault(until, |fault| match fault {
@@ -256,7 +254,7 @@ impl History<'_> {
         made_so(true).or_else(|| made_so(false))
     }
 
-    /// How an image was before anybody changed it.
+    /// An image's behaviour before any fault changed it.
     pub(super) fn first_behaviour(&self, image: &str) -> Arc<ImageBehaviour> {
         let changed = self.faults.iter().find_map(|place| match self.fault(*place) {
             Some(Fault::Image { reference, before, .. }) if is_of_image(reference, image) => Some(before.clone()),
@@ -265,16 +263,16 @@ impl History<'_> {
         changed.unwrap_or_else(|| self.world.env.catalogue.behaviour(image))
     }
 
-    /// Whether a task of a chain ended by what it is made of, and by nobody's hand: its program did, or its image did not come.
+    /// Whether a chain's task failed because of its own program or image, rather than an external action.
     pub(super) fn ends_by_itself(&self, chain: &[usize], link: usize) -> bool {
-        // The container's end comes right after the task's.
+        // The container's exit closely follows the task's failure in the chain.
         let links = link..chain.len().min(link + 3);
         links
             .into_iter()
             .any(|link| !self.troubles(chain, link).is_empty() || self.container_ends_by_itself(chain, link))
     }
 
-    /// Neither a fault, nor an order, nor its node is next in the chain.
+    /// Whether this link is a container exit that no fault, shutdown request or node failure caused.
     fn container_ends_by_itself(&self, chain: &[usize], link: usize) -> bool {
         matches!(self.what(chain[link]), What::ContainerEnded { .. })
             && chain.get(link + 1).is_none_or(|next| match self.what(*next) {
@@ -284,7 +282,7 @@ impl History<'_> {
             })
     }
 
-    /// Where an image or a registry is behind this link of a chain: what went wrong.
+    /// The image or registry failures at this link of a chain.
     fn troubles(&self, chain: &[usize], link: usize) -> Vec<Trouble> {
         if let What::ContainerStarted { .. } = self.what(chain[link]) {
             let slow = self.slow_preparation(chain[link]).map(|_| Trouble::Slow);
@@ -294,7 +292,7 @@ impl History<'_> {
         self.trouble(chain, link).into_iter().collect()
     }
 
-    /// The same of what did not start a container.
+    /// Like `troubles`, for a link other than a container start.
     fn trouble(&self, chain: &[usize], link: usize) -> Option<Trouble> {
         match self.what(chain[link]) {
             What::Task { state, err: Some(err), from, .. }
@@ -309,7 +307,7 @@ impl History<'_> {
                 }
                 any(&["not found", "pull access denied", "No such image"]).then_some(Trouble::Refused)
             }
-            // The newest word of a task that waits for its image.
+            // The latest status of a task that is still pulling its image.
             What::Task {
                 state: TaskState::Assigned | TaskState::Accepted | TaskState::Preparing, err: None, ..
             } if link == 0 => {
@@ -345,7 +343,7 @@ impl History<'_> {
         }
     }
 
-    /// When a container was made, as near as the trace knows: when its task was prepared, else its start.
+    /// The record closest to a container's creation: its task reaching Ready, or else its start.
     fn prepared(&self, assigned: usize, until: usize, id: Id) -> Option<usize> {
         (assigned..until).find(|place| match self.what(*place) {
             What::Task { id: own, state, .. } => *own == id && *state >= TaskState::Ready,
@@ -356,7 +354,7 @@ impl History<'_> {
 }
 
 impl Trouble {
-    /// What an image does to cause this trouble.
+    /// Describes the image behaviour that causes this failure.
     fn behaviour(self) -> Text {
         match self {
             Trouble::Refused | Trouble::Unreached | Trouble::Full => t!(why_image_unavailable),
@@ -367,7 +365,7 @@ impl Trouble {
         }
     }
 
-    /// Whether two behaviours of an image differ in what can make this trouble.
+    /// Whether two image behaviours differ in a way that affects this failure.
     fn differs(self, now: &ImageBehaviour, before: &ImageBehaviour) -> bool {
         match self {
             Trouble::Refused => (now.missing, now.needs_login) != (before.missing, before.needs_login),
@@ -386,7 +384,7 @@ impl Trouble {
         }
     }
 
-    /// Whether an image that behaves so makes this trouble on a node.
+    /// Whether this image behaviour causes this failure on a node.
     fn is_made_by(self, image: &ImageBehaviour, node: Option<&str>) -> bool {
         let well = ImageBehaviour::default();
         match self {
@@ -405,7 +403,7 @@ impl Trouble {
         }
     }
 
-    /// Whether it came just when such an image lets it come.
+    /// Whether the failure's timing matches this image behaviour.
     fn is_timed_by(self, image: &ImageBehaviour) -> bool {
         match self {
             Trouble::Ended { ran: Some(ran), .. } => image.exit.is_some_and(|exit| exit.after == ran),
@@ -414,7 +412,7 @@ impl Trouble {
     }
 }
 
-/// Whether what was said of `named` holds for an image: it is its very name, or that of its repository.
+/// Whether `named` refers to an image, either exactly or by its repository.
 pub(super) fn is_of_image(named: &str, image: &str) -> bool {
     canonical(named) == canonical(image) || named == repository(familiar(image))
 }

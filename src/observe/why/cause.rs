@@ -1,9 +1,9 @@
-//! What brought a record about: for each kind of record, what kind of thing can have done that.
+//! Rules that find the direct cause of each kind of trace record.
 //!
-//! A write that a user asked for knows the line that asked ([`Env::remark`](crate::swarm::world::Env::remark)). What the
-//! leader's loops write is followed by its reason ([`Why`]): a replacement names its predecessor, a node that is believed
-//! down fell silent because of something that was done to it. Where several things could have been it, it is the newest
-//! that concerns the same node, task or service; never one that merely happened at the same time.
+//! A write requested by a user is linked to its command ([`Env::remark`](crate::swarm::world::Env::remark)). A write by
+//! the leader's control loops is traced through its reason ([`Why`]): a replacement names its predecessor, and a node
+//! marked down leads to the fault that stopped its heartbeats. Among several candidates, the cause is the newest one
+//! that concerns the same node, task or service, never one that is merely simultaneous.
 
 use super::subject::Subject;
 use super::{History, is_of, lets_start, lets_start_nowhere, waits_for_node};
@@ -17,7 +17,7 @@ use crate::swarm::world::record::What;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl History<'_> {
-    /// The record that led to the one at `at`; none where something begins.
+    /// The direct cause of the record at `at`, or `None` for a root cause.
     pub(super) fn cause(&self, at: usize) -> Option<usize> {
         match self.what(at) {
             What::Typed { .. } | What::Command { .. } => None,
@@ -42,13 +42,12 @@ impl History<'_> {
         }
     }
 
-    /// The command or the fault that asked for what was written: the notable cause, over the answers to earlier requests of
-    /// the same command.
+    /// The command or fault behind a record, found by following landmarks through the command's earlier API calls.
     pub(super) fn asked(&self, at: usize) -> Option<usize> {
         self.asked_by(at, self.records[at].landmark)
     }
 
-    /// The same, from the notable event that led to the asking.
+    /// Like `asked`, starting from the landmark `event`.
     pub(super) fn asked_by(&self, at: usize, event: EventId) -> Option<usize> {
         let (mut at, mut event) = (at, event);
         loop {
@@ -60,14 +59,14 @@ impl History<'_> {
         }
     }
 
-    /// The newest record of an event before a place; of a fault, behind which it is noted where it was typed, the fault.
+    /// The newest record of `event` before `at`. If the event has a fault record, returns that instead.
     fn noted(&self, at: usize, event: EventId) -> Option<usize> {
         let newest = self.records[..at].iter().rposition(|record| record.event == event)?;
         let own = (0..=newest).rev().take_while(|place| self.records[*place].event == event);
         Some(own.filter(|place| matches!(self.what(*place), What::Fault { .. })).last().unwrap_or(newest))
     }
 
-    /// Of a link that goes down and up by itself: the fault that let it do so.
+    /// For a flapping link, the fault that started the flapping.
     fn of_fault(&self, at: usize) -> Option<usize> {
         let before = |at: usize| {
             let place = self.noted(at, self.records[at].landmark)?;
@@ -76,13 +75,13 @@ impl History<'_> {
         std::iter::successors(before(at), |place| before(*place)).last()
     }
 
-    /// Whether the line that asked for what was written is known for sure.
+    /// Whether a command is known to be a record's direct cause.
     fn is_asked(&self, at: usize) -> bool {
         let record = self.records[at];
         record.cause == record.landmark && self.asked(at).is_some()
     }
 
-    /// The record of the event that caused this one's.
+    /// The first record of the causing event, or else of the landmark.
     pub(super) fn by_event(&self, at: usize) -> Option<usize> {
         let known = |event| {
             let tells = |what: &What| !matches!(what, What::Dropped { .. });
@@ -91,7 +90,7 @@ impl History<'_> {
         known(self.records[at].cause).or_else(|| known(self.records[at].landmark))
     }
 
-    /// What a task had come to before, as far as anything followed from it.
+    /// The task's previous significant record.
     fn same_task(&self, at: usize, own: TaskKey) -> Option<usize> {
         self.before(at, |what| matches!(what, What::Task { task, .. } if *task == own) && !lets_start_nowhere(what))
     }
@@ -105,20 +104,20 @@ impl History<'_> {
             _ if self.what(at).is_migration() => {
                 self.before(at, |what| matches!(what, What::Fault { text, .. } if text.starts_with("rebalance")))
             }
-            // What is wanted of one that has ended adds nothing to its end.
+            // A change of desired state after a task has terminated is not a new cause.
             (Some((before, _)), _) if before == state && state.is_terminal() => None,
-            // It was let start: that is told between its place and its start. Without a place it is so because it was made.
+            // A start request follows the task's assignment or, if it has none, its creation.
             _ if lets_start(self.what(at)) => self
                 .before(at, |what| matches!(what, What::Task { task, state: TaskState::Assigned, .. } if *task == own))
                 .or_else(|| self.birth(at, own)),
-            // That it had waited for another reason before is no reason.
+            // Skip earlier Pending records: they are not causes of this one.
             _ if waits_for_node(self.what(at)) => self.before(at, |what| {
                 matches!(what, What::Task { task, .. } if *task == own)
                     && !waits_for_node(what)
                     && !lets_start_nowhere(what)
             }),
             (None, Why::Restart(old)) => self.ended(at, *old).or_else(|| self.ended_unwritten(at, *old)),
-            // Of what was lost while nobody led only the fault tells.
+            // If the node was lost while there was no leader, only the fault is in the trace.
             (None, Why::NodeInvalid(old)) => self.node_of(at, *old).and_then(|node| {
                 let host = self.world.host_named(node)?;
                 let cut_off = || self.cut_off(at, host, Time::MAX);
@@ -128,12 +127,12 @@ impl History<'_> {
                 let node = node.as_deref().and_then(|node| self.node_fit(at, node));
                 self.tasks_wanted(at, service).max(node)
             }
-            // A job lacks a task that failed for good, until it has another; and where only so many may run at a time, the
-            // next is made when one has completed.
+            // A job refills the slot of a failed task. With limited concurrency, it also creates a task when another
+            // completes.
             (None, Why::FillSlot) => {
                 let wish = self.number_wanted(at, service);
                 let emptied = self.emptied(at, service, *slot).filter(|emptied| wish < Some(*emptied));
-                // A slot that was given up stays empty until something is changed of its service.
+                // An abandoned slot stays empty until the service is updated.
                 let change = self.wanted(at, service).filter(|change| {
                     let is_job = matches!(self.what(*change), What::Service { mode, .. } if mode.is_job());
                     !is_job && emptied.is_some_and(|emptied| emptied < *change)
@@ -141,7 +140,7 @@ impl History<'_> {
                 change.or(emptied).or_else(|| self.made_room(at, service).filter(|done| wish < Some(*done))).or(wish)
             }
             (None, _) => self.set_going(at, service).or_else(|| self.tasks_wanted(at, service)),
-            // Either its node is another than it was, or its service asks for another one.
+            // Either the node or the service's constraints changed.
             (Some((before, _)), Why::NodeUnfit) if *before == *state => {
                 let birth = self.birth(at, own);
                 let wish = self.tasks_wanted(at, service).filter(|wish| birth < Some(*wish));
@@ -157,7 +156,7 @@ impl History<'_> {
                 Why::ScaleDown => self.number_wanted(at, service),
                 Why::Surplus => self.wanted(at, service),
                 Why::ServiceRemoved => self.service_removed(at, service),
-                // An orchestrator that finds tasks without their service removes them, whatever it calls that.
+                // An orchestrator removes the tasks of a deleted service, whatever reason it records.
                 _ if *desired == TaskState::Remove => self.service_removed(at, service),
                 _ => None,
             },
@@ -165,7 +164,7 @@ impl History<'_> {
             (Some(_), _) if *state == TaskState::Running => {
                 self.before(at, |what| matches!(what, What::ContainerStarted { name, .. } if is_of(name, id)))
             }
-            // Whoever removes a node gives its tasks up.
+            // Removing a node orphans its tasks.
             (Some(_), Why::Orphaned) if self.is_asked(at) => self.asked(at),
             (Some(_), Why::Orphaned) => node.as_deref().and_then(|node| self.node_changed(at, node)),
             (Some((before, _)), _) if state.is_terminal() && state != before => {
@@ -173,15 +172,15 @@ impl History<'_> {
                 let of_own =
                     |place: &usize| matches!(self.what(*place), What::ContainerEnded { name, .. } if is_of(name, id));
                 let ended = life.find(of_own).or_else(|| self.holds_port(at, node.as_deref()?));
-                // Nobody saw the containers of a host end that lost its power.
+                // A power failure leaves no records of container exits.
                 let ended = ended.or_else(|| {
                     let host = self.world.host_named(node.as_deref()?)?;
-                    // That it was to stop, since nothing was heard of its node, did not end it.
+                    // Ignore changes of desired state: a shutdown request for an unreachable node did not end the task.
                     let last = self.before(at, |what| {
                         matches!(what, What::Task { task, from, state, .. }
                             if *task == own && from.as_ref().is_none_or(|(before, _)| before != state))
                     })?;
-                    // Of what it had lost it tells when it is there again.
+                    // The host reports its lost tasks after it boots again.
                     let back =
                         || self.newest_fault(at, |fault| matches!(fault, Fault::Boot(booted) if *booted == host));
                     self.taken_with_host(at, host)
@@ -195,7 +194,7 @@ impl History<'_> {
         told.or_else(|| self.same_task(at, own))
     }
 
-    /// The task that was replaced, at its end.
+    /// The record in which a task terminated.
     fn ended(&self, at: usize, wanted: TaskKey) -> Option<usize> {
         self.before(at, |what| {
             matches!(what, What::Task { task, state, from: Some((before, _)), .. }
@@ -203,13 +202,13 @@ impl History<'_> {
         })
     }
 
-    /// The end of the container of a task that was replaced, where the leader that heard of it could not write it down any more.
+    /// The container exit of a replaced task whose final state the leader failed to commit.
     fn ended_unwritten(&self, at: usize, wanted: TaskKey) -> Option<usize> {
         let What::Task { id, .. } = self.what(self.birth(at, wanted)?) else { return None };
         self.before(at, |what| matches!(what, What::ContainerEnded { name, .. } if is_of(name, *id)))
     }
 
-    /// Where a task was told to go that had not even got its node.
+    /// The shutdown request of a task that had not been assigned yet.
     fn gone_unplaced(&self, at: usize, own: TaskKey) -> Option<usize> {
         let told = |what: &What| matches!(what, What::Task { task, desired, .. } if *task == own && *desired > TaskState::Complete);
         let first = (self.born(at, own)..at).find(|place| told(self.what(*place)))?;
@@ -217,7 +216,7 @@ impl History<'_> {
         self.before(at, placed).is_none_or(|placed| first < placed).then_some(first)
     }
 
-    /// The end of the last task of a slot.
+    /// The termination of a slot's last task.
     fn emptied(&self, at: usize, wanted: &str, number: u32) -> Option<usize> {
         self.before(at, |what| {
             matches!(what, What::Task { service, slot, from: Some((before, _)), state, .. }
@@ -225,7 +224,7 @@ impl History<'_> {
         })
     }
 
-    /// The newest completion of a task of a job that runs only so many at a time.
+    /// The latest task completion of a replicated job.
     fn made_room(&self, at: usize, wanted: &str) -> Option<usize> {
         let What::Service { mode: Mode::ReplicatedJob { .. }, .. } = self.what(self.wanted(at, wanted)?) else {
             return None;
@@ -236,7 +235,7 @@ impl History<'_> {
         })
     }
 
-    /// What a leader had believed of a node and could not make known any more, the next one finds: why that was.
+    /// The fault that cut a node off under the previous leader, which could not commit the node's state.
     pub(super) fn lost_to_last_leader(&self, at: usize, host: HostId) -> Option<usize> {
         let led = self.before(at, |what| matches!(what, What::Leads { .. }))?;
         self.cut_off(led, host, self.records[led].at - Duration::from_minutes(1))
@@ -249,7 +248,7 @@ impl History<'_> {
         })
     }
 
-    /// What is wanted of a service: its creation, or the last change of its specification.
+    /// The service's creation or its last spec change before `at`.
     pub(super) fn wanted(&self, at: usize, service: &str) -> Option<usize> {
         self.before(at, |what| {
             matches!(what, What::Service { name, created, spec_changed, .. }
@@ -257,7 +256,7 @@ impl History<'_> {
         })
     }
 
-    /// What its tasks are to be made of: its creation, or the last change of that.
+    /// The service's creation or the last change of its task template before `at`.
     pub(super) fn tasks_wanted(&self, at: usize, service: &str) -> Option<usize> {
         self.before(at, |what| {
             matches!(what, What::Service { name, created, tasks_changed, .. }
@@ -265,7 +264,7 @@ impl History<'_> {
         })
     }
 
-    /// The change that let an update go on that had been paused; none if it never was.
+    /// The change that resumed a paused update, if there was one.
     fn set_going(&self, at: usize, service: &str) -> Option<usize> {
         let wish = self.tasks_wanted(at, service)?;
         let halted = self.before(at, |what| {
@@ -275,7 +274,7 @@ impl History<'_> {
         self.wanted(at, service).filter(|newest| halted.is_some_and(|halted| wish < halted && halted < *newest))
     }
 
-    /// How many tasks it is to have: its creation, or the last change of the number. A job begins anew with its tasks.
+    /// The service's creation or the last change of its replica count. For a job, a new task template also counts.
     pub(super) fn number_wanted(&self, at: usize, service: &str) -> Option<usize> {
         let mut newer: Option<(usize, Mode)> = None;
         for place in (0..at).rev() {
@@ -294,8 +293,9 @@ impl History<'_> {
         newer.map(|(since, _)| since)
     }
 
-    /// What brought the tasks of a service to a node that are alive there and hold what another one lacks: the wishes that they
-    /// were made for, or where one took the place of another on another node, its making; or whoever let them hold that.
+    /// Why a service's live tasks are on a node and hold what another task needs. For each task, this is the service
+    /// change that created it, its own creation if it moved from another node, or a later change that made it hold the
+    /// resource.
     pub(super) fn brought(&self, at: usize, service: &str, node: &str, lacks: Filter) -> BTreeSet<usize> {
         let mut alive = BTreeMap::new();
         for record in &self.records[..at] {
@@ -315,7 +315,7 @@ impl History<'_> {
         brought.collect()
     }
 
-    /// Of a task that took the place of others on the same node: the making of the first of these.
+    /// The creation of the first in a series of replacement tasks on the same node.
     fn first_there(&self, birth: usize, node: &str) -> usize {
         let own = Subject::of_task(self.what(birth));
         let mut first = birth;
@@ -325,7 +325,7 @@ impl History<'_> {
             let What::Task { task, .. } = self.what(before) else { break };
             match self.node_of(first, *task) {
                 Some(on) if on == node => first = before,
-                // One that never got a node was nowhere else.
+                // A task that was never assigned does not break the series.
                 None => first = before,
                 Some(_) => break,
             }
@@ -341,7 +341,7 @@ impl History<'_> {
         self.before(at, |what| matches!(what, What::ServiceRemoved { name } if **name == *service))
     }
 
-    /// What made a node unfit: it is down, drained, paused, gone, or its labels or role are others.
+    /// The last record that could make a node ineligible: down, drained, paused, removed, or changed labels or role.
     pub(super) fn node_changed(&self, at: usize, node: &str) -> Option<usize> {
         self.before(at, |what| match what {
             What::Node { name, state, availability, joined: false, .. } => {
@@ -352,7 +352,7 @@ impl History<'_> {
         })
     }
 
-    /// What made a node fit: it is there, ready, active, or its labels or role are others.
+    /// The last record that could make a node eligible: ready, active, or changed labels or role.
     fn node_fit(&self, at: usize, node: &str) -> Option<usize> {
         self.before(at, |what| match what {
             What::Node { name, state: NodeState::Ready, availability: None | Some("active"), .. } => **name == *node,
@@ -361,14 +361,14 @@ impl History<'_> {
         })
     }
 
-    /// One that had to wait was placed because of what changed since; else because it is there.
+    /// For a task that was pending, the change that let the scheduler place it.
     fn placed(&self, at: usize) -> Option<usize> {
         let (first, last) = self.waited(at)?;
         let What::Task { task: own, service: wanted_service, node: Some(chosen), .. } = self.what(at) else {
             return None;
         };
         let What::Task { err: Some(err), .. } = self.what(last) else { return None };
-        // What may have let the task in, and which word of what it was told speaks of that.
+        // If a record could have unblocked the task, returns the matching phrase of the scheduler's error.
         let frees = |what: &What| match what {
             What::Node { name, state, availability, .. } if name == chosen => {
                 let there = *state == NodeState::Ready && matches!(availability, None | Some("active"));
@@ -378,7 +378,7 @@ impl History<'_> {
             What::Task { task, node: Some(node), service, from: Some((before, _)), state, .. }
                 if node == chosen && task != own && state.is_terminal() && !before.is_terminal() =>
             {
-                // A place below the limit of a service is freed by that service alone.
+                // Only a task of the same service frees a slot under its replica limit.
                 let limit = err.contains("max replicas") && service == wanted_service;
                 Some(if limit {
                     "max replicas"
@@ -395,14 +395,14 @@ impl History<'_> {
             let places: Vec<usize> = (first..at).filter(of_event).collect();
             let about = places.iter().copied().find(|place| frees(self.what(*place)).is_some());
             about.or_else(|| {
-                // A task that was deleted, or the node as its daemon describes it.
+                // Otherwise the event deleted a task or updated the node's description.
                 places.into_iter().find(|place| !matches!(self.what(*place), What::Task { task, .. } if task == own))
             })
         });
         let newest = |fits: &dyn Fn(&'static str) -> bool| {
             (first..at).rev().find(|place| frees(self.what(*place)).is_some_and(fits))
         };
-        // With no node at all nothing is said of filters.
+        // If there were no nodes at all, the error names no filter.
         exact.or_else(|| newest(&|word| err.contains(word))).or_else(|| newest(&|_| true))
     }
 
@@ -423,7 +423,7 @@ impl History<'_> {
                     |what: &What| lets_start(what) && matches!(what, What::Task { id, .. } if is_of(name, *id));
                 let since = assigned.unwrap_or(0)..at;
                 let released = since.rev().find(|place| released(self.what(*place)));
-                // One that belongs to no task was started by somebody.
+                // A standalone container was started by a command.
                 released.or(assigned).or_else(|| self.asked(at))
             }
             What::ContainerHealth { host, name, .. } => {
@@ -448,7 +448,7 @@ impl History<'_> {
                 let fault = self.faults_before(at).iter().copied().rfind(of_event);
                 let begun = started(name);
                 let life = || (begun.or_else(|| assigned(name)).unwrap_or(0)..at).rev();
-                // One that is unhealthy is stopped for that, and may heed the signal and end well.
+                // An unhealthy container is stopped, and may handle the signal and exit with 0.
                 let sick = || {
                     let health = life().find(
                         |place| matches!(self.what(*place), What::ContainerHealth { name: own, .. } if own == name),
@@ -462,7 +462,7 @@ impl History<'_> {
                         matches!(self.what(*place), What::Task { id, desired, .. } if *desired > TaskState::Complete && is_of(name, *id))
                     })
                 };
-                // Whoever leaves the swarm ends the containers of its tasks.
+                // Leaving the swarm stops the containers of the node's tasks.
                 let left = || {
                     assigned(name)?;
                     self.before(at, |what| matches!(what, What::Left { host: own } if own == host))
@@ -483,7 +483,7 @@ impl History<'_> {
         }
     }
 
-    /// Of a task that ended with its host: the start of that host since which the managers know.
+    /// For a task that ended with its host, the boot after which the managers learned of it.
     pub(super) fn heard_late(&self, at: usize) -> Option<usize> {
         let What::Task { from: Some((before, _)), state, node: Some(node), .. } = self.what(at) else { return None };
         let took = self.cause(at).filter(|_| state.is_terminal() && before != state)?;
@@ -493,7 +493,7 @@ impl History<'_> {
         (is_own && took < back).then_some(back)
     }
 
-    /// The fault that took a host's containers with it: at once, or when its daemon started again and found them.
+    /// The fault that stopped a host's containers, either immediately or when its daemon restarted.
     pub(super) fn taken_with_host(&self, at: usize, own: HostId) -> Option<usize> {
         let place = self.newest_fault(at, |fault| match fault {
             Fault::PowerCut(host) | Fault::StopHost(host) | Fault::StopDaemon(host) | Fault::Boot(host) => *host == own,
@@ -521,7 +521,7 @@ impl History<'_> {
             let textual = || self.before(at, |what| matches!(what, What::Command { line, .. } if is_about(line, name)));
             return self.asked(at).or_else(textual);
         }
-        // An end leads to its beginning.
+        // The completion of an update or rollback is caused by its start.
         let begun = |state: UpdateState| {
             let begun = self.before(at, |what| {
                 matches!(what, What::Service { name: other, update: Some((begun, _)), .. } if other == name && *begun == state)
@@ -533,7 +533,7 @@ impl History<'_> {
             Some((UpdateState::Completed, _)) => begun(UpdateState::Updating),
             _ => None,
         };
-        // An update that goes on with another number of tasks was asked for when their making was changed.
+        // An update that continues after scaling is attributed to the change of the task template.
         let changed = || match update {
             Some((UpdateState::Updating, _)) => self.set_going(at, name).or_else(|| self.tasks_wanted(at, name)),
             _ => None,
@@ -542,10 +542,10 @@ impl History<'_> {
     }
 }
 
-/// Whether a container (`web.1.ID`) is meant by what was typed: its task, its task's id, or its own name.
+/// Whether `target` refers to a container (`web.1.ID`) by task name, task id or container name.
 fn is_called(container: &str, target: &str) -> bool {
     let (task, id) = container.rsplit_once('.').unwrap_or((container, ""));
-    // The id of a container is not in its name: one that looks like an id may be its.
+    // The container's id is not part of its name, so accept anything that could be one.
     container == target || task == target || (!target.is_empty() && (id.starts_with(target) || !target.contains('.')))
 }
 
@@ -557,7 +557,7 @@ fn is_about(line: &str, service: &str) -> bool {
         && words.any(|word| word == service)
 }
 
-/// A service as it was when this task was made of it.
+/// The service record from which a task was created.
 pub(super) fn service_of<'h>(history: &'h History<'_>, at: usize, id: Id) -> Option<&'h What> {
     let created =
         history.before(at + 1, |what| matches!(what, What::Task { id: own, from: None, .. } if *own == id))?;
@@ -565,7 +565,7 @@ pub(super) fn service_of<'h>(history: &'h History<'_>, at: usize, id: Id) -> Opt
     history.wanted(created, service).map(|place| history.what(place))
 }
 
-/// The image that a service's tasks of that time were to run.
+/// The image in the spec from which a task was created.
 pub(super) fn image_of<'h>(history: &'h History<'_>, at: usize, id: Id) -> Option<&'h str> {
     match service_of(history, at, id)? {
         What::Service { image, .. } => Some(image),

@@ -19,14 +19,14 @@ use crate::swarm::world::World;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Whether a task is wanted and does not run.
+/// Whether a task should be running but is not.
 pub(super) fn is_missing(task: &swarm::Task) -> bool {
     let state = task.status.state;
     let done = state == TaskState::Complete && task.desired == TaskState::Complete;
     state != TaskState::Running && task.desired <= TaskState::Complete && !done
 }
 
-/// How a service's update stands: `its update is paused`.
+/// Describes the state of a service's update.
 fn update_in_words(service: &Service) -> Option<Text> {
     Some(match service.update_status.as_ref()?.state {
         UpdateState::Updating => t!(why_status_updating),
@@ -38,13 +38,13 @@ fn update_in_words(service: &Service) -> Option<Text> {
     })
 }
 
-/// The newest tasks of slots, or of nodes, that have ended and get no other: where nobody is wanted any more.
+/// The last tasks of the slots or nodes whose task has ended and will not be replaced.
 pub(super) fn emptied<'s>(state: &'s State, service: &Service) -> Vec<&'s Arc<swarm::Task>> {
     let mut places: BTreeMap<(u32, Option<NodeKey>), &Arc<swarm::Task>> = BTreeMap::new();
     for task in state.tasks_of_service(service.key) {
         let place = (task.slot, task.node.filter(|_| service.spec.mode.is_by_node()));
         let newest = places.entry(place).or_insert(task);
-        // Who is wanted counts more than who is newest.
+        // Prefer a task that is still desired to a newer one.
         if (task.desired <= TaskState::Complete, task.key) > (newest.desired <= TaskState::Complete, newest.key) {
             *newest = task;
         }
@@ -52,7 +52,7 @@ pub(super) fn emptied<'s>(state: &'s State, service: &Service) -> Vec<&'s Arc<sw
     places.into_values().filter(|task| given_up(task).is_some()).collect()
 }
 
-/// Of a global job: the newest tasks of nodes that have failed, or were given up with their node, and get no other.
+/// For a global job, each node's newest task if it was shut down without completing.
 pub(super) fn unfinished<'s>(state: &'s State, service: &Service) -> Vec<&'s Arc<swarm::Task>> {
     if !service.spec.mode.is_job() || !service.spec.mode.is_by_node() {
         return Vec::new();
@@ -70,7 +70,7 @@ pub(super) fn unfinished<'s>(state: &'s State, service: &Service) -> Vec<&'s Arc
     newest.into_values().filter(is_over).collect()
 }
 
-/// Of a job: its tasks that are counted as running on nodes of which nothing is heard.
+/// Describes a replicated job's tasks that still count as running on nodes that are down.
 fn lost_of_job(world: &World, state: &State, service: &Service) -> Vec<Text> {
     if !service.spec.mode.is_job() || service.spec.mode.is_by_node() {
         return Vec::new();
@@ -84,8 +84,8 @@ fn lost_of_job(world: &World, state: &State, service: &Service) -> Vec<Text> {
     lost.take(3).collect()
 }
 
-/// The containers of a service that run though no task that is counted belongs to them: somebody started them again, or their
-/// node was removed.
+/// A service's running containers that no running task accounts for, because they were restarted by hand or their node
+/// was removed.
 fn uncounted(world: &World, state: &State, service: &Service) -> Vec<Text> {
     let is_counted = |task: &swarm::Task| {
         state.tasks.get(task.key).is_some_and(|known| known.id == task.id && known.status.state == TaskState::Running)
@@ -100,8 +100,8 @@ fn uncounted(world: &World, state: &State, service: &Service) -> Vec<Text> {
     world.hosts().iter().flat_map(|host| of_host(host)).collect()
 }
 
-/// How many tasks of a service run: as `docker service ls` counts, who is counted though nobody wants it any more, who is
-/// wanted and does not run, and what really runs.
+/// Summarises a service: the counts of `docker service ls`, tasks counted despite a shutdown request, tasks that should
+/// run but do not, and the actual containers.
 pub(super) fn counted(history: &History<'_>, name: &str) -> Explanation {
     let world = history.world;
     let view = Observed(world);
@@ -174,7 +174,7 @@ pub(super) fn counted(history: &History<'_>, name: &str) -> Explanation {
         text.detail(t!(why_job_task_incomplete, task = called, state = state_name(state), reason));
     }
     let mut empty = emptied(&manager.state, service);
-    // Of a global job that was told; and what has completed is no lack of any job.
+    // A global job was handled above, and a job's completed tasks are not missing.
     let lacks = |task: &&Arc<swarm::Task>| {
         !service.spec.mode.is_job() || (!service.spec.mode.is_by_node() && task.status.state != TaskState::Complete)
     };

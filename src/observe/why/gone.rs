@@ -12,12 +12,12 @@ use crate::swarm::store::Why;
 use crate::swarm::world::record::What;
 
 impl Subject {
-    /// Of a task that the store no longer has, or a service: since when, and why in a word.
+    /// Explains when and why a task or service was removed from the store.
     pub(super) fn gone(&self, history: &History<'_>, service: &str, name: &str) -> Explanation {
         let removed = history.newest(|what| matches!(what, What::ServiceRemoved { name } if **name == *service));
         let created =
             history.newest(|what| matches!(what, What::Service { name, created: true, .. } if **name == *service));
-        // One that was scaled away was gone before its service.
+        // A slot that was scaled down was not removed with its service.
         let removed = removed.filter(|removed| service == name || !self.was_scaled_away(history, *removed));
         if let Some(runs) = removed.and_then(|removed| self.still_runs(history, removed, name)) {
             return runs;
@@ -64,7 +64,7 @@ impl Subject {
         headline.into()
     }
 
-    /// Whether the last task of a slot had been told to go before a place, since its slot was one too many.
+    /// Whether the slot's last task before `at` was removed by scaling down.
     pub(super) fn was_scaled_away(&self, history: &History<'_>, at: usize) -> bool {
         let own = |what: &What| Self::of_task(what).as_ref() == Some(self);
         let made = history.before(at, |what| own(what) && matches!(what, What::Task { from: None, .. }));
@@ -74,7 +74,7 @@ impl Subject {
         told.is_some_and(|told| made.is_none_or(|made| made < told))
     }
 
-    /// Of a task whose service is gone: the one whose container runs all the same, and where.
+    /// For a task of a removed service, the id and host of a container that is still running.
     pub(super) fn runs_on(&self, history: &History<'_>) -> Option<(Id, HostId)> {
         let Self::Task { service, slot, node } = self else { return None };
         let gone = history.newest(|what| match what {
@@ -94,7 +94,7 @@ impl Subject {
         own.map(|(task, host)| (task.id, host))
     }
 
-    /// The same in words, with the reason.
+    /// Explains why a removed service's container is still running.
     fn still_runs(&self, history: &History<'_>, removed: usize, name: &str) -> Option<Explanation> {
         let (id, host) = self.runs_on(history)?;
         let (on, at) = (history.world.env.name(host), history.records[removed].at);

@@ -8,11 +8,11 @@ use crate::swarm::object::{Id, Task, TaskKey, TaskState};
 use crate::swarm::world::record::What;
 use std::collections::BTreeMap;
 
-/// Of more reasons only these are told.
+/// Maximum number of causes to report.
 const MOST: usize = 4;
 
 impl History<'_> {
-    /// Of a task whose container runs no more: its end, or what took its host away; none while it runs, or was never started.
+    /// The exit of a task's container, or the fault that stopped its host. `None` if it is running or never started.
     pub(super) fn container_gone(&self, task: Id) -> Option<usize> {
         let newest = self.newest(|what| match what {
             What::ContainerStarted { name, .. } | What::ContainerEnded { name, .. } => is_of(name, task),
@@ -26,7 +26,7 @@ impl History<'_> {
         self.taken_with_host(self.records.len(), *host).filter(|fault| *fault > newest)
     }
 
-    /// What last happened to each task that a service lacks, newest first.
+    /// The latest record of each missing task of a service, newest first.
     pub(super) fn missing(&self, service: &str) -> Vec<usize> {
         let Some((_, manager)) = Observed(self.world).leader() else { return Vec::new() };
         let Some(service) = manager.state.services.values().find(|other| **other.name() == *service) else {
@@ -60,7 +60,7 @@ impl History<'_> {
         places
     }
 
-    /// Tells of the tasks that a service lacks for another reason than the one that was told.
+    /// Explains the missing tasks whose causes have not been reported yet.
     pub(super) fn tell_missing(&self, service: &str, told: &mut Vec<usize>, out: &mut Explanation) {
         let mut reasons = 0;
         for place in self.missing(service) {

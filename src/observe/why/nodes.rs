@@ -15,18 +15,18 @@ use crate::swarm::world::Fault;
 use crate::swarm::world::record::What;
 use std::collections::BTreeSet;
 
-/// Of more nodes that are not available only the number is told.
+/// Maximum number of nodes to explain. The rest are only counted.
 const MOST: usize = 5;
 
-/// So many of the next nodes are looked at for the same reason.
+/// Number of following nodes that are checked for the same cause.
 const ALIKE: usize = 12;
 
 impl History<'_> {
-    /// What brought about that a node, or the swarm part of its daemon, is as it is.
+    /// The cause of a change in a node's state or its daemon's swarm state.
     pub(super) fn of_node(&self, at: usize) -> Option<usize> {
         match self.what(at) {
             What::Node { joined: true, .. } | What::Node { availability: Some(_), .. } => self.asked(at),
-            // A new leader has heard from nobody yet.
+            // A new leader marks all nodes as unknown until they send a heartbeat.
             What::Node { message, .. } if message.contains("leadership") => {
                 self.before(at, |what| matches!(what, What::Leads { .. }))
             }
@@ -43,12 +43,12 @@ impl History<'_> {
         }
     }
 
-    /// How long a node may be silent until it is believed down, and a little more.
+    /// The heartbeat timeout, plus a margin.
     fn patience(&self) -> Duration {
         self.world.env.settings.heartbeat_period * 3 + Duration::from_secs(3)
     }
 
-    /// Why nothing was heard of a node any more.
+    /// Why a node's heartbeats stopped.
     fn silenced(&self, at: usize, name: &str) -> Option<usize> {
         let host = self.world.host_named(name)?;
         let own = match self.what(at) {
@@ -64,9 +64,9 @@ impl History<'_> {
         let ready = self.before(at, |what| of_node(what, &|state| state == NodeState::Ready));
         let unknown = self.before(at, |what| of_node(what, &|state| state == NodeState::Unknown));
         let unknown = unknown.filter(|unknown| ready.is_none_or(|ready| ready < *unknown));
-        // A new leader waits longer for those of whom it knows nothing.
+        // A new leader allows more time for nodes in the unknown state.
         let since = unknown.map_or(self.records[at].at - self.patience(), |unknown| self.records[unknown].at);
-        // Who leaves and joins again is another node.
+        // A host that leaves and rejoins is a different node.
         let joined =
             |own| self.before(at, |what| matches!(what, What::Node { node, joined: true, .. } if *node == own));
         let life = ready.or_else(|| joined(own?)).unwrap_or(at);
@@ -76,7 +76,7 @@ impl History<'_> {
             .or(unknown)
     }
 
-    /// Why no swarm runs on a host whose daemon does: it left, it was not started, or it ended.
+    /// Why a running daemon has no active swarm: it left, or the swarm failed to start or stopped.
     pub(super) fn swarm_ended(&self, at: usize, own: HostId) -> Option<usize> {
         let name = self.world.env.name(own);
         let newest = self.before(at, |what| match what {
@@ -84,7 +84,7 @@ impl History<'_> {
             | What::SwarmStopped { host, .. }
             | What::NotStarted { host, .. }
             | What::DaemonUp { host } => *host == own,
-            // It was unlocked, or has joined again.
+            // The node was unlocked or has rejoined.
             What::Reachable { peer, active: true, .. } => *peer == own,
             What::Node { name: other, state: NodeState::Ready, .. } => other == name,
             _ => false,
@@ -94,7 +94,7 @@ impl History<'_> {
         })
     }
 
-    /// Where the node joined that bears a name now: who leaves and joins again is a new node of the same name.
+    /// The join record and key of the node that currently has this name. Rejoining creates a new node.
     fn joined(&self, at: usize, own: &str) -> Option<(usize, NodeKey)> {
         let place = self.before(at, |what| matches!(what, What::Node { name, joined: true, .. } if **name == *own))?;
         match self.what(place) {
@@ -103,7 +103,7 @@ impl History<'_> {
         }
     }
 
-    /// Of a node that was removed, and has not joined again: the record of that.
+    /// The removal record of a node that has not rejoined.
     pub(super) fn removed(&self, at: usize, own: &str) -> Option<usize> {
         let key = self.joined(at, own).map(|(_, key)| key);
         self.before(at, |what| {
@@ -111,14 +111,14 @@ impl History<'_> {
         })
     }
 
-    /// Of a node that had another life under its name: the newest that was written of this one.
+    /// For a host that has rejoined, the newest record of its current node.
     pub(super) fn joined_again(&self, own: &str) -> Option<usize> {
         let (place, key) = self.joined(self.records.len(), own)?;
         self.joined(place, own)?;
         self.newest(|what| matches!(what, What::Node { node, .. } if *node == key))
     }
 
-    /// Of a task that waits for a node, and whose predecessors were on one that was removed since: that it was.
+    /// For a pending task, explains the removal of any node that its predecessors ran on.
     pub(super) fn tell_removed(&self, subject: &Subject, told: &[usize], out: &mut Explanation) {
         let own = |what: &What| Subject::of_task(what).as_ref() == Some(subject);
         let waits = self.newest(own).is_some_and(|newest| waits_for_node(self.what(newest)));
@@ -137,7 +137,7 @@ impl History<'_> {
         }
     }
 
-    /// The record since which a node is not believed ready, if it is not.
+    /// The record that marked a node as not ready, if it still is.
     pub(super) fn lost(&self, at: usize, own: &str) -> Option<usize> {
         let key = self.joined(at, own).map(|(_, key)| key);
         let is_own = |node: &NodeKey| key.is_none_or(|key| key == *node);
@@ -153,7 +153,7 @@ impl History<'_> {
         is_lost(self.what(newest)).then_some(newest)
     }
 
-    /// What keeps a node away that was lost, where that is not what took it away at first.
+    /// What keeps a lost node down, if that differs from the original cause.
     fn kept_away(&self, at: usize, node: &str) -> Option<usize> {
         let host = self.world.host_named(node)?;
         let taken = self.chain(self.lost(at, node)?);
@@ -161,13 +161,12 @@ impl History<'_> {
             .halted_by(at, host)
             .or_else(|| self.swarm_ended(at, host))
             .or_else(|| self.cut_off(at, host, Time::MAX));
-        // A manager whose disk is full ends again and again for the same reason.
+        // A manager with a full disk stops repeatedly for the same root cause.
         let is_news = |keeps: &usize| self.chain(*keeps).last().is_some_and(|root| !taken.contains(root));
         keeps.filter(is_news)
     }
 
-    /// What else is to be said of a node than since when it is as it is: what keeps it away by now, or that nothing does any
-    /// more; and who took it out of service.
+    /// Explains what still keeps a node down, or that it can reconnect, and any change of its availability.
     pub(super) fn tell_absence(&self, node: &str, told: &mut Vec<usize>, out: &mut Explanation) {
         let end = self.records.len();
         if let Some(lost) = self.lost(end, node) {
@@ -208,7 +207,7 @@ impl History<'_> {
         self.tell_availability(node, told, out);
     }
 
-    /// Who drained or paused a node.
+    /// Explains the command that drained or paused a node.
     pub(super) fn tell_availability(&self, node: &str, told: &[usize], out: &mut Explanation) {
         let set = self.newest(|what| match what {
             What::Node { name, availability: Some(_), .. } => **name == *node,
@@ -224,7 +223,7 @@ impl History<'_> {
         }
     }
 
-    /// What let a node be heard of: a repair, a new leader that it told of itself, its daemon's start, or its joining.
+    /// Why a node became ready: a repair, a new leader, its daemon's start, or its join.
     fn returned(&self, at: usize, name: &str) -> Option<usize> {
         let host = self.world.host_named(name)?;
         let of_node = |wanted: &dyn Fn(NodeState, bool) -> bool| {
@@ -237,8 +236,8 @@ impl History<'_> {
         let lost = of_node(&|state, joined| matches!(state, NodeState::Down | NodeState::Unknown) && !joined);
         let lost = lost.filter(|lost| joined.is_none_or(|joined| joined < *lost));
         let cause = lost.and_then(|lost| self.cause(lost));
-        // A new leader knows nothing of a node until it tells of itself, and may take it for lost before that. What an old
-        // leader believed and could not write down is not in the trace.
+        // A new leader may mark a node as down before its first heartbeat. Changes that the old leader could not commit
+        // are not in the trace.
         let ready = of_node(&|state, _| state == NodeState::Ready);
         let known = ready.filter(|ready| joined.is_none_or(|joined| joined < *ready));
         let since = cause.or(lost).or(known).or(joined).unwrap_or(0);
@@ -254,24 +253,23 @@ impl History<'_> {
         };
         let up = self.before(at, |what| matches!(what, What::DaemonUp { host: other } if *other == host));
         let heard = self.heard_since(at, host).max(self.has_room_since(at, host)).filter(|repair| *repair > since);
-        // A locked manager is there again when somebody has given it its key.
+        // A locked manager returns when it is unlocked.
         let unlocks = |what: &What| matches!(what, What::Command { host: on, line } if *on == host && line.contains("swarm unlock") && !line.contains("unlock-key"));
         let unlocked = self.before(at, unlocks).filter(|unlock| *unlock > since);
-        // Where what silenced it still stands its word comes now and then.
+        // If the fault is still active, heartbeats get through intermittently.
         let stands = cause.filter(|cause| self.fault(*cause).is_some());
         let by_another = || lost.and_then(|lost| self.led_by_another(at, lost, host));
         let back = heard.max(leader).max(unlocked).or_else(|| up.filter(|up| *up > since)).or_else(by_another);
         back.or(stands).or(lost).or(joined)
     }
 
-    /// Of a node that was lost to an older leader: the newer one, if nothing keeps its word from that one.
+    /// For a node lost under an earlier leader, the current leader's election, if the node can reach it.
     fn led_by_another(&self, at: usize, lost: usize, host: HostId) -> Option<usize> {
         let newer = self.before(at, |what| matches!(what, What::Leads { .. })).filter(|leads| *leads > lost)?;
         self.silenced_by(at, host, Time::MAX).is_none().then_some(newer)
     }
 
-    /// The chains that led to the nodes being as the decision found them, at that moment or now; not those that are known
-    /// from what was told before.
+    /// Explains the state of the rejected nodes at time `until` (default: now), skipping the records in `known`.
     pub(super) fn tell_nodes<'s>(
         &self,
         stopped: impl Iterator<Item = &'s Stopped>,
@@ -299,7 +297,7 @@ impl History<'_> {
                 continue;
             }
             told += 1;
-            // Those that one thing has brought down are told together.
+            // Group nodes that have the same cause.
             let like = stopped[place + 1..].iter().take(ALIKE).filter(|other| {
                 let theirs = self.led_there(other, end, until.is_none(), known);
                 let same = |(one, other): (&Vec<usize>, &Vec<usize>)| one.len() > 1 && one[1..] == other[1..];
@@ -316,7 +314,7 @@ impl History<'_> {
                 (_, Some(_)) => t!(why_past_constraint_heading, nodes, count),
             });
             for mut chain in found {
-                // What is behind several nodes is told once.
+                // Report a shared cause only once.
                 let news = chain.iter().position(|place| behind.contains(place)).unwrap_or(chain.len()).max(1);
                 let root = chain.last().copied().filter(|_| news < chain.len());
                 chain.truncate(news);
@@ -331,12 +329,12 @@ impl History<'_> {
         if more > 0 {
             out.note(t!(why_more_unavailable, count = more));
         }
-        // Whoever has found a node needs no help with the others.
+        // Hints are only useful while the task is pending.
         for key in untold.into_iter().filter(|_| until.is_none()) {
             out.note(t!(why_constraint_hint, key, hint = whose(key)));
         }
         out.extend(too_small(&stopped).filter(|_| until.is_none()).map(Line::Note));
-        // A task that has its node lacks nothing any more.
+        // Resource holders matter only while the task is pending.
         let lacking = stopped.iter().filter(|_| until.is_none());
         let mut holders: Vec<&str> = lacking.flat_map(|node| node.held_by.iter().map(|name| &**name)).collect();
         holders.sort_unstable();
@@ -356,8 +354,8 @@ impl History<'_> {
         }
     }
 
-    /// The chains that led to a node being as it was found, but for those that are known. Of what is over the ends will do: the
-    /// table tells how the node was.
+    /// The causal chains of a rejected node's state, except those in `known`. For a past decision, only the ends of
+    /// each chain are kept.
     fn led_there(&self, node: &Stopped, end: usize, now: bool, known: &[usize]) -> Vec<Vec<usize>> {
         let found = self.made_so(node, end, now).into_iter().filter(|place| !known.contains(place));
         let told = found.map(|place| {
@@ -366,7 +364,7 @@ impl History<'_> {
                 return chain;
             }
             let led = chain.iter().copied().find(|at| matches!(self.what(*at), What::Leads { .. }));
-            // One of which a new leader has heard nothing may have been away before.
+            // A node that a new leader marked as unknown may have been down before.
             let away = led.and_then(|_| self.kept_away(end, &node.node)).filter(|away| *away < place);
             let began = if away.is_some() { away } else { chain.last().copied() };
             let mut ends: Vec<usize> =
@@ -377,7 +375,7 @@ impl History<'_> {
         told.collect()
     }
 
-    /// The records that made a node as it was found; none where it was so from the beginning, or the trace has forgotten.
+    /// The records that put a node in its rejected state. Empty if it was always so, or if the records have expired.
     fn made_so(&self, node: &Stopped, end: usize, now: bool) -> Vec<usize> {
         let own = |name: &str| *name == *node.node;
         let place = match node.filter {
@@ -405,7 +403,7 @@ impl History<'_> {
     }
 }
 
-/// Where a task reserves more than nodes have in all: that waiting is in vain.
+/// Reports a reservation that exceeds the nodes' total capacity, so that waiting cannot help.
 fn too_small(stopped: &[&Stopped]) -> Option<Text> {
     let lacking = stopped.iter().filter(|node| node.filter == Filter::Resource);
     let names: Vec<&str> = lacking.clone().filter(|node| node.too_small).map(|node| &*node.node).collect();
@@ -420,12 +418,12 @@ fn too_small(stopped: &[&Stopped]) -> Option<Text> {
     })
 }
 
-/// Whether a change of a node (`label zone=east, no label disk, role manager`) is about what this constraint asks for.
+/// Whether a node update (`label zone=east, no label disk, role manager`) affects this constraint key.
 fn speaks_of(change: &str, key: &str) -> bool {
     change.split(", ").any(|part| {
         let part = part.strip_prefix("no ").unwrap_or(part);
         let name = part.split('=').next().unwrap_or_default();
-        // Of a label's name the case counts; of what stands before it, it does not.
+        // The label's name is case-sensitive, but its prefix is not.
         let asks_for = |kind: &str, label: &str| {
             key.split_at_checked(kind.len()).is_some_and(|(own, rest)| own.eq_ignore_ascii_case(kind) && rest == label)
         };
@@ -437,7 +435,7 @@ fn speaks_of(change: &str, key: &str) -> bool {
     })
 }
 
-/// Who decides about what a constraint asks for.
+/// A hint on where a constraint key's value comes from.
 fn whose(key: &str) -> Text {
     match key.to_ascii_lowercase().as_str() {
         "node.role" => t!(why_hint_role),

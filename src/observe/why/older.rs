@@ -9,11 +9,11 @@ use crate::observe::words::docker_name;
 use crate::swarm::object::Id;
 use crate::swarm::world::record::What;
 
-/// An id is told from a slot or a node's name by its length.
+/// Minimum length of an id prefix, which distinguishes it from a slot number or node name.
 const SHORTEST: usize = 4;
 
 impl History<'_> {
-    /// The id of the task that is meant, if that one is not the newest of its slot.
+    /// The id of the task that `asked` names, if that task has been replaced.
     pub(super) fn older(&self, asked: &str) -> Option<Id> {
         let wanted = asked.rsplit('.').next().filter(|wanted| wanted.len() >= SHORTEST)?;
         let born = |what: &What| matches!(what, What::Task { id, from: None, .. } if id.text().starts_with(wanted));
@@ -22,7 +22,7 @@ impl History<'_> {
         self.successor(place).map(|_| *id)
     }
 
-    /// The id of the next task that was made in the place of one.
+    /// The id of the task that replaced the one created at `birth`.
     fn successor(&self, birth: usize) -> Option<Id> {
         let own = Subject::of_task(self.what(birth))?;
         self.records[birth + 1..].iter().find_map(|record| match &record.what {
@@ -31,7 +31,7 @@ impl History<'_> {
         })
     }
 
-    /// How it ended and why, and who came after it.
+    /// Explains how a replaced task ended, and names its successor.
     pub(super) fn explain_older(&self, old: Id) -> Option<Explanation> {
         let own = |what: &What| matches!(what, What::Task { id, .. } if *id == old);
         let ended = self.newest(|what| {
