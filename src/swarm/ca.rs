@@ -1,12 +1,11 @@
-//! Certificates, tokens and keys: who may speak to whom in a swarm, and for how long.
+//! The swarm's PKI: certificate issuance, renewal and rotation, join tokens, and authorisation.
 //!
-//! All of it is *modelled*: a certificate is a record of what its text would say, a root is a number that stands for its
-//! key pair, and "signed by" means "names as its issuer". Nothing in here is cryptography, and nothing could be attacked
-//! or should be used as such. What is followed to the letter is what users meet: validity and clocks, renewal, rotation,
-//! tokens, the unlock key, and every text.
+//! There is no real cryptography here. A certificate is a record of its fields, a root is a number that represents its
+//! key pair, and "signed by" means "names as its issuer". User-visible behaviour follows SwarmKit exactly: validity and
+//! clock skew, renewal, rotation, tokens, the unlock key and all messages.
 //!
-//! The machines know no wires and no hosts; they are fed with a host's *wall clock* (virtual time as that host's clock
-//! shows it), and alarms are asked for in lengths of time, which a jump of the clock does not move.
+//! These state machines do no I/O. They take the host's *wall-clock* time as input, and request timers as durations so
+//! that clock jumps do not affect them.
 //!
 //! Source: raft-and-security.md §5.3-§5.6, §6; SwarmKit's `ca`, `manager/encryption`, `manager/controlapi/ca_rotation.go`.
 

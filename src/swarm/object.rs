@@ -1,8 +1,8 @@
-//! The objects of the store: what a swarm knows. Plain data; nothing here acts.
+//! The objects in the store: cluster, nodes, services, tasks, networks, secrets and configs. These are plain data
+//! types.
 //!
-//! An object that a user specifies keeps the request as it was sent (`api`, for `inspect`) beside what SwarmKit makes of
-//! it (defaults applied, text parsed), so that no loop parses text again. Everything that does not change after creation
-//! sits behind `Arc`: a world is cloned often.
+//! A user-specified object keeps both the original request (`api`, for `inspect`) and its parsed form with defaults
+//! applied. Immutable parts are behind `Arc`, because simulations are cloned often.
 //!
 //! Source: control-plane.md §1, §2.
 
@@ -35,13 +35,13 @@ pub use task::*;
 
 use crate::engine::Time;
 
-/// What every object has.
+/// Metadata common to all objects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub struct Meta {
-    /// The Raft commit index that was read when the transaction which wrote it last was opened.
+    /// The Raft index at which the last transaction to write the object was opened.
     pub version: u64,
-    /// Set once.
+    /// When the object was created.
     pub created_at: Time,
-    /// Set on every write.
+    /// When the object was last written.
     pub updated_at: Time,
 }

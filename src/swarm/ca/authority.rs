@@ -1,8 +1,7 @@
-//! The leader's certificate authority as one of its loops: renewals, and the replacement of the root
-//! (raft-and-security.md §6.2, §6.5).
+//! The leader's CA server loop: certificate renewal and root rotation (raft-and-security.md §6.2, §6.5).
 //!
-//! A renewal is granted in one exchange and one transaction; the real one marks the node RENEW first, signs a moment
-//! later, and lets the node ask for the outcome. What waits in here is lost with the leadership.
+//! A renewal takes one request and one transaction. SwarmKit instead marks the node RENEW, signs asynchronously and
+//! lets the node poll. Pending requests are lost when the leader changes.
 
 use super::certificate::Certificate;
 use super::key::Kek;
@@ -16,40 +15,40 @@ use crate::swarm::object::Id;
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::sync::Arc;
 
-/// A node that asks for another certificate.
+/// A node's certificate renewal request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RenewCall {
-    /// Its host.
+    /// The requesting host.
     pub host: HostId,
-    /// The request's number there.
+    /// The request ID, unique on that host.
     pub number: u32,
-    /// The certificate that it showed.
+    /// The certificate that the node presented.
     pub shown: Certificate,
-    /// The manager that relays.
+    /// The manager that forwarded the request, if any.
     pub via: Option<HostId>,
-    /// It is the leader itself, by its own socket.
+    /// The request came from the leader itself over its local socket.
     pub local: bool,
 }
 
-/// What comes of it: a certificate, and the unlock key for a manager's disk; or a text.
+/// The result of a renewal: the certificate and the cluster's KEK, or an error message.
 pub type Renewed = Result<(Certificate, Kek), String>;
 
-/// The authority of one leader.
+/// The leader's CA server.
 #[derive(Clone, Debug, Default)]
 pub struct CaServer {
     waiting: Vec<RenewCall>,
     written: Vec<(RenewCall, Renewed)>,
     armed: bool,
-    /// Nodes are to be told, or the root is to take over.
+    /// The root rotation has a step to write.
     due: bool,
-    /// Answers to send.
+    /// Responses to send.
     pub outgoing: Vec<(RenewCall, Renewed)>,
-    /// Certificates that were signed, for the checks: each with the host that asked.
+    /// The signed certificates and their requesting hosts, for the invariant checks.
     pub signed: Vec<(HostId, Certificate)>,
 }
 
 impl CaServer {
-    /// Starts on a new leader: a rotation that is under way goes on.
+    /// Starts the server on a new leader, resuming any root rotation.
     pub fn start(state: &State, now: Time, out: &mut Outbox) -> Self {
         let mut server = Self::default();
         if state.cluster.as_ref().is_some_and(|cluster| cluster.root_rotation.is_some()) {
@@ -65,13 +64,13 @@ impl CaServer {
         }
     }
 
-    /// A node asks.
+    /// Queues a renewal request.
     pub fn receive(&mut self, call: RenewCall, out: &mut Outbox) {
         self.waiting.push(call);
         out.turn(Writer::Authority);
     }
 
-    /// It is time to look how far a rotation is.
+    /// Checks the progress of the root rotation.
     pub fn alarm(&mut self, state: &State, now: Time, out: &mut Outbox) {
         self.armed = false;
         let Some(rotation) = state.cluster.as_ref().and_then(|cluster| cluster.root_rotation) else { return };
@@ -82,7 +81,7 @@ impl CaServer {
         self.arm(now + PERIOD, out);
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, now: Time, out: &mut Outbox) {
         if let Event::Cluster(cluster) = event
             && cluster.root_rotation.is_some()
@@ -91,7 +90,7 @@ impl CaServer {
         }
     }
 
-    /// It is the authority's turn to write.
+    /// Writes the next rotation step and the queued renewals to `tx`.
     pub fn write(&mut self, tx: &mut Transaction, ids: &mut Ids) {
         if std::mem::take(&mut self.due) {
             self.rotate(tx, ids);
@@ -129,7 +128,7 @@ impl CaServer {
         }
     }
 
-    /// What it wrote is committed.
+    /// Releases the responses once the transaction has committed.
     pub fn written(&mut self) {
         self.outgoing.append(&mut self.written);
     }

@@ -1,4 +1,4 @@
-//! The cluster object and the Raft members that come with it (control-plane.md §1.2, raft-and-security.md §3.1).
+//! The cluster object and Raft members (control-plane.md §1.2, raft-and-security.md §3.1).
 
 use super::pki::key::{Kek, UnlockKey};
 use super::pki::root::RootCa;
@@ -13,55 +13,54 @@ use std::sync::Arc;
 /// The cluster object, named `default`.
 #[derive(Clone, Debug)]
 pub struct Cluster {
-    /// Id.
+    /// The cluster ID.
     pub id: Id,
-    /// Version and times.
+    /// Version and timestamps.
     pub meta: Meta,
-    /// Tasks kept a slot, the live one included; negative: all.
+    /// Number of tasks kept per slot, including the live one. Negative means unlimited.
     pub task_history_limit: i64,
-    /// Where the output of tasks goes whose service does not say it: `task_defaults.log_driver`. The Engine API drops it
-    /// both ways, so that Docker's users can neither set nor see it.
+    /// The default log driver for tasks (`task_defaults.log_driver`). The Engine API neither accepts nor returns it.
     pub task_log_driver: Option<Arc<Driver>>,
-    /// What agents are told, give or take half a second.
+    /// The agents' heartbeat period, before a jitter of ±500 ms.
     pub heartbeat_period: Duration,
     /// Raft entries between snapshots.
     pub snapshot_interval: u64,
-    /// Older Raft snapshots that are kept.
+    /// Number of old Raft snapshots to keep.
     pub keep_old_snapshots: u64,
     /// How long a node certificate is valid.
     pub node_cert_expiry: Duration,
-    /// Where else certificates are signed.
+    /// External CAs that sign node certificates.
     pub external_cas: Arc<[ExternalCa]>,
-    /// A root that the user gave: certificate and key, both PEM. The key may be missing where an external CA has it.
+    /// A user-supplied root certificate and key in PEM. The key may be empty if an external CA holds it.
     pub signing_ca: Option<Arc<(String, String)>>,
-    /// How often a new root has been asked for.
+    /// A counter whose increment forces a root rotation.
     pub force_rotate: u64,
-    /// Whom all nodes trust.
+    /// The root CA that all nodes trust.
     pub root: RootCa,
-    /// A new root has been asked for and is not everywhere yet.
+    /// The root rotation in progress, if any.
     pub root_rotation: Option<RootRotation>,
     /// Certificates of removed nodes.
     pub blacklist: Arc<Blacklist>,
-    /// Managers start locked.
+    /// Whether managers must be unlocked after a restart.
     pub autolock: bool,
-    /// What unlocks them; only while `autolock` holds.
+    /// The unlock key. Set only while `autolock` is enabled.
     pub unlock_keys: Option<UnlockKey>,
-    /// Networks of `--default-addr-pool`; empty: the built-in `10.0.0.0/8`.
+    /// The pools from `--default-addr-pool`. Empty means `10.0.0.0/8`.
     pub default_addr_pool: Arc<[String]>,
-    /// Prefix length of a network from the pool.
+    /// Prefix length of subnets allocated from the pools.
     pub subnet_size: u32,
-    /// VXLAN's port.
+    /// The UDP port for VXLAN traffic.
     pub data_path_port: u32,
     /// Secret part of the worker token.
     pub worker_secret: Id,
     /// Secret part of the manager token.
     pub manager_secret: Id,
-    /// Leadership has changed since the cluster was made; `docker info` shows the address pool only then.
+    /// Whether the leader has changed since the cluster was created. `docker info` shows the address pool only then.
     pub leadership_changed: bool,
 }
 
 impl Default for Cluster {
-    /// Docker's defaults, and no secrets.
+    /// Docker's defaults, with zeroed join secrets.
     fn default() -> Self {
         Self {
             id: Id::default(),
@@ -91,18 +90,18 @@ impl Default for Cluster {
 }
 
 impl Cluster {
-    /// `SWMTKN-1-<50>-<25>`
+    /// The manager or worker join token: `SWMTKN-1-<50 characters>-<25 characters>`.
     pub fn token(&self, manager: bool) -> String {
         let secret = if manager { self.manager_secret } else { self.worker_secret };
         super::pki::token::token(&self.root, secret)
     }
 
-    /// What locks its managers, as of this version of the object.
+    /// The key encryption key (KEK) as of this version of the object.
     pub fn kek(&self) -> Kek {
         Kek { version: self.meta.version, key: self.unlock_keys }
     }
 
-    /// Who signs its certificates now.
+    /// The current certificate signer. During a root rotation, that is the new root.
     pub fn signer(&self) -> Signer {
         let (issuer, cross_signed_by) = match self.root_rotation {
             Some(rotation) => (rotation.next.id, Some(self.root.id)),
@@ -112,13 +111,13 @@ impl Cluster {
     }
 }
 
-/// A Raft member: identity in Raft, and the node that it is.
+/// A Raft member and its node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// In Raft.
+    /// The Raft member ID.
     pub raft: MemberId,
-    /// The node.
+    /// The member's node.
     pub node: NodeKey,
-    /// Where it listens on 2377.
+    /// The host on which it listens on port 2377.
     pub host: HostId,
 }

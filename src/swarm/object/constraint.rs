@@ -1,7 +1,7 @@
-//! The constraint language: `node.labels.zone == a`, and which nodes satisfy it.
+//! Placement constraints, such as `node.labels.zone == a`: parsing and matching.
 //!
-//! No globbing and no regular expressions: whole strings are compared, case ignored. Constraints are parsed once, when a
-//! request comes in; the scheduler and the constraint enforcer only match.
+//! Values are compared as whole strings, ignoring case; there are no globs or regular expressions. Constraints are
+//! parsed once, when the request arrives.
 //!
 //! Source: control-plane.md §3.6.
 
@@ -15,11 +15,11 @@ const ENGINE_LABEL: &str = "engine.labels.";
 /// One parsed constraint: `key == value` or `key != value`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Constraint {
-    /// As typed, trimmed.
+    /// The attribute name, trimmed.
     pub key: String,
-    /// `==` rather than `!=`.
+    /// True for `==`, false for `!=`.
     pub equal: bool,
-    /// As typed, trimmed.
+    /// The expected value, trimmed.
     pub value: String,
 }
 
@@ -30,12 +30,13 @@ impl fmt::Display for Constraint {
 }
 
 impl Constraint {
-    /// Reads one constraint.
+    /// Parses one constraint.
     ///
     /// # Errors
-    /// SwarmKit's own sentences, which reach the user behind `rpc error: code = InvalidArgument desc = `.
+    ///
+    /// SwarmKit's message, which the user sees after `rpc error: code = InvalidArgument desc = `.
     pub fn parse(text: &str) -> Result<Constraint, String> {
-        // The first `==` anywhere wins over a `!=` before it.
+        // `==` takes precedence, even over an earlier `!=`.
         let split = |operator| text.split_once(operator);
         let (key, equal, value) = match (split("=="), split("!=")) {
             (Some((key, value)), _) => (key.trim(), true, value.trim()),
@@ -51,7 +52,7 @@ impl Constraint {
         Ok(Constraint { key: key.to_owned(), equal, value: value.to_owned() })
     }
 
-    /// Whether a node satisfies it. A key that is not in the language is satisfied by no node, with either operator.
+    /// Whether the node satisfies the constraint. An unknown key matches no node, with either operator.
     pub fn matches(&self, node: &Node) -> bool {
         let key = self.key.as_str();
         let is = |name: &str| key.eq_ignore_ascii_case(name);
@@ -70,14 +71,14 @@ impl Constraint {
         } else if is("node.platform.os") {
             self.compare(&node.description.os)
         } else if is("node.platform.arch") {
-            // As reported: here x86_64 is not amd64.
+            // Not normalised: `x86_64` does not match `amd64` here.
             self.compare(&node.description.architecture)
         } else {
             false
         }
     }
 
-    /// What the node has in place of the value that is asked for; `None` for a key that is not in the language.
+    /// The node's value for the constraint's key, or `None` if the key is unknown.
     pub(crate) fn actual(&self, node: &Node) -> Option<String> {
         let key = self.key.as_str();
         let label =
@@ -103,13 +104,13 @@ impl Constraint {
         self.value.eq_ignore_ascii_case(actual) == self.equal
     }
 
-    /// Whether the value, an address or a subnet, has the address in it; `None` if it is neither.
+    /// Whether the value, an IP address or a CIDR subnet, contains `address`. `None` if it is neither.
     fn contains(&self, address: Ipv4Addr) -> Option<bool> {
         if let Ok(value) = self.value.parse::<IpAddr>() {
             return Some(value.to_canonical() == IpAddr::V4(address));
         }
         let (network, length) = self.value.split_once('/')?;
-        // Go reads a plain decimal number: no sign.
+        // Go accepts only digits here, without a sign.
         let length: u32 = length.bytes().all(|b| b.is_ascii_digit()).then(|| length.parse().ok())??;
         match network.parse().ok()? {
             IpAddr::V4(network) if length <= 32 => {
@@ -122,7 +123,8 @@ impl Constraint {
     }
 }
 
-/// A node's value of the label that a spread descriptor names, empty if it lacks it; `None` if the descriptor names no label.
+/// The node's value for a spread descriptor's label, or an empty string if unset. `None` if the descriptor is not a
+/// label.
 pub(crate) fn label_of<'a>(descriptor: &str, node: &'a Node) -> Option<&'a str> {
     let value = if let Some(label) = strip_prefix_ignore_case(descriptor, NODE_LABEL) {
         node.spec.labels.get(label)
@@ -132,7 +134,7 @@ pub(crate) fn label_of<'a>(descriptor: &str, node: &'a Node) -> Option<&'a str> 
     Some(value.map_or("", String::as_str))
 }
 
-/// What follows a prefix, if something does.
+/// Strips `prefix` case-insensitively. Returns `None` if it is absent or nothing follows it.
 fn strip_prefix_ignore_case<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
     let (head, rest) = text.split_at_checked(prefix.len())?;
     (head.eq_ignore_ascii_case(prefix) && !rest.is_empty()).then_some(rest)
@@ -169,7 +171,7 @@ mod tests {
         Constraint::parse(text).unwrap().matches(node)
     }
 
-    /// Case 24 of control-plane.md §13.
+    /// Upstream: TestParse.
     #[test]
     fn test_parse() {
         for text in
@@ -182,11 +184,11 @@ mod tests {
         }
         let parsed = Constraint::parse(" node.labels.x  !=  a b ").unwrap();
         assert_eq!(parsed, Constraint { key: "node.labels.x".to_owned(), equal: false, value: "a b".to_owned() });
-        // The first `==` wins, wherever a `!=` stands.
+        // `==` takes precedence over an earlier `!=`.
         assert_eq!(Constraint::parse("a!=b==c").unwrap_err(), "key 'a!=b' is invalid");
     }
 
-    /// The sentences of recording 11.
+    /// The error messages in recording 11.
     #[test]
     fn errors_are_swarmkits() {
         let error = |text| Constraint::parse(text).unwrap_err();
@@ -197,7 +199,6 @@ mod tests {
         assert_eq!(error("node==a,b"), "value 'a,b' is invalid");
     }
 
-    /// Case 25.
     #[test]
     fn test_node_ip() {
         let node = node();
@@ -225,7 +226,6 @@ mod tests {
         }
     }
 
-    /// Case 26.
     #[test]
     fn test_node_label() {
         let node = node();
@@ -254,7 +254,7 @@ mod tests {
             ("node.platform.arch==x86_64", true),
             ("node.platform.arch==amd64", false),
             ("node.id==1000000000000000000000000", true),
-            // Keys that are not in the language.
+            // Unknown keys.
             ("node.foo==a", false),
             ("node.foo!=a", false),
             ("zone==a", false),

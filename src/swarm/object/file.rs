@@ -1,7 +1,7 @@
-//! Secrets and configs: files that the swarm keeps and gives to the tasks that name them (control-plane.md §1.2, §1.5).
+//! Secrets and configs (control-plane.md §1.2, §1.5).
 //!
-//! The two differ in their limits, in where a task finds them, and in that a secret's content is never shown. All the
-//! rest is the same, so both are one kind of object here.
+//! They share one object type. They differ only in size limit and default mount path, and in that the API never returns
+//! a secret's data.
 
 use super::{FileKey, Id, Labels, Meta};
 pub use crate::swarm::api::FileKind;
@@ -10,33 +10,33 @@ use std::sync::Arc;
 /// A secret or a config.
 #[derive(Clone, Debug)]
 pub struct StoredFile {
-    /// Row.
+    /// Key in the store's table.
     pub key: FileKey,
-    /// Id.
+    /// The secret or config ID.
     pub id: Id,
-    /// Version and times.
+    /// Version and timestamps.
     pub meta: Meta,
-    /// Which of the two.
+    /// Whether it is a secret or a config.
     pub kind: FileKind,
-    /// What the user gave.
+    /// The user's spec.
     pub spec: Arc<FileSpec>,
 }
 
-/// What a user gave.
+/// The spec of a secret or config.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FileSpec {
-    /// Unique among its kind, case ignored.
+    /// The name. Unique within its kind, ignoring case.
     pub name: Arc<str>,
     /// Labels: the only part that may change.
     pub labels: Labels,
     /// The content.
     pub data: Arc<[u8]>,
-    /// The content is a template, filled in where it is used (`golang`); empty: it is not.
+    /// The template driver (`golang`), or empty if the data is not a template.
     pub templating: Arc<str>,
 }
 
 impl StoredFile {
-    /// Its name.
+    /// The name in the spec.
     pub fn name(&self) -> &Arc<str> {
         &self.spec.name
     }

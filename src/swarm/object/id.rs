@@ -1,36 +1,36 @@
-//! Ids: the long ones that users see, and the small typed ones that index the store's tables.
+//! User-visible object IDs, and the typed keys that index the store's tables.
 
 use std::cmp::Ordering;
 use std::fmt;
 
-/// The id of a swarm object: 25 lower-case base-36 characters. Drawn from the seed, never from an order of creation.
+/// A swarm object ID: 25 lowercase base-36 characters. Derived from the seed, independently of creation order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Id(pub u128);
 
-/// Twelve digits of base 36.
+/// The range of twelve base-36 digits.
 const PART: u128 = 36u128.pow(12);
 
 impl Id {
-    /// How many characters an id has.
+    /// The number of characters in an ID.
     pub const LENGTH: usize = 25;
 
-    /// The characters.
+    /// The ID as a string.
     pub fn text(self) -> String {
         String::from_utf8(self.digits().to_vec()).expect("ASCII digits")
     }
 
-    /// Compares two ids as their texts would.
+    /// Compares two IDs in the order of their strings.
     pub(crate) fn cmp_text(self, other: Self) -> Ordering {
         // The first digit decides in 35 of 36 cases.
         (self.0 % 36).cmp(&(other.0 % 36)).then_with(|| self.digits().cmp(&other.digits()))
     }
 
-    /// The characters, without allocating.
+    /// The ID's characters, without allocating.
     pub(crate) fn digits(self) -> [u8; Self::LENGTH] {
         let mut digits = [b'0'; Self::LENGTH];
-        // The low digit comes first, so that the first characters, which users see and type, are the most random ones.
+        // Least significant digit first, so that the prefix that users see and type is the most random part.
         let mut rest = self.0;
-        // Twelve digits at a time: they fit 64 bits, whose division is many times quicker than that of 128.
+        // Twelve digits fit in 64 bits, and 64-bit division is much faster than 128-bit.
         for part in digits.chunks_mut(12) {
             let mut low = (rest % PART) as u64;
             rest /= PART;
@@ -73,23 +73,23 @@ macro_rules! key {
 }
 
 key!(
-    /// Row of a service in its store.
+    /// Key of a service in the store.
     ServiceKey
 );
 key!(
-    /// Row of a task in its store.
+    /// Key of a task in the store.
     TaskKey
 );
 key!(
-    /// Row of a node in its store.
+    /// Key of a node in the store.
     NodeKey
 );
 key!(
-    /// Row of a network in its store.
+    /// Key of a network in the store.
     NetworkKey
 );
 key!(
-    /// Row of a secret or a config in its store.
+    /// Key of a secret or config in the store.
     FileKey
 );
 

@@ -1,9 +1,9 @@
-//! The trait of the typed row numbers that index the store's tables.
+//! The trait for typed keys of the store's tables.
 
-/// A typed row number.
+/// A typed row index.
 pub trait Key: Copy + Eq + Ord {
-    /// The row.
+    /// Converts the key to a row index.
     fn index(self) -> usize;
-    /// The key of a row.
+    /// Converts a row index to a key.
     fn from_index(index: usize) -> Self;
 }

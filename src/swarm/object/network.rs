@@ -1,7 +1,7 @@
-//! Networks of the swarm, and what it means to be on one (networking.md §1.1, control-plane.md §1.2).
+//! Swarm networks and network attachments (networking.md §1.1, control-plane.md §1.2).
 //!
-//! A network is specified by a user and *allocated* by the leader afterwards: only then has it subnets, gateways and
-//! VXLAN ids. Whoever is on it (a service by its virtual address, a task, a node's load balancer) has an [`Attachment`].
+//! A user creates a network and the leader then *allocates* its subnets, gateways and VXLAN IDs. Service VIPs, tasks
+//! and node load balancers each have an [`Attachment`] to it.
 
 use super::{Id, Labels, Meta, NetworkKey};
 use std::fmt;
@@ -9,131 +9,131 @@ use std::net::Ipv4Addr;
 use std::str::FromStr;
 use std::sync::Arc;
 
-/// The option by which an overlay shows its VXLAN ids, or is told them.
+/// The overlay driver option that lists a network's VXLAN IDs.
 pub const VXLAN_IDS: &str = "com.docker.network.driver.overlay.vxlanid_list";
-/// The label of the networks that every swarm has for the hosts' own.
+/// The label that marks the predefined node-local networks, `bridge` and `host`.
 pub const PREDEFINED: &str = "com.docker.swarm.predefined";
 
-/// The option that has an overlay encrypted.
+/// The driver option that enables overlay encryption.
 const ENCRYPTED: &str = "encrypted";
-/// The option that tells how large packets on the hosts' wires may be.
+/// The driver option that gives the underlay MTU.
 const MTU: &str = "com.docker.network.driver.mtu";
-/// What VXLAN adds to a packet, in bytes...
+/// VXLAN overhead per packet, in bytes.
 const VXLAN: u16 = 50;
-/// ... and what encryption does.
+/// IPsec ESP overhead per packet, in bytes.
 const ESP: u16 = 26;
 
-/// A network of the swarm.
+/// A swarm-scoped network.
 #[derive(Clone, Debug)]
 pub struct Network {
-    /// Row.
+    /// Key in the store's table.
     pub key: NetworkKey,
-    /// Id.
+    /// The network ID.
     pub id: Id,
-    /// Version and times.
+    /// Version and timestamps.
     pub meta: Meta,
-    /// What the user wants.
+    /// The user's spec.
     pub spec: Arc<NetworkSpec>,
-    /// What the allocator gave; none until it has.
+    /// The allocated state, or `None` before allocation.
     pub allocated: Option<Arc<NetworkState>>,
 }
 
-/// What a user wants of a network.
+/// The user's spec of a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NetworkSpec {
-    /// Unique among networks, case ignored.
+    /// The name. Unique among networks, ignoring case.
     pub name: Arc<str>,
-    /// Labels.
+    /// User-defined labels.
     pub labels: Labels,
-    /// The driver as named; empty: `overlay`.
+    /// The driver name. Empty means `overlay`.
     pub driver: Arc<str>,
-    /// Options of the driver.
+    /// Driver options.
     pub options: Labels,
-    /// Tasks have no way out of it.
+    /// The network has no external connectivity.
     pub internal: bool,
-    /// Containers that no service owns may join it.
+    /// Standalone containers may attach to it.
     pub attachable: bool,
-    /// It carries the routing mesh.
+    /// The network carries the routing mesh.
     pub ingress: bool,
-    /// Subnets; none: one from the pool.
+    /// The requested subnets. If empty, one is allocated from the default pool.
     pub ipam: Vec<IpamConfig>,
 }
 
-/// A subnet as asked for.
+/// A requested subnet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IpamConfig {
     /// The subnet.
     pub subnet: Subnet,
-    /// Addresses are taken from this part of it only.
+    /// Restricts dynamic allocation to this range.
     pub range: Option<Subnet>,
-    /// The gateway's address; none: the first free one.
+    /// The gateway address. Defaults to the first free address.
     pub gateway: Option<Ipv4Addr>,
 }
 
-/// What the allocator gave a network.
+/// The resources allocated to a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NetworkState {
-    /// Its driver.
+    /// The driver name.
     pub driver: Arc<str>,
-    /// Options of the driver; an overlay's VXLAN ids are among them.
+    /// Driver options, including an overlay's VXLAN IDs.
     pub options: Labels,
-    /// Its subnets; none where every node has its own (`bridge`, `host`).
+    /// The subnets. Empty for node-local networks (`bridge`, `host`).
     pub pools: Vec<AllocatedPool>,
-    /// One VXLAN id a subnet.
+    /// One VXLAN ID per subnet.
     pub vxlan_ids: Vec<u32>,
 }
 
-/// A subnet that a network has.
+/// An allocated subnet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AllocatedPool {
     /// The subnet.
     pub subnet: Subnet,
-    /// Addresses are taken from this part of it only.
+    /// Restricts dynamic allocation to this range.
     pub range: Option<Subnet>,
-    /// Its gateway.
+    /// The gateway address.
     pub gateway: Ipv4Addr,
 }
 
 impl Network {
-    /// Its name.
+    /// The network's name.
     pub fn name(&self) -> &Arc<str> {
         &self.spec.name
     }
 
-    /// This is its name or its id.
+    /// Whether `reference` is the network's name or full ID.
     pub fn is_called(&self, reference: &str) -> bool {
         *self.spec.name == *reference || self.id.text() == reference
     }
 
-    /// It came with the swarm and stands for the hosts' own network of that name.
+    /// Whether this is a predefined network that represents each host's local network of the same name.
     pub fn is_predefined(&self) -> bool {
         self.spec.labels.get(PREDEFINED).is_some_and(|value| value == "true")
     }
 
-    /// Whether every node has its own: the swarm gives no addresses there.
+    /// Whether the network is local to each node, so that the swarm allocates no addresses on it.
     pub fn is_node_local(&self) -> bool {
         !matches!(&*self.spec.driver, "" | "overlay")
     }
 
-    /// What is sent between nodes is encrypted.
+    /// Whether traffic between nodes is encrypted.
     pub fn is_encrypted(&self) -> bool {
         self.spec.options.contains_key(ENCRYPTED)
     }
 
-    /// The largest packets of containers on an overlay, in bytes: what the option says of the hosts' wires, less what carries them.
+    /// The MTU inside the overlay, in bytes: the underlay MTU minus the encapsulation overhead.
     pub fn mtu(&self) -> u16 {
         let wire = self.spec.options.get(MTU).and_then(|text| text.parse().ok()).filter(|bytes| *bytes > 0);
         let inner = wire.unwrap_or(1_500_u16).saturating_sub(VXLAN);
-        // Encrypted blocks are of four bytes.
+        // ESP pads its payload to a multiple of four bytes.
         if self.is_encrypted() { inner.saturating_sub(ESP) / 4 * 4 } else { inner }
     }
 
-    /// How large a packet of a container is on the hosts' wire.
+    /// The size of a container's packet after encapsulation.
     pub fn on_the_wire(&self, packet: u16) -> u16 {
         packet.saturating_add(VXLAN).saturating_add(if self.is_encrypted() { ESP } else { 0 })
     }
 
-    /// Whether another network has addresses of this one.
+    /// Whether a different network has a subnet that overlaps one of this network's.
     pub fn overlaps(&self, other: &Self) -> bool {
         fn subnets(network: &Network) -> impl Iterator<Item = Subnet> {
             network.allocated.iter().flat_map(|state| &state.pools).map(|pool| pool.subnet)
@@ -141,19 +141,19 @@ impl Network {
         self.id != other.id && subnets(self).any(|mine| subnets(other).any(|theirs| mine.overlaps(theirs)))
     }
 
-    /// The subnet that an address of this network is in.
+    /// The subnet that contains `address`.
     pub fn subnet_of(&self, address: Ipv4Addr) -> Option<Subnet> {
         let pools = self.allocated.as_ref()?.pools.iter();
         pools.map(|pool| pool.subnet).find(|subnet| subnet.contains(address))
     }
 }
 
-/// A place on a network.
+/// An attachment to a network.
 #[derive(Clone, Debug)]
 pub struct Attachment {
-    /// The network as it was when the place was given.
+    /// The network as it was when the attachment was allocated.
     pub network: Arc<Network>,
-    /// The address; none on a network that every node has for itself.
+    /// The IP address. `None` on a node-local network.
     pub address: Option<Ipv4Addr>,
 }
 
@@ -166,45 +166,45 @@ impl Attachment {
     }
 }
 
-/// A block of addresses of version 4.
+/// An IPv4 subnet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Subnet {
-    /// Its first address.
+    /// The network address.
     pub base: Ipv4Addr,
     /// Prefix length, 0 to 32.
     pub length: u8,
 }
 
 impl Subnet {
-    /// The block of this length that an address is in.
+    /// The subnet with prefix `length` that contains `address`.
     pub fn around(address: Ipv4Addr, length: u8) -> Self {
         let length = length.min(32);
         let mask = u32::try_from(u64::from(u32::MAX) << (32 - length) & u64::from(u32::MAX)).unwrap_or(u32::MAX);
         Self { base: Ipv4Addr::from(u32::from(address) & mask), length }
     }
 
-    /// Its first address as a number.
+    /// The first address, as an integer.
     pub fn first(self) -> u32 {
         u32::from(self.base)
     }
 
-    /// Its last address as a number.
+    /// The last address, as an integer.
     pub fn last(self) -> u32 {
         let rest = self.size() - 1;
         self.first() + u32::try_from(rest).unwrap_or(u32::MAX)
     }
 
-    /// How many addresses it has.
+    /// The number of addresses.
     pub fn size(self) -> u64 {
         1 << (32 - self.length)
     }
 
-    /// Whether an address is in it.
+    /// Whether the subnet contains `address`.
     pub fn contains(self, address: Ipv4Addr) -> bool {
         (self.first()..=self.last()).contains(&u32::from(address))
     }
 
-    /// Whether the two have an address in common.
+    /// Whether the subnets share any address.
     pub fn overlaps(self, other: Self) -> bool {
         self.first() <= other.last() && other.first() <= self.last()
     }
@@ -216,7 +216,7 @@ impl fmt::Display for Subnet {
     }
 }
 
-/// A text is not a block of addresses.
+/// The error for a string that is not an IPv4 subnet in CIDR notation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expected ADDRESS/LENGTH of IP version 4, such as 10.0.1.0/24")]
 pub struct NotASubnet;
@@ -224,7 +224,7 @@ pub struct NotASubnet;
 impl FromStr for Subnet {
     type Err = NotASubnet;
 
-    /// Reads `10.0.1.0/24`; bits behind the prefix are dropped.
+    /// Parses CIDR notation, such as `10.0.1.0/24`. Host bits are cleared.
     fn from_str(text: &str) -> Result<Self, NotASubnet> {
         let (address, length) = text.split_once('/').ok_or(NotASubnet)?;
         let address: Ipv4Addr = address.parse().map_err(|_| NotASubnet)?;
@@ -241,7 +241,7 @@ mod tests {
         text.parse().expect("a subnet")
     }
 
-    /// Recording dataplane/04.
+    /// The expected values were recorded on a real cluster.
     #[test]
     fn packets_are_as_large_as_the_wire_allows() {
         let mtu = |options: &[(&str, &str)]| {

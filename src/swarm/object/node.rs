@@ -10,70 +10,70 @@ use std::sync::Arc;
 /// A node of the swarm.
 #[derive(Clone, Debug)]
 pub struct Node {
-    /// Row.
+    /// Key in the store's table.
     pub key: NodeKey,
-    /// Id.
+    /// The node ID.
     pub id: Id,
-    /// Version and times.
+    /// Version and timestamps.
     pub meta: Meta,
-    /// What the user wants.
+    /// The user's spec.
     pub spec: NodeSpec,
-    /// The role that is certified; follows `spec.role`.
+    /// The current role, used for certificates. Converges to `spec.role`.
     pub role: Role,
-    /// What the node reported; empty hostname until it has.
+    /// The description reported by the agent. The hostname is empty until the first report.
     pub description: Arc<NodeDescription>,
-    /// What the managers believe.
+    /// The status as seen by the managers.
     pub status: NodeStatus,
-    /// How far its certificate is.
+    /// The state of the node's certificate.
     pub certificate: NodeCertificate,
-    /// The addresses of its load balancers, one a network that is in use there.
+    /// The node's load balancer addresses, one per network in use on it.
     pub attachments: Arc<[Attachment]>,
-    /// The places of containers on it that no service owns.
+    /// The network attachments of the node's standalone containers.
     pub guests: Arc<[Guest]>,
-    /// The host whose engine it is. The real Swarm finds it by `status.addr`; the model keeps the host's number.
+    /// The simulated host that runs the node. A real swarm knows only `status.addr`.
     pub host: HostId,
 }
 
-/// The place of a container that no service owns, on a network that lets such ones in. (The real Swarm keeps a task of a kind of
-/// its own for it, which no command lists.)
+/// A standalone container's attachment to an attachable network. SwarmKit represents it as a special task that no
+/// command lists.
 #[derive(Clone, Debug)]
 pub struct Guest {
-    /// That task's id: what `docker network rm` names.
+    /// The ID of that task, which appears in `docker network rm` errors.
     pub id: Id,
-    /// Whose place.
+    /// The attached container.
     pub container: ContainerId,
-    /// The network, and the address once there is one.
+    /// The network, and the address once allocated.
     pub place: Attachment,
-    /// It takes no other address.
+    /// The specific address that the container requested, if any.
     pub wanted: Option<Ipv4Addr>,
 }
 
 impl Guest {
-    /// The same container on the same network.
+    /// Whether both attach the same container to the same network.
     pub fn is_same(&self, other: &Self) -> bool {
         self.container == other.container && self.place.network.key == other.place.network.key
     }
 }
 
-/// What the managers know of a node's certificate.
+/// The managers' record of a node's certificate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NodeCertificate {
-    /// Whether there is something to be done about it.
+    /// The issuance state.
     pub state: IssuanceState,
-    /// Who issued the one that the node showed last.
+    /// The issuer of the certificate that the node last presented.
     pub issuer: Option<RootId>,
 }
 
-/// What the user wants of a node.
+/// The user's spec of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeSpec {
-    /// Usually empty.
+    /// An optional name, usually empty.
     pub name: Arc<str>,
     /// Node labels, sorted by key.
     pub labels: Arc<super::Labels>,
     /// Desired role.
     pub role: Role,
-    /// Whether it may have tasks.
+    /// Whether the node accepts tasks.
     pub availability: Availability,
 }
 
@@ -87,7 +87,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// As the API writes it.
+    /// The name used in the Engine API.
     pub fn as_str(self) -> &'static str {
         match self {
             Role::Worker => "worker",
@@ -96,19 +96,19 @@ impl Role {
     }
 }
 
-/// Whether a node may have tasks.
+/// Whether a node accepts tasks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Availability {
-    /// Yes.
+    /// The node accepts new tasks.
     Active,
-    /// Keeps those that it has, gets no new ones.
+    /// The node keeps its tasks but gets no new ones.
     Pause,
-    /// Its tasks go elsewhere.
+    /// The node's tasks are moved to other nodes.
     Drain,
 }
 
 impl Availability {
-    /// As the API writes it.
+    /// The name used in the Engine API.
     pub fn as_str(self) -> &'static str {
         match self {
             Availability::Active => "active",
@@ -118,55 +118,55 @@ impl Availability {
     }
 }
 
-/// What a node reported of itself.
+/// A node's description, as reported by its agent.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct NodeDescription {
     /// Empty until the node has registered once.
     pub hostname: Arc<str>,
-    /// `linux`
+    /// The operating system, such as `linux`.
     pub os: Arc<str>,
-    /// `x86_64`
+    /// The architecture, such as `x86_64`.
     pub architecture: Arc<str>,
-    /// Billionths of a CPU.
+    /// CPU capacity, in billionths of a CPU.
     pub nano_cpus: i64,
-    /// Bytes.
+    /// Memory capacity, in bytes.
     pub memory_bytes: i64,
-    /// `29.7.2`
+    /// The Docker Engine version, such as `29.7.2`.
     pub engine_version: Arc<str>,
     /// Engine labels.
     pub engine_labels: super::Labels,
-    /// Resources of kinds that the user named in the engine's configuration.
+    /// Generic resources from the engine's configuration.
     pub generic: Vec<super::Generic>,
-    /// What is plugged into its engine; `None` before the engine has said so.
+    /// The engine's plugins, or `None` if not reported yet.
     pub plugins: Option<Arc<[super::Plugin]>>,
 }
 
-/// What the managers believe of a node.
+/// A node's status as seen by the managers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeStatus {
-    /// Its state.
+    /// The node's state.
     pub state: NodeState,
-    /// Why; empty when all is well.
+    /// The reason for the state. Empty for a healthy node.
     pub message: &'static str,
-    /// Its address.
+    /// The node's IP address.
     pub addr: Ipv4Addr,
 }
 
 /// A node's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum NodeState {
-    /// Created and not yet seen, or leadership has changed since it was seen.
+    /// The node has not registered since it was created or the leader changed.
     Unknown,
-    /// Its heartbeats did not come.
+    /// The node missed its heartbeats.
     Down,
-    /// It has a session.
+    /// The node has a dispatcher session.
     Ready,
-    /// It looks for another manager (never written in the real code of today).
+    /// The node is looking for another manager. Current SwarmKit never sets this state.
     Disconnected,
 }
 
 impl NodeState {
-    /// As the API writes it.
+    /// The name used in the Engine API.
     pub fn as_str(self) -> &'static str {
         match self {
             NodeState::Unknown => "unknown",
@@ -178,7 +178,7 @@ impl NodeState {
 }
 
 impl Node {
-    /// What a table shows: the spec's name, else the hostname, else the id.
+    /// The name to display: the spec's name, else the hostname, else the ID.
     pub fn display_name(&self) -> String {
         if !self.spec.name.is_empty() {
             self.spec.name.to_string()
@@ -189,12 +189,12 @@ impl Node {
         }
     }
 
-    /// Tasks on it must go elsewhere: down or drained (control-plane.md §4.1, "invalid node").
+    /// Whether the node is down or drained, so that its tasks must be replaced (control-plane.md §4.1, "invalid node").
     pub fn is_invalid(&self) -> bool {
         self.status.state == NodeState::Down || self.spec.availability == Availability::Drain
     }
 
-    /// It may be given tasks.
+    /// Whether the node can accept new tasks.
     pub fn is_ready(&self) -> bool {
         self.status.state == NodeState::Ready && self.spec.availability == Availability::Active
     }

@@ -12,75 +12,74 @@ use certificate::{BACKDATE, Certificate, DEFAULT_EXPIRY, MIN_EXPIRY};
 use root::{RootCa, RootId};
 use std::collections::BTreeMap;
 
-/// A removed node's certificate is remembered for as long as it could be valid, and a week.
+/// How long a removed node stays blacklisted after its certificate's latest possible expiry.
 pub(crate) const RETENTION: Duration = Duration::from_hours(7 * 24);
 
-/// Certificates of removed nodes, each with the time until which it must be remembered.
+/// The blacklisted certificates of removed nodes, each with the time at which its entry expires.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Blacklist(BTreeMap<Id, Time>);
 
 impl Blacklist {
-    /// A node was removed; those that nobody needs to remember any more are forgotten on the way.
+    /// Blacklists a removed node and drops expired entries.
     pub fn add(&mut self, node: Id, expiry: Duration, wall: Time) {
         self.0.retain(|_, until| *until >= wall);
         self.0.insert(node, wall + expiry + RETENTION);
     }
 
-    /// Whether the node was removed.
+    /// Whether the node is blacklisted.
     pub fn holds(&self, node: Id) -> bool {
         self.0.contains_key(&node)
     }
 
-    /// The removed nodes.
+    /// The blacklisted nodes.
     pub fn nodes(&self) -> impl Iterator<Item = Id> + '_ {
         self.0.keys().copied()
     }
 }
 
-/// How far a node's certificate is, as its node object says.
+/// The issuance state of a node's certificate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum IssuanceState {
-    /// A new node waits for its first.
+    /// A new node is waiting for its first certificate.
     Pending,
-    /// It has what it should have.
+    /// The certificate has been issued.
     #[default]
     Issued,
-    /// A node waits for another.
+    /// The node is waiting for a renewed certificate.
     Renew,
     /// The node must renew its certificate because the root CA is being rotated.
     Rotate,
-    /// It could not be signed, for good.
+    /// Signing failed permanently.
     Failed,
 }
 
 impl IssuanceState {
-    /// The signer has something to do.
+    /// Whether a certificate is waiting to be signed.
     pub fn is_waiting(self) -> bool {
         matches!(self, IssuanceState::Pending | IssuanceState::Renew)
     }
 
-    /// The signer is done with it.
+    /// Whether the CA has nothing left to sign for the node.
     pub fn is_final(self) -> bool {
         !self.is_waiting()
     }
 }
 
-/// Signs certificates: with the root's key, or, while the root is being replaced, with the next one's, for which the old
-/// one vouches.
+/// Signs node certificates with the root's key or, during a rotation, with the new root's key cross-signed by the old.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Signer {
-    /// Id of the cluster.
+    /// The cluster ID.
     pub organization: Id,
-    /// Whose key signs.
+    /// The root whose key signs.
     pub issuer: RootId,
-    /// Who vouches for it.
+    /// The old root that cross-signed the issuer, during a rotation.
     pub cross_signed_by: Option<RootId>,
     /// How long certificates are valid.
     pub expiry: Duration,
 }
 
 impl Signer {
-    /// A certificate, signed at this time of the leader's clock.
+    /// Issues a certificate at the leader's wall-clock time `wall`.
     pub fn sign(&self, node: Id, role: Role, wall: Time, serial: u64) -> Certificate {
         let expiry = if self.expiry < MIN_EXPIRY { DEFAULT_EXPIRY } else { self.expiry };
         Certificate {
@@ -96,9 +95,9 @@ impl Signer {
     }
 }
 
-/// A replacement under way.
+/// A root CA rotation in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct RootRotation {
-    /// The root to come.
+    /// The new root.
     pub next: RootCa,
 }

@@ -2,29 +2,29 @@
 
 use crate::i18n::{Locale, Text, t};
 
-/// How nodes are compared.
+/// How the scheduler ranks nodes.
 ///
 /// The `policy` command offers more policies than this enum. In fields of this type, `most-allocated` appears as `Binpack`,
 /// `power-of-two` as `Random`, and the others as `Spread`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, Hash)]
 pub enum Policy {
-    /// SwarmKit's: fewest tasks of the service, then fewest tasks; nodes on which it keeps failing come last.
+    /// Swarm mode: fewest tasks of the service, then fewest tasks. Nodes with repeated failures rank last.
     #[default]
     Swarm,
-    /// The first Swarm's default: the node with the smallest share of its resources reserved, then with the fewest tasks.
-    /// It knows no services: their tasks may lie together.
+    /// Classic Swarm's default: smallest share of resources reserved, then fewest tasks. It ignores services, so
+    /// replicas may share a node.
     Spread,
-    /// The first Swarm's: the node with the largest share reserved that still has room, then with the most tasks.
+    /// Classic Swarm: largest share of resources reserved among the nodes that fit, then most tasks.
     Binpack,
-    /// The first Swarm's: any node that passes the filters.
+    /// Classic Swarm: any node that passes the filters.
     Random,
 }
 
 impl Policy {
-    /// All, the real one first.
+    /// All variants, starting with Swarm mode's.
     pub const ALL: [Policy; 4] = [Policy::Swarm, Policy::Spread, Policy::Binpack, Policy::Random];
 
-    /// Its name in a scenario and at the prompt.
+    /// The name used in scenarios and commands.
     pub fn name(self) -> &'static str {
         match self {
             Policy::Swarm => "swarm",
@@ -34,7 +34,7 @@ impl Policy {
         }
     }
 
-    /// The policy of that name.
+    /// Looks up a policy by name.
     pub fn named(name: &str) -> Option<Policy> {
         Policy::ALL.into_iter().find(|policy| policy.name() == name)
     }

@@ -1,5 +1,4 @@
-//! What tasks need of a node beyond CPU and memory: generic resources that users name themselves, plugins of the
-//! engine, and the platform that an image is built for.
+//! Task requirements other than CPU and memory: generic resources, engine plugins and image platforms.
 //!
 //! Source: control-plane.md §3.4 (filters 2, 3 and 5), §4.4; SwarmKit's `api/genericresource`.
 
@@ -7,39 +6,40 @@ use crate::swarm::api;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A share of a generic resource: what a node has, or what a task was given of it.
+/// A generic resource that a node offers or that is assigned to a task.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Generic {
-    /// So many that are all alike.
+    /// A number of interchangeable units.
     Discrete {
-        /// The user's word: `SSD`.
+        /// The user-defined kind, such as `SSD`.
         kind: Arc<str>,
-        /// How many.
+        /// The number of units.
         amount: i64,
     },
-    /// One with a name of its own.
+    /// A single named unit.
     Named {
-        /// The user's word: `GPU`.
+        /// The user-defined kind, such as `GPU`.
         kind: Arc<str>,
-        /// Which.
+        /// The unit's name.
         name: Arc<str>,
     },
 }
 
-/// So many of a kind, whichever: what a task reserves.
+/// A task's reservation of a generic resource.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct GenericRequest {
-    /// The user's word.
+    /// The user-defined kind.
     pub kind: Arc<str>,
-    /// How many.
+    /// The number of units.
     pub amount: i64,
 }
 
 impl Generic {
-    /// Reads what a daemon is told of its node: terms as [`api::GenericResource::parse`] takes them.
+    /// Parses a daemon's generic resources, in the syntax of [`api::GenericResource::parse`].
     ///
     /// # Errors
-    /// In SwarmKit's words.
+    ///
+    /// SwarmKit's error message.
     pub fn parse<'a>(terms: impl IntoIterator<Item = &'a str>) -> Result<Vec<Generic>, String> {
         let read =
             |resource: api::GenericResource| match (resource.discrete_resource_spec, resource.named_resource_spec) {
@@ -50,7 +50,7 @@ impl Generic {
         Ok(api::GenericResource::parse(terms)?.into_iter().filter_map(read).collect())
     }
 
-    /// The term that [`Self::parse`] reads it from.
+    /// Formats the resource in the syntax of [`Self::parse`].
     pub fn term(&self) -> String {
         match self {
             Generic::Discrete { kind, amount } => format!("{kind}={amount}"),
@@ -58,7 +58,7 @@ impl Generic {
         }
     }
 
-    /// As a container is told of what its task was given: `DOCKER_RESOURCE_GPU=a,b`.
+    /// The container's environment variables for its assigned resources, such as `DOCKER_RESOURCE_GPU=a,b`.
     pub fn environment(given: &[Generic]) -> Vec<String> {
         let mut kinds: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for generic in given {
@@ -71,7 +71,7 @@ impl Generic {
         kinds.into_iter().map(|(name, values)| format!("{name}={}", values.join(","))).collect()
     }
 
-    /// As the API shows them.
+    /// Converts resources to the Engine API type.
     pub fn shown(all: &[Generic]) -> Vec<api::GenericResource> {
         let show = |generic: &Generic| match generic {
             Generic::Discrete { kind, amount } => api::GenericResource::discrete(kind, *amount),
@@ -80,14 +80,14 @@ impl Generic {
         all.iter().map(show).collect()
     }
 
-    /// Its kind.
+    /// The user-defined kind.
     pub fn kind(&self) -> &Arc<str> {
         match self {
             Generic::Discrete { kind, .. } | Generic::Named { kind, .. } => kind,
         }
     }
 
-    /// Whether it is among these, or as many of it are.
+    /// Whether the list has this named resource, or at least this discrete amount.
     pub fn is_in(&self, there: &[Generic]) -> bool {
         there.iter().any(|other| match (self, other) {
             (Generic::Discrete { kind, amount }, Generic::Discrete { kind: of, amount: has }) => {
@@ -97,7 +97,7 @@ impl Generic {
         })
     }
 
-    /// Takes it away from these. What is not there is not missed.
+    /// Subtracts this resource from the list. A missing resource is ignored.
     pub fn take_from(&self, there: &mut Vec<Generic>) {
         there.retain_mut(|other| match (self, other) {
             (Generic::Discrete { kind, amount }, Generic::Discrete { kind: of, amount: has }) if kind == of => {
@@ -110,7 +110,7 @@ impl Generic {
 }
 
 impl GenericRequest {
-    /// What of `free` would be given for it; `None` if there is not enough. Named ones are given in their order.
+    /// Selects resources from `free` for this request, named ones in order. Returns `None` if there are too few.
     pub fn claim(&self, free: &[Generic]) -> Option<Vec<Generic>> {
         let mut of_kind = free.iter().filter(|generic| *generic.kind() == self.kind).peekable();
         match of_kind.peek()? {
@@ -125,28 +125,28 @@ impl GenericRequest {
     }
 }
 
-/// A plugin of an engine, or one that a task needs.
+/// An engine plugin, installed on a node or required by a task.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Plugin {
-    /// What it is for.
+    /// The plugin type.
     pub kind: PluginKind,
-    /// `overlay`, `rexray/ebs:latest`
+    /// The plugin name, such as `overlay` or `rexray/ebs:latest`.
     pub name: Arc<str>,
 }
 
-/// What a plugin is for.
+/// The type of a plugin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum PluginKind {
-    /// Containers' output.
+    /// A log driver.
     Log,
-    /// Networks.
+    /// A network driver.
     Network,
-    /// Volumes.
+    /// A volume driver.
     Volume,
 }
 
 impl PluginKind {
-    /// As the API writes it.
+    /// The name used in the Engine API.
     pub fn as_str(self) -> &'static str {
         match self {
             PluginKind::Log => "Log",
@@ -156,14 +156,14 @@ impl PluginKind {
     }
 }
 
-/// Log drivers of every engine.
+/// The built-in log drivers.
 pub const LOG_PLUGINS: [&str; 9] =
     ["awslogs", "fluentd", "gcplogs", "gelf", "journald", "json-file", "local", "splunk", "syslog"];
-/// Network drivers of every engine.
+/// The built-in network drivers.
 const NETWORK_PLUGINS: [&str; 6] = ["bridge", "host", "ipvlan", "macvlan", "null", "overlay"];
 
 impl Plugin {
-    /// Those of an engine to which nothing was added, in the order in which it reports them.
+    /// The built-in plugins, in the order that an engine reports them.
     pub fn of_every_engine() -> Arc<[Plugin]> {
         static PLUGINS: std::sync::OnceLock<Arc<[Plugin]>> = std::sync::OnceLock::new();
         let plugin = |kind, name: &&str| Plugin { kind, name: (*name).into() };
@@ -172,8 +172,8 @@ impl Plugin {
         PLUGINS.get_or_init(|| logs.chain(networks).chain([plugin(PluginKind::Volume, &"local")]).collect()).clone()
     }
 
-    /// Whether an engine with these plugins satisfies this need: by name, or by name with the tag `latest`. Log drivers
-    /// do not matter where the engine tells of none.
+    /// Whether the installed plugins include this one, by name or as `name:latest`. An engine that reports no log
+    /// drivers accepts any.
     pub fn is_met_by(&self, there: &[Plugin]) -> bool {
         let mut of_kind = there.iter().filter(|plugin| plugin.kind == self.kind).peekable();
         if self.kind == PluginKind::Log && of_kind.peek().is_none() {
@@ -185,24 +185,24 @@ impl Plugin {
     }
 }
 
-/// An operating system and an architecture, either of them empty for any.
+/// An operating system and architecture. An empty field matches anything.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Platform {
-    /// `linux`
+    /// The operating system, such as `linux`.
     pub os: Arc<str>,
-    /// `amd64`, or as the kernel says it, `x86_64`.
+    /// The architecture, such as `amd64` or its kernel name `x86_64`.
     pub architecture: Arc<str>,
 }
 
 impl Platform {
-    /// Whether an image for this platform runs on that one.
+    /// Whether an image for this platform runs on the given OS and architecture.
     pub fn runs_on(&self, os: &str, architecture: &str) -> bool {
         (self.os.is_empty() || *self.os == *os)
             && (self.architecture.is_empty() || normal(&self.architecture) == normal(architecture))
     }
 }
 
-/// One word for each architecture that has two.
+/// Maps kernel architecture names to Go's.
 fn normal(architecture: &str) -> &str {
     match architecture {
         "x86_64" => "amd64",

@@ -7,71 +7,71 @@ use std::sync::Arc;
 /// A service.
 #[derive(Clone, Debug)]
 pub struct Service {
-    /// Row.
+    /// Key in the store's table.
     pub key: ServiceKey,
-    /// Id.
+    /// The service ID.
     pub id: Id,
-    /// Version and times.
+    /// Version and timestamps.
     pub meta: Meta,
-    /// What the user wants.
+    /// The current spec.
     pub spec: Arc<ServiceSpec>,
-    /// 0 on creation, then the version of the object that the update quoted.
+    /// 0 at creation, then the object version that the last update request specified.
     pub spec_version: u64,
-    /// What a rollback goes back to.
+    /// The spec that a rollback restores.
     pub previous_spec: Option<Arc<ServiceSpec>>,
-    /// Of `previous_spec`.
+    /// The version of `previous_spec`.
     pub previous_spec_version: u64,
-    /// What the allocator gave.
+    /// The allocated ports and VIPs.
     pub endpoint: Endpoint,
-    /// The update under way or the last one.
+    /// The status of the current or last update.
     pub update_status: Option<UpdateStatus>,
-    /// Of jobs: how often they were asked for.
+    /// The current iteration. Set only for jobs.
     pub job_status: Option<JobStatus>,
 }
 
-/// How often a job was asked for. Each update of a job runs it again.
+/// A job's current iteration. Each update runs the job again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JobStatus {
-    /// From 0; one more with each update.
+    /// Starts at 0 and increases with each update.
     pub iteration: u64,
-    /// When it was created or last updated.
+    /// When the job was created or last updated.
     pub last_execution: Time,
 }
 
-/// What the allocator gave a service.
+/// The ports and VIPs allocated to a service.
 #[derive(Clone, Debug, Default)]
 pub struct Endpoint {
-    /// The spec's ports with their numbers; `None` until the allocator has seen the service's spec.
+    /// The spec's ports with their published numbers, or `None` before allocation.
     pub ports: Option<Arc<[PortConfig]>>,
-    /// Its virtual addresses, one a network, the ingress network's first.
+    /// The virtual IPs (VIPs), one per network.
     pub vips: Arc<[Attachment]>,
-    /// It had some and has given them back, since its name stands for its tasks now.
+    /// The service released its VIPs when it switched to DNS round-robin.
     pub freed: bool,
 }
 
-/// How an update stands.
+/// The status of a rolling update.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UpdateStatus {
-    /// State.
+    /// The update's state.
     pub state: UpdateState,
-    /// When it began.
+    /// When the update started.
     pub started_at: Time,
-    /// When it was completed.
+    /// When the update completed.
     pub completed_at: Option<Time>,
-    /// In words.
+    /// A human-readable description.
     pub message: Arc<str>,
-    /// Of one that halted: what was counted. The real Swarm keeps that to itself; it is here for whoever asks why.
+    /// The failure counts of a paused or rolled-back update, for `why`. SwarmKit does not expose them.
     pub failures: Option<UpdateFailures>,
 }
 
-/// What made an update halt.
+/// The failure counts that stopped an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct UpdateFailures {
-    /// Tasks that failed.
+    /// Number of failed tasks.
     pub failed: u32,
-    /// Slots that it was to update.
+    /// Number of slots to update.
     pub slots: u32,
-    /// So many failures would have been tolerated.
+    /// Number of failures that the failure ratio allows.
     pub tolerated: u32,
 }
 
@@ -88,7 +88,7 @@ pub enum UpdateState {
 }
 
 impl UpdateState {
-    /// As the API writes it.
+    /// The name used in the Engine API.
     pub fn as_str(self) -> &'static str {
         match self {
             UpdateState::Updating => "updating",
@@ -102,17 +102,17 @@ impl UpdateState {
 }
 
 impl Service {
-    /// Its name.
+    /// The service's name.
     pub fn name(&self) -> &Arc<str> {
         &self.spec.name
     }
 
-    /// It publishes a port on the routing mesh, so it and its tasks are on the ingress network.
+    /// Whether the service publishes an ingress port, which attaches it and its tasks to the ingress network.
     pub fn needs_ingress(&self) -> bool {
         self.spec.task.ports.iter().any(|port| port.ingress)
     }
 
-    /// Its name resolves to its tasks' addresses rather than to one virtual address.
+    /// Whether the endpoint mode is DNS round-robin: the name resolves to task addresses instead of a VIP.
     pub fn is_dnsrr(&self) -> bool {
         self.spec.task.dnsrr
     }

@@ -1,4 +1,4 @@
-//! What a user asks of a service, parsed, with SwarmKit's defaults in place (control-plane.md §1.3).
+//! Parsed service specs, with SwarmKit's defaults applied (control-plane.md §1.3).
 
 use super::constraint::Constraint;
 use super::{FileKey, GenericRequest, NetworkKey, Platform, Plugin};
@@ -7,49 +7,49 @@ use crate::swarm::api;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Labels, in a fixed order.
+/// Labels, sorted by key.
 pub type Labels = BTreeMap<String, String>;
 
-/// A service's spec: as sent, and as understood.
+/// A service spec in both its original and parsed forms.
 #[derive(Clone, Debug)]
 pub struct ServiceSpec {
-    /// As sent: for `inspect` and for the test whether two specs are equal.
+    /// The original request, used for `inspect` and to compare specs.
     pub api: Arc<api::ServiceSpec>,
-    /// Unique among services, case ignored.
+    /// The name. Unique among services, ignoring case.
     pub name: Arc<str>,
-    /// What each task runs.
+    /// The task template.
     pub task: Arc<TaskSpec>,
-    /// How many.
+    /// The service mode and replica count.
     pub mode: Mode,
-    /// How an update goes.
+    /// The update configuration.
     pub update: UpdateConfig,
-    /// How a rollback goes.
+    /// The rollback configuration.
     pub rollback: UpdateConfig,
 }
 
-/// What kind of service, and how many tasks. It never changes.
+/// A service's mode and task count. An update can change the count but not the mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Mode {
-    /// So many slots.
+    /// A fixed number of replicas.
     Replicated {
-        /// Slots wanted.
+        /// The desired number of replicas.
         replicas: u32,
     },
-    /// One task on each node that may have it.
+    /// One task on each eligible node.
     Global,
     /// Tasks that run to completion.
     ReplicatedJob {
-        /// At most so many at once.
+        /// Maximum number of tasks running at once.
         max_concurrent: u32,
-        /// So many are to complete.
+        /// Number of tasks that must complete.
         total: u32,
     },
-    /// A task that runs to completion on each node that may have it.
+    /// One task that runs to completion on each eligible node.
     GlobalJob,
 }
 
 impl Mode {
-    /// As filters and messages name it.
+    /// The name used in filters and messages.
     pub fn as_str(self) -> &'static str {
         match self {
             Mode::Replicated { .. } => "replicated",
@@ -59,56 +59,56 @@ impl Mode {
         }
     }
 
-    /// Its tasks are told apart by their nodes, not by slot numbers.
+    /// Whether tasks are identified by node rather than by slot number.
     pub fn is_by_node(self) -> bool {
         matches!(self, Mode::Global | Mode::GlobalJob)
     }
 
-    /// Its tasks run to completion.
+    /// Whether tasks run to completion.
     pub fn is_job(self) -> bool {
         matches!(self, Mode::ReplicatedJob { .. } | Mode::GlobalJob)
     }
 
-    /// The same kind, whatever the numbers.
+    /// Whether both are the same mode, ignoring their counts.
     pub fn is_same_kind(self, other: Mode) -> bool {
         std::mem::discriminant(&self) == std::mem::discriminant(&other)
     }
 }
 
-/// A task's spec: as sent, and as understood.
+/// A task spec in both its original and parsed forms.
 #[derive(Clone, Debug)]
 pub struct TaskSpec {
-    /// As sent: what makes a task dirty is judged on it.
+    /// The original request, which updates compare to decide whether a task is dirty.
     pub api: Arc<api::TaskSpec>,
     /// Image reference as in the spec, with its digest once pinned.
     pub image: Arc<str>,
-    /// All must hold.
+    /// Placement constraints, all of which must match.
     pub constraints: Vec<Constraint>,
     /// Labels over whose values tasks are spread, outermost first (`node.labels.X`, `engine.labels.X`).
     pub preferences: Vec<Arc<str>>,
-    /// 0: without limit.
+    /// Maximum number of replicas per node. 0 means unlimited.
     pub max_replicas: u32,
-    /// What its node must have free.
+    /// CPU and memory reservations.
     pub reserved: Resources,
-    /// The same of kinds that users name.
+    /// Generic resource reservations.
     pub generic: Vec<GenericRequest>,
-    /// What its image is built for; empty: for every platform.
+    /// The platforms that the image supports. Empty means all.
     pub platforms: Vec<Platform>,
-    /// What its node's engine must have.
+    /// The engine plugins that the task requires.
     pub plugins: Vec<Plugin>,
-    /// When it is replaced.
+    /// The restart policy.
     pub restart: RestartPolicy,
-    /// From the stop signal to SIGKILL.
+    /// Time between the stop signal and SIGKILL.
     pub stop_grace_period: Duration,
-    /// Published ports as asked for.
+    /// The requested published ports.
     pub ports: Arc<[PortConfig]>,
-    /// The service's name stands for its tasks' addresses rather than for one virtual address.
+    /// Whether the endpoint mode is DNS round-robin rather than VIP.
     pub dnsrr: bool,
-    /// The networks, secrets and configs that it names.
+    /// The networks, secrets and configs that the spec references.
     pub uses: Arc<Uses>,
 }
 
-/// Rows of what a task's spec names: found when the spec was taken in.
+/// Keys of the objects that a task spec references, resolved when the spec is accepted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Uses {
     /// Networks, in the order of the spec.
@@ -117,30 +117,30 @@ pub struct Uses {
     pub files: Vec<FileKey>,
 }
 
-/// CPU in billionths, memory in bytes.
+/// Amounts of CPU and memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub struct Resources {
     /// 1 CPU = 1,000,000,000.
     pub nano_cpus: i64,
-    /// Bytes.
+    /// Memory in bytes.
     pub memory_bytes: i64,
 }
 
 /// A published port.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PortConfig {
-    /// Protocol.
+    /// The transport protocol.
     pub protocol: Protocol,
-    /// In the container.
+    /// The port inside the container.
     pub target: u16,
-    /// On the nodes; 0 until the allocator has chosen.
+    /// The port on the nodes. 0 means that it is assigned automatically.
     pub published: u16,
-    /// On every node (the routing mesh) or on the task's node only.
+    /// True for ingress mode (the routing mesh), false for host mode.
     pub ingress: bool,
 }
 
 impl PortConfig {
-    /// The ports of these that only a task's own node has, with their numbers there: those that were left open have been `chosen`.
+    /// The host-mode ports, with automatically assigned numbers filled in from `chosen`.
     pub fn on_node<'a>(ports: &'a [PortConfig], chosen: Option<&'a [u16]>) -> impl Iterator<Item = PortConfig> + 'a {
         let mut chosen = chosen.unwrap_or_default().iter();
         ports.iter().filter(|port| !port.ingress).map(move |port| {
@@ -160,7 +160,7 @@ pub enum Protocol {
 }
 
 impl Protocol {
-    /// As the API writes it.
+    /// The name used in the Engine API.
     pub fn as_str(self) -> &'static str {
         match self {
             Protocol::Tcp => "tcp",
@@ -170,16 +170,16 @@ impl Protocol {
     }
 }
 
-/// Whether and when an ended task is replaced.
+/// Whether and when a terminated task is replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RestartPolicy {
-    /// After which ends.
+    /// Which terminations cause a restart.
     pub condition: RestartCondition,
-    /// From the end to the replacement's start.
+    /// Time between a termination and the start of the replacement.
     pub delay: Duration,
-    /// 0: without limit.
+    /// Maximum number of restarts. 0 means unlimited.
     pub max_attempts: u64,
-    /// In which attempts are counted; zero: ever.
+    /// The period over which attempts are counted. Zero means unbounded.
     pub window: Duration,
 }
 
@@ -194,7 +194,7 @@ impl Default for RestartPolicy {
     }
 }
 
-/// After which ends a task is replaced.
+/// Which terminations cause a restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RestartCondition {
     /// Never.
@@ -205,20 +205,20 @@ pub enum RestartCondition {
     Any,
 }
 
-/// How an update or a rollback goes.
+/// The configuration of a rolling update or rollback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct UpdateConfig {
-    /// Slots at a time; 0: all.
+    /// Number of slots updated at once. 0 means all.
     pub parallelism: u64,
-    /// After each slot.
+    /// The delay after each slot.
     pub delay: Duration,
-    /// What a failure does.
+    /// The action when failures exceed the tolerated ratio.
     pub failure_action: FailureAction,
-    /// How long the end of a new task counts as a failure of the update.
+    /// How long after starting a new task's termination counts as an update failure.
     pub monitor: Duration,
     /// Tolerated share of failed slots, as the bits of the request's `float32`: compared exactly by [`Self::tolerates`].
     pub max_failure_ratio_bits: u32,
-    /// Which goes first.
+    /// Whether the old task stops before or after the new one starts.
     pub order: UpdateOrder,
 }
 
@@ -236,26 +236,25 @@ impl Default for UpdateConfig {
 }
 
 impl UpdateConfig {
-    /// Whether `failures` of `slots` are still tolerated: the share is not above the ratio. The real code compares
-    /// `float32` values; so does this, on exactly representable counts.
+    /// Whether `failures` out of `slots` is within the failure ratio. Compares `f32` values, as SwarmKit does.
     pub fn tolerates(&self, failures: u32, slots: u32) -> bool {
         // IEEE division and comparison are the same on every machine; counts stay far below 2^24.
         failures as f32 / slots.max(1) as f32 <= f32::from_bits(self.max_failure_ratio_bits)
     }
 }
 
-/// What a failed update does.
+/// The action when an update fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailureAction {
-    /// Stops where it is.
+    /// Pause the update.
     Pause,
-    /// Goes on.
+    /// Continue the update.
     Continue,
-    /// Goes back.
+    /// Roll back to the previous spec.
     Rollback,
 }
 
-/// Which of the old and the new task goes first.
+/// The order in which an update stops the old task and starts the new one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UpdateOrder {
     /// The old one stops, then the new one starts.

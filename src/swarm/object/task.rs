@@ -5,79 +5,79 @@ use crate::engine::Time;
 use crate::swarm::api::Driver;
 use std::sync::Arc;
 
-/// A task: one slot's container on one node, from its creation to its end. It never moves and never runs twice.
+/// A task: one run of a container in one slot on one node. Tasks are replaced, never moved or restarted.
 #[derive(Clone, Debug)]
 pub struct Task {
-    /// Row.
+    /// Key in the store's table.
     pub key: TaskKey,
-    /// Id.
+    /// The task ID.
     pub id: Id,
-    /// Version and times.
+    /// Version and timestamps.
     pub meta: Meta,
-    /// Its service's row.
+    /// The service's key.
     pub service: ServiceKey,
-    /// Its service's id (the service may be gone).
+    /// The service's ID. The service may have been removed.
     pub service_id: Id,
-    /// Its service's name.
+    /// The service's name.
     pub service_name: Arc<str>,
-    /// From 1; 0 for global services; from 0 for jobs.
+    /// The slot number. Starts at 1 for replicated services and at 0 for replicated jobs; always 0 in global modes.
     pub slot: u32,
-    /// Set once: by the scheduler, or at the creation of a task that belongs to a node.
+    /// The assigned node. Set once: by the scheduler, or at creation in global modes.
     pub node: Option<NodeKey>,
-    /// That node's id.
+    /// The assigned node's ID.
     pub node_id: Option<Id>,
-    /// Of a job: for which of its executions it was made.
+    /// The job iteration that created the task. Set only for jobs.
     pub job_iteration: Option<u64>,
     /// A copy of the service's template at creation.
     pub spec: Arc<TaskSpec>,
-    /// Of the service at creation: tells tasks of the current spec from older ones.
+    /// The service's spec version when the task was created.
     pub spec_version: u64,
-    /// The service's ports as allocated when this task was.
+    /// The service's ports when the task was allocated.
     pub ports: Arc<[PortConfig]>,
-    /// The service's virtual addresses as allocated when this task was.
+    /// The service's VIPs when the task was allocated.
     pub vips: Arc<[Attachment]>,
-    /// Its networks and its addresses there, the ingress network first; empty until it is allocated.
+    /// The task's network attachments, ingress first. Empty until allocated.
     pub networks: Arc<[Attachment]>,
-    /// What it was given of its node's generic resources.
+    /// The generic resources assigned to the task.
     pub assigned_generic: Arc<[Generic]>,
-    /// Where its output goes: as its spec says, or as the cluster said when it was made. None: the engine's own way.
+    /// The log driver from the spec, or else the cluster default at creation. `None` uses the engine's default.
     pub log_driver: Option<Arc<Driver>>,
-    /// What was observed.
+    /// The observed status.
     pub status: TaskStatus,
-    /// What is wanted.
+    /// The desired state.
     pub desired: TaskState,
 }
 
-/// What was observed of a task.
+/// The observed status of a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TaskStatus {
-    /// Its state.
+    /// The observed state.
     pub state: TaskState,
-    /// When the writer saw it (the agent's clock, or the manager's).
+    /// When the status was produced, on the agent's or manager's clock.
     pub timestamp: Time,
     /// When the leader stored it.
     pub applied_at: Time,
-    /// Which step it is at, in words.
+    /// A human-readable description of the current step.
     pub message: &'static str,
-    /// What went wrong.
+    /// The error, if any.
     pub err: Option<Arc<str>>,
     /// The container, once there is one.
     pub container: Option<ContainerId>,
-    /// Of an ended container.
+    /// The container's exit code, once it has exited.
     pub exit_code: i32,
-    /// The numbers that its node has chosen for ports which the service left open.
+    /// The host ports that the node assigned to ports without a published number.
     pub chosen_ports: Option<Arc<[u16]>>,
 }
 
-/// The id of a container: 64 hex digits are drawn from it.
+/// A container ID. Its 64 hex digits are derived from this value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ContainerId(pub u128);
 
 impl ContainerId {
-    /// 64 hex digits.
+    /// The ID as 64 hex digits.
     pub fn text(self) -> String {
         const HEX: &[u8; 16] = b"0123456789abcdef";
-        // Two halves of different look: the second is a fixed mix of the first, which keeps an id two words long.
+        // The second half is a hash of the first, so that only 128 bits need storing.
         let halves = [self.0, self.0.wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835) ^ (self.0 >> 64)];
         let mut digits = vec![0; 64];
         for (part, half) in digits.as_chunks_mut::<32>().0.iter_mut().zip(halves) {
@@ -89,42 +89,42 @@ impl ContainerId {
     }
 }
 
-/// States of a task in the order that they can be reached; also what can be desired of it.
+/// Task states in lifecycle order. Used for both observed and desired state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u16)]
 pub enum TaskState {
-    /// Created.
+    /// The task was created.
     New = 0,
-    /// Allocated, waits for a node.
+    /// The task is allocated and waiting to be scheduled.
     Pending = 64,
-    /// Has a node.
+    /// The task is assigned to a node.
     Assigned = 192,
-    /// Its agent has it.
+    /// The node's agent has accepted the task.
     Accepted = 256,
-    /// Its image is being pulled and its container made.
+    /// The agent is pulling the image and creating the container.
     Preparing = 320,
-    /// Could start.
+    /// The container is created and ready to start.
     Ready = 384,
-    /// Starts.
+    /// The container is starting.
     Starting = 448,
-    /// Runs.
+    /// The container is running.
     Running = 512,
-    /// Ended with 0.
+    /// The container exited with code 0.
     Complete = 576,
-    /// Was told to stop and did.
+    /// The task stopped on request.
     Shutdown = 640,
-    /// Ended otherwise.
+    /// The container failed or exited with a non-zero code.
     Failed = 704,
-    /// Could not be prepared, or was refused.
+    /// The task could not be prepared, or the constraint enforcer rejected it.
     Rejected = 768,
-    /// Only desired: stop, then vanish.
+    /// Desired state only: stop the task, then delete it.
     Remove = 800,
-    /// Its node was lost for too long.
+    /// The task's node was down for too long, or was removed.
     Orphaned = 832,
 }
 
 impl TaskState {
-    /// As the API writes it.
+    /// The name used in the Engine API.
     pub fn as_str(self) -> &'static str {
         match self {
             TaskState::New => "new",
@@ -144,7 +144,7 @@ impl TaskState {
         }
     }
 
-    /// The state of this name, however it is written.
+    /// Looks up a state by name, ignoring case.
     pub fn named(name: &str) -> Option<Self> {
         use TaskState::*;
         let all = [
@@ -154,15 +154,15 @@ impl TaskState {
         all.into_iter().find(|state| state.as_str().eq_ignore_ascii_case(name))
     }
 
-    /// It has ended.
+    /// Whether the state is past RUNNING.
     pub fn is_terminal(self) -> bool {
         self > TaskState::Running
     }
 }
 
 impl Task {
-    /// `web.3`, as users name it. Where the slot is 0 the node's id stands in its place; so it does for the first slot of
-    /// a replicated job [quirk].
+    /// The task's display name, such as `web.3`. For slot 0 the node ID replaces the number. [quirk] That includes the
+    /// first slot of a replicated job.
     pub fn name(&self) -> String {
         match self.node_id {
             Some(node) if self.slot == 0 => format!("{}.{node}", self.service_name),
@@ -170,12 +170,13 @@ impl Task {
         }
     }
 
-    /// What orders the tasks of a slot by age: the leader's time where there is one (control-plane.md §2.5).
+    /// The timestamp that orders a slot's tasks by age: `applied_at` if set, else the status time
+    /// (control-plane.md §2.5).
     pub fn age_stamp(&self) -> Time {
         if self.status.applied_at > Time::from_nanos(i64::MIN) { self.status.applied_at } else { self.status.timestamp }
     }
 
-    /// The task with another observed state and the message that goes with it; what went wrong is cleared.
+    /// Returns a copy with a new observed state and message, and no error.
     pub fn with_state(&self, state: TaskState, message: &'static str, now: Time) -> Task {
         let mut task = self.clone();
         task.status.state = state;
@@ -185,7 +186,7 @@ impl Task {
         task
     }
 
-    /// The task with another desired state.
+    /// Returns a copy with a new desired state.
     pub fn with_desired(&self, desired: TaskState) -> Task {
         Task { desired, ..self.clone() }
     }

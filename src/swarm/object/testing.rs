@@ -1,4 +1,4 @@
-//! Plain objects for tests: each test says only in what its own differ.
+//! Default objects for tests, which override only the fields that they need.
 
 use super::*;
 use crate::engine::Duration;
@@ -7,7 +7,7 @@ use crate::swarm::api;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// A ready worker of 4 CPUs and 8 GiB.
+/// A ready worker with 4 CPUs and 8 GiB.
 pub fn plain_node(key: NodeKey, hostname: &str) -> Node {
     Node {
         key,
@@ -40,7 +40,7 @@ pub fn plain_node(key: NodeKey, hostname: &str) -> Node {
     }
 }
 
-/// What asks for nothing.
+/// A task spec with no requirements.
 pub fn plain_task_spec() -> TaskSpec {
     TaskSpec {
         api: Arc::new(api::TaskSpec::default()),
@@ -60,7 +60,7 @@ pub fn plain_task_spec() -> TaskSpec {
     }
 }
 
-/// A service of one replica.
+/// A service with one replica.
 pub fn plain_service(key: ServiceKey, name: &str, task: TaskSpec) -> Service {
     let spec = ServiceSpec {
         api: Arc::new(api::ServiceSpec::default()),
@@ -73,7 +73,7 @@ pub fn plain_service(key: ServiceKey, name: &str, task: TaskSpec) -> Service {
     service_of(key, Arc::new(spec))
 }
 
-/// A service as it is when it was just created.
+/// A newly created service.
 pub fn service_of(key: ServiceKey, spec: Arc<ServiceSpec>) -> Service {
     Service {
         key,
@@ -89,7 +89,7 @@ pub fn service_of(key: ServiceKey, spec: Arc<ServiceSpec>) -> Service {
     }
 }
 
-/// A task that waits for a node.
+/// A pending task.
 pub fn plain_task(key: TaskKey, service: &Service, slot: u32) -> Task {
     Task {
         key,

@@ -1,21 +1,20 @@
-//! A table of objects by small typed keys: cheap to clone, cheap to change in one place.
+//! A copy-on-write table indexed by small typed keys.
 //!
-//! Rows stand in chunks, chunks in blocks, both behind `Arc`. A clone copies two pointers; the first change after
-//! it copies the list of blocks, one block's pointers and one chunk's rows. Where all rows are gone nothing is
-//! kept but an empty place in the block, or in the table.
+//! Rows are grouped into chunks and chunks into blocks, both behind `Arc`. A clone copies two pointers. The first
+//! change after it copies the block list, one block's pointers and one chunk's rows. Empty chunks and blocks are freed.
 
 pub use crate::swarm::object::key::Key;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-/// Rows in a chunk, and chunks in a block.
+/// Number of rows per chunk, and of chunks per block.
 const FAN: usize = 16;
 
 type Chunk<T> = [Option<T>; FAN];
 type Block<T> = [Option<Arc<Chunk<T>>>; FAN];
 type BlockList<T> = Vec<Option<Arc<Block<T>>>>;
 
-/// Rows by key. Keys are given out in order and never used again.
+/// A map from sequential keys to rows. Keys are never reused.
 #[derive(Clone, Debug)]
 pub struct Table<K, T> {
     blocks: Blocks<T>,
@@ -24,7 +23,7 @@ pub struct Table<K, T> {
     key: PhantomData<K>,
 }
 
-/// Most tables fit their first block, and then need no list.
+/// The first block is stored inline, because most tables need no other.
 #[derive(Clone, Debug)]
 struct Blocks<T> {
     first: Option<Arc<Block<T>>>,
@@ -36,13 +35,13 @@ impl<T> Blocks<T> {
         self.rest.as_ref().map_or(&[], |rest| rest)
     }
 
-    /// The place of a block, unless it is beyond the last one.
+    /// The entry for a block, or `None` if it is out of range.
     #[inline]
     fn get(&self, block: usize) -> Option<&Option<Arc<Block<T>>>> {
         if block == 0 { Some(&self.first) } else { self.rest.as_ref()?.get(block - 1) }
     }
 
-    /// The place of a block, which is added if need be.
+    /// The entry for a block, growing the list if needed.
     #[inline]
     fn place(&mut self, block: usize) -> &mut Option<Arc<Block<T>>> {
         if block == 0 { &mut self.first } else { self.later_place(block - 1) }
@@ -58,7 +57,7 @@ impl<T> Blocks<T> {
     }
 }
 
-/// Where a row stands: its block, its chunk there, its place there.
+/// Splits an index into (block, chunk, row).
 fn place(index: usize) -> (usize, usize, usize) {
     (index / (FAN * FAN), index / FAN % FAN, index % FAN)
 }
@@ -70,28 +69,28 @@ impl<K: Key, T: Clone> Default for Table<K, T> {
 }
 
 impl<K: Key, T: Clone> Table<K, T> {
-    /// The key that the next new row gets.
+    /// The key for the next new row.
     pub fn next_key(&self) -> K {
         K::from_index(self.next)
     }
 
-    /// How many rows there are.
+    /// The number of rows.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there is none.
+    /// Whether the table has no rows.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// The row, unless it is gone or never was.
+    /// Returns the row, if it exists.
     pub fn get(&self, key: K) -> Option<&T> {
         let (block, chunk, row) = place(key.index());
         self.blocks.get(block)?.as_ref()?[chunk].as_ref()?[row].as_ref()
     }
 
-    /// Puts a row; the key may be a new one, but only beyond all given out.
+    /// Inserts or replaces a row. A new key must be greater than all previous ones.
     pub fn put(&mut self, key: K, value: T) {
         let (block, chunk, row) = place(key.index());
         let chunks = Arc::make_mut(self.blocks.place(block).get_or_insert_with(|| Arc::new([const { None }; FAN])));
@@ -102,7 +101,7 @@ impl<K: Key, T: Clone> Table<K, T> {
         self.next = self.next.max(key.index() + 1);
     }
 
-    /// Changes a row in place; copies its chunk if that is shared.
+    /// Modifies a row in place, copying its chunk if it is shared.
     pub fn update<R>(&mut self, key: K, change: impl FnOnce(&mut T) -> R) -> Option<R> {
         self.get(key)?;
         let (block, chunk, row) = place(key.index());
@@ -110,7 +109,7 @@ impl<K: Key, T: Clone> Table<K, T> {
         Arc::make_mut(chunks[chunk].as_mut()?)[row].as_mut().map(change)
     }
 
-    /// Takes a row out.
+    /// Removes and returns a row.
     pub fn remove(&mut self, key: K) -> Option<T> {
         self.get(key)?;
         let (block, chunk, row) = place(key.index());
@@ -127,22 +126,22 @@ impl<K: Key, T: Clone> Table<K, T> {
         value
     }
 
-    /// All rows, by key.
+    /// Iterates over keys and rows in key order.
     pub fn iter(&self) -> impl Iterator<Item = (K, &T)> {
         let mut rows = Rows::new(&self.blocks);
         std::iter::from_fn(move || rows.next().map(|value| (K::from_index(rows.index()), value)))
     }
 
-    /// All values, by key.
+    /// Iterates over rows in key order.
     pub fn values(&self) -> impl Iterator<Item = &T> {
         Rows::new(&self.blocks)
     }
 }
 
-/// The rows of a table. Nested `flat_map`s would be optimised anew in each of the hundreds of loops over a table.
+/// Iterator over a table's rows. Nested `flat_map`s would be compiled separately for each of hundreds of loops.
 struct Rows<'a, T> {
     blocks: &'a Blocks<T>,
-    /// How many chunks have been entered or skipped.
+    /// Number of chunks entered or skipped so far.
     chunks: usize,
     /// The rest of the current chunk.
     rest: std::slice::Iter<'a, Option<T>>,

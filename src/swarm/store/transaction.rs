@@ -1,7 +1,7 @@
-//! A transaction on the leader, and the proposal that it becomes.
+//! Store transactions on the leader, and the Raft proposals that carry them.
 //!
-//! The writer sees its own writes at once on a private copy of the state, made at the first of them; the world sees them when Raft has committed
-//! the proposal. A transaction without changes makes no proposal.
+//! The first write makes a private copy of the state, so the writer reads its own writes. Others see them once Raft
+//! commits the proposal. An empty transaction is not proposed.
 
 use super::state::{Change, State};
 use crate::engine::Time;
@@ -12,19 +12,19 @@ use crate::swarm::object::{
 };
 use std::sync::Arc;
 
-/// What a Raft entry of the swarm carries.
+/// The payload of a Raft log entry.
 #[derive(Debug)]
 pub struct Proposal {
-    /// Unique in a world: tells the proposer which of its proposals was committed.
+    /// Unique within a simulation. Lets the proposer recognise its entry when it commits.
     pub id: u64,
-    /// What it does.
+    /// The proposed operation.
     pub kind: ProposalKind,
 }
 
-/// What a proposal does.
+/// The operation in a proposal.
 #[derive(Debug)]
 pub enum ProposalKind {
-    /// Changes objects, in order; each with the reason, for the trace.
+    /// Object changes in order, each with its reason for the trace.
     Changes(Vec<(Change, Why)>),
 }
 
@@ -32,96 +32,95 @@ impl Payload for Arc<Proposal> {
     type State = Arc<State>;
 
     fn size(&self) -> usize {
-        // SwarmKit's objects in protobuf: a task is about half a kilobyte. Only flow control looks at it.
+        // An estimate for flow control: a SwarmKit task is about 512 bytes in protobuf.
         match &self.kind {
             ProposalKind::Changes(changes) => 64 + 512 * changes.len(),
         }
     }
 }
 
-/// What is remembered of a decision of the scheduler's. It is small on purpose: the table per node is worked out again on
-/// demand, by going back to the moment and asking there.
+/// Summary of a scheduling decision. Per-node details are recomputed on demand by rewinding to the decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Default)]
 pub struct Decision {
-    /// When the scheduler decided; the write follows when the consensus has it.
+    /// When the scheduler decided. The change commits later.
     pub at: Time,
-    /// Nodes that passed all filters when they were looked at.
+    /// Number of nodes that passed all filters.
     pub candidates: u32,
-    /// Active tasks of the service on the chosen node before.
+    /// The service's active tasks on the chosen node before the placement.
     pub of_service: u32,
-    /// Active tasks on the chosen node before.
+    /// All active tasks on the chosen node before the placement.
     pub active: u32,
-    /// Nodes that each filter stopped, in the order of the filters.
+    /// Number of nodes rejected by each filter, in evaluation order.
     pub stopped: [u16; 7],
-    /// The rule by which nodes were ranked.
+    /// The policy that ranked the nodes.
     pub policy: Policy,
 }
 
-/// Why an object was written: carried into the trace, never stored, so that "why?" has an answer.
+/// The reason for a change to an object. It appears in the trace for `why`, but is not stored in the object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Why {
-    /// The cluster was made, or a leader completes what is missing.
+    /// Cluster creation, or a new leader creating missing defaults.
     Setup,
     /// A user's request.
     Request,
-    /// The allocator gave what was asked for.
+    /// The allocator assigned ports, subnets or addresses.
     Allocated,
     /// The scheduler chose the node.
     Placed(Decision),
-    /// No node passed.
+    /// No node passed the scheduler's filters.
     Unplaceable,
     /// A slot was empty.
     FillSlot,
-    /// A node that should have a task of a global service had none.
+    /// An eligible node had no task of a global service.
     FillNode,
-    /// The node may not have a task of this service: it is drained, down or gone, or does not meet the constraints.
+    /// The node is drained, down or removed, or fails the service's constraints.
     NodeUnfit,
-    /// A node had a task too many of a global service, or an outdated one when it came back.
-    /// For a replicated service: the rebalancer moves the task to another node.
+    /// A node had a surplus or outdated task of a global service. For a replicated service, the rebalancer is moving
+    /// the task.
     Surplus,
-    /// The job runs again: this task is of an older execution.
+    /// The job was updated, and the task belongs to an earlier iteration.
     JobAgain,
-    /// The node no longer meets the constraints, or has no longer what the task reserves.
+    /// The node no longer satisfies the task's constraints or reservations.
     NonCompliant,
-    /// The slot is one too many.
+    /// The service was scaled down.
     ScaleDown,
-    /// The service is gone.
+    /// The service was removed.
     ServiceRemoved,
-    /// The task ended and its policy restarts it.
+    /// The given task terminated, and its restart policy applies.
     Restart(TaskKey),
-    /// The task's node is down, drained or gone.
+    /// The given task's node is down, drained or removed.
     NodeInvalid(TaskKey),
-    /// The restart delay is over and the predecessor has stopped.
+    /// The restart delay has elapsed and the old task has stopped.
     DelayOver,
     /// A rolling update replaces this task.
     Update,
-    /// A rolling update goes on, ends, pauses or rolls back.
+    /// A rolling update started, completed, paused or rolled back.
     UpdateProgress,
-    /// The agent reported it.
+    /// An agent reported the task's status.
     Reported,
-    /// Registered, or heartbeats failed, or leadership changed.
+    /// The node registered or missed its heartbeats, or the leader changed.
     Heartbeats,
-    /// More history than the limit allows.
+    /// The task exceeded the history limit.
     History,
-    /// Told to go, and gone.
+    /// The task had desired state REMOVE and has stopped.
     Gone,
     /// Its node was down for a day.
     Orphaned,
     /// A node joined.
     Joined,
-    /// A node has another certificate.
+    /// A node's certificate was renewed.
     Renewed,
-    /// The root is being replaced.
+    /// The root CA is being rotated.
     RootRotation,
-    /// The role manager made a node what the user wants it to be.
+    /// The role manager reconciled a node's role with its spec.
     Role,
 }
 
-/// A transaction under construction.
+/// An open transaction.
 #[derive(Debug)]
 pub struct Transaction<'a> {
     before: &'a State,
-    /// A copy, from the first write on.
+    /// The private copy of the state, created by the first write.
     after: Option<State>,
     now: Time,
     wall: Time,
@@ -130,7 +129,7 @@ pub struct Transaction<'a> {
 }
 
 impl<'a> Transaction<'a> {
-    /// Opens one on the state as it is now. The first write copies `state` (a few pointers).
+    /// Opens a transaction on `state`.
     pub fn new(state: &'a State, now: Time) -> Self {
         Self { before: state, after: None, now, wall: now, version: state.index, changes: Vec::new() }
     }
@@ -140,33 +139,33 @@ impl<'a> Transaction<'a> {
         self.after.as_ref().unwrap_or(self.before)
     }
 
-    /// What the host's clock shows: what is stamped with now bears this time.
+    /// Sets the leader's wall-clock time, which is used for object timestamps.
     pub fn shown(mut self, wall: Time) -> Self {
         self.wall = wall;
         self
     }
 
-    /// The time by which the host's timers run.
+    /// The leader's monotonic time, as used by timers.
     pub fn now(&self) -> Time {
         self.now
     }
 
-    /// What the leader's clock shows: certificates are signed by it.
+    /// The leader's wall-clock time, used for timestamps and certificate validity.
     pub fn wall(&self) -> Time {
         self.wall
     }
 
-    /// The version that objects written here get.
+    /// The version assigned to objects written in this transaction.
     pub fn version(&self) -> u64 {
         self.version
     }
 
-    /// How many changes it has so far.
+    /// The number of changes so far.
     pub fn len(&self) -> usize {
         self.changes.len()
     }
 
-    /// Whether it has none.
+    /// Whether the transaction has no changes.
     pub fn is_empty(&self) -> bool {
         self.changes.is_empty()
     }
@@ -176,7 +175,7 @@ impl<'a> Transaction<'a> {
         &self.changes
     }
 
-    /// The changes, for the proposal.
+    /// Consumes the transaction and returns the changes to propose.
     pub fn into_changes(self) -> Vec<(Change, Why)> {
         self.changes
     }

@@ -1,21 +1,21 @@
-//! Bytes of a certificate's text in the shape of DER, PEM and base 64. Shape only: keys and signatures are drawn, and no
-//! curve knows them (RFC 5280's fields, RFC 4648's alphabet).
+//! DER, PEM and base64 encoding of simulated certificates (RFC 5280, RFC 4648). The structure is realistic, but keys
+//! and signatures are random bytes.
 
 use crate::engine::{Key, Time};
 use crate::swarm::api::time::rfc3339;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD, Engine};
 
-/// Standard base 64, padded with `=` if asked for.
+/// Encodes standard base64, with optional `=` padding.
 pub(super) fn base64(bytes: &[u8], padded: bool) -> String {
     if padded { BASE64_STANDARD.encode(bytes) } else { BASE64_STANDARD_NO_PAD.encode(bytes) }
 }
 
-/// Unpadded base 64 back into bytes; `None` for anything that [`base64`] would not have written.
+/// Decodes unpadded base64. Returns `None` for invalid or non-canonical input.
 pub(super) fn unbase64(text: &str) -> Option<Vec<u8>> {
     BASE64_STANDARD_NO_PAD.decode(text).ok()
 }
 
-/// A block of PEM, 64 characters a line.
+/// Encodes a PEM certificate block with 64 characters per line.
 pub(super) fn pem(bytes: &[u8]) -> String {
     let body = base64(bytes, true);
     let mut text = String::with_capacity(body.len() + 80) + "-----BEGIN CERTIFICATE-----\n";
@@ -29,7 +29,7 @@ pub(super) fn pem(bytes: &[u8]) -> String {
     text + "-----END CERTIFICATE-----\n"
 }
 
-/// `CN=swarm-ca`
+/// The DER encoding of `CN=swarm-ca`.
 pub(super) const NAME: [u8; 21] = [
     0x30, 0x13, 0x31, 0x11, 0x30, 0x0f, 0x06, 0x03, 0x55, 0x04, 0x03, 0x13, 0x08, b's', b'w', b'a', b'r', b'm', b'-',
     b'c', b'a',
@@ -38,13 +38,13 @@ pub(super) const NAME: [u8; 21] = [
 /// ECDSA with SHA-256.
 const SIGNATURE_ALGORITHM: [u8; 12] = [0x30, 0x0a, 0x06, 0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02];
 
-/// A P-256 public key, up to its 64 bytes.
+/// The header of a P-256 public key, followed by 64 key bytes.
 const PUBLIC_KEY: [u8; 27] = [
     0x30, 0x59, 0x30, 0x13, 0x06, 0x07, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01, 0x06, 0x08, 0x2a, 0x86, 0x48, 0xce,
     0x3d, 0x03, 0x01, 0x07, 0x03, 0x42, 0x00, 0x04,
 ];
 
-/// Extensions of a root: may sign, is a CA, and the head of its key's identifier.
+/// A root's extensions: key usage, the CA flag, and the header of the subject key identifier.
 const EXTENSIONS: [u8; 48] = [
     0xa3, 0x42, 0x30, 0x40, 0x30, 0x0e, 0x06, 0x03, 0x55, 0x1d, 0x0f, 0x01, 0x01, 0xff, 0x04, 0x04, 0x03, 0x02, 0x01,
     0x06, 0x30, 0x0f, 0x06, 0x03, 0x55, 0x1d, 0x13, 0x01, 0x01, 0xff, 0x04, 0x05, 0x30, 0x03, 0x01, 0x01, 0xff, 0x30,
@@ -58,12 +58,12 @@ fn drawn(key: &Key, from: u64, count: usize) -> Vec<u8> {
     bytes
 }
 
-/// The public key that goes with a root's number, as certificates carry it.
+/// A root's public key in DER, derived from `key`.
 pub(super) fn public_key(key: &Key) -> Vec<u8> {
     [&PUBLIC_KEY[..], &drawn(key, 16, 64)].concat()
 }
 
-/// Wraps a body of up to 64 KiB into a sequence.
+/// Wraps a body of up to 64 KiB in a DER SEQUENCE.
 fn sequence(body: Vec<u8>) -> Vec<u8> {
     let [high, low] = u16::try_from(body.len()).expect("certificates are small").to_be_bytes();
     let mut bytes = vec![0x30];
@@ -83,7 +83,7 @@ fn utc(time: Time) -> Vec<u8> {
     [0x17, 13].into_iter().chain(digits).chain([b'Z']).collect()
 }
 
-/// A positive integer of 32 drawn bytes; one with its highest bit set has a zero before them.
+/// A positive DER INTEGER of 32 random bytes. With the `high` bit set, it needs a leading zero.
 fn integer(key: &Key, from: u64, high: bool) -> Vec<u8> {
     let mut bytes = drawn(key, from, 32);
     bytes[0] = if high { bytes[0] | 0x80 } else { bytes[0] & 0x7f | 0x40 };
@@ -91,7 +91,7 @@ fn integer(key: &Key, from: u64, high: bool) -> Vec<u8> {
     [head, &bytes].concat()
 }
 
-/// The certificate of a root whose chance is `key`.
+/// A root certificate in DER, with random fields derived from `key`.
 pub(super) fn root(key: &Key, not_before: Time, not_after: Time) -> Vec<u8> {
     let mut serial = drawn(key, 32, 20);
     serial[0] = serial[0] & 0x7f | 0x40;

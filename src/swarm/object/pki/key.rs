@@ -1,20 +1,20 @@
-//! The unlock key, and how a manager's keys lie on its disk (raft-and-security.md §1.8, §5.6).
+//! Autolock: the unlock key and the encryption of a manager's keys on disk (raft-and-security.md §1.8, §5.6).
 //!
-//! The unlock key (KEK) is in the cluster object. Each manager encrypts with it what its disk holds: the TLS key and the
-//! key of its Raft log (DEK). It does so when it *applies* the change, so a manager that was down has an older key, or
-//! none, and needs that one at its next start. Modelled: "encrypted" is a note of the key, compared as a whole.
+//! The unlock key (KEK) is stored in the cluster object. Each manager uses it to encrypt its TLS key and its Raft log
+//! key (DEK). It re-encrypts them when it *applies* a change, so a manager that was down needs its old key, if any, at
+//! the next start. Encryption is simulated by recording and comparing the key.
 
 use super::der;
 use std::fmt;
 
 const PREFIX: &str = "SWMKEY-1-";
 
-/// A key that locks managers: 32 bytes.
+/// A 32-byte autolock key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct UnlockKey(pub [u8; 32]);
 
 impl UnlockKey {
-    /// From two numbers.
+    /// Builds a key from two big-endian words.
     pub fn from_words(words: [u128; 2]) -> Self {
         let mut bytes = [0; 32];
         for (chunk, word) in bytes.chunks_exact_mut(16).zip(words) {
@@ -23,7 +23,7 @@ impl UnlockKey {
         Self(bytes)
     }
 
-    /// Reads what a user typed.
+    /// Parses the `SWMKEY-1-...` form.
     pub fn parse(text: &str) -> Result<Self, UnlockError> {
         let bytes = text.strip_prefix(PREFIX).and_then(der::unbase64).ok_or(UnlockError::Malformed)?;
         Ok(Self(bytes.try_into().map_err(|_| UnlockError::Malformed)?))
@@ -45,19 +45,19 @@ impl fmt::Debug for UnlockKey {
 /// Why `swarm unlock` fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum UnlockError {
-    /// There is nothing to unlock.
+    /// The swarm is not locked.
     #[error("swarm is not locked")]
     NotLocked,
-    /// Another key.
+    /// The key is well formed but incorrect.
     #[error("swarm could not be unlocked: invalid key provided")]
     WrongKey,
-    /// Not a key at all.
+    /// The input is not an unlock key.
     #[error("invalid key string")]
     Malformed,
 }
 
 impl UnlockError {
-    /// HTTP status of the answer.
+    /// The HTTP status code of the response.
     pub fn status(self) -> u16 {
         match self {
             UnlockError::NotLocked => 409,
@@ -67,26 +67,26 @@ impl UnlockError {
     }
 }
 
-/// What the cluster object says about locking: a key or none, and which version of the object said so.
+/// The key encryption key (KEK), with the version of the cluster object that it came from.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Kek {
     /// Version index of the cluster object.
     pub version: u64,
-    /// The key; none: managers start by themselves.
+    /// The unlock key, or `None` if autolock is off.
     pub key: Option<UnlockKey>,
 }
 
-/// The key of a manager's Raft log.
+/// The rotation state of the data encryption key (DEK) of a manager's Raft log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum DekState {
-    /// One key for all of it.
+    /// No rotation is in progress.
     #[default]
     Settled,
-    /// Wanted: what lay open on the disk until now must not stay readable with the key that lay beside it.
+    /// Autolock was enabled, and the DEK must be replaced because it was stored unencrypted.
     NeedsRotation,
-    /// New entries use the new key; old files go when a snapshot covers this index.
+    /// New entries use the new key. Old files are deleted once a snapshot covers `until`.
     Pending {
-        /// The snapshot's least index.
+        /// The index that the snapshot must reach.
         until: u64,
     },
 }
@@ -95,31 +95,30 @@ pub enum DekState {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct DiskKeys {
     kek: Kek,
-    /// The log's key.
+    /// The rotation state of the Raft log key.
     pub dek: DekState,
-    /// How many keys the log has had.
+    /// Number of DEK rotations so far.
     pub dek_generation: u32,
 }
 
 impl DiskKeys {
-    /// As a new node gets them: with its certificate a manager gets the cluster's key, a worker's lie open.
+    /// The keys of a new node. A manager's are encrypted with the cluster's KEK; a worker's are not.
     pub fn new(manager: bool, kek: Kek) -> Self {
         let kek = if manager { kek } else { Kek { key: None, ..kek } };
         Self { kek, ..Self::default() }
     }
 
-    /// They are encrypted: a daemon that starts here must be unlocked first.
+    /// Whether the keys are encrypted, so that the daemon must be unlocked after a restart.
     pub fn is_locked(&self) -> bool {
         self.kek.key.is_some()
     }
 
-    /// With which version of the key they are written.
+    /// The version of the KEK in use.
     pub fn version(&self) -> u64 {
         self.kek.version
     }
 
-    /// What a manager does when it applies a cluster object: nothing for one that is not newer, else its keys are written
-    /// again. Says whether they changed. Only from open to locked is the log's key replaced, too.
+    /// Adopts `kek` if it is newer, and returns whether the key changed. Only enabling autolock also rotates the DEK.
     pub fn apply(&mut self, kek: Kek) -> bool {
         if kek.version <= self.kek.version {
             return false;
@@ -132,14 +131,14 @@ impl DiskKeys {
         before != kek.key
     }
 
-    /// The node has a worker's certificate now: its keys lie open.
+    /// Decrypts the keys after the node is demoted to a worker.
     pub fn demoted(&mut self) {
         self.kek.key = None;
         self.dek = DekState::Settled;
     }
 
-    /// The Raft loop comes by: where a new key of the log is wanted it is taken into use from this index on. Says whether a
-    /// snapshot is to be taken here for its sake: at the index where that began, or the next where there was one already.
+    /// Starts a requested DEK rotation, and returns whether a snapshot is needed to finish it. The snapshot is taken at
+    /// the applied index, or at the next one if that already has a snapshot.
     pub fn wants_snapshot(&mut self, applied: u64, snapshot: u64) -> bool {
         if self.dek == DekState::NeedsRotation {
             let until = if snapshot >= applied { applied + 1 } else { applied };
@@ -149,7 +148,7 @@ impl DiskKeys {
         matches!(self.dek, DekState::Pending { until } if applied >= until)
     }
 
-    /// A snapshot at this index is on the disk; true when that ends a rotation, so that older files are to be deleted.
+    /// Records a snapshot at `index`. Returns true if it completes a DEK rotation, so that older files can be deleted.
     pub fn snapshot_taken(&mut self, index: u64) -> bool {
         match self.dek {
             DekState::Pending { until } if index >= until => {
@@ -160,7 +159,7 @@ impl DiskKeys {
         }
     }
 
-    /// `swarm unlock` with what the user typed.
+    /// Checks the key given to `docker swarm unlock`.
     pub fn unlock(&self, text: &str) -> Result<(), UnlockError> {
         let Some(expected) = self.kek.key else { return Err(UnlockError::NotLocked) };
         if UnlockKey::parse(text)? == expected { Ok(()) } else { Err(UnlockError::WrongKey) }
@@ -215,7 +214,7 @@ mod tests {
     #[test]
     fn a_manager_that_was_down_needs_the_key_that_it_knew() {
         let mut keys = DiskKeys::new(true, kek(3, Some(0)));
-        // Rotated at version 9 while it is down: after its start with the old key it catches up.
+        // The key was rotated at version 9 while the manager was down. It unlocks with the old key, then catches up.
         assert_eq!(keys.unlock(&key(1).to_string()), Err(UnlockError::WrongKey));
         assert_eq!(keys.unlock(&key(0).to_string()), Ok(()));
         assert!(keys.apply(kek(9, Some(1))));
@@ -246,19 +245,19 @@ mod tests {
         assert!(DiskKeys::new(true, kek(3, Some(0))).is_locked());
         let mut worker = DiskKeys::new(false, kek(3, Some(0)));
         assert!(!worker.is_locked());
-        // The demoted one is open although the last object that it applied said otherwise.
+        // Demotion unlocks the keys even though the cluster still has autolock enabled.
         worker.apply(kek(4, Some(0)));
         worker.demoted();
         assert!(!worker.is_locked());
     }
 
     proptest! {
-        /// Whatever the order in which objects are seen, the newest one decides.
+        /// The newest version wins in any order of application.
         #[test]
         fn the_newest_version_wins(objects in prop::collection::vec((1u64..20, prop::option::of(0u64..4)), 0..20)) {
             let mut keys = DiskKeys::default();
             for (version, number) in &objects {
-                // One version says one thing: the version's own number decides about the key.
+                // Derive the key from the version, so that equal versions agree.
                 keys.apply(kek(*version, number.map(|_| *version).filter(|version| version % 3 != 0)));
                 prop_assert!(keys.version() >= *version);
             }

@@ -1,7 +1,7 @@
-//! A cluster's root certificate: whom its nodes trust (raft-and-security.md §6.1).
+//! The cluster's root CA certificate (raft-and-security.md §6.1).
 //!
-//! A number stands for the key pair; digest, public key and the text of the certificate are derived from it. The text has
-//! the real one's fields and lengths, so that it looks like one; its signature is drawn, not made.
+//! A number represents the key pair; the digest, public key and PEM text are derived from it. The PEM has realistic
+//! fields and lengths, but its signature is random.
 
 use super::der;
 use crate::engine::{Duration, Key, Seed, Time};
@@ -9,10 +9,10 @@ use std::fmt;
 
 /// A root is valid for twenty years of 365 days.
 const VALIDITY: Duration = Duration::from_hours(20 * 365 * 24);
-/// Against clocks that are behind.
+/// Backdating tolerates nodes whose clocks are behind.
 const BACKDATE: Duration = Duration::from_minutes(5);
 
-/// A root's key pair, as a number drawn from the seed.
+/// Identifies a root's key pair. Derived from the seed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct RootId(pub u128);
 
@@ -41,37 +41,37 @@ impl RootId {
 /// A root certificate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RootCa {
-    /// Its key pair.
+    /// The root's key pair.
     pub id: RootId,
-    /// Valid from.
+    /// Start of the validity period.
     pub not_before: Time,
 }
 
 impl RootCa {
-    /// A root made at this moment: valid from five minutes before the nearest minute.
+    /// Creates a root that is valid from five minutes before `wall`, rounded to the nearest minute.
     pub fn new(id: RootId, wall: Time) -> Self {
         let minute = Duration::from_minutes(1).as_nanos();
         let rounded = (wall.nanos() + minute / 2).div_euclid(minute) * minute;
         Self { id, not_before: Time::from_nanos(rounded) - BACKDATE }
     }
 
-    /// Valid until.
+    /// End of the validity period.
     pub fn not_after(&self) -> Time {
         self.not_before + VALIDITY
     }
 
-    /// The digest in join tokens: 32 bytes as two numbers. Drawn, not computed.
+    /// The 32-byte digest used in join tokens. Derived from the ID rather than by hashing the certificate.
     pub fn digest(&self) -> [u128; 2] {
         [self.id.0, self.id.0.rotate_left(61) ^ 0x5bd1_e995_97f4_a7c1_9e37_79b9_7f4a_7c15]
     }
 
-    /// The digest in hexadecimal, as the text about a foreign cluster names it.
+    /// The digest in hexadecimal, as shown in the fingerprint mismatch error.
     pub fn digest_hex(&self) -> String {
         let digest = self.digest();
         format!("{:032x}{:032x}", digest[0], digest[1])
     }
 
-    /// The text of the certificate, as `docker swarm ca` prints it. A certificate in shape only.
+    /// The certificate in PEM, as printed by `docker swarm ca`. Its signature is not valid.
     pub fn pem(&self) -> String {
         der::pem(&der::root(&self.id.key(), self.not_before, self.not_after()))
     }
@@ -106,7 +106,7 @@ mod tests {
         assert_eq!(lines[0], "-----BEGIN CERTIFICATE-----");
         assert!(lines[1].starts_with("MIIBajCCARCgAwIBAgIU"), "{text}");
         assert_eq!(lines.last(), Some(&"-----END CERTIFICATE-----"));
-        // As many lines as recorded ones have.
+        // Recorded certificates have ten lines.
         assert_eq!(lines.len(), 10);
         assert!(lines[1..lines.len() - 1].iter().all(|line| line.len() <= 64));
         let key = root.id.public_key();

@@ -1,14 +1,14 @@
 //! Join tokens: `SWMTKN-1-<digest of the root, 50 characters>-<secret, 25 characters>` (raft-and-security.md §5.4).
 //!
-//! The role is not in it: the leader compares the whole text with its two tokens. Clusters that demand FIPS (version 2)
-//! are not modelled; their tokens are malformed here.
+//! A token does not encode the role: the leader compares it with its worker and manager tokens. FIPS tokens (version 2)
+//! are not simulated and count as malformed.
 
 use super::root::RootCa;
 use crate::swarm::object::Id;
 
 const DIGITS: &[u8; 36] = b"0123456789abcdefghijklmnopqrstuvwxyz";
 
-/// The token for a cluster with this root and this secret.
+/// Formats the join token for a root and secret.
 pub fn token(root: &RootCa, secret: Id) -> String {
     format!("SWMTKN-1-{}-{secret}", base36(root.digest()))
 }
@@ -17,7 +17,7 @@ pub fn token(root: &RootCa, secret: Id) -> String {
 fn base36(number: [u128; 2]) -> String {
     let mut words = [(number[0] >> 64) as u64, number[0] as u64, (number[1] >> 64) as u64, number[1] as u64];
     let mut digits = [b'0'; 50];
-    // Ten digits at a time: they fit 64 bits, whose division is many times quicker than that of 128.
+    // Ten digits fit in 64 bits, and 64-bit division is much faster than 128-bit.
     for part in digits.rchunks_mut(10) {
         let (mut rest, divisor) = (0u128, 36u128.pow(10));
         for word in &mut words {
@@ -33,8 +33,7 @@ fn base36(number: [u128; 2]) -> String {
     digits.iter().map(|&digit| char::from(digit)).collect()
 }
 
-/// The digest part of a token in hex, as the error about a foreign cluster names it; `None` when the token is not of the
-/// real format.
+/// A token's root digest in hexadecimal, as shown in the fingerprint mismatch error. `None` if the token is malformed.
 pub fn token_digest(token: &str) -> Option<String> {
     let mut parts = token.split('-');
     let (prefix, version, digest, secret) = (parts.next()?, parts.next()?, parts.next()?, parts.next()?);
