@@ -1,7 +1,8 @@
-//! Virtual time as the Engine API writes it: RFC 3339 with up to nine digits of the second, always in UTC.
+//! Conversions between virtual time and the Engine API's timestamps (RFC 3339 in UTC, with up to nine fractional
+//! digits).
 //!
-//! One place for client and daemon. Not a clock: it converts what it is given. Go's `time.RFC3339Nano` is followed
-//! (trailing zeros of the fraction are dropped, and the point with them).
+//! Shared by the client and the daemon; never reads a clock. Like Go's `time.RFC3339Nano`, formatting drops trailing
+//! zeros from the fraction.
 
 /// Seconds from 1970 to virtual time 0, which is 2026-01-05T09:00:00Z.
 pub const EPOCH_UNIX_SECONDS: i64 = 1_767_603_600;
@@ -9,7 +10,7 @@ pub const EPOCH_UNIX_SECONDS: i64 = 1_767_603_600;
 const NANOS: i64 = 1_000_000_000;
 const DAY: i64 = 86_400;
 
-/// A moment in nanoseconds of virtual time as `2026-01-05T09:00:00.5Z`.
+/// Formats nanoseconds of virtual time, such as `2026-01-05T09:00:00.5Z`.
 pub fn rfc3339(nanos: i64) -> String {
     let unix = EPOCH_UNIX_SECONDS + nanos.div_euclid(NANOS);
     let (year, month, day) = civil_from_days(unix.div_euclid(DAY));
@@ -31,19 +32,19 @@ pub fn rfc3339(nanos: i64) -> String {
     str::from_utf8(&digits[..=end]).expect("ASCII digits").to_owned()
 }
 
-/// The same with all nine digits of the fraction, as `docker logs -t` and `docker events` write it.
+/// Like [`rfc3339`], but always with nine fractional digits, as in `docker logs -t` and `docker events`.
 pub fn rfc3339_fixed(nanos: i64) -> String {
     let (date, clock, _) = parts(nanos);
     format!("{date}T{clock}.{:09}Z", nanos.rem_euclid(NANOS))
 }
 
-/// As Go prints a time: `2026-01-05 09:00:00.5 +0000 UTC`.
+/// Formats like Go's `Time.String`: `2026-01-05 09:00:00.5 +0000 UTC`.
 pub fn go_string(nanos: i64) -> String {
     let (date, clock, fraction) = parts(nanos);
     format!("{date} {clock}{fraction} +0000 UTC")
 }
 
-/// As Go's RFC 1123 has it: `Mon, 05 Jan 2026 09:00:00 UTC`.
+/// Formats like Go's `time.RFC1123`: `Mon, 05 Jan 2026 09:00:00 UTC`.
 pub fn rfc1123(nanos: i64) -> String {
     const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
     const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -54,7 +55,7 @@ pub fn rfc1123(nanos: i64) -> String {
     format!("{weekday}, {day:02} {month} {year:04} {clock} UTC")
 }
 
-/// As `date +FORM` writes it, in the letters of strftime; a letter that it does not know stands as it was written.
+/// Formats with a `strftime` pattern, like `date +FORMAT`. Unknown conversions are copied unchanged.
 pub fn date(nanos: i64, form: &str) -> String {
     const DAYS: [&str; 7] = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
     const MONTHS: [&str; 12] = [
@@ -118,7 +119,7 @@ pub fn date(nanos: i64, form: &str) -> String {
     out
 }
 
-/// Back to nanoseconds of virtual time; `None` for what is not RFC 3339. Offsets such as `+02:00` are understood.
+/// Parses RFC 3339, including offsets such as `+02:00`, into nanoseconds of virtual time.
 pub fn parse_rfc3339(text: &str) -> Option<i64> {
     let number = |from: usize, to: usize| -> Option<i64> {
         let digits = text.get(from..to)?;
@@ -162,7 +163,7 @@ pub fn parse_rfc3339(text: &str) -> Option<i64> {
     from_unix(seconds, fraction)
 }
 
-/// Unix seconds and nanoseconds as nanoseconds of virtual time; `None` beyond what fits (some 290 years).
+/// Converts a Unix time to nanoseconds of virtual time, or `None` on overflow (about 290 years).
 pub fn from_unix(seconds: i64, nanos: i64) -> Option<i64> {
     seconds.checked_sub(EPOCH_UNIX_SECONDS)?.checked_mul(NANOS)?.checked_add(nanos)
 }

@@ -1,4 +1,4 @@
-//! How containers of an image behave. The catalogue is data: a scenario adds to it.
+//! The image catalogue, which describes how the containers of each image behave. Scenarios can add to it.
 
 pub(crate) mod built_in;
 mod contents;
@@ -18,94 +18,94 @@ use std::sync::Arc;
 /// How containers of an image behave.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImageBehaviour {
-    /// From the registry to a node that does not have it.
+    /// Time to pull the image.
     pub pull: Duration,
-    /// From the start order to "running".
+    /// Time from the start request until the container is running.
     pub start: Duration,
-    /// From the stop signal to the end; `None`: it ignores the signal and is killed after the grace period.
+    /// Time from the stop signal to exit. `None` if it ignores the signal and is killed after the grace period.
     pub stop: Option<Duration>,
-    /// Its exit code then.
+    /// Exit code after the stop signal.
     pub stop_code: i32,
-    /// It ends by itself.
+    /// Set if the container exits on its own.
     pub exit: Option<ImageExit>,
-    /// It is described as Docker Hub has it: of its tags those exist that look like one.
+    /// Whether this is an official Docker Hub image, for which only plausible tags exist.
     pub official: bool,
-    /// The registry does not know it.
+    /// Whether the image is missing from the registry.
     pub missing: bool,
-    /// The registry gives it to nobody who has not logged in.
+    /// Whether pulling requires a login.
     pub needs_login: bool,
-    /// Hosts that have it from the start.
+    /// Hosts on which the image is initially present.
     pub preloaded: Hosts,
-    /// Hosts that reach a registry with it.
+    /// Hosts that can reach the image's registry.
     pub reachable_from: Hosts,
-    /// It has a health check that never succeeds and never gives up: its tasks stay "starting".
+    /// Whether its health check stays `starting` forever, so that tasks never become ready.
     pub never_ready: bool,
-    /// The health check that it brings.
+    /// The image's own health check.
     pub healthcheck: Option<HealthConfig>,
-    /// Health checks succeed so long after the start.
+    /// Time after the start from which health checks succeed.
     pub healthy_after: Duration,
-    /// They fail again so long after the start.
+    /// Time after the start from which health checks fail again.
     pub unhealthy_after: Option<Duration>,
-    /// They never succeed.
+    /// Whether health checks always fail.
     pub never_healthy: bool,
-    /// A health check takes so long.
+    /// Duration of one health probe.
     pub probe: Duration,
-    /// Memory that it uses when it has started, in bytes.
+    /// Initial memory usage, in bytes.
     pub memory: i64,
-    /// Memory that it uses more each second, in bytes.
+    /// Memory growth, in bytes per second.
     pub memory_growth: i64,
-    /// Programs that it does not have: a container that is to run one cannot be started.
+    /// Programs missing from the image. A container that runs one fails to start.
     pub lacks: Vec<Arc<str>>,
     /// Ports that it listens on.
     pub listen: Vec<u16>,
-    /// Nobody has said which: where ports of it are published, it listens on those.
+    /// Whether `listen` is unspecified, so that the container listens on whichever ports are published.
     pub guesses_ports: bool,
-    /// From a request to its answer.
+    /// Time to respond to a request.
     pub answers_after: Duration,
-    /// How large a page is, in bytes, beside the few words that it always says.
+    /// Bytes added to the fixed text of each response.
     pub page: i64,
-    /// Pages that it asks for before it answers itself: `http://iotd/image`.
+    /// URLs that it fetches before it responds, such as `http://iotd/image`.
     pub calls: Vec<Arc<str>>,
-    /// Pages that it asks for behind those, whatever comes of it.
+    /// URLs that it fetches after `calls`, ignoring failures.
     pub tells: Vec<Arc<str>>,
-    /// Where one of its `calls` cannot be made, it closes the connection without a word instead of telling of the error.
+    /// Whether a failed call closes the connection instead of returning an error response.
     pub breaks: bool,
-    /// What runs in it, as `docker ps` shows it.
+    /// The command, as `docker ps` shows it.
     pub command: Arc<str>,
-    /// Lines that it writes when it starts.
+    /// Lines written to stdout at startup.
     pub log: Vec<Arc<str>>,
-    /// Lines that it writes to stderr then.
+    /// Lines written to stderr at startup.
     pub log_errors: Vec<Arc<str>>,
-    /// A line that it writes again and again, `{time}` replaced by the time of day, and how often.
+    /// An interval and a line to log at that interval. `{time}` is replaced with the time of day.
     pub log_every: Option<(Duration, Arc<str>)>,
 }
 
 impl ImageBehaviour {
-    /// All pages that it asks for before it answers itself, in their order.
+    /// All URLs that it fetches before it responds, in order.
     pub fn asks(&self) -> impl Iterator<Item = &Arc<str>> {
         self.calls.iter().chain(&self.tells)
     }
 
-    /// Its program is a shell, which ends where nobody types.
+    /// Whether the command is a shell, which exits unless stdin is open.
     pub fn is_shell(&self) -> bool {
         matches!(self.command.rsplit('/').next(), Some("sh" | "bash" | "ash"))
     }
 }
 
-/// Some of a data centre's hosts.
+/// A set of hosts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Hosts {
-    /// None of them.
+    /// No hosts.
     #[default]
     None,
-    /// All.
+    /// All hosts.
     All,
-    /// Those of these names.
+    /// The hosts with these names.
     Named(Vec<Arc<str>>),
 }
 
 impl Hosts {
-    /// Whether a host is one of them.
+    /// Whether the set contains `host`.
     pub fn contain(&self, host: &str) -> bool {
         match self {
             Hosts::None => false,
@@ -114,7 +114,7 @@ impl Hosts {
         }
     }
 
-    /// The names, where they are named.
+    /// The names of a [`Hosts::Named`] set; otherwise empty.
     pub fn names(&self) -> &[Arc<str>] {
         match self {
             Hosts::Named(names) => names,
@@ -123,20 +123,20 @@ impl Hosts {
     }
 }
 
-/// A container that ends by itself.
+/// How a container exits on its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ImageExit {
-    /// So long after its start.
+    /// Time from start to exit.
     pub after: Duration,
-    /// With this code.
+    /// Exit code.
     pub code: i32,
 }
 
-/// What runs in a container of an image of which nobody has said it.
+/// The command of an image that does not specify one.
 pub const DEFAULT_COMMAND: &str = "/entrypoint.sh";
 
 impl Default for ImageBehaviour {
-    /// A well-made web server.
+    /// A well-behaved web server.
     fn default() -> Self {
         Self {
             pull: Duration::from_secs(2),
@@ -182,28 +182,28 @@ pub struct Catalogue {
     contents: BTreeMap<String, [Arc<Contents>; 2]>,
 }
 
-/// The entry for all images that nobody describes, official ones apart: it is no image's name.
+/// Key of the fallback entry for undescribed, unofficial images. Not a valid image name.
 const OTHERS: &str = "*";
 
 impl Catalogue {
-    /// From now on no other images exist than those that are described, and the official ones.
+    /// Closes the catalogue: only described and official images exist from now on.
     pub fn close(&mut self) {
-        // So Docker Hub answers whoever asks for a repository that it does not have.
+        // Docker Hub reports an unknown repository as requiring a login.
         self.add(OTHERS, ImageBehaviour { needs_login: true, ..ImageBehaviour::default() });
     }
 
-    /// Whether it was closed.
+    /// Whether [`Self::close`] has been called.
     pub fn is_closed(&self) -> bool {
         self.images.contains_key(OTHERS)
     }
 
-    /// Whether there is such an image at all.
+    /// Whether the image's repository exists.
     pub fn has(&self, reference: &str) -> bool {
         let repository = repository(familiar(reference));
         !self.is_closed() || official::exists(repository) || self.tells_of(repository)
     }
 
-    /// Whether an image of that repository is described.
+    /// Whether the catalogue has an entry in this repository.
     fn tells_of(&self, name: &str) -> bool {
         self.images
             .range(name.to_owned()..)
@@ -216,7 +216,7 @@ impl Catalogue {
         Arc::make_mut(&mut self.images).insert(reference.to_owned(), Arc::new(behaviour));
     }
 
-    /// The behaviour of an image: of the very tag, else of the repository, else a well-made web server's.
+    /// An image's behaviour: the entry for its exact tag, else for its repository, else the default.
     pub fn behaviour(&self, reference: &str) -> Arc<ImageBehaviour> {
         let name = familiar(without_digest(reference));
         let repository = repository(name);
@@ -229,7 +229,7 @@ impl Catalogue {
         let described = variant("fpm").or_else(|| variant("alpine")).or_else(|| self.images.get(repository));
         let pushed = without_registry(name);
         if described.is_none() && pushed != name && self.has(pushed) {
-            // Whoever has pushed it there has it there; how it runs stays the same.
+            // A copy in a private registry runs like the original, but does not inherit its availability.
             let (official, missing, needs_login) = (false, false, false);
             let (preloaded, reachable_from) = (Hosts::None, Hosts::All);
             let own = self.behaviour(pushed);
@@ -244,12 +244,12 @@ impl Catalogue {
         }
         let other = || self.images.get(OTHERS).filter(|_| !official::exists(repository));
         if let Some(other) = other().filter(|_| described.is_none()) {
-            // Of a repository that it has, the registry says that there is no such tag.
+            // A known repository reports a missing tag.
             let missing = self.tells_of(repository);
             return if missing { Arc::new(ImageBehaviour { missing, ..(**other).clone() }) } else { other.clone() };
         }
         let behaviour = described.unwrap_or(&self.other);
-        // Whoever describes an image in a scenario means all its tags.
+        // A repository described by a scenario has every tag.
         let known =
             tag != "latest" && described.is_none_or(|image| image.official) && official::of(repository).is_some();
         if known && !official::has_tag(name) {
@@ -294,7 +294,7 @@ impl Catalogue {
         self.images.iter().map(|(reference, behaviour)| (reference.as_str(), behaviour))
     }
 
-    /// Images that a host has from the start, as canonical references.
+    /// The canonical references of the images initially present on `host`.
     pub fn preloaded<'a>(&'a self, host: &'a str) -> impl Iterator<Item = String> + 'a {
         self.images
             .iter()
@@ -302,47 +302,47 @@ impl Catalogue {
             .map(|(reference, _)| canonical(reference))
     }
 
-    /// The behaviour of exactly this entry, for a scenario that changes part of it.
+    /// The entry for exactly this reference, with no fallback.
     pub fn entry(&self, reference: &str) -> Option<&Arc<ImageBehaviour>> {
         self.images.get(reference)
     }
 }
 
-/// By which names a host knows an image that it has. Source: moby `daemon/containerd/image_pull.go`, where a reference is a name as it
-/// was asked for.
+/// The reference forms under which a host stores an image. As in moby (`daemon/containerd/image_pull.go`), an image is
+/// stored under the reference that was pulled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ImageNames {
-    /// `nginx:1.25`.
+    /// By tag: `nginx:1.25`.
     pub tagged: bool,
-    /// `nginx:1.25@sha256:..`, as tasks have it whose service's image was looked up.
+    /// By tag and digest, `nginx:1.25@sha256:...`, as in tasks whose image was resolved.
     pub pinned: bool,
 }
 
 impl ImageNames {
-    /// The one name that such a reference is.
+    /// The form that `reference` has.
     pub fn of(reference: &str) -> Self {
         let pinned = reference.contains('@');
         Self { tagged: !pinned, pinned }
     }
 
-    /// Adds those of another.
+    /// Adds the forms in `other`.
     pub fn add(&mut self, other: Self) {
         *self = Self { tagged: self.tagged || other.tagged, pinned: self.pinned || other.pinned };
     }
 
-    /// Those that are not of another.
+    /// The forms that are not in `other`.
     pub fn without(self, other: Self) -> Self {
         Self { tagged: self.tagged && !other.tagged, pinned: self.pinned && !other.pinned }
     }
 }
 
-/// The reference as people write it: without Docker Hub's domain and the folder of its own images.
+/// The familiar form of a reference: without `docker.io/` and `library/`.
 pub fn familiar(reference: &str) -> &str {
     let rest = reference.strip_prefix("docker.io/").unwrap_or(reference);
     rest.strip_prefix("library/").unwrap_or(rest)
 }
 
-/// The reference without the address of a registry of one's own: an image that is pushed there is the same image.
+/// Strips a registry domain from a reference.
 pub fn without_registry(reference: &str) -> &str {
     match reference.bytes().position(|byte| byte == b'/') {
         Some(slash) if is_domain(&reference[..slash]) => &reference[slash + 1..],
@@ -374,7 +374,7 @@ pub(crate) fn tag(reference: &str) -> &str {
     name[repository(name).len()..].strip_prefix(':').unwrap_or("latest")
 }
 
-/// The reference as the registry knows it: `docker.io/library/nginx:1.25`.
+/// The fully qualified reference, without digest: `docker.io/library/nginx:1.25`.
 pub fn canonical(reference: &str) -> String {
     let name = without_digest(reference);
     let domain = match name.bytes().position(|byte| byte == b'/') {

@@ -1,21 +1,21 @@
-//! A value as Go's templates see it: JSON, and the Go type that it was read into.
+//! Template values: JSON tagged with the Go type that Docker decodes it into.
 //!
-//! Follows Go's `text/template` (which field is there, what is true) and `fmt` (what `%v` prints).
+//! Field access and truthiness follow Go's `text/template`; formatting follows `fmt`'s `%v`.
 
 use super::types::{self, Field, Kind};
 use crate::swarm::api::time::{EPOCH_UNIX_SECONDS, date, go_string, parse_rfc3339};
 use crate::swarm::api::{go, json};
 use serde_json::{Map, Value};
 
-/// The type of what is not there at all: a key that a map does not have. Prints as `<no value>`.
+/// The type of a missing map entry, which prints as `<no value>`.
 pub(super) const NOTHING: Kind = "nothing";
-/// Any JSON, read without a type: a key that is not there is an error.
+/// Untyped JSON (`interface {}`), in which a missing key is an error.
 pub const RAW: Kind = "";
 
 /// A value and its type.
 #[derive(Clone, Debug)]
 pub struct Typed {
-    /// As JSON; `null` also for what Go has as nil.
+    /// The value. `null` also represents Go's nil.
     pub value: Value,
     /// Its Go type.
     pub kind: Kind,
@@ -35,23 +35,23 @@ impl From<Value> for Typed {
 }
 
 impl Typed {
-    /// A value of this type.
+    /// Tags a value with a Go type.
     pub fn new(value: Value, kind: Kind) -> Typed {
         Typed { value, kind }
     }
 
-    /// The value itself where this is a pointer to it.
+    /// The type with any pointer indirection removed.
     fn target(&self) -> Kind {
         let is_pointer = self.kind.starts_with('*') && types::structure(self.kind).is_none();
         if is_pointer { self.kind.trim_start_matches('*') } else { self.kind }
     }
 
-    /// Whether Go holds it true.
+    /// Whether the value is true in a Go template condition.
     pub fn truth(&self) -> bool {
         match &self.value {
             Value::Null => types::structure(self.kind).is_some(),
             _ if self.kind == NOTHING => false,
-            // A pointer is true if it points anywhere, a struct is always.
+            // Non-nil pointers and all structs are true.
             _ if self.kind.starts_with('*') || types::structure(self.kind).is_some() => true,
             Value::Bool(value) => *value,
             Value::Number(number) => number.as_f64() != Some(0.0),
@@ -61,7 +61,7 @@ impl Typed {
         }
     }
 
-    /// As Go's `%v` prints it.
+    /// Formats the value like Go's `%v`.
     pub fn display(&self) -> String {
         if self.kind == NOTHING {
             return "<no value>".into();
@@ -122,12 +122,12 @@ impl Typed {
         self.kind.starts_with('*') && self.value.is_object() && types::structure(self.target()).is_none()
     }
 
-    /// As Go's JSON; `escape` for HTML's characters.
+    /// Serialises like Go's `encoding/json`. `escape` enables HTML escaping.
     pub fn json(&self, escape: bool) -> String {
         json::compact(&self.value, escape)
     }
 
-    /// A field of a struct, a key of a map. The error is Go's text.
+    /// Looks up a struct field or map key, with Go's error messages.
     pub fn field(&self, name: &str) -> Result<Typed, String> {
         let kind = self.target();
         if let ("time.Time", Value::String(text)) = (kind, &self.value)
@@ -154,7 +154,7 @@ impl Typed {
             });
         }
         match (&self.value, kind) {
-            // A row of a list: its fields are methods.
+            // A list row, whose fields are methods in Docker.
             (Value::Object(fields), kind) if !kind.is_empty() => match fields.get(name) {
                 Some(value) => Ok(value.clone().into()),
                 None => Err(format!("can't evaluate field {name} in type {}", self.kind)),
@@ -177,7 +177,7 @@ impl Typed {
         }
     }
 
-    /// A time in the form that a layout of Go's shows: the date of 2 January 2006 at 15:04:05.
+    /// Formats a time with a Go layout (reference time `2006-01-02 15:04:05`). `None` for other types.
     pub fn formatted(&self, layout: &str) -> Option<String> {
         const PARTS: [(&str, &str); 18] = [
             ("2006", "%Y"),
@@ -218,7 +218,7 @@ impl Typed {
         Some(out)
     }
 
-    /// The bytes of a `[]byte`, which JSON has in base 64.
+    /// The bytes of a `[]byte`, which is Base64 in JSON.
     pub fn bytes(&self) -> Option<Vec<u8>> {
         match &self.value {
             Value::String(text) if self.target() == "[]uint8" => Some(base64(text)),
@@ -227,7 +227,7 @@ impl Typed {
         }
     }
 
-    /// What `range` goes through: keys and values, in order.
+    /// The keys and values that `range` iterates over, in order.
     pub fn items(&self) -> Result<Vec<(Typed, Typed)>, String> {
         let kind = self.target();
         let inner = types::element(kind).or_else(|| types::values(kind)).unwrap_or(RAW);
@@ -270,7 +270,7 @@ impl Typed {
     }
 }
 
-/// What the methods of Go's `time.Time` that take nothing say.
+/// Evaluates a `time.Time` method that takes no arguments.
 fn of_time(text: &str, name: &str) -> Option<Typed> {
     let nanos = parse_rfc3339(text)?;
     let unix = EPOCH_UNIX_SECONDS + nanos.div_euclid(1_000_000_000);
@@ -296,7 +296,7 @@ fn of_time(text: &str, name: &str) -> Option<Typed> {
     Some(value.into())
 }
 
-/// A field by its name: the struct's own first, then those of what is embedded.
+/// Looks up a field in the struct itself, then in its embedded structs.
 fn member(fields: &'static [Field], value: &Value, name: &str) -> Option<Typed> {
     if let Some(field) = fields.iter().find(|field| field.name == name) {
         return Some(Typed::new(content(field, value), field.kind));
@@ -305,7 +305,7 @@ fn member(fields: &'static [Field], value: &Value, name: &str) -> Option<Typed> 
     embedded.filter_map(|field| types::structure(field.kind)).find_map(|inner| member(&inner.fields, value, name))
 }
 
-/// What a struct's JSON says of a field; its zero value where it says nothing.
+/// A field's value in the struct's JSON, or its zero value if omitted.
 fn content(field: &Field, value: &Value) -> Value {
     if field.embedded {
         return value.clone();
@@ -398,8 +398,7 @@ fn list<T>(out: &mut String, open: &str, items: impl Iterator<Item = T>, mut eac
     out.push(']');
 }
 
-/// Go prints where a pointer points. No number is the right one; this one looks like it and is always the same for the
-/// same content.
+/// A fake pointer address, derived from the content so that it is deterministic.
 fn address(value: &Value) -> String {
     let hash = value
         .to_string()
@@ -408,7 +407,7 @@ fn address(value: &Value) -> String {
     format!("0xc000{:06x}", hash & 0xff_fff8)
 }
 
-/// `-r--r--r--`
+/// Formats permissions, such as `-r--r--r--`.
 fn file_mode(mode: u64) -> String {
     let letters = "rwxrwxrwx".chars().enumerate();
     let rights: String = letters.map(|(bit, letter)| if mode >> (8 - bit) & 1 == 1 { letter } else { '-' }).collect();

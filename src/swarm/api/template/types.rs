@@ -1,13 +1,13 @@
-//! The Go types behind the API's objects: their fields in order. What `{{.Spec.Mode}}` prints, which fields are there though
-//! the JSON leaves them out, and the names in Go's errors follow from them.
+//! The Go struct definitions behind API objects. They determine what `{{.Spec.Mode}}` prints, which fields exist even
+//! when the JSON omits them, and the type names in errors.
 //!
-//! Facts of moby's `api/types` at version 29. A line names a type; behind it stand its fields, `Name type`, with `Name=key`
-//! where the JSON's key differs, `+type` for an embedded one, and `..` where further fields are taken as the JSON has them.
+//! Source: moby's `api/types`, version 29. Each line of the table is a type name followed by its fields: `Name type`,
+//! `Name=key type` if the JSON key differs, `+type` for an embedded struct, and `..` to accept any further JSON fields.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-/// The name of a Go type: `[]string`, `*swarm.UpdateStatus`. Empty: whatever the JSON says (`interface {}`).
+/// A Go type name, such as `[]string` or `*swarm.UpdateStatus`. Empty means `interface {}`.
 pub type Kind = &'static str;
 
 /// One field of a struct.
@@ -19,16 +19,16 @@ pub struct Field {
     pub key: &'static str,
     /// Its type.
     pub kind: Kind,
-    /// The fields of `kind` count as fields of this struct, and stand beside them in JSON.
+    /// Whether this is an embedded struct, whose fields are promoted and flattened in JSON.
     pub embedded: bool,
 }
 
 /// A struct.
 #[derive(Clone, Debug, Default)]
 pub struct Struct {
-    /// In Go's order.
+    /// The fields in declaration order.
     pub fields: Vec<Field>,
-    /// There are more, which only the JSON names.
+    /// Whether unlisted JSON fields are also accessible.
     pub open: bool,
 }
 
@@ -185,18 +185,18 @@ fn read(fields: &'static str) -> Struct {
     found
 }
 
-/// The struct of this name, if it is one.
+/// The definition of a struct type, or `None` for other types.
 pub fn structure(kind: Kind) -> Option<&'static Struct> {
     // Every cell of a table has one of these two types.
     if matches!(kind, "" | "string") { None } else { STRUCTS.get(kind) }
 }
 
-/// What a list holds.
+/// The element type of a slice.
 pub fn element(kind: Kind) -> Option<Kind> {
     kind.strip_prefix("[]")
 }
 
-/// What the values of a map are.
+/// The value type of a map.
 pub fn values(kind: Kind) -> Option<Kind> {
     kind.strip_prefix("map[").and_then(|rest| rest.split_once(']')).map(|(_, kind)| match kind {
         "interface" => "",
@@ -210,7 +210,7 @@ mod tests {
 
     #[test]
     fn every_type_that_is_named_is_known() {
-        // Deep in what is not modelled: always nil.
+        // Types of unmodelled fields, which are always nil.
         const NEVER: [&str; 7] = [
             "storage.DriverData",
             "storage.Storage",
