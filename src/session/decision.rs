@@ -1,9 +1,7 @@
-//! `why SUBJECT` of a session: the chain of causes, and of a task that was placed, or waits, the scheduler's table.
+//! `why SUBJECT`: the chain of causes and, for an assigned or pending task, the scheduler's table.
 //!
-//! The trace keeps decisions small. The table is worked out in the moment of the decision, which is found again by living
-//! through the session once more up to there; on the way it is seen which event let a task in that had waited. That takes
-//! as long as it took to simulate from the nearest moment before of which a copy was kept, or from the beginning, and only
-//! who asks pays.
+//! The trace stores only a summary of each decision. The table is computed on demand by replaying the session from the
+//! nearest checkpoint to the moment of the decision. The replay also finds the event that unblocked a pending task.
 
 use super::Session;
 use super::replay::Script;
@@ -16,11 +14,11 @@ use crate::observe::why::{self, Explanation, Unlocked};
 use crate::swarm::world::World;
 use std::sync::Arc;
 
-/// What was found by going back to a decision.
+/// The result of replaying to a scheduling decision.
 struct Past {
-    /// The world of the moment before it.
+    /// The world just before the decision.
     before: World,
-    /// The event after which the node passed all filters, where the task had waited.
+    /// For a task that was pending, the event after which its node passed all filters.
     unlocked: Option<EventId>,
 }
 
@@ -28,7 +26,8 @@ impl Session {
     /// The English rendering of [`explain`](Self::explain).
     ///
     /// # Errors
-    /// When nothing bears the name, or the trace knows nothing of it.
+    ///
+    /// The name is unknown, or the trace has no record of it.
     pub fn why(&self, subject: &str) -> Result<String, String> {
         why::explanation::rendered(self.explain(subject), Locale::ENGLISH)
     }
@@ -74,7 +73,7 @@ impl Session {
         known.or_else(|| NodeScores::of(&self.go_back(&placement)?.before, &placement))
     }
 
-    /// The chain of causes, and below it the decision.
+    /// The chain of causes, followed by the scheduler's table.
     fn tell_why(&self, subject: &str, found: why::Found, table: Option<Table>) -> Result<Explanation, why::Error> {
         let Table { text, stopped } = table.unwrap_or_default();
         let mut explanation = Explanation::of(&self.world, subject, &why::Found { stopped, ..found })?;
@@ -83,7 +82,7 @@ impl Session {
         Ok(explanation)
     }
 
-    /// Before which moment whoever goes back for what these lines ask must begin; none where nobody has to.
+    /// The earliest time from which the `why` commands in `list` must replay, if any.
     pub(super) fn asked_of(&self, list: &List) -> Option<Time> {
         let subjects = list.commands().into_iter().filter_map(|command| match command {
             Command::Verb(command) => match &command.verb {
@@ -100,14 +99,14 @@ impl Session {
         moments.min()
     }
 
-    /// Keeps a copy of its own past for whoever asks why.
+    /// Keeps an earlier copy of the session as the starting point for `why` replays.
     pub(super) fn keep_near(&mut self, past: &Self) {
         let mut past = past.clone();
         past.near = None;
         self.near = Some(Arc::new(past));
     }
 
-    /// The world of the moment before a decision was made, and what let the task in.
+    /// Replays to just before a decision, and finds the event that unblocked the task.
     fn go_back(&self, placement: &Placement) -> Option<Past> {
         let made = placement.made.as_ref()?;
         let at = made.decision.at;
@@ -133,7 +132,7 @@ impl Session {
                 }
             }
         }
-        // Of the events of that very moment, the one after which the scheduler writes.
+        // Among the events of that instant, find the one after which the scheduler commits.
         while script.next_at(&mut session)? == at {
             let before = session.world.clone();
             script.step(&mut session).ok()?;

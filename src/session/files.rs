@@ -1,15 +1,14 @@
-//! The files of the hosts' simulated disks, as a terminal sees them: what was put there or written, by people or by containers that
-//! mount them, and the few that every machine has.
+//! A terminal's access to the files on the hosts' simulated disks.
 
 use super::{HOME, Session, TerminalId, Want};
 use crate::net::HostId;
 use crate::swarm::daemon::tree::{self, Change};
 use std::sync::Arc;
 
-/// The most bytes on the disks of all hosts, as far as lines typed at terminals fill them: files can be doubled.
+/// Maximum total size of files written from terminals. A script could otherwise double a file repeatedly.
 const MOST_BYTES: usize = 64 << 20;
 
-/// A path from the root, as seen from a folder.
+/// Resolves a path relative to `dir`, expanding `~`.
 pub(super) fn from(dir: &str, path: &str) -> String {
     let whole = match path.strip_prefix('~') {
         Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{}{rest}", HOME.trim_end_matches('/')),
@@ -48,15 +47,16 @@ fn unpack_folder(packed: &[u8]) -> Option<Vec<(&str, &[u8])>> {
 }
 
 impl Session {
-    /// A path as a terminal means it.
+    /// Resolves a path relative to a terminal's working directory.
     pub(super) fn path_at(&self, id: TerminalId, path: &str) -> String {
         from(&self.terminals[id.0].dir, path)
     }
 
-    /// Writes a file of a host's disk, which is named from the root: adds to it, or begins it anew.
+    /// Writes or appends to a file on a host, given its absolute path.
     ///
     /// # Errors
-    /// When it cannot be written, in bash's words.
+    ///
+    /// Returns bash's error message.
     pub(super) fn write_file(&mut self, host: HostId, path: &str, append: bool, text: &str) -> Result<(), String> {
         if path == "/dev/null" {
             return Ok(());
@@ -108,7 +108,7 @@ impl Session {
         }
     }
 
-    /// A file, or a folder with all that is in it, is gone; says whether anything was there.
+    /// Removes a file, or a folder recursively. Returns whether it existed.
     pub(super) fn remove_path(&mut self, host: HostId, path: &str) -> bool {
         let written = self.world.host(host).engine.paths.written();
         let gone = written.get(path).is_some() || written.has_folder(path);
@@ -118,7 +118,7 @@ impl Session {
         gone
     }
 
-    /// What a file of a host says, by its path from the root.
+    /// The content of a file on a host, given its absolute path.
     pub(super) fn file_of(&self, host: HostId, path: &str) -> Option<Arc<[u8]>> {
         match (path, self.world.host(host).engine.paths.written().file(path)) {
             (_, Some(file)) => Some(file.content.clone()),
@@ -128,7 +128,7 @@ impl Session {
         }
     }
 
-    /// The names in a folder of a host, in their order: those that were made there, each with whether it is a folder itself.
+    /// The sorted entries written in a host's folder, as (name, is a folder).
     pub(super) fn names_in(&self, host: HostId, folder: &str) -> Vec<(String, bool)> {
         self.world.host(host).engine.paths.written().names(folder).into_iter().collect()
     }

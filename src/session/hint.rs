@@ -1,7 +1,7 @@
-//! What may have been meant by a docker command that failed: the lab's own line, behind Docker's own error.
+//! "Did you mean" hints, shown after Docker's own error when a command fails.
 //!
-//! It reads the error, not the grammar: what Docker calls unknown is compared with what there is. The owner of a terminal
-//! decides whether to show it; it is never a part of the output. It follows docs/architecture.md §4.
+//! A hint is derived from the error text, by comparing the unknown word with the valid ones. It is never part of the
+//! command's output: the front end decides whether to show it. See docs/architecture.md §4.
 
 use super::Session;
 use super::terminal::TerminalId;
@@ -9,7 +9,7 @@ use crate::docker::{self, Objects};
 use crate::i18n::{Text, t};
 use crate::observe::nearest;
 
-/// Words that once were commands, or that people look for, and what does that now.
+/// Commands that users expect but that do not exist, with their replacements.
 const ELSEWHERE: [(&str, &str); 5] = [
     ("compose", "the Compose plugin is not installed; deploy a Compose file with `docker stack deploy -c FILE NAME`"),
     ("node info", "`docker node ls` lists the nodes, `docker node inspect --pretty NODE` describes one"),
@@ -21,7 +21,7 @@ const ELSEWHERE: [(&str, &str); 5] = [
     ("service restart", "`docker service update --force SERVICE` replaces all tasks"),
 ];
 
-/// How the errors about names begin and end, and what kinds of thing are named.
+/// "Not found" errors, as (prefix, suffix, kinds of object).
 const NAMED: [(&str, &str, &[Objects]); 12] = [
     ("no such service: ", "", &[Objects::Services]),
     ("no such task or service: ", "", &[Objects::Services]),
@@ -37,7 +37,7 @@ const NAMED: [(&str, &str, &[Objects]); 12] = [
     ("nothing found in stack: ", "", &[Objects::Stacks]),
 ];
 
-/// What `docker inspect` takes.
+/// The kinds of object that `docker inspect` accepts.
 const ANY: &[Objects] = &[
     Objects::Containers,
     Objects::Nodes,
@@ -77,7 +77,7 @@ pub(super) fn instead(program: &str) -> Option<Text> {
 }
 
 impl Session {
-    /// What may have been meant by the docker command that a terminal ran last, if that failed over a word.
+    /// A hint for a terminal's last Docker command, if it failed on an unknown word.
     pub fn hint(&self, id: TerminalId) -> Option<String> {
         let terminal = self.terminal(id);
         let failed = terminal.failed.as_ref()?;
@@ -102,7 +102,7 @@ fn candidates(before: &[&str], last: &str) -> Vec<String> {
     docker::complete(&words).words.into_iter().map(|completion| completion.word).collect()
 }
 
-/// The command line with one of its words replaced.
+/// Suggests the command line with one word replaced.
 fn with(args: &[String], wrong: &str, right: &str) -> String {
     let words = args.iter().map(|word| match word {
         word if word == wrong => right.to_owned(),
@@ -122,13 +122,13 @@ fn command(args: &[String], line: &str) -> Option<String> {
     if let Some(near) = nearest(wrong, known.iter().map(String::as_str)) {
         return Some(with(args, wrong, near));
     }
-    // A command that stands in a group: `docker deploy`, `docker scale`.
+    // Try the word as a subcommand: `docker deploy`, `docker scale`.
     let groups = ["service", "stack", "swarm", "node", "network", "secret", "config"];
     let group = groups.into_iter().find(|group| candidates(&[group], "").iter().any(|word| word == wrong))?;
     Some(format!("did you mean `docker {group} {wrong}`?"))
 }
 
-/// The words of the command itself.
+/// The subcommand words, without their arguments.
 fn path(args: &[String]) -> Vec<&str> {
     let words: Vec<&str> = args.iter().take(2).map(String::as_str).take_while(|word| !word.starts_with('-')).collect();
     match words.as_slice() {
@@ -140,7 +140,7 @@ fn path(args: &[String]) -> Vec<&str> {
 fn flag(args: &[String], line: &str) -> Option<String> {
     let wrong = match line.strip_prefix("unknown flag: ") {
         Some(flag) => flag,
-        // `-replicas 3`
+        // A long flag with one dash, such as `-replicas 3`.
         None => line.strip_prefix("unknown shorthand flag: ")?.split_once(" in ")?.1.split('=').next()?,
     };
     let known = candidates(&path(args), "--");
@@ -150,7 +150,7 @@ fn flag(args: &[String], line: &str) -> Option<String> {
     Some(with(args, typed, &typed.replacen(wrong, near, 1)))
 }
 
-/// Too many arguments where the dashes have been lost: `docker network create driver overlay web`.
+/// Suggests the missing dashes of flags, as in `docker network create driver overlay web`.
 fn dashes(args: &[String], line: &str) -> Option<String> {
     if !line.starts_with("docker: '") || !line.contains("' requires ") {
         return None;

@@ -1,26 +1,27 @@
-//! What was typed at the prompt before: the lines that come back with the arrow keys and Ctrl-R, also in a later session.
+//! The prompt's command history, which persists across sessions.
 //!
-//! Pure texts; the file that keeps them is [`path`](super::path)'s business. It is no part of a session or of a recording:
-//! what a person typed elsewhere changes nothing here.
+//! This module handles only the text format; [`path`](super::path) locates the file. The history is not part of a
+//! session or a recording.
 
-/// So many entries are kept; the oldest go first.
+/// Maximum number of entries. The oldest are dropped first.
 pub const MOST_ENTRIES: usize = 1_000;
 
-/// Longer texts (a pasted file) are not kept.
+/// Maximum size of an entry, in bytes.
 const LONGEST: usize = 16 << 10;
 
-/// Whether an entry is kept: not one that begins with a blank, which is how a line is kept private, and nothing empty.
+/// Whether an entry is saved. Empty and oversized entries are not, nor are those with a leading space, which marks them
+/// as private.
 pub fn is_kept(entry: &str) -> bool {
     !entry.starts_with(char::is_whitespace) && !entry.trim().is_empty() && entry.len() <= LONGEST
 }
 
-/// An entry as a line of the file, its end included: entries may have several lines, and the file has one for each entry.
+/// Encodes an entry as one line of the file, escaping newlines.
 pub fn to_line(entry: &str) -> String {
     entry.trim_end().replace('\\', "\\\\").replace('\n', "\\n") + "\n"
 }
 
-/// The entries of a file, oldest first: no more than are kept, and one where the same was typed again and again. A line
-/// without an end was not written whole and is left out.
+/// Parses the file into entries, oldest first. Drops consecutive duplicates, entries over the limit and an unterminated
+/// last line.
 pub fn read(text: &str) -> Vec<String> {
     let whole = text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n'));
     let mut entries: Vec<String> = whole.map(from_line).filter(|entry| is_kept(entry)).collect();

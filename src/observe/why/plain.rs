@@ -19,7 +19,7 @@ use crate::swarm::world::Fault;
 use crate::swarm::world::record::What;
 
 impl History<'_> {
-    /// A sentence for the record at a place, and its reason.
+    /// Describes the record at `at`, with its reason.
     pub(super) fn sentence(&self, at: usize) -> (Text, Option<Text>) {
         let record = self.records[at];
         let host = |host: &HostId| self.world.env.name(*host).to_string();
@@ -192,14 +192,14 @@ impl History<'_> {
         }
     }
 
-    /// A task's change.
+    /// Describes a task record, with its reason.
     fn of_task_in_words(&self, at: usize) -> (Text, Option<Text>) {
         let what = self.what(at);
         let What::Task { task, id, service, slot, by_node, node, from, state, desired, err, why, .. } = what else {
             return (Text::default(), None);
         };
         let node = node.as_deref();
-        // One that has no node yet may have got one later: that is in its name.
+        // A global task is named after its node, which it may be assigned only later.
         let later = || self.later_node(at);
         let name = match self.stored(*task).filter(|stored| stored.id == *id) {
             Some(stored) if stored.node_id.is_some() => docker_name_of(stored),
@@ -268,12 +268,12 @@ impl History<'_> {
         }
     }
 
-    /// What was done to the lab: harm, or the end of one.
+    /// Describes an injected fault or repair.
     pub(super) fn done(&self, text: &str, fault: &Fault) -> Text {
         if self.repairs(fault) { t!(why_repair, command = text) } else { t!(why_fault, command = text) }
     }
 
-    /// Why a task was let start: what it was held back for when it was made.
+    /// The reason for a start request, based on why the task was held back at its creation.
     fn released(&self, at: usize) -> Option<Text> {
         let What::Task { task: own, .. } = self.what(at) else { return None };
         let made = self.before(at, |what| matches!(what, What::Task { task, from: None, .. } if task == own))?;
@@ -292,13 +292,13 @@ impl History<'_> {
         Some(reason)
     }
 
-    /// By what a task was made that is to be as its service is now: `by the rolling update`.
+    /// Says whether a task was created by an update or by a rollback.
     fn by_update(&self, made: usize) -> Text {
         let is_back = self.cause(made).is_some_and(|wish| self.is_rollback(wish));
         if is_back { t!(why_by_rollback) } else { t!(why_by_update) }
     }
 
-    /// Whether a task was let start though the older one of its slot still ran: for that nobody waits longer than a minute.
+    /// Whether a task was started after the one-minute timeout for its predecessor to stop.
     fn outlasted(&self, at: usize, made: usize) -> bool {
         let own = Subject::of_task(self.what(made));
         let of_slot = |what: &What| matches!(what, What::Task { .. }) && Subject::of_task(what) == own;
@@ -310,13 +310,13 @@ impl History<'_> {
         runs && self.records[at].at - self.records[made].at >= Duration::from_minutes(1)
     }
 
-    /// A task as the leader has it.
+    /// The task in the leader's store.
     fn stored(&self, task: TaskKey) -> Option<&Task> {
         let (_, manager) = Observed(self.world).leader()?;
         manager.state.tasks.get(task).map(|task| &**task)
     }
 
-    /// The node that the task of a record got afterwards.
+    /// The node to which a record's task was later assigned.
     fn later_node(&self, at: usize) -> Option<&str> {
         let What::Task { task: own, .. } = self.what(at) else { return None };
         self.records[at..].iter().find_map(|record| match &record.what {
@@ -352,7 +352,7 @@ fn node_change(change: &str) -> Text {
     Text::join(parts, ", ")
 }
 
-/// What is said of a replacement that is made before it may start.
+/// Says whether a replacement task waits in Ready or starts immediately.
 fn held_back(desired: TaskState) -> Text {
     match desired {
         TaskState::Ready => t!(why_desired_ready),

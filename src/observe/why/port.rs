@@ -5,11 +5,11 @@ use super::explanation::Line;
 use crate::i18n::t;
 use crate::swarm::world::record::What;
 
-/// How a task ends that finds its port taken.
+/// The suffix of Docker's error for a port conflict.
 const TAKEN: &str = " failed: port is already allocated";
 
 impl History<'_> {
-    /// Of a task that failed because a port of its node was taken: the start of the container that had it, if it was no task's.
+    /// For a task that failed on a port conflict, the start of the container that held the port.
     pub(super) fn holds_port(&self, at: usize, node: &str) -> Option<usize> {
         let What::Task { err: Some(err), .. } = self.what(at) else { return None };
         let port = err.strip_suffix(TAKEN)?.rsplit(':').next()?.parse::<u16>().ok()?;
@@ -20,7 +20,7 @@ impl History<'_> {
         )
     }
 
-    /// Of a task that runs after others had failed for a port: the line for whoever ended the container that had it.
+    /// For a running task whose predecessors failed on a port conflict, the event that freed the port.
     pub(super) fn port_freed(&self, chain: &[usize]) -> Option<Line> {
         let newest = self.runs(chain)?;
         let took = chain.windows(2).find_map(|link| match (self.what(link[0]), self.what(link[1])) {

@@ -21,14 +21,14 @@ fn is_under_way(service: &Service) -> Option<UpdateState> {
     matches!(state, UpdateState::Updating | UpdateState::RollbackStarted).then_some(state)
 }
 
-/// The time that an update lets pass: what for, and until when.
+/// Describes an update's current delay or monitoring period.
 pub(super) fn pause(world: &World, service: &Service) -> Option<Text> {
     let (host, manager) = Observed(world).leader()?;
     let (kind, config) = match is_under_way(service)? {
         UpdateState::RollbackStarted => ("rollback", service.spec.rollback),
         _ => ("update", service.spec.update),
     };
-    // Times are the leader's; where its clock is wrong they are not ours.
+    // Deadlines use the leader's clock, so omit them if it is skewed.
     if !world.host(host).clock.is_right() {
         return None;
     }
@@ -43,7 +43,7 @@ pub(super) fn pause(world: &World, service: &Service) -> Option<Text> {
     })
 }
 
-/// What an update waits for: a new task that must run or end; first one of whose node nothing is heard.
+/// Describes the new task that an update is waiting for, preferring one on an unreachable node.
 fn update_waits(world: &World, service: &Service) -> Option<Text> {
     let (_, manager) = Observed(world).leader()?;
     let state = &manager.state;
@@ -78,8 +78,8 @@ fn update_waits(world: &World, service: &Service) -> Option<Text> {
     unheard.or_else(|| awaited.iter().find_map(waits))
 }
 
-/// Of an update that is said to be under way, and on which nobody works: it was asked for while another to the very same was
-/// still ending.
+/// Describes an update that is in progress but has no updater. This happens when it was requested while an identical
+/// one was finishing.
 fn stuck(world: &World, service: &Service) -> Option<Text> {
     let (_, manager) = Observed(world).leader()?;
     let kind = match is_under_way(service)? {
@@ -92,12 +92,12 @@ fn stuck(world: &World, service: &Service) -> Option<Text> {
         .then(|| t!(why_update_stuck, kind, service = service.name()))
 }
 
-/// Whether a task is not what its service asks for now.
+/// Whether a task's spec differs from its service's.
 pub(super) fn is_old(task: &Task, service: &Service) -> bool {
     task.spec.api != service.spec.task.api
 }
 
-/// Of a global service's task that is not as its service asks for, since its node is paused: that it stays so.
+/// Explains that an outdated global task is skipped because its node is paused.
 pub(super) fn passed_over(world: &World, task: &Task, service: &Service) -> Option<Text> {
     let (_, manager) = Observed(world).leader()?;
     let node = manager.state.nodes.get(task.node?)?;

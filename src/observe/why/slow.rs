@@ -1,7 +1,6 @@
-//! Containers that came late: how long a node took to prepare one and to start it, from when it had heard of the task; and
-//! whether the registry or the image is behind that.
+//! Slow containers: how long a node took to prepare and start one, and whether the registry or the image is the cause.
 //!
-//! How long a pull takes is settled when it begins (`daemon/engine/pull.rs`): what was typed later is behind nothing.
+//! A pull's duration is fixed when it begins (`daemon/engine/pull.rs`), so later faults cannot be its cause.
 
 use super::blame::{LONG, is_of_image};
 use super::cause::image_of;
@@ -16,8 +15,8 @@ use crate::swarm::world::record::What;
 use std::collections::BTreeMap;
 
 impl History<'_> {
-    /// Since when a node works on a task of which a record before or at a place tells: it began to prepare it, could hear of it
-    /// again, or got it.
+    /// The record at which a node began working on a task: its Preparing state, or else the node's reconnection, or
+    /// else the assignment.
     pub(super) fn taken(&self, at: usize, own: Id) -> usize {
         let placed = self.placed_place(at, own);
         let prepares = |place: &usize| matches!(self.what(*place), What::Task { id, state: TaskState::Preparing, .. } if *id == own);
@@ -25,13 +24,13 @@ impl History<'_> {
         (placed..=at).find(prepares).or_else(heard).unwrap_or(placed)
     }
 
-    /// The repair since which the node of a task could hear of it, where it could not when the task was placed.
+    /// The repair that reconnected a task's node after the task was assigned.
     fn heard_after(&self, placed: usize, at: usize) -> Option<usize> {
         let What::Task { node: Some(node), .. } = self.what(placed) else { return None };
         self.heard_since(at, self.world.host_named(node)?).filter(|repair| placed < *repair)
     }
 
-    /// Of a container that started long after its task was placed, since its node was not there: the repair that brought it back.
+    /// For a container that started late because its node was unreachable, the repair that reconnected it.
     pub(super) fn node_back(&self, at: usize) -> Option<usize> {
         let own = self.task_of_container(at)?;
         let placed = self.placed_place(at, own);
@@ -50,16 +49,16 @@ impl History<'_> {
         }
     }
 
-    /// Of a container that started: how long it took to prepare it, if that was long.
+    /// The preparation time of a started container, if it was slow.
     pub(super) fn slow_preparation(&self, at: usize) -> Option<Duration> {
         let own = self.task_of_container(at)?;
         let taken = self.taken(at, own);
-        // What it waited for when it was prepared, and what it took to start, are other matters.
+        // Exclude the time spent in Ready and Starting.
         let prepared = |place: &usize| matches!(self.what(*place), What::Task { id, state: TaskState::Ready | TaskState::Starting, .. } if *id == own);
         long(self.records[(taken..at).find(prepared).unwrap_or(at)].at - self.records[taken].at)
     }
 
-    /// Of a container whose start took long, once it was prepared: how long.
+    /// The time that a container spent in Starting, if it was slow.
     pub(super) fn slow_start(&self, at: usize) -> Option<Duration> {
         let What::ContainerStarted { name, .. } = self.what(at) else { return None };
         let starts =
@@ -67,7 +66,7 @@ impl History<'_> {
         long(self.records[at].at - self.records[self.before(at, starts)?].at)
     }
 
-    /// Where a node began to get the image of a task: another task there may have needed it first.
+    /// The record at which a node began pulling a task's image, possibly for another task.
     fn pull_begun(&self, at: usize, own: Id, node: &str, image: &str) -> usize {
         let taken = self.taken(at, own);
         let mut preparing: BTreeMap<Id, usize> = BTreeMap::new();
@@ -86,7 +85,7 @@ impl History<'_> {
         same.map(|(_, begun)| begun).min().unwrap_or(taken)
     }
 
-    /// The lines for what made a pull slow: the registry, the image, or both.
+    /// The faults that made a pull slow: of the registry, the image or both.
     pub(super) fn blamed_for_slowness(&self, at: usize, own: Id, image: &str, node: &str) -> Option<Vec<Line>> {
         let begun = self.pull_begun(at, own, node, image);
         let registry = self.newest_fault(begun, |fault| match fault {
@@ -108,7 +107,7 @@ impl History<'_> {
             _ => self.first_behaviour(image).pull,
         };
         let usual = ImageBehaviour::default().pull;
-        // What is small beside the other is behind nothing.
+        // Ignore a delay that is small compared with the other.
         let registry = registry.filter(|_| delay > Duration::ZERO && (delay > LONG / 2 || delay >= pull));
         let made = made.filter(|_| pull > usual && (pull > LONG / 2 || pull > delay));
         let mut faults: Vec<usize> = registry.into_iter().chain(made).collect();
@@ -118,7 +117,7 @@ impl History<'_> {
     }
 }
 
-/// A time in whole seconds, if it is worth a word.
+/// A duration truncated to seconds, if it exceeds the threshold.
 fn long(took: Duration) -> Option<Duration> {
     (took > LONG).then(|| Duration::from_secs(took.as_nanos() / 1_000_000_000))
 }

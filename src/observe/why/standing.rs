@@ -1,6 +1,6 @@
 //! What a task is waiting for, and whether it will be replaced.
 //!
-//! What nobody can know is left out: the leader's delays are told while its clock is right.
+//! The leader's deadlines are shown only if its clock is correct.
 //!
 //! Source: control-plane.md §2.1 (image that cannot be pulled), §4 (allocator), §5 (restart delays), §6.4.
 
@@ -24,7 +24,7 @@ use crate::swarm::world::World;
 use crate::swarm::world::record::What;
 use std::sync::Arc;
 
-/// All that is to be said of a task.
+/// All notes on a task's current state.
 pub(super) fn of_task(history: &History<'_>, task: &Task) -> Vec<Text> {
     let world = history.world;
     let mut notes = Vec::from_iter(not_replaced(world, &task.id));
@@ -33,7 +33,7 @@ pub(super) fn of_task(history: &History<'_>, task: &Task) -> Vec<Text> {
     notes
 }
 
-/// What a task that does not run waits for, as far as it waits for a time or in vain.
+/// What a task is waiting for.
 pub(super) fn held_up(history: &History<'_>, task: &Task) -> Option<Text> {
     not_taken(history, task)
         .or_else(|| pull_given_up(history, task))
@@ -46,7 +46,7 @@ pub(super) fn held_up(history: &History<'_>, task: &Task) -> Option<Text> {
         .or_else(|| beside(history.world, task))
 }
 
-/// Of a task that its node does not take: nothing is heard of the node, though the managers have not noticed yet.
+/// A task cannot progress because its node is cut off, which the managers may not have detected yet.
 fn not_taken(history: &History<'_>, task: &Task) -> Option<Text> {
     let host = history.world.host_named(&task.node)?;
     let waits = matches!(&*task.state, "assigned" | "accepted" | "preparing" | "ready" | "starting");
@@ -66,7 +66,7 @@ fn not_taken(history: &History<'_>, task: &Task) -> Option<Text> {
     })
 }
 
-/// Of a task that starts: its health check decides when it runs (control-plane.md §2.3).
+/// A starting task waits for its health check to pass (control-plane.md §2.3).
 fn unwell(history: &History<'_>, task: &Task) -> Option<Text> {
     let world = history.world;
     let host = world.host(world.host_named(&task.node)?);
@@ -76,7 +76,7 @@ fn unwell(history: &History<'_>, task: &Task) -> Option<Text> {
         .then(|| t!(why_awaiting_health_check))
 }
 
-/// Of a task that runs: that it stands still, or is not yet what its service asks for.
+/// A running task's container is paused, or its spec is outdated.
 fn beside(world: &World, task: &Task) -> Option<Text> {
     let (_, manager) = Observed(world).leader()?;
     let own = manager.state.tasks.values().find(|other| other.id.text() == *task.id)?;
@@ -109,7 +109,7 @@ fn beside(world: &World, task: &Task) -> Option<Text> {
     }
 }
 
-/// Of a task without a node that the scheduler has forgotten: it looks again only for tasks of a service's newest version
+/// An unassigned task is never retried, because the scheduler retries only tasks of a service's newest version
 /// (control-plane.md §3.2).
 fn passed_over(history: &History<'_>, task: &Task) -> Option<Text> {
     let world = history.world;
@@ -138,7 +138,7 @@ fn passed_over(history: &History<'_>, task: &Task) -> Option<Text> {
     Some(t!(why_unscheduled_outdated, service = task.service, changed, outlook = now))
 }
 
-/// Of a new task that lacks what the older one in its slot holds, which is to run until the new one does.
+/// A start-first deadlock: the new task needs what the old one holds, and the old one runs until the new one does.
 fn held_by_older(world: &World, task: &Task) -> Option<Text> {
     let (_, manager) = Observed(world).leader()?;
     let state = &manager.state;
@@ -149,7 +149,7 @@ fn held_by_older(world: &World, task: &Task) -> Option<Text> {
         let wanted = other.status.state == TaskState::Running && other.desired <= TaskState::Running;
         wanted && other.slot == own.slot && other.key < own.key
     });
-    // Whether its node could have the new one if the older was gone.
+    // Whether the new task would fit on the old task's node without the old task.
     let is_held = |other: &Arc<swarm::Task>| {
         let Some(node) = other.node.and_then(|node| state.nodes.get(node)) else { return false };
         let others = state.tasks_of_node(node.key).filter(|held| held.key != other.key);
@@ -171,7 +171,7 @@ fn held_by_older(world: &World, task: &Task) -> Option<Text> {
         .then(|| t!(why_start_first_deadlock, task = docker_name_of(own), service = task.service))
 }
 
-/// Of a task whose node still gets its image: since when.
+/// A task's node is still pulling its image.
 fn fetching(history: &History<'_>, task: &Task) -> Option<Text> {
     let world = history.world;
     let host = world.host(world.host_named(&task.node)?);
@@ -207,7 +207,7 @@ fn not_distributed(world: &World, task: &Task) -> Option<Text> {
         .then(|| t!(images_why_no_credentials, node = task.node, service = task.service))
 }
 
-/// Of a task whose image could not be asked for: that its node will not ask again, whatever the registry does.
+/// A task's pull failed, and its node will not retry even if the registry recovers.
 fn pull_given_up(history: &History<'_>, task: &Task) -> Option<Text> {
     let world = history.world;
     let (_, manager) = Observed(world).leader()?;
@@ -240,13 +240,13 @@ fn pull_given_up(history: &History<'_>, task: &Task) -> Option<Text> {
     Some(t!(why_pull_not_retried, node, since, service = task.service))
 }
 
-/// Of a replacement that may not start yet: what it waits for.
+/// What a replacement task in Ready is waiting for.
 fn delayed(world: &World, id: &str) -> Option<Text> {
     let (host, manager) = Observed(world).leader()?;
     let state = &manager.state;
     let task = state.tasks.values().find(|task| task.id.text() == id)?;
     let Waits { until, old, replaced } = manager.leader.as_ref()?.waits(task.key)?;
-    // Times are the leader's; where its clock is wrong they are not ours.
+    // Deadlines use the leader's clock, so omit them if it is skewed.
     if task.desired != TaskState::Ready || !world.host(host).clock.is_right() {
         return None;
     }
@@ -258,7 +258,7 @@ fn delayed(world: &World, id: &str) -> Option<Text> {
         _ if replaced => t!(why_failed_early, until),
         Some((old, give_up)) => {
             let delay = if until > now { t!(why_also_restart_delay, until) } else { Text::default() };
-            // On one node the old and the new one have the same name.
+            // The old and new tasks of a global service have the same name.
             let older = match (docker_name_of(old), docker_name_of(task)) {
                 (old, new) if old == new => t!(why_old_task),
                 (old, _) => t!(why_old_task_named, task = old),
@@ -271,7 +271,7 @@ fn delayed(world: &World, id: &str) -> Option<Text> {
     })
 }
 
-/// Why a slot whose task has ended stays empty, as far as its restart policy says so.
+/// Explains that the restart policy leaves a terminated task's slot empty.
 fn not_replaced(world: &World, id: &str) -> Option<Text> {
     let (_, manager) = Observed(world).leader()?;
     let task = manager.state.tasks.values().find(|task| task.id.text() == id)?;
@@ -285,9 +285,9 @@ fn not_replaced(world: &World, id: &str) -> Option<Text> {
     })
 }
 
-/// What its restart policy has against another task in the place of one that has ended.
+/// The reason that the restart policy gives for not replacing a task.
 pub(super) fn given_up(task: &swarm::Task) -> Option<Text> {
-    // One that may not be restarted is not replaced when its node is lost or drained either.
+    // The policy also applies when a task's node is lost or drained.
     let taken = matches!(task.status.state, TaskState::Shutdown | TaskState::Running)
         && (task.spec.restart.condition == RestartCondition::None || task.spec.restart.max_attempts > 0);
     let ended = matches!(task.status.state, TaskState::Complete | TaskState::Failed | TaskState::Rejected) || taken;
@@ -305,7 +305,7 @@ pub(super) fn given_up(task: &swarm::Task) -> Option<Text> {
     })
 }
 
-/// Of a task on a node that is not heard of: what its container really does.
+/// For a running task on an unreachable node, the actual state of its container.
 pub(super) fn unheard(world: &World, task: &Task) -> Option<Vec<Text>> {
     let view = Observed(world);
     let (_, manager) = view.leader()?;
@@ -333,7 +333,7 @@ pub(super) fn unheard(world: &World, task: &Task) -> Option<Vec<Text>> {
     Some(std::iter::once(reported).chain(stays).collect())
 }
 
-/// Of a job's task on a drained node: that it stays there (control-plane.md §8.1).
+/// A job's task keeps running on a drained node (control-plane.md §8.1).
 fn runs_on(world: &World, task: &Task) -> Option<Text> {
     let (_, manager) = Observed(world).leader()?;
     let own = manager.state.tasks.values().find(|other| other.id.text() == *task.id)?;
@@ -348,7 +348,7 @@ pub(super) fn left_alone(node: &str) -> Text {
     t!(why_job_awaits_node, node)
 }
 
-/// What becomes of a global job's task that has not completed: the job looks at a node once for each time that it is begun.
+/// A global job does not retry an incomplete task: it considers each node once per iteration.
 pub(super) fn not_made_again(node: impl ToText, service: &str) -> Text {
     t!(why_global_job_no_retry, node, service)
 }

@@ -1,7 +1,8 @@
-//! Why a scale-down took this slot and not another: all slots as they were then, and the rule by which they are kept.
+//! Explains why a scale-down removed one slot rather than another.
 //!
-//! The slots are worked out from the trace as of the moment before; where the rule does not lead from them to what was
-//! really taken (a slot whose task had ended for good counts, too, and the trace does not tell those apart), nothing is said.
+//! The slots are reconstructed from the trace. If the ordering rule does not reproduce the actual removals, nothing is
+//! reported. This can happen because slots with permanently terminated tasks also count, and the trace does not
+//! identify them.
 //!
 //! Source: control-plane.md §4.1 "Scale-down order"; `orchestrator/slot.rs`.
 
@@ -14,13 +15,13 @@ use crate::swarm::object::{Mode, TaskKey, TaskState};
 use crate::swarm::store::Why;
 use crate::swarm::world::record::What;
 
-/// Of more slots only some are shown: those around the last that was kept, and around the one that is asked about.
+/// With more slots than this, only those near the cut-off and near the requested slot are shown.
 const ROWS: usize = 24;
 
-/// How many on each side.
+/// Rows of context on each side.
 const AROUND: usize = 4;
 
-/// From so many slots on the real Swarm's sort does not keep the order of equals.
+/// Above this many slots, Go's sort in SwarmKit is not stable.
 const UNSTABLE: usize = 12;
 
 /// A slot as it was before the scale-down.
@@ -28,14 +29,14 @@ struct Slot {
     number: u32,
     node: Option<String>,
     running: bool,
-    /// The first copy on its node, the second, ..; none where it has no node or several tasks.
+    /// The slot's ordinal among the replicas on its node; `None` if it is unassigned or has several tasks.
     copy: Option<u32>,
     several: bool,
 }
 
 impl History<'_> {
-    /// The slots of the scale-down by which a task was told to go; none where the record at this place is no such, and
-    /// where no slot was to stay.
+    /// The table of the scale-down that removed the task at `at`. `None` if the record is no such removal, or the
+    /// service was scaled to zero.
     pub(super) fn surplus(&self, at: usize) -> Option<Explanation> {
         let What::Task { service, slot: asked, .. } = self.what(at) else { return None };
         let wish = self.wanted(at, service).filter(|_| is_surplus(self.what(at)))?;
@@ -97,7 +98,7 @@ impl History<'_> {
         Some(out)
     }
 
-    /// How many replicas a change of a service asks for.
+    /// The replica count in a service record.
     fn replicas(&self, wish: usize) -> Option<u32> {
         match self.what(wish) {
             What::Service { mode: Mode::Replicated { replicas }, .. } => Some(*replicas),
@@ -105,7 +106,7 @@ impl History<'_> {
         }
     }
 
-    /// The slots of a service before a place, the best to keep first.
+    /// A service's slots before a record, in the order of preference for keeping them.
     fn slots(&self, before: usize, service: &str) -> Vec<Slot> {
         let mut newest: BTreeMap<TaskKey, (u32, &What)> = BTreeMap::new();
         for record in &self.records[..before] {
@@ -144,7 +145,7 @@ impl History<'_> {
     }
 }
 
-/// What decided against a slot.
+/// Why a slot was removed.
 fn reason(own: &Slot, kept: &[Slot]) -> Text {
     let worst = kept.iter().filter_map(|slot| slot.copy).max();
     match (own.copy, worst) {
@@ -163,7 +164,7 @@ fn reason(own: &Slot, kept: &[Slot]) -> Text {
     }
 }
 
-/// `1st`, `2nd`, ..
+/// Formats `1st`, `2nd` and so on.
 fn ordinal(number: u32) -> Text {
     let ending = match (number % 10, number % 100) {
         (1, hundredth) if hundredth != 11 => "st",
@@ -174,7 +175,7 @@ fn ordinal(number: u32) -> Text {
     t!(why_ordinal, number, ending)
 }
 
-/// Whether a record tells a task to go because its slot is one too many.
+/// Whether a record requests a task's removal because of a scale-down.
 fn is_surplus(what: &What) -> bool {
     matches!(what, What::Task { why: Why::ScaleDown, desired: TaskState::Remove, from: Some((_, wanted)), .. }
         if *wanted != TaskState::Remove)

@@ -26,7 +26,7 @@ impl History<'_> {
         self.before(moved, failed).and(self.node_of(moved, old))
     }
 
-    /// Tells of records, each the cause of the one before it.
+    /// Renders a chain of records, in which each is the cause of the previous one.
     pub(super) fn tell(&self, chain: &[usize], out: &mut Explanation) {
         let told = rounds(&self.records, chain);
         let links: Vec<(usize, usize)> = told
@@ -45,7 +45,7 @@ impl History<'_> {
                 out.event(self.records[at].at, text);
             }
             let record = self.records[at];
-            // That a task which has ended is also wanted so adds nothing to its end, which comes next.
+            // Skip a terminated task's change of desired state if its termination is the next link.
             if let What::Task { task, from: Some((state, _)), state: now, .. } = &record.what
                 && state == now
                 && state.is_terminal()
@@ -56,7 +56,7 @@ impl History<'_> {
                 continue;
             }
             let (text, reason) = self.sentence(at);
-            // Several records of one step may say the same.
+            // Skip consecutive records with the same description.
             if last.as_ref() != Some(&text) {
                 let event = with_reason(text.clone(), reason.or_else(|| self.typed_at(at)));
                 let line = if last.is_some() { t!(why_because, event) } else { event };
@@ -115,7 +115,7 @@ impl History<'_> {
         }
     }
 
-    /// The line for the fault that a repair ended.
+    /// Adds a line for the fault that a repair cleared.
     fn tell_ended(&self, repair: usize, out: &mut Explanation) {
         if let Some(ended) = self.ended_by(repair)
             && let What::Fault { text, .. } = self.what(ended)
@@ -126,20 +126,20 @@ impl History<'_> {
     }
 }
 
-/// A stretch of a chain that is told, and how many rounds like its neighbour are left out before it.
+/// A displayed part of a chain, with the number of similar restarts omitted before it.
 pub(super) type Told<'c> = (usize, &'c [usize]);
 
-/// Of restarts that came about in the same way the middle is left out: the newest round and the first say it all.
+/// Splits a chain into segments, omitting the middle of each run of similar restarts.
 pub(super) fn rounds<'c>(records: &[&Record<What>], chain: &'c [usize]) -> Vec<Told<'c>> {
     let begins = |&link: &usize| match &records[chain[link]].what {
         What::Task { from: None, why: Why::Restart(_) | Why::NodeInvalid(_), .. } => true,
-        // A job makes a new task where one has failed for good, or another has completed.
+        // A job creates a new task after another has failed permanently or completed.
         What::Task { from: None, why: Why::FillSlot, .. } => {
             chain.get(link + 1).is_some_and(|next| matches!(records[*next].what, What::Task { .. }))
         }
         _ => false,
     };
-    // How the task before ended; or what else made a new one necessary.
+    // How the previous task ended, or whatever else required a new one.
     let end = |link: usize| match chain.get(link + 1).map(|next| &records[*next].what) {
         Some(What::Task { state, err, .. }) => (state.as_str(), err.as_deref()),
         Some(other) => (other.kind(), None),
@@ -161,7 +161,7 @@ pub(super) fn rounds<'c>(records: &[&Record<What>], chain: &'c [usize]) -> Vec<T
     told
 }
 
-/// Whether two errors say the same, but for the ids of whom they are about.
+/// Whether two errors are equal apart from object ids.
 fn is_same_error((one, other): (&str, &str)) -> bool {
     let is_id = |word: &&str| word.split(|c: char| !c.is_ascii_alphanumeric()).any(|part| part.len() >= 25);
     one.split_whitespace().filter(|word| !is_id(word)).eq(other.split_whitespace().filter(|word| !is_id(word)))

@@ -9,7 +9,7 @@ use crate::swarm::object::Mode;
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::What;
 
-/// What is said of such a name.
+/// The error message for a name that is not a valid subject.
 pub(super) fn unknown(history: &History<'_>, name: &str) -> Text {
     if let Some(reason) = not_made(history, name) {
         return reason;
@@ -29,7 +29,7 @@ pub(super) fn unknown(history: &History<'_>, name: &str) -> Text {
     t!(why_unknown_subject, name, hint)
 }
 
-/// Of a service that was to be created, or of a task of it: the line that did not do it.
+/// For a service that was never created, or a task of it, the command that failed.
 fn not_made(history: &History<'_>, name: &str) -> Option<Text> {
     let service = name.rsplit_once('.').map(|(service, _)| service);
     let service = service.filter(|service| !history.services().iter().any(|known| known == service));
@@ -38,7 +38,7 @@ fn not_made(history: &History<'_>, name: &str) -> Option<Text> {
     Some(t!(why_create_failed, name, command = line, time = at))
 }
 
-/// What else bears a name.
+/// The kind of any other object with this name.
 fn kind(history: &History<'_>, name: &str) -> Option<Text> {
     let world = history.world;
     let object = history.newest(|what| matches!(what, What::Object { name: own, .. } if **own == *name));
@@ -60,7 +60,7 @@ fn kind(history: &History<'_>, name: &str) -> Option<Text> {
     is_image.then(|| t!(why_kind_image))
 }
 
-/// Of a slot that a service has not, or not yet: how many it has.
+/// Explains that a service does not have this slot, or not yet.
 fn no_such_slot(history: &History<'_>, name: &str) -> Option<Text> {
     let (service, slot) = name.rsplit_once('.')?;
     let slot: u32 = slot.parse().ok()?;
@@ -69,7 +69,7 @@ fn no_such_slot(history: &History<'_>, name: &str) -> Option<Text> {
         Some((_, manager)) => {
             manager.state.services.values().find(|own| **own.name() == *service).map(|service| service.spec.mode)
         }
-        // What was last agreed holds while nobody leads.
+        // Without a leader, use the last committed spec.
         None => history.wanted(history.records.len(), service).and_then(|wish| match history.what(wish) {
             What::Service { mode, .. } => Some(*mode),
             _ => None,
@@ -89,7 +89,7 @@ fn no_such_slot(history: &History<'_>, name: &str) -> Option<Text> {
     }
 }
 
-/// The line that was to give a service another number of tasks, if it is newer than what is asked for.
+/// A scale command that failed, if it is newer than the service's last spec change.
 fn in_vain(history: &History<'_>, name: &str) -> Option<Text> {
     let (service, _) = name.rsplit_once('.')?;
     let counts = |line: &str| (line.contains(" scale ") || line.contains("--replicas")) && line.contains(service);
@@ -99,7 +99,7 @@ fn in_vain(history: &History<'_>, name: &str) -> Option<Text> {
     (place > wish).then(|| t!(why_scale_failed, command = line, time = history.records[place].at))
 }
 
-/// The line that was to create a service of this name.
+/// The last command that tried to create a service with this name.
 fn tried<'h>(history: &'h History<'_>, name: &str) -> Option<(usize, &'h str)> {
     let creates = |line: &str| {
         let mut words = line.split(|c: char| c.is_whitespace() || c == '=' || c == ';');

@@ -1,7 +1,6 @@
-//! The updates of a service that matter to how it stands: the one that halted, was rolled back or is being rolled back, and
-//! the halted one before it that made somebody act.
+//! The updates that explain a service's state: one that was paused or rolled back, and any unfinished ones before it.
 //!
-//! Each is told as a chain of its own, from how it ended to the command that began it.
+//! Each is shown as a separate chain, from its outcome back to the command that started it.
 //!
 //! Source: control-plane.md §6.4.
 
@@ -11,19 +10,19 @@ use crate::i18n::t;
 use crate::swarm::object::UpdateState;
 use crate::swarm::world::record::What;
 
-/// How many updates are told.
+/// Maximum number of earlier updates to report.
 const MOST: usize = 4;
 
 impl History<'_> {
-    /// Adds the updates of a service that the chains told so far do not show.
+    /// Explains the service's updates that have not been reported yet.
     pub(super) fn tell_updates(&self, service: &str, told: &mut Vec<usize>, out: &mut Explanation) {
         let Some(mut place) = self.update_before(self.records.len(), service) else { return };
         if !told.contains(&place) {
             let is_news = match self.update_state(place) {
                 None | Some(UpdateState::Completed) => false,
-                // A later change of the service has put an end to it.
+                // A later spec change superseded it.
                 Some(UpdateState::Updating) if self.wanted(self.records.len(), service) > Some(place) => false,
-                // Whoever asked for one that goes on is told, if no more.
+                // Report an update in progress if the command that started it has not been shown.
                 Some(UpdateState::Updating) => self.chain(place).last().is_none_or(|began| !told.contains(began)),
                 Some(_) => true,
             };
@@ -34,14 +33,14 @@ impl History<'_> {
             told.extend(self.tell_chain(place, out));
         }
         for _ in 0..MOST {
-            // What began it, and what had been left before that.
+            // Find the spec change that started it, and the update before that.
             let began = self.chain(place).into_iter().filter(|at| self.is_wish(*at, service)).min();
             let Some(before) = began.and_then(|began| self.update_before(began, service)) else { return };
             let unfinished = self.update_state(before).is_some_and(is_unfinished);
             if !unfinished || told.contains(&before) {
                 return;
             }
-            // That it halted, at what, and who began it.
+            // Show only the outcome, its direct cause and the originating command.
             out.note(t!(why_previous_update_heading));
             let chain = self.chain(before);
             let ends = chain.iter().take(2).chain(chain.iter().skip(2).last());
@@ -66,7 +65,7 @@ impl History<'_> {
         }
     }
 
-    /// The newest word on an update of this service before a place; none from before its creation.
+    /// The service's latest update record before `place`, not counting any before its creation.
     fn update_before(&self, place: usize, service: &str) -> Option<usize> {
         let newest = self.before(place, |what| match what {
             What::Service { name, update, created, .. } => **name == *service && (update.is_some() || *created),
@@ -75,7 +74,7 @@ impl History<'_> {
         self.update_state(newest).map(|_| newest)
     }
 
-    /// Whether a record is a change of what is wanted of this service.
+    /// Whether a record changes this service's spec.
     fn is_wish(&self, place: usize, service: &str) -> bool {
         matches!(self.what(place), What::Service { name, spec_changed: true, .. } if **name == *service)
     }

@@ -1,4 +1,4 @@
-//! Completion of the lab's own verbs, read off the forms in their table: `HOST HOST down|up`.
+//! Completion for the lab's verbs, derived from their usage forms, such as `HOST HOST down|up`.
 
 use super::Session;
 use crate::docker::{Completion, Objects};
@@ -8,8 +8,8 @@ use crate::predicate::score;
 use crate::session::shell::verb::{self, VerbDoc};
 
 impl Session {
-    /// What may follow these words of a verb. Verbs act on the world from outside: hosts and tasks are those that are, not
-    /// those that a daemon knows.
+    /// The completions after a verb's `words`. Verbs act on the simulator, so they offer the actual hosts and tasks
+    /// rather than those that a daemon reports.
     pub(super) fn verb_words(&self, host: HostId, doc: &VerbDoc, words: &[String]) -> Vec<Completion> {
         let mut found: Vec<Completion> = Vec::new();
         for form in doc.forms {
@@ -26,7 +26,7 @@ impl Session {
         found
     }
 
-    /// What a token of a form stands for.
+    /// The completions for one token of a usage form.
     fn token(&self, host: HostId, token: &str) -> Vec<Completion> {
         let plain = token.trim_matches(['[', ']', '.']);
         if plain == "|" || plain == "->" {
@@ -72,7 +72,7 @@ impl Session {
             "DURATION" => fixed(&[("10s", ""), ("30s", ""), ("1m", ""), ("5m", "")]),
             "STATUS" => fixed(&[("0", "success"), ("1", "failure"), ("137", "killed (SIGKILL)")]),
             _ => {
-                // Words in small letters mean themselves; of `latency=DURATION` the first part does.
+                // Lowercase words are literals, as is the key of `latency=DURATION`.
                 let literal = |word: &str| match word.split_once('=') {
                     Some((key, _)) if !key.is_empty() => Some(format!("{key}=")),
                     _ => word.starts_with(|c: char| c.is_ascii_lowercase()).then(|| word.to_owned()),
@@ -95,12 +95,12 @@ fn host_line(host: &crate::observe::Host) -> Completion {
     Completion::new(&*host.name, state)
 }
 
-/// Whether a word gives a value to what is offered as `key=`.
+/// Whether `word` already sets the option offered as `key=`.
 fn is_setting(word: &str, offered: &str) -> bool {
     offered.ends_with('=') && word.starts_with(offered)
 }
 
-/// Collects the tokens of a form that may stand behind these words. What is in brackets may be left out.
+/// Collects the tokens of a usage form that can follow `words`. Bracketed tokens are optional.
 fn follow<'a>(tokens: &[&'a str], words: &[String], next: &mut Vec<&'a str>) {
     let Some((token, rest)) = tokens.split_first() else { return };
     if token.starts_with('[') {
@@ -118,7 +118,7 @@ fn follow<'a>(tokens: &[&'a str], words: &[String], next: &mut Vec<&'a str>) {
     }
 }
 
-/// How many tokens the brackets hold that open at the first.
+/// Number of tokens in the bracketed group that starts at the first token.
 fn group(tokens: &[&str]) -> usize {
     let mut depth = 0_usize;
     for (place, token) in tokens.iter().enumerate() {
@@ -130,7 +130,7 @@ fn group(tokens: &[&str]) -> usize {
     tokens.len()
 }
 
-/// Whether a word may stand for a token: one in small letters stands for itself.
+/// Whether a word matches a token. Lowercase tokens match only themselves.
 fn accepts(token: &str, word: &str) -> bool {
     let plain = token.trim_matches(['[', ']', '.']);
     if plain == "|" || plain == "->" || word == "|" || word == "->" {

@@ -13,7 +13,7 @@ use crate::swarm::world::event::ClientId;
 use crate::swarm::world::{DaemonState, Told};
 use std::collections::VecDeque;
 
-/// From the shell's exec to the docker program's first request.
+/// Start-up time of the Docker client, from exec to its first request.
 const START: Duration = Duration::from_millis(12);
 
 /// Maximum number of words in a docker command. The client's work is quadratic in it.
@@ -93,13 +93,13 @@ impl Session {
                 self.heard(id, told);
                 Progress::More
             }
-            // Its owner hands the file in, or nobody does.
+            // Waits for the front end to provide the file.
             Process::Put { .. } => Progress::Waits,
             Process::Starting { client, args, stdin, piped, environment } => {
                 if told.is_none() {
                     return Progress::Waits;
                 }
-                // What it asks for leads to its record in the trace.
+                // Make the command the notable cause of its API requests.
                 self.world.env.kernel.mark_notable();
                 let (client, args, stdin, piped) = (*client, std::mem::take(args), stdin.clone(), *piped);
                 let variables = environment.clone();
@@ -151,7 +151,7 @@ impl Session {
                 Effect::Timer { after } => {
                     self.world.client_timer(client, 0, Duration::from_nanos(after));
                 }
-                // Whoever sits at the terminal is asked.
+                // Wait for the user to type the input.
                 Effect::ReadFile { path } if path == TERMINAL => {}
                 Effect::ReadFile { path } => {
                     let known = self.file_of(self.terminals[id.0].host, &self.path_at(id, &path));
