@@ -247,11 +247,24 @@ impl Host {
     /// Clients whose requests die with the daemon.
     pub fn take_clients(&mut self) -> Vec<(ClientId, u64)> {
         let early = std::mem::take(&mut self.early).into_iter().map(|(client, number, ..)| (client, number));
-        let line = std::mem::take(&mut self.line).into_iter().map(|(client, number, ..)| (client, number));
-        let held = self.take_held();
+        let swarm = self.take_swarm_clients();
         let calls = std::mem::take(&mut self.calls).into_values().map(|call| (call.client, call.number));
-        let logs = std::mem::take(&mut self.log_streams).into_values().filter_map(LogStream::into_waiting);
-        early.chain(held).chain(calls).chain(logs).chain(line).collect()
+        early.chain(swarm).chain(calls).collect()
+    }
+
+    /// Takes the clients whose requests end when the swarm node stops. The daemon serves the others itself.
+    pub(in crate::swarm) fn take_swarm_clients(&mut self) -> Vec<(ClientId, u64)> {
+        let mut clients = self.take_held();
+        self.calls.retain(|_, call| {
+            let survives = matches!(call.kind, CallKind::Attach(_) | CallKind::Search(_));
+            if !survives {
+                clients.push((call.client, call.number));
+            }
+            survives
+        });
+        clients.extend(std::mem::take(&mut self.log_streams).into_values().filter_map(LogStream::into_waiting));
+        clients.extend(self.line.drain(..).map(|(client, number, ..)| (client, number)));
+        clients
     }
 
     /// The error part of an answer, as `docker info` shows it.

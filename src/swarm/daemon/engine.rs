@@ -337,6 +337,11 @@ impl Engine {
         let container = &self.containers[&id];
         match container.state {
             ContainerState::Exited { code, .. } => out.outcomes.push((task.key, operation, exit(code, false))),
+            // moby's controller returns ErrTaskStarted: it neither waits for health nor activates the service binding.
+            ContainerState::Running { .. } if container.health.is_some() => {
+                let outcome = container.chosen_ports.clone().map_or(Outcome::Started, Outcome::StartedOn);
+                out.outcomes.push((task.key, operation, outcome));
+            }
             ContainerState::Running { .. } => {
                 self.starting.insert(id, Waiting { task: task.key, operation });
                 self.answer_start(id, out);
@@ -446,10 +451,12 @@ impl Engine {
         self.containers.values().filter(uses).max_by_key(|container| (container.created_at, container.id))
     }
 
-    /// Nothing is done for tasks any more.
-    fn forget_swarm(&mut self) {
-        self.provision.forget_daemon();
+    /// Drops the operations of an agent that has stopped. The daemon's own work goes on: health checks, restart policies,
+    /// stops in progress and clients' requests.
+    pub(crate) fn forget_agent(&mut self) {
+        self.provision.forget_agent();
         self.preparing.clear();
+        self.pulls.retain(|reference, _| self.client_pulls.values().any(|(_, _, wanted, _)| wanted == reference));
         self.pull_errors.clear();
         self.starting.clear();
         self.waiting.clear();
@@ -460,17 +467,10 @@ impl Engine {
     /// The daemon's process is gone: nothing is waited for any more, preparations are lost, nobody probes. Containers live
     /// on, also those that it was about to kill.
     pub fn forget_daemon(&mut self) {
-        self.provision.forget_daemon();
-        self.preparing.clear();
         self.making.clear();
-        self.pulls.clear();
-        self.pull_errors.clear();
         self.client_pulls.clear();
-        self.starting.clear();
-        self.waiting.clear();
-        self.stopping.clear();
         self.condemned.clear();
-        self.close_logs();
+        self.forget_agent();
         for container in self.containers.values_mut() {
             if let Some(own) = container.own_mut() {
                 own.again = None;
@@ -534,7 +534,7 @@ impl Engine {
     pub fn remove_all(&mut self, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let of_tasks = self.containers.values().filter(|container| container.task().is_some());
         let all: Vec<_> = of_tasks.map(|container| container.id).collect();
-        self.forget_swarm();
+        self.forget_agent();
         for id in all {
             self.remove(id, true, around, out);
         }

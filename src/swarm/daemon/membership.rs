@@ -4,7 +4,6 @@ mod addresses;
 
 pub(super) use addresses::AddressFlags;
 
-use super::RoleChange;
 use super::call::{CallAlarm, CallKind};
 use super::checks;
 use super::credentials::LOCKED_LEAVE;
@@ -295,22 +294,15 @@ impl Host {
     /// The host is in no swarm any more: what it kept for one is wiped, and alarms of the node that it was must not reach the
     /// one that it may become.
     pub fn forget_swarm(&mut self, env: &mut Env) {
-        self.boot = env.next_boot(self.id);
+        self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
         self.networks_gone(env);
         self.stop_advertising(env);
-        for (client, number) in self.take_clients() {
-            env.answer(client, number, Err(ApiError::new(503, "context canceled").into()));
-        }
-        self.manager = None;
-        self.agent = None;
         self.setup = None;
-        self.role = RoleChange::default();
         self.broken = None;
         self.disk.unsynced_commit = None;
         self.disk.raft = None;
         self.disk.node = None;
         self.disk.credentials = None;
-        self.renewer = None;
         self.not_started = None;
         self.disk.tasks.clear();
     }

@@ -304,8 +304,8 @@ impl Provision {
             .or_else(|| self.expansions.get(&task.key)?.error.clone())
     }
 
-    /// The daemon's process is gone: what managers said is forgotten, what is set up stays.
-    pub(super) fn forget_daemon(&mut self) {
+    /// Forgets what the managers told an agent that has stopped. Networks that are set up stay.
+    pub(super) fn forget_agent(&mut self) {
         self.waiting.clear();
         self.attachments = Arc::default();
     }

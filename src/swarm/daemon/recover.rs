@@ -10,7 +10,7 @@
 use super::call::CallKind;
 use super::checks;
 use super::membership::AddressFlags;
-use super::role::{RoleAlarm, RoleChange, SERVE_LIMIT};
+use super::role::{RoleAlarm, SERVE_LIMIT};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::api::{ApiError, SwarmInitRequest};
@@ -65,19 +65,9 @@ impl Host {
             env.assume(t!(assume_workers_follow, host = self.name, address = before));
         }
         let busy = self.engine.containers.values().any(|container| container.runs());
-        // The old node's process parts are gone; the daemon itself lives on.
-        self.boot = env.next_boot(self.id);
-        for (client, number) in self.take_clients() {
-            env.answer(client, number, Err(ApiError::new(503, "context canceled").into()));
-        }
         self.leader_stop(env);
         self.close_relayed(None, env);
-        self.manager = None;
-        self.role = RoleChange::default();
-        self.renewer = None;
-        if let Some(agent) = self.agent.take() {
-            self.disk.tasks = agent.tasks;
-        }
+        self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
         let call = RecoverCall { init: Arc::new(init.clone()), started: false };
         let call = self.call_open(client, number, CallKind::Recover(call), env);
         let takes = RESTART + if busy { WITH_TASKS } else { Duration::ZERO };
@@ -121,7 +111,7 @@ impl Host {
     }
 
     /// The API is served from now on: those who have waited come first.
-    pub(super) fn serve(&mut self, env: &mut Env) {
+    pub(in crate::swarm) fn serve(&mut self, env: &mut Env) {
         if std::mem::replace(&mut self.serves, true) {
             return;
         }

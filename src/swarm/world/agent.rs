@@ -21,12 +21,12 @@ impl Host {
         }
         // A late word of a manager that the agent has left does not concern it.
         let by = route.via.unwrap_or(from);
-        if let Some(agent) = self.agent.as_ref().filter(|agent| agent.speaks_with(by) || from == by) {
-            let first = !agent.has_registered();
+        if self.agent.as_ref().is_some_and(|agent| agent.speaks_with(by) || from == by) {
             self.agent_do(env, |agent, now, out| agent.receive(message, now, out));
             match message {
                 ToAgent::Registered { news, .. } => {
                     self.certificate_news(news, env);
+                    let first = std::mem::take(&mut self.restore_pending);
                     self.node_has_places(first, env);
                 }
                 ToAgent::Certificate { news, .. } => self.certificate_news(news, env),

@@ -7,7 +7,7 @@ use super::{Env, Host};
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::agent::AgentTask;
-use crate::swarm::api::{ApiError, Failure};
+use crate::swarm::api::ApiError;
 use crate::swarm::ca::Credentials;
 use crate::swarm::manager::{Broken, RaftDisk};
 use crate::swarm::object::{Id, NodeKey, Role, TaskKey};
@@ -71,24 +71,10 @@ impl Host {
         let broken = Broken::after(self.broken.as_ref(), error);
         // A first start that fails leaves nothing behind, and `swarm init` says why.
         let first = self.initialises();
-        for (client, number) in self.take_clients() {
-            if first {
-                env.answer(client, number, Err(Failure::Api(ApiError::new(500, &*broken.error))));
-                continue;
-            }
-            let text =
-                "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
-            env.answer(client, number, Err(Failure::Api(ApiError::new(503, text))));
-        }
-        self.manager = None;
-        self.role = Default::default();
-        self.renewer = None;
-        if let Some(agent) = self.agent.take() {
-            self.disk.tasks = agent.tasks;
-        }
-        self.engine.forget_daemon();
-        // What belongs to the ended part is void, as after a restart of the daemon.
-        self.boot = env.next_boot(self.id);
+        let text =
+            "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
+        let failure = if first { ApiError::new(500, &*broken.error) } else { ApiError::new(503, text) };
+        self.stop_swarm_node(&failure, env);
         for peer in env.net.process_died(self.id) {
             env.reset_by(self.id, peer);
         }
@@ -99,6 +85,8 @@ impl Host {
         }
         env.kernel.schedule_in(self.clock.timer(broken.pause()), Event::SwarmUp(self.id, self.boot));
         self.broken = Some(broken);
+        // A daemon that is starting stops waiting for its swarm node.
+        self.serve(env);
     }
 
     /// The pause is over.

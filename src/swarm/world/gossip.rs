@@ -7,7 +7,7 @@ use crate::net::{Datagram, EPHEMERAL, HostId, HostState, Net, Transit};
 use crate::swarm::network::lifecycle::{Publisher, TEAR_DOWN};
 use crate::swarm::network::{GOSSIP_PORT, NetworkAlarm, Sandbox};
 use crate::swarm::networkdb::gossip::plane::{Around, Event as Gossiped};
-use crate::swarm::networkdb::gossip::{Peer, Transport};
+use crate::swarm::networkdb::gossip::{Gossip, Peer, Transport};
 use crate::swarm::networkdb::keys::{KeyChecks, generation};
 use crate::swarm::networkdb::packets::Packets;
 use crate::swarm::networkdb::record::Record;
@@ -189,8 +189,9 @@ impl Host {
         env.changes.network += 1;
         env.gossip.last_change = Some(now);
         if let Some(mut packets) = env.gossip.packets.take() {
-            let me = Peer { host: host.0, start: env.boots[host.index()] };
-            if matches!(update, Update::Join(_)) && packets.gossip(host.0).is_none_or(|gossip| gossip.me() != me) {
+            // NetworkDB belongs to the daemon: it keeps its identity and its tables when the swarm node restarts.
+            if matches!(update, Update::Join(_)) && packets.gossip(host.0).is_none_or(Gossip::is_leaving) {
+                let me = Peer { host: host.0, start: env.boots[host.index()] };
                 let managers = self.disk.node.iter().flat_map(|node| &node.managers).map(|(_, host)| host.0).collect();
                 let draws = env.seed.stream("gossip", &(host, me.start));
                 packets.start(env, me, managers, draws);

@@ -8,7 +8,7 @@ use crate::engine::{Duration, EventId, Time};
 use crate::net::{Boot, HostId};
 use crate::raft::Config;
 use crate::swarm::agent::{Agent, AgentOutbox, Remotes};
-use crate::swarm::api::Request;
+use crate::swarm::api::{ApiError, Request};
 use crate::swarm::ca::Renewer;
 use crate::swarm::clock::Clock;
 use crate::swarm::controlapi::Setup;
@@ -38,7 +38,7 @@ pub struct Host {
     pub interface: Ipv4Addr,
     /// What its engine reports of it.
     pub description: Arc<NodeDescription>,
-    /// Counts the starts of its daemon: what belongs to an earlier process is void.
+    /// Counts the starts of its daemon and of its swarm node. Timers and packets of an earlier swarm node are void.
     pub boot: Boot,
     /// How its daemon is.
     pub daemon: DaemonState,
@@ -50,6 +50,8 @@ pub struct Host {
     deferred: Vec<Event>,
     /// A Raft tick is among it.
     tick_waits: bool,
+    /// The daemon has started and has yet to restart its standalone containers on overlay networks.
+    pub(super) restore_pending: bool,
     /// Its clock.
     pub clock: Clock,
     /// Its swarm part ended with an error and has not been well since.
@@ -118,6 +120,7 @@ impl Host {
             resumed: Time::ZERO,
             deferred: Vec::new(),
             tick_waits: false,
+            restore_pending: false,
             clock: Clock::default(),
             broken: None,
             disk: Disk { latency: disk, ..Disk::default() },
@@ -203,11 +206,14 @@ impl Host {
                 }
                 self.engine_do(env, |engine, around, out| engine.alarm(alarm, around, out));
             }
-            Event::Network(_, boot, alarm) if self.runs(boot) => self.network_alarm(alarm, env),
+            // Sandboxes and API calls belong to the daemon, so their timers outlive a restart of the swarm node.
+            Event::Network(_, _, alarm @ NetworkAlarm::Leave(_)) if self.daemon == DaemonState::Running => {
+                self.network_alarm(alarm, env);
+            }
+            Event::Call(_, _, call, alarm) if self.daemon == DaemonState::Running => self.call_alarm(call, alarm, env),
             Event::Network(_, boot, NetworkAlarm::CleanUp) if self.boot == boot => {
                 self.network_alarm(NetworkAlarm::CleanUp, env);
             }
-            Event::Call(_, boot, call, alarm) if self.runs(boot) => self.call_alarm(call, alarm, env),
             Event::Role(_, boot, alarm) if self.runs(boot) => self.role_alarm(alarm, env),
             Event::DaemonUp(_, boot) if self.boot == boot && self.daemon == DaemonState::Starting => {
                 self.daemon_up(env);
@@ -388,19 +394,35 @@ impl Host {
         self.renewer_start(env);
     }
 
-    /// The daemon's process ends, however: what was in memory is gone.
-    pub fn daemon_gone(&mut self, state: DaemonState) {
-        self.boot += 1;
-        self.daemon = state;
+    /// Stops the swarm node while the daemon keeps running, and fails the requests that needed it with `error`.
+    /// Containers, health checks, networks and gossip are not affected (moby `daemon/cluster/noderunner.go`).
+    pub(in crate::swarm) fn stop_swarm_node(&mut self, error: &ApiError, env: &mut Env) {
+        self.boot = env.next_boot(self.id);
+        for (client, number) in self.take_swarm_clients() {
+            env.answer(client, number, Err(error.clone().into()));
+        }
+        self.drop_swarm_node();
+    }
+
+    /// Drops the swarm node's state in memory.
+    fn drop_swarm_node(&mut self) {
         if let Some(agent) = self.agent.take() {
-            self.engine.provision.keys_of = agent.heard;
+            self.engine.provision.keys_of = self.engine.provision.keys_of.max(agent.heard);
             self.disk.tasks = agent.tasks;
         }
         self.manager = None;
         self.renewer = None;
+        self.role = RoleChange::default();
+        self.engine.forget_agent();
+    }
+
+    /// The daemon's process ends, however: what was in memory is gone.
+    pub fn daemon_gone(&mut self, state: DaemonState) {
+        self.boot += 1;
+        self.daemon = state;
+        self.drop_swarm_node();
         self.not_started = None;
         self.refused_by.clear();
-        self.role = RoleChange::default();
         self.serves = false;
         self.broken = None;
         self.engine.forget_daemon();
@@ -414,6 +436,7 @@ impl Host {
         self.engine.bridges.started_anew();
         self.engine_do(env, |engine, around, out| engine.end_leftovers(around, out));
         self.engine_do(env, |engine, around, out| engine.resume_own(false, around, out));
+        self.restore_pending = true;
         self.start_swarm(env);
         self.serve_when_in(env);
     }
