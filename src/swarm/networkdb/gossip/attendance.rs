@@ -5,7 +5,7 @@
 use super::message::Rumour;
 use super::node::Gossip;
 use super::queue::Queue;
-use super::records::{Record, Table};
+use super::records::{Entry, Record, Table};
 use super::{Key, NetworkId, Out, Peer};
 use crate::engine::Time;
 use std::collections::VecDeque;
@@ -29,8 +29,8 @@ pub(super) struct Network<V> {
     pub(super) attendance: Arc<Vec<Attendance>>,
     /// Its records and the news about them, if this node is on it.
     pub(super) joined: Option<Joined<V>>,
-    /// Records of this node's own from when it was last on it. Whoever hears of its return before its going still has them.
-    pub(super) left: Vec<Key>,
+    /// Tombstones for this node's records from before it left. A peer that misses the leave event still has the records.
+    pub(super) left: Vec<(Key, Entry<V>)>,
 }
 
 /// What only a node on the network has.
@@ -92,18 +92,23 @@ impl<V: Clone> Gossip<V> {
         }
         self.attend(now, network, true);
         let entry = self.networks.get_mut(&network).expect("it was just made");
-        entry.joined = Some(Joined::default());
-        for key in std::mem::take(&mut entry.left) {
-            self.delete(now, network, key);
+        let mut table = Table::default();
+        for (key, tombstone) in std::mem::take(&mut entry.left) {
+            table.set(self.me, key, tombstone);
         }
+        entry.joined = Some(Joined { table: Arc::new(table), ..Joined::default() });
         self.sync_all(now, network, out);
     }
 
     /// The network is taken down on this host: its records are forgotten, and this node's own everywhere.
     pub fn leave_network(&mut self, now: Time, network: NetworkId) {
-        let own = self.records(network).filter(|(owner, ..)| *owner == self.me).map(|(_, key, _)| key).collect();
-        let Some(entry) = self.networks.get_mut(&network).filter(|entry| entry.joined.is_some()) else { return };
-        (entry.joined, entry.left) = (None, own);
+        let own = self.records(network).filter(|(owner, ..)| *owner == self.me).map(|(_, key, _)| key);
+        for key in own.collect::<Vec<_>>() {
+            self.delete(now, network, key);
+        }
+        let Some(entry) = self.networks.get_mut(&network) else { return };
+        let Some(joined) = entry.joined.take() else { return };
+        entry.left = Arc::unwrap_or_clone(joined.table).take_owned(self.me);
         self.attend(now, network, false);
     }
 
@@ -124,7 +129,7 @@ impl<V: Clone> Gossip<V> {
             if new.here {
                 self.greet(now, id, new.peer, out);
             } else {
-                self.purge_network(now, id, new.peer, out);
+                self.purge_network(id, new.peer, out);
             }
         }
     }

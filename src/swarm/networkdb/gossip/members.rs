@@ -188,7 +188,7 @@ impl<V: Clone> Gossip<V> {
         self.suspicions.retain(|suspicion| suspicion.suspect != peer);
         self.stand(now, peer, Standing::Left);
         out.news.push(News::Left(peer));
-        self.purge(now, peer, out);
+        self.purge(peer, out);
     }
 
     fn stand(&mut self, now: Time, peer: Peer, standing: Standing) {

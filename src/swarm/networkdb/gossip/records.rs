@@ -72,7 +72,7 @@ impl<V> Table<V> {
         counted.fold(0, |sum, (&(_, key), entry)| sum.wrapping_add(share(owner, key, entry)))
     }
 
-    fn set(&mut self, owner: Peer, key: Key, entry: Entry<V>) {
+    pub(super) fn set(&mut self, owner: Peer, key: Key, entry: Entry<V>) {
         self.digest = self.digest.wrapping_add(share(owner, key, &entry));
         if let Some(old) = self.entries.insert((owner, key), entry) {
             self.digest = self.digest.wrapping_sub(share(owner, key, &old));
@@ -82,6 +82,13 @@ impl<V> Table<V> {
     fn owned(&mut self, owner: Peer) -> impl Iterator<Item = (Key, &mut Entry<V>)> {
         let range = (owner, Key(0, 0))..=(owner, Key(u8::MAX, u128::MAX));
         self.entries.range_mut(range).map(|(&(_, key), entry)| (key, entry))
+    }
+
+    /// Removes and returns an owner's entries, tombstones included.
+    pub(super) fn take_owned(&mut self, owner: Peer) -> Vec<(Key, Entry<V>)> {
+        self.digest = self.digest.wrapping_sub(self.digest_of(owner, &[]));
+        let keys: Vec<Key> = self.owned(owner).map(|(key, _)| key).collect();
+        keys.into_iter().filter_map(|key| Some((key, self.entries.remove(&(owner, key))?))).collect()
     }
 
     fn forget(&mut self, now: Time) {
@@ -226,26 +233,19 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// An owner is gone for good.
-    pub(super) fn purge(&mut self, now: Time, owner: Peer, out: &mut Out<V>) {
+    pub(super) fn purge(&mut self, owner: Peer, out: &mut Out<V>) {
         let networks: Vec<NetworkId> = self.networks.keys().copied().collect();
         for id in networks {
-            self.purge_network(now, id, owner, out);
+            self.purge_network(id, owner, out);
         }
     }
 
-    /// An owner has left a network. Tombstones of the same time keep late echoes out.
-    pub(super) fn purge_network(&mut self, now: Time, id: NetworkId, owner: Peer, out: &mut Out<V>) {
+    /// Drops the records of an owner that has left a network. As in NetworkDB's `deleteNodeNetworkEntries`, no tombstones
+    /// stay: the leave event may arrive after records that the owner wrote when it had already rejoined.
+    pub(super) fn purge_network(&mut self, id: NetworkId, owner: Peer, out: &mut Out<V>) {
         let Some(joined) = self.networks.get_mut(&id).and_then(|network| network.joined.as_mut()) else { return };
-        let table = Arc::make_mut(&mut joined.table);
-        let mut gone = 0u64;
-        for (key, entry) in table.owned(owner).filter(|(_, entry)| entry.value.is_some()) {
-            if entry.is_seen() {
-                out.news.push(News::Vanished(id, owner, key));
-            }
-            gone = gone.wrapping_add(share(owner, key, entry));
-            (entry.value, entry.until) = (None, now + ENTRY_MEMORY);
-        }
-        table.digest = table.digest.wrapping_sub(gone);
+        let seen = Arc::make_mut(&mut joined.table).take_owned(owner).into_iter().filter(|(_, entry)| entry.is_seen());
+        out.news.extend(seen.map(|(key, _)| News::Vanished(id, owner, key)));
     }
 
     /// Changes when entries are forgotten, which no digest counts.

@@ -1,7 +1,9 @@
 //! The rules one by one: what a single machine answers, and the acceptance cases 26 to 28 of networking.md §11.
 
+use super::super::attendance::Attendance;
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
+use super::super::records::{Entry, Record};
 use super::super::{Body, Gossip, Key, Known, NetworkId, News, Out, Packet, Peer, Rumour, Standing, Transport};
 use super::measure::{NET, everybody_sees, secs, seen, times, with_records};
 use crate::engine::{Duration, Seed, Time};
@@ -180,4 +182,35 @@ fn loss_delays_and_does_not_divide() {
         assert!(everybody_sees(&cluster, 0..10, (key - 100 + 11) as usize), "record {key}");
     }
     assert!(!cluster.take_news().iter().any(|(.., news)| matches!(news, News::Failed(_))));
+}
+
+#[test]
+fn a_record_is_accepted_again_after_a_late_leave_event() {
+    let mut gossip = machine();
+    let attends = |time, here| vec![Rumour::Attends(NET, Attendance { peer: peer(1), time, here })];
+    let entry = Entry { time: 5, value: Some(7.into()), until: Time::MAX };
+    let record = || Body::Records(NET, vec![Record { owner: peer(1), key: Key(1, 1), entry: entry.clone() }]);
+    // The owner left, rejoined and wrote the record, which overtakes both events.
+    says(&mut gossip, Time::ZERO, 1, vec![], record());
+    says(&mut gossip, Time::ZERO, 2, attends(2, false), Body::Rumours);
+    assert_eq!(gossip.records(NET).count(), 0);
+    says(&mut gossip, Time::ZERO, 2, attends(3, true), record());
+    assert_eq!(gossip.records(NET).count(), 1);
+}
+
+#[test]
+fn a_deletion_just_before_a_leave_reaches_peers_that_miss_the_leave_event() {
+    for fidelity in [Fidelity::Packets, Fidelity::Quick] {
+        let mut cluster = Cluster::standing(1, 4, NET, fidelity);
+        let known = |cluster: &Cluster| [0, 2, 3].map(|host| cluster.gossip(host).unwrap().records(NET).count());
+        cluster.put(1, NET, Key(1, 1), 7);
+        cluster.run(Duration::from_secs(20));
+        assert_eq!(known(&cluster), [1; 3]);
+        // The join event replaces the leave event before it is sent.
+        cluster.delete(1, NET, Key(1, 1));
+        cluster.part(1, NET);
+        cluster.join(1, NET);
+        cluster.run(Duration::from_secs(5));
+        assert_eq!(known(&cluster), [0; 3]);
+    }
 }
