@@ -3,3 +3,7 @@ ip_unsupported = this use of `ip` is not modelled; use `ip addr`, `ip addr add|d
 why_interface_offline = eth0 on { $node } is down or has no address
 why_address_unreachable = { $node } advertises { $address }, which is not one of its addresses
 why_left_without_demotion = { $node } left without being demoted, so it is still a Raft member and counts towards the quorum.
+why_duplicate_manager = This hostname is listed twice: node { $id } ({ $state }) is a stale entry from before the host left the swarm. It is still a manager and counts towards the quorum. Remove it with `docker node demote { $id }` and then `docker node rm { $id }`.
+why_remove_when_down = Docker refuses to remove a node until it is Down.
+why_stale_member = { $node } left without being demoted, so its old Raft member still counts towards the quorum and can never vote.
+look_stale_member = { $host } (stale)

@@ -3,3 +3,7 @@ ip_unsupported = такой вызов `ip` не моделируется; ис�
 why_interface_offline = интерфейс eth0 на { $node } выключен или не имеет адреса
 why_address_unreachable = { $node } объявляет адрес { $address }, которого у него нет
 why_left_without_demotion = Узел { $node } покинул кластер без понижения роли, поэтому остаётся участником Raft и учитывается в кворуме.
+why_duplicate_manager = Это имя есть в списке дважды: запись { $id } ({ $state }) осталась после выхода хоста из swarm. Она всё ещё считается менеджером и учитывается в кворуме. Удалить её: `docker node demote { $id }`, затем `docker node rm { $id }`.
+why_remove_when_down = Docker не удалит узел, пока тот не перейдёт в состояние Down.
+why_stale_member = { $node } вышел из swarm без понижения роли, поэтому его прежний участник Raft учитывается в кворуме, но голосовать уже не сможет.
+look_stale_member = { $host } (устаревший)

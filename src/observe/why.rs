@@ -18,6 +18,7 @@ mod gone;
 mod layout;
 mod machine;
 mod managers;
+mod members;
 mod missing;
 mod nodes;
 mod older;
@@ -258,6 +259,7 @@ impl<'a> History<'a> {
             What::Leads { .. } | What::NewCluster { .. } | What::MemberAdded { .. } | What::MemberRemoved { .. } => {
                 true
             }
+            What::Left { .. } => true,
             // Of a swarm that was there from the beginning nobody was taken in.
             What::Reachable { .. } => record.at < Time::ZERO,
             _ => false,

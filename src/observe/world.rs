@@ -16,7 +16,7 @@ use crate::swarm::manager::Manager;
 use crate::swarm::object::{self, Attachment, Mode};
 use crate::swarm::store::State;
 use crate::swarm::world::load::RequestStats;
-use crate::swarm::world::{self, DaemonState, SWARM_PORT, World};
+use crate::swarm::world::{self, DaemonState, World};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -25,22 +25,9 @@ use std::sync::Arc;
 pub struct Observed<'a>(pub &'a World);
 
 impl<'a> Observed<'a> {
-    fn managers(self) -> impl Iterator<Item = (HostId, &'a Manager)> {
-        let all = || self.0.manager_hosts().filter_map(|host| Some((host.id, host.manager.as_ref()?)));
-        let swarm = |manager: &Manager| manager.state.cluster.as_ref().map(|cluster| cluster.id);
-        // Of one swarm managers may know more nodes than others.
-        let size = |manager: &Manager| (manager.state.nodes.len(), manager.raft.term());
-        let first = all().next().map(|(_, manager)| swarm(manager));
-        let meant = match all().all(|(_, manager)| Some(swarm(manager)) == first) {
-            true => None,
-            false => all().max_by_key(|(_, manager)| size(manager)).map(|(_, manager)| swarm(manager)),
-        };
-        all().filter(move |(_, manager)| meant.is_none_or(|meant| swarm(manager) == meant))
-    }
-
     /// The leader of the highest term, if there is one that has announced itself.
     pub fn leader(self) -> Option<(HostId, &'a Manager)> {
-        self.managers().filter(|(_, manager)| manager.leads()).max_by_key(|(_, manager)| manager.raft.term())
+        self.0.swarm_leader()
     }
 
     fn state(self) -> Option<&'a State> {
@@ -152,19 +139,6 @@ impl<'a> Observed<'a> {
             addresses: addresses(&task.networks),
         }
     }
-
-    /// How many hosts are or were members of the swarm's consensus, and which.
-    fn members(self) -> Vec<HostId> {
-        let known = self.managers().max_by_key(|(_, manager)| manager.state.index);
-        let from_disk =
-            || self.0.hosts().iter().filter(|host| host.disk.raft.is_some()).map(|host| host.id).collect::<Vec<_>>();
-        match known {
-            Some((_, manager)) if !manager.state.members.is_empty() => {
-                manager.state.members.iter().map(|member| member.host).collect()
-            }
-            _ => from_disk(),
-        }
-    }
 }
 
 fn text(value: impl Into<Text>) -> Text {
@@ -240,13 +214,12 @@ impl View for Observed<'_> {
     }
 
     fn raft(&self) -> Arc<Raft> {
-        let hosts = self.members();
-        let mut members = Vec::with_capacity(hosts.len());
-        for &id in &hosts {
-            let host = self.0.host(id);
-            let member = host.manager.as_ref();
+        let voters = self.0.raft_members();
+        let mut members = Vec::with_capacity(voters.len());
+        for voter in &voters {
+            let member = voter.manager();
             members.push(Member {
-                name: host.name.clone(),
+                name: voter.host.name.clone(),
                 role: text(match member.map(|member| member.raft.role()) {
                     None => "down",
                     Some(Role::Leader) => "leader",
@@ -256,24 +229,13 @@ impl View for Observed<'_> {
                 term: member.map_or(0, |member| member.raft.term()),
                 commit: member.map_or(0, |member| member.raft.commit()),
                 applied: member.map_or(0, |member| member.raft.applied()),
-                up: member.is_some() && !host.is_paused(),
+                up: voter.is_up(),
             });
         }
-        members.sort_by(|a, b| a.name.cmp(&b.name));
-        let up = |id: HostId| self.0.host(id).manager.is_some() && !self.0.host(id).is_paused();
-        let port = SWARM_PORT;
-        let net = &self.0.env.net;
-        let reach = |a: HostId, b: HostId| a == b || (net.passable(a, b, port) && net.passable(b, a, port));
-        // A majority around some member that all reach, and that reaches all.
-        let majority = hosts.len() / 2 + 1;
-        let quorum = !hosts.is_empty()
-            && hosts.iter().any(|&centre| {
-                up(centre) && hosts.iter().filter(|&&other| up(other) && reach(centre, other)).count() >= majority
-            });
         Arc::new(Raft {
             leader: self.leader().map_or_else(Text::default, |(host, _)| self.name(host)),
             term: members.iter().map(|member| member.term).max().unwrap_or(0),
-            quorum,
+            quorum: self.0.quorum_of(&voters).is_available(),
             commit: members.iter().map(|member| member.commit).max().unwrap_or(0),
             members,
         })

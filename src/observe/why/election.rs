@@ -18,7 +18,10 @@ use std::collections::BTreeSet;
 impl History<'_> {
     /// Of managers that could elect a leader, and have asked in vain or are back only now: why none of them leads yet.
     pub(super) fn tell_vain_elections(&self, asks_for_leader: bool, told: &[usize], out: &mut Explanation) {
-        let end = self.records.len();
+        let (end, quorum) = (self.records.len(), self.world.quorum());
+        if !quorum.is_available() {
+            return;
+        }
         let able = self.running_managers().into_iter().filter(|own| self.majority_lost(end, *own, Time::MAX).is_none());
         let able: Vec<HostId> = able.collect();
         let back = self.back_since(&able, told);
@@ -38,7 +41,7 @@ impl History<'_> {
                 out.event(self.records[repair].at, t!(why_quorum_since, command = text));
             }
         }
-        let majority = self.managers_at(end).len() / 2 + 1;
+        let majority = quorum.needed();
         let log = |manager: &Manager| (manager.raft.last_term(), manager.raft.last_index());
         let mut next: Option<(Duration, HostId)> = None;
         for (own, manager) in &able {

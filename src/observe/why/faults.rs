@@ -12,6 +12,7 @@ use crate::engine::{Duration, Time};
 use crate::net::{HostId, LinkSpec};
 use crate::observe::Observed;
 use crate::swarm::daemon::registry::RegistryChange;
+use crate::swarm::world::check::quorum::Quorum;
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, SWARM_PORT};
 use std::collections::BTreeSet;
@@ -300,26 +301,6 @@ impl History<'_> {
         })
     }
 
-    /// The managers at a place, as far as the trace tells.
-    pub(super) fn managers_at(&self, at: usize) -> BTreeSet<HostId> {
-        let mut managers = BTreeSet::new();
-        let before = self.memberships.iter().take_while(|place| **place < at);
-        for place in before {
-            match self.what(*place) {
-                What::Reachable { host, peer, .. } => managers.extend([*host, *peer]),
-                What::Leads { host, .. } | What::MemberAdded { peer: host, .. } => {
-                    managers.insert(*host);
-                }
-                What::NewCluster { host } => managers = BTreeSet::from([*host]),
-                What::MemberRemoved { peer, .. } => {
-                    managers.remove(peer);
-                }
-                _ => {}
-            }
-        }
-        managers
-    }
-
     /// Who led last before a place.
     pub(super) fn leader_at(&self, at: usize) -> Option<HostId> {
         self.memberships.iter().rev().filter(|place| **place < at).find_map(|place| match self.what(*place) {
@@ -383,7 +364,8 @@ impl History<'_> {
         let runs = |host: &HostId| {
             self.broken(end, Time::MAX, &[Part::Host(*host)]).is_none() && self.swarm_ended(end, *host).is_none()
         };
-        self.managers_at(end).into_iter().filter(runs).collect()
+        let current = self.members_at(end).into_iter().filter(|member| member.left.is_none());
+        current.map(|member| member.host).filter(runs).collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     /// The repair since which a node can be heard of, if it could not before.
@@ -414,15 +396,16 @@ impl History<'_> {
         if let Some(itself) = self.broken(at, since, &[Part::Host(own)]) {
             return Some(itself);
         }
-        let managers = self.managers_at(at);
-        let others = managers.iter().filter(|host| **host != own);
-        // Who has left, or is locked, is counted all the same.
-        let lost =
-            |other: &HostId| self.broken(at, since, &between(own, *other)).or_else(|| self.swarm_ended(at, *other));
-        let mut lost: Vec<usize> = others.filter_map(lost).collect();
+        let total = self.members_at(at).len();
+        let mut lost = self.lost_peers(at, own, since);
         lost.sort_unstable();
-        let majority = managers.len() / 2 + 1;
-        lost.get(managers.len() - majority).copied()
+        lost.get(total.checked_sub(Quorum::majority_of(total))?).copied()
+    }
+
+    /// For each other member that `own` cannot reach, the record that explains why.
+    pub(super) fn lost_peers(&self, at: usize, own: HostId, since: Time) -> Vec<usize> {
+        let unreachable = |host| self.broken(at, since, &between(own, host)).or_else(|| self.swarm_ended(at, host));
+        self.peers_at(at, own).iter().filter_map(|peer| peer.left.or_else(|| unreachable(peer.host))).collect()
     }
 
     /// The repairs with which a manager had a majority again, if it had none since the old leader was lost; the newest first.
@@ -433,19 +416,20 @@ impl History<'_> {
 
     /// Of the nearest managers that make a majority with one: since which repair each is back; and the fault behind the loss.
     fn regained(&self, at: usize, own: HostId) -> Option<(Vec<Option<usize>>, usize)> {
-        let managers = self.managers_at(at);
-        let others = managers.iter().filter(|host| **host != own).map(|other| between(own, *other));
+        let peers_needed = Quorum::majority_of(self.members_at(at).len()) - 1;
+        let others = self.peers_at(at, own).into_iter().filter(|peer| peer.left.is_none());
+        let others = others.map(|peer| between(own, peer.host));
         let whole = others.filter(|parts| self.broken(at, Time::MAX, parts).is_none());
         let mut since: Vec<Option<usize>> = whole.map(|parts| self.mended(at, &parts)).collect();
         since.sort_unstable();
-        let repair = since.get((managers.len() / 2).checked_sub(1)?).copied().flatten()?;
+        let repair = since.get(peers_needed.checked_sub(1)?).copied().flatten()?;
         let is_fault = |place: &usize| self.fault(*place).is_some();
         let lost = std::iter::successors(Some(at), |place| self.cause(*place)).take(6).find(is_fault)?;
         // Whoever led since then had a majority, too: this election has another reason.
         let led = self.before(at, |what| matches!(what, What::Leads { .. }));
         let is_new = |repair: &usize| lost < *repair && led.is_none_or(|led| led < *repair);
         self.majority_lost(repair, own, Time::MAX).map(|_| repair).filter(is_new)?;
-        since.truncate(managers.len() / 2);
+        since.truncate(peers_needed);
         Some((since, lost))
     }
 }

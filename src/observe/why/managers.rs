@@ -9,6 +9,7 @@ use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::Observed;
 use crate::swarm::object::Role;
+use crate::swarm::world::check::quorum::Quorum;
 use crate::swarm::world::record::What;
 use std::collections::BTreeSet;
 
@@ -133,22 +134,17 @@ impl History<'_> {
     /// Why no other manager can take its place, if too few reach each other for a majority: the faults behind that.
     pub(super) fn no_majority(&self) -> BTreeSet<usize> {
         let end = self.records.len();
-        let managers = self.managers_at(end);
-        let broken = |parts: &[Part]| self.broken(end, Time::MAX, parts);
         let mut faults = BTreeSet::new();
         let running = self.running_managers();
         if running.is_empty() {
-            let gone = |own: &HostId| self.halted_by(end, *own).or_else(|| self.swarm_ended(end, *own));
-            return managers.iter().filter_map(gone).collect();
+            let stopped = |host| self.halted_by(end, host).or_else(|| self.swarm_ended(end, host));
+            return self.members_at(end).iter().filter_map(|own| own.left.or_else(|| stopped(own.host))).collect();
         }
         for own in running {
             if self.majority_lost(end, own, Time::MAX).is_none() {
                 return BTreeSet::new();
             }
-            let others = managers.iter().filter(|other| **other != own);
-            faults.extend(
-                others.filter_map(|other| broken(&between(own, *other)).or_else(|| self.swarm_ended(end, *other))),
-            );
+            faults.extend(self.lost_peers(end, own, Time::MAX));
         }
         faults
     }
@@ -170,9 +166,8 @@ impl History<'_> {
             self.tell(&chain, out);
             told.extend(chain);
         }
-        let end = self.records.len();
-        let total = self.managers_at(end).len();
-        let is_alone = total == 1;
+        let members = self.members_at(self.records.len());
+        let (total, is_alone) = (members.len(), members.len() == 1);
         if is_alone && self.running_managers().is_empty() {
             out.note(t!(why_no_other_manager));
             let alone = self.newest(|what| matches!(what, What::MemberRemoved { .. } | What::NewCluster { .. }));
@@ -183,7 +178,11 @@ impl History<'_> {
         self.tell_vain_elections(*subject == Subject::Leader, told, out);
         let faults = if is_alone { BTreeSet::new() } else { self.no_majority() };
         if !faults.is_empty() {
-            out.note(t!(why_quorum_lost, total, needed = total / 2 + 1));
+            out.note(t!(why_quorum_lost, total, needed = Quorum::majority_of(total)));
+            let stale = members.iter().filter(|member| member.left.is_some());
+            for host in stale.map(|member| member.host).collect::<BTreeSet<_>>() {
+                out.detail(t!(why_stale_member, node = self.world.env.name(host)));
+            }
         }
         for fault in faults {
             let chain = self.chain(fault);
@@ -204,16 +203,12 @@ impl History<'_> {
             return;
         }
         let still = self.halted_by(end, leader);
-        let managers = self.managers_at(end);
         out.note(match still {
             Some(_) if self.running_managers().is_empty() => t!(why_leader_halted, node = name),
             Some(_) => t!(why_leader_halted_unnoticed, node = name),
             None => t!(why_leader_without_quorum, node = name),
         });
-        let others = managers.iter().filter(|other| **other != leader);
-        let parted = others.filter_map(|other| {
-            self.broken(end, Time::MAX, &between(leader, *other)).or_else(|| self.swarm_ended(end, *other))
-        });
+        let parted = self.lost_peers(end, leader, Time::MAX).into_iter();
         // Where others could take over, what parts them from it does not matter.
         let matters = still.is_none() || self.running_managers().is_empty();
         let faults: BTreeSet<usize> = parted.filter(|_| matters).chain(still).collect();
@@ -227,11 +222,10 @@ impl History<'_> {
     pub(super) fn tell_unaware(&self, told: &[usize], out: &mut Explanation) {
         let Some((leader, manager)) = Observed(self.world).leader() else { return };
         let end = self.records.len();
-        for member in manager.state.members.iter().filter(|member| member.host != leader) {
-            let host = self.world.host(member.host);
-            let runs = host.manager.as_ref().filter(|_| !host.is_paused());
+        for member in self.world.raft_members().into_iter().filter(|member| member.host.id != leader) {
+            let (host, runs) = (member.host, member.manager().filter(|_| member.is_up()));
             let is_unaware = runs.is_some_and(|own| own.raft.leader() != manager.raft.id());
-            let cut = self.broken(end, Time::MAX, &between(leader, member.host)).filter(|_| is_unaware);
+            let cut = self.broken(end, Time::MAX, &between(leader, host.id)).filter(|_| is_unaware);
             if let Some(cut) = cut {
                 let (own, leader) = (&host.name, self.world.env.name(leader));
                 out.note(t!(why_manager_isolated, node = own, leader));

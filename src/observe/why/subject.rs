@@ -384,7 +384,14 @@ impl Subject {
                 let status = t!(why_node_status, node = name, state, mode, availability = state_name(mode), role);
                 let mut out = Explanation::from(status);
                 for node in older {
-                    out.detail(t!(why_duplicate_node, id = node.id, state = state_name(&node.status)));
+                    let (id, state) = (&node.id, state_name(&node.status));
+                    out.detail(match &*node.role {
+                        "manager" => t!(why_duplicate_manager, id, state),
+                        _ => t!(why_duplicate_node, id, state),
+                    });
+                    if &*node.status == "ready" {
+                        out.detail(t!(why_remove_when_down));
+                    }
                 }
                 out
             }

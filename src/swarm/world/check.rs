@@ -9,6 +9,9 @@
 //! Source: raft-and-security.md §10 (5), control-plane.md §12 (here 1-5, 10, 12, 26, and of 11 that the node was not long
 //! down). Not here: 24 and 25, which are the consensus's (`raft`), and 23, which is a registration's (`security`).
 
+mod election;
+#[path = "quorum.rs"]
+pub(crate) mod quorum;
 mod raft;
 mod security;
 mod views;
@@ -68,6 +71,7 @@ pub(super) struct Checks {
     raft: raft::Facts,
     security: security::Seen,
     rotating: bool,
+    mismatch: Option<election::Mismatch>,
 }
 
 impl Env {

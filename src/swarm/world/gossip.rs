@@ -234,6 +234,7 @@ impl World {
 
     /// Tells the gossip model that hosts, links or keys may have changed.
     pub(super) fn gossip_disturbed(&mut self) {
+        self.quorum_disturbed();
         self.env.gossip.last_change = Some(self.now());
         let Some(mut packets) = self.env.gossip.packets.take() else {
             return self.step_spread(&Spread::connectivity_changed);

@@ -10,10 +10,10 @@ use crate::i18n::{Text, t};
 use crate::raft::{MemberId, NONE, Role};
 use crate::swarm::manager::Manager;
 use crate::swarm::world::Host;
+use crate::swarm::world::check::quorum::RaftMember;
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::messages::Messages;
 use crate::tui::over::folded;
-use crate::tui::quorum::{Quorum, connected};
 use crate::tui::table::{Columns, below, indented, row};
 use crate::tui::theme::{Glyphs, Ink};
 use diagram::Diagram;
@@ -31,12 +31,22 @@ struct Seat<'a> {
     name: Arc<str>,
     host: &'a Host,
     up: bool,
+    member: RaftMember<'a>,
 }
 
 impl<'a> Seat<'a> {
     /// Its running manager.
     fn manager(&self) -> Option<&'a Manager> {
-        self.host.manager.as_ref()
+        self.member.manager()
+    }
+
+    /// Its host, if that still has this member's log.
+    fn log_holder(&self) -> Option<&'a Host> {
+        (!self.member.stale).then_some(self.host)
+    }
+
+    fn is_named(&self, name: &str) -> bool {
+        !self.member.stale && &*self.name == name
     }
 
     /// Its role; `None` while it is stopped or paused.
@@ -86,18 +96,15 @@ impl<'a> Seat<'a> {
 
     /// Its name in the consensus.
     fn id(&self) -> MemberId {
-        let disk = || self.host.disk.raft.as_ref().map(|disk| disk.member);
-        self.manager().map(|manager| manager.member).or_else(disk).unwrap_or(NONE)
+        self.member.id
     }
 }
 
 /// The members, in the order of their names.
 fn seats<'a>(scene: &Scene<'a>) -> Vec<Seat<'a>> {
-    let seat = |member: &crate::observe::Member| {
-        let host = scene.world.host(scene.world.host_named(&member.name)?);
-        Some(Seat { name: member.name.clone(), host, up: member.up })
-    };
-    scene.picture.raft.members.iter().filter_map(seat).collect()
+    let seat =
+        |member: RaftMember<'a>| Seat { name: member.host.name.clone(), host: member.host, up: member.is_up(), member };
+    scene.world.raft_members().into_iter().map(seat).collect()
 }
 
 /// Draws it.
@@ -162,14 +169,14 @@ fn called(seats: &[Seat<'_>], id: MemberId) -> String {
 
 /// Explains how the leader was elected, or why there is none.
 fn summary(scene: &Scene<'_>, seats: &[Seat<'_>]) -> Text {
-    let (world, quorum) = (scene.world, Quorum::of(scene.world, scene.picture));
+    let (world, quorum) = (scene.world, scene.world.quorum());
     let needed = quorum.needed();
     let reaches_majority = |seat: &Seat<'_>| {
-        seats.iter().filter(|peer| peer.up && connected(world, seat.host.id, peer.host.id)).count() >= needed
+        seats.iter().filter(|peer| peer.up && world.raft_connected(seat.host.id, peer.host.id)).count() >= needed
     };
     // A newly elected leader is not in the picture until it has committed its first entry.
     let leaders =
-        seats.iter().filter(|seat| seat.role() == Some(Role::Leader) || seat.name == scene.picture.raft.leader);
+        seats.iter().filter(|seat| seat.role() == Some(Role::Leader) || seat.is_named(&scene.picture.raft.leader));
     let Some(seat) = leaders.max_by_key(|seat| seat.term()) else {
         let electable = seats.iter().filter(|seat| reaches_majority(seat));
         if let Some(seat) = electable.clone().find(|seat| seat.role() == Some(Role::Candidate)) {

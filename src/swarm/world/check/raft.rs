@@ -40,6 +40,11 @@ pub(in crate::swarm::world) struct Facts {
 }
 
 impl Facts {
+    /// The number of elections won so far.
+    pub(super) fn elections(&self) -> usize {
+        self.leaders.len()
+    }
+
     /// A host whose disk was replaced from outside.
     pub(super) fn replaced(&self) -> Option<HostId> {
         self.replaced.values().next().copied()

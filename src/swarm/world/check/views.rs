@@ -32,6 +32,7 @@ impl World {
 
     /// 11: nothing has happened for a while, and nothing is amiss: all nodes on a network know the same of it.
     pub(in crate::swarm::world) fn check_views(&mut self) {
+        self.check_quorum(self.quorum());
         let Some(since) = self.env.gossip.last_change else { return };
         if self.env.kernel.now() - since < CALM {
             return;

@@ -8,8 +8,8 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::raft::{NONE, Role};
 use crate::swarm::world::SWARM_PORT;
+use crate::swarm::world::check::quorum::Quorum;
 use crate::tui::canvas::{Canvas, Subject, columns, fitting};
-use crate::tui::quorum::connected;
 use crate::tui::table::row;
 use crate::tui::theme::Ink;
 use ratatui::layout::Rect;
@@ -133,7 +133,7 @@ impl<'a> Diagram<'a> {
         }
         if self.partitions.len() > 1 {
             let (count, total) = (group.iter().filter(|seat| seat.up).count(), self.seats.len());
-            let (caption, ink) = match count > total / 2 {
+            let (caption, ink) = match count >= Quorum::majority_of(total) {
                 true => (t!(ui_majority, count, total), Ink::Good),
                 false => (t!(ui_minority, count, total), Ink::Bad),
             };
@@ -153,7 +153,7 @@ impl<'a> Diagram<'a> {
         let (Scene { words, world, chronicle, .. }, glyphs) = (self.scene, canvas.theme.glyphs);
         let raft = &seat.manager().filter(|_| seat.up)?.raft;
         if raft.role() == Role::Candidate {
-            let (votes, needed) = (seat.votes(), self.seats.len() / 2 + 1);
+            let (votes, needed) = (seat.votes(), Quorum::majority_of(self.seats.len()));
             let variants = [words.render(&t!(ui_votes, votes, needed)), format!("{votes}/{needed}")];
             return Some((fitting(variants, width), seat.ink()));
         }
@@ -166,7 +166,7 @@ impl<'a> Diagram<'a> {
         let (symbol, text, ink) = match sender {
             None => silence,
             Some(sender) if sender.name == seat.name => return None,
-            Some(sender) if !connected(world, sender.host.id, seat.host.id) => {
+            Some(sender) if !world.raft_connected(sender.host.id, seat.host.id) => {
                 (glyphs.down, t!(ui_link_down), Ink::Bad)
             }
             Some(sender) if sender.role() == Some(Role::Candidate) => {

@@ -29,8 +29,9 @@ pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, seats
         }
         _ => canvas.pane(area, &title, false),
     });
-    let last = seats.iter().filter_map(|seat| entries::log(seat.host)).map(Log::last_index).max().unwrap_or(0);
-    let highest = seats.iter().filter_map(|seat| entries::log(seat.host)).map(Log::last_term).max().unwrap_or(0);
+    let last = seats.iter().filter_map(|seat| entries::log(seat.log_holder()?)).map(Log::last_index).max().unwrap_or(0);
+    let highest =
+        seats.iter().filter_map(|seat| entries::log(seat.log_holder()?)).map(Log::last_term).max().unwrap_or(0);
     let digits = |number: u64| u16::try_from(number.to_string().len()).unwrap_or(u16::MAX);
     let cell = (digits(last) + 1).max(digits(highest) + 3);
     let name = seats.iter().map(|seat| seat.name.chars().count()).max().unwrap_or(0);
@@ -56,7 +57,7 @@ pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, seats
     let rows = inside.height.saturating_sub(2);
     for (number, seat) in (1..=rows).zip(seats) {
         let place = row(inside, number);
-        let leads = seat.name == scene.picture.raft.leader;
+        let leads = seat.is_named(&scene.picture.raft.leader);
         let glyphs = canvas.theme.glyphs;
         let (mark, ink) = match (seat.up, leads) {
             (false, _) => (glyphs.down, Ink::Bad),
@@ -66,7 +67,7 @@ pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, seats
         let x = canvas.text(place.x, place.y, place.x + indent, mark, ink);
         canvas.text(x + 1, place.y, place.x + indent, &seat.name, Ink::Plain);
         for index in first..=end {
-            let (text, ink) = match held(seat.host, index) {
+            let (text, ink) = match seat.log_holder().and_then(|host| held(host, index)) {
                 Some((term, Held::Applied)) => (format!("[{term}]"), Ink::Good),
                 Some((term, Held::Committed)) => (format!("({term})"), Ink::Busy),
                 Some((term, Held::Written)) => (format!(".{term}."), Ink::Waiting),
@@ -86,8 +87,8 @@ pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, seats
         canvas.subject(place, Subject::Entry(index));
     }
     let about = chosen.unwrap_or(last);
-    let holders = seats.iter().filter(|seat| held(seat.host, about).is_some()).count();
-    let entry = seats.iter().filter_map(|seat| entries::log(seat.host)).find_map(|log| log.entry(about));
+    let holders = seats.iter().filter_map(|seat| held(seat.log_holder()?, about)).count();
+    let entry = seats.iter().filter_map(|seat| entries::log(seat.log_holder()?)).find_map(|log| log.entry(about));
     if let Some(entry) = entry.filter(|_| inside.height > 1) {
         let said = entries::summary(scene.world, entry);
         let line = words.render(&t!(

@@ -1,0 +1,120 @@
+//! The invariant that ties the reported quorum to elections: a stable cluster has a leader exactly if it has a quorum.
+
+use crate::engine::Time;
+use crate::net::Boot;
+use crate::raft::{MemberId, Role};
+use crate::swarm::world::World;
+use crate::swarm::world::check::quorum::{Quorum, RaftMember};
+use std::sync::Arc;
+
+const INVARIANT: &str = "a leader is elected if and only if a quorum is reported";
+
+/// How many of the longest election timeouts a mismatch may last. Split votes and outdated candidates waste a few.
+const ELECTIONS: i64 = 15;
+
+/// A period in which the reported quorum has not matched the presence of a leader.
+#[derive(Clone, Debug)]
+pub(super) struct Mismatch {
+    since: Time,
+    /// The period starts again if a member is added, removed or restarted, or if an election is won.
+    members: Vec<(MemberId, Boot, bool)>,
+    elections: usize,
+}
+
+impl World {
+    /// Starts the period again, because a fault may have changed the quorum between two checks.
+    pub(in crate::swarm::world) fn quorum_disturbed(&mut self) {
+        if self.env.checks.mismatch.is_some() {
+            Arc::make_mut(&mut self.env.checks).mismatch = None;
+        }
+    }
+
+    /// Compares `reported` with what Raft does.
+    pub(in crate::swarm::world) fn check_quorum(&mut self, reported: Quorum) {
+        let all = self.raft_members();
+        let up: Vec<_> = all.iter().copied().filter(|member| member.is_up()).collect();
+        let leader = up.iter().find(|member| member.manager().is_some_and(|own| own.raft.role() == Role::Leader));
+        let detail = match (leader, reported.is_available()) {
+            (Some(leader), false) => format!("{} remains the leader", leader.host.name),
+            (None, true) if self.can_hold_election(&up) => "no leader is elected".to_owned(),
+            _ => return self.quorum_disturbed(),
+        };
+        let members: Vec<_> = all.iter().map(|member| (member.id, member.host.boot, member.is_up())).collect();
+        let (now, elections) = (self.now(), self.env.checks.raft.elections());
+        let limit = self.env.settings.tick * (2 * i64::from(self.env.settings.election_tick) * ELECTIONS);
+        let steady = up.iter().all(|member| member.host.clock.drift() == 0);
+        match &self.env.checks.mismatch {
+            Some(known) if steady && known.members == members && known.elections == elections => {
+                if now - known.since >= limit {
+                    let Quorum { reachable, total } = reported;
+                    let detail = format!("{reachable} of {total} members are reported reachable, but {detail}");
+                    self.env.violate(INVARIANT, format!("{detail} for {limit}"));
+                }
+            }
+            _ => Arc::make_mut(&mut self.env.checks).mismatch = Some(Mismatch { since: now, members, elections }),
+        }
+    }
+
+    /// Whether nothing but their number can keep these members from electing a leader. Raft promises no progress with
+    /// partial connectivity, slow links or disks, failing TLS handshakes, or members that disagree on the configuration.
+    fn can_hold_election(&self, up: &[RaftMember<'_>]) -> bool {
+        let (net, fast) = (&self.env.net, self.env.settings.tick / 10);
+        let healthy = |member: &RaftMember<'_>| {
+            let host = member.host;
+            host.refused_by.is_empty() && !host.disk.full && host.disk.latency <= fast
+        };
+        let agree = |a: &RaftMember<'_>, b: &RaftMember<'_>| {
+            let link = net.link(a.host.id, b.host.id);
+            self.raft_connected(a.host.id, b.host.id)
+                && link.loss_per_million == 0
+                && link.latency + link.jitter <= fast
+                && a.manager().zip(b.manager()).is_some_and(|(a, b)| a.raft.voters().eq(b.raft.voters()))
+        };
+        let pairs_agree = up.iter().enumerate().all(|(at, a)| up[..at].iter().all(|b| agree(a, b)));
+        pairs_agree
+            && up.iter().all(healthy)
+            && !net.has_faulty_interface()
+            && self.env.checks.raft.replaced().is_none()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::Duration;
+
+    /// The invariant that breaks within ten minutes after `script` if `report` counts the quorum.
+    fn broken(script: &str, report: fn(&World) -> Quorum) -> Option<&'static str> {
+        let mut lab = crate::Lab::new(3, 0);
+        lab.run(script).unwrap();
+        let mut world = lab.session().world().clone();
+        let end = world.now() + Duration::from_minutes(10);
+        while world.now() < end && world.violation().is_none() {
+            // `World::step` would also check the correct count.
+            let event = world.env.kernel.pop().expect("managers keep ticking").event;
+            world.handle(event);
+            world.check_quorum(report(&world));
+        }
+        world.violation().map(|violation| violation.invariant)
+    }
+
+    #[test]
+    fn counting_hosts_instead_of_members_breaks_the_invariant() {
+        let script = "ssh m3 docker swarm leave --force; wait 30s
+            ssh m3 docker swarm join --token $(docker swarm join-token -q manager) m1:2377; wait 5s; kill m2";
+        let by_host = |world: &World| {
+            let members = world.raft_members();
+            let reachable = members.iter().filter(|member| member.host.manager.is_some()).count();
+            Quorum { reachable, total: members.len() }
+        };
+        assert_eq!(broken(script, by_host), Some(INVARIANT));
+        assert_eq!(broken(script, World::quorum), None);
+    }
+
+    #[test]
+    fn reporting_a_lost_quorum_under_a_lasting_leader_breaks_the_invariant() {
+        let one_too_few = |world: &World| Quorum { reachable: world.quorum().reachable - 1, ..world.quorum() };
+        assert_eq!(broken("kill m2", one_too_few), Some(INVARIANT));
+        assert_eq!(broken("kill m2", World::quorum), None);
+    }
+}

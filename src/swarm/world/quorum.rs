@@ -1,0 +1,124 @@
+//! The members of the Raft cluster, and whether they have a quorum. Conditions, views and `why` all count here.
+//!
+//! A quorum is a majority of members, not of hosts. A manager that leaves without being demoted stays a member, and its
+//! host becomes another member if it joins again.
+
+use crate::net::HostId;
+use crate::raft::MemberId;
+use crate::swarm::manager::Manager;
+use crate::swarm::store::LineageId;
+use crate::swarm::world::{Host, World};
+
+/// A voting member of the Raft cluster.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RaftMember<'a> {
+    pub(crate) id: MemberId,
+    /// The host at the member's address.
+    pub(crate) host: &'a Host,
+    /// The host no longer has this member's log: it has left the swarm or started a new cluster.
+    pub(crate) stale: bool,
+}
+
+impl<'a> RaftMember<'a> {
+    /// The manager that runs this member, even if it is paused.
+    pub(crate) fn manager(self) -> Option<&'a Manager> {
+        self.host.manager.as_ref().filter(|_| !self.stale)
+    }
+
+    pub(crate) fn is_up(self) -> bool {
+        self.manager().is_some() && !self.host.is_paused()
+    }
+}
+
+/// How many Raft members can work together.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Quorum {
+    /// The most running members that any one of them exchanges messages with, itself included.
+    pub(crate) reachable: usize,
+    pub(crate) total: usize,
+}
+
+impl Quorum {
+    /// The size of a majority of `total` members.
+    pub(crate) fn majority_of(total: usize) -> usize {
+        total / 2 + 1
+    }
+
+    pub(crate) fn needed(self) -> usize {
+        Self::majority_of(self.total)
+    }
+
+    pub(crate) fn is_available(self) -> bool {
+        self.reachable >= self.needed()
+    }
+
+    /// Without a swarm, a quorum is neither available nor lost.
+    pub(crate) fn is_lost(self) -> bool {
+        self.total > 0 && !self.is_available()
+    }
+}
+
+impl World {
+    /// The running managers. If there are several swarms, only those of the one with the most nodes.
+    pub(crate) fn swarm_managers(&self) -> impl Iterator<Item = (HostId, &Manager)> {
+        let all = || self.manager_hosts().filter_map(|host| Some((host.id, host.manager.as_ref()?)));
+        let swarm = |manager: &Manager| manager.state.cluster.as_ref().map(|cluster| cluster.id);
+        let size = |manager: &Manager| (manager.state.nodes.len(), manager.raft.term());
+        let first = all().next().map(|(_, manager)| swarm(manager));
+        let largest = match all().all(|(_, manager)| Some(swarm(manager)) == first) {
+            true => None,
+            false => all().max_by_key(|(_, manager)| size(manager)).map(|(_, manager)| swarm(manager)),
+        };
+        all().filter(move |(_, manager)| largest.is_none_or(|largest| swarm(manager) == largest))
+    }
+
+    /// The leader of the highest term among [`Self::swarm_managers`].
+    pub(crate) fn swarm_leader(&self) -> Option<(HostId, &Manager)> {
+        self.swarm_managers().filter(|(_, manager)| manager.leads()).max_by_key(|(_, manager)| manager.raft.term())
+    }
+
+    /// The members in the newest store, by host name. A stale member follows its host's current one.
+    pub(crate) fn raft_members(&self) -> Vec<RaftMember<'_>> {
+        let disks = || self.manager_hosts().filter_map(|host| Some((host, host.disk.raft.as_ref()?)));
+        // After `--force-new-cluster`, the old cluster may have the longer log.
+        let led = self.swarm_leader().map(|(_, leader)| leader.lineage);
+        let running = self.swarm_managers().map(|(_, manager)| manager);
+        let running = running.filter(|manager| led.is_none_or(|led| manager.lineage == led));
+        let newest =
+            running.max_by_key(|manager| manager.state.index).map(|manager| (manager.lineage, &*manager.state));
+        let committed = || {
+            let lineage: LineageId = disks().map(|(_, disk)| disk.lineage).max()?;
+            Some((lineage, self.env.lineages[lineage.0 as usize].latest()?))
+        };
+        let mut members: Vec<_> = match newest.filter(|(_, state)| !state.members.is_empty()).or_else(committed) {
+            Some((lineage, state)) if !state.members.is_empty() => {
+                let member = |id: MemberId, host: HostId| {
+                    let host = self.host(host);
+                    let stale = host.disk.raft.as_ref().is_none_or(|disk| (disk.member, disk.lineage) != (id, lineage));
+                    RaftMember { id, host, stale }
+                };
+                state.members.iter().map(|listed| member(listed.raft, listed.host)).collect()
+            }
+            _ => disks().map(|(host, disk)| RaftMember { id: disk.member, host, stale: false }).collect(),
+        };
+        members.sort_by_key(|member| (&member.host.name, member.stale));
+        members
+    }
+
+    /// Whether Raft messages pass in both directions.
+    pub(crate) fn raft_connected(&self, a: HostId, b: HostId) -> bool {
+        let passes = |from, to| self.env.net.passable(from, to, self.env.swarm_port(to));
+        a == b || (passes(a, b) && passes(b, a))
+    }
+
+    pub(crate) fn quorum(&self) -> Quorum {
+        self.quorum_of(&self.raft_members())
+    }
+
+    /// [`Self::quorum`] for a caller that already has the [`Self::raft_members`].
+    pub(crate) fn quorum_of(&self, members: &[RaftMember<'_>]) -> Quorum {
+        let up = || members.iter().filter(|member| member.is_up()).map(|member| member.host.id);
+        let reachable = up().map(|from| up().filter(|to| self.raft_connected(from, *to)).count()).max();
+        Quorum { reachable: reachable.unwrap_or(0), total: members.len() }
+    }
+}
