@@ -3,7 +3,7 @@
 //! (`cargo bench --bench screens -- figures` for these alone).
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures real time")]
 
-#[path = "../tests/it/keys.rs"]
+#[path = "../tests/it/support/keys.rs"]
 mod keys;
 
 use divan::Bencher;

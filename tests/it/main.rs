@@ -1,64 +1,20 @@
-//! The integration tests: what holds of the whole house rather than of one room.
+//! Integration tests, one module per feature. They form a single binary, so that they link once.
 //!
-//! One binary, so that it links once. Each module is one promise; `common` holds what several of them need.
+//! `support` holds the shared helpers.
 
-mod acceptance;
-mod as_typed;
-mod bash;
+mod architecture;
 mod cases;
-mod ci_reports;
 mod cli;
-mod client;
-mod common;
-mod comparing;
 mod compatibility;
-mod conformance;
 mod containers;
-mod course;
-mod courses;
-mod determinism;
-mod drill;
-mod events;
-mod findings;
-mod flags;
-mod fuzz_readers;
-mod gossip;
-mod grading;
-mod house;
-mod images;
-mod incremental;
-mod install;
-mod keys;
-mod lab;
-mod leader_killed;
+mod docker;
 mod lessons;
-mod modes;
-mod mutants;
 mod network;
-mod network_engine;
-mod network_faults;
-mod network_requests;
-mod newcomer;
-mod own_containers;
-mod policies;
-mod promises;
-mod prompt;
-mod quirks;
-mod quorum;
-mod random_lines;
-mod recorded;
-mod recovery;
 mod replay;
-mod sandbox;
-mod screens;
-mod security;
-mod serve;
+mod scenarios;
+mod scheduling;
 mod shell;
-mod shrinking;
-mod stack;
-mod storage;
-mod stories;
-mod sweep;
-mod traffic;
-mod verbatim;
+mod support;
+mod swarm;
+mod tui;
 mod why;

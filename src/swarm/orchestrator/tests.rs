@@ -17,7 +17,7 @@
 //! | 63-68 | `jobs` |
 //! | 69-71 | `dispatcher/tests.rs` |
 //! | 72 | `allocator/tests.rs` |
-//! | 73 | `manager/roles.rs` (in a whole swarm: `tests/it/acceptance/membership.rs`) |
+//! | 73 | `manager/roles.rs` (in a whole swarm: `tests/it/swarm/raft/membership.rs`) |
 
 mod agents;
 mod bench;

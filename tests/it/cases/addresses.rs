@@ -1,7 +1,7 @@
 //! Advertised addresses, and hosts that change address, lose their link or leave.
 
 use super::{assert_fails, assert_has, field};
-use crate::common::{parsed, root};
+use crate::support::{parsed, root};
 use swarmlab::Lab;
 use swarmlab::engine::Duration;
 use swarmlab::scenario::run::{Options, run};
@@ -103,7 +103,7 @@ fn a_manager_that_left_still_counts_towards_the_quorum() {
 
 #[test]
 fn impossible_hosts_and_timers_still_load_and_are_reported() {
-    let sandbox = crate::sandbox::Sandbox::empty("impossible-hosts");
+    let sandbox = crate::support::sandbox::Sandbox::empty("impossible-hosts");
     for (line, notes) in [
         (r#"host = [{ name = "a", cpus = 0, memory = "0g" }]"#, 0),
         (r#"host = [{ name = "a", address = "fd00::1" }]"#, 1),

@@ -1,7 +1,7 @@
 //! Settings without effect are reported once, and never as part of a command's output.
 
 use super::assert_has;
-use crate::sandbox::Sandbox;
+use crate::support::sandbox::Sandbox;
 use swarmlab::Lab;
 
 const CREATE: &str = "docker service create -d --limit-cpu 1 nginx >/dev/null 2>&1";

@@ -1,8 +1,8 @@
 //! Folders, encodings and line ends of the files that users bring.
 
 use super::{assert_fails, assert_has};
-use crate::common::{Ended, ended, program, root};
-use crate::sandbox::Sandbox;
+use crate::support::sandbox::Sandbox;
+use crate::support::{Ended, ended, program, root};
 use swarmlab::Lab;
 
 const INPUTS: &str = "tests/cases/inputs";

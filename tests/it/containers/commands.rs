@@ -5,7 +5,7 @@ mod health;
 mod network;
 mod scripts;
 
-use crate::common::root;
+use crate::support::root;
 use swarmlab::Lab;
 
 #[track_caller]

@@ -1,7 +1,7 @@
 //! Creating, checking and opening a course outside the repository.
 
-use crate::common::{program, root};
-use crate::prompt::folder;
+use crate::support::folder;
+use crate::support::{program, root};
 use std::fs;
 use std::path::Path;
 

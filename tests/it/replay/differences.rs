@@ -5,7 +5,7 @@
 
 use super::recording::{Item, Row, item};
 use super::tally::head;
-use crate::common::compiled;
+use crate::support::compiled;
 use regex::Regex;
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -10,7 +10,7 @@ use super::play::{Player, Topic};
 use super::recording::{Item, read};
 use super::tally::Tally;
 use super::{TOPICS, older};
-use crate::common::root;
+use crate::support::root;
 use std::fmt::Write as _;
 use std::sync::{Arc, Mutex};
 

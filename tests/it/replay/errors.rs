@@ -6,8 +6,8 @@
 
 use super::differences::said_now;
 use super::plain::plain;
-use crate::common::root;
-use crate::lab::{Lab, Ran};
+use crate::support::lab::{Lab, Ran};
+use crate::support::root;
 use regex::Regex;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

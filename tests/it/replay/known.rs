@@ -2,7 +2,7 @@
 //! differs is new.
 
 use super::tally::Tally;
-use crate::common::root;
+use crate::support::root;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 

@@ -121,7 +121,7 @@ fn line(tally: &Tally, brought: &Brought) -> String {
     reason = "where the differences are written to is for whoever looks at them to say"
 )]
 fn older_recordings_print_here_what_the_newer_docker_prints() {
-    let topics = || crate::common::sample(TOPICS, 6);
+    let topics = || crate::support::sample(TOPICS, 6);
     let plays: Vec<(Tally, Brought)> = std::thread::scope(|scope| {
         let play = |older: &'static Older| {
             let brought = brought(older.topic.name, older.topic.recording, older.newer);
@@ -163,8 +163,8 @@ fn older_recordings_print_here_what_the_newer_docker_prints() {
             let _ = writeln!(text, "{head}\n    left out: {why}");
         }
     }
-    if crate::common::full_run() {
-        crate::common::settings().bind(|| insta::assert_snapshot!("recordings-replayed-20", text));
+    if crate::support::full_run() {
+        crate::support::settings().bind(|| insta::assert_snapshot!("recordings-replayed-20", text));
     }
     known.check();
 }

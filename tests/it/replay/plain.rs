@@ -1,6 +1,6 @@
 //! What two outputs have in common when what differs from run to run is taken away: ids, times, ages, addresses, keys.
 
-use crate::lab::cells;
+use crate::support::lab::cells;
 use regex::Regex;
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
 //! The lab's own output: translated for display only, and matched in both the current and the released wording.
 
-use crate::common;
+use crate::support;
 use swarmlab::engine::Duration;
 use swarmlab::i18n::Locale;
 use swarmlab::net::HostId;
@@ -35,11 +35,11 @@ fn enter(timeline: &mut Timeline, line: &str) -> String {
 
 #[test]
 fn a_scenario_that_matches_the_released_wording_keeps_its_verdict_and_fingerprint() {
-    let scenario = common::parsed(include_str!("wording-0.1.0.toml"));
+    let scenario = support::parsed(include_str!("wording-0.1.0.toml"));
     let result = run(&scenario, &Options::default());
-    assert_eq!(common::complaints(&scenario, &result), [""; 0]);
+    assert_eq!(support::complaints(&scenario, &result), [""; 0]);
     assert!(result.measured[0].took().is_some());
-    assert_eq!(common::fingerprint(result.session.world()), "4d697bb2607a3280");
+    assert_eq!(support::fingerprint(result.session.world()), "4d697bb2607a3280");
     assert!(result.printed.iter().any(|printed| printed.chunk.text.starts_with("5 requests, 5 succeeded, 0 failed\n")));
 }
 
@@ -50,7 +50,7 @@ fn an_output_check_fails_only_if_neither_wording_matches() {
     for pattern in [" 2 failed", " 2 not", " 0 failed", " 0 not"] {
         text += &format!("[[output]]\nstep = 1\nmatches = '{pattern}'\n");
     }
-    let result = run(&common::parsed(&text), &Options::default());
+    let result = run(&support::parsed(&text), &Options::default());
     assert_eq!(result.outputs.iter().map(Vec::is_empty).collect::<Vec<_>>(), [true, true, false, false]);
 }
 

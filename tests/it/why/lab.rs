@@ -1,7 +1,7 @@
 //! Runs shell scripts in a simulated cluster and collects the answers of their `why` commands.
 
 use super::pattern::Pattern;
-use crate::common::settings;
+use crate::support::settings;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::i18n::Locale;
 use swarmlab::net::HostId;

@@ -1,7 +1,7 @@
 //! Translations, and scenarios that match on the wording of release 0.1.0.
 
 use super::lab::Lab;
-use crate::common::{Ended, complaints, parsed, program, settings};
+use crate::support::{Ended, complaints, parsed, program, settings};
 use swarmlab::i18n::Locale;
 use swarmlab::scenario::run::{Options, run};
 use swarmlab::session::Timeline;

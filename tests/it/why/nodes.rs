@@ -2,7 +2,7 @@
 
 use super::lab::*;
 use super::pattern::*;
-use crate::common::scenario;
+use crate::support::scenario;
 use swarmlab::scenario::run::{Options, run};
 
 #[test]

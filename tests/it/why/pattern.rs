@@ -24,7 +24,7 @@ pub enum Pattern {
 }
 
 static ENGLISH: LazyLock<String> = LazyLock::new(|| {
-    let files = std::fs::read_dir(crate::common::root().join("locales/en")).expect("the English catalogue");
+    let files = std::fs::read_dir(crate::support::root().join("locales/en")).expect("the English catalogue");
     files.flatten().map(|file| "\n".to_owned() + &std::fs::read_to_string(file.path()).expect("UTF-8")).collect()
 });
 

@@ -3,7 +3,7 @@
 //! The ground truth is sampled from the world each second, independently of the trace that `why` reads.
 
 use super::pattern::{fact, find};
-use crate::common::full_run;
+use crate::support::full_run;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use swarmlab::engine::Duration;

@@ -2,7 +2,7 @@
 
 use super::lab::*;
 use super::pattern::*;
-use crate::common::ended;
+use crate::support::ended;
 
 #[test]
 fn one_command_of_a_line_is_blamed() {

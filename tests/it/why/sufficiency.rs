@@ -4,7 +4,7 @@
 
 use super::lab::{Lab, check};
 use super::pattern::{fact, fault, find};
-use crate::common::sample;
+use crate::support::sample;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;

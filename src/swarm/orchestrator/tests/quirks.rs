@@ -1,15 +1,15 @@
 //! The facts that a naive simulator gets wrong (control-plane.md §14), by number. Each is held by a test that names it and
-//! fails if the quirk were mended; `tests/it/house.rs` checks that none is without one.
+//! fails if the quirk were mended; `tests/it/architecture/mod.rs` checks that none is without one.
 //!
 //! | Quirk | Where |
 //! |---|---|
-//! | 1, 15, 16, 21 | `tests/it/quirks.rs`, in a whole swarm |
+//! | 1, 15, 16, 21 | `tests/it/swarm/quirks.rs`, in a whole swarm |
 //! | 2, 6-11, 13, 17-20, 23 | here |
 //! | 3 | `scheduler/tests/filters.rs` |
 //! | 4, 5 | `scheduler/tests/debounce.rs` |
 //! | 12 | `jobs`: node events, slots from 0, a slot that stops the job |
 //! | 14 | `dispatcher/tests.rs` |
-//! | 18 | here (the node dies), and `tests/it/containers.rs` (the registry cannot be reached) |
+//! | 18 | here (the node dies), and `tests/it/replay/containers.rs` (the registry cannot be reached) |
 //! | 22 | `updates` |
 //! | 24 | `reaper` |
 

@@ -35,7 +35,7 @@ fn background_jobs_outlive_the_command() {
 
 #[test]
 fn output_arrives_while_the_command_runs() {
-    let mut lab = crate::lab::Lab::swarm(1, 1, 0);
+    let mut lab = crate::support::lab::Lab::swarm(1, 1, 0);
     lab.run("m1", "docker run -q -d --name app alpine sleep 1d");
     assert_eq!(
         lab.run("m1", "docker exec app sh -c 'for i in 1 2 3 4; do echo $i; sleep 0.4; done'").out,
@@ -51,7 +51,7 @@ fn output_arrives_while_the_command_runs() {
 
 #[test]
 fn an_interactive_shell_keeps_functions_and_export_scope() {
-    let mut lab = crate::lab::Lab::swarm(1, 1, 0);
+    let mut lab = crate::support::lab::Lab::swarm(1, 1, 0);
     lab.run("m1", "docker run -q -d --name app alpine sleep 1d");
     lab.begin("m1", "docker exec -it app sh");
     for line in ["f() { echo $A; }; A=1", "f; sh -c 'echo [$A]'", "exit"] {

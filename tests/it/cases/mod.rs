@@ -1,0 +1,28 @@
+//! Cases from public bug reports (`tests/cases/field`) and users' own files (`tests/cases/inputs`), with variations.
+
+mod addresses;
+mod assumptions;
+mod files;
+mod secrets;
+mod traffic;
+
+use crate::support::{Ended, ended, root};
+use swarmlab::Lab;
+
+/// Runs a script of `tests/cases/field` with the flags in its first line.
+fn field(name: &str) -> Ended {
+    let path = format!("tests/cases/field/{name}.lab");
+    let script = std::fs::read_to_string(root().join(&path)).unwrap();
+    let flags = script.lines().next().and_then(|line| line.strip_prefix("# flags: ")).unwrap();
+    ended(&["shell", &path].into_iter().chain(flags.split(' ')).collect::<Vec<_>>())
+}
+
+#[track_caller]
+fn assert_has(text: &str, part: &str) {
+    assert!(text.contains(part), "expected {part:?} in:\n{text}");
+}
+
+#[track_caller]
+fn assert_fails(lab: &mut Lab, line: &str, error: &str) {
+    assert_has(&lab.run(line).unwrap_err().message.replacen(line, "", 1), error);
+}

@@ -1,0 +1,9 @@
+//! The `swarmlab` executable: subcommands, exit codes, reports, stored files and invalid input.
+
+mod ci_reports;
+mod commands;
+mod drill;
+mod fuzz_readers;
+mod install;
+mod serve;
+mod storage;

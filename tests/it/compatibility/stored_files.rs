@@ -1,0 +1,176 @@
+//! Files and flags of released versions keep working, also after the model or a lesson changes.
+
+use crate::support::sandbox::Sandbox;
+use crate::support::{root, shipped};
+use serde_json::Value;
+use swarmlab::scenario::run::Options;
+use swarmlab::session::MODEL;
+
+/// Keys whose values must not change. Of all others only the presence is checked.
+const STABLE: &str = "format scenario seed outcome verdict name runs held failed student lesson state points of id done \
+                      assisted hints option sure right misconception";
+
+fn assert_compatible(old: &Value, new: &Value, key: &str) {
+    match old {
+        Value::Object(fields) => {
+            for (key, old) in fields {
+                assert_compatible(old, new.get(key).unwrap_or_else(|| panic!("{key} is missing in {new}")), key);
+            }
+        }
+        Value::Array(items) if key == "story" => assert_compatible(&items[0], &new[0], key),
+        Value::Array(items) => {
+            assert_eq!(items.len(), new.as_array().unwrap().len(), "{key}");
+            items.iter().enumerate().for_each(|(index, old)| assert_compatible(old, &new[index], key));
+        }
+        _ if STABLE.split(' ').any(|stable| stable == key) => assert_eq!(old, new, "{key}"),
+        _ => {}
+    }
+}
+
+fn assert_json(sandbox: &Sandbox, command: &str, expected: &str) {
+    let old = serde_json::from_str(&sandbox.read(&format!("expected/{expected}.json"))).unwrap();
+    assert_compatible(&old, &serde_json::from_str(&sandbox.ok(&format!("{command} --json -"), "")).unwrap(), "");
+}
+
+#[test]
+fn fingerprints_change_only_with_the_model_version() {
+    let line = |(_, scenario): &(_, swarmlab::scenario::Plan)| {
+        format!(
+            "{} {}\n",
+            scenario.name,
+            scenario.run(&Options { trace: false, ..Options::default() }).session.fingerprint()
+        )
+    };
+    let actual: String = shipped().iter().map(line).collect();
+    let file = format!("tests/fingerprints/{MODEL}.txt");
+    assert!(
+        std::fs::read_to_string(root().join(&file)).is_ok_and(|pinned| pinned == actual),
+        "The fingerprints differ from {file}. If the model changed, raise MODEL and save the list below under the new \
+         version. If only a scenario changed, update its line.\n{actual}"
+    );
+}
+
+#[test]
+fn every_released_lesson_revision_is_kept() {
+    let released = [2, 4, 3, 3, 2, 3, 2, 2, 2, 3, 3, 2, 2, 3, 3, 2, 2, 2];
+    let sources = crate::lessons::sources();
+    let (course, _) = swarmlab::lesson::Course::read("lessons", &sources);
+    for (entry, first) in course.lessons.iter().zip(released) {
+        for number in first..=entry.lesson.as_ref().unwrap().revision {
+            assert!(
+                swarmlab::lesson::revision(entry, &sources, number).is_some(),
+                "{}/revisions/{number}.toml",
+                entry.folder
+            );
+        }
+    }
+}
+
+#[test]
+fn labs_open_with_the_same_state() {
+    let sandbox = Sandbox::with_fixtures("compat-labs");
+    for (file, name) in
+        [("data/swarmlab/last.rec", "last"), ("shell/faults.rec", "faults"), ("shell/literal-ids.rec", "literal-ids")]
+    {
+        let original = sandbox.read(file);
+        // Different latencies stand in for a changed model: no recorded event number matches any more.
+        let slower = original.replace("api_latency = \"1ms\"", "api_latency = \"40ms\"").replace("500µs", "9ms");
+        assert_ne!(slower, original);
+        for text in [original, slower] {
+            sandbox.write("lab.rec", &text);
+            let ended = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
+            assert_eq!(ended.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", ended.stderr);
+            assert!(ended.stderr.contains("0.1.0"), "the replay names the recorded model");
+        }
+    }
+}
+
+#[test]
+fn recordings_keep_their_grades() {
+    let sandbox = Sandbox::with_fixtures("compat-grades");
+    assert_json(&sandbox, "grade class --personal --out grades.csv --junit grades.xml", "grades");
+    sandbox.ok("check custom/lessons", "");
+    sandbox.ok("grade custom/student-3.rec --personal --course custom/lessons --out grades-custom.csv", "");
+    let columns = |file: &str| -> Vec<String> {
+        let stable = |line: &str| {
+            line.split(',')
+                .take(14)
+                .enumerate()
+                .filter(|(column, _)| *column != 12)
+                .map(|(_, cell)| format!("{cell},"))
+                .collect()
+        };
+        sandbox.read(file).lines().map(stable).collect()
+    };
+    for file in ["grades.csv", "grades-custom.csv"] {
+        assert_eq!(columns(file), columns(&format!("expected/{file}")));
+    }
+    let cases = |file: &str| {
+        crate::support::compiled(r#" (time|classname)="[^"]*""#).replace_all(&sandbox.read(file), "").into_owned()
+    };
+    assert_eq!(cases("grades.xml"), cases("expected/grades.xml"));
+}
+
+#[test]
+fn grades_survive_changed_timers_images_and_preludes() {
+    let sandbox = Sandbox::with_fixtures("compat-changed");
+    sandbox.copy_in(&root().join("lessons"), "lessons");
+    sandbox.edit("lessons/04-desired-state/lesson.toml", "--name web --replicas 4", "--replicas 4 --name web");
+    for lesson in ["02-init-join", "04-desired-state"] {
+        let file = format!("lessons/{lesson}/lesson.toml");
+        let slower = "\n[cluster.network]\nlatency = \"30ms\"\n[cluster.daemon]\nheartbeat_period = \"12s\"\n\
+                      [images.\"nginx:1.25\"]\npull = \"9s\"\nstart = \"2s\"\nlisten = [80]\n";
+        sandbox.write(&file, &(sandbox.read(&file) + slower));
+    }
+    assert_json(&sandbox, "grade class --personal", "grades");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn progress_and_configuration_are_kept_and_a_begun_lesson_resumes() {
+    let sandbox = Sandbox::with_fixtures("compat-progress");
+    let progress =
+        || swarmlab::lesson::progress::Progress::parse(&sandbox.read("data/swarmlab/lessons/progress.toml")).unwrap();
+    let before = progress();
+    sandbox.edit("data/swarmlab/lessons/drain.rec", "--name web --replicas 6", "--replicas 6 --name web");
+    let shown = sandbox.ok("learn 7 --plain", "a\n2\n");
+    assert!(shown.contains("Step 2 of"), "{shown}");
+    let after = progress();
+    assert_eq!((after.lessons["drain"].steps, after.lessons["drain"].model.as_str()), (1, MODEL));
+    assert_eq!(after.lessons["init-join"], before.lessons["init-join"]);
+    assert_eq!(sandbox.grades("data/swarmlab/lessons/drain.rec")[0]["points"], 12);
+    let config = swarmlab::tui::config::Config::parse(&sandbox.read("config/swarmlab/config.toml"), Default::default());
+    assert!(config.unwrap().mouse);
+}
+
+#[test]
+fn a_lesson_that_gained_steps_resumes_with_its_own_revision() {
+    use swarmlab::lesson::{Attempt, Claim, Course, revision};
+    let sources = crate::lessons::sources();
+    let (course, _) = Course::read("lessons", &sources);
+    let entry = course.lessons.iter().find(|entry| entry.id == "stacks").unwrap();
+    let begun = Attempt::start(&revision(entry, &sources, 3).unwrap(), None, None, None).unwrap();
+    let resumed = Attempt::reopen(&begun.timeline.recording(), entry, &sources, Default::default()).unwrap();
+    assert_eq!(Claim::of(&resumed.timeline.recording()).unwrap().1.revision, 3);
+}
+
+#[test]
+fn scenarios_keep_their_verdicts_and_json_keys() {
+    let sandbox = Sandbox::with_fixtures("compat-scenarios");
+    for name in ["every-key", "kill-node", "lose-quorum", "saved", "update-rollback"] {
+        assert_json(&sandbox, &format!("run scenarios/{name}.toml"), &format!("run-{name}"));
+    }
+    assert_json(&sandbox, "sweep scenarios/every-key.toml --seeds 1..3", "sweep");
+}
+
+#[test]
+fn every_released_flag_exists() {
+    let sandbox = Sandbox::with_fixtures("compat-flags");
+    for line in sandbox.read("expected/flags.txt").lines() {
+        let (command, flags) = line.split_once(':').unwrap();
+        let help = sandbox.ok(&format!("{command} --help"), "");
+        for flag in flags.split_whitespace() {
+            assert!(help.split([' ', ',', '\n']).any(|word| word == flag), "{command} {flag}");
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! What `docker events` tells, with its attributes. Source: moby `daemon/events.go`, `daemon/events/filter.go`,
+//! `daemon/health.go`, `daemon/network.go`, `daemon/volumes_unix.go`.
+
+use crate::support::lab::Lab;
+use swarmlab::engine::Duration;
+
+fn ok(lab: &mut Lab, line: &str) -> String {
+    let ran = lab.run("m1", line);
+    assert_eq!((ran.err.as_str(), ran.status), ("", 0), "{line}\n{}", ran.out);
+    ran.out
+}
+
+/// What has been told before the last full second: kind, action and attributes, without the names of tasks.
+fn told(lab: &mut Lab, filters: &str) -> Vec<String> {
+    let format = "{{.Type}} {{.Action}} {{.Actor.Attributes}}";
+    let text = ok(lab, &format!("docker events --since 1h --until 0s {filters} --format '{format}'"));
+    text.lines().map(str::to_owned).collect()
+}
+
+fn only(lab: &mut Lab, filters: &str, expected: &[&str]) {
+    assert_eq!(told(lab, filters), expected, "{filters}");
+}
+
+#[test]
+fn a_role_is_told_when_the_node_has_it() {
+    let mut lab = Lab::swarm(1, 1, 1);
+    let before = told(&mut lab, "--filter node=w1").len();
+    ok(&mut lab, "docker node promote w1; wait 5s");
+    let after = told(&mut lab, "--filter node=w1").split_off(before);
+    assert_eq!(after[..2], ["node update map[name:w1]", "node update map[name:w1 role.new:manager role.old:worker]"]);
+}
+
+#[test]
+fn networks_and_updates_have_no_more_than_their_names() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    ok(&mut lab, "docker network create -d overlay front; docker service create -q --name web nginx:1.25");
+    ok(&mut lab, "docker service update -q --env-add A=1 web; docker service update -d --label-add a=b web; wait 1s");
+    for event in told(&mut lab, "--filter scope=swarm --filter network=front") {
+        assert!(event.ends_with(" map[name:front]"), "{event}");
+    }
+    let updates = told(&mut lab, "--filter scope=swarm --filter service=web");
+    assert!(
+        updates.contains(&"service update map[name:web updatestate.new:completed updatestate.old:updating]".into())
+    );
+    assert_eq!(updates.last().map(String::as_str), Some("service update map[name:web]"));
+}
+
+/// The engine of a node tells of what the swarm does there, too: a network that comes with its first task and goes with the
+/// last, volumes that are mounted, and the signal that the image names.
+#[test]
+fn a_task_comes_with_its_network_and_its_volumes() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    ok(&mut lab, "docker network create -d overlay front");
+    let mount = "--mount type=volume,src=data,dst=/d";
+    ok(&mut lab, &format!("docker service create -q --name web --network front {mount} nginx:1.25"));
+    ok(&mut lab, "docker service rm web; wait 30s");
+    only(
+        &mut lab,
+        "--filter scope=local --filter network=front --filter event=create --filter event=destroy",
+        &["network create map[name:front type:overlay]", "network destroy map[name:front type:overlay]"],
+    );
+    let volumes: Vec<String> = told(&mut lab, "--filter volume=data");
+    let id = regex::Regex::new("[0-9a-f]{64}").expect("a pattern");
+    let volumes: Vec<_> = volumes.iter().map(|event| id.replace(event, "ID")).collect();
+    assert_eq!(
+        volumes,
+        [
+            "volume create map[driver:local]",
+            "volume mount map[container:ID destination:/d driver:local propagation: read/write:true]",
+            "volume unmount map[container:ID driver:local]",
+        ]
+    );
+    let signal = "docker events --since 1h --until 0s --filter event=kill --format '{{.Actor.Attributes.signal}}'";
+    assert_eq!(ok(&mut lab, signal), "3\n");
+}
+
+/// Each probe is a command inside the container; who looks on sees it when it happens.
+#[test]
+fn probes_are_told_like_commands() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    ok(&mut lab, "docker service create -q --name web --health-cmd true --health-interval 2s nginx:1.25");
+    ok(&mut lab, "wait 10s");
+    let events = told(&mut lab, "--filter container=web --filter scope=local");
+    let actions: Vec<&str> = events.iter().map(|event| event.split(" map[").next().unwrap_or_default()).collect();
+    let probe =
+        ["container exec_create: /bin/sh -c true", "container exec_start: /bin/sh -c true", "container exec_die"];
+    assert_eq!(actions[..2], ["container create", "container start"]);
+    assert_eq!(actions[2..5], probe);
+    assert_eq!(actions[5], "container health_status: healthy");
+    assert_eq!(actions[6..9], probe);
+    assert!(events[4].contains(" execID:") && events[4].contains(" exitCode:0 "), "{}", events[4]);
+    lab.begin("m1", "docker events --filter event=exec_die --format '{{.Action}}'");
+    lab.pass(Duration::from_secs(7));
+    let terminal = lab.terminal("m1");
+    let printed: String = lab.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
+    assert_eq!(printed, "exec_die\n".repeat(3));
+    lab.interrupt("m1");
+    lab.pass(Duration::from_secs(1));
+    // The last 256 are kept, and these are among them.
+    ok(&mut lab, "wait 10m");
+    assert_eq!(told(&mut lab, "").len(), 256);
+    ok(&mut lab, "docker service rm web; wait 20s");
+    let last = told(&mut lab, "--filter container=web --filter scope=local");
+    assert!(last.iter().rev().take(5).any(|event| event.starts_with("container exec_die")), "{last:?}");
+}
+
+#[test]
+fn a_command_inside_is_told_with_its_arguments_apart() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.run("m1", "docker run -d --name c1 nginx:alpine; docker exec c1 true; docker exec c1 ls /etc; wait 1s");
+    let events = told(&mut lab, "--filter event=exec_create");
+    let actions: Vec<&str> = events.iter().map(|event| event.split("map[").next().unwrap_or_default()).collect();
+    assert_eq!(actions, ["container exec_create: true  ", "container exec_create: ls /etc "]);
+    // A filter by container is met by whatever has such a name or ID: no networks.
+    assert!(told(&mut lab, "--filter container=c1").iter().all(|event| event.starts_with("container ")));
+}

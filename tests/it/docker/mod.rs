@@ -1,0 +1,8 @@
+//! The `docker` client: commands, flags, output and stacks.
+
+mod events;
+mod local_objects;
+mod service_flags;
+mod stack;
+mod tutorials;
+mod usage;

@@ -1,0 +1,377 @@
+//! The lessons: all that are shipped can be given, a learner is led through one, leaves it and comes back, and what is handed in is
+//! worth what was done.
+
+mod authoring;
+mod dialogue;
+mod grading;
+
+use crate::support::folder;
+use crate::support::{program, root, settings};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use std::io::Write;
+use std::path::Path;
+use std::process::Stdio;
+use std::sync::Arc;
+use swarmlab::engine::{Duration, Time};
+use swarmlab::lesson::grade::{Grade, Outcome, class, grade, grade_all, marks, own_seed};
+use swarmlab::lesson::progress::Progress;
+use swarmlab::lesson::trial::prove;
+use swarmlab::lesson::{Course, Guide, Heard, Language, Lesson, Line, Phase, Sources, Teller, draft, lesson_of};
+use swarmlab::net::HostId;
+use swarmlab::session::{Recording, Session, Timeline};
+use swarmlab::swarm::world::DataCentre;
+use swarmlab::tui::config::Config;
+use swarmlab::tui::messages::Messages;
+use swarmlab::tui::{Lab, export};
+
+pub fn sources() -> Sources {
+    fn collect(folder: &Path, prefix: &str, out: &mut Sources) {
+        for entry in std::fs::read_dir(folder).expect("readable") {
+            let path = entry.expect("readable").path();
+            let name = format!("{prefix}{}", path.file_name().expect("a name").to_string_lossy());
+            if path.is_dir() {
+                collect(&path, &format!("{name}/"), out);
+            } else {
+                out.insert(name, std::fs::read_to_string(&path).expect("a text"));
+            }
+        }
+    }
+    let mut out = Sources::new();
+    collect(&root().join("lessons"), "", &mut out);
+    out
+}
+
+fn course() -> Course {
+    let (course, errors) = Course::read("lessons", &sources());
+    let errors: String = errors.iter().map(|errors| errors.render()).collect();
+    assert!(errors.is_empty(), "{errors}");
+    course
+}
+
+fn node_failure(course: &Course) -> Arc<Lesson> {
+    course.find("node-failure").and_then(|(_, entry)| entry.lesson.clone()).expect("it is the pattern of all others")
+}
+
+fn teller(course: &Course, language: Language, seed: Option<u64>) -> (Timeline, Teller) {
+    let (place, entry) = course.find("node-failure").expect("it is there");
+    let (timeline, guide) = Guide::open(&node_failure(course), seed, None).expect("it begins");
+    (timeline, Teller::new(guide, entry.words[&language].clone(), language, place + 1))
+}
+
+/// Types a line as somebody in plain mode does. What the lesson says to it.
+fn say(timeline: &mut Timeline, teller: &mut Teller, line: &str) -> String {
+    if let Heard::Told(told) = teller.hear(timeline, line) {
+        return told;
+    }
+    let learner = teller.guide.learner;
+    let _ = teller.guide.enter(timeline, learner, line);
+    let until = timeline.now() + Duration::from_minutes(30);
+    teller.guide.run_terminal(timeline, learner, until);
+    timeline.take_output(learner);
+    teller.after(timeline)
+}
+
+/// Lines that lead through the first steps: what is expected, the fault, the look.
+const WAY: [&str; 15] = [
+    "",
+    "docker service ps web",
+    "",
+    "b",
+    "3",
+    "c",
+    "2",
+    "",
+    "wait 30s; docker service ls",
+    "",
+    "b",
+    "1",
+    "",
+    "wait 40s; docker service ps web",
+    "",
+];
+
+#[test]
+fn every_lesson_can_be_given() {
+    let (course, sources) = (course(), sources());
+    for entry in crate::support::sample(&course.lessons, 8) {
+        let Some(lesson) = &entry.lesson else { continue };
+        let problems = prove(lesson);
+        let path = format!("{}/lesson.toml", entry.folder);
+        let errors = swarmlab::lesson::FileErrors::of(&path, &sources[&path], problems);
+        assert!(errors.problems.is_empty(), "{}", errors.render());
+        assert_eq!(entry.words.len(), Language::ALL.len(), "{path}");
+    }
+}
+
+#[test]
+fn a_lesson_line_by_line() {
+    let course = course();
+    for language in Language::ALL {
+        let (mut timeline, mut teller) = teller(&course, language, None);
+        let mut told = teller.greeting();
+        for line in WAY.iter().chain(&["?", "hint", "docker service update --force --quiet web"]) {
+            told += &format!("\n> {line}\n{}", say(&mut timeline, &mut teller, line));
+        }
+        assert!(told.lines().all(|line| line.chars().count() <= 78), "{told}");
+        settings().bind(|| insta::assert_snapshot!(format!("lesson_{}", language.code()), told));
+    }
+}
+
+#[test]
+fn a_learner_goes_back_and_begins_again() {
+    let course = course();
+    let (mut timeline, mut teller) = teller(&course, Language::En, None);
+    for line in &WAY[..8] {
+        say(&mut timeline, &mut teller, line);
+    }
+    assert_eq!((teller.guide.flow.place(), teller.guide.flow.phase()), (Some(1), Phase::Works));
+    say(&mut timeline, &mut teller, "hint");
+    say(&mut timeline, &mut teller, "docker service rm web");
+    say(&mut timeline, &mut teller, "wait 5m; docker service ls");
+    assert_eq!(teller.guide.flow.phase(), Phase::Works);
+    say(&mut timeline, &mut teller, "again");
+    assert_eq!(teller.guide.flow.record().map(|record| record.hints), Some(1), "a hint that was read stays read");
+    let told = say(&mut timeline, &mut teller, "wait 30s; docker service ls");
+    assert_eq!(teller.guide.flow.phase(), Phase::Done, "{told}");
+    // What is taken back is taken back for the lesson, too.
+    say(&mut timeline, &mut teller, "undo");
+    assert!(teller.guide.flow.records[1].done.is_none());
+    assert_eq!(teller.guide.flow.phase(), Phase::Ready, "the fault was taken back, and is released again");
+    say(&mut timeline, &mut teller, "");
+    say(&mut timeline, &mut teller, "wait 30s; docker service ls");
+    assert_eq!(teller.guide.flow.phase(), Phase::Done);
+    let graded = grade(&course, "ann", &timeline.recording().to_text(), false);
+    assert_eq!((graded.outcome, graded.steps[1].done), (Outcome::Open, true));
+}
+
+#[test]
+fn the_other_keyboard_is_understood() {
+    let course = course();
+    let (mut timeline, mut teller) = teller(&course, Language::Ru, None);
+    say(&mut timeline, &mut teller, "");
+    assert!(say(&mut timeline, &mut teller, "вщслук ыукмшсу зы цуи").contains("`docker service ps web`"));
+    assert!(say(&mut timeline, &mut teller, "рште").starts_with("Подсказка 1"));
+}
+
+/// Does a whole lesson as its file says, with or without looking at solutions. How far it came is its recording.
+fn worked(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool) -> Recording {
+    let (mut timeline, mut guide) = Guide::open(lesson, seed, None).expect("it begins");
+    for step in lesson.steps.iter().take(steps) {
+        guide.next(&mut timeline);
+        while let Phase::Asks(_) = guide.flow.phase() {
+            guide.answer(&mut timeline, 1, 3);
+        }
+        guide.release(&mut timeline);
+        if assisted {
+            guide.solution(&mut timeline);
+        }
+        let lines: Vec<Line> = step.solution.clone();
+        for line in &lines {
+            let text = guide.text(&timeline, line);
+            let learner = guide.learner;
+            guide.enter(&mut timeline, learner, &text).expect("it is a line");
+            let until = timeline.now() + Duration::from_minutes(30);
+            guide.run_terminal(&mut timeline, learner, until);
+        }
+        let until = timeline.now() + step.within;
+        guide.work(&mut timeline, until);
+        assert_eq!(guide.flow.phase(), Phase::Done, "{}", step.id);
+    }
+    if steps >= lesson.steps.len() {
+        guide.next(&mut timeline);
+    }
+    timeline.recording()
+}
+
+#[test]
+fn a_recording_is_worth_what_was_done() {
+    let course = course();
+    let lesson = node_failure(&course);
+    let graded = |text: &str| grade(&course, "ann", text, false);
+    let (whole, half, helped) =
+        (worked(&lesson, None, 99, false), worked(&lesson, None, 2, false), worked(&lesson, None, 99, true));
+    let good = graded(&whole.to_text());
+    assert_eq!((good.outcome.clone(), good.points), (Outcome::Passed, good.most));
+    let open = graded(&half.to_text());
+    assert_eq!((open.outcome.clone(), open.steps.iter().filter(|step| step.done).count()), (Outcome::Open, 2));
+    let helped = graded(&helped.to_text());
+    assert!(helped.outcome == Outcome::Passed && helped.points < good.points, "{helped:?}");
+
+    // Edited by hand: a step that is said to be done, a fault that never came, another cluster, another beginning, an end cut off.
+    let text = whole.to_text();
+    let mut forged: Vec<(&str, String)> = vec![
+        ("no fault", text.replace("kill w2", "note w2")),
+        ("other lines", text.replace("--replicas 6", "--replicas 2")),
+        ("cut off", text[..text.len() * 2 / 3].to_owned()),
+        ("older", text.replace(&format!("revision {}", lesson.revision), "revision 0")),
+        ("other lesson", text.replace("lesson: node-failure", "lesson: node-failures")),
+        ("nothing", String::new()),
+    ];
+    let mut helpful = half.clone();
+    let mut inputs = (*helpful.inputs).clone();
+    inputs.retain(|entry| !format!("{entry:?}").contains("release"));
+    helpful.inputs = inputs.into();
+    forged.push(("unreleased", helpful.to_text()));
+    for (what, text) in forged {
+        let grade = graded(&text);
+        assert!(matches!(grade.outcome, Outcome::Refused(_) | Outcome::Unknown(_)), "{what}: {grade:?}");
+        assert_eq!(grade.points, 0, "{what}");
+    }
+}
+
+#[test]
+fn everybody_has_a_seed_of_their_own() {
+    let course = course();
+    let lesson = node_failure(&course);
+    let seed = own_seed("ann", &lesson.id);
+    let text = worked(&lesson, Some(seed), 2, false).to_text();
+    assert_eq!(grade(&course, "ann", &text, true).outcome, Outcome::Open);
+    assert!(matches!(grade(&course, "bob", &text, true).outcome, Outcome::Refused(_)));
+}
+
+#[test]
+fn a_class_is_told() {
+    let course = course();
+    let lesson = node_failure(&course);
+    let recordings = vec![
+        ("ann".to_owned(), Ok(worked(&lesson, None, 99, false).to_text())),
+        ("bob".to_owned(), Ok(worked(&lesson, None, 3, true).to_text())),
+        ("eve".to_owned(), Err("cannot be read".to_owned())),
+    ];
+    let grades: Vec<Grade> = grade_all(&course, &recordings, false);
+    let pages = [class::page(&course, &grades, Language::En), class::student(&course, &grades[1], Language::Ru)];
+    settings().bind(|| {
+        insta::assert_snapshot!("grades_csv", marks::csv(&grades));
+        insta::assert_snapshot!("grades_junit", marks::junit(&grades));
+        insta::assert_snapshot!("grades_class", pages.join("\n"));
+    });
+    assert!(marks::json(&grades).contains("\"misconception\": \"swarm-rebalances\""));
+}
+
+#[test]
+fn a_lesson_beside_the_cluster() {
+    let course = course();
+    for (language, size) in [(Language::En, (80, 24)), (Language::Ru, (80, 24)), (Language::En, (120, 40))] {
+        let (_, entry) = course.find("node-failure").expect("it is there");
+        let (timeline, guide) = Guide::open(&node_failure(&course), None, Some(80)).expect("it begins");
+        let config = Config { words: Messages::of(language), ..Config::default() };
+        let mut lab = Lab::new(timeline, config, Vec::new());
+        lab.resize(size.0, size.1);
+        lab.teach(Teller::new(guide, entry.words[&language].clone(), language, 6));
+        let mut shown = String::new();
+        let mut draw = |lab: &mut Lab| {
+            let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: size.0, height: size.1 });
+            lab.show(&mut buffer);
+            shown += &export::text(&buffer);
+            shown += "\n";
+        };
+        lab.pass(Duration::from_millis(100));
+        // The introduction may need a second page.
+        for _ in 0..3 {
+            if lab.timeline().present().inputs().len() < 6 {
+                lab.enter("");
+            }
+        }
+        draw(&mut lab);
+        lab.enter("docker service ps web");
+        lab.pass(Duration::from_secs(3));
+        draw(&mut lab);
+        lab.enter("");
+        draw(&mut lab);
+        let name = format!("lesson_screen_{}_{}x{}", language.code(), size.0, size.1);
+        settings().bind(|| insta::assert_snapshot!(name, shown));
+    }
+}
+
+/// The program at a pipe, with a home of its own.
+fn typed(home: &Path, args: &[&str], lines: &str) -> String {
+    let mut command = program(args);
+    let mut child = command
+        .env("XDG_DATA_HOME", home)
+        .env("HOME", home)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("the program starts");
+    child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).expect("it reads");
+    String::from_utf8(child.wait_with_output().expect("it ends").stdout).expect("UTF-8")
+}
+
+#[test]
+fn one_leaves_and_comes_back() {
+    let home = folder("lesson");
+    let first = typed(&home, &["learn", "6", "--lang", "en"], "\ndocker service ps web\n\n");
+    assert!(first.contains("Step 2 of 8"), "{first}");
+    let second =
+        typed(&home, &["learn", "node-failure", "--lang", "en"], "b\n2\nc\n2\n\nwait 30s; docker service ls\n");
+    assert!(second.starts_with("\nStep 2 of 8") && second.contains("8/6") && second.contains("Done."), "{second}");
+    let list = typed(&home, &["learn", "--lang", "en"], "");
+    assert!(list.contains("Node failure") && list.contains("in progress"), "{list}");
+    let kept = std::fs::read_to_string(home.join("swarmlab/lessons/progress.toml")).expect("it was written");
+    assert_eq!(Progress::parse(&kept).expect("it is one").lessons["node-failure"].steps, 2);
+}
+
+#[test]
+fn a_wrong_lesson_says_where_and_what() {
+    let mut sources = sources();
+    let mut spoil = |file: &str, from: &str, to: &str| {
+        let text = sources.get_mut(&format!("06-node-failure/{file}")).expect("it is there");
+        assert!(text.contains(from), "{file}: {from}");
+        *text = text.replacen(from, to, 1);
+    };
+    spoil("lesson.toml", "spread(\"web\")", "sprad(\"web\")");
+    spoil("lesson.toml", "swarm-rebalances", "swarm-rebalance");
+    spoil("lesson.toml", "kill w2", "kill w9");
+    let (_, errors) = Course::read("lessons", &sources);
+    let told: Vec<String> = errors.iter().map(ToString::to_string).collect();
+    settings().bind(|| insta::assert_snapshot!("lesson_errors", told.join("\n")));
+}
+
+#[test]
+fn a_draft_can_be_played() {
+    let mut lab = Session::new(&DataCentre::swarm(3, 1, 2));
+    let terminal = lab.open(HostId(0), None);
+    for line in
+        ["docker service create --detach --name web nginx", "docker service ls", "kill w1", "wait 40s; docker node ls"]
+    {
+        lab.type_lines(terminal, line).expect("it is a line");
+        lab.run_terminal(terminal, Time::ZERO + Duration::from_minutes(9));
+    }
+    let recorded = draft::of_recording(&lab.recording(), "drain").expect("something was done");
+    for text in [draft::skeleton("drain"), recorded] {
+        let mut sources = sources();
+        sources.retain(|path, _| !path.starts_with("07-drain/"));
+        let lesson = lesson_of("lesson.toml", &text).unwrap_or_else(|errors| panic!("{}", errors.render()));
+        for language in Language::ALL {
+            sources.insert(format!("07-drain/{}.toml", language.code()), draft::words(&lesson, language));
+        }
+        sources.insert("07-drain/lesson.toml".into(), text);
+        let (course, errors) = Course::read("lessons", &sources);
+        assert!(errors.is_empty(), "{}", errors[0].render());
+        let (_, entry) = course.find("drain").expect("the course names it");
+        let problems = prove(entry.lesson.as_ref().expect("it was read"));
+        assert!(problems.is_empty(), "{problems:?}");
+    }
+}
+
+/// Two students at one account each go on in their own recording, and none is written over by another run.
+#[test]
+fn a_recording_is_gone_on_with_or_stays() {
+    let home = folder("class");
+    let of = |student: &str| home.join(format!("class/{student}.rec")).display().to_string();
+    let learn = |student: &str, more: &[&str], lines: &str| {
+        let record = of(student);
+        let args = ["learn", "6", "--lang", "en", "--student", student, "--record", &record];
+        typed(&home, &[&args, more].concat(), lines)
+    };
+    learn("ann", &[], "\ndocker service ps web\n\n");
+    learn("bob", &[], "\n");
+    let ann = learn("ann", &[], "");
+    assert!(ann.contains("Step 2 of 8"), "{ann}");
+    let kept = std::fs::read_to_string(of("ann")).expect("it is there");
+    let anew = learn("ann", &["--anew"], "\n");
+    assert!(anew.contains("ann.rec. This attempt is recorded in") && anew.contains("Step 1 of 8"), "{anew}");
+    assert_eq!(std::fs::read_to_string(of("ann")).expect("it is there"), kept);
+    assert!(Path::new(&of("ann-2")).exists());
+}

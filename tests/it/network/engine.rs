@@ -1,0 +1,405 @@
+//! What the engine itself makes of networks: what `inspect` tells, which addresses and names it accepts, what a host reaches on its
+//! own bridges, what a container finds in its files, and what a web server writes down.
+//!
+//! Source: networking.md §3 to §7; recordings dataplane/00, 01 and 03, docker-29/01 and 12; moby `daemon/container_operations.go`,
+//! `daemon/server/router/network`, `daemon/libnetwork`.
+
+use crate::support::lab::Lab;
+use swarmlab::engine::Duration;
+
+fn seconds(seconds: i64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+/// What a line prints on a host, its complaints behind it.
+fn told(lab: &mut Lab, host: &str, line: &str) -> String {
+    let ran = lab.run(host, line);
+    ran.out + &ran.err
+}
+
+#[track_caller]
+fn has(lab: &mut Lab, host: &str, line: &str, wanted: &[&str]) {
+    let text = told(lab, host, line);
+    for wanted in wanted {
+        assert!(text.contains(wanted), "{line}\n{wanted:?} is not in\n{text}");
+    }
+}
+
+const PEERS: &str = "--format '{{range .Peers}}{{.IP}} {{end}}'";
+
+#[test]
+fn every_node_names_all_that_gossip_about_a_network() {
+    let mut lab = Lab::swarm(1, 3, 1);
+    lab.pass(seconds(5));
+    let all = "10.90.0.11 10.90.0.12 10.90.0.13 10.90.0.101 \n";
+    for host in ["m1", "w1"] {
+        assert_eq!(told(&mut lab, host, &format!("docker network inspect ingress {PEERS}")), all);
+    }
+    // One that dies is missed after six seconds, one that leaves at once.
+    lab.direct("kill m2");
+    lab.pass(seconds(2));
+    assert_eq!(told(&mut lab, "m1", &format!("docker network inspect ingress {PEERS}")), all);
+    lab.pass(seconds(6));
+    let rest = "10.90.0.11 10.90.0.13 10.90.0.101 \n";
+    assert_eq!(told(&mut lab, "m1", &format!("docker network inspect ingress {PEERS}")), rest);
+    lab.ok("w1", "docker swarm leave");
+    lab.pass(seconds(1));
+    assert_eq!(told(&mut lab, "m1", &format!("docker network inspect ingress {PEERS}")), "10.90.0.11 10.90.0.13 \n");
+}
+
+#[test]
+fn inspect_shows_what_is_on_a_bridge() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.pass(seconds(5));
+    let inspect = "docker network inspect docker_gwbridge";
+    has(&mut lab, "m1", inspect, &["\"ingress-sbox\": {", "\"gateway_ingress-sbox\"", "172.18.0.2/16"]);
+    has(&mut lab, "m1", inspect, &["\"IPsInUse\": 4", "\"DynamicIPsAvailable\": 65532"]);
+    lab.ok("m1", "docker network create br1");
+    has(&mut lab, "m1", "docker network inspect br1", &["\"Options\": {},\n            \"Config\"", "\"IPsInUse\": 3"]);
+    has(
+        &mut lab,
+        "m1",
+        "docker network inspect bridge",
+        &["\"Options\": null,\n            \"Config\"", "\"IPsInUse\": 3"],
+    );
+    has(&mut lab, "m1", "docker network inspect none", &["\"Status\": {\n            \"IPAM\": {}"]);
+    // A place has one hardware address, wherever it is told.
+    lab.run("m1", "docker run -d --name c1 alpine sleep 1d");
+    let shown = lab.ok("m1", "docker network inspect bridge --format '{{range .Containers}}{{.MacAddress}}{{end}}'");
+    has(&mut lab, "m1", "docker exec c1 ip addr", &[shown.trim()]);
+    has(&mut lab, "m1", "docker inspect c1", &[shown.trim()]);
+}
+
+#[test]
+fn the_default_bridge_is_made_anew_with_its_daemon() {
+    let mut lab = Lab::swarm(1, 1, 1);
+    lab.ok("w1", "docker network create br1");
+    let ids = |lab: &mut Lab| {
+        ["bridge", "host", "docker_gwbridge", "br1"]
+            .map(|name| lab.ok("w1", &format!("docker network inspect {name} --format '{{{{.Id}}}}'")))
+    };
+    let before = ids(&mut lab);
+    lab.direct("stop w1 daemon; boot w1 daemon; wait 15s");
+    let after = ids(&mut lab);
+    assert_ne!(before[0], after[0]);
+    assert_eq!(before[1..], after[1..]);
+}
+
+#[test]
+fn a_host_reaches_what_is_on_its_bridges() {
+    let mut lab = Lab::swarm(1, 1, 1);
+    lab.ok("m1", "docker network create -d overlay --attachable app");
+    let place = "--constraint node.hostname==m1";
+    lab.ok("m1", &format!("docker service create -d --name web --network app -p 8080:80 {place} nginx:alpine"));
+    lab.run("m1", "docker run -d --name cc nginx:alpine");
+    lab.run("m1", "docker run -d --name c1 --network app alpine sleep 1d");
+    lab.pass(seconds(20));
+    // The task, the mesh's entry, the mesh by each of the host's own addresses, a container on the default bridge.
+    for url in ["172.18.0.3", "172.18.0.2:8080", "172.18.0.1:8080", "172.17.0.1:8080", "172.17.0.2"] {
+        has(&mut lab, "m1", &format!("curl -m 5 http://{url}/"), &["nginx from "]);
+    }
+    for address in ["172.18.0.2", "172.18.0.3", "172.17.0.2"] {
+        has(&mut lab, "m1", &format!("ping -c 1 {address}"), &[" 0% packet loss"]);
+    }
+    assert_eq!(lab.run("m1", "curl -m 5 http://172.18.0.2:81/").status, 7);
+    assert!(lab.run("m1", "curl http://172.17.0.99/").took < seconds(4), "nobody has that address");
+    // Containers get into the mesh by every address of their host, too, and not at each other.
+    for url in ["172.18.0.2:8080", "172.17.0.1:8080"] {
+        has(&mut lab, "m1", &format!("docker exec c1 wget -T 5 -qO- http://{url}/"), &["nginx from "]);
+    }
+    for url in ["172.18.0.3", "172.17.0.2"] {
+        has(&mut lab, "m1", &format!("docker exec c1 wget -T 5 -qO- http://{url}/"), &["timed out"]);
+    }
+    // They are nobody else's.
+    has(&mut lab, "w1", "curl -m 5 http://172.17.0.2/", &["curl: (7)"]);
+}
+
+#[test]
+fn a_host_asks_its_own_port_from_the_bridge() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok("m1", "docker network create -d overlay app");
+    lab.ok("m1", "docker service create -d --network app --publish mode=host,target=80,published=8081 nginx:alpine");
+    lab.pass(seconds(15));
+    lab.run("m1", "curl -s http://10.90.0.11:8081/");
+    assert!(lab.direct("why request").out.contains("source IP is 172.18.0.1"));
+}
+
+#[test]
+fn an_address_must_be_of_a_subnet_that_somebody_chose() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok("m1", "docker network create br1; docker network create --subnet 10.5.0.0/24 br2");
+    let invalid = |network: &str, why: &str| {
+        format!(
+            "docker: Error response from daemon: invalid config for network {network}: invalid endpoint settings:\n{why}\n"
+        )
+    };
+    let run = |lab: &mut Lab, place: &str| lab.run("m1", &format!("docker run --rm {place} alpine true"));
+    let unchosen =
+        "user specified IP address is supported only when connecting to networks with user configured subnets";
+    let ran = run(&mut lab, "--network br1 --ip 172.19.0.50");
+    assert!(ran.status == 125 && ran.err.contains(&invalid("br1", unchosen)), "{}", ran.err);
+    let outside = "no configured subnet or ip-range contain the IP address 10.9.9.9";
+    assert!(run(&mut lab, "--network br2 --ip 10.9.9.9").err.contains(&invalid("br2", outside)));
+    let builtin = "user specified IP address is supported on user defined networks only";
+    assert!(run(&mut lab, "--ip 172.17.0.9").err.contains(&invalid("bridge", builtin)));
+    assert_eq!(run(&mut lab, "--network br2 --ip 10.5.0.9").status, 0);
+    // What is refused leaves nothing behind.
+    lab.run(
+        "m1",
+        "docker run -d --name aa --network br2 --ip 10.5.0.9 alpine sleep 1d; docker run -d --name bb alpine sleep 1d",
+    );
+    has(&mut lab, "m1", "docker network connect --ip 10.5.0.9 br2 bb", &["Address already in use"]);
+    has(&mut lab, "m1", "docker network connect --ip 10.9.9.9 br2 bb", &["invalid endpoint settings:\n", outside]);
+    assert_eq!(told(&mut lab, "m1", "docker network connect br2 bb"), "");
+}
+
+#[test]
+fn whoever_cannot_be_connected_is_told_why() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok("m1", "docker network create -d overlay --attachable app");
+    lab.run("m1", "docker run -d --name bb alpine sleep 1d; docker run -d --name cc --network app alpine sleep 1d");
+    for (line, why) in [
+        (
+            "none bb",
+            "container cannot be connected to multiple networks with one of the networks in private (none) mode",
+        ),
+        ("host bb", "cannot connect container to host network - container must be created in host network mode"),
+        ("app cc", "cc is already attached to network app"),
+        ("bridge bb", "endpoint with name bb already exists in network bridge"),
+    ] {
+        let told = told(&mut lab, "m1", &format!("docker network connect {line}"));
+        assert_eq!(told, format!("Error response from daemon: {why}\n"));
+    }
+}
+
+#[test]
+fn an_interface_keeps_its_number() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok("m1", "docker network create -d overlay --attachable app; docker network create br1");
+    lab.run("m1", "docker run -d --name s1 alpine sleep 1d");
+    let wires = |lab: &mut Lab| {
+        let shown = lab.ok("m1", "docker exec s1 ip -o addr");
+        let wires = shown.lines().skip(1).filter_map(|line| {
+            let words: Vec<&str> = line.split_whitespace().collect();
+            Some(format!("{} {}", words.get(1)?, words.get(3)?))
+        });
+        wires.collect::<Vec<String>>()
+    };
+    lab.ok("m1", "docker network connect app s1");
+    assert_eq!(wires(&mut lab), ["eth0 172.17.0.2/16", "eth1 10.0.1.2/24"]);
+    lab.ok("m1", "docker network connect br1 s1; docker network disconnect app s1");
+    assert_eq!(wires(&mut lab), ["eth0 172.17.0.2/16", "eth2 172.19.0.2/16"]);
+    lab.ok("m1", "docker network connect app s1; docker network disconnect br1 s1");
+    assert_eq!(wires(&mut lab)[0], "eth0 172.17.0.2/16");
+    assert!(wires(&mut lab)[1].starts_with("eth1 10.0.1."), "the lowest free number: {:?}", wires(&mut lab));
+    // On the swarm's networks alone it needs another way out.
+    lab.ok("m1", "docker network disconnect bridge s1");
+    assert_eq!(wires(&mut lab)[0], "eth0 172.18.0.3/16");
+}
+
+#[test]
+fn a_network_can_be_made_again_under_its_name_at_once() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    let create = "docker service create -d --name w2 --replicas 3 --network app nginx:alpine";
+    lab.ok("m1", &format!("docker network create -d overlay app; {create}; sleep 10"));
+    lab.ok("m1", "docker service rm w2; docker network rm app");
+    let new = lab.ok("m1", "docker network create -d overlay app");
+    lab.ok("m1", create);
+    let on = lab.ok("m1", "docker service inspect w2 --format '{{(index .Spec.TaskTemplate.Networks 0).Target}}'");
+    assert_eq!(on, new);
+    let both = "Error response from daemon: 2 matches found based on name: network app is ambiguous";
+    has(&mut lab, "m1", "docker network inspect app", &[both]);
+    has(&mut lab, "m1", "docker network rm app", &["network app is ambiguous (2 matches found based on name)"]);
+    lab.pass(seconds(30));
+    assert_eq!(lab.ok("m1", "docker network inspect app --format '{{.Id}}'"), new);
+}
+
+#[test]
+fn templates_are_filled_in_on_the_node() {
+    let mut lab = Lab::swarm(1, 1, 1);
+    lab.ok("m1", "docker network create -d overlay app");
+    let options = "--hostname '{{.Node.Hostname}}-{{ .Service.Name }}' --env 'SLOT={{.Task.Slot}}'";
+    let mount = "--mount type=volume,source='data-{{.Node.Hostname}}',target=/data";
+    let constraint = "--constraint node.hostname==w1";
+    lab.ok(
+        "m1",
+        &format!("docker service create -d --name g --network app {options} {mount} {constraint} nginx:alpine"),
+    );
+    lab.ok("m1", "docker service create -d --name asks --network app --constraint node.hostname==m1 alpine sleep 1d");
+    lab.pass(seconds(20));
+    assert_eq!(lab.ok("w1", "docker exec $(docker ps -q) hostname"), "w1-g\n");
+    assert_eq!(lab.ok("w1", "docker exec $(docker ps -q) sh -c 'echo $SLOT'"), "1\n");
+    has(&mut lab, "w1", "docker volume ls -q", &["data-w1\n"]);
+    has(&mut lab, "m1", "docker exec $(docker ps -q) nslookup w1-g", &["Address: 10.0.1."]);
+    has(&mut lab, "m1", "docker exec $(docker ps -q) wget -qO- http://g/", &["nginx from w1-g"]);
+}
+
+#[test]
+fn a_container_asks_for_names_as_it_was_told() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok("m1", "docker network create -d overlay --attachable app");
+    let options = "--dns 9.9.9.9 --dns-search example.com --dns-option timeout:3 --host extra:1.2.3.4";
+    lab.ok("m1", &format!("docker service create -d --name g --network app {options} nginx:alpine"));
+    lab.pass(seconds(15));
+    let resolver = lab.ok("m1", "docker exec $(docker ps -q) cat /etc/resolv.conf");
+    let lines = "nameserver 127.0.0.11\nsearch example.com\noptions timeout:3 ndots:0\n\n";
+    assert!(resolver.contains(lines), "{resolver}");
+    let comments =
+        "# ExtServers: [9.9.9.9]\n# Overrides: [nameservers search options]\n# Option ndots from: internal\n";
+    assert!(resolver.ends_with(comments), "{resolver}");
+    has(&mut lab, "m1", "docker exec $(docker ps -q) cat /etc/hosts", &["1.2.3.4\textra\n"]);
+    has(&mut lab, "m1", "docker exec $(docker ps -q) ping -c 1 extra", &["PING extra (1.2.3.4): 56 data bytes"]);
+    // The file is for programs: a server for names knows nothing of it.
+    lab.run("m1", "docker run -d --name r1 --network app --add-host extra:1.2.3.4 alpine sleep 1d");
+    has(&mut lab, "m1", "docker exec r1 ping -c 1 extra", &["PING extra (1.2.3.4)"]);
+    has(&mut lab, "m1", "docker exec r1 nslookup extra", &["can't find extra: NXDOMAIN"]);
+}
+
+#[test]
+fn nslookup_asks_what_it_is_told_to_ask() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok(
+        "m1",
+        "docker network create -d overlay --attachable app; docker service create -d --name db --network app nginx",
+    );
+    lab.run("m1", "docker run -d --name c1 --network app alpine sleep 1d");
+    lab.pass(seconds(15));
+    let mut ask = |what: &str| told(&mut lab, "m1", &format!("docker exec c1 nslookup {what}"));
+    let own = "Server:\t\t127.0.0.11\nAddress:\t127.0.0.11:53\n\n";
+    assert_eq!(ask("-type=a db"), format!("{own}Non-authoritative answer:\nName:\tdb\nAddress: 10.0.1.2\n\n"));
+    // A name that is known and has no such record: an empty answer.
+    for kind in ["mx", "aaaa"] {
+        assert_eq!(ask(&format!("-type={kind} db")), format!("{own}Non-authoritative answer:\n\n"));
+    }
+    assert!(ask("-type=ptr 3.1.0.10.in-addr.arpa").contains("3.1.0.10.in-addr.arpa\tname = db.1."));
+    assert!(ask("-type=x db").contains("invalid query type"));
+    let elsewhere = ask("db 8.8.8.8");
+    assert!(
+        elsewhere.starts_with("Server:\t\t8.8.8.8\n") && elsewhere.contains("can't find db: NXDOMAIN"),
+        "{elsewhere}"
+    );
+}
+
+#[test]
+fn the_spec_of_an_endpoint_outlives_its_virtual_address() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok("m1", "docker network create -d overlay app");
+    for (name, mode) in [("solo", "vip"), ("born", "dnsrr")] {
+        lab.ok("m1", &format!("docker service create -d --name {name} --network app --endpoint-mode {mode} nginx"));
+    }
+    lab.ok("m1", "sleep 10; docker service update -d --endpoint-mode dnsrr solo; sleep 10");
+    let mut endpoint =
+        |name: &str| lab.ok("m1", &format!("docker service inspect {name} --format '{{{{json .Endpoint}}}}'"));
+    assert_eq!(endpoint("solo"), "{\"Spec\":{\"Mode\":\"dnsrr\"}}\n");
+    assert_eq!(endpoint("born"), "{\"Spec\":{}}\n");
+}
+
+/// The addresses go first, and the signal comes when that has got round.
+#[test]
+fn the_stop_signal_is_told_when_it_is_sent() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok(
+        "m1",
+        "docker network create -d overlay app; docker service create -d --name web --network app nginx:alpine",
+    );
+    lab.pass(seconds(15));
+    let format = "--format '{{.TimeNano}} {{.Action}}'";
+    lab.begin("m1", &format!("docker events --filter event=kill --filter event=die {format}"));
+    lab.pass(seconds(1));
+    let asked = lab.session.world().now();
+    lab.direct("docker service scale -d web=0");
+    lab.pass(seconds(6));
+    let terminal = lab.terminal("m1");
+    let told: String = lab.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
+    let lines: Vec<(i64, &str)> = told
+        .lines()
+        .filter_map(|line| line.split_once(' '))
+        .map(|(at, action)| (at.parse().expect("nanoseconds"), action))
+        .collect();
+    assert_eq!(lines.iter().map(|(_, action)| *action).collect::<Vec<_>>(), ["kill", "die"], "{told}");
+    let after = Duration::from_nanos(lines[0].0 - asked.nanos());
+    assert!(after >= seconds(2) && lines[1].0 - lines[0].0 < 500_000_000, "{after}: {told}");
+}
+
+#[test]
+fn a_daemon_that_was_killed_leaves_a_gap_in_the_mesh_when_it_returns() {
+    let mut lab = Lab::swarm(1, 1, 2);
+    lab.ok("m1", "docker service create -d --name web --replicas 3 -p 8080:80 nginx:alpine");
+    lab.pass(seconds(20));
+    lab.direct("kill w2 daemon");
+    let dead = lab.direct("load http://w2:8080/ rate=50/s for=20s").out;
+    assert!(dead.contains("1000 requests, 1000 succeeded"), "its kernel goes on by itself: {dead}");
+    lab.direct("boot w2 daemon");
+    let told = lab.direct("load http://w2:8080/ rate=50/s for=5s").out;
+    assert!(told.contains(" refused"), "{told}");
+    assert!(lab.direct("load http://w2:8080/ rate=50/s for=5s").out.contains("250 requests, 250 succeeded"));
+}
+
+#[test]
+fn a_task_that_somebody_restarts_is_found_by_nobody() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok("m1", "docker network create -d overlay --attachable app");
+    lab.ok("m1", "docker service create -d --name web --replicas 2 --network app -p 8080:80 nginx:alpine");
+    lab.run("m1", "docker run -d --name c1 --network app alpine sleep 1d");
+    lab.pass(seconds(15));
+    lab.ok("m1", "docker restart $(docker ps -q -f name=web.1)");
+    lab.pass(seconds(15));
+    assert_eq!(lab.ok("m1", "docker ps -q -f name=web").lines().count(), 3, "it runs on beside its replacement");
+    let found = lab.ok("m1", "docker exec c1 nslookup -type=a tasks.web");
+    assert_eq!(found.matches("Address: 10.0.1.").count(), 2, "{found}");
+    let answered = lab.direct("load http://m1:8080/ rate=10/s for=4s").out;
+    assert_eq!(answered.matches(" on m1: ").count(), 2, "{answered}");
+}
+
+/// All connections of one machine wait for one question for the address, and are given up together.
+#[test]
+fn clients_of_a_dead_host_are_told_that_there_is_no_route() {
+    let mut lab = Lab::swarm(1, 1, 1);
+    lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx:alpine");
+    lab.pass(seconds(15));
+    lab.direct("kill w1; wait 10s");
+    let told = lab.direct("load http://w1:8080/ rate=3/s for=12s").out;
+    let count = |kind: &str| {
+        let before = told.split(&format!(" {kind}")).next().filter(|before| before.len() < told.len());
+        before.and_then(|before| before.rsplit(' ').next()?.parse::<u32>().ok()).unwrap_or(0)
+    };
+    assert!(count("no route") > count("timeout") && count("timeout") > 0, "{told}");
+}
+
+#[test]
+fn a_web_server_writes_down_who_asks() {
+    let mut lab = Lab::swarm(1, 1, 1);
+    lab.ok("m1", "docker service create -d --name web -p 8080:80 --constraint node.hostname==w1 nginx:alpine");
+    lab.pass(seconds(15));
+    lab.direct("open http://m1:8080/ --times 2");
+    lab.run("m1", "curl -s http://w1:8080/shop");
+    let log = lab.ok("m1", "docker service logs --raw web");
+    let lines: Vec<&str> = log.lines().filter(|line| line.contains("HTTP/1.1")).collect();
+    assert_eq!(lines.len(), 3, "{log}");
+    // By the routing mesh everybody comes from the node where it was entered.
+    assert!(lines[0].starts_with("10.0.0.2 - - [") && lines[0].contains("] \"GET / HTTP/1.1\" 200 "), "{log}");
+    assert!(lines[2].starts_with("10.0.0.3 - - [") && lines[2].ends_with(" \"-\" \"curl/8.14.1\" \"-\""), "{log}");
+    assert!(lines[2].contains("\"GET /shop HTTP/1.1\""), "{log}");
+    // The last thousand are kept.
+    lab.direct("load http://m1:8080/ rate=500/s for=5s");
+    let log = lab.ok("w1", "docker logs $(docker ps -q)");
+    assert_eq!(log.lines().filter(|line| line.contains("HTTP/1.1")).count(), 1_000);
+}
+
+/// Recordings docker-29/01 and dataplane/02.
+#[test]
+fn a_network_tells_its_services_when_it_is_asked_to() {
+    let mut lab = Lab::swarm(31, 1, 1);
+    lab.ok("m1", "docker network create -d overlay app");
+    lab.ok("m1", "docker service create -d --name web --replicas 2 --network app -p 8080:80 nginx; wait 15s");
+    let format = "{{range $name, $s := .Services}}{{$name}} {{$s.VIP}} {{len $s.Tasks}} {{json $s.Ports}}{{end}}";
+    assert_eq!(lab.ok("m1", &format!("docker network inspect -v -f '{format}' app")), "web 10.0.1.2 2 []\n");
+    assert_eq!(
+        lab.ok("m1", &format!("docker network inspect --verbose -f '{format}' ingress")),
+        "web 10.0.0.4 2 [\"Target: 80, Publish: 8080\"]\n"
+    );
+    assert!(!lab.ok("m1", "docker network inspect app").contains("Services"));
+    let host = "{{range .Services}}{{range .Tasks}}{{index .Info \"Host IP\"}} {{end}}{{end}}";
+    let hosts = lab.ok("m1", &format!("docker network inspect -v -f '{host}' app"));
+    assert!(hosts.contains("10.90.0.11 ") && hosts.contains("10.90.0.101 "), "{hosts}");
+}

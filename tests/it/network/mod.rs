@@ -1,0 +1,8 @@
+//! Overlay networks, the routing mesh, service discovery and gossip.
+
+mod acceptance;
+mod engine;
+mod faults;
+mod gossip;
+mod requests;
+mod routing;

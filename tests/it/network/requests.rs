@@ -1,0 +1,343 @@
+//! What somebody at a prompt is told of requests: that `why request` names the cause, that `ping` and `curl` meet the same wire as
+//! pages do, which ports are whose, and what the programs of well-known images do.
+//!
+//! Source: networking.md §4.3, §5, §7, §8.
+
+use crate::support::lab::Lab;
+use swarmlab::engine::Duration;
+use swarmlab::swarm::network::connection::Outcome;
+use swarmlab::swarm::network::path::Place;
+use swarmlab::swarm::world::event::ClientId;
+use swarmlab::swarm::world::{Asker, DataCentre, Told};
+
+fn seconds(seconds: i64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+/// A page that is published on 8080 and made on w1.
+fn published() -> Lab {
+    let mut lab = Lab::swarm(1, 1, 3);
+    lab.ok("m1", "docker service create -d --name web -p 8080:80 --constraint node.hostname==w1 nginx:alpine");
+    lab.pass(seconds(20));
+    lab
+}
+
+/// Three services of which one asks the two others, with the images of a chapter.
+fn gallery(chapter: &str) -> Lab {
+    let mut lab = Lab::swarm(1, 1, 3);
+    lab.ok("m1", "docker network create -d overlay app-net");
+    let mut create = |name: &str, host: &str, image: &str| {
+        let place = format!("--network app-net --constraint node.hostname=={host} --name {name}");
+        lab.ok("m1", &format!("docker service create -d {place} diamol/{chapter}-{image}"));
+    };
+    create("iotd", "w2", "image-of-the-day");
+    create("accesslog", "w3", "access-log");
+    create("image-gallery -p 8010:80", "w1", "image-gallery");
+    lab.pass(seconds(30));
+    lab
+}
+
+#[track_caller]
+fn has(lab: &mut Lab, line: &str, wanted: &[&str]) {
+    let ran = lab.direct(line);
+    // `why` wraps long lines.
+    let unwrapped = ran.out.split_whitespace().collect::<Vec<_>>().join(" ");
+    for text in wanted {
+        assert!(
+            [&ran.out, &ran.err, &unwrapped].iter().any(|out| out.contains(text)),
+            "{line}\n{text:?} is not in\n{}{}",
+            ran.out,
+            ran.err
+        );
+    }
+}
+
+#[track_caller]
+fn has_not(lab: &mut Lab, line: &str, unwanted: &str) {
+    let ran = lab.direct(line);
+    assert!(!ran.out.contains(unwanted), "{line}\n{unwanted:?} is in\n{}", ran.out);
+}
+
+#[test]
+fn a_container_on_an_attachable_network_is_listed_whatever_its_id() {
+    for seed in 0..4 {
+        let mut lab = Lab::swarm(seed, 1, 0);
+        lab.ok("m1", "docker network create -d overlay --attachable n1");
+        assert_eq!(lab.run("m1", "docker run -d --network n1 alpine sleep 1d").status, 0);
+        assert!(lab.ok("m1", "docker network ls").contains(" n1 "));
+        assert!(lab.ok("m1", "docker network inspect n1").contains("\"IPv4Address\": \"10.0.1.2/24\""));
+    }
+}
+
+#[test]
+fn the_gallery_breaks_without_the_picture_of_the_day() {
+    for chapter in ["ch04", "ch09"] {
+        let mut lab = gallery(chapter);
+        let first = format!("{chapter}-image-gallery from ");
+        let iotd = format!("; iotd: {chapter}-image-of-the-day from ");
+        has(&mut lab, "open http://m1:8010", &[&first, &iotd, "; accesslog: "]);
+        // One gallery does not mind a log that is not there, the other does.
+        lab.ok("m1", "docker service scale -d accesslog=0");
+        lab.pass(seconds(20));
+        has(&mut lab, "open http://m1:8010", &[if chapter == "ch04" { &iotd } else { "empty reply from server" }]);
+        lab.ok("m1", "docker service scale -d iotd=0");
+        lab.pass(seconds(20));
+        has(&mut lab, "open http://m1:8010", &["empty reply from server"]);
+        has(
+            &mut lab,
+            "why request",
+            &["requested http://iotd/image", "could not resolve host", "No DNS record for iotd"],
+        );
+        assert_eq!(lab.run("m1", "curl http://m1:8010").err, "curl: (52) Empty reply from server\n");
+    }
+}
+
+#[test]
+fn a_page_that_hangs_is_explained_by_what_its_program_asks() {
+    let mut lab = gallery("ch09");
+    lab.direct("block w2 4789");
+    has(&mut lab, "open http://m1:8010", &["connected, but no response"]);
+    let wanted = ["requested http://iotd/image", "still waiting", "app-net from w1 to w2", "w2 blocks port 4789"];
+    has(&mut lab, "why request", &wanted);
+    has(&mut lab, "why request 2", &["Request 2 from image-gallery.1 to 10.0.1.2:80"]);
+}
+
+#[test]
+fn what_is_lost_is_not_said_to_pass() {
+    let mut lab = published();
+    lab.direct("link m1 w1 loss=100%");
+    has(&mut lab, "open http://m1:8080", &["timed out"]);
+    has(&mut lab, "why request", &["ingress from m1 to w1", "Dropped: this link has 100% packet loss"]);
+    has_not(&mut lab, "why request", "Forwarded over");
+    lab.direct("link m1 w1 loss=0%; cut m1 -> w1");
+    has(&mut lab, "open http://m1:8080; why request", &["Dropped: the network link from m1 to w1 is down"]);
+    lab.direct("heal; cut w1 -> m1");
+    has(&mut lab, "open http://m1:8080; why request", &["reply is dropped: the network link from w1 to m1 is down"]);
+    lab.direct("heal; block w1 7946");
+    lab.pass(seconds(8));
+    let wanted = ["m1 has not learned about web.1 on w1 through gossip", "w1 blocks port 7946"];
+    has(&mut lab, "open http://m1:8080; why request", &wanted);
+    // Nobody sends a second packet to an address that nobody has.
+    lab.direct("kill w3");
+    has(&mut lab, "open http://w3:8080", &["no route to host   (after 3.07s"]);
+    has(&mut lab, "why request", &["powered off", "three unanswered ARP requests"]);
+    has_not(&mut lab, "why request", "Retransmission");
+}
+
+#[test]
+fn the_last_request_is_the_one_that_is_explained() {
+    let mut lab = published();
+    has(&mut lab, "open http://m1:8080", &["nginx from "]);
+    assert_eq!(lab.run("m1", "curl http://nobody/").status, 6);
+    has(&mut lab, "why request", &["from m1 to nobody", "could not resolve host"]);
+    has(&mut lab, "load http://m1:8080 rate=10/s for=2s", &["20 requests, 20 succeeded, 0 failed"]);
+    has(&mut lab, "why request", &["from external client to 10.90.0.11:8080", ": succeeded"]);
+}
+
+#[test]
+fn whoever_dies_is_not_connected_to() {
+    let mut lab = Lab::swarm(3, 1, 3);
+    lab.ok("m1", "docker service create -d --name web --replicas 3 -p 8080:80 --constraint node.role==worker nginx");
+    lab.pass(seconds(20));
+    lab.direct("kill w1");
+    let told = lab.direct("load http://m1:8080 rate=10/s for=20s").out;
+    assert!(told.contains(" timeout") && !told.contains("hangs"), "{told}");
+    assert!(told.contains(" to trace the last failure"), "{told}");
+}
+
+#[test]
+fn ping_meets_the_wire() {
+    let mut lab = published();
+    lab.direct("link m1 w1 loss=100%");
+    assert!(lab.run("m1", "ping -c 3 w1").out.contains("3 packets transmitted, 0 packets received, 100% packet loss"));
+    lab.direct("link m1 w1 loss=0% latency=300ms jitter=0s");
+    assert!(lab.run("m1", "ping -c 1 w1").out.contains("seq=0 ttl=64 time=600."));
+    lab.direct("link m1 w1 latency=1ms mtu=1400");
+    assert_eq!(lab.run("m1", "ping -c 1 -s 1472 w1").status, 1);
+    assert!(lab.run("m1", "ping -c 1 -s 1372 w1").out.contains("1380 bytes from 10.90.0.101"));
+}
+
+#[test]
+fn a_swarm_whose_subnet_is_the_hosts_own_hides_them() {
+    let mut centre = DataCentre::swarm(1, 1, 1);
+    for (host, last) in centre.hosts.iter_mut().zip([11, 12]) {
+        host.address = Some([10, 0, 0, last].into());
+    }
+    let mut lab = Lab::of(centre);
+    lab.ok("m1", "docker service create -d --name web -p 8080:80 --constraint node.hostname==m1 nginx:alpine");
+    lab.pass(seconds(20));
+    let inside = "docker exec $(docker ps -q) wget -qO- http://10.0.0.12:8080";
+    assert!(lab.run("m1", inside).err.contains("Host is unreachable"));
+    has(&mut lab, "why request", &["ingress overlaps the host network, so 10.0.0.12"]);
+    // The usual hosts are elsewhere.
+    let mut lab = published();
+    assert!(lab.ok("w1", "docker exec $(docker ps -q) wget -qO- http://10.90.0.11:8080").contains("nginx from "));
+}
+
+#[test]
+fn the_mesh_holds_its_ports_on_every_node() {
+    let mut lab = published();
+    let ran = lab.run("w3", "docker run -d -p 8080:80 httpd");
+    assert_eq!(ran.status, 125);
+    assert!(ran.err.contains("failed to bind host port 0.0.0.0:8080/tcp: address already in use\n"), "{}", ran.err);
+    lab.ok("m1", "docker service rm web");
+    lab.pass(seconds(15));
+    assert_eq!(lab.run("w3", "docker run -d -p 8080:80 httpd").status, 0);
+    // A kernel without IPVS opens none of them.
+    let mut centre = DataCentre::swarm(1, 1, 1);
+    centre.settings.ipvs = false;
+    let mut lab = Lab::of(centre);
+    lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx");
+    lab.pass(seconds(20));
+    has(&mut lab, "open http://m1:8080; why request", &["connection refused", "needs IPVS"]);
+    assert_eq!(lab.run("m1", "docker run -d -p 8080:80 httpd").status, 0);
+}
+
+#[test]
+fn a_port_of_ones_own_node_may_be_left_open() {
+    let mut lab = Lab::swarm(1, 1, 1);
+    let place = "--constraint node.hostname==w1";
+    lab.ok("m1", &format!("docker service create -d --name h --publish mode=host,target=80 {place} nginx"));
+    lab.pass(seconds(15));
+    assert!(lab.ok("w1", "docker ps").contains("0.0.0.0:32768->80/tcp"));
+    assert!(lab.ok("m1", "docker service ps h").contains("*:32768->80/tcp"));
+    has(&mut lab, "open http://w1:32768; why request", &["nginx from ", "source IP is 10.90.0.250"]);
+}
+
+#[test]
+fn an_image_that_nobody_knows_listens_where_it_is_published() {
+    let mut lab = Lab::swarm(1, 1, 1);
+    let known = [(8090, 8080, "dockersamples/visualizer"), (5000, 5000, "registry:2")];
+    for (port, target, image) in known.into_iter().chain([(8091, 3000, "me/app")]) {
+        lab.ok("m1", &format!("docker service create -d -p {port}:{target} {image}"));
+    }
+    lab.ok("m1", "docker service create -d -p 8092:81 nginx");
+    lab.pass(seconds(20));
+    for port in [8090, 8091, 5000] {
+        has(&mut lab, &format!("open http://m1:{port}"), &[" from "]);
+    }
+    has(&mut lab, "open http://m1:8092; why request", &["connection refused", "Nothing is listening on port 81"]);
+}
+
+#[test]
+fn curl_does_what_people_ask_of_it() {
+    let mut lab = published();
+    let mut told = |line: &str| {
+        let ran = lab.run("m1", line);
+        (ran.status, ran.out, ran.err)
+    };
+    let text = |text: &str| text.to_owned();
+    assert_eq!(told("curl -s -o /dev/null -w '%{http_code}\\n' http://m1:8080"), (0, text("200\n"), text("")));
+    assert_eq!(told("curl -s -w '%{http_code} %{exitcode}' http://m1:81"), (7, text("000 7"), text("")));
+    assert!(told("curl -v http://m1:8080").2.contains("\n> GET / HTTP/1.1\r\n> Host: m1:8080\r\n"));
+    assert!(told("curl --resolve web.test:8080:10.90.0.11 http://web.test:8080/").1.contains("nginx from "));
+    let (status, out, err) = told("curl http://m1:8080 http://m1:81");
+    assert!(status == 7 && out.contains("nginx from ") && err.starts_with("curl: (7) Failed to connect to m1 port 81"));
+    let (status, _, err) = told("curl --foo http://m1");
+    assert!(status == 2 && err.starts_with("curl: option --foo: is unknown\ncurl: try 'curl --help'"), "{err}");
+    assert!(told("curl -T x http://m1").2.starts_with("swarmlab: -T of curl is not modelled"));
+    // The mesh is IPv4's alone: the docker daemon's own socket takes it, and never answers.
+    for line in ["curl -m 3 -g 'http://[::1]:8080/'", "curl -m 3 -6 http://localhost:8080/"] {
+        let hangs = "curl: (28) Operation timed out after 3000 milliseconds with 0 bytes received\n";
+        assert_eq!(told(line), (28, text(""), text(hangs)));
+    }
+    lab.direct("block m1 8080; block w1 8080");
+    let (status, _, err) = {
+        let ran = lab.run("m1", "curl http://w1:8080");
+        (ran.status, ran.out, ran.err)
+    };
+    assert_eq!(
+        (status, err.as_str()),
+        (28, "curl: (28) Failed to connect to w1 port 8080 after 127000 ms: Could not connect to server\n")
+    );
+    let late = lab.run("m1", "curl --connect-timeout 2 http://w1:8080").err;
+    assert_eq!(late, "curl: (28) Failed to connect to w1 port 8080 after 2000 ms: Timeout was reached\n");
+}
+
+#[test]
+fn images_have_the_tools_that_they_have() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.run(
+        "m1",
+        "docker run -d --name aa nginx; docker run -d --name bb nginx:alpine; docker run -d --name cc alpine sleep 1d",
+    );
+    for (line, found) in [
+        ("aa ping -c 1 m1", false),
+        ("aa wget -qO- localhost", false),
+        ("aa curl -s localhost", true),
+        ("bb wget -qO- localhost", true),
+        ("cc ping -c 1 127.0.0.1", true),
+        ("cc curl localhost", false),
+    ] {
+        let ran = lab.run("m1", &format!("docker exec {line}"));
+        assert_eq!(ran.status == 0, found, "{line}: {ran:?}");
+        assert_eq!(ran.out.contains("executable file not found in $PATH"), !found, "{line}: {ran:?}");
+    }
+}
+
+#[test]
+fn a_worker_is_not_dialled() {
+    let mut lab = published();
+    has(&mut lab, "block w1 2377", &["run `block w1 2377 out`"]);
+    assert_eq!(lab.direct("block m1 2377").err, "");
+}
+
+#[test]
+fn old_and_new_tasks_of_a_slot_are_told_apart() {
+    let mut lab = published();
+    lab.ok("m1", "docker service update -d --image httpd --update-order start-first web");
+    lab.until("truth.containers.filter(c, c.service == 'web' && c.running).size() == 2", 20);
+    lab.pass(Duration::from_millis(300));
+    let told = lab.direct("look net").out;
+    let row = told.lines().find(|line| line.starts_with("m1 ")).expect("it is there");
+    assert_eq!(row.matches(" on w1").count(), 2, "{row}");
+}
+
+/// Case 43: with something said on it every ten minutes it lives on.
+#[test]
+fn a_connection_is_forgotten_after_a_quarter_of_an_hour() {
+    let lab = published();
+    let world = lab.session.world();
+    for (entry, minutes, wanted) in [("m1", 10, "ok"), ("m1", 16, "hangs"), ("w1", 16, "reset")] {
+        let mut world = world.clone();
+        let to = (world.host(world.host_named(entry).expect("it is there")).addr, 8080);
+        let client = ClientId(900);
+        let mut last = world.ask(Place::Outside, to, None, Asker::Client(client));
+        let heard = |world: &mut swarmlab::swarm::world::World| loop {
+            let next = world.now() + seconds(2_000);
+            world.run_until(next);
+            if let Some(Told::Heard { outcome, .. }) = world.take_told().pop() {
+                break outcome;
+            }
+        };
+        assert_eq!(heard(&mut world).word(), "ok");
+        let mut outcome = Outcome::Refused;
+        for _ in 0..2 {
+            let next = world.now() + Duration::from_minutes(minutes);
+            while !world.run_until(next) {
+                world.take_told();
+            }
+            last = world.ask_again(last, None, Asker::Client(client)).expect("it was answered");
+            outcome = heard(&mut world);
+            if outcome.word() != "ok" {
+                break;
+            }
+        }
+        assert_eq!(outcome.word(), wanted, "by {entry}, after {minutes} minutes");
+    }
+}
+
+/// The port closes in steps behind the last task: lost, then cut off, then refused.
+#[test]
+fn a_port_closes_in_steps() {
+    let mut centre = DataCentre::swarm(2, 1, 1);
+    centre.settings.port_teardown = seconds(2);
+    let mut lab = Lab::of(centre);
+    lab.ok("m1", "docker service create -d --name web -p 8080:80 --constraint node.hostname==w1 nginx");
+    lab.pass(seconds(15));
+    lab.begin("w1", "load http://m1:8080 rate=10/s for=20s");
+    lab.pass(seconds(2));
+    lab.ok("m1", "docker service rm web");
+    let told = lab.end("w1", Duration::from_minutes(2)).expect("the last client has gone").out;
+    assert!(told.contains(" refused") && told.contains(" reset"), "{told}");
+}

@@ -1,0 +1,165 @@
+//! The introductory lab of a course, typed line by line at one machine as its sheet has them, each line at the moment at which
+//! the recording of a real engine (docker-29/01) has the same one, and compared with what was printed there.
+//!
+//! The table of what compares equal is a snapshot.
+
+use super::plain::{essence, plain};
+use super::recording::{Item, Row, read};
+use super::stage::images;
+use crate::support::settings;
+use std::num::NonZero;
+use swarmlab::engine::{Duration, Time};
+use swarmlab::session::{Session, Stop, TerminalId};
+use swarmlab::swarm::world::{DataCentre, HostSpec};
+
+/// What is typed, and which line of the recording is the same: its text where that is spelled otherwise, and which of
+/// several. Without a number it has no twin there.
+const SHEET: &[(&str, &str, Option<usize>)] = &[
+    ("docker info | grep Swarm", "", Some(0)),
+    ("docker swarm init", "", Some(0)),
+    ("docker swarm join-token worker", "", Some(1)),
+    ("docker swarm join-token manager", "", Some(0)),
+    ("docker info | grep Swarm", "", Some(1)),
+    ("docker node ls", "", Some(1)),
+    ("docker swarm leave --force", "", Some(1)),
+    ("docker swarm init", "", Some(2)),
+    ("docker service create --name timecheck --replicas 1 diamol/ch12-timecheck:1.0", "", Some(0)),
+    ("docker service ls", "", Some(1)),
+    ("docker service ps timecheck", "", Some(0)),
+    ("docker ps", "", Some(0)),
+    ("docker rm -f $(docker ps --last 1 -q)", "docker container rm -f $(docker container ls --last 1 -q)", Some(0)),
+    ("docker service ps timecheck", "", Some(3)),
+    ("docker service logs --since 10s timecheck", "", Some(0)),
+    ("docker service inspect timecheck", "", Some(0)),
+    ("docker service update --image diamol/ch12-timecheck:2.0 timecheck", "", Some(0)),
+    ("docker service ps timecheck", "", Some(9)),
+    ("docker service logs --since 200s timecheck", "", None),
+    ("docker service update --rollback timecheck", "", Some(0)),
+    ("docker service ps timecheck", "", Some(10)),
+    ("docker service logs --since 200s timecheck", "", None),
+    ("docker service rm timecheck", "", Some(0)),
+    ("docker network create --driver overlay iotd-net", "", Some(0)),
+    ("docker network ls", "", Some(3)),
+    (
+        "docker service create --detach --replicas 3 --network iotd-net --name iotd diamol/ch09-image-of-the-day",
+        "",
+        Some(0),
+    ),
+    (
+        "docker service create --detach --replicas 2 --network iotd-net --name accesslog diamol/ch09-access-log",
+        "",
+        Some(0),
+    ),
+    ("docker service ls", "", Some(6)),
+    (
+        "docker service create --detach --replicas 2 --network iotd-net --publish 8010:80 --name image-gallery diamol/ch09-image-gallery",
+        "docker service create --detach --replicas 2 --network iotd-net --name image-gallery --publish 8010:80 diamol/ch09-image-gallery",
+        Some(0),
+    ),
+    ("docker service ls", "", Some(7)),
+    // The sheet has this line after the second service; the recording, when all three are there.
+    (
+        "docker exec $(docker ps --last 1 -q) nslookup iotd",
+        "docker exec $(docker ps -qf name=image-gallery | head -1) nslookup iotd",
+        Some(0),
+    ),
+];
+
+struct Desk {
+    session: Session,
+    pipe: TerminalId,
+    /// Of so many columns as the recorder's.
+    screen: TerminalId,
+}
+
+impl Desk {
+    fn new() -> Self {
+        let solo =
+            HostSpec { address: Some([10, 90, 0, 31].into()), nano_cpus: 2_000_000_000, ..HostSpec::new("solo", None) };
+        let mut centre = DataCentre::of(29, vec![solo]);
+        centre.catalogue = images();
+        let mut session = Session::new(&centre);
+        let host = session.world().host_named("solo").expect("it is there");
+        let (pipe, screen) = (session.open(host, None), session.open(host, Some(130)));
+        let mut desk = Self { session, pipe, screen };
+        desk.run("registry down", false);
+        desk
+    }
+
+    fn run(&mut self, line: &str, screen: bool) -> (i32, String, String) {
+        let terminal = if screen { self.screen } else { self.pipe };
+        self.session.type_lines(terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
+        let until = self.session.world().now() + Duration::from_minutes(10);
+        assert_eq!(self.session.run_terminal(terminal, until), Stop::Idle, "{line}");
+        let (mut out, mut err) = (String::new(), String::new());
+        for chunk in self.session.take_output(terminal) {
+            *(if chunk.stderr && !screen { &mut err } else { &mut out }) += &chunk.text;
+        }
+        (self.session.terminal(terminal).status, out, err)
+    }
+}
+
+/// What stands on a screen in the end.
+fn shown(text: &str) -> String {
+    let (rows, columns) = (NonZero::new(30).expect("rows"), NonZero::new(130).expect("columns"));
+    let mut screen = vt100::Parser::new(rows, columns, 0);
+    screen.process(text.replace("\r\n", "\n").replace('\n', "\r\n").as_bytes());
+    screen.screen().contents()
+}
+
+#[test]
+fn the_introductory_lab_runs_line_by_line() {
+    let rows: Vec<Row> = read(include_str!("../../recordings/docker-29/01-lab.jsonl"))
+        .into_iter()
+        .filter_map(|item| match item {
+            Item::Row(row) => Some(row),
+            Item::Event { .. } => None,
+        })
+        .collect();
+    let mut desk = Desk::new();
+    let began = desk.session.world().now();
+    let mut table = String::new();
+    for &(line, spelled, number) in SHEET {
+        let same = if spelled.is_empty() { line } else { spelled };
+        let twin = number.map(|number| {
+            let mut found = rows.iter().filter(|row| row.line == same);
+            found.nth(number).unwrap_or_else(|| panic!("the recording has no line {number} `{same}`"))
+        });
+        let Some(twin) = twin else {
+            let (status, out, err) = desk.run(line, false);
+            assert_eq!((status, err.as_str()), (0, ""), "{line}");
+            assert!(!out.is_empty(), "{line}");
+            table += &format!("not recorded    {line}\n");
+            continue;
+        };
+        let moment = began + Duration::from_millis(twin.at);
+        if moment > desk.session.world().now() {
+            desk.session.run(moment.max(Time::ZERO), |_| true);
+        }
+        let screen = twin.columns.is_some();
+        let (status, mut out, err) = desk.run(line, screen);
+        let mut theirs = twin.out.clone();
+        if screen {
+            (out, theirs) = (shown(&out), shown(&theirs));
+        }
+        let verdict = if (Some(status), plain(&out), plain(&err)) == (twin.status, plain(&theirs), plain(&twin.err)) {
+            "equal"
+        } else if Some(status) == twin.status
+            && essence(&out).is(&essence(&theirs))
+            && essence(&err).is(&essence(&twin.err))
+        {
+            "but for chance"
+        } else {
+            "differs"
+        };
+        table += &format!("{verdict:<15} {line}\n");
+        if verdict == "differs" {
+            println!(
+                "--- {line}\nrecorded ({:?}):\n{theirs}\n2> {}\nhere ({status}):\n{out}\n2> {err}",
+                twin.status, twin.err
+            );
+        }
+    }
+    table += "the next issue  (a browser opens port 8010 of the machine)\n";
+    settings().bind(|| insta::assert_snapshot!("course", table));
+}

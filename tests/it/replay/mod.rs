@@ -1,0 +1,147 @@
+//! Whole recordings of real swarms, replayed: the same machines, the same lines at the same moments, and what each printed
+//! compared after ids, times and addresses have been replaced by what they stand for.
+//!
+//! The table of how many commands compare equal, and the list of those that do not, is a snapshot: it changes with care.
+//! Both outputs of each difference are written to files in `target/tmp`.
+
+mod containers;
+mod differences;
+mod draws;
+mod errors;
+mod intro_lab;
+mod known;
+mod networks_and_secrets;
+mod older;
+mod plain;
+mod play;
+mod quorum;
+mod recording;
+mod said;
+mod stage;
+mod tally;
+mod unsearched;
+mod verbatim;
+mod watch;
+mod worker_failure;
+
+use known::Known;
+use play::Topic;
+use std::fmt::Write as _;
+use swarmlab::swarm::object::Role;
+
+const MANAGER: Option<Role> = Some(Role::Manager);
+const WORKER: Option<Role> = Some(Role::Worker);
+/// The machines of recordings with five of them.
+const FIVE: [(&str, u8); 5] = [("manager1", 11), ("manager2", 12), ("manager3", 13), ("worker1", 21), ("worker2", 22)];
+
+const TOPICS: &[Topic] = &[
+    Topic {
+        name: "docker-29/01-lab",
+        recording: include_str!("../../recordings/docker-29/01-lab.jsonl"),
+        hosts: &[("solo", 31, None)],
+        seed: 29,
+        before: "",
+    },
+    Topic {
+        name: "docker-29/02-multinode",
+        recording: include_str!("../../recordings/docker-29/02-multinode.jsonl"),
+        hosts: &[
+            (FIVE[0].0, FIVE[0].1, None),
+            (FIVE[1].0, FIVE[1].1, None),
+            (FIVE[2].0, FIVE[2].1, None),
+            (FIVE[3].0, FIVE[3].1, None),
+            (FIVE[4].0, FIVE[4].1, None),
+        ],
+        seed: 29,
+        before: "",
+    },
+    Topic {
+        name: "docker-29/03-quorum",
+        recording: include_str!("../../recordings/docker-29/03-quorum.jsonl"),
+        hosts: &[
+            (FIVE[0].0, FIVE[0].1, MANAGER),
+            (FIVE[1].0, FIVE[1].1, MANAGER),
+            (FIVE[2].0, FIVE[2].1, MANAGER),
+            (FIVE[3].0, FIVE[3].1, WORKER),
+            (FIVE[4].0, FIVE[4].1, WORKER),
+            ("extra", 33, None),
+        ],
+        seed: 1,
+        // It went on where the one before it had ended: a worker had been cut off and come back.
+        before: "docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0; wait 6s; \
+                 partition worker1 | manager1 manager2 manager3 worker2 extra; \
+                 wait until nodes['worker1'].status == 'down' for up to 20s; heal; wait 25s",
+    },
+    Topic {
+        name: "docker-29/04-updates",
+        recording: include_str!("../../recordings/docker-29/04-updates.jsonl"),
+        hosts: &[("solo", 34, None)],
+        seed: 29,
+        before: "",
+    },
+    Topic {
+        name: "docker-29/05-errors",
+        recording: include_str!("../../recordings/docker-29/05-errors.jsonl"),
+        hosts: &[("solo", 31, MANAGER), ("spare", 32, None), ("extra", 33, None), ("nodaemon", 99, None)],
+        seed: 29,
+        before: "stop nodaemon daemon",
+    },
+    Topic {
+        name: "docker-29/07-secrets-configs",
+        recording: include_str!("../../recordings/docker-29/07-secrets-configs.jsonl"),
+        hosts: &[("solo", 31, MANAGER), ("spare", 32, WORKER)],
+        seed: 29,
+        before: "",
+    },
+    Topic {
+        name: "docker-29/12-container-actions",
+        recording: include_str!("../../recordings/docker-29/12-container-actions.jsonl"),
+        hosts: &[("solo", 31, MANAGER), ("spare", 32, WORKER)],
+        seed: 29,
+        before: "",
+    },
+    Topic {
+        name: "docker-29/14-which-side",
+        recording: include_str!("../../recordings/docker-29/14-which-side.jsonl"),
+        hosts: &[("solo", 31, MANAGER), ("spare", 32, WORKER), ("extra", 33, None), ("nodaemon", 99, None)],
+        seed: 29,
+        // It went on in a swarm that had had five networks, and whose worker had left and come back.
+        before: "stop nodaemon daemon; docker network create -d overlay n1; docker network create -d overlay n2; \
+                 docker network create -d overlay n3; docker network create -d overlay n4; docker network create -d overlay n5; \
+                 docker network rm n1 n2 n3 n4 n5; on spare; docker swarm leave; on solo; wait 30s; \
+                 token=$(docker swarm join-token -q worker); on spare; docker swarm join --token $token 10.90.0.31:2377; \
+                 on solo; wait 5s",
+    },
+];
+
+#[test]
+#[allow(
+    clippy::disallowed_methods,
+    reason = "where the differences are written to is for whoever looks at them to say"
+)]
+fn recordings_print_here_what_they_printed_there() {
+    let topics = || crate::support::sample(TOPICS, 4);
+    let plays: Vec<_> = std::thread::scope(|scope| {
+        let threads: Vec<_> =
+            topics().map(|topic| scope.spawn(|| draws::follow(topic, &recording::read(topic.recording)))).collect();
+        threads.into_iter().map(|thread| thread.join().expect("a recording is played to its end")).collect()
+    });
+    let mut text = format!("{}\n", tally::HEADING);
+    let names: Vec<&str> = topics().map(|topic| topic.name).collect();
+    let mut known = Known::of(&names);
+    let mut lists = String::new();
+    let (mut asked, mut equal) = (0, 0);
+    for tally in &plays {
+        let _ = writeln!(text, "{}", tally.line());
+        lists += &known.list(tally);
+        asked += tally.asked();
+        equal += tally.equal();
+        tally.write();
+    }
+    let percent = |part: usize| format!("{}.{} %", part * 100 / asked, part * 1000 / asked % 10);
+    let _ = writeln!(text, "{equal} of {asked} compare equal: {}", percent(equal));
+    if crate::support::full_run() {
+        crate::support::settings().bind(|| insta::assert_snapshot!("recordings-replayed", text + &lists));
+    }
+    known.check();
+}

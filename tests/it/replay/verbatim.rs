@@ -1,0 +1,172 @@
+//! The verbatim examples of Docker's client: each situation is built in a data centre, the command is typed, and what it
+//! prints is compared byte for byte after ids have been covered by marks of the same length.
+//!
+//! `tests/verbatim.txt` holds them, numbered as in cli.md §12: what Docker prints is a fact. Those under `client` show a
+//! cluster that no course of events comes to; `src/docker/tests/examples.rs` asks them on a fixed one. The table of what
+//! compares equal is a snapshot: it changes with care.
+
+use super::plain::{essence, plain};
+use crate::support::lab::Lab;
+use crate::support::settings;
+use regex::Regex;
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+use swarmlab::swarm::object::{Availability, Role};
+use swarmlab::swarm::world::{DataCentre, HostSpec};
+
+const EXAMPLES: &str = include_str!("../../verbatim.txt");
+
+/// Why an example is not printed as it stands there.
+const REASONS: &[(&str, &str)] = &[
+    ("12.23", "an engine with other plugins, and a certificate cut short"),
+    ("12.41", "an image without a tag, which the client itself never sends; equal on the fixed cluster"),
+    ("12.43", "the same"),
+];
+
+/// One command and what it prints.
+struct Example<'a> {
+    number: &'a str,
+    host: &'a str,
+    status: i32,
+    before: Option<&'a str>,
+    line: &'a str,
+    out: String,
+    err: String,
+}
+
+/// What was done to the machines, and what was asked then.
+struct Situation<'a> {
+    name: &'a str,
+    lines: Vec<&'a str>,
+    examples: Vec<Example<'a>>,
+}
+
+fn read(text: &str) -> Vec<Situation<'_>> {
+    let mut all: Vec<Situation> = Vec::new();
+    for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        if let Some(name) = line.strip_prefix("@ ") {
+            all.push(Situation { name, lines: Vec::new(), examples: Vec::new() });
+            continue;
+        }
+        let situation = all.last_mut().expect("the file begins with a situation");
+        if let Some((number, rest)) = line.split_once(" on ").filter(|(number, _)| number.starts_with("12.")) {
+            let (host, status) = rest.split_once(", exit ").expect("host and status");
+            let status = status.parse().expect("a status");
+            let (out, err) = (String::new(), String::new());
+            situation.examples.push(Example { number, host, status, before: None, line: "", out, err });
+            continue;
+        }
+        let Some(example) = situation.examples.last_mut() else {
+            situation.lines.push(line);
+            continue;
+        };
+        match line.split_at(2.min(line.len())) {
+            ("< ", before) => example.before = Some(before),
+            ("$ ", line) => example.line = line,
+            ("1>", text) => example.out += &format!("{}\n", text.strip_prefix(' ').unwrap_or(text)),
+            ("2>", text) => example.err += &format!("{}\n", text.strip_prefix(' ').unwrap_or(text)),
+            _ => panic!("{}: what is {line:?}?", example.number),
+        }
+    }
+    all
+}
+
+/// The machines: three of the book's cluster, and one that is in no swarm.
+fn lab(swarm: bool) -> Lab {
+    let host = |(name, last, role): (&str, u8, Option<Role>)| HostSpec {
+        address: Some([192, 168, 65, last].into()),
+        availability: if name == "node3" && swarm { Availability::Drain } else { Availability::Active },
+        ..HostSpec::new(name, role.filter(|_| swarm))
+    };
+    let (manager, worker) = (Some(Role::Manager), Some(Role::Worker));
+    let hosts = [("node1", 3, manager), ("node2", 4, worker), ("node3", 5, worker), ("spare", 6, None)];
+    Lab::of(DataCentre::of(12, hosts.map(host).to_vec()))
+}
+
+/// Covers what is drawn, each with as many letters, so that columns keep their places.
+fn covered(text: &str) -> String {
+    static DRAWN: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(
+            r"SWMKEY-1-[0-9A-Za-z+/]{43}|SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}|\b(?:[0-9a-f]{64}|[0-9a-z]{25}|[0-9a-f]{12}|[0-9a-z]{12})\b",
+        )
+        .expect("a pattern")
+    });
+    let cover = |found: &regex::Captures| {
+        let word = &found[0];
+        if word.bytes().any(|byte| byte.is_ascii_digit()) { "#".repeat(word.len()) } else { word.to_owned() }
+    };
+    DRAWN.replace_all(text, cover).into_owned()
+}
+
+/// How an output compares.
+fn verdict(example: &Example, status: i32, out: &str, err: &str) -> &'static str {
+    if status == example.status && covered(out) == covered(&example.out) && covered(err) == covered(&example.err) {
+        "equal"
+    } else if status == example.status && plain(out) == plain(&example.out) && plain(err) == plain(&example.err) {
+        "but for times"
+    } else if status == example.status
+        && essence(out).lines == essence(&example.out).lines
+        && essence(err).lines == essence(&example.err).lines
+    {
+        "but for chance"
+    } else {
+        "differs"
+    }
+}
+
+#[test]
+#[allow(
+    clippy::disallowed_methods,
+    reason = "where the differences are written to is for whoever looks at them to say"
+)]
+fn each_example_is_printed_as_docker_prints_it() {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut table = vec![String::new()];
+    let mut differences = String::new();
+    for situation in read(EXAMPLES) {
+        if situation.name == "client" {
+            *counts.entry("client only").or_default() += situation.examples.len();
+            continue;
+        }
+        let mut stage = lab(situation.name != "machines");
+        for line in &situation.lines {
+            let ran = stage.run("node1", line);
+            assert_eq!(ran.status, 0, "{}: {line}: {}", situation.name, ran.err);
+        }
+        for example in &situation.examples {
+            let mut here = stage.clone();
+            if let Some(line) = example.before {
+                here.run("node1", line);
+            }
+            let mut line = example.line.to_owned();
+            if line.contains("SWMTKN-1-x-y") {
+                let token = here.run("node1", "docker swarm join-token -q worker").out;
+                line = line.replace("SWMTKN-1-x-y", token.trim());
+            }
+            let ran = here.run(example.host, &line);
+            let verdict = verdict(example, ran.status, &ran.out, &ran.err);
+            *counts.entry(verdict).or_default() += 1;
+            if verdict != "equal" {
+                let reason = REASONS.iter().find(|(number, _)| *number == example.number);
+                let reason = reason.map_or_else(String::new, |(_, reason)| format!(": {reason}"));
+                table.push(format!("{:<7} {:<14} {}{reason}", example.number, verdict, example.line));
+                differences += &format!(
+                    "=== {} {verdict} {}\n--- docker, {}\n{}2> {}\n--- here, {}\n{}2> {}\n",
+                    example.number,
+                    example.line,
+                    example.status,
+                    example.out,
+                    example.err,
+                    ran.status,
+                    ran.out,
+                    ran.err
+                );
+            }
+        }
+    }
+    std::fs::write(format!("{}/verbatim.txt", env!("CARGO_TARGET_TMPDIR")), differences)
+        .expect("the tests' own folder");
+    let counts: Vec<String> = counts.iter().map(|(verdict, count)| format!("{verdict}: {count}")).collect();
+    table.insert(0, counts.join(", "));
+    settings().bind(|| insta::assert_snapshot!("examples-printed", table.join("\n")));
+}

@@ -1,0 +1,114 @@
+//! The model broken on purpose, one rule at a time: each fault is caught by an expectation of a shipped scenario or by an
+//! invariant, and the same run without it is clean.
+//!
+//! Follows docs/architecture.md §8, rule 11.
+
+use crate::support::{complaints, root, sample, scenario, settings};
+use swarmlab::raft;
+use swarmlab::scenario::Plan;
+use swarmlab::scenario::run::{Options, run};
+use swarmlab::scenario::shrink::shrink;
+use swarmlab::scenario::sweep::{Seeds, Trial};
+use swarmlab::swarm::orchestrator::Mutant::{ReaperForgets, Rebalances, UpdaterIgnoresFailures};
+use swarmlab::swarm::scheduler::Mutant::IgnoresDown;
+use swarmlab::swarm::world::Mutants;
+
+const SHIPPED: [&str; 3] = ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml"];
+
+fn with(mutants: Mutants, file: &str, seed: Option<u64>) -> Vec<String> {
+    let scenario = scenario(file);
+    complaints(&scenario, &run(&scenario, &Options { seed, mutants, ..Options::default() }))
+}
+
+fn mutants() -> [(&'static str, Mutants); 5] {
+    let none = Mutants::default();
+    [
+        ("the scheduler ignores that a node is down", Mutants { scheduler: Some(IgnoresDown), ..none }),
+        ("Raft commits with a minority", Mutants { raft: Some(raft::Mutant::CommitWithMinority), ..none }),
+        ("the reaper forgets", Mutants { reaper: Some(ReaperForgets), ..none }),
+        ("the updater ignores failures", Mutants { replicated: Some(UpdaterIgnoresFailures), ..none }),
+        ("the orchestrator rebalances", Mutants { replicated: Some(Rebalances), ..none }),
+    ]
+}
+
+#[test]
+fn without_a_mutant_every_scenario_is_clean() {
+    for file in SHIPPED {
+        assert_eq!(with(Mutants::default(), file, None), Vec::<String>::new(), "{file}");
+        for seed in sample(1..=5, 5) {
+            assert_eq!(with(Mutants::default(), file, Some(seed)), Vec::<String>::new(), "{file}, seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn every_mutant_is_caught() {
+    let mut table = String::new();
+    let mut free = Vec::new();
+    for (name, mutant) in mutants() {
+        table += &format!("## {name}\n");
+        let mut caught = false;
+        for file in SHIPPED {
+            for complaint in with(mutant, file, None) {
+                caught = true;
+                // What a run that was stopped could not decide any more catches nothing; and the values that were seen
+                // may change with the model, but not which promise caught it.
+                let promise = complaint.lines().next().unwrap_or_default();
+                if !promise.contains(": the run ended at ") && !promise.contains(", got \"\"") {
+                    let promise = promise.split(" (at ").next().and_then(|text| text.split(", got \"").next());
+                    table += &format!("{file}: {}\n", promise.unwrap_or_default());
+                }
+            }
+        }
+        if !caught {
+            free.push(name);
+        }
+        table += "\n";
+    }
+    assert_eq!(free, Vec::<&str>::new(), "these go unnoticed\n{table}");
+    settings().bind(|| insta::assert_snapshot!("mutants_caught", table));
+}
+
+/// A catch that needs luck with the seed is none.
+#[test]
+fn they_are_caught_with_other_seeds_too() {
+    let mut free = Vec::new();
+    for (name, mutant) in mutants() {
+        for seed in sample(1..=5, 5) {
+            if SHIPPED.iter().all(|file| with(mutant, file, Some(seed)).is_empty()) {
+                free.push(format!("{name}, seed {seed}"));
+            }
+        }
+    }
+    assert_eq!(free, Vec::<String>::new());
+}
+
+fn mutant_named(name: &str) -> Mutants {
+    use raft::Mutant::*;
+    let raft =
+        [VoteTwice, IgnoreLease, ForgetVote, KeepConflicting, ApplyUncommitted, ReplyBeforeWrite, IgnoreQuorumLoss];
+    let raft = raft.map(|mutant| Mutants { raft: Some(mutant), ..Mutants::default() });
+    let mut all = mutants().map(|(_, mutants)| mutants).into_iter().chain(raft);
+    all.find(|mutants| format!("{mutants:?}").contains(name)).expect("a known mutant")
+}
+
+/// With `--nocapture`, prints the table in docs/ci.md.
+#[test]
+fn a_sweep_finds_each_mutant_and_its_shrunk_scenario_still_detects_it() {
+    let read = |name: &str| std::fs::read_to_string(root().join("tests/shrink").join(name)).unwrap();
+    for case in sample(read("mutants.txt").lines().filter(|line| !line.starts_with('#')), 10) {
+        let [name, file, seeds] = case.split_whitespace().collect::<Vec<_>>()[..] else { panic!("{case}") };
+        let (plan, mutants) = (Plan::parse(file, &read(file)).unwrap(), mutant_named(name));
+        let options = |seed, mutants| Options { seed: Some(seed), mutants, trace: false, ..Options::default() };
+        let fails =
+            |plan: &Plan, seed, mutants| Trial::of(plan, &plan.run(&options(seed, mutants))).ending.is_failure();
+        let seed = Seeds::parse(seeds).unwrap().of_shard(None).into_iter().find(|seed| fails(&plan, *seed, mutants));
+        let seed = seed.unwrap_or_else(|| panic!("no seed finds {name}"));
+        let shrunk = shrink(&plan, &options(seed, mutants), &|| false).unwrap();
+        println!("| {name} | {seed} | {} | {shrunk} | {} |", shrunk.check, shrunk.runs);
+        let small = Plan::parse(file, &shrunk.text).unwrap();
+        assert!(shrunk.after.steps < shrunk.before.steps && fails(&small, seed, mutants), "{}", shrunk.text);
+        assert!(!fails(&plan, seed, Mutants::default()), "{case}: seed {seed} fails without the mutant");
+        assert!(!fails(&small, seed, Mutants::default()), "fails without {name}:\n{}", shrunk.text);
+    }
+}

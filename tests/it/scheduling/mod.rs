@@ -1,0 +1,4 @@
+//! Scheduling policies and their comparison.
+
+mod compare;
+mod policies;

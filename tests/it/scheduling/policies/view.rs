@@ -1,0 +1,102 @@
+//! The Scheduler view and its rerun under another policy.
+
+use crate::support::settings;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use swarmlab::engine::Duration;
+use swarmlab::i18n::Locale;
+use swarmlab::session::{Session, Timeline};
+use swarmlab::swarm::world::DataCentre;
+use swarmlab::tui::config::Config;
+use swarmlab::tui::keymap::{self, Action, Keymap};
+use swarmlab::tui::messages::Messages;
+use swarmlab::tui::{Lab, export};
+
+fn policy_lab(locale: Locale) -> Lab {
+    let config = Config { words: Messages::for_locale(locale), ..Config::default() };
+    let mut lab = Lab::new(Timeline::new(Session::new(&DataCentre::swarm(0, 1, 5))), config, Vec::new());
+    lab.resize(80, 24);
+    lab.start_policy_lab();
+    lab
+}
+
+fn press(lab: &mut Lab, keys: &str) {
+    for key in keys.split(' ') {
+        lab.key(&keymap::key(key).unwrap());
+    }
+}
+
+fn rerun(lab: &mut Lab, line: &str) {
+    press(lab, "= ctrl-u");
+    lab.paste(line);
+    press(lab, "enter");
+}
+
+fn run(lab: &mut Lab, line: &str, seconds: i64) {
+    lab.enter(line);
+    lab.pass(Duration::from_secs(seconds));
+}
+
+fn screen(lab: &mut Lab) -> String {
+    let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
+    lab.show(&mut buffer);
+    export::text(&buffer)
+}
+
+#[test]
+fn scores_pending_tasks_the_picker_and_a_rerun_fit_80x24() {
+    for locale in Locale::all() {
+        let mut lab = policy_lab(locale);
+        let mut screens = screen(&mut lab);
+        run(&mut lab, "docker service create -d --name big --reserve-cpu 4 nginx", 5);
+        press(&mut lab, "down up");
+        screens += &screen(&mut lab);
+        rerun(&mut lab, "policy mine = node.cpus");
+        screens += &screen(&mut lab);
+        press(&mut lab, "esc = enter");
+        run(&mut lab, "kill w1", 35);
+        screens += &screen(&mut lab);
+        settings().bind(|| insta::assert_snapshot!(format!("scheduler_view_{}", locale.code()), screens));
+        for (width, height) in [(40, 12), (60, 18), (200, 60)] {
+            for key in ["i", "esc", "=", "esc"] {
+                press(&mut lab, key);
+                lab.show(&mut Buffer::empty(Rect::new(0, 0, width, height)));
+            }
+        }
+    }
+}
+
+#[test]
+fn a_rerun_with_the_same_policy_has_the_same_metrics() {
+    let mut lab = policy_lab(Locale::ENGLISH);
+    rerun(&mut lab, "policy swarm");
+    run(&mut lab, "kill w1; load http://m1:8080/ rate=2/s for=10s", 35);
+    let screen = screen(&mut lab);
+    let rows: Vec<_> = screen.lines().skip_while(|line| !line.contains("Metrics")).skip(1).take(10).collect();
+    assert_eq!(rows.len(), 10, "{screen}");
+    for row in rows {
+        let cells: Vec<_> = row.split_whitespace().rev().collect();
+        assert_eq!(cells[1], cells[2], "{screen}");
+    }
+}
+
+#[test]
+fn faults_seeks_and_undo_apply_to_both_runs() {
+    let mut lab = policy_lab(Locale::ENGLISH);
+    rerun(&mut lab, "policy binpack");
+    // Binpack has filled m1, so in the rerun this command never ends.
+    run(&mut lab, "policy spread; docker service create -q --reserve-cpu 1 --constraint node.role==manager nginx", 15);
+    run(&mut lab, "kill w1", 20);
+    assert!(screen(&mut lab).contains("A spread") && screen(&mut lab).contains("B binpack"));
+    for (keys, down) in [("5", 2), ("{ {", 0), ("end", 2), ("u", 0)] {
+        press(&mut lab, keys);
+        let screen = screen(&mut lab);
+        assert_eq!(screen.matches("✗ Down").count(), down, "{keys}\n{screen}");
+    }
+}
+
+#[test]
+fn a_configuration_that_already_uses_the_key_keeps_it() {
+    let keys = Keymap::with(&[("pause".to_owned(), vec!["5".to_owned()])].into()).unwrap();
+    assert_eq!(keys.action(&keymap::key("5").unwrap()), Some(Action::Pause));
+}

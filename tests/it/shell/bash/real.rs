@@ -1,0 +1,33 @@
+//! Differential tests against the bash of this machine. Other systems have other versions of bash and the tools.
+
+use super::{Prompt, generate, snippets};
+use crate::support::{cases, sample};
+use std::process::Command;
+
+/// Runs a script in an empty temporary directory.
+fn bash(script: &str) -> (String, i32) {
+    let dir = tempfile::tempdir().unwrap();
+    let work = dir.path().join("work");
+    std::fs::create_dir(&work).unwrap();
+    std::fs::write(dir.path().join("script"), script).unwrap();
+    let mut command = Command::new("bash");
+    command.arg("../script").current_dir(work).env_clear().env("PATH", "/usr/bin:/bin").env("LC_ALL", "C.UTF-8");
+    let output = command.output().expect("bash is installed");
+    (String::from_utf8(output.stdout).unwrap(), output.status.code().unwrap())
+}
+
+#[test]
+fn stored_results_come_from_bash() {
+    for (script, stored) in sample(snippets(), 5) {
+        assert_eq!(bash(&script), stored, "{script}");
+    }
+}
+
+#[test]
+fn generated_scripts_match_bash() {
+    let fresh = Prompt::new(0);
+    for seed in 0..cases(60) {
+        let (script, mut prompt) = (generate::script(seed.into()), fresh.clone());
+        assert_eq!(prompt.run(&script), bash(&script), "seed {seed}:\n{script}\n{}", prompt.stderr);
+    }
+}

@@ -1,0 +1,376 @@
+//! Transcripts of the lab's shell, to be read beside the recordings of a real swarm.
+//!
+//! Each line is shown as the recordings show it: `[when +how long rc=status] host$ command`, its output, and behind `2> `
+//! what went to stderr. Ids, times and places are the seed's. Follows cli.md and tests/recordings/docker-29.
+
+use crate::support::settings;
+use swarmlab::engine::{Duration, Time};
+use swarmlab::scenario::run::built_in_images;
+use swarmlab::session::{Session, Stop, TerminalId};
+use swarmlab::swarm::world::DataCentre;
+
+/// A lab and what was typed in it.
+pub(crate) struct Lab {
+    session: Session,
+    terminal: TerminalId,
+    text: String,
+}
+
+impl Lab {
+    fn new(mut centre: DataCentre, host: &str) -> Self {
+        centre.catalogue = built_in_images();
+        let mut session = Session::new(&centre);
+        let host = session.world().host_named(host).expect("there is such a host");
+        let terminal = session.open(host, None);
+        Self { session, terminal, text: String::new() }
+    }
+
+    pub(crate) fn swarm(managers: usize, workers: usize) -> Self {
+        Self::seeded(0, managers, workers)
+    }
+
+    fn seeded(seed: u64, managers: usize, workers: usize) -> Self {
+        Self::new(DataCentre::swarm(seed, managers, workers), "m1")
+    }
+
+    fn seconds(time: Time) -> String {
+        format!("{:.3}s", time.nanos() as f64 / 1e9)
+    }
+
+    /// Types lines one after the other and notes what comes of each. Lines of the lab itself are noted without a status.
+    pub(crate) fn lines(&mut self, lines: &str) -> &mut Self {
+        for line in lines.lines().map(str::trim).filter(|line| !line.is_empty()) {
+            self.line(line);
+        }
+        self
+    }
+
+    pub(crate) fn line(&mut self, line: &str) -> (i32, Duration, String) {
+        let begun = self.session.world().now();
+        let host = self.session.world().env.name(self.session.terminal(self.terminal).host).to_string();
+        self.session.type_lines(self.terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
+        let stop = self.session.run_terminal(self.terminal, begun + Duration::from_minutes(30));
+        assert_eq!(stop, Stop::Idle, "{line}\n{}", self.text);
+        let took = self.session.world().now() - begun;
+        let status = self.session.terminal(self.terminal).status;
+        let mut printed = String::new();
+        let mut fresh = true;
+        for chunk in self.session.take_output(self.terminal) {
+            for piece in chunk.text.split_inclusive('\n') {
+                if fresh && chunk.stderr {
+                    printed += "2> ";
+                }
+                printed += piece;
+                fresh = piece.ends_with('\n');
+            }
+        }
+        if !printed.is_empty() && !fresh {
+            printed.push('\n');
+        }
+        let millis = took.as_millis();
+        self.text += &format!("[{} +{millis}ms rc={status}] {host}$ {line}\n{printed}\n", Self::seconds(begun));
+        (status, took, printed)
+    }
+
+    pub(crate) fn keep(&self, name: &str) {
+        // Blanks at the ends of lines are Docker's own; editors would eat them.
+        settings().bind(|| insta::assert_snapshot!(name, self.text));
+    }
+}
+
+#[test]
+fn a_service_from_its_birth_to_its_end() {
+    let mut lab = Lab::swarm(1, 2);
+    lab.lines(
+        "docker node ls
+         docker service create --name timecheck --replicas 1 diamol/ch12-timecheck:1.0
+         docker service ls
+         docker service ps timecheck
+         docker service scale timecheck=3
+         docker service ps timecheck
+         docker service inspect --pretty timecheck
+         docker service inspect timecheck
+         docker service scale --detach timecheck=2
+         wait 15s
+         docker service ps timecheck
+         docker service logs --tail 1 timecheck
+         docker service create --name timecheck nginx
+         docker service scale nosuch=2
+         docker service scale timecheck=-1
+         docker service rm nosuch
+         docker service rm timecheck
+         docker service ls
+         docker service ps timecheck
+         wait 15s
+         docker ps -a",
+    );
+    lab.keep("shell_life_of_a_service");
+}
+
+/// Recording 01: `docker rm -f` of a task's container.
+#[test]
+fn a_crash_and_its_replacement() {
+    let mut lab = Lab::swarm(1, 0);
+    lab.lines(
+        "docker service create --name timecheck --replicas 1 diamol/ch12-timecheck:1.0
+         docker ps
+         wait 6s
+         docker container rm -f $(docker container ls --last 1 -q)
+         docker service ps timecheck
+         wait 300ms
+         docker service ls
+         docker service ps timecheck
+         wait 4s
+         docker service ps timecheck
+         wait 2s
+         docker service ps timecheck
+         docker ps -a
+         crash timecheck.1 exit 3
+         wait 7s
+         docker service ps --no-trunc timecheck
+         docker service ps -f desired-state=running timecheck
+         docker service ps -q timecheck",
+    );
+    lab.keep("shell_crash");
+}
+
+/// Recording 02: ten replicas, a worker's daemon is killed and comes back.
+#[test]
+fn a_worker_dies_and_comes_back() {
+    let mut lab = Lab::swarm(3, 2);
+    lab.lines(
+        "docker service create --name timecheck --replicas 10 diamol/ch12-timecheck:1.0
+         docker service ls
+         docker service ps timecheck
+         docker node ps w1
+         kill w1 daemon
+         docker node ls
+         docker service ls
+         on w1
+         docker ps
+         on m1
+         wait 16s
+         docker node ls
+         docker service ps timecheck
+         docker node inspect --pretty w1
+         docker node inspect w1 --format '{{json .Status}}'
+         wait 6s
+         docker service ps timecheck
+         docker service ls
+         docker node ps w1
+         boot w1
+         wait 3s
+         docker node ls
+         docker service ps timecheck
+         docker service ls
+         wait 30s
+         docker service ps -f desired-state=running timecheck
+         docker node ps w1
+         on w1
+         docker ps -a",
+    );
+    lab.keep("shell_worker_killed");
+}
+
+/// Recording 02: drain and active.
+#[test]
+fn drain_and_active() {
+    let mut lab = Lab::swarm(1, 2);
+    lab.lines(
+        "docker service create --name timecheck --replicas 6 --detach diamol/ch12-timecheck:1.0
+         wait 15s
+         docker node update --availability drain w2
+         docker node ls
+         docker node ps w2
+         docker service ls
+         wait 12s
+         docker node ps w2
+         docker service ps timecheck
+         on w2
+         docker ps -a
+         on m1
+         docker node update --availability active w2
+         wait 10s
+         docker node ls
+         docker service ps -f desired-state=running timecheck
+         docker node update --availability nosuch w2
+         docker node update --availability drain nosuch
+         docker node inspect w1 w2 --format '{{.Description.Hostname}} {{.Spec.Availability}} {{.Status.State}}'",
+    );
+    lab.keep("shell_drain");
+}
+
+/// Recording 03 and raft-and-security.md §4.2: two of three managers lose their power; the survivor led.
+/// Seed 1: with seed 0 a worker draws the dead manager five times running and is believed down itself, which may be.
+#[test]
+fn quorum_lost_and_regained() {
+    let mut lab = Lab::seeded(1, 3, 2);
+    lab.lines(
+        "docker service create --name timecheck --replicas 5 --detach diamol/ch12-timecheck:1.0
+         wait 15s
+         docker node ls
+         kill m2
+         kill m3
+         docker node ls
+         wait 1s
+         docker node ls
+         wait 7s
+         docker node ls",
+    );
+    // Between one and two election time-outs the leader finds out; the call after that hangs for its 20 s.
+    let mut good = 0;
+    let (status, took, text) = loop {
+        lab.line("wait 1s");
+        let ended = lab.line("docker node ls");
+        if ended.0 != 0 || good > 15 {
+            break ended;
+        }
+        good += 1;
+    };
+    let hung = "Error response from daemon: rpc error: code = DeadlineExceeded desc = context deadline exceeded";
+    assert_eq!((status, text.as_str()), (1, format!("2> {hung}\n").as_str()));
+    assert!(took >= Duration::from_secs(20) && took <= Duration::from_millis(20_100), "{took:?}");
+    let lost = "Error response from daemon: rpc error: code = Unknown desc = The swarm does not have a leader. It's possible \
+                that too few managers are online. Make sure more than half of the managers are online.";
+    let (status, took, text) = lab.line("docker service ls");
+    assert_eq!((status, text.as_str()), (1, format!("2> {lost}\n").as_str()));
+    assert!(took < Duration::from_millis(100), "{took:?}");
+    lab.lines(
+        "docker node ls
+         docker service ps timecheck
+         docker service inspect timecheck
+         docker service create -d --name x diamol/ch12-timecheck:1.0
+         docker service update -d --force timecheck
+         docker service scale timecheck=3
+         docker service rollback timecheck
+         docker service rm timecheck
+         docker node ps
+         docker node inspect self
+         docker node update --availability drain w1
+         docker swarm join-token worker
+         docker swarm leave
+         docker swarm init
+         docker ps --format '{{.Names}} {{.Status}}'
+         docker info 2>/dev/null | sed -n '/Swarm/,/Runtimes/p'
+         on w1
+         docker info 2>/dev/null | sed -n '/Swarm/,/Runtimes/p'
+         docker node ls
+         docker rm -f $(docker ps -q | head -1)
+         on m1
+         wait 30s
+         boot m2
+         wait 20s
+         docker node ls
+         docker service ls
+         wait 10s
+         docker service ps timecheck
+         wait 30s
+         docker node ls
+         docker service ps -f desired-state=running timecheck
+         docker service ls",
+    );
+    lab.keep("shell_quorum_lost");
+}
+
+/// Recording 03, the first half: the leader is killed, two managers elect another.
+#[test]
+fn a_leader_is_replaced() {
+    let mut lab = Lab::swarm(3, 2);
+    lab.lines(
+        "docker service create --name timecheck --replicas 10 --detach diamol/ch12-timecheck:1.0
+         wait 15s
+         on m2
+         kill m1 daemon
+         docker node ls
+         docker node ls
+         docker service ls
+         wait 11s
+         docker node ls
+         wait 25s
+         docker node ls
+         docker service ps timecheck
+         docker node inspect --pretty m1
+         on m1
+         docker node ls
+         boot m1
+         on m2
+         wait 10s
+         docker node ls
+         docker service ps -f desired-state=running timecheck",
+    );
+    lab.keep("shell_leader_killed");
+}
+
+/// Recording 04: updates, pauses, rollbacks.
+#[test]
+fn updates_and_rollbacks() {
+    let mut lab = Lab::swarm(1, 2);
+    lab.lines(
+        "docker service create --name timecheck --replicas 4 --detach diamol/ch12-timecheck:1.0
+         wait 15s
+         docker service update --image diamol/ch12-timecheck:2.0 --update-parallelism 2 --update-delay 3s --detach timecheck
+         docker service inspect timecheck --format '{{json .UpdateStatus}}'
+         wait 1s
+         docker service ps timecheck
+         wait 30s
+         docker service ps timecheck
+         docker service inspect --pretty timecheck
+         docker service rollback timecheck
+         docker service inspect timecheck --format '{{.UpdateStatus.State}} {{.UpdateStatus.Message}} {{.Spec.TaskTemplate.ContainerSpec.Image}}'
+         docker service update --image swarmlab/exits-at-once timecheck
+         docker service ps timecheck
+         docker service inspect --pretty timecheck
+         docker service rollback --detach timecheck
+         wait 30s
+         docker service inspect timecheck --format '{{.UpdateStatus.State}} {{.UpdateStatus.Message}}'
+         docker service ps -f desired-state=running timecheck
+         docker service update --image swarmlab/exits-at-once --update-failure-action rollback timecheck
+         docker service inspect timecheck --format '{{.UpdateStatus.State}}'
+         docker service rollback timecheck
+         docker service rollback nosuch
+         docker service update --force --update-order start-first --update-parallelism 1 timecheck
+         docker service ps timecheck",
+    );
+    lab.keep("shell_updates");
+}
+
+/// What the shell itself does: pipes, substitution, lists, files, statuses.
+#[test]
+fn the_shell_around_docker() {
+    let mut lab = Lab::swarm(1, 1);
+    lab.lines(
+        "docker service create --name web --replicas 2 nginx | tail -1
+         docker service ps web --format '{{.Name}} {{.Node}}' | sort
+         docker rm -f $(docker ps --last 1 -q)
+         docker ps -q | wc -l; docker service ls --format '{{.Name}} {{.Replicas}}'
+         docker service ls -q > ids.txt && cat ids.txt | wc -c
+         docker node inspect nosuch || echo 'no such node'
+         docker node inspect nosuch && echo never
+         ID=$(docker service ls -q); docker service inspect $ID --format '{{.Spec.Name}}'
+         echo \"$(docker node ls -q | wc -l) nodes\" 'and $HOME'
+         docker node ls --nosuch
+         docker nosuch
+         nosuch
+         hosts
+         kill w9
+         boot w1
+         on w9",
+    );
+    lab.keep("shell_around_docker");
+}
+
+/// An end-to-end session, typed as a user would type it.
+#[test]
+fn the_command_of_the_issue() {
+    let mut lab = Lab::swarm(3, 3);
+    lab.lines(
+        "docker service create --name web --replicas 10 --detach nginx
+         wait 30s
+         docker service ps web
+         kill w1
+         wait 40s
+         docker service ps web
+         docker node ls",
+    );
+    lab.keep("shell_done_when_3");
+}

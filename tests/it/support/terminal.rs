@@ -1,0 +1,192 @@
+//! Runs the program in a pseudo-terminal, sends it keys and reads its screen.
+#![allow(clippy::disallowed_methods, reason = "driving a real terminal needs threads and sleeps")]
+
+use super::root;
+use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
+use std::io::{Read, Write};
+use std::num::NonZeroU16;
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+use std::thread::sleep;
+use std::time::Duration;
+
+/// What a terminal is asked by the program: where its cursor is.
+const WHERE: &[u8] = b"\x1b[6n";
+
+type Writer = Arc<Mutex<Box<dyn Write + Send>>>;
+
+/// Somebody at a terminal.
+pub struct Person {
+    screen: Arc<Mutex<vt100::Parser>>,
+    keys: Writer,
+    pub terminal: Box<dyn MasterPty + Send>,
+    child: Box<dyn Child + Send + Sync>,
+}
+
+impl Drop for Person {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+    }
+}
+
+fn lines(count: u16) -> NonZeroU16 {
+    NonZeroU16::new(count).expect("there are some")
+}
+
+impl Person {
+    pub fn new(home: &Path, args: &[&str]) -> Self {
+        let mut all = vec!["shell"];
+        all.extend(args);
+        Self::before(true, home, root(), &all)
+    }
+
+    /// Somebody who starts the program in a folder. Their terminal never says where its cursor is, as one far away may not in
+    /// time: the screens do without.
+    pub fn at(home: &Path, folder: &Path, args: &[&str]) -> Self {
+        Self::before(false, home, folder, args)
+    }
+
+    /// Somebody before a terminal that says where its cursor is, or does not.
+    pub fn before(answers: bool, home: &Path, folder: &Path, args: &[&str]) -> Self {
+        let size = PtySize { rows: 30, cols: 100, pixel_width: 0, pixel_height: 0 };
+        let pair = native_pty_system().openpty(size).expect("there is a terminal");
+        let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_swarmlab"));
+        command.args(args);
+        command.cwd(folder);
+        command.env("TERM", "xterm");
+        command.env("LC_ALL", "C.UTF-8");
+        command.env("HOME", home);
+        command.env("XDG_DATA_HOME", home);
+        command.env("XDG_CONFIG_HOME", home);
+        command.env_remove("NO_COLOR");
+        let child = pair.slave.spawn_command(command).expect("the program starts");
+        let keys: Writer = Arc::new(Mutex::new(pair.master.take_writer().expect("it has keys")));
+        let screen = Arc::new(Mutex::new(vt100::Parser::new(lines(30), lines(100), 0)));
+        let reader = pair.master.try_clone_reader().expect("it has a screen");
+        let (to_screen, answers) = (Arc::clone(&screen), answers.then(|| Arc::clone(&keys)));
+        std::thread::spawn(move || show(reader, &to_screen, answers.as_ref()));
+        Self { screen, keys, terminal: pair.master, child }
+    }
+
+    pub fn types(&self, keys: &str) {
+        let mut writer = self.keys.lock().expect("nobody panicked");
+        writer.write_all(keys.as_bytes()).and_then(|()| writer.flush()).expect("the terminal is there");
+    }
+
+    pub fn text(&self) -> String {
+        self.screen.lock().expect("nobody panicked").screen().contents()
+    }
+
+    /// Waits until the screen shows something. The patience only ends a test that would hang.
+    pub fn sees(&self, what: &str) {
+        for _ in 0..12_000 {
+            if self.text().contains(what) {
+                return;
+            }
+            sleep(Duration::from_millis(10));
+        }
+        panic!("never seen: {what}\n{}", self.text());
+    }
+
+    /// The terminal has another size now.
+    pub fn resizes(&self, rows: u16, cols: u16) {
+        self.screen.lock().expect("nobody panicked").screen_mut().set_size(lines(rows), lines(cols));
+        let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
+        self.terminal.resize(size).expect("a terminal can have another size");
+    }
+
+    /// Whether the program draws on a screen beside the usual one.
+    pub fn is_aside(&self) -> bool {
+        self.screen.lock().expect("nobody panicked").screen().alternate_screen()
+    }
+
+    /// The program gets a signal.
+    pub fn is_told(&self, signal: &str) {
+        let id = self.child.process_id().expect("it runs").to_string();
+        let told = std::process::Command::new("kill").args(["-s", signal, &id]).status();
+        assert!(told.expect("there is kill").success());
+    }
+
+    /// Waits until the program has given the usual screen back, and ended.
+    pub fn comes_back(mut self) {
+        self.ends();
+        self.is_back();
+    }
+
+    /// Waits until the program has given the usual screen back.
+    pub fn is_back(&self) {
+        for _ in 0..12_000 {
+            if !self.is_aside() {
+                return;
+            }
+            sleep(Duration::from_millis(10));
+        }
+        panic!("the screen is still beside\n{}", self.text());
+    }
+
+    /// Waits for a prompt.
+    pub fn is_asked_by(&self, prompt: &str) {
+        for _ in 0..12_000 {
+            if self.text().trim_end().ends_with(prompt) {
+                return;
+            }
+            sleep(Duration::from_millis(10));
+        }
+        panic!("never asked by: {prompt}\n{}", self.text());
+    }
+
+    /// Presses Ctrl-C until the terminal shows that it has reached a running command.
+    pub fn interrupts(&self) {
+        for _ in 0..600 {
+            self.types("\x03");
+            sleep(Duration::from_millis(200));
+            if self.text().contains("^C") {
+                return;
+            }
+        }
+        panic!("nothing is interrupted\n{}", self.text());
+    }
+
+    pub fn leaves(mut self, keys: &str) -> u32 {
+        if keys == "\x04" && !self.is_aside() {
+            // A Ctrl-D that arrives before the line editor is back would be lost.
+            self.is_asked_by("$");
+        }
+        self.types(keys);
+        self.ends()
+    }
+
+    /// Waits for the end of the program; its status. Whoever waits in vain sees what it shows.
+    fn ends(&mut self) -> u32 {
+        for _ in 0..12_000 {
+            if let Some(status) = self.child.try_wait().expect("it can be asked") {
+                return status.exit_code();
+            }
+            sleep(Duration::from_millis(10));
+        }
+        panic!("it does not end\n{}", self.text());
+    }
+}
+
+/// Draws what comes, and tells where the cursor is when asked, if there are keys to tell it with.
+fn show(mut reader: Box<dyn Read + Send>, screen: &Mutex<vt100::Parser>, keys: Option<&Writer>) {
+    let (mut buffer, mut pending) = ([0; 4096], Vec::new());
+    while let Ok(count @ 1..) = reader.read(&mut buffer) {
+        pending.extend_from_slice(&buffer[..count]);
+        while let Some(at) = pending.windows(WHERE.len()).position(|bytes| bytes == WHERE) {
+            let mut screen = screen.lock().expect("nobody panicked");
+            screen.process(&pending[..at]);
+            let (row, column) = screen.screen().cursor_position();
+            pending.drain(..at + WHERE.len());
+            let answer = format!("\x1b[{};{}R", row + 1, column + 1);
+            if let Some(keys) = keys {
+                let _ = keys.lock().expect("nobody panicked").write_all(answer.as_bytes());
+            }
+        }
+        // A question may come in two parts.
+        let half = (1..WHERE.len()).rev().find(|length| pending.ends_with(&WHERE[..*length])).unwrap_or(0);
+        let rest = pending.split_off(pending.len() - half);
+        screen.lock().expect("nobody panicked").process(&pending);
+        pending = rest;
+    }
+}

@@ -1,0 +1,459 @@
+//! The screens: what stands on them at several sizes, what keys do, that no key brings them down, and that the real terminal is
+//! left as it was found.
+
+mod views;
+mod walkthrough;
+
+use crate::support::folder;
+use crate::support::keys::Child;
+use crate::support::terminal::Person;
+use crate::support::{cases, root, scenario, settings};
+use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::{Color, Modifier};
+use swarmlab::engine::{Duration, Time};
+use swarmlab::observe::Service;
+use swarmlab::scenario::run::{Options, built_in_images, run};
+use swarmlab::scenario::write;
+use swarmlab::session::{Session, Timeline};
+use swarmlab::swarm::world::DataCentre;
+use swarmlab::tui::chronicle::{self, Chronicle};
+use swarmlab::tui::config::Config;
+use swarmlab::tui::keymap;
+use swarmlab::tui::picture::Picture;
+use swarmlab::tui::view::VIEWS;
+use swarmlab::tui::{Choice, Chosen, Lab, Shelf, Welcome, export};
+
+const SIZES: [(u16, u16); 4] = [(80, 24), (120, 40), (60, 18), (40, 12)];
+
+/// A lab in which a leader has died that ran tasks.
+fn lab(size: (u16, u16)) -> Lab {
+    let mut centre = DataCentre::swarm(6, 3, 3);
+    centre.catalogue = built_in_images();
+    let mut lab = Lab::new(Timeline::new(Session::new(&centre)), Config::default(), Vec::new());
+    lab.resize(size.0, size.1);
+    lab.pass(Duration::from_secs(1));
+    lab.enter("docker service create --detach --name web --replicas 7 --publish 8080:80 nginx:1.27");
+    lab.pass(Duration::from_secs(20));
+    lab.enter("kill m1");
+    lab.pass(Duration::from_secs(4));
+    lab
+}
+
+fn drawn(lab: &mut Lab, (width, height): (u16, u16)) -> Buffer {
+    lab.resize(width, height);
+    let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width, height });
+    lab.show(&mut buffer);
+    buffer
+}
+
+/// A text as a person has read it, in the folder of all of them.
+fn snapshot(name: &str, text: &str) {
+    settings().bind(|| insta::assert_snapshot!(format!("screens_{name}"), text));
+}
+
+fn press(lab: &mut Lab, keys: &str) {
+    for name in keys.split_whitespace() {
+        let key = keymap::key(name).unwrap_or_else(|| panic!("{name} is a key"));
+        lab.key(&key);
+    }
+}
+
+/// A lab in which much has happened: pages were asked for, wires were cut, an update was halted, the leader has died.
+fn eventful() -> Lab {
+    let mut lab = lab(SIZES[0]);
+    let lines = [
+        "docker node update --label-add zone=a w1",
+        "open http://w1:8080/ --times 6",
+        "docker service create --detach --name api --replicas 2 --network ingress-free nginx:1.27",
+        "docker network create --driver overlay backend",
+        "docker service create --detach --name db --replicas 2 --network backend nginx:1.27",
+        "cut w2 -> w3",
+        "link w1 w2 latency=200ms loss=5%",
+        "docker service update --detach --image nginx:none --update-monitor 5s web",
+        "open http://w3:8080/",
+    ];
+    lab.pass(Duration::from_secs(15));
+    lab.enter("on m2");
+    for line in lines {
+        lab.enter(line);
+        lab.pass(Duration::from_secs(5));
+    }
+    lab
+}
+
+/// How each cell looks, a letter for each: the colour's first one, large where it is bold; what is reversed is `#`, what is faint `,`.
+fn styles(buffer: &Buffer) -> String {
+    let mut out = String::new();
+    for y in buffer.area.top()..buffer.area.bottom() {
+        let letter = |x: u16| {
+            let cell = &buffer[(x, y)];
+            let (bold, letter) = (cell.modifier.contains(Modifier::BOLD), format!("{:?}", cell.fg));
+            let letter =
+                letter.chars().next().filter(|_| cell.fg != Color::Reset).unwrap_or(if bold { 'o' } else { '.' });
+            match cell.modifier {
+                modifier if modifier.contains(Modifier::REVERSED) => '#',
+                modifier if modifier.contains(Modifier::DIM) => ',',
+                _ if cell.symbol() == " " => ' ',
+                _ if bold => letter.to_ascii_uppercase(),
+                _ => letter.to_ascii_lowercase(),
+            }
+        };
+        let line: String = (buffer.area.left()..buffer.area.right()).map(letter).collect();
+        out += line.trim_end();
+        out.push('\n');
+    }
+    out
+}
+
+#[test]
+fn the_cluster_while_nobody_leads() {
+    let mut lab = lab(SIZES[0]);
+    snapshot("leaderless", &export::text(&drawn(&mut lab, SIZES[0])));
+}
+
+#[test]
+fn every_view_at_every_size() {
+    let mut lab = eventful();
+    for (number, name) in (1..).zip(["cluster", "raft", "network", "time"]) {
+        press(&mut lab, &format!("esc {number}"));
+        for size in SIZES {
+            snapshot(&format!("{name}_{}x{}", size.0, size.1), &both(&drawn(&mut lab, size)));
+        }
+    }
+    press(&mut lab, "i");
+    snapshot("portrait", &export::text(&drawn(&mut lab, (80, 60))));
+}
+
+#[test]
+fn two_futures_side_by_side() {
+    let mut lab = eventful();
+    press(&mut lab, "esc =");
+    assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("No branch to compare"));
+    lab.enter("seek 20s");
+    press(&mut lab, "F space");
+    lab.pass(Duration::from_secs(40));
+    press(&mut lab, "esc space =");
+    for size in SIZES {
+        snapshot(&format!("compared_{}x{}", size.0, size.1), &both(&drawn(&mut lab, size)));
+    }
+    let text = export::text(&drawn(&mut lab, SIZES[0]));
+    assert!(text.contains("power off"), "there the leader has died: {text}");
+    press(&mut lab, "4");
+    assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("leader B"));
+    // Back in the other one stands what was typed there.
+    lab.enter("seek branch-1");
+    press(&mut lab, "i");
+    assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("open http://w3:8080/"));
+}
+
+/// Keys, and what is seen then.
+const SCRIPTS: [(&str, &str); 16] = [
+    ("esc 1 down enter", "Actual: "),
+    ("esc 1 / d b . 1 enter enter pagedown", "rank 1, selected"),
+    ("esc 2 down enter", "Reported: manager"),
+    ("esc 2 G enter", "m2: committed and applied"),
+    ("esc 3 down enter", "Request 6 from external client"),
+    ("esc 4 up up enter", "Cause: "),
+    ("esc 4 left left", "PAST"),
+    ("esc 4 { { end", "the present"),
+    ("esc 4 up up up t", "PAST"),
+    ("esc & f a i l e d enter 4", "& failed"),
+    ("esc & t a s k . s t a t x = = 1 enter", "did you mean"),
+    ("esc m", "mark-1"),
+    ("esc ctrl-c", "Ctrl-C again"),
+    ("esc +", "[1 Cluster]"),
+    ("esc 1 down y", "Copied: m1"),
+    ("esc i d o c k e r space n o d e space tab tab", "promote"),
+];
+
+#[test]
+fn keys_lead_to_what_they_say() {
+    for (keys, seen) in SCRIPTS {
+        let mut lab = eventful();
+        press(&mut lab, keys);
+        let text = export::text(&drawn(&mut lab, (120, 40)));
+        assert!(text.contains(seen), "{keys}: {seen:?} is not to be seen\n{text}");
+    }
+}
+
+#[test]
+fn what_was_typed_before_is_offered() {
+    let mut lab = lab(SIZES[0]);
+    press(&mut lab, "e c h o space x y z enter e c");
+    let count = |lab: &mut Lab| export::text(&drawn(lab, SIZES[0])).matches("echo xyz").count();
+    assert_eq!(count(&mut lab), 2, "once run, once as it may go on");
+    press(&mut lab, "ctrl-u l s enter ctrl-r x y");
+    assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("1-1 of 1"));
+    press(&mut lab, "enter right");
+    assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("$ echo xyz"));
+}
+
+#[test]
+fn the_strip_tells_what_the_picture_shows() {
+    for name in
+        ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml", "demote-leader.toml", "leader-crash.toml"]
+    {
+        let session = run(&scenario(name), &Options::default()).session;
+        let (world, picture) = (session.world(), Picture::of(&session));
+        let mut chronicle = Chronicle::default();
+        chronicle.go_on(world, None);
+        let leader = chronicle::at(&chronicle.reigns, world.now()).cloned().flatten();
+        assert_eq!(leader.as_deref().unwrap_or_default(), &*picture.raft.leader, "{name}");
+        if let Some(services) = &picture.services {
+            let level = chronicle::at(&chronicle.levels, world.now()).copied().unwrap_or_default();
+            let sum = |of: fn(&Service) -> u64| services.iter().map(of).sum::<u64>();
+            let expected = (sum(|service| service.running), sum(|service| service.desired));
+            assert_eq!((u64::from(level.running), u64::from(level.wanted)), expected, "{name}");
+        }
+    }
+}
+
+#[test]
+fn a_film_of_a_recording() {
+    let mut lab = eventful();
+    lab.enter("seek 1m");
+    let film = export::film(&mut lab, Rect { x: 0, y: 0, width: 80, height: 24 }, None, 10);
+    let lines: Vec<serde_json::Value> =
+        film.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();
+    assert_eq!(lines[0]["version"], 2);
+    let mut screen = vt100::Parser::new(24.try_into().expect("rows"), 80.try_into().expect("columns"), 0);
+    for frame in &lines[1..] {
+        screen.process(frame[2].as_str().expect("text").as_bytes());
+    }
+    let last = export::text(&drawn(&mut lab, SIZES[0]));
+    let shown: String = screen.screen().rows(0, 80).map(|row| row.trim_end().to_owned() + "\n").collect();
+    assert_eq!(shown, last, "played to its end, it shows the last picture");
+}
+
+#[test]
+fn a_mouse_selects_opens_and_goes_through_time() {
+    let mut lab = eventful();
+    press(&mut lab, "esc");
+    let text = export::text(&drawn(&mut lab, SIZES[1]));
+    let (row, line) = text.lines().enumerate().find(|(_, line)| line.contains("─ w1 ")).expect("it is there");
+    let column = line.chars().collect::<Vec<_>>().windows(2).position(|two| two == ['w', '1']).expect("it is there");
+    let mut click = |column: usize, row: usize| {
+        let (column, row) = (u16::try_from(column).expect("small"), u16::try_from(row).expect("small"));
+        let kind = MouseEventKind::Down(MouseButton::Left);
+        lab.mouse(&MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE });
+        export::text(&drawn(&mut lab, SIZES[1]))
+    };
+    click(column, row);
+    assert!(click(column, row).contains("Actual: up"));
+    let ruler = text.lines().position(|line| line.contains('▼')).expect("there is time");
+    assert!(click(30, ruler).contains("PAST"));
+}
+
+/// A picture as text, and below it how each cell looks.
+fn both(buffer: &Buffer) -> String {
+    format!("{}\n{}", export::text(buffer), styles(buffer))
+}
+
+#[test]
+fn what_lies_over_the_screen_at_every_size() {
+    let mut lab = eventful();
+    for (name, keys) in [("help", "esc ?"), ("faults", "esc f down down"), ("detail", "esc 1 / d b . 1 enter enter")] {
+        for size in SIZES {
+            lab.resize(size.0, size.1);
+            press(&mut lab, "esc esc esc");
+            press(&mut lab, keys);
+            snapshot(&format!("{name}_{}x{}", size.0, size.1), &both(&drawn(&mut lab, size)));
+        }
+    }
+    lab.resize(SIZES[1].0, SIZES[1].1);
+    press(&mut lab, "esc esc esc g f down down enter");
+    let text = export::text(&drawn(&mut lab, SIZES[1]));
+    assert!(text.contains("│kill m1 daemon"), "it is staged, not done: {text}");
+}
+
+#[test]
+fn the_welcome_at_every_size() {
+    let shelf = Shelf {
+        last: Some("last.rec".into()),
+        lessons: vec![(1, "First".into()), (12, "Twelfth".into())],
+        recordings: vec!["class/ann.rec".into()],
+        scenarios: vec![("scenarios/kill-node.toml".into(), "What a dead worker leaves behind, told at length".into())],
+    };
+    let mut welcome = Welcome::new(&Config::default(), shelf);
+    let area = |(width, height): (u16, u16)| Rect { x: 0, y: 0, width, height };
+    let down = keymap::key("down").expect("it is one");
+    assert_eq!(welcome.key(&down, area(SIZES[0])), Chosen::Waits);
+    for size in SIZES {
+        let mut buffer = Buffer::empty(area(size));
+        welcome.draw(&mut buffer);
+        snapshot(&format!("welcome_{}x{}", size.0, size.1), &both(&buffer));
+    }
+    for _ in 0..3 {
+        welcome.key(&down, area(SIZES[3]));
+    }
+    let enter = keymap::key("enter").expect("it is one");
+    assert_eq!(welcome.key(&enter, area(SIZES[3])), Chosen::Opens(Choice::Lesson(1)));
+}
+
+#[test]
+fn one_goes_back_to_the_cause_and_on_from_there() {
+    let mut lab = lab(SIZES[0]);
+    lab.pass(Duration::from_secs(60));
+    let text = |lab: &mut Lab| export::text(&drawn(lab, SIZES[0]));
+    let end = lab.timeline().now();
+    assert!(text(&mut lab).contains("power off"));
+    // Back over the turning points to the fault, and one event before it.
+    press(&mut lab, "esc <");
+    while lab.timeline().now() > Time::ZERO + Duration::from_secs(21) {
+        press(&mut lab, "<");
+    }
+    assert!(text(&mut lab).contains("PAST"), "{}", text(&mut lab));
+    press(&mut lab, ", ,");
+    assert!(!text(&mut lab).contains("power off"), "{}", text(&mut lab));
+    press(&mut lab, "end");
+    assert_eq!(lab.timeline().now(), end);
+    // What was taken back is kept as a branch.
+    press(&mut lab, "u");
+    assert!(text(&mut lab).contains("Undid `kill m1`"), "{}", text(&mut lab));
+    assert!(!text(&mut lab).contains("power off"));
+    assert_eq!(lab.timeline().branches().len(), 1);
+}
+
+/// A typed fault and the line that it stands in happen in one instant.
+#[test]
+fn one_goes_back_past_what_was_typed() {
+    let mut lab = lab(SIZES[0]);
+    for line in ["kill w1", "wait 5s", "kill w2"] {
+        lab.enter(line);
+        lab.pass(Duration::from_secs(6));
+    }
+    press(&mut lab, "esc");
+    let mut position = lab.timeline().session().position();
+    while lab.timeline().now() > Time::ZERO {
+        press(&mut lab, "<");
+        let here = lab.timeline().session().position();
+        assert!(
+            here < position || export::text(&drawn(&mut lab, SIZES[0])).contains("No earlier key event"),
+            "stuck at {here}"
+        );
+        if here == position {
+            break;
+        }
+        position = here;
+    }
+    assert!(lab.timeline().now() < Time::ZERO + Duration::from_secs(1), "{}", lab.timeline().now());
+}
+
+#[test]
+fn a_frame_is_a_pure_function_of_what_is_looked_at() {
+    let (mut one, mut other) = (lab(SIZES[0]), lab(SIZES[1]));
+    for view in 0..VIEWS.len() {
+        let key = (view + 1).to_string();
+        press(&mut one, &format!("esc {key}"));
+        press(&mut other, &format!("esc {key}"));
+        for size in [(200, 60), SIZES[2], (84, 50), (61, 19), (1, 1), (0, 0)] {
+            assert_eq!(drawn(&mut one, size), drawn(&mut other, size), "view {key} at {size:?}");
+            assert_eq!(drawn(&mut one, size), drawn(&mut one, size));
+        }
+    }
+}
+
+#[test]
+fn no_keys_bring_it_down() {
+    // `PROPTEST_CASES=1000` presses 100,000.
+    let count = 100 * cases(15);
+    let (mut lab, mut child) = (lab(SIZES[0]), Child::new(7));
+    for number in 0..count {
+        child.plays(&mut lab);
+        if number % 16 == 0 {
+            let size = SIZES[child.any(4)];
+            let first = drawn(&mut lab, size);
+            assert_eq!(first, drawn(&mut lab, size), "looked at again, it is the same");
+        }
+    }
+}
+
+#[test]
+fn a_scenario_is_watched_from_its_beginning() {
+    let recording = run(&scenario("kill-node.toml"), &Options::default()).session.recording();
+    let (mut timeline, _) = Timeline::replay(&recording).expect("it leads to its end");
+    timeline.seek(Time::ZERO).expect("it began");
+    let mut lab = Lab::new(timeline, Config::default(), Vec::new());
+    lab.resize(80, 24);
+    let end = lab.timeline().present().world().now();
+    press(&mut lab, "esc space");
+    while lab.timeline().is_past() {
+        lab.pass(Duration::from_secs(5));
+    }
+    assert_eq!((lab.timeline().now(), lab.speed()), (end, 0), "it stops where nothing is known");
+    assert!(export::text(&drawn(&mut lab, (80, 24))).contains("$ "), "what was typed stands there");
+}
+
+#[test]
+fn what_was_done_by_hand_is_a_scenario() {
+    let mut lab = lab(SIZES[0]);
+    lab.enter("on w2; docker ps");
+    lab.pass(Duration::from_secs(30));
+    let recording = lab.timeline().recording();
+    let text = write::scenario(&recording, "by-hand").expect("it can be said");
+    snapshot("scenario", &text);
+}
+
+#[test]
+fn a_newcomer_at_a_real_terminal() {
+    let home = folder("screens");
+    let person = Person::at(&home, root(), &[]);
+    person.sees("Swarm with 3 managers and 3 workers");
+    person.types("\r");
+    person.sees("m3");
+    person.types("docker service create --name web --replicas 2 nginx\r");
+    person.sees("converged");
+    person.resizes(20, 64);
+    person.sees("REPLICAS");
+    person.resizes(10, 30);
+    person.sees("Terminal too small");
+    person.resizes(30, 100);
+    person.types("\x1b");
+    // Only the view offers the prompt: sooner the next key would be read together with this one.
+    person.sees("i prompt");
+    person.types("?");
+    person.sees("key event");
+    assert_eq!(person.leaves(" q"), 0);
+}
+
+#[test]
+fn a_panic_leaves_the_terminal_as_it_was() {
+    let home = folder("screens-panic");
+    let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml", "--panic"]);
+    person.sees("requested by --panic");
+    person.comes_back();
+}
+
+#[test]
+fn ctrl_z_gives_the_terminal_back_for_a_while() {
+    let home = folder("screens-stop");
+    let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml"]);
+    person.sees("Cluster");
+    person.types("\x1a");
+    person.is_back();
+    person.is_told("CONT");
+    person.sees("Cluster");
+    assert!(person.is_aside());
+    assert_eq!(person.leaves("q"), 0);
+}
+
+#[test]
+fn settings_that_contradict_each_other_are_told() {
+    let home = folder("screens-settings");
+    std::fs::create_dir_all(home.join("swarmlab")).expect("there is room");
+    std::fs::write(home.join("swarmlab/config.toml"), "[keys]\npause = \"q\"\n").expect("there is room");
+    let person = Person::at(&home, root(), &[]);
+    person.sees("q is bound to both quit and pause");
+}
+
+#[test]
+fn a_signal_leaves_the_terminal_as_it_was() {
+    let home = folder("screens-signal");
+    let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml"]);
+    person.sees("Cluster");
+    assert!(person.is_aside());
+    person.is_told("TERM");
+    person.comes_back();
+}

@@ -1,0 +1,287 @@
+//! What the views show about quorum, roles, tasks and events.
+
+use super::{drawn, press};
+use crate::support::root;
+use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::{Color, Modifier};
+use swarmlab::engine::Duration;
+use swarmlab::i18n::Locale;
+use swarmlab::lesson::{Course, Guide, Language, Teller, Words};
+use swarmlab::scenario::run::built_in_images;
+use swarmlab::session::{Session, Timeline};
+use swarmlab::swarm::world::DataCentre;
+use swarmlab::tui::config::Config;
+use swarmlab::tui::messages::{ENGLISH, Messages, RUSSIAN, fill};
+use swarmlab::tui::picture::Picture;
+use swarmlab::tui::theme::{ASCII, Palette, Theme};
+use swarmlab::tui::{Lab, Shelf, Welcome, export, keymap};
+
+const SMALL: (u16, u16) = (40, 12);
+const NORMAL: (u16, u16) = (80, 24);
+const LARGE: (u16, u16) = (120, 40);
+const CREATE: &str = "docker service create -d --name web --replicas 6 nginx:1.25";
+
+fn open(mut centre: DataCentre, config: Config) -> Lab {
+    centre.catalogue = built_in_images();
+    let mut lab = Lab::new(Timeline::new(Session::new(&centre)), config, Vec::new());
+    lab.resize(NORMAL.0, NORMAL.1);
+    lab
+}
+
+fn swarm() -> Lab {
+    open(DataCentre::swarm(6, 3, 3), Config::default())
+}
+
+fn run(lab: &mut Lab, line: &str, seconds: i64) {
+    lab.enter(line);
+    lab.pass(Duration::from_secs(seconds));
+}
+
+#[track_caller]
+fn shows(lab: &mut Lab, size: (u16, u16), expected: &[&str]) -> String {
+    let text = export::text(&drawn(lab, size));
+    for part in expected {
+        assert!(text.contains(part), "{part:?} is missing:\n{text}");
+    }
+    text
+}
+
+/// The column and row at which a text first appears.
+fn position(buffer: &Buffer, part: &str) -> (u16, u16) {
+    let text = export::text(buffer);
+    let found =
+        (0..).zip(text.lines()).find_map(|(y, line)| Some((line[..line.find(part)?].chars().count() as u16, y)));
+    found.unwrap_or_else(|| panic!("{part:?} is missing:\n{text}"))
+}
+
+#[test]
+fn every_view_shows_the_quorum_of_one_to_seven_managers_in_plain_ascii() {
+    for total in 1..=7 {
+        let theme = Theme { palette: Palette::Mono, glyphs: &ASCII };
+        let mut lab = open(DataCentre::swarm(1, total, 1), Config { theme, ..Config::default() });
+        let needed = total / 2 + 1;
+        for reachable in [needed, needed - 1] {
+            let last = if reachable == needed { total } else { needed };
+            (reachable + 1..=last).for_each(|number| run(&mut lab, &format!("kill m{number}"), 1));
+            let lost = !Picture::of(lab.timeline().session()).raft.quorum;
+            assert_eq!(lost, reachable < needed);
+            for (view, size) in (1..=4).flat_map(|view| [(view, SMALL), (view, NORMAL)]) {
+                press(&mut lab, &format!("esc {view}"));
+                let buffer = drawn(&mut lab, size);
+                let text = export::text(&buffer);
+                let line = text.lines().nth(usize::from(lost)).unwrap().replace(" of ", "/");
+                assert!(text.is_ascii() && line.contains(&format!("{reachable}/{total}")), "{text}");
+                assert_eq!(line.contains("Quorum lost"), lost, "{text}");
+                assert_eq!(buffer[(0, 1)].modifier.contains(Modifier::REVERSED), lost);
+                assert!(buffer.content.iter().all(|cell| cell.fg == Color::Reset));
+                let cards = text.lines().nth(1 + usize::from(lost)).unwrap();
+                assert!(view != 2 || (1..=total).all(|number| cards.contains(&format!("m{number}"))), "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn quorum_loss_is_explained_and_disappears_on_rewind() {
+    let mut lab = swarm();
+    run(&mut lab, "docker service create -d --name log --mode global nginx", 1);
+    run(&mut lab, CREATE, 15);
+    run(&mut lab, "kill m2; kill m3; docker service scale -d web=7", 2);
+    press(&mut lab, "esc 2");
+    shows(&mut lab, NORMAL, &["m1 cannot reach a majority", "stored on 1 manager, 2 needed to commit"]);
+    lab.pass(Duration::from_secs(30));
+    press(&mut lab, "1");
+    let banner = "Quorum lost: 1 of 3 managers reachable, 2 needed";
+    shows(
+        &mut lab,
+        NORMAL,
+        &[banner, "No leader: cluster state unavailable", "web: 4 running", "m2 manager", "R log.w1 "],
+    );
+    lab.enter("seek 10s");
+    shows(&mut lab, NORMAL, &["Quorum 3/3", "REPLICAS  ACTUAL"]);
+}
+
+#[test]
+fn the_diagram_follows_a_partition_through_the_election() {
+    let mut lab = swarm();
+    run(&mut lab, "cut m2 -> m3", 2);
+    press(&mut lab, "esc 2");
+    assert_eq!(shows(&mut lab, NORMAL, &["Links down: m2→m3"]).matches("♥ heartbeat").count(), 2);
+    run(&mut lab, "heal; partition m1 | m2 m3", 4);
+    shows(&mut lab, NORMAL, &["╳", "no majority: 1 of 3", "majority: 2 of 3", "no heartbeat", "Quorum 2/3"]);
+    let elected = (0..60).any(|_| {
+        lab.pass(Duration::from_secs(1));
+        matches!(&*Picture::of(lab.timeline().session()).raft.leader, "m2" | "m3")
+    });
+    assert!(elected);
+    shows(&mut lab, NORMAL, &["✓ vote granted", "won the election"]);
+    run(&mut lab, "partition m1 | m2 | m3", 45);
+    shows(&mut lab, NORMAL, &["Quorum lost: 1 of 3", "candidate", "1/2 votes"]);
+}
+
+#[test]
+fn tasks_have_their_service_colour_and_show_tags_during_an_update() {
+    let mut lab = swarm();
+    run(&mut lab, CREATE, 10);
+    let colour = |lab: &mut Lab, name: &str| {
+        let buffer = drawn(lab, NORMAL);
+        buffer[position(&buffer, name)].fg
+    };
+    let web = colour(&mut lab, "web.1");
+    run(&mut lab, "docker service create -d --name api nginx:1.25", 10);
+    assert_eq!(colour(&mut lab, "web.2"), web);
+    assert_ne!(colour(&mut lab, "api.1"), web);
+    press(&mut lab, "esc");
+    shows(&mut lab, NORMAL, &["╔═ m2 manager", "┌─ w1 worker"]);
+    assert!(!shows(&mut lab, SMALL, &["m2 MGR", "w1 wrk"]).contains("web.1:"));
+    run(&mut lab, "docker service update -d --image nginx:1.27 --update-delay 1m web", 20);
+    let text = shows(&mut lab, SMALL, &[]);
+    let tagged = |tag: &str| (1..=6).filter(|slot| text.contains(&format!("web.{slot}:{tag}"))).count();
+    assert_eq!((tagged("1.25"), tagged("1.27")), (5, 1), "{text}");
+}
+
+#[test]
+fn a_standalone_container_is_marked_as_unmanaged() {
+    let mut lab = open(DataCentre::machines(0, 3), Config::default());
+    run(&mut lab, "docker run -d --name web -p 8010:80 nginx:1.25", 15);
+    press(&mut lab, "esc");
+    for size in [SMALL, LARGE, NORMAL] {
+        assert!(!shows(&mut lab, size, &["R web (unmanaged)", "No swarm"]).to_lowercase().contains("no leader"));
+    }
+    press(&mut lab, "/ w e b enter enter");
+    shows(&mut lab, NORMAL, &["web is a standalone container on h1"]);
+}
+
+#[test]
+fn a_filter_may_match_no_node() {
+    let mut lab = swarm();
+    press(&mut lab, "esc & n o d e . n a m e = = \" x \" enter");
+    assert!(!shows(&mut lab, NORMAL, &["Quorum"]).contains("w1 worker"));
+}
+
+#[test]
+fn wide_tables_scroll_sideways_and_keep_errors_visible() {
+    let mut lab = swarm();
+    run(&mut lab, "docker service create -d --name web --constraint node.labels.a==b nginx:1.25", 15);
+    run(&mut lab, "docker service ps web", 1);
+    assert!(!shows(&mut lab, NORMAL, &["│ID ", "ERROR: \"no suitable node", "scroll table"]).contains("  PORTS│"));
+    press(&mut lab, "right right");
+    assert!(!shows(&mut lab, NORMAL, &["  PORTS│"]).contains("│ID "));
+    press(&mut lab, "left left");
+    shows(&mut lab, NORMAL, &["│ID "]);
+}
+
+#[test]
+fn the_timeline_counts_containers_that_actually_run() {
+    let mut lab = swarm();
+    let counts = |lab: &mut Lab| -> Vec<u64> {
+        let text = shows(lab, LARGE, &[]);
+        let lane = text.lines().find(|line| line.starts_with(" running")).unwrap();
+        lane.split(|letter: char| !letter.is_ascii_digit()).flat_map(str::parse).collect()
+    };
+    run(&mut lab, CREATE, 20);
+    run(&mut lab, "kill w1", 40);
+    assert_eq!(counts(&mut lab), [6, 5, 6]);
+    for line in
+        ["kill w2 daemon", "boot w2", "stop w3", "boot w1", "docker run -d nginx", "docker service scale -d web=2"]
+    {
+        run(&mut lab, line, 45);
+        assert_eq!(counts(&mut lab).last(), Picture::of(lab.timeline().session()).truly.get("web"), "{line}");
+    }
+}
+
+#[test]
+fn clicks_switch_tabs_and_select_a_whole_box() {
+    let mut lab = swarm();
+    let click = |lab: &mut Lab, part: &str, down: u16| {
+        let (column, row) = position(&drawn(lab, NORMAL), part);
+        let kind = MouseEventKind::Down(MouseButton::Left);
+        lab.mouse(&MouseEvent { kind, column, row: row + down, modifiers: KeyModifiers::NONE });
+    };
+    for tab in ["2 Raft", "3 Net", "4 Time", "1 Cluster"] {
+        click(&mut lab, tab, 0);
+        shows(&mut lab, NORMAL, &[&format!("[{tab}]")]);
+    }
+    for (view, node, down) in [("1", "w1", 1), ("1", "w2", 3), ("2", "m3", 2)] {
+        press(&mut lab, &format!("esc {view}"));
+        click(&mut lab, node, down);
+        press(&mut lab, "f");
+        shows(&mut lab, NORMAL, &[&format!("kill {node}")]);
+    }
+}
+
+#[test]
+fn the_fault_menu_and_key_help_fit_a_normal_terminal() {
+    let mut lab = swarm();
+    press(&mut lab, "esc f");
+    shows(&mut lab, NORMAL, &["Freeze dockerd; containers keep running", "Restore all network links"]);
+    press(&mut lab, "esc ?");
+    shows(&mut lab, NORMAL, &["leader; down; reported", "state differs from actual"]);
+    for words in Locale::all().map(Messages::for_locale) {
+        let mut lab = open(DataCentre::swarm(0, 1, 1), Config { words, ..Config::default() });
+        press(&mut lab, "esc f");
+        shows(&mut lab, NORMAL, &words.fault_about);
+        press(&mut lab, "esc ?");
+        shows(&mut lab, NORMAL, &keymap::KEYS.iter().map(|binding| (binding.about)(words)).collect::<Vec<_>>());
+    }
+}
+
+#[test]
+fn the_start_menu_counts_the_items_out_of_view() {
+    let lessons = (1..=30).map(|number| (number, "Title".to_owned())).collect();
+    let mut menu = Welcome::new(&Config::default(), Shelf { lessons, ..Shelf::default() });
+    let area = Rect::new(0, 0, NORMAL.0, NORMAL.1);
+    for (key, indicator, absent) in [("g", "↓ 14 more", '↑'), ("G", "↑ 14 more", '↓')] {
+        menu.key(&keymap::key(key).unwrap(), area);
+        let mut buffer = Buffer::empty(area);
+        menu.draw(&mut buffer);
+        let text = export::text(&buffer);
+        assert!(text.contains(indicator) && !text.contains(absent), "{text}");
+    }
+}
+
+#[test]
+fn labels_and_messages_follow_the_locale() {
+    assert!(Locale::all().all(|locale| Messages::for_locale(locale).locale() == locale));
+    assert_eq!(fill(ENGLISH.tasks_of, &[&"w1", &3]), "w1: 3 tasks running");
+    let mut lab = open(DataCentre::swarm(6, 3, 3), Config { words: &RUSSIAN, ..Config::default() });
+    press(&mut lab, "esc 2");
+    shows(&mut lab, NORMAL, &["Кворум", "m1 остаётся лидером (term 2): heartbeat-сообщения приходят вовремя"]);
+    assert_eq!(lab.timeline().locale().code(), "ru");
+}
+
+#[test]
+fn events_put_the_state_first_and_name_their_subject() {
+    let mut lab = swarm();
+    run(&mut lab, CREATE, 10);
+    run(&mut lab, "on w1; docker swarm leave", 5);
+    shows(&mut lab, LARGE, &["Assigned: web.1-6", "w1 leaves the swarm"]);
+}
+
+#[test]
+fn a_lesson_gives_its_unused_rows_to_a_long_table() {
+    let files = [
+        "course.toml",
+        "glossary.toml",
+        "misconceptions.toml",
+        "06-node-failure/en.toml",
+        "06-node-failure/lesson.toml",
+        "06-node-failure/ru.toml",
+    ];
+    let read = |name: &str| (name.to_owned(), std::fs::read_to_string(root().join("lessons").join(name)).unwrap());
+    let (course, _) = Course::read("lessons", &files.into_iter().map(read).collect());
+    let (number, entry) = course.find("node-failure").unwrap();
+    let (timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, Some(80)).unwrap();
+    let mut lab = Lab::new(timeline, Config::default(), Vec::new());
+    lab.resize(NORMAL.0, NORMAL.1);
+    let words = Words { intro: "Count the tasks.".into(), ..Words::default() };
+    lab.teach(Teller::new(guide, words.into(), Language::En, number));
+    let prompt_row = |lab: &mut Lab| position(&drawn(lab, NORMAL), "Prompt").1;
+    let before = prompt_row(&mut lab);
+    run(&mut lab, "docker service scale -d web=8", 15);
+    run(&mut lab, "docker service ps web", 1);
+    assert_eq!(shows(&mut lab, NORMAL, &["CURRENT STATE"]).matches("seconds ago").count(), 8);
+    assert_eq!(prompt_row(&mut lab), before - 2);
+}

@@ -1,0 +1,180 @@
+//! Somebody who has only the help: a service, a dead leader, the election step by step, why this one won, another future, and a
+//! scenario of it that leads to the same fingerprint.
+
+use crate::support::folder;
+use crate::support::terminal::Person;
+use crate::support::{fingerprint, parsed};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use swarmlab::engine::Duration;
+use swarmlab::observe::Observed;
+use swarmlab::predicate::{Condition, Verdict};
+use swarmlab::scenario::run::{Options, built_in_images, run};
+use swarmlab::scenario::write;
+use swarmlab::session::{Recording, Session, Timeline};
+use swarmlab::swarm::world::DataCentre;
+use swarmlab::tui::config::Config;
+use swarmlab::tui::{Lab, export, keymap};
+
+/// What the welcome opens first.
+fn sandbox() -> Lab {
+    let mut centre = DataCentre::swarm(0, 3, 3);
+    centre.catalogue = built_in_images();
+    let mut lab = Lab::new(Timeline::new(Session::new(&centre)), Config::default(), Vec::new());
+    lab.resize(120, 40);
+    lab
+}
+
+fn press(lab: &mut Lab, keys: &str) {
+    for name in keys.split_whitespace() {
+        lab.key(&keymap::key(name).unwrap_or_else(|| panic!("{name} is a key")));
+    }
+}
+
+fn text(lab: &mut Lab) -> String {
+    let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: 120, height: 40 });
+    lab.show(&mut buffer);
+    export::text(&buffer)
+}
+
+#[track_caller]
+fn sees(lab: &mut Lab, what: &str) {
+    let text = text(lab);
+    assert!(text.contains(what), "{what:?} is not to be seen\n{text}");
+}
+
+/// Time as a terminal lets it pass.
+fn wait(lab: &mut Lab, seconds: i64) {
+    for _ in 0..10 * seconds {
+        lab.pass(Duration::from_millis(100));
+    }
+}
+
+#[test]
+fn from_the_help_to_a_scenario() {
+    let mut lab = sandbox();
+    press(&mut lab, "?");
+    sees(&mut lab, "inject a fault");
+    sees(&mut lab, "save x.toml");
+    press(&mut lab, "esc");
+    lab.enter("docker service create --name web --replicas 5 nginx");
+    wait(&mut lab, 5);
+    // The create still waits; power fails all the same.
+    press(&mut lab, "esc f");
+    sees(&mut lab, "Cut the power");
+    press(&mut lab, "enter enter");
+    wait(&mut lab, 1);
+    sees(&mut lab, "power off");
+    // What is typed now has its turn when the create is over.
+    press(&mut lab, "l s");
+    lab.enter("on m2");
+    wait(&mut lab, 40);
+    sees(&mut lab, "m1");
+    // The election backwards, each step with its reason.
+    press(&mut lab, "ctrl-c esc 4 <");
+    let mut steps = Vec::new();
+    while steps.last().is_none_or(|last: &String| !last.ends_with(" kill m1")) {
+        steps.push(text(&mut lab).lines().last().unwrap_or_default().to_owned());
+        press(&mut lab, "<");
+        assert!(steps.len() < 12, "each step leads on: {steps:#?}");
+    }
+    let steps = steps.join("\n");
+    assert!(
+        steps.contains("is elected leader for term 3") && steps.contains("starts an election for term 3"),
+        "{steps}"
+    );
+    press(&mut lab, "end 2");
+    sees(&mut lab, "won the election for term 3");
+    // To the cause of the cause: the election, and the fault behind it.
+    press(&mut lab, "down right right c c c");
+    sees(&mut lab, "kill m1");
+    // Another future from there on, beside the first one; the create, which waits at that moment, goes on in it.
+    press(&mut lab, "F i");
+    lab.enter("kill w1");
+    lab.enter("docker node ls");
+    press(&mut lab, "esc space");
+    wait(&mut lab, 20);
+    press(&mut lab, "1 =");
+    sees(&mut lab, "Differences at");
+    press(&mut lab, "esc i");
+    lab.enter("save by-hand.toml");
+    let recording = lab.timeline().recording();
+    let scenario = write::scenario(&recording, "by-hand").unwrap_or_else(|problem| panic!("{problem}"));
+    let again = run(&parsed(&scenario), &Options::default());
+    assert_eq!(Some(fingerprint(again.session.world())), recording.fingerprint.map(|own| own.to_string()));
+}
+
+#[test]
+fn a_line_that_is_typed_ahead_has_its_turn() {
+    let mut lab = sandbox();
+    lab.enter("wait 5s");
+    lab.enter("kill w1");
+    lab.enter("echo later");
+    wait(&mut lab, 1);
+    let early = text(&mut lab);
+    assert!(early.contains("power off"), "a fault does not wait: {early}");
+    assert!(!early.contains("\nlater") && early.contains("echo later"), "{early}");
+    wait(&mut lab, 6);
+    let late = text(&mut lab);
+    let at = |what: &str| late.find(what).unwrap_or_else(|| panic!("{what:?} is not to be seen\n{late}"));
+    assert!(at("$ wait 5s") < at("$ kill w1") && at("$ kill w1") < at("$ echo later"), "{late}");
+    // Ctrl-C ends what runs and what waits.
+    lab.enter("wait 1m");
+    lab.enter("echo never");
+    press(&mut lab, "ctrl-c");
+    wait(&mut lab, 1);
+    assert!(!text(&mut lab).contains("never"));
+}
+
+#[test]
+fn at_a_real_terminal_of_any_size() {
+    let home = folder("newcomer");
+    let person = Person::at(&home, &home, &[]);
+    person.sees("Swarm with 3 managers and 3 workers");
+    person.sees("lesson");
+    person.types("\r");
+    person.sees("m3");
+    person.types("docker service create --name web --replicas 2 nginx\r");
+    person.sees("converged");
+    person.types("kill m1\r");
+    person.sees("power off");
+    for view in ["1", "2", "3", "4"] {
+        person.types(&format!("\x1b{view}"));
+        for (rows, columns) in [(18, 60), (12, 40), (3, 7), (60, 200), (30, 100)] {
+            person.resizes(rows, columns);
+        }
+        person.sees(&format!("[{view}"));
+    }
+    person.types("isave lab.toml\r");
+    person.sees("Saved lab.toml");
+    person.types("save lab.rec\r");
+    person.sees("Saved lab.rec");
+    assert_eq!(person.leaves("\x1bq"), 0);
+    // The line that saved the recording came after the scenario.
+    let read = |name: &str| std::fs::read_to_string(home.join(name)).expect("it was written");
+    let recording = Recording::parse(&read("lab.rec")).expect("it is one");
+    let scenario = run(&parsed(&read("lab.toml")), &Options::default());
+    assert!(scenario.session.world().now() <= recording.end.at);
+    let ran = std::process::Command::new(env!("CARGO_BIN_EXE_swarmlab"))
+        .args(["run", "lab.toml"])
+        .current_dir(&home)
+        .output()
+        .expect("it runs");
+    let told = String::from_utf8_lossy(&ran.stdout);
+    assert!(ran.status.success() && told.contains(&fingerprint(scenario.session.world())), "{told}");
+}
+
+#[test]
+fn a_slip_does_not_spoil_what_is_saved() {
+    let mut lab = sandbox();
+    for line in ["ave x", "", "docker service create --name web --replicas 3 --detach nginx", "wait 20s"] {
+        lab.enter(line);
+        wait(&mut lab, 3);
+    }
+    wait(&mut lab, 20);
+    let scenario = write::scenario(&lab.timeline().recording(), "slips").unwrap_or_else(|problem| panic!("{problem}"));
+    assert!(!scenario.contains("ave x") && scenario.contains("docker service create"), "{scenario}");
+    let again = run(&parsed(&scenario), &Options::default());
+    let running = Condition::parse(r#"services["web"].running == 3"#).expect("a condition");
+    assert_eq!(running.judge(&Observed(again.session.world())), Verdict::True);
+}
