@@ -12,29 +12,29 @@ use crate::swarm::api::HealthConfig;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The engine keeps so many results.
+/// Number of probe results that the engine keeps.
 const LOG: usize = 5;
 
-/// A health check with the engine's defaults in place.
+/// A health check with defaults applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HealthCheck {
-    /// `["CMD-SHELL", "curl -f http://localhost/"]`: the first word says how the others are run.
+    /// The test, such as `["CMD-SHELL", "curl -f http://localhost/"]`. The first word selects how it is run.
     pub test: Vec<String>,
-    /// From the end of a probe to the next.
+    /// Time from the end of one probe to the start of the next.
     pub interval: Duration,
-    /// A probe that takes longer has failed.
+    /// Time after which a probe fails.
     pub timeout: Duration,
-    /// So long after the start failures do not count, until one probe has succeeded.
+    /// Initial period in which failures are not counted, until a probe succeeds.
     pub start_period: Duration,
-    /// From the end of a probe to the next while that is so.
+    /// The probe interval during the start period.
     pub start_interval: Duration,
-    /// So many failures in a row mean unhealthy.
+    /// Consecutive failures after which the container is unhealthy.
     pub retries: u64,
 }
 
 impl HealthCheck {
-    /// What the image's own check and the service's make together: each value that the service leaves out is the image's,
-    /// and what both leave out is the engine's default. `None`: nothing is checked.
+    /// Merges the configurations: the service's values override the image's, which override the engine's defaults.
+    /// Returns `None` if there is no check.
     pub fn merged(image: Option<&HealthConfig>, service: Option<&HealthConfig>) -> Option<Self> {
         let both = [service, image];
         let test = both.iter().flatten().map(|config| &config.test).find(|test| !test.is_empty())?.clone();
@@ -54,31 +54,31 @@ impl HealthCheck {
     }
 }
 
-/// How probes answer, by the moment at which they begin.
+/// The results of probes as a function of their start time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Answers {
-    /// They succeed from here on; `None`: never.
+    /// Probes succeed from this time, if ever.
     pub good_from: Option<Time>,
-    /// They fail again from here on; `None`: never.
+    /// Probes fail again from this time, if ever.
     pub bad_from: Option<Time>,
-    /// A probe takes so long.
+    /// Duration of one probe.
     pub takes: Duration,
 }
 
 impl Answers {
-    /// Whether a probe that begins now succeeds, and until when the answer stays the same (`None`: for ever).
+    /// Whether a probe that starts at `time` succeeds, and when that result next changes, if ever.
     fn at(&self, time: Time) -> (bool, Option<Time>) {
         match (self.good_from, self.bad_from) {
             (_, Some(bad)) if time >= bad => (false, None),
             (None, _) => (false, None),
-            // What turns bad before it was ever good never turns good.
+            // Failure begins before success would, so probes never succeed.
             (Some(good), Some(bad)) if bad <= good => (false, None),
             (Some(good), _) if time < good => (false, Some(good)),
             (Some(_), bad) => (true, bad),
         }
     }
 
-    /// What had not happened yet when its container was frozen happens so much later.
+    /// Delays the transitions after `frozen_at` by the length of a pause.
     pub fn shift(&mut self, frozen_at: Time, by: Duration) {
         for moment in [&mut self.good_from, &mut self.bad_from].into_iter().flatten() {
             if *moment > frozen_at {
@@ -95,12 +95,12 @@ pub enum HealthStatus {
     Starting,
     /// The last probe that counted succeeded.
     Healthy,
-    /// Too many failed in a row.
+    /// Too many consecutive probes failed, or probing has stopped.
     Unhealthy,
 }
 
 impl HealthStatus {
-    /// As the API writes it.
+    /// The name used by the API.
     pub fn as_str(self) -> &'static str {
         match self {
             HealthStatus::Starting => "starting",
@@ -110,34 +110,34 @@ impl HealthStatus {
     }
 }
 
-/// What one probe found.
+/// The result of one probe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProbeResult {
-    /// When it began.
+    /// Start time.
     pub start: Time,
-    /// When it ended.
+    /// End time.
     pub end: Time,
-    /// It succeeded.
+    /// Whether it succeeded.
     pub good: bool,
-    /// It was given up for taking too long.
+    /// Whether it timed out.
     pub timed_out: bool,
 }
 
-/// The health of a container that runs.
+/// The health state machine of a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Health {
     check: HealthCheck,
     started: Time,
-    /// How probes answer from now on.
+    /// The results of future probes.
     pub answers: Answers,
     status: HealthStatus,
     streak: u64,
-    /// The next probe begins; `None`: there are no more (the container has ended or stands still).
+    /// Start of the next probe, or `None` while the container is stopped or paused.
     next: Option<Time>,
     log: VecDeque<ProbeResult>,
-    /// So many results are kept.
+    /// Maximum length of `log`.
     keeps: usize,
-    /// When probing began, the last time that it did, and its status then.
+    /// The time at which probing last started or resumed, and the status at that time.
     watched: (Time, HealthStatus),
     /// `answers` does not apply to probes from this time on: the command has to run.
     expired: Option<Time>,
@@ -146,7 +146,7 @@ pub struct Health {
 }
 
 impl Health {
-    /// Of a container that starts now.
+    /// Creates the state of a container that starts at `now`.
     pub fn new(check: HealthCheck, answers: Answers, now: Time) -> Self {
         let mut health = Self {
             check,
@@ -165,12 +165,12 @@ impl Health {
         health
     }
 
-    /// Its status, as of the last time that it was brought up to date.
+    /// The status as of the last [`Self::advance`].
     pub fn status(&self) -> HealthStatus {
         self.status
     }
 
-    /// Failures in a row that count, likewise.
+    /// The number of consecutive counted failures as of the last [`Self::advance`].
     pub fn failing_streak(&self) -> u64 {
         self.streak
     }
@@ -180,12 +180,12 @@ impl Health {
         self.log.iter()
     }
 
-    /// What it checks.
+    /// The health check configuration.
     pub fn check(&self) -> &HealthCheck {
         &self.check
     }
 
-    /// Probing begins, or begins anew after a pause.
+    /// Starts probing, or resumes it after a pause.
     pub fn watch(&mut self, now: Time) {
         self.watched = (now, self.status);
         self.next = Some(now.saturating_add(self.pause(now)));
@@ -236,12 +236,13 @@ impl Health {
         self.run_of(probe).unwrap_or((i32::from(!probe.good), ""))
     }
 
-    /// Whether there is another probe to come.
+    /// Whether probing is active.
     pub fn is_watched(&self) -> bool {
         self.next.is_some()
     }
 
-    /// The last probes that ended by then, since probing began anew, so many at most; and the beginning of the next one.
+    /// Returns up to `most` of the latest probes that ended by `until` since probing last started, and the start of the
+    /// next probe.
     pub fn probes(&self, until: Time, most: usize) -> (VecDeque<ProbeResult>, Option<Time>) {
         let (since, status) = self.watched;
         let mut past = Self { status, streak: 0, log: VecDeque::new(), keeps: most, ..self.clone() };
@@ -259,35 +260,35 @@ impl Health {
         [start, start.saturating_add(health.probe().0), now + Duration::from_secs(1)].into_iter().find(|at| *at > now)
     }
 
-    /// Probing ends: the container has ended or stands still. The engine calls such a container unhealthy.
+    /// Stops probing because the container exited or was paused. Docker reports such a container as unhealthy.
     pub fn unwatch(&mut self) {
         self.next = None;
         self.status = HealthStatus::Unhealthy;
     }
 
-    /// From here to the next probe.
+    /// The delay before the next probe.
     fn pause(&self, now: Time) -> Duration {
         let starting = self.status == HealthStatus::Starting && now - self.started < self.check.start_period;
         if starting { self.check.start_interval } else { self.check.interval }
     }
 
-    /// A probe's length, and whether it is too long.
+    /// A probe's duration, and whether it times out.
     fn probe(&self) -> (Duration, bool) {
         let timed_out = self.answers.takes > self.check.timeout;
         (self.answers.takes.min(self.check.timeout), timed_out)
     }
 
-    /// Brings it up to date: every probe that has ended by now counts.
+    /// Applies every probe that has ended by `now`.
     pub fn advance(&mut self, now: Time) {
         self.run(Some(now), false);
     }
 
-    /// When its status changes next, if nothing else happens; `None`: never.
+    /// The time of the next status change, if any, assuming nothing else happens.
     pub fn next_change(&self) -> Option<Time> {
         self.clone().run(None, true)
     }
 
-    /// Runs probes that end until then; until the status changes, if so asked. Returns the moment of that change.
+    /// Applies the probes that end by `until`. With `to_change`, stops at the first status change and returns its time.
     fn run(&mut self, until: Option<Time>, to_change: bool) -> Option<Time> {
         loop {
             let start = self.next.filter(|start| self.expired.is_none_or(|expired| *start < expired))?;
@@ -300,7 +301,7 @@ impl Health {
             let good = answers && !timed_out;
             let in_start_period = start - self.started < self.check.start_period;
             let uncounted = !good && self.status == HealthStatus::Starting && in_start_period;
-            // How many probes in a row go like this one and leave the status as it is; without an end: `None`.
+            // Number of consecutive probes with this result that leave the status unchanged; `None` if unbounded.
             let steady: Option<u64> = match (self.status, good) {
                 (HealthStatus::Healthy, true) | (HealthStatus::Unhealthy, false) => None,
                 (HealthStatus::Starting, false) if uncounted => None,
@@ -311,7 +312,7 @@ impl Health {
             };
             let cycle = takes + self.pause(end);
             let fits = |limit: Time| {
-                // Probes that begin before the limit, this one among them.
+                // Number of probes that start before the limit, including this one.
                 let span = (limit - start).as_nanos();
                 u64::try_from((span + cycle.as_nanos() - 1) / cycle.as_nanos()).unwrap_or(0)
             };
@@ -321,7 +322,7 @@ impl Health {
                 bound(fits(limit));
             }
             if uncounted {
-                // The pause behind a probe is chosen at its end, which must lie in the start period as well.
+                // The next interval is chosen when a probe ends, so the end must also be within the start period.
                 let over = self.started.saturating_add(self.check.start_period);
                 bound(fits(over.saturating_sub(takes)));
             }
@@ -357,7 +358,7 @@ impl Health {
         }
     }
 
-    /// Notes what the last of several equal probes found; when the very last began.
+    /// Skips `count` identical probes, logging only the last few. Returns the start time of the last one.
     fn skip(&mut self, start: Time, takes: Duration, cycle: Duration, count: u64, good: bool, timed_out: bool) -> Time {
         let nth = |n: u64| start.saturating_add(cycle * i64::try_from(n).unwrap_or(i64::MAX / cycle.as_nanos().max(1)));
         for n in count.saturating_sub(self.keeps as u64)..count {

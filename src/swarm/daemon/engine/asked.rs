@@ -1,8 +1,8 @@
-//! What a container was asked to be like where that is worked out on its node: templates of a service, further lines of
-//! `/etc/hosts`, and whom it asks for names.
+//! Container settings that are resolved on the node: service templates, extra `/etc/hosts` entries and DNS
+//! configuration.
 //!
-//! Source: moby/swarmkit `template/` (`ExpandContainerSpec`: environment, mounts and hostname alone); docs of `service create`,
-//! "Create services using templates".
+//! Source: moby/swarmkit `template/` (`ExpandContainerSpec`, which covers only the environment, mounts and hostname);
+//! the `service create` reference, "Create services using templates".
 
 use super::{Container, Engine};
 use crate::swarm::api::DnsConfig;
@@ -10,7 +10,7 @@ use crate::swarm::object::{NodeDescription, TaskKey};
 use crate::swarm::store::State;
 use std::net::Ipv4Addr;
 
-/// `host-gateway` in `--add-host`: the engine's own bridge.
+/// The address of `host-gateway` in `--add-host`: the default bridge's gateway.
 const HOST_GATEWAY: Ipv4Addr = Ipv4Addr::new(172, 17, 0, 1);
 
 impl Engine {
@@ -25,13 +25,13 @@ impl Engine {
 }
 
 impl Container {
-    /// Further names in its `/etc/hosts`, each with its address.
+    /// Extra `/etc/hosts` entries, as name and address.
     pub fn extra_hosts(&self) -> Vec<(String, String)> {
         if let Some(own) = self.own() {
             let address = |text: &str| if text == "host-gateway" { HOST_GATEWAY.to_string() } else { text.to_owned() };
             return own.order.hosts.iter().map(|(name, text)| (name.clone(), address(text))).collect();
         }
-        // Of a line with several names the first counts.
+        // Only the first name of a line is used.
         let read = |line: &String| {
             let mut parts = line.split_whitespace().map(str::to_owned);
             let address = parts.next()?;
@@ -40,7 +40,7 @@ impl Container {
         self.spec().hosts.iter().filter_map(read).collect()
     }
 
-    /// Whom it was told to ask for names, and how.
+    /// The container's custom DNS configuration.
     pub fn dns(&self) -> DnsConfig {
         let told = self.spec().dns_config.clone().unwrap_or_default();
         match self.own() {

@@ -1,4 +1,4 @@
-//! A container of a host: whose it is, what runs in it, how it stands.
+//! A container: its owner, program and runtime state.
 //!
 //! Source: control-plane.md §2.1; cli.md §5.8.
 
@@ -19,109 +19,109 @@ use std::sync::Arc;
 /// A container.
 #[derive(Clone, Debug)]
 pub struct Container {
-    /// Its id.
+    /// Container ID.
     pub id: ContainerId,
-    /// Its name: `web.1.<task id>`, or what its owner called it.
+    /// The name: `web.1.<task ID>` for a task, otherwise the one given at creation.
     pub name: Arc<str>,
-    /// As in the spec.
+    /// The image reference from the spec.
     pub image: Arc<str>,
-    /// How its image behaves.
+    /// The image's simulated behaviour.
     pub behaviour: Arc<ImageBehaviour>,
-    /// What is inside its image.
+    /// The image's contents.
     pub(crate) contents: Arc<Contents>,
     /// Where its server listens, if its command, variables or configuration override the image's ports.
     pub(crate) ports: Option<Arc<[u16]>>,
-    /// What runs in it.
+    /// The main program.
     pub program: Arc<Program>,
-    /// Its command runs in the lab's shell. Decided when it starts.
+    /// Whether the command runs in the simulated shell. Decided at start.
     pub script: bool,
-    /// The last lines of that command, once it has ended, each with whether it went to stderr.
+    /// The last output lines of that command after it has exited, each flagged if it went to stderr.
     pub said: Arc<[(bool, Arc<str>)]>,
-    /// The requests that its program has written down in this run, the oldest first.
+    /// The access log of the current run, oldest first.
     pub visits: Arc<VecDeque<Visit>>,
-    /// Whose it is.
+    /// Whether it belongs to a task or is standalone.
     pub owner: Owner,
-    /// What its task's spec says, where templates in it had to be filled in.
+    /// The task's spec with templates expanded, if it has any.
     pub(super) filled: Option<Arc<ContainerSpec>>,
-    /// The numbers that its task's ports on this host have, where the service left them open.
+    /// Host ports that were assigned dynamically to the task's host-mode ports.
     pub chosen_ports: Option<Arc<[u16]>>,
-    /// When it was created.
+    /// Creation time.
     pub created_at: Time,
-    /// What the host's clock showed then: what the engine writes down and `docker ps` tells.
+    /// Creation time on the host's clock, which `docker ps` reports.
     pub created_stamp: Time,
-    /// What it does.
+    /// Lifecycle state.
     pub state: ContainerState,
-    /// What that clock showed when its process last started or ended.
+    /// Time of the last start or exit on the host's clock.
     pub state_stamp: Time,
-    /// When it last started.
+    /// Time of the last start.
     pub started_at: Option<Time>,
-    /// What the host's clock showed then.
+    /// Time of the last start on the host's clock.
     pub started_stamp: Option<Time>,
-    /// It stands still since then (`docker pause`).
+    /// The time at which it was paused, if it is paused.
     pub paused: Option<Time>,
-    /// The notable event that led to that, for readers.
+    /// The trace event that caused the pause.
     pub paused_by: Option<EventId>,
-    /// The kernel killed it for its memory, the last time that it ended.
+    /// Whether the last exit was caused by the OOM killer.
     pub oom_killed: bool,
-    /// Why it could not be started.
+    /// The error from the last failed start.
     pub error: Option<Arc<str>>,
-    /// How well it is, if that is checked and it has been started.
+    /// Health state, once a container with a health check has started.
     pub health: Option<Box<Health>>,
-    /// Its environment's and the swarm's labels come from the task; who else knows of its node.
+    /// The swarm node ID, used in the container's Swarm labels.
     pub node_id: Id,
-    /// Secrets and configs in it.
+    /// Mounted secrets and configs.
     pub files: Arc<[MountedFile]>,
-    /// What else is mounted into it: volumes by their names.
+    /// Other mounts. Volumes are identified by name.
     pub mounts: Arc<[crate::swarm::api::MountRequest]>,
-    /// What was written in it where nothing is mounted: it goes with the container.
+    /// The writable layer, which is removed with the container.
     pub layer: Tree,
     pub(crate) runtime: Runtime,
-    /// Its volumes without names go with it.
+    /// Whether its anonymous volumes are removed with it.
     pub(super) takes_volumes: bool,
-    /// Grows with every operation: alarms of older ones are void.
+    /// Incremented by each lifecycle operation to invalidate earlier timers.
     pub(super) stamp: u32,
-    /// The same for alarms of its health.
+    /// Incremented to invalidate earlier health timers.
     pub(super) health_stamp: u32,
-    /// How its process would end by itself.
+    /// How the process would exit if left alone.
     pub(super) own_fate: Option<Fate>,
-    /// How it ends as things stand.
+    /// How the process will exit, given the signals sent so far.
     pub(super) fate: Option<Fate>,
-    /// It is being stopped because its health check failed.
+    /// Whether it is being stopped because its health check failed.
     pub(super) unhealthy: bool,
 }
 
-/// Whose a container is.
+/// The owner of a container.
 #[derive(Clone, Debug)]
 pub enum Owner {
-    /// A task's: Swarm's agent looks after it.
+    /// A swarm task, managed by the agent.
     Task(Arc<Task>),
-    /// Of somebody who made it on this host: Swarm leaves it alone.
+    /// A standalone container, which Swarm does not manage.
     User(Box<Own>),
 }
 
-/// A container that somebody made on its host.
+/// The state specific to a standalone container.
 #[derive(Clone, Debug)]
 pub struct Own {
-    /// What was asked for.
+    /// The create request.
     pub order: Arc<ContainerCreate>,
-    /// The networks that it is on when it runs; the first was given at its creation.
+    /// The networks that it joins when running. The first was given at creation.
     pub endpoints: Vec<EndpointRequest>,
-    /// The networks behind `eth0`, `eth1` and so on: one that is there keeps its number when others come and go.
+    /// The network of each interface, `eth0` first. An interface keeps its index when others are added or removed.
     pub wires: Vec<Option<Arc<str>>>,
-    /// Its published ports, with the numbers that they have while it runs.
+    /// Published ports, with the host ports assigned for the current run.
     pub ports: Vec<PortRequest>,
-    /// How often its restart policy has started it again since somebody did.
+    /// Number of automatic restarts since the last manual start.
     pub restarts: u32,
-    /// So long its restart policy waits the next time.
+    /// Delay before the next automatic restart.
     pub backoff: Duration,
-    /// Somebody has stopped it by hand.
+    /// Whether it was stopped manually.
     pub stopped: bool,
-    /// Its restart policy starts it then.
+    /// Time of the pending automatic restart.
     pub again: Option<Time>,
 }
 
 impl Own {
-    /// Whether its restart policy wants it to run again after it has ended so.
+    /// Whether the restart policy applies after an exit with `code`.
     pub fn wants_restart(&self, code: i32) -> bool {
         match self.order.restart.as_str() {
             "always" => true,
@@ -132,29 +132,29 @@ impl Own {
     }
 }
 
-/// What a container does.
+/// The lifecycle state of a container.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ContainerState {
-    /// Made, not started.
+    /// Created but not started.
     Created,
     /// Being started.
     Starting,
-    /// Runs.
+    /// Running or paused.
     Running {
-        /// Since when.
+        /// Start time.
         since: Time,
     },
-    /// Ended.
+    /// Exited.
     Exited {
-        /// With this code.
+        /// Exit code.
         code: i32,
-        /// When.
+        /// Exit time.
         at: Time,
     },
 }
 
 impl Container {
-    /// One that is being made: its dates are set when it is.
+    /// Builds a container. The caller sets the timestamps when creation completes.
     #[allow(clippy::too_many_arguments, reason = "what a container is made from")]
     pub fn new(
         id: ContainerId,
@@ -168,7 +168,7 @@ impl Container {
         Self::of_image(id, name, (image.into(), behaviour, Contents::of(image)), program, owner, node_id)
     }
 
-    /// The same for an image whose contents are known.
+    /// Like [`Self::new`], with the image's contents given.
     pub(super) fn of_image(
         id: ContainerId,
         name: Arc<str>,
@@ -177,7 +177,7 @@ impl Container {
         owner: Owner,
         node_id: Id,
     ) -> Self {
-        // An agent removes a task's container with them, and so does `--rm`.
+        // The agent and `--rm` both remove anonymous volumes.
         let takes_volumes = match &owner {
             Owner::Task(_) => true,
             Owner::User(own) => own.order.auto_remove,
@@ -221,7 +221,7 @@ impl Container {
         }
     }
 
-    /// It has a process.
+    /// Whether the container is running or paused.
     pub fn runs(&self) -> bool {
         matches!(self.state, ContainerState::Running { .. })
     }
@@ -234,12 +234,12 @@ impl Container {
         }
     }
 
-    /// Its log driver keeps what it writes where it can be read.
+    /// Whether its logging driver supports reading logs.
     pub fn has_log(&self) -> bool {
         self.task().and_then(|task| task.log_driver.as_ref()).is_none_or(|driver| driver.name != "none")
     }
 
-    /// What its owner asked for, where that is no task.
+    /// The standalone state, or `None` for a task's container.
     pub fn own(&self) -> Option<&Own> {
         match &self.owner {
             Owner::Task(_) => None,
@@ -254,7 +254,7 @@ impl Container {
         }
     }
 
-    /// What runs in it, as asked for.
+    /// The container spec, with templates expanded.
     pub fn spec(&self) -> &ContainerSpec {
         match &self.owner {
             Owner::Task(task) => self.filled.as_deref().unwrap_or(&task.spec.api.container_spec),
@@ -262,13 +262,13 @@ impl Container {
         }
     }
 
-    /// Its program's environment: what was asked for, and the generic resources that its task was given.
+    /// The spec's environment, plus variables for the task's generic resources.
     pub fn env(&self) -> Vec<String> {
         let given = self.task().map(|task| Generic::environment(&task.assigned_generic));
         self.spec().env.iter().cloned().chain(given.into_iter().flatten()).collect()
     }
 
-    /// What it may not exceed.
+    /// Resource limits.
     pub fn limits(&self) -> Option<&Resources> {
         match &self.owner {
             Owner::Task(task) => task.spec.api.resources.as_ref().and_then(|resources| resources.limits.as_ref()),
@@ -276,7 +276,7 @@ impl Container {
         }
     }
 
-    /// The process id of its program on the host.
+    /// The main process's ID on the host.
     pub fn pid(&self) -> i64 {
         match &self.owner {
             Owner::Task(task) => 1000 + i64::from(task.key.0),
@@ -284,7 +284,7 @@ impl Container {
         }
     }
 
-    /// Its hostname: its id's first 12 digits unless told otherwise.
+    /// The hostname, which defaults to the first 12 digits of the ID.
     pub fn hostname(&self) -> String {
         match self.spec().hostname.as_str() {
             "" => self.id.text()[..12].to_owned(),
@@ -292,7 +292,7 @@ impl Container {
         }
     }
 
-    /// Its program listens on a port.
+    /// Whether the container is listening on `port`.
     pub fn listens(&self, port: u32) -> bool {
         let opened = |port: u16| self.runtime.has_socket((port, false)) || self.runtime.assumed_ports.contains(&port);
         if u16::try_from(port).is_ok_and(opened) {
@@ -318,13 +318,13 @@ impl Container {
         ports
     }
 
-    /// Nobody knows what its image does, and whoever published ports of it will have known why.
+    /// Whether to assume that it listens on its published ports, because the image's ports are unknown.
     fn guesses_ports(&self) -> bool {
         (self.behaviour.guesses_ports || (self.runtime.assumed_server && self.behaviour.is_shell()))
             && self.asked_ports().next().is_some()
     }
 
-    /// The ports of it that somebody has published.
+    /// The container-side TCP ports that are published.
     pub(crate) fn asked_ports(&self) -> impl Iterator<Item = u16> {
         let of_task = self.task().into_iter().flat_map(|task| task.ports.iter());
         let of_task = of_task.filter(|port| port.protocol == Protocol::Tcp).map(|port| port.target);
@@ -332,17 +332,17 @@ impl Container {
         of_task.chain(own.filter(|port| port.protocol == "tcp").map(|port| port.target))
     }
 
-    /// The labels that it carries, without the swarm's.
+    /// The labels from the spec, without those that Swarm adds.
     pub fn labels(&self) -> &crate::swarm::api::Labels {
         &self.spec().labels
     }
 
-    /// Its restart policy is about to start it again.
+    /// Whether an automatic restart is pending.
     pub fn is_restarting(&self) -> bool {
         self.own().is_some_and(|own| own.again.is_some())
     }
 
-    /// The signal that asks it to stop: its owner's word, or else its image's.
+    /// The stop signal from the spec, falling back to the image's.
     pub(super) fn stop_signal(&self) -> i32 {
         match self.spec().stop_signal.as_str() {
             "" => self.signal_of_image(),
@@ -354,7 +354,8 @@ impl Container {
         signal(&self.contents.stop_signal).unwrap_or(TERM)
     }
 
-    /// How a signal ends its program, if it does: an image's own heeds the signal that the image names.
+    /// The delay and exit code if `signal` terminates the program. An image's own program treats the image's stop
+    /// signal like SIGTERM.
     pub(super) fn ended_by(&self, signal: i32) -> Option<(Duration, i32)> {
         let meant = self.program.own && signal == self.signal_of_image();
         self.program.ended_by(if meant { TERM } else { signal })

@@ -1,7 +1,7 @@
-//! What containers write, for those who look on: clients of this daemon, and subscriptions of the swarm's log broker.
+//! Streams container output to attached clients and to subscriptions of the swarm's log broker.
 //!
-//! A server's log follows from its image and its times, and so do the lines of a script that repeats itself. A follower is
-//! therefore a position in time, and one timer fires when the next such line is due.
+//! The log of a server, or of a script that loops, is computed from the image and the elapsed time. A follower is
+//! therefore just a timestamp, and one timer fires when the next line is due.
 //!
 //! Source: moby/swarmkit `agent/worker.go` (Subscribe); moby `daemon/cluster/executor/container/controller.go` (Logs).
 
@@ -14,21 +14,21 @@ use crate::swarm::object::ContainerId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Who looks on at what the containers of this host write.
+/// The consumers of container output on one host.
 #[derive(Clone, Debug, Default)]
 pub struct Following {
-    /// Clients that see what a container writes.
+    /// Attached clients, by container.
     pub(super) attachers: BTreeMap<ContainerId, Vec<Attacher>>,
-    /// Subscriptions that are followed.
+    /// Log subscriptions with `follow` set, by subscription ID.
     followers: BTreeMap<u64, Follower>,
-    /// For when the alarm of a container's next line is set.
+    /// The deadline of each container's next-line timer.
     armed: BTreeMap<ContainerId, Time>,
 }
 
 #[derive(Clone, Debug)]
 struct Follower {
     message: Arc<SubscriptionMessage>,
-    /// Lines before this moment have been sent.
+    /// Per-container cursor: lines before it have been sent.
     seen: BTreeMap<ContainerId, u64>,
 }
 
@@ -38,13 +38,13 @@ impl Follower {
     }
 }
 
-/// The moment behind a line.
+/// The cursor just after a line with timestamp `at`.
 fn stamp(at: i64) -> u64 {
     u64::try_from(at).unwrap_or(0) + 1
 }
 
 impl Engine {
-    /// The log broker wants the log of this host's tasks, or no more of it.
+    /// Opens or closes a log broker subscription for this host's tasks.
     pub fn log_order(&mut self, order: &LogOrder, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let message = match order {
             LogOrder::Subscribe(message) => message,
@@ -76,12 +76,12 @@ impl Engine {
         }
     }
 
-    /// The session is over, and the streams that went by it.
+    /// Drops all subscriptions when the agent's session ends.
     pub fn close_logs(&mut self) {
         self.following.followers.clear();
     }
 
-    /// Gives those who look on what they have not seen yet.
+    /// Sends new output lines to attached clients and subscriptions.
     pub(super) fn show(&mut self, id: ContainerId, now: Time, out: &mut EngineOutbox) {
         let attachers = self.following.attachers.remove(&id);
         let Some(container) = self.containers.get(&id) else { return };
@@ -130,7 +130,7 @@ impl Engine {
         }
     }
 
-    /// Somebody looks on at what a container writes.
+    /// Whether any client or subscription follows the container's output.
     pub(super) fn is_watched(&self, id: ContainerId) -> bool {
         let following = &self.following;
         following.attachers.contains_key(&id)
@@ -139,7 +139,7 @@ impl Engine {
             })
     }
 
-    /// Sets the alarm for a container's next line, if somebody waits for it.
+    /// Sets the timer for a container's next line, if its output is being followed.
     pub(super) fn show_later(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let watched = self.is_watched(id);
         let Some(container) = self.containers.get(&id) else { return };

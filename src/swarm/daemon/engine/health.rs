@@ -1,5 +1,5 @@
-//! The health of a host's containers, and what the swarm's side of the engine makes of it: a task starts until its container
-//! is healthy, and an unhealthy container is stopped.
+//! Container health checks and their effect on tasks: a task stays `starting` until its container is healthy, and an
+//! unhealthy container is stopped.
 //!
 //! Source: control-plane.md §2.1; recording docker-29/04.
 
@@ -18,7 +18,7 @@ use crate::swarm::daemon::program;
 use crate::swarm::network::Sandbox;
 use crate::swarm::object::ContainerId;
 
-/// "Never gives up" in nanoseconds: a century.
+/// A century in nanoseconds, used as an endless start period.
 const CENTURY: i64 = 3_153_600_000_000_000_000;
 
 /// What the engine adds to the running time of a check.
@@ -29,19 +29,19 @@ const OUTPUT_LIMIT: usize = 4096;
 const PLACEHOLDER_TEST: &str = "curl -f http://localhost/ || exit 1";
 
 impl Container {
-    /// Nothing keeps its start from being over.
+    /// Whether the container is running and, if it has a health check, healthy.
     pub(super) fn is_well(&self) -> bool {
         self.runs() && self.health.as_ref().is_none_or(|health| health.status() == HealthStatus::Healthy)
     }
 
-    /// Its health at this moment.
+    /// The health state, advanced to `now`.
     pub fn health_now(&self, now: Time) -> Option<Health> {
         let mut health = self.health.as_deref()?.clone();
         health.advance(now);
         Some(health)
     }
 
-    /// What is checked of it.
+    /// The effective health check.
     fn check(&self) -> Option<HealthCheck> {
         let service = self.spec().healthcheck.as_ref();
         let endless = self.behaviour.never_ready.then(|| HealthConfig {
@@ -54,7 +54,7 @@ impl Container {
 }
 
 impl Engine {
-    /// Probing begins with the process.
+    /// Starts probing when the process starts.
     pub(super) fn begin_health(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.health = container.check().map(|check| {
@@ -136,7 +136,7 @@ impl Engine {
         Some(())
     }
 
-    /// Sets the alarm of the next change; older ones are void.
+    /// Sets the timer for the next status change, invalidating earlier ones.
     pub(super) fn arm_health(&mut self, id: ContainerId, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.health_stamp += 1;
@@ -163,7 +163,7 @@ impl Engine {
         happen::container(container, told, &[], self.ahead, around, out);
         match status {
             HealthStatus::Healthy => self.answer_start(id, out),
-            // Whoever starts it or waits for its end stops it.
+            // Only a task controller that is starting or waiting on the container stops it.
             HealthStatus::Unhealthy if self.starting.contains_key(&id) || self.waiting.contains_key(&id) => {
                 container.unhealthy = true;
                 if let Some(task) = container.task().cloned() {
@@ -178,7 +178,7 @@ impl Engine {
         self.arm_health(id, out);
     }
 
-    /// From now on every probe fails. Says whether there is anything that probes.
+    /// Makes all future probes fail. Returns whether the container has a health check.
     pub fn make_unhealthy(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) -> bool {
         let Some(container) = self.containers.get_mut(&id) else { return false };
         let Some(health) = &mut container.health else { return false };
@@ -189,7 +189,7 @@ impl Engine {
     }
 }
 
-/// A container's health is checked no more.
+/// Stops probing a container, and emits the probe events up to `now`.
 pub(super) fn over(container: &mut Container, now: Time, shown: Time, out: &mut EngineOutbox) {
     let Some(health) = &mut container.health else { return };
     health.advance(now);

@@ -1,7 +1,8 @@
-//! The volumes of containers: made on this host when the first container that mounts them is, a task's as well as anybody's.
-//! Those without a name go with their container where the agent removes it, or `docker rm -v` or `--rm` does.
+//! Container volumes. A volume is created on a host with the first container that mounts it. Anonymous volumes are
+//! removed with their container by the agent, `docker rm -v` or `--rm`.
 //!
-//! What is in them lies on the host's disk ([`written`](super::written)). Source: cli.md §13; moby `daemon/volumes.go`, `daemon/delete.go`.
+//! Volume data is stored on the host's disk ([`written`](super::written)). Source: cli.md §13; moby
+//! `daemon/volumes.go`, `daemon/delete.go`.
 
 use super::written::folder_of;
 use super::{Container, Engine, EngineOutbox, Occurrence, Subject, Surroundings};
@@ -13,7 +14,7 @@ use crate::swarm::daemon::volumes::{is_unnamed, unnamed};
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
-/// The volumes that an image wants and nobody has asked for, by their places; where something else is mounted there is none.
+/// The targets of a built-in image's volumes that are not already in `targets`.
 pub fn of_image(image: &str, targets: &[&str]) -> impl Iterator<Item = String> {
     anonymous_volumes(&Contents::of(image), targets)
 }
@@ -26,7 +27,7 @@ pub(crate) fn anonymous_volumes(image: &Contents, targets: &[&str]) -> std::vec:
 }
 
 impl Engine {
-    /// What a task's container mounts, with the volumes that this host did not have yet.
+    /// Resolves the mounts of a task's container, creating any missing volumes.
     pub(super) fn mount_of_task(
         &mut self,
         id: ContainerId,
@@ -74,7 +75,7 @@ impl Engine {
         MountRequest { kind: kind.to_owned(), source, target, read_only, makes_source: false }
     }
 
-    /// There is a volume of this name from now on.
+    /// Creates a volume unless it already exists.
     pub(super) fn make_volume(
         &mut self,
         name: &str,
@@ -89,7 +90,7 @@ impl Engine {
         }
     }
 
-    /// A volume is removed with all that is in it; says how many bytes that was, if there was one.
+    /// Removes a volume and its data. Returns the bytes freed, or `None` if there was no such volume.
     pub fn forget_volume(&mut self, name: &str) -> Option<usize> {
         let folder = folder_of(name);
         let files = self.paths.written().within(&folder).filter_map(|(path, _)| self.paths.written().file(path));
@@ -98,7 +99,7 @@ impl Engine {
         self.volumes.remove(name).then_some(held)
     }
 
-    /// A client wants a container gone, with its volumes without names or without them.
+    /// Marks a container for removal. `volumes` also removes its anonymous volumes.
     pub(super) fn condemn(&mut self, id: ContainerId, volumes: bool) {
         self.condemned.insert(id);
         if let Some(container) = self.containers.get_mut(&id) {
@@ -106,7 +107,7 @@ impl Engine {
         }
     }
 
-    /// A container is gone.
+    /// Removes a deleted container's anonymous volumes, unless other containers use them.
     pub(super) fn drop_volumes(&mut self, container: &Container, now: Time, out: &mut EngineOutbox) {
         if !container.takes_volumes {
             return;
@@ -124,7 +125,7 @@ impl Engine {
         out.events.push(Occurrence { at: now + self.ahead, subject });
     }
 
-    /// A container's volumes are mounted for its process, or no more.
+    /// Emits a `mount` or `unmount` event for each of a container's volumes.
     pub(super) fn tell_mounts(&self, id: ContainerId, mounted: bool, now: Time, out: &mut EngineOutbox) {
         let mounts = self.containers.get(&id).map(|container| container.mounts.clone()).unwrap_or_default();
         for mount in mounts.iter().filter(|mount| mount.kind == "volume") {

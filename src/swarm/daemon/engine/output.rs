@@ -4,15 +4,15 @@ use crate::engine::{Duration, Time};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Older lines than the last this many are dropped when more are written.
+/// Number of recent lines to keep.
 const KEPT: usize = 1_000;
-/// Docker splits longer lines, in bytes.
+/// Maximum line length in bytes; Docker splits longer lines.
 const LONGEST_LINE: usize = 16 << 10;
 
 /// The time of a line, whether it went to stderr, and its text.
 pub(crate) type Line = (Time, bool, Arc<str>);
 
-/// Lines that are written again and again.
+/// Lines that are written periodically.
 #[derive(Clone, Debug)]
 pub(crate) struct Repeat {
     pub from: Time,

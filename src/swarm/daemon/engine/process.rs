@@ -1,4 +1,4 @@
-//! A container's process: how it starts, what ends it, and what people do to it by hand.
+//! The lifecycle of a container's process: start, exit, signals, and manual stop, pause and rename.
 //!
 //! Source: control-plane.md §2.4; cli.md §5.8; recordings docker-29/04 and 12.
 
@@ -14,31 +14,31 @@ use crate::swarm::network::Sandbox;
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
-/// How and when a process ends.
+/// A scheduled process exit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Fate {
     pub at: Time,
     pub code: i32,
-    /// The kernel kills it for its memory.
+    /// Whether the OOM killer causes it.
     pub oom: bool,
-    /// The daemon kills it: a daemon that is gone does not.
+    /// Whether the daemon causes it with SIGKILL, in which case it is cancelled if the daemon dies.
     pub by_daemon: bool,
-    /// The notable event that led to the client's request which ends it so.
+    /// The trace event of the client request that caused it.
     pub asked: Option<EventId>,
 }
 
-/// From the first page too many to the end of the process.
+/// Delay between exceeding the memory limit and the process's exit.
 const OOM: Duration = Duration::from_millis(100);
 
 impl Engine {
-    /// The process is being started.
+    /// Begins starting a container and sets the timer for its completion.
     pub(super) fn begin_start(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let container = self.containers.get_mut(&id).expect("callers have looked it up");
         container.state = ContainerState::Starting;
         container.stamp += 1;
         container.error = None;
         container.visits = Arc::default();
-        // A fifth more or less, as machines are.
+        // Add ±20% jitter to the start time.
         let base = container.behaviour.start.as_nanos().max(0);
         if let Some(own) = container.own_mut() {
             own.again = None;
@@ -107,12 +107,12 @@ impl Engine {
         self.tell_clients(id, Ok(Response::Done), out);
     }
 
-    /// The start that an agent waits for is over, if the container is well.
+    /// Completes the agent's pending start once the container is ready.
     pub(super) fn answer_start(&mut self, id: ContainerId, out: &mut EngineOutbox) {
         if !self.containers.get(&id).is_some_and(Container::is_well) {
             return;
         }
-        // A task's can be found because its agent has started it, and not when somebody else does.
+        // A task's container enters service discovery only when the agent starts it, not after a manual start.
         if self.starting.contains_key(&id)
             || self.containers.get(&id).is_some_and(|container| container.own().is_some())
         {
@@ -125,7 +125,7 @@ impl Engine {
         }
     }
 
-    /// Sets the alarm of a container's fate; older ones are void.
+    /// Sets the timer for the scheduled exit, invalidating earlier timers.
     fn arm(&mut self, id: ContainerId, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.stamp += 1;
@@ -134,7 +134,8 @@ impl Engine {
         }
     }
 
-    /// A script has exited with a code, or else has started a server, which may run out of memory.
+    /// Reschedules the exit after a script has either exited with a code or started a server, which may run out of
+    /// memory.
     pub(super) fn update_own_fate(
         &mut self,
         id: ContainerId,
@@ -150,8 +151,8 @@ impl Engine {
         self.arm(id, out);
     }
 
-    /// A stop signal after `pause`, and SIGKILL after the grace period. One that is being stopped already keeps its fate if
-    /// that comes earlier.
+    /// Sends the stop signal after `pause`, and SIGKILL after the grace period. An earlier scheduled exit takes
+    /// precedence.
     pub(super) fn begin_stop(
         &mut self,
         id: ContainerId,
@@ -161,7 +162,7 @@ impl Engine {
         around: &Surroundings<'_>,
         out: &mut EngineOutbox,
     ) {
-        // A process that stands still takes no signal: it is let go on first.
+        // A paused process cannot handle signals, so unpause it first.
         self.unfreeze(id, around, out);
         let signal = signal.unwrap_or_else(|| self.containers[&id].stop_signal());
         let (sent, asked) = (around.now + pause, around.asked);
@@ -176,13 +177,13 @@ impl Engine {
             container.fate = Some(stopped);
         }
         if container.state == ContainerState::Starting {
-            // There is no process yet: its start is called off.
+            // There is no process yet: abandon the pending start.
             container.state = ContainerState::Running { since: around.now };
         }
         self.arm(id, out);
     }
 
-    /// A container is sent a signal, its own stop signal if none is given.
+    /// Emits a `kill` event for `signal`, or for the container's stop signal if `None`.
     pub(super) fn tell_signal(
         &self,
         id: ContainerId,
@@ -194,7 +195,7 @@ impl Engine {
         self.tell_with(id, "kill", &[("signal", &number)], around, out);
     }
 
-    /// An agent lets the word spread before it sends the signal.
+    /// Emits the `kill` event after `pause`, the time that the agent allows for gossip to spread.
     pub(super) fn tell_signal_after(
         &self,
         id: ContainerId,
@@ -207,7 +208,7 @@ impl Engine {
         out.events[before..].iter_mut().for_each(|told| told.at += pause);
     }
 
-    /// The alarm of a fate.
+    /// Handles the timer of a scheduled exit.
     pub(super) fn ended(&mut self, id: ContainerId, stamp: u32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.meant(id, stamp) else { return };
         let Some(fate) = container.fate else { return };
@@ -218,7 +219,7 @@ impl Engine {
         self.end(id, fate.code, around, out);
     }
 
-    /// A container's process ends with a code, whatever ended it.
+    /// Records that a container's process exited with `code`, and notifies everything that waits for it.
     pub fn end(&mut self, id: ContainerId, code: i32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let shown = around.now + self.ahead;
         let Some(container) = self.containers.get_mut(&id) else { return };
@@ -254,7 +255,7 @@ impl Engine {
             out.outcomes.push((task, operation, Outcome::Stopped { code }));
         }
         if let Some(Waiting { task, operation }) = self.starting.remove(&id) {
-            // What ends well before it was healthy was up, as the agent sees it.
+            // The agent treats exit code 0 before the container became healthy as a successful start.
             let outcome = if code == 0 { Outcome::Started } else { exit(code, unhealthy) };
             out.outcomes.push((task, operation, outcome));
         }
@@ -286,7 +287,7 @@ impl Engine {
         }
     }
 
-    /// `docker rm -f`: killed and gone, with its volumes without names if that is wanted.
+    /// `docker rm -f`: kills and removes a container. `volumes` also removes its anonymous volumes.
     pub fn remove(&mut self, id: ContainerId, volumes: bool, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         self.condemn(id, volumes);
         if self.containers.get(&id).is_some_and(Container::runs) {
@@ -296,7 +297,8 @@ impl Engine {
         self.delete(id, around, out);
     }
 
-    /// `docker stop` and `docker restart`: the client is answered when it is done, at once if there is nothing to do.
+    /// `docker stop` and `docker restart`. Replies to the client on completion, or immediately if there is nothing to
+    /// do.
     pub fn stop_for(
         &mut self,
         id: ContainerId,
@@ -330,14 +332,14 @@ impl Engine {
         }
     }
 
-    /// The stop of what runs here, before its daemon ends.
+    /// Stops a running container during daemon shutdown.
     pub fn stop(&mut self, id: ContainerId, grace: Duration, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         if self.containers.get(&id).is_some_and(Container::runs) {
             self.begin_stop(id, Duration::ZERO, grace, None, around, out);
         }
     }
 
-    /// A signal, as `docker kill` sends it.
+    /// `docker kill`: sends a signal.
     pub fn signal(&mut self, id: ContainerId, signal: i32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         self.unfreeze(id, around, out);
         self.tell_with(id, "kill", &[("signal", &signal.to_string())], around, out);
@@ -349,7 +351,7 @@ impl Engine {
         self.take_signal(id, signal, around, out);
     }
 
-    /// A signal reaches a container's program.
+    /// Delivers a signal to a container's main process.
     pub(super) fn take_signal(
         &mut self,
         id: ContainerId,
@@ -372,7 +374,7 @@ impl Engine {
         }
     }
 
-    /// `docker pause`: the processes stand still; nobody probes.
+    /// `docker pause`: suspends the processes and health probes.
     pub fn freeze(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         self.tell(id, "pause", around, out);
         let Some(container) = self.containers.get_mut(&id) else { return };
@@ -392,7 +394,7 @@ impl Engine {
         self.tell(id, "unpause", around, out);
     }
 
-    /// What was to come comes later by as much as it stood still.
+    /// Resumes a paused container, delaying its scheduled events by the length of the pause.
     pub fn unfreeze(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         let Some(since) = container.paused.take() else { return };
@@ -411,7 +413,8 @@ impl Engine {
         }
     }
 
-    /// `docker rename`. The swarm finds its container by name: it has lost this one, unless it is waiting for its end.
+    /// `docker rename`. The agent looks containers up by name, so it loses track of this one unless it is already
+    /// waiting for its exit.
     pub fn rename(
         &mut self,
         id: ContainerId,
@@ -429,7 +432,7 @@ impl Engine {
         }
     }
 
-    /// The daemon is gone: who was to be killed by it lives on.
+    /// Cancels the pending SIGKILLs when the daemon dies.
     pub fn spare_condemned(&mut self, out: &mut EngineOutbox) {
         let spared: Vec<_> = self
             .containers
@@ -445,7 +448,7 @@ impl Engine {
     }
 }
 
-/// How a process that starts now would end by itself: its own end, or the kernel's for its memory, whichever comes first.
+/// How a process that starts now would exit if left alone: its own exit or an OOM kill, whichever comes first.
 fn own_fate(container: &Container, around: &Surroundings<'_>) -> Option<Fate> {
     let ends = container.program.ends.filter(|_| !container.script).map(|ending| Fate {
         at: around.now.saturating_add(ending.after),
@@ -464,8 +467,7 @@ fn own_fate(container: &Container, around: &Surroundings<'_>) -> Option<Fate> {
     ends.into_iter().chain(oom).min_by_key(|fate| fate.at)
 }
 
-/// So long after its start a container uses more memory than it may: than its limit, else than its host has. Hosts have no
-/// swap.
+/// Time after the start at which a container exceeds its memory limit or the host's memory. Hosts have no swap.
 fn memory_runs_out(container: &Container, host: i64) -> Option<Duration> {
     if !container.program.own {
         return None;

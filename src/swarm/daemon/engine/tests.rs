@@ -1,4 +1,4 @@
-//! One host's engine alone: an agent's orders and people's hands in, outcomes and moments out.
+//! Tests of one engine in isolation: agent actions and manual operations, and the resulting outcomes and timings.
 
 mod bench;
 mod property;
@@ -96,7 +96,7 @@ fn ends_by_itself_with_its_code() {
     assert_eq!(bench.next_outcome(), (7000, exited(3)));
 }
 
-/// docker-29, topic 04.
+/// Recording docker-29/04.
 #[test]
 fn a_missing_program_fails_at_the_start_with_the_recorded_words() {
     let mut bench = Bench::new(ImageBehaviour { lacks: vec!["/no/such".into()], ..plain() });
@@ -124,7 +124,8 @@ fn the_registrys_refusals_end_a_task_and_its_absence_does_not() {
     assert!(matches!(outcome, Outcome::Temporary(_)), "{outcome:?}");
 }
 
-/// As in Docker 29.7.2 (control-plane.md §2.1): one fetch, then the remembered error, also when the network is back.
+/// As in Docker 29.7.2 (control-plane.md §2.1), a task pulls once and then repeats the cached error, even after the
+/// registry recovers.
 #[test]
 fn a_registry_that_was_down_once_is_remembered_by_the_task_and_not_by_the_next() {
     let mut bench = Bench::new(plain());
@@ -137,7 +138,7 @@ fn a_registry_that_was_down_once_is_remembered_by_the_task_and_not_by_the_next()
     bench.another_task();
     bench.prepare(TaskSpec::default());
     assert!(matches!(bench.next_outcome().1, Outcome::Prepared(_)));
-    // By whatever way the image has come: the first task takes it.
+    // Once the image is present, the first task uses it too.
     bench.first_task();
     bench.prepare(TaskSpec::default());
     assert!(matches!(bench.next_outcome().1, Outcome::Prepared(_)));
@@ -170,14 +171,14 @@ fn an_image_that_is_here_needs_no_registry() {
     bench.registry(RegistryChange::Down);
     bench.prepare(TaskSpec::default());
     assert!(matches!(bench.next_outcome().1, Outcome::Prepared(_)));
-    // A slow registry is asked about a tag all the same.
+    // A tag is still checked at the registry, even a slow one.
     let mut bench = Bench::new(ImageBehaviour { preloaded: Hosts::All, ..plain() });
     bench.registry(RegistryChange::Slow(Duration::from_secs(5)));
     bench.prepare(TaskSpec::default());
     assert!(bench.next_outcome().0 >= 5060);
 }
 
-/// docker-29, topic 04: the task starts and starts, then it is unhealthy, then it is killed after its grace period.
+/// Recording docker-29/04: the task stays `starting`, becomes unhealthy, and is killed after its grace period.
 #[test]
 fn an_unhealthy_container_is_stopped_and_its_task_never_ran() {
     let mut bench = Bench::new(stubborn());
@@ -191,8 +192,8 @@ fn an_unhealthy_container_is_stopped_and_its_task_never_ran() {
     assert!(at >= up);
 }
 
-/// An unhealthy container that heeds its stop signal ends with 0: the agent takes its start for done and the task for
-/// complete [quirk].
+/// [quirk] If an unhealthy container exits with 0 on its stop signal, the agent treats the start as successful and the
+/// task as complete.
 #[test]
 fn one_that_is_too_slow_to_get_well_and_ends_well_counts_as_complete() {
     let mut bench = Bench::new(ImageBehaviour { healthy_after: Duration::from_secs(5), ..plain() });
@@ -241,7 +242,7 @@ fn nobody_stops_an_unhealthy_container_that_no_task_waits_for() {
     );
 }
 
-/// The price of health: one alarm for the first success, none for the thousands of probes that follow.
+/// A healthy container needs one timer for the first success, and none for later probes.
 #[test]
 fn a_healthy_container_costs_one_alarm_and_no_more() {
     let mut bench = Bench::running(plain(), checked("true"));
@@ -266,11 +267,11 @@ fn memory_grows_to_its_limit_and_the_kernel_kills() {
     let mut bench = Bench::running(image.clone(), limited.clone());
     assert_eq!(bench.next_outcome(), (8100, exited(137)));
     assert!(bench.container().oom_killed);
-    // Without a limit it has what the host has.
+    // Without a limit, it can use all of the host's memory.
     let mut bench = Bench::running(image, TaskSpec::default());
     bench.pass(60_000);
     assert!(bench.container().runs());
-    // One that needs more from the start does not live long.
+    // A container that starts above its limit is killed almost immediately.
     let mut bench = Bench::running(ImageBehaviour { memory: 65 << 20, ..plain() }, limited);
     assert_eq!(bench.next_outcome(), (100, exited(137)));
 }
@@ -286,7 +287,7 @@ fn the_engine_refuses_what_swarmkit_let_pass() {
     assert_eq!(outcome, Outcome::Refused("Invalid value: 200, valid memory swappiness range is 0-100".into()));
 }
 
-/// docker-29, topic 12.
+/// Recording docker-29/12.
 #[test]
 fn hands_on_a_tasks_container_do_as_recorded() {
     let mut bench = Bench::running(stubborn(), TaskSpec::default());
@@ -317,7 +318,7 @@ fn what_stands_still_ends_later() {
     bench.pass(10_000);
     bench.unfreeze();
     assert_eq!(bench.next_outcome(), (7000, exited(3)));
-    // A stop lets it go on first.
+    // A stop unpauses the container first.
     let mut bench = Bench::running(plain(), TaskSpec::default());
     bench.freeze();
     bench.pass(1000);

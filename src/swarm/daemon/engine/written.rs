@@ -1,5 +1,5 @@
-//! The files of containers: which lie in a container's own layer and go with it, which on its host's disk (volumes, and folders of
-//! the host), and what happens to both when something inside writes.
+//! Container file systems: maps a path to the container's writable layer or to the host's disk (volumes and bind
+//! mounts), and applies writes.
 //!
 //! Source: moby `container/container_unix.go`, `volume/local`; overlayfs.
 
@@ -11,21 +11,21 @@ use crate::swarm::daemon::tree::{Change, Entry, File, Tree, inside, whole};
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
-/// Where a path of a container lies.
+/// Where a container path is stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Spot {
-    /// On its host's disk, there; none: in the container's own layer.
+    /// The path on the host's disk, or `None` for the container's writable layer.
     pub disk: Option<String>,
-    /// It cannot be written to.
+    /// Whether the path is read-only.
     pub read_only: bool,
 }
 
-/// The folder of a volume on its host.
+/// The host directory of a volume.
 pub fn folder_of(volume: &str) -> String {
     format!("/var/lib/docker/volumes/{volume}/_data")
 }
 
-/// What lies behind a mount on the host; none: nothing there outlives the container.
+/// The host path behind a mount, or `None` if its data does not outlive the container.
 fn source(mount: &MountRequest) -> Option<String> {
     match mount.kind.as_str() {
         "volume" => Some(folder_of(&mount.source)),
@@ -34,22 +34,22 @@ fn source(mount: &MountRequest) -> Option<String> {
     }
 }
 
-/// What is behind a folder in a path that lies in it, or is it.
+/// The remainder of `path` after `folder`, if `path` is that directory or inside it.
 fn behind<'a>(folder: &str, path: &'a str) -> Option<&'a str> {
     let folder = folder.trim_end_matches('/');
     path.strip_prefix(folder).filter(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 impl Container {
-    /// The mount that a path of it lies in.
+    /// The innermost mount that contains `path`.
     pub fn mount_at(&self, path: &str) -> Option<&MountRequest> {
         let over = self.mounts.iter().filter(|mount| behind(&whole(&mount.target), path).is_some());
         over.max_by_key(|mount| whole(&mount.target).len())
     }
 
-    /// Where a path of it lies.
+    /// Resolves where `path` is stored.
     pub fn spot(&self, path: &str) -> Spot {
-        // What the swarm has put there is mounted file by file.
+        // Secrets and configs are individual read-only mounts.
         if self.files.iter().any(|file| whole(&file.path) == path) {
             return Spot { disk: None, read_only: true };
         }
@@ -59,7 +59,7 @@ impl Container {
         Spot { disk, read_only: mount.read_only }
     }
 
-    /// What it finds at a path: what was written there, what the swarm has put there, or what its image brings.
+    /// Reads a file from a secret or config, a mount, the writable layer or the image.
     pub fn file(&self, layer: &Tree, disk: &Paths, path: &str) -> Option<File> {
         if let Some(given) = self.files.iter().find(|file| whole(&file.path) == path) {
             let (mode, content) = (given.mode & 0o777, given.content.clone());
@@ -68,7 +68,7 @@ impl Container {
         match self.spot(path).disk {
             Some(there) => match disk.written().file(&there) {
                 Some(file) => Some(file.clone()),
-                // Of what every host has nobody knows what it says.
+                // Standard host files exist, but their content is not modelled.
                 None => (disk.has(&there) && !disk.has_folder(&there)).then(|| self.brought(Arc::default())),
             },
             None => match layer.get(path) {
@@ -80,7 +80,7 @@ impl Container {
         }
     }
 
-    /// Whether it finds a folder at a path, among what was written, mounted or brought.
+    /// Whether `path` is a directory in a mount, the writable layer or the image.
     pub fn has_folder(&self, layer: &Tree, disk: &Paths, path: &str) -> bool {
         let mounted = |target: &str| lies_in(&whole(target), path);
         if self.mounts.iter().any(|mount| mounted(&mount.target) && !self.is_file(disk, mount)) {
@@ -102,7 +102,7 @@ impl Container {
         }
     }
 
-    /// The files that were written where it can read them, by its own paths.
+    /// The files in the writable layer and in mounts, by container path.
     pub fn written<'a>(&'a self, disk: &'a Paths) -> impl Iterator<Item = (String, &'a File)> {
         let own = self.layer.within("/").filter_map(|(path, _)| Some((path.to_owned(), self.layer.file(path)?)));
         let mounted = self.mounts.iter().filter_map(|mount| Some((source(mount)?, whole(&mount.target))));
@@ -115,18 +115,18 @@ impl Container {
         own.chain(mounted)
     }
 
-    /// Whether a mount is a file of the host and no folder.
+    /// Whether a mount is a bind mount of a single file.
     fn is_file(&self, disk: &Paths, mount: &MountRequest) -> bool {
         mount.kind == "bind" && disk.has(&mount.source) && !disk.has_folder(&mount.source)
     }
 
-    /// A file that was there when it was made.
+    /// A file that has existed since the container was created.
     fn brought(&self, content: Arc<[u8]>) -> File {
         File { content, mode: 0o644, owner: (0, 0), at: self.created_stamp }
     }
 }
 
-/// Something is done to the layer of a container: what is taken away stays away, even if its image has it.
+/// Applies a change to a writable layer. A removal leaves a whiteout that hides the image's file.
 pub fn to_layer(layer: &mut Tree, change: &Change, at: Time) {
     layer.apply(change, at);
     if let Change::Remove(path) = change {
@@ -135,7 +135,7 @@ pub fn to_layer(layer: &mut Tree, change: &Change, at: Time) {
 }
 
 impl Engine {
-    /// Something inside a container writes.
+    /// Applies file changes made inside a container.
     pub(super) fn write(&mut self, id: ContainerId, changes: &[Change], around: &Surroundings<'_>) {
         let at = around.now + self.ahead;
         for change in changes {
@@ -148,7 +148,7 @@ impl Engine {
         }
     }
 
-    /// A volume that holds nothing gets what the image of the first container that mounts it has at that place.
+    /// Populates each empty volume with the image's files at its mount point.
     pub(super) fn fill_volumes(&mut self, container: &Container) {
         for mount in container.mounts.iter().filter(|mount| mount.kind == "volume") {
             let folder = folder_of(&mount.source);
@@ -163,7 +163,7 @@ impl Engine {
         }
     }
 
-    /// What was written into memory is gone with the process.
+    /// Discards the contents of tmpfs mounts when the process exits.
     pub(super) fn forget_memory(&mut self, id: ContainerId) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         let kept: Vec<String> =
@@ -174,7 +174,7 @@ impl Engine {
     }
 }
 
-/// Whether a path is a folder or lies in it.
+/// Whether `path` is `folder` or inside it.
 pub fn lies_in(path: &str, folder: &str) -> bool {
     behind(folder, path).is_some()
 }

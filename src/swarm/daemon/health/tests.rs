@@ -1,4 +1,5 @@
-//! The health machine alone: the recorded case, the engine's rules one by one, and that arithmetic agrees with probing.
+//! Tests of the health state machine: the recorded case, each of the engine's rules, and equivalence with running every
+//! probe.
 
 use super::*;
 use proptest::prelude::*;
@@ -22,7 +23,8 @@ fn answers(good_from: Option<i64>, bad_from: Option<i64>) -> Answers {
     Answers { good_from: good_from.map(at), bad_from: bad_from.map(at), takes: Duration::from_millis(60) }
 }
 
-/// docker-29, topic 04: interval 1s, retries 2, a test that fails: unhealthy after two intervals and two probes.
+/// Recording docker-29/04: with a 1 s interval and 2 retries, a failing test is unhealthy after two intervals and two
+/// probes.
 #[test]
 fn two_failures_in_a_row_are_unhealthy_as_recorded() {
     let mut health = Health::new(check(1000, 2), answers(None, None), at(0));
@@ -58,7 +60,7 @@ fn in_the_start_period_failures_do_not_count_and_probes_come_by_its_own_interval
     let mut health = Health::new(check.clone(), answers(None, None), at(0));
     health.advance(at(9000));
     assert_eq!((health.failing_streak(), health.log().count()), (0, 4));
-    // The fifth begins at 10.24 s: it counts.
+    // The fifth probe starts at 10.24 s, after the start period, so it counts.
     assert_eq!(health.next_change(), Some(at(10_300)));
     let healthy = Health::new(check, answers(Some(3000), None), at(0));
     assert_eq!(healthy.next_change(), Some(at(4120)), "the start interval finds it early");
@@ -91,13 +93,13 @@ fn the_services_values_win_and_the_images_fill_the_gaps() {
     let merged = HealthCheck::merged(Some(&image), Some(&service)).expect("the image has a test");
     assert_eq!((merged.interval, merged.retries), (Duration::from_nanos(7), 9));
     assert_eq!(merged.timeout, Duration::from_secs(30));
-    // Recorded (docker-29, topic 14): a service that sets only the start interval has no check.
+    // Recording docker-29/14: a service that sets only an interval has no check.
     assert_eq!(HealthCheck::merged(None, Some(&service)), None);
     let none = HealthConfig { test: vec!["NONE".into()], ..Default::default() };
     assert_eq!(HealthCheck::merged(Some(&image), Some(&none)), None);
 }
 
-/// The engine's loop, one probe at a time.
+/// Reference implementation that runs every probe.
 struct Naive {
     check: HealthCheck,
     answers: Answers,
@@ -153,8 +155,8 @@ impl Naive {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(2000))]
 
-    /// Whatever the check, the answers and the moments at which somebody looks: status, streak, log and every moment of
-    /// change are those of probing each time.
+    /// For any configuration and observation times, the status, streak, log and change times equal those of the
+    /// reference implementation.
     #[test]
     fn the_outcome_is_that_of_probing_each_time(
         interval in 1i64..4000, timeout in 1i64..300, period in 0i64..9000, start_interval in 1i64..3000,
@@ -181,7 +183,7 @@ proptest! {
             let log: Vec<_> = quick.log().copied().collect();
             prop_assert_eq!(&log[..], &naive.log[last..], "at {} ms", look);
         }
-        // The alarms: one a change, at the very moments, and none after the last.
+        // There is exactly one timer per status change, at the time of that change.
         let mut naive = Naive::new(check.clone(), answers);
         naive.advance(at(200_000));
         let mut quick = Health::new(check, answers, Time::ZERO);

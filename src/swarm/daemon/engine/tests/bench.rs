@@ -1,4 +1,4 @@
-//! A host with one image and nothing else: its engine, its alarms, and the time that passes.
+//! A test harness for one engine with a single image, a timer queue and a virtual clock.
 
 use super::*;
 use crate::swarm::controlapi::service_spec;
@@ -51,7 +51,7 @@ impl Bench {
         }
     }
 
-    /// With a container that runs and is waited for.
+    /// Creates a harness with a running container that the agent is waiting on.
     pub fn running(image: ImageBehaviour, spec: TaskSpec) -> Self {
         let mut bench = Self::new(image);
         bench.prepare(spec);
@@ -139,7 +139,7 @@ impl Bench {
         result
     }
 
-    /// Rings the next alarm up to a moment; says whether there was one.
+    /// Fires the next timer that is due by `until`. Returns whether there was one.
     fn ring(&mut self, until: Time) -> bool {
         let Some(next) = (0..self.alarms.len()).min_by_key(|place| (self.alarms[*place].0, self.alarms[*place].1))
         else {
@@ -164,7 +164,7 @@ impl Bench {
         self.now = until;
     }
 
-    /// The next outcome, and how many milliseconds it took from here.
+    /// Runs until the next outcome. Returns it with the elapsed milliseconds.
     pub fn next_outcome(&mut self) -> (i64, Outcome) {
         let from = self.now;
         while self.outcomes.is_empty() {
@@ -285,7 +285,7 @@ impl Bench {
         self.engine.forget_daemon();
     }
 
-    /// How long the process has run, or ran.
+    /// Milliseconds since the container started.
     pub fn up_for(&self) -> i64 {
         (self.now - self.container().started_at.expect("it was started")).as_millis()
     }

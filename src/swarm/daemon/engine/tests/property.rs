@@ -1,5 +1,5 @@
-//! Whatever people and agents do to a container, in whatever order: nothing panics, no alarm lies in the past, an agent that
-//! waits is answered once, and a container that was told to stop stops within its grace period.
+//! Property test over random sequences of operations on a container: nothing panics, no timer is set in the past, a
+//! waiting agent gets exactly one reply, and a stop completes within the grace period.
 
 use super::*;
 use proptest::prelude::*;
@@ -71,7 +71,7 @@ proptest! {
                 _ => {}
             }
         }
-        // Whatever was under way comes to its end first.
+        // Let operations in progress finish first.
         bench.pass(5000);
         bench.drop_outcomes();
         let (took, outcome) = bench.stop();
