@@ -1,7 +1,9 @@
-//! Ways to another machine that course material uses: `docker-machine`, `ssh HOST COMMAND`, `eval $(docker-machine env ..)`.
+//! Remote access as used in Docker tutorials: `docker-machine`, `ssh HOST COMMAND` and `eval $(docker-machine env
+//! HOST)`.
 //!
-//! docker-machine is no longer made; its `ls`, `ip`, `url`, `status`, `active`, `env` and `ssh` answer here as it did, about
-//! the machines of the lab. What would make or end machines names the lab's own way. `ssh HOST` alone is a verb (`on HOST`).
+//! docker-machine is discontinued. Its `ls`, `ip`, `url`, `status`, `active`, `env` and `ssh` commands are emulated for
+//! the lab's hosts. Commands that create or stop machines point to the lab's equivalents. A bare `ssh HOST` is parsed
+//! as the verb `on HOST`.
 
 use super::interpreter::login;
 use super::terminal::notice;
@@ -31,11 +33,11 @@ pub(super) fn selected_machine(argv: &[String]) -> Option<&str> {
     words.iter().find_map(|word| word.split_once("DOCKER_MACHINE_NAME=\"")?.1.split('"').next())
 }
 
-/// Errors are what goes to stderr; the status is 1 then.
+/// The text for stdout, or else an error for stderr with exit status 1.
 type Said = Result<String, Text>;
 
 impl Session {
-    /// `docker-machine COMMAND ..`, `ssh HOST COMMAND ..`
+    /// Runs `docker-machine COMMAND ...` or `ssh HOST COMMAND ...`.
     pub(super) fn other_machine(&mut self, id: TerminalId, argv: &[String]) {
         let words: Vec<&str> = argv.iter().map(String::as_str).collect();
         let said = match words.as_slice() {
@@ -55,7 +57,7 @@ impl Session {
         }
     }
 
-    /// `eval $(docker-machine env HOST)`: docker commands go to that host from now on.
+    /// Handles `eval $(docker-machine env HOST)` by moving the terminal to that host.
     pub(super) fn switch_machine(&mut self, id: TerminalId, name: &str) {
         match self.machine(name) {
             Ok(host) => self.terminals[id.0].host = host,
@@ -110,7 +112,7 @@ impl Session {
         }
     }
 
-    /// `docker-machine ls`
+    /// The output of `docker-machine ls`.
     fn machines(&self, here: HostId) -> String {
         let header = ["NAME", "ACTIVE", "DRIVER", "STATE", "URL", "SWARM", "DOCKER", "ERRORS"].map(str::to_owned);
         let rows = self.world.hosts().iter().map(|host| {

@@ -1,37 +1,39 @@
-//! How fast virtual time passes while a person watches a command: fast enough that nobody waits long, slow enough to see it
-//! move. A pure function of the real time that has passed; the real clock is its caller's, and a world never sees it: which
-//! events happen between two inputs is the same at every pace.
+//! The speed at which virtual time passes while a user watches a command.
+//!
+//! A pace is a pure function of the elapsed real time, which the caller measures. It never affects the simulation's
+//! events.
 
 use crate::engine::Duration;
 use std::fmt;
 
-/// A pace.
+/// A playback speed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Pace {
-    /// Ten times as fast as life, and faster and faster where a command takes long.
+    /// Starts at 10x real time and accelerates during a long command.
     #[default]
     Auto,
-    /// So many thousandths of the speed of life.
+    /// A constant speed, in thousandths of real time.
     Steady(u32),
-    /// As fast as the machine can.
+    /// As fast as possible.
     Instant,
 }
 
-/// What passes at once: most commands are over by then.
+/// Virtual time that passes without delay. Most commands finish within it.
 const AT_ONCE: Duration = Duration::from_millis(200);
 
-/// The pace at which [`Pace::Auto`] begins, for how long of real time it keeps that, and after which more it doubles.
+/// The initial speed of [`Pace::Auto`], the real time for which it is kept, and the interval at which it then doubles.
 const FIRST: i64 = 10;
 const KEPT: Duration = Duration::from_secs(3);
 const DOUBLES: Duration = Duration::from_millis(1_500);
-/// It doubles so often at most.
+/// Maximum number of times that the speed doubles.
 const MOST_DOUBLINGS: u32 = 10;
 
 impl Pace {
-    /// Reads `10x`, `0.5x`, `instant` or `auto`.
+    /// Parses `10x`, `0.5x`, `instant` or `auto`.
     ///
     /// # Errors
-    /// What was expected.
+    ///
+    /// Returns a message that lists the valid forms.
     pub fn parse(text: &str) -> Result<Self, String> {
         match text {
             "auto" => return Ok(Self::Auto),
@@ -50,8 +52,8 @@ impl Pace {
         }
     }
 
-    /// How much virtual time has passed of a command that has been watched for so long; none: there is no waiting.
-    /// What only follows what happens (`docker events`) is not `urgent`: it would run away from its reader.
+    /// The virtual time that corresponds to `watched` real time, or `None` if there is no pacing. Streaming commands
+    /// such as `docker events` are not `urgent` and do not accelerate.
     pub fn passed(self, watched: Duration, urgent: bool) -> Option<Duration> {
         let watched = watched.as_nanos();
         let passed = match self {

@@ -1,8 +1,7 @@
-//! Where files of the real machine live that belong to the person, not to a world: the history of the prompt,
-//! and the lab that was left last.
+//! The user's own files on the real machine: settings, prompt history, lesson progress and the last session.
 //!
-//! The only place of this room that touches real files. Nothing in here reaches a world. A machine without a home folder, or
-//! with one that cannot be written, has no history, and that is no error.
+//! This is the only module in `session` that does file I/O, and nothing in it affects a simulation. If there is no
+//! writable home folder, nothing is saved and no error is reported.
 
 use super::history;
 use etcetera::BaseStrategy;
@@ -23,18 +22,18 @@ fn private_folder(folder: PathBuf) -> Option<PathBuf> {
     Some(folder)
 }
 
-/// The recording of the lab that was left last, which can be gone on with.
+/// The path of the last session's recording, from which it can be resumed.
 pub fn last_lab() -> Option<PathBuf> {
     let folder = data_folder()?;
     Some(folder.join("last.rec"))
 }
 
-/// The file of this person's settings, whether it is there or not.
+/// The path of the user's settings file, which may not exist.
 pub fn config_file() -> Option<PathBuf> {
     Some(etcetera::base_strategy::choose_native_strategy().ok()?.config_dir().join("swarmlab").join("config.toml"))
 }
 
-/// Where the last text that was copied is kept, for terminals that give it to no clipboard.
+/// The file that holds the last copied text, for terminals without clipboard support.
 pub fn last_copy() -> Option<PathBuf> {
     let folder = data_folder()?;
     Some(folder.join("last-copy.txt"))
@@ -98,14 +97,14 @@ pub fn write_atomically(path: &Path, content: &[u8], access: Access) -> std::io:
     new.persist(&path).map(drop).map_err(|failed| failed.error)
 }
 
-/// The file that keeps what was typed.
+/// The prompt's history file.
 #[derive(Debug)]
 pub struct HistoryFile {
     path: Option<PathBuf>,
 }
 
 impl HistoryFile {
-    /// Opens the history of this person: the file, and the entries in it, oldest first.
+    /// Opens the user's history file and returns it with its entries, oldest first.
     pub fn open() -> (Self, Vec<String>) {
         let path = data_folder().map(|folder| folder.join("history"));
         let file = Self { path };
@@ -123,26 +122,26 @@ impl HistoryFile {
         entries
     }
 
-    /// Keeps an entry. One write at the file's end, so that several labs at the same time do not spoil each other's lines.
+    /// Appends an entry in a single write, so that concurrent processes do not interleave lines.
     pub fn add(&self, entry: &str) {
         if let (true, Some(path)) = (history::is_kept(entry), &self.path)
             && let Ok(mut file) = private(OpenOptions::new().create(true).append(true)).open(path)
         {
-            // Without room on the disk the line is lost, and only the line.
+            // A write error only loses this entry.
             let _ = file.write_all(history::to_line(entry).as_bytes());
         }
     }
 
-    /// Puts a shorter file in the place of the old one: whole, or not at all.
+    /// Atomically replaces the file with the given entries.
     fn rewrite(&self, entries: &[String]) {
         let Some(path) = &self.path else { return };
         let text: String = entries.iter().map(|entry| history::to_line(entry)).collect();
-        // Without room on the disk the old one stays.
+        // On a write error, the old file remains.
         let _ = replace(path, &text);
     }
 }
 
-/// Only its owner may read it.
+/// Restricts a new file to its owner.
 fn private(options: &mut OpenOptions) -> &mut OpenOptions {
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(options, 0o600);

@@ -1,4 +1,4 @@
-//! What stands before the cursor, and what a newcomer is told first. Texts only: whoever shows them gives them colour.
+//! The text of the prompt and the welcome message. Front ends add the colours.
 
 use super::{TerminalId, Timeline};
 use crate::engine::Time;
@@ -15,12 +15,12 @@ pub struct Prompt {
     pub host: String,
     /// Virtual time, in whole seconds.
     pub at: String,
-    /// The past is looked at.
+    /// The past is being viewed.
     pub past: bool,
 }
 
 impl Timeline {
-    /// The prompt of a terminal, at the moment that is looked at.
+    /// A terminal's prompt at the viewed time.
     pub fn prompt(&self, id: TerminalId) -> Prompt {
         let (session, host) = self.looked_at(id);
         Prompt { past: self.is_past(), ..Prompt::of(session.world(), host) }
@@ -28,12 +28,12 @@ impl Timeline {
 }
 
 impl Prompt {
-    /// The prompt of a terminal on a host, in the present of a world.
+    /// The prompt for a host at the world's current time.
     pub(super) fn of(world: &World, host: HostId) -> Self {
         Self { host: world.env.name(host).to_string(), at: seconds(world.now()), past: false }
     }
 
-    /// What follows the host.
+    /// The part of the prompt after the host name.
     pub fn rest(&self) -> String {
         format!("{}{}$ ", self.at, if self.past { " (past)" } else { "" })
     }

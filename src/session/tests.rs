@@ -1,4 +1,4 @@
-//! Sessions, played from the prompt.
+//! Session tests, driven through a terminal.
 
 mod course;
 mod faults;
@@ -35,7 +35,7 @@ impl Lab {
         Self { session, terminal }
     }
 
-    /// Runs lines to their end; gives what they printed to stdout and to stderr, and their status.
+    /// Runs lines to completion and returns (stdout, stderr, status).
     pub fn run(&mut self, text: &str) -> (String, String, i32) {
         self.session.type_lines(self.terminal, text).expect("the lines parse");
         self.finish(self.terminal)
@@ -52,14 +52,14 @@ impl Lab {
         (out, err, self.session.terminal(terminal).status)
     }
 
-    /// What lines print to stdout; nothing may go wrong.
+    /// Runs lines that must succeed without errors, and returns their stdout.
     pub fn out(&mut self, text: &str) -> String {
         let (out, err, status) = self.run(text);
         assert_eq!((err.as_str(), status), ("", 0), "{text}\n{out}");
         out
     }
 
-    /// Lets time pass.
+    /// Advances virtual time.
     pub fn pass(&mut self, seconds: i64) {
         let until = self.session.world().now() + Duration::from_secs(seconds);
         assert_eq!(self.session.run(until, |_| true), Stop::Reached);

@@ -1,8 +1,7 @@
-//! A recording as a text file: TOML. Formats 1 and 2 differ only in the keys of `[[image]]`.
+//! The TOML file format of recordings. Formats 1 and 2 differ only in the keys of `[[image]]`.
 //!
-//! What is as usual is left out, so that a small lab's file is a few kilobytes. Times and durations are written as Docker
-//! writes durations; the contents of files stand there as text, or as hexadecimal digits where they are not text. It
-//! decides nothing about a replay.
+//! Default values are omitted, so a small lab takes a few kilobytes. Times and durations use Go's duration syntax. File
+//! contents are stored as text, or as hexadecimal if they are not UTF-8.
 
 mod image;
 mod shape;
@@ -18,30 +17,30 @@ use std::sync::Arc;
 /// The largest recording that is read, in bytes.
 pub const MAX_BYTES: usize = 64 << 20;
 
-/// The format that is written, and the only one that is read.
+/// The format version that is written. All earlier ones can be read.
 const FORMAT: i64 = 2;
 
-/// What the text of every recording begins with.
+/// The prefix of every recording file.
 pub const HEAD: &str = "# A recording of swarmlab";
 
-/// A text that is no recording, or a damaged one.
+/// An error in parsing a recording.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RecordingError {
-    /// It is too large.
+    /// The file exceeds the size limit.
     #[error("the recording has {0} bytes; the limit is {MAX_BYTES}")]
     TooLarge(usize),
-    /// It is not TOML of this shape; the text says where and why.
+    /// The file is not TOML of the expected structure. Holds the parser's message.
     #[error("not a valid swarmlab recording:\n{0}")]
     Shape(String),
-    /// It has another format.
+    /// The format version is not supported.
     #[error("the recording has format {0}; this swarmlab reads formats 1 to {FORMAT}")]
     Format(i64),
-    /// Something in it cannot be.
+    /// A value is invalid.
     #[error("the recording is damaged: {place}: {problem}")]
     Content {
-        /// Where: a key, or which input.
+        /// The key or input that holds the value.
         place: String,
-        /// What is wrong, and what was expected.
+        /// A description of the problem.
         problem: String,
     },
 }
@@ -107,7 +106,7 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     }
     // Git and editors on Windows convert line ends. A recorded carriage return is always escaped, so none is lost.
     let text = &text.replace("\r\n", "\n");
-    // A later format may have other keys: its number is looked at first.
+    // Check the version first, since a later format may have unknown keys.
     let whole: toml::Table = text.parse().map_err(|error: toml::de::Error| RecordingError::Shape(error.to_string()))?;
     match whole.get("format").and_then(toml::Value::as_integer) {
         Some(1..=FORMAT) => {}
@@ -134,7 +133,7 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     Ok(Recording { model: file.model, start, inputs, marks, end, fingerprint })
 }
 
-/// What is known while inputs are read: each must come after the last.
+/// Parser state for checking that inputs are in order and refer to open terminals.
 struct Reader<'a> {
     start: &'a DataCentre,
     last: Moment,
@@ -235,7 +234,7 @@ fn start(file: &FileRecording) -> Result<DataCentre, RecordingError> {
     Ok(centre)
 }
 
-/// Time since the beginning, to the nanosecond.
+/// Formats a time as the exact duration since the start.
 fn time(at: Time) -> String {
     at.since(Time::ZERO).to_string()
 }

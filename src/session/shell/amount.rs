@@ -1,7 +1,6 @@
-//! Amounts in a line of the lab that are no durations: shares in percent, rates.
+//! Percentages and rates in lab commands.
 //!
-//! A share or a drift is kept as an integer: nothing that a world computes with is a float. It follows docs/architecture.md §4
-//! ("durations and sizes are written as Docker writes them").
+//! Values are stored as integers, because the simulation uses no floats. See docs/architecture.md §4.
 
 use std::fmt;
 
@@ -26,12 +25,12 @@ impl fmt::Display for Share {
     }
 }
 
-/// So many in each `per`.
+/// A count per time interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rate {
-    /// How many.
+    /// The count.
     pub count: u32,
-    /// In which time.
+    /// The interval.
     pub per: Duration,
 }
 
@@ -51,7 +50,7 @@ impl Rate {
     }
 }
 
-/// Reads a decimal number with at most `places` digits behind the point, times ten to the `places`.
+/// Parses a decimal with at most `places` fractional digits, scaled by 10^`places`.
 pub(super) fn decimal(text: &str, places: usize) -> Option<u64> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());

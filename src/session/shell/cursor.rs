@@ -1,33 +1,32 @@
-//! The command in which the cursor stands, in a text that is still being typed.
+//! Finds the command under the cursor in incomplete input, for completion.
 //!
-//! The parser wants whole texts; this one wants to know what comes next, so it takes quotes, substitutions and
-//! here-documents that are still open for what they will be. It judges nothing: what may stand there is for
-//! [`complete`](super::super::Session::complete) to say.
+//! Unlike the parser, this scanner accepts unclosed quotes, substitutions and here-documents. It validates nothing:
+//! [`complete`](super::super::Session::complete) decides what may follow.
 
 use super::verb;
 
 /// A command up to the cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AtCursor {
-    /// The words before the one at the cursor, without quotes. A substitution in them is an empty text.
+    /// The unquoted words before the current one. Substitutions are replaced by empty strings.
     pub words: Vec<String>,
-    /// What stands of the word at the cursor, without quotes; empty between two words.
+    /// The unquoted part of the current word; empty between words.
     pub word: String,
-    /// The byte at which that word begins, its quote included.
+    /// The byte offset of the current word, including any opening quote.
     pub start: usize,
-    /// Something is piped into the command.
+    /// The command reads from a pipe.
     pub piped: bool,
     /// The word is the file of a redirect.
     pub redirect: bool,
 }
 
-/// A command that is being read: one for each substitution that is open.
+/// The scanner's state for one level of command substitution.
 #[derive(Debug, Default)]
 struct Level {
     command: AtCursor,
-    /// Where the command began.
+    /// The byte offset at which the command starts.
     from: usize,
-    /// A word is being read.
+    /// The scanner is inside a word.
     inside: bool,
     /// In double quotes.
     quoted: bool,
@@ -72,7 +71,7 @@ impl Level {
     }
 }
 
-/// The command at the end of a text; none in a comment and in a here-document, where anything may stand.
+/// The command at the end of `text`, or `None` inside a comment or here-document.
 pub fn at_cursor(text: &str) -> Option<AtCursor> {
     let mut levels = vec![Level::at(0, false)];
     let mut documents: Vec<String> = Vec::new();
@@ -113,7 +112,7 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
             }
             ' ' | '\t' | '\r' => {
                 level.end_word();
-                // Behind these a command begins.
+                // A new command starts after these keywords.
                 const BEFORE: [&str; 10] = ["!", "do", "elif", "else", "if", "then", "time", "until", "while", "{"];
                 if matches!(level.command.words.as_slice(), [word] if BEFORE.contains(&word.as_str())) {
                     level.end_command(next, false);
@@ -129,7 +128,7 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
                 levels.last_mut()?.end_command(from, false);
             }
             ';' => level.end_command(next, false),
-            // Everything else means itself in a line of the lab's own.
+            // A lab verb's arguments have no other special characters.
             letter if is_verb(text, level) => level.push(letter, at),
             '#' if !level.inside => {
                 letters.by_ref().find(|(_, letter)| *letter == '\n')?;
@@ -153,7 +152,7 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
                 level.command.redirect = true;
             }
             '<' | '>' => {
-                // `2>` and `2>&1`: the number is no word.
+                // In `2>` and `2>&1`, the number is not a word.
                 if matches!(level.command.word.as_str(), "1" | "2") {
                     (level.inside, level.command.word) = (false, String::new());
                 }
@@ -176,7 +175,7 @@ fn is_verb(text: &str, level: &Level) -> bool {
     !level.command.piped && line.starts_with(first.as_str()) && verb::begins(line, first)
 }
 
-/// How long a here-document is, the line that ends it included; none if it is not ended.
+/// The length of a here-document including its delimiter line, or `None` if it is unterminated.
 fn document(text: &str, end: &str) -> Option<usize> {
     let mut length = 0;
     for line in text.split_inclusive('\n') {

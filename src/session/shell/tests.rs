@@ -1,9 +1,9 @@
-//! The grammar by example, and the errors with their columns.
+//! Tests of the shell grammar and of error positions.
 
 use super::*;
 use crate::observe::tests::settings;
 
-/// The tree in short: words as their pieces.
+/// Renders a syntax tree compactly.
 fn short(list: &List) -> String {
     let word = |word: &Word| -> String {
         word.pieces
@@ -197,7 +197,7 @@ fn limits_are_messages() {
     assert!(parse(&long, Dialect::Lab).unwrap_err().message.contains("input is too long"));
 }
 
-/// Every span lies in its text and says what it is of.
+/// Asserts that every span is valid and covers the right text.
 fn check_spans(source: &str, list: &List) {
     let inside = |span: Span| source.get(span.start..span.end).expect("a span on character boundaries");
     for item in &list.items {

@@ -1,4 +1,4 @@
-//! What course material types beside docker's commands: `sudo`, docker-machine, ssh; and hints behind Docker's errors.
+//! Commands common in Docker tutorials (`sudo`, `docker-machine`, `ssh`), and hints after Docker's errors.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Faults of clocks, disks, links and processes, played from the prompt.
+//! Tests of clock, disk, link and process faults.
 
 use super::*;
 
@@ -32,7 +32,8 @@ fn a_drifting_clock_gains_and_its_timers_follow() {
     assert_eq!(lab.out("on w1; date; on m1"), "2026-01-05T09:01:30Z\n");
     let table = lab.out("look time");
     assert!(table.contains("-10s, 100000ppm slow") && table.contains("+10s, 100000ppm fast"), "{table}");
-    // The loops of a leader with such a clock do their work: a lost container is replaced after the restart delay.
+    // The leader's control loops still work with a drifting clock: a killed container is replaced after the restart
+    // delay.
     lab.out("docker service create -d --name web --constraint node.hostname==w1 nginx; wait 20s; kill web.1");
     lab.out("wait 1s; clock m1 drift=-100000ppm; wait 30s");
     assert!(lab.out("docker service ls").contains("1/1"), "{}", lab.out("docker service ps web"));
@@ -44,7 +45,7 @@ fn a_drifting_clock_gains_and_its_timers_follow() {
 fn a_full_disk_ends_the_manager_until_there_is_room() {
     let mut lab = swarm(3, 1);
     lab.out("wait 10s; disk m1 full");
-    // The leader cannot write: it ends, and another one carries the command out.
+    // The leader cannot write and stops, so another manager takes over.
     lab.run("docker service create -d --name one nginx");
     lab.out("wait 1m");
     let nodes = lab.out("on m2; docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'");
@@ -79,7 +80,7 @@ fn no_swarm_is_made_on_a_full_disk() {
     assert!(out.is_empty() && err.contains("no space left on device") && status == 1, "{out}{err}");
     assert_eq!(lab.out("docker info | grep Swarm"), " Swarm: inactive\n");
     lab.out("disk h1 ok; wait 1m; docker swarm init; wait 5s");
-    // What a power cut takes back is of this swarm, not of one that was left.
+    // A power cut must not restore the state of the swarm that was left.
     lab.out("docker swarm leave --force; docker swarm init; wait 2s; kill h1; boot h1; wait 1m");
     assert_eq!(lab.out("docker node ls --format '{{.Status}} {{.ManagerStatus}}'"), "Ready Leader\n");
 }
@@ -163,7 +164,7 @@ fn a_paused_leader_comes_back_as_a_follower() {
     };
     let term = raft(&lab, 1).expect("a manager").1;
     assert!(raft(&lab, 1).is_some_and(|m| m.0) || raft(&lab, 2).is_some_and(|m| m.0));
-    // It believes that no time has passed: it leads until it hears otherwise. Sixty ticks have become one.
+    // The paused manager still considers itself the leader, because its sixty missed ticks collapse into one.
     assert!(raft(&lab, 0).is_some_and(|(leads, old)| leads && old < term));
     lab.out("resume m1; wait 1s");
     assert_eq!(raft(&lab, 0), Some((false, term)));
@@ -188,7 +189,7 @@ fn a_slow_registry_holds_every_pull_up() {
     assert!(lab.out("look").contains("registry  up, pulls delayed by 40s\n"));
     let slow = took(&mut lab, "b --constraint node.role==worker redis:2") - usual;
     assert!((Duration::from_secs(38)..Duration::from_secs(42)).contains(&slow), "{slow}");
-    // What is there is not pulled.
+    // An image that is already present is not pulled.
     let again = took(&mut lab, "c --constraint node.role==worker redis:2");
     assert!(again < Duration::from_secs(10), "{again}");
     lab.out("registry up");
@@ -212,7 +213,7 @@ fn ages_of_containers_are_told_by_the_clock_that_dated_them() {
     assert_eq!(ages(&mut lab), "About an hour ago, Up About an hour\n");
     lab.out("clock w1 -10h");
     assert_eq!(ages(&mut lab), "Less than a second ago, Up Less than a second\n");
-    // A host that was shut down in order tells when its containers ended, not when the lab began.
+    // After an orderly shutdown, a host reports the actual exit times of its containers.
     lab.out("clock w1 +8h");
     lab.pass(3600);
     lab.out("stop w1; wait 10s; boot w1; wait 15s");

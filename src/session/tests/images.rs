@@ -1,4 +1,4 @@
-//! By which names hosts have images, and what is in the lists of small things.
+//! Tests of image names on hosts, secret listings and empty jobs.
 
 use super::*;
 

@@ -1,6 +1,4 @@
-//! The tables and keys of a recording's file, and how they become the model's own types.
-//!
-//! Only shapes: which keys there are, which may be left out, and in which words a value is written.
+//! The serde types of a recording file, and their conversions to and from the model's types.
 
 use super::image::FileImage;
 use crate::engine::{Duration, limits};
@@ -36,7 +34,7 @@ pub struct FileRecording {
     pub input: Vec<FileInput>,
 }
 
-/// A whole number of 64 bits: TOML's own have a sign, so the upper half stands in quotes.
+/// A `u64`. TOML integers are signed, so values above `i64::MAX` are written as strings.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Number {
@@ -75,7 +73,7 @@ pub struct FileMark {
     pub position: u64,
 }
 
-/// Hosts by number, where they are as usual: managers and workers of one swarm, or machines with none.
+/// The short form for default hosts: the numbers of managers and workers, or of standalone machines.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Hosts {
@@ -286,7 +284,7 @@ impl FileSettings {
         if self.election_tick > 1_000 {
             return Err(format!("`election_tick` must be at most 1000, not {}", self.election_tick));
         }
-        // Without a least period an hour of virtual time would never end.
+        // With a zero period, virtual time would never advance.
         let least = Duration::from_millis(1);
         settings.heartbeat_period = span(&self.heartbeat_period, least)?;
         settings.tick = span(&self.tick, least)?;

@@ -1,22 +1,22 @@
-//! The table of the lab's verbs, and the help that is made from it.
+//! The table of the lab's verbs, and the help generated from it.
 //!
-//! It is the only place that describes them in words. It follows docs/architecture.md §4.
+//! This is the only place where they are documented. See docs/architecture.md §4.
 
 use crate::i18n::{Locale, Text, t};
 use crate::observe::nearest;
 use crate::swarm::scheduler::Strategy;
 use std::sync::LazyLock;
 
-/// What the table says of one verb.
+/// The documentation of one verb.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VerbDoc {
-    /// The word that a line starts with.
+    /// The verb's name.
     pub name: &'static str,
     /// The forms of its arguments.
     pub forms: &'static [&'static str],
     /// One line of help.
     pub about: &'static str,
-    /// A line that parses.
+    /// A valid example.
     pub example: &'static str,
 }
 
@@ -127,14 +127,14 @@ pub fn table() -> &'static [VerbDoc] {
 }
 
 impl VerbDoc {
-    /// Its forms, one a line.
+    /// Its usage forms, one per line.
     pub fn usage(&self) -> String {
         let forms: Vec<String> =
             self.forms.iter().map(|form| format!("{} {form}", self.name).trim_end().to_string()).collect();
         forms.join("\n")
     }
 
-    /// The help that an error ends with: what was expected, and an example.
+    /// The usage and an example, for the end of an error message.
     pub fn expected(&self) -> String {
         let forms = self.usage().replace('\n', "` or `");
         if forms == self.example {

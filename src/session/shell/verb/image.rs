@@ -1,4 +1,4 @@
-//! The verb `image`: what it changes of an image's behaviour, by the same words as the keys of a scenario's `[images]`.
+//! The `image` verb, which changes an image's behaviour. It uses the same keys as a scenario's `[images]` table.
 
 use super::read::{Read, Reader};
 use super::{Span, Verb};
@@ -8,60 +8,60 @@ use crate::swarm::daemon::image::schema::{DEFAULT_TEST, Definition, Field, bytes
 use crate::swarm::daemon::image::{Hosts, ImageBehaviour, ImageExit};
 use std::sync::Arc;
 
-/// One way in which an image behaves from now on.
+/// One change to an image's behaviour.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ImageChange {
-    /// Its containers end with this status so long after their start; without one they do not end by themselves.
+    /// Containers exit with this status after this time. `None` means that they keep running.
     Exits(Option<(u8, Duration)>),
-    /// The registry does not have it.
+    /// The image is not in the registry.
     Missing,
-    /// The registry wants a login.
+    /// Pulling it requires a login.
     NeedsLogin,
-    /// The registry has it for everybody, and its containers are well.
+    /// Resets the image to be public, with healthy containers.
     Ok,
-    /// A pull takes so long.
+    /// The duration of a pull.
     Pull(Duration),
-    /// A start takes so long.
+    /// The time that a container takes to start.
     Start(Duration),
-    /// They end so long after their stop signal.
+    /// The time that a container takes to exit after its stop signal.
     Stop(Duration),
-    /// With this status.
+    /// The exit status after the stop signal.
     StopCode(u8),
-    /// They do not heed their stop signal.
+    /// Containers ignore their stop signal.
     IgnoresSigterm,
-    /// Its health check succeeds so long after the start.
+    /// The health check passes this long after the start.
     HealthyAfter(Duration),
-    /// It fails again so long after the start.
+    /// The health check fails again this long after the start.
     UnhealthyAfter(Duration),
-    /// It never succeeds.
+    /// The health check never passes.
     NeverHealthy,
-    /// It brings a health check with this interval.
+    /// The image defines a health check with this interval.
     Healthcheck(Duration),
-    /// Bytes that a container uses when it has started.
+    /// A container's initial memory use, in bytes.
     Memory(i64),
-    /// Bytes that it uses more each second.
+    /// Memory growth, in bytes per second.
     MemoryGrowth(i64),
-    /// Bytes of a page.
+    /// The size of an HTTP response, in bytes.
     Page(i64),
-    /// A program that it does not have.
+    /// A program that the image does not contain.
     Lacks(String),
-    /// Hosts that have it already.
+    /// The hosts that already have the image.
     Preloaded(Hosts),
-    /// Hosts that reach a registry with it.
+    /// The hosts that can reach the image's registry.
     ReachableFrom(Hosts),
-    /// Its health check never succeeds and never gives up.
+    /// The health check stays in `starting` forever.
     NeverReady,
-    /// One health check takes so long.
+    /// The duration of one health check.
     Probe(Duration),
     /// Ports that it listens on.
     Listen(Vec<u16>),
-    /// It needs so long for a page.
+    /// The time taken to answer a request.
     AnswersAfter(Duration),
-    /// Pages that it asks for before it answers.
+    /// URLs that it requests before it responds.
     Calls(Vec<Arc<str>>),
-    /// Pages that it asks for behind those.
+    /// URLs that it requests after those.
     Tells(Vec<Arc<str>>),
-    /// It closes the connection where a page that it asks for cannot be had.
+    /// It closes the client's connection if an upstream request fails.
     Breaks,
 }
 
@@ -74,7 +74,7 @@ impl ImageChange {
         }
     }
 
-    /// Changes a behaviour.
+    /// Applies the change to a behaviour.
     pub fn apply(&self, image: &mut ImageBehaviour) {
         match self {
             Self::Exits(exit) => {
@@ -133,7 +133,7 @@ impl ImageChange {
     }
 }
 
-/// What of an image can be changed.
+/// The keys that the `image` verb accepts.
 pub const KEYS: [&str; 29] = [
     "exits",
     "after",
@@ -166,7 +166,7 @@ pub const KEYS: [&str; 29] = [
     "breaks",
 ];
 
-/// Words without a value.
+/// The keys that take no value.
 const ALONE: [(&str, ImageChange); 7] = [
     ("missing", ImageChange::Missing),
     ("needs_login", ImageChange::NeedsLogin),

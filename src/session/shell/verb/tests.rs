@@ -1,4 +1,4 @@
-//! Every verb's example, and every way to write one wrong.
+//! Tests of verb parsing and its error messages.
 
 use super::*;
 use crate::session::shell::{Dialect, ShellError, parse as parse_line};
@@ -64,7 +64,7 @@ fn the_forms_of_the_house_plan() {
     assert_eq!(read("unblock"), Verb::Unblock { host: None, port: None });
 }
 
-/// All that docs/images.md lists, but for what it names.
+/// The verb accepts all keys in docs/images.md except those for the command and the logs.
 #[test]
 fn the_verb_image_takes_the_keys_of_a_scenario() {
     let page = include_str!("../../../../docs/images.md");

@@ -1,6 +1,6 @@
-//! The words of a raw line: split at blanks, quotes taken off, nothing expanded.
+//! Splits a verb's line into words at whitespace, removing quotes. Nothing is expanded.
 //!
-//! It knows no verb. It follows docs/architecture.md §4.
+//! See docs/architecture.md §4.
 
 use super::{Span, quoted_length};
 
@@ -11,7 +11,7 @@ pub(super) struct Arg {
     pub(super) span: Span,
 }
 
-/// Splits a line at blanks; quotes keep them together and are taken off; a quote that is never closed is a letter.
+/// Splits a line at unquoted whitespace and removes the quotes. An unclosed quote is a literal character.
 pub(super) fn split(line: &str) -> Vec<Arg> {
     let bytes = line.as_bytes();
     let mut args = Vec::new();
@@ -39,7 +39,7 @@ pub(super) fn split(line: &str) -> Vec<Arg> {
     args
 }
 
-/// A range of the line without blanks around it, nor the one pair of quotes that holds all of it.
+/// A range of the line, without trailing whitespace or one enclosing pair of quotes.
 pub(super) fn unquoted(line: &str, start: usize, stop: usize) -> Arg {
     let text = line[start..stop].trim_end();
     let span = Span::new(start, start + text.len());

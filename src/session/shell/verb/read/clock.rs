@@ -1,6 +1,6 @@
-//! Reads what is done to a clock: a jump or a drift, each within its bounds.
+//! Parses the `clock` verb: a bounded offset or drift.
 //!
-//! It follows docs/architecture.md §4.
+//! See docs/architecture.md §4.
 
 use super::super::super::amount::decimal;
 use super::super::words::Arg;
@@ -35,7 +35,7 @@ impl Reader<'_> {
         Ok(Verb::Clock { host, change })
     }
 
-    /// How far a clock is set. What is too long even to be read as a duration is told as what it is.
+    /// Parses a clock offset. A value that overflows a duration is reported as too large rather than malformed.
     fn jump(&self, arg: &Arg) -> Read<Duration> {
         let hours =
             arg.text[1..].strip_suffix('h').is_some_and(|n| n.len() > 5 && n.bytes().all(|b| b.is_ascii_digit()));
