@@ -1,8 +1,9 @@
-//! The agent: a node's side of its session, and what it does with its tasks.
+//! The agent: a node's side of the dispatcher session, and the execution of its tasks.
 //!
-//! It finds a manager, registers, sends heartbeats, takes assignments, steps each task towards what is desired of it and
-//! reports. It never decides anything: a failed container is not started again here, and losing every manager stops no
-//! task. What it does with containers it asks of its host's engine (`swarm::daemon`), as [`Action`]s.
+//! It picks a manager, registers, sends heartbeats, receives assignments, advances each task towards its desired state
+//! and reports status. It makes no orchestration decisions: it never restarts a failed container, and keeps tasks
+//! running when it loses all managers. Container operations are sent to the host's engine (`swarm::daemon`) as
+//! [`Action`]s.
 //!
 //! Source: control-plane.md §2.4, §7.7; raft-and-security.md §8.
 
@@ -21,71 +22,71 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// A call to a manager, a heartbeat among them, may take so long; so may the opening of a session.
+/// Timeout for a call to a manager, including heartbeats and registration.
 pub const CALL_TIMEOUT: Duration = Duration::from_secs(5);
-/// After a failed session: this much more than twice the last wait...
+/// After each failed session, the reconnect backoff doubles and grows by this much.
 const BACKOFF_STEP: Duration = Duration::from_millis(100);
-/// ... and at most this.
+/// Upper bound of the reconnect backoff.
 const BACKOFF_MAX: Duration = Duration::from_secs(8);
 
-/// An alarm of the agent's; the number tells whether it is still meant.
+/// An agent timer. The number identifies its generation, so that stale timers are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum AgentAlarm {
-    /// Try to get a session.
+    /// Open a session.
     Connect(u32),
-    /// The registration has taken too long.
+    /// The registration timed out.
     RegisterTimeout(u32),
     /// Send a heartbeat.
     Heartbeat(u32),
-    /// A heartbeat or a report had no answer.
+    /// A heartbeat timed out.
     CallTimeout(u32),
-    /// Step a task again.
+    /// Retry a task's step.
     Task(TaskKey, u32),
 }
 
-/// What the agent wants done.
+/// The agent's outputs.
 #[derive(Clone, Debug, Default)]
 pub struct AgentOutbox {
-    /// Messages, each to the manager on this host.
+    /// Messages to send, each with the host of its manager.
     pub sends: Vec<(HostId, ToDispatcher)>,
-    /// Alarms to set.
+    /// Timers to set.
     pub alarms: Vec<(Time, AgentAlarm)>,
-    /// For the engine.
+    /// Operations for the engine.
     pub actions: Vec<Action>,
     /// The managers changed (the daemon shows them in `docker info`).
     pub managers_changed: bool,
-    /// The user wants the node to be this: told with every session and with every change.
+    /// The node's desired role, set on each new session and on each change.
     pub desired_role: Option<Role>,
-    /// Logs that are wanted, or not any more.
+    /// Log subscriptions to start or end.
     pub logs: Vec<LogOrder>,
 }
 
-/// The agent of one node, while its daemon runs.
+/// A node's agent. It runs as long as the daemon does.
 #[derive(Clone, Debug)]
 pub struct Agent {
-    /// Which node this is.
+    /// The node's key.
     pub node: NodeKey,
     id: Id,
     addr: Ipv4Addr,
     description: Arc<NodeDescription>,
-    /// The managers it knows. A manager's own agent asks its own manager only.
+    /// The known managers. An agent on a manager node uses only the local one.
     pub remotes: Remotes,
     own_manager: Option<HostId>,
     stream: Stream,
     session: Session,
-    /// It has had a session since its daemon started.
+    /// Whether it has opened a session since the daemon started.
     registered: bool,
     backoff: Duration,
-    /// When a manager last answered it: its keys are of that time.
+    /// When a manager last responded. The node's network keys are current as of this time.
     pub heard: Time,
-    /// Grows with each session and each try: alarms of older ones are void.
+    /// Incremented for each connection attempt, session and heartbeat, to detect stale timers.
     stamp: u32,
-    /// Tasks that it was given and has not been told to forget.
+    /// The currently assigned tasks.
     pub tasks: BTreeMap<TaskKey, AgentTask>,
     news: BTreeMap<TaskKey, Report>,
     reporting: Option<(u64, Vec<(TaskKey, Report)>)>,
     report_number: u64,
-    /// Subscriptions to logs that it has been told of: never twice, though the stream of the first time may have broken.
+    /// The log subscriptions already received. A repeated one is ignored, even if its first stream broke.
     subscriptions: BTreeSet<u64>,
 }
 
@@ -97,13 +98,13 @@ enum Session {
 }
 
 impl Agent {
-    /// Draws from this from now on.
+    /// Replaces the random number stream.
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw(&mut self, stream: Stream) {
         self.stream = stream;
     }
 
-    /// An agent whose daemon has just started, with the tasks that its disk has kept.
+    /// Starts the agent with the tasks restored from disk.
     #[allow(clippy::too_many_arguments, reason = "all of them are facts of the node")]
     pub fn start(
         node: NodeKey,
@@ -144,13 +145,13 @@ impl Agent {
         agent
     }
 
-    /// Whether some manager has let it in since its daemon started. Until then the node is not ready; afterwards it does not
-    /// notice by itself when it is let in no more.
+    /// Whether the agent has opened a session since the daemon started. The node is not ready before that, and stays
+    /// ready even if later registrations fail.
     pub fn has_registered(&self) -> bool {
         self.registered
     }
 
-    /// The manager that its session goes by, and the session's number.
+    /// The manager and ID of the open session.
     pub fn session(&self) -> Option<(HostId, u64)> {
         match self.session {
             Session::Open { manager, id, .. } => Some((manager, id)),
@@ -158,18 +159,17 @@ impl Agent {
         }
     }
 
-    /// The manager that its session goes by, while it has one.
+    /// The manager of the open session.
     pub fn manager(&self) -> Option<HostId> {
         self.session().map(|(manager, _)| manager)
     }
 
-    /// Whether its session, or the one it tries to get, goes by this manager.
+    /// Whether the open or pending session uses the manager on `host`.
     pub fn speaks_with(&self, host: HostId) -> bool {
         matches!(self.session, Session::Registering { manager } | Session::Open { manager, .. } if manager == host)
     }
 
-    /// The manager on the agent's own host began or ceased to serve: an agent asks its own manager only, while it has one. A
-    /// session that went by it is over when it is gone.
+    /// Sets or clears the local manager, which the agent always prefers. Clearing it ends a session that uses it.
     pub fn set_own_manager(&mut self, own: Option<HostId>, now: Time, out: &mut AgentOutbox) {
         let before = std::mem::replace(&mut self.own_manager, own);
         if let (Some(before), None) = (before, own)
@@ -187,18 +187,18 @@ impl Agent {
         }
     }
 
-    /// A manager that the agent would try next: its own, or one that it knows.
+    /// Picks the next manager to try: the local one, or else a known one by weight.
     pub fn choose_manager(&mut self) -> Option<HostId> {
         self.own_manager.or_else(|| self.remotes.choose(&mut self.stream))
     }
 
-    /// Whether an alarm belongs to a call or a session that is over. Every answered heartbeat leaves one behind.
+    /// Whether the timer is stale. Every acknowledged heartbeat leaves a stale timeout.
     pub(crate) fn ignores(&self, alarm: AgentAlarm) -> bool {
         use AgentAlarm::{CallTimeout, Connect, Heartbeat, RegisterTimeout};
         matches!(alarm, Connect(stamp) | RegisterTimeout(stamp) | Heartbeat(stamp) | CallTimeout(stamp) if stamp != self.stamp)
     }
 
-    /// An alarm.
+    /// Handles a timer.
     pub fn alarm(&mut self, alarm: AgentAlarm, now: Time, out: &mut AgentOutbox) {
         match alarm {
             _ if self.ignores(alarm) => {}
@@ -250,7 +250,7 @@ impl Agent {
 
     fn end_session(&mut self, manager: HostId, now: Time, out: &mut AgentOutbox) {
         self.remotes.observe(manager, false);
-        // What was on its way may not have arrived: it is news again, unless there is newer.
+        // Requeue unacknowledged status updates, unless a newer one is already queued.
         if let Some((_, reports)) = self.reporting.take() {
             for (key, report) in reports {
                 self.news.entry(key).or_insert(report);
@@ -267,14 +267,14 @@ impl Agent {
         }
     }
 
-    /// Asks for something for a container that no service owns; without a session nobody hears it.
+    /// Sends an attachment request for a standalone container. It is dropped if there is no session.
     pub fn guest(&self, order: GuestOrder, out: &mut AgentOutbox) {
         if let Session::Open { manager, id, .. } = self.session {
             out.sends.push((manager, ToDispatcher::Guest { node: self.node, session: id, order }));
         }
     }
 
-    /// A connection to a manager was reset or refused.
+    /// Handles a reset or refused connection to a manager.
     pub fn reset(&mut self, host: HostId, now: Time, out: &mut AgentOutbox) {
         match self.session {
             Session::Registering { manager } | Session::Open { manager, .. } if manager == host => {
@@ -284,7 +284,7 @@ impl Agent {
         }
     }
 
-    /// A message from the dispatcher.
+    /// Handles a message from the dispatcher.
     pub fn receive(&mut self, message: &ToAgent, now: Time, out: &mut AgentOutbox) {
         match message {
             ToAgent::Registered { session, managers, role, attachments, guests, .. } => {
@@ -297,7 +297,7 @@ impl Agent {
                 out.managers_changed = true;
                 out.desired_role = Some(*role);
                 out.actions.push(Action::Attach(attachments.clone(), guests.clone()));
-                // Every task that it holds is reported anew.
+                // A new session reports the status of every task.
                 for (&key, task) in &self.tasks {
                     self.news.insert(key, task.report());
                 }
@@ -322,7 +322,7 @@ impl Agent {
                     self.report(out);
                 }
             }
-            // Its host has asked, and hears it.
+            // Handled by the host.
             ToAgent::NotAttached { .. } => {}
             ToAgent::Attachments { session, attachments, guests } => {
                 if matches!(self.session, Session::Open { id, .. } if id == *session) {
@@ -338,14 +338,14 @@ impl Agent {
                     return self.end_session(manager, now, out);
                 }
                 *last = *sequence;
-                // A task finds its secrets there when it comes.
+                // Provide secrets and configs before the tasks that need them.
                 if *complete || !files.is_empty() || !gone.is_empty() {
                     let (complete, files, gone) = (*complete, files.clone(), gone.clone());
                     out.actions.push(Action::Provide { complete, files, gone });
                 }
                 self.assign(*complete, tasks, removed, now, out);
             }
-            // It concerns the node's certificate: its host sees to it.
+            // Handled by the host, which owns the certificate.
             ToAgent::Certificate { .. } => {}
             ToAgent::DesiredRole { session, role } => {
                 if matches!(self.session, Session::Open { id, .. } if id == *session) {
@@ -378,7 +378,7 @@ impl Agent {
         }
     }
 
-    /// Something is new about the node that only a new session makes known.
+    /// Reopens the session immediately, to send information that only a registration carries.
     pub fn register_again(&mut self, now: Time, out: &mut AgentOutbox) {
         if let Session::Open { .. } = self.session {
             if let Some((_, reports)) = self.reporting.take() {
@@ -405,7 +405,7 @@ impl Agent {
     #[inline(never)]
     fn assign(&mut self, complete: bool, tasks: &[Arc<Task>], removed: &[TaskKey], now: Time, out: &mut AgentOutbox) {
         for task in tasks {
-            // After a force-new-cluster one row may hold another task than the one known.
+            // After force-new-cluster, the key may belong to a different task.
             if self.tasks.get(&task.key).is_some_and(|known| known.task().id != task.id)
                 && let Some(known) = self.tasks.remove(&task.key)
             {
@@ -418,7 +418,7 @@ impl Agent {
                         self.step_task(task.key, now, out);
                     }
                 }
-                // What has ended before this node ever knew of it needs no attention.
+                // Ignore a task that terminated before this agent received it.
                 None if task.status.state.is_terminal() => {}
                 None => {
                     self.tasks.insert(task.key, AgentTask::new(task.clone(), now));
@@ -441,7 +441,7 @@ impl Agent {
         self.report(out);
     }
 
-    /// An operation on a task's container has come to an end, or the container has.
+    /// Handles the result of a container operation, or the container's exit.
     pub fn outcome(&mut self, key: TaskKey, operation: u32, outcome: Outcome, now: Time, out: &mut AgentOutbox) {
         let Some(task) = self.tasks.get_mut(&key) else { return };
         if task.outcome(operation, outcome, now, out) {

@@ -1,11 +1,10 @@
 //! The dispatcher: the leader's side of every agent's session.
 //!
-//! It believes in heartbeats only: a broken connection changes nothing. Reports of tasks and nodes are collected and
-//! written in one batch every 100 ms, where the last write wins, so states in between are often never stored.
-//! Everything here is lost with leadership; the next leader starts from the store and calls every node that was not
-//! down "unknown" until it registers again.
+//! Node liveness depends only on heartbeats, not on the connection. Task and node status updates are written in batches
+//! every 100 ms and the last update wins, so intermediate states are often never stored. Sessions are lost on a leader
+//! change: the new leader marks every node that is not down as UNKNOWN until it registers again.
 //!
-//! Not here: what an agent does (`swarm::agent`), and how messages travel (`swarm::world`).
+//! The agent's side is in `swarm::agent`, and message transport in `swarm::world`.
 //!
 //! Source: control-plane.md §7.1-§7.6.
 
@@ -29,17 +28,17 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// How long reports are collected before they are written.
+/// Interval between batches of status updates.
 const BATCH: Duration = Duration::from_millis(100);
-/// How long after the latest change of a node's tasks they are sent to it.
+/// Debounce delay from a node's latest task change until its assignments are sent.
 const ASSIGNMENT_WAIT: Duration = Duration::from_millis(100);
-/// A node's expiry is so many of its periods after its last heartbeat...
+/// Number of heartbeat periods without a heartbeat after which a node is down.
 const GRACE: i64 = 3;
-/// ... and so many after a change of leader, until it has registered.
+/// The same after a leader change, until the node has registered.
 const UNKNOWN_GRACE: i64 = 6;
-/// After so long in "down" a node's tasks are given up.
+/// How long a node must be down before its tasks are orphaned.
 const ORPHAN_AFTER: Duration = Duration::from_hours(24);
-/// Registrations of a known node that are accepted without a pause of [`RATE_PAUSE`] between them.
+/// Maximum number of re-registrations of a node without a pause of [`RATE_PAUSE`].
 const RATE_LIMIT: u32 = 3;
 const RATE_PAUSE: Duration = Duration::from_secs(8);
 
@@ -47,55 +46,55 @@ const MESSAGE_UNKNOWN: &str = "Node moved to \"unknown\" state due to leadership
 const MESSAGE_DOWN: &str = "heartbeat failure";
 const MESSAGE_DOWN_FROM_UNKNOWN: &str = "heartbeat failure for node in \"unknown\" state";
 
-/// The dispatcher of one leader.
+/// The leader's dispatcher.
 #[derive(Clone, Debug)]
 pub struct Dispatcher {
     seed: Seed,
     term: u64,
     period: Duration,
-    /// When batches are cut: every [`BATCH`] from the start of leadership on.
+    /// When this leader started. Batches are flushed at multiples of [`BATCH`] from then.
     started_at: Time,
     flush_armed: bool,
     next_session: u64,
     /// Boxed, so that a search among a thousand nodes touches few cache lines.
     sessions: BTreeMap<NodeKey, Box<Session>>,
-    /// Nodes are to be marked "unknown" first of all.
+    /// The next write must mark the nodes UNKNOWN.
     mark_unknown: bool,
     node_updates: BTreeMap<NodeKey, NodeUpdate>,
-    /// In order of arrival. The last report about a task counts.
+    /// Status updates in arrival order. The last one for each task wins.
     task_updates: Vec<(TaskKey, Report)>,
-    /// Registrations that wait for the batch with their node's update to be written.
+    /// Registrations waiting for the next batch.
     registering: Vec<NodeKey>,
-    /// Those whose batch is being written.
+    /// Registrations whose batch is being committed.
     registered: Vec<NodeKey>,
     orphaned: Vec<NodeKey>,
-    /// What nodes want for containers of their own, in the order of asking.
+    /// Attach and detach requests for standalone containers, in arrival order.
     guests: Vec<(NodeKey, GuestOrder)>,
-    /// Since when nodes are down, as far as this leader knows.
+    /// When each node went down, or when this leader first saw it down.
     down: BTreeMap<NodeKey, Time>,
-    /// Whom all trust.
+    /// The currently trusted root CA.
     root: RootCa,
-    /// To be sent.
+    /// Messages to send.
     pub outgoing: Vec<(Route, ToAgent)>,
 }
 
 #[derive(Clone, Debug)]
 struct Session {
-    /// 0: none yet (the node is "unknown" since leadership changed).
+    /// 0 until the node registers with this leader.
     id: u64,
     route: Route,
-    /// The node is down when nothing was heard until then.
+    /// The node is marked down if no heartbeat arrives by then.
     deadline: Time,
-    /// How many periods were drawn for this node.
+    /// Number of heartbeat periods generated for this node so far.
     draws: u64,
     draw_key: Key,
     registrations: u32,
     last_registration: Time,
-    /// Changes that the agent must hear of; `None`: forget the task.
+    /// Assignment changes not yet sent. `None` removes the task.
     pending: BTreeMap<TaskKey, Option<Arc<Task>>>,
-    /// Secrets and configs that it has.
+    /// The secrets and configs that the agent holds.
     dependencies: Dependencies,
-    /// Those that it is to forget.
+    /// Secrets and configs that the agent must drop.
     gone: Vec<FileKey>,
     due: Time,
     armed: bool,
@@ -110,7 +109,7 @@ struct NodeUpdate {
 }
 
 impl Session {
-    /// The period that the node is told now: the cluster's, give or take half a second.
+    /// The node's next heartbeat period: the cluster's period with ±500 ms of jitter.
     fn draw_period(&mut self, period: Duration) -> Duration {
         let half = Duration::from_millis(500);
         self.draws += 1;
@@ -119,9 +118,9 @@ impl Session {
         period - half + Duration::from_nanos(drawn)
     }
 
-    /// The node was heard of.
+    /// Sets the node's heartbeat deadline to `grace` from now.
     fn beat(&mut self, node: NodeKey, now: Time, grace: Duration, out: &mut Outbox) {
-        // One alarm a node is under way at any time; it looks at the deadline when it rings.
+        // Each node has one pending timer, which rechecks the deadline when it fires.
         let ringing = self.deadline > now;
         self.deadline = now + grace;
         if !ringing {
@@ -131,7 +130,7 @@ impl Session {
 }
 
 impl Dispatcher {
-    /// Starts on the new leader of this term.
+    /// Starts the dispatcher on the new leader of `term`.
     pub fn start(seed: Seed, term: u64, state: &State, now: Time, out: &mut Outbox) -> Self {
         let mut dispatcher = Self {
             seed,
@@ -167,7 +166,7 @@ impl Dispatcher {
         dispatcher
     }
 
-    /// Arms the expiry of a node that has no session yet.
+    /// Creates the node's session entry if needed, and sets its deadline to `grace` heartbeat periods.
     fn expect(&mut self, node: &Node, now: Time, grace: i64, out: &mut Outbox) {
         let draw_key = self.seed.key("dispatcher.heartbeat", &(node.host.0, self.term));
         let session = self.sessions.entry(node.key).or_insert_with(|| {
@@ -199,7 +198,7 @@ impl Dispatcher {
         }
     }
 
-    /// A message from an agent.
+    /// Handles a message from an agent.
     pub fn receive(&mut self, message: &ToDispatcher, route: Route, state: &State, now: Time, out: &mut Outbox) {
         match message {
             ToDispatcher::Register { node, id, addr, description, shown } => {
@@ -225,7 +224,7 @@ impl Dispatcher {
                     self.refuse(route, *session, Refusal::NotRegistered);
                     return;
                 }
-                // A task that is gone is passed over; one of another node spoils the whole report.
+                // Unknown tasks are skipped. A task of another node invalidates the whole message.
                 let before = self.task_updates.len();
                 for (task, report) in reports {
                     let Some(stored) = state.tasks.get(*task).filter(|stored| stored.id == report.id) else { continue };
@@ -241,7 +240,7 @@ impl Dispatcher {
             ToDispatcher::Guest { node, session, order } => {
                 self.guest_asked(*node, *session, order, route, state, out);
             }
-            // The log broker takes them.
+            // Handled by the log broker.
             ToDispatcher::Logs { .. } => {}
         }
     }
@@ -303,7 +302,7 @@ impl Dispatcher {
         self.arm_flush(now, out);
     }
 
-    /// An alarm of the dispatcher's.
+    /// Handles a timer.
     pub fn alarm(&mut self, alarm: Alarm, state: &State, now: Time, out: &mut Outbox) {
         match alarm {
             Alarm::DispatcherFlush => {
@@ -314,7 +313,7 @@ impl Dispatcher {
             }
             Alarm::Heartbeat(node) => self.heartbeat_due(node, state, now, out),
             Alarm::Assignments(node) => self.assignments_due(node, state, now, out),
-            // An alarm of an earlier time that it was down is void.
+            // Ignore timers from an earlier outage of the node.
             Alarm::Orphan(node)
                 if state.nodes.get(node).is_some_and(|node| node.status.state == NodeState::Down)
                     && self.down.get(&node).is_some_and(|since| now - *since >= ORPHAN_AFTER) =>
@@ -343,7 +342,7 @@ impl Dispatcher {
         }
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, now: Time, out: &mut Outbox) {
         match event {
             Event::Cluster(cluster) => {
@@ -371,7 +370,7 @@ impl Dispatcher {
                     self.outgoing.push((session.route, message));
                 }
             }
-            // A node that has joined and does not register is down after the usual grace.
+            // A node that joins but never registers goes down after the usual grace period.
             Event::Node { old: None, new: Some(node) }
                 if node.status.state != NodeState::Down && !self.sessions.contains_key(&node.key) =>
             {
@@ -410,7 +409,7 @@ impl Dispatcher {
         }
     }
 
-    /// It is the dispatcher's turn to write.
+    /// Writes the batched node and task updates to `tx`.
     pub fn write(&mut self, tx: &mut Transaction) {
         if std::mem::take(&mut self.mark_unknown) {
             let nodes: Vec<_> =
@@ -439,7 +438,7 @@ impl Dispatcher {
         let latest: BTreeMap<TaskKey, &Report> = updates.iter().map(|(key, report)| (*key, report)).collect();
         for (key, report) in latest {
             let Some(task) = tx.state().tasks.get(key).filter(|task| task.id == report.id) else { continue };
-            // States only go forward; the same state with another content is accepted, an identical status is not news.
+            // Skip updates that move backwards or change nothing. The same state with other details is accepted.
             if report.state < task.status.state || report.same_as(&task.status) {
                 continue;
             }
@@ -464,7 +463,7 @@ impl Dispatcher {
         self.registered.append(&mut self.registering);
     }
 
-    /// The dispatcher's write is committed (or there was nothing to write).
+    /// Called when the transaction has committed or was empty. Completes the pending registrations.
     pub fn written(&mut self, state: &State, now: Time, out: &mut Outbox) {
         for key in std::mem::take(&mut self.registered) {
             let Some(session) = self.sessions.get_mut(&key).filter(|_| !self.registering.contains(&key)) else {
@@ -496,7 +495,7 @@ impl Dispatcher {
         }
     }
 
-    /// Draws the periods of heartbeats from this from now on.
+    /// Reseeds the heartbeat jitter.
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw(&mut self, seed: Seed) {
         self.seed = seed;
@@ -506,7 +505,7 @@ impl Dispatcher {
         }
     }
 
-    /// Leadership is lost: every agent's stream is closed.
+    /// Returns the messages that close all sessions when leadership is lost.
     pub fn close(&mut self) -> Vec<(Route, ToAgent)> {
         let mut closing = Vec::new();
         for session in self.sessions.values() {
@@ -518,7 +517,7 @@ impl Dispatcher {
     }
 }
 
-/// The managers, as agents are told of them.
+/// The manager list sent to agents.
 fn managers(state: &State) -> Vec<(NodeKey, HostId)> {
     state.members.iter().filter(|member| state.nodes.get(member.node).is_some()).map(|m| (m.node, m.host)).collect()
 }

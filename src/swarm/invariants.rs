@@ -1,4 +1,4 @@
-//! Invariants that one store and one leader's history suffice to check. Those that compare hosts are in `world::check`.
+//! Invariants that can be checked from one store and one leader's history. Cross-host invariants are in `world::check`.
 //!
 //! Source: control-plane.md §12.
 

@@ -1,23 +1,23 @@
-//! The managers that an agent knows, and how it chooses one (raft-and-security.md §8).
+//! The agent's weighted list of managers (raft-and-security.md §8).
 
 use crate::engine::Stream;
 use crate::net::HostId;
 use crate::swarm::object::NodeKey;
 use std::collections::BTreeMap;
 
-/// A good observation; a bad one is its negative.
+/// The weight of a successful observation. A failure counts as its negative.
 const OBSERVATION: i32 = 10;
-/// What a manager from the state file starts with.
+/// The initial weight of a manager loaded from the state file.
 const WEIGHT_FROM_DISK: i32 = 5;
 
-/// Known managers with the weight that experience gave them.
+/// The known managers, weighted by past connection results.
 #[derive(Clone, Debug, Default)]
 pub struct Remotes {
     weights: BTreeMap<HostId, (NodeKey, i32)>,
 }
 
 impl Remotes {
-    /// As a state file or a join gives them.
+    /// Creates the list from a state file or a join response.
     pub fn new(managers: impl IntoIterator<Item = (NodeKey, HostId)>) -> Self {
         Self { weights: managers.into_iter().map(|(node, host)| (host, (node, WEIGHT_FROM_DISK))).collect() }
     }
@@ -27,7 +27,7 @@ impl Remotes {
         self.weights.iter().map(|(&host, &(node, _))| (node, host))
     }
 
-    /// The list that a manager sent replaces what was known; each of them is a good observation.
+    /// Replaces the list with one from a manager, and records a successful observation for each entry.
     pub fn replace(&mut self, managers: &[(NodeKey, HostId)]) {
         self.weights.retain(|host, _| managers.iter().any(|(_, listed)| listed == host));
         for &(node, host) in managers {
@@ -36,16 +36,16 @@ impl Remotes {
         }
     }
 
-    /// A session with it worked, or did not.
+    /// Records the success or failure of a session with a manager.
     pub fn observe(&mut self, host: HostId, good: bool) {
         if let Some((_, weight)) = self.weights.get_mut(&host) {
             let sum = *weight + if good { OBSERVATION } else { -OBSERVATION };
-            // The mean of old and new, rounded up.
+            // The mean of the old weight and the observation, rounded up.
             *weight = (sum + 1).div_euclid(2).clamp(-256, 256);
         }
     }
 
-    /// One of them, the better ones more often: by max(weight, 0) plus a thousandth.
+    /// Picks a manager with probability proportional to `max(weight, 0) + 0.001`.
     pub fn choose(&self, stream: &mut Stream) -> Option<HostId> {
         let share = |weight: i32| u64::try_from(weight.max(0)).unwrap_or(0) * 1000 + 1;
         let total: u64 = self.weights.values().map(|&(_, weight)| share(weight)).sum();

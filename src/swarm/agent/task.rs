@@ -1,8 +1,9 @@
-//! One task on its node: stepped towards what is desired, one operation at a time (control-plane.md §2.4).
+//! The agent's state machine for one task. It advances towards the desired state one operation at a time
+//! (control-plane.md §2.4).
 //!
-//! Three operations block: preparing (pull, create), starting, and waiting for the container's end. A change of what is
-//! desired cancels the operation under way, and a cancelled operation is tried again one second later: that is why
-//! stopping a running task costs a second more than the container takes.
+//! Three operations block: prepare (pull and create), start, and wait for exit. A change of desired state cancels the
+//! current operation, and the next step runs one second later. Stopping a running task therefore takes one second
+//! longer than stopping its container.
 
 use super::{AgentAlarm, AgentOutbox};
 use crate::engine::{Duration, Time};
@@ -10,93 +11,93 @@ use crate::swarm::dispatcher::Report;
 use crate::swarm::object::{Attachment, ContainerId, FileKey, Guest, StoredFile, Task, TaskKey, TaskState};
 use std::sync::Arc;
 
-/// After a cancelled operation or a temporary error.
+/// Delay after a cancelled operation or a temporary error.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// What the engine is asked to do for a task. `operation` comes back with the outcome.
+/// A request to the engine. The `operation` ID is returned with the [`Outcome`].
 #[derive(Clone, Debug)]
 pub enum Action {
     /// Pull the image and create the container.
     Prepare {
-        /// For this task.
+        /// The task.
         task: Arc<Task>,
-        /// Number of the operation.
+        /// The operation ID.
         operation: u32,
     },
     /// Start the container.
     Start {
-        /// Of this task.
+        /// The task.
         task: Arc<Task>,
-        /// Number of the operation.
+        /// The operation ID.
         operation: u32,
     },
-    /// Say when the container ends (at once if it has).
+    /// Wait for the container to exit. Completes immediately if it already has.
     Wait {
-        /// Of this task.
+        /// The task.
         task: TaskKey,
-        /// Number of the operation.
+        /// The operation ID.
         operation: u32,
     },
     /// Stop the container, if there is one.
     Stop {
-        /// Of this task.
+        /// The task.
         task: Arc<Task>,
-        /// Number of the operation.
+        /// The operation ID.
         operation: u32,
     },
-    /// The operation is no longer waited for.
+    /// Cancel the task's current operation.
     Cancel {
-        /// Of this task.
+        /// The task.
         task: TaskKey,
     },
-    /// Stop and remove whatever there is of it.
+    /// Stop and remove the task's container, if any.
     Remove {
         /// The task.
         task: Arc<Task>,
     },
-    /// The node's places on networks are these, and those of containers that no service owns.
+    /// Set the network attachments of the node and of its standalone containers.
     Attach(Arc<[Attachment]>, Arc<[Guest]>),
-    /// Keep these secrets and configs for tasks that come, forget those.
+    /// Update the secrets and configs available to tasks.
     Provide {
-        /// Forget all others.
+        /// Whether `files` is the complete set.
         complete: bool,
-        /// To be kept.
+        /// Secrets and configs to add.
         files: Vec<Arc<StoredFile>>,
-        /// To be forgotten.
+        /// Secrets and configs to remove.
         gone: Vec<FileKey>,
     },
 }
 
-/// How an operation ended.
+/// The result of an engine operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The container exists.
+    /// The container was created.
     Prepared(ContainerId),
-    /// It cannot be made.
+    /// Preparation failed permanently.
     Refused(Arc<str>),
-    /// It cannot be made now.
+    /// Preparation failed and will be retried.
     Temporary(Arc<str>),
-    /// The container runs.
+    /// The container is running.
     Started,
-    /// The same, and these ports of its host were chosen for it.
+    /// The container is running, with these automatically assigned host ports.
     StartedOn(Arc<[u16]>),
-    /// It cannot be started.
+    /// The container failed to start.
     StartFailed(Arc<str>),
-    /// The container ended with this code.
+    /// The container exited.
     Exited {
         /// Exit code.
         code: i32,
-        /// More words after the code (`: dockerexec: unhealthy container`).
+        /// A suffix for the error message, such as `: dockerexec: unhealthy container`.
         detail: &'static str,
     },
-    /// The container stopped as it was told to.
+    /// The container stopped on request.
     Stopped {
         /// Exit code.
         code: i32,
     },
 }
 
-/// A task as its agent sees it.
+/// The agent's state for one task.
 #[derive(Clone, Debug)]
 pub struct AgentTask {
     task: Arc<Task>,
@@ -108,17 +109,17 @@ pub struct AgentTask {
     container: Option<ContainerId>,
     exit_code: i32,
     chosen_ports: Option<Arc<[u16]>>,
-    /// An operation is under way.
+    /// An operation is in progress.
     busy: bool,
-    /// Number of the operation under way or of the alarm that is waited for.
+    /// The ID of the current operation or retry timer.
     operation: u32,
-    /// Waits for its alarm.
+    /// Waiting for the retry timer.
     sleeping: bool,
     news: bool,
 }
 
 impl AgentTask {
-    /// A task that was just assigned.
+    /// Creates the state for a newly assigned task.
     pub fn new(task: Arc<Task>, now: Time) -> Self {
         Self {
             desired: task.desired,
@@ -137,7 +138,7 @@ impl AgentTask {
         }
     }
 
-    /// As the disk kept it: the daemon has restarted, nothing is under way.
+    /// Resets the state after a daemon restart, when no operation is in progress.
     pub fn resumed(mut self) -> Self {
         self.busy = false;
         self.sleeping = false;
@@ -145,12 +146,12 @@ impl AgentTask {
         self
     }
 
-    /// What is wanted of it.
+    /// The desired state.
     pub fn desired(&self) -> TaskState {
         self.desired
     }
 
-    /// What the agent observes.
+    /// The observed state.
     pub fn state(&self) -> TaskState {
         self.state
     }
@@ -160,7 +161,7 @@ impl AgentTask {
         &self.task
     }
 
-    /// The agent's word.
+    /// The task's current status, for the dispatcher.
     pub fn report(&self) -> Report {
         Report {
             id: self.task.id,
@@ -174,7 +175,7 @@ impl AgentTask {
         }
     }
 
-    /// Whether something changed since the last time of asking.
+    /// Returns whether the status has changed since the last call.
     pub fn take_news(&mut self) -> bool {
         std::mem::take(&mut self.news)
     }
@@ -188,17 +189,17 @@ impl AgentTask {
     }
 
     fn fail(&mut self, state: TaskState, err: Arc<str>, now: Time) {
-        // The message of the state before is kept: it says at which step it went wrong.
+        // Keep the previous message, which shows the step that failed.
         self.state = state;
         self.err = Some(err);
         self.timestamp = now;
         self.news = true;
     }
 
-    /// The dispatcher sent the task again. Says whether it must be stepped now.
+    /// Applies a new assignment of the task. Returns whether it must be stepped now.
     pub fn update(&mut self, task: &Arc<Task>, now: Time, out: &mut AgentOutbox) -> bool {
         if task.desired < self.desired {
-            // What is desired only goes up.
+            // The desired state never moves backwards.
             return false;
         }
         let changed = task.desired != self.desired;
@@ -213,17 +214,17 @@ impl AgentTask {
             self.sleeping = true;
             out.actions.push(Action::Cancel { task: self.task.key });
             out.alarms.push((now + RETRY, AgentAlarm::Task(self.task.key, self.operation)));
-            // The cancelled step reports the state that it leaves unchanged, with the time of now.
+            // The cancelled step reports the unchanged state with a new timestamp.
             self.timestamp = now;
             self.news = true;
             return true;
         }
-        // A further update wakes a task that waits for its next try.
+        // Another update ends the retry delay early.
         self.sleeping = false;
         true
     }
 
-    /// An alarm rings: whether it is the one that is waited for.
+    /// Handles a retry timer. Returns false if it is stale.
     pub fn wake(&mut self, operation: u32) -> bool {
         let meant = self.sleeping && operation == self.operation;
         if meant {
@@ -237,7 +238,7 @@ impl AgentTask {
     }
 
     fn stop_asked(&self) -> bool {
-        // A stop under way is marked by its own message number: see `step`.
+        // A stop operation has `STOP_BIT` set in its ID.
         self.operation & STOP_BIT != 0
     }
 
@@ -247,14 +248,14 @@ impl AgentTask {
         self.operation
     }
 
-    /// Goes on as far as it can; says whether there is news.
+    /// Advances the task until it blocks. Returns whether its status changed.
     pub fn step(&mut self, now: Time, out: &mut AgentOutbox) -> bool {
         while self.step_once(now, out) {}
         self.news
     }
 
-    /// Goes on by one step; says whether there may be another. What lies between two steps is reported only by those who
-    /// ask in between.
+    /// Advances the task by one step, and returns whether another may follow. Intermediate states are reported only if
+    /// the caller reads them between steps.
     pub fn step_once(&mut self, now: Time, out: &mut AgentOutbox) -> bool {
         if self.busy || self.sleeping {
             return false;
@@ -291,7 +292,7 @@ impl AgentTask {
         true
     }
 
-    /// An operation has ended. Says whether it must be stepped on.
+    /// Applies an operation's result. Returns whether the task must be stepped again.
     pub fn outcome(&mut self, operation: u32, outcome: Outcome, now: Time, out: &mut AgentOutbox) -> bool {
         if !self.busy || operation != self.operation {
             return false;
@@ -336,11 +337,11 @@ impl AgentTask {
         true
     }
 
-    /// The task is no longer assigned: whatever there is of it goes.
+    /// Removes the container of a task that is no longer assigned.
     pub fn forget(self, out: &mut AgentOutbox) {
         out.actions.push(Action::Remove { task: self.task });
     }
 }
 
-/// Marks the number of a stop operation, which nothing cancels.
+/// Marks the ID of a stop operation, which cannot be cancelled.
 const STOP_BIT: u32 = 1 << 31;

@@ -1,5 +1,4 @@
-//! Which call a certificate allows: the check that every protected call of a manager begins with
-//! (raft-and-security.md §6.6).
+//! Certificate-based authorisation of a manager's protected RPCs (raft-and-security.md §6.6).
 
 use super::certificate::{Certificate, unit};
 use crate::swarm::api::{ApiError, Code};
@@ -7,28 +6,28 @@ pub use crate::swarm::object::pki::Blacklist;
 use crate::swarm::object::{Id, Role};
 use std::fmt;
 
-/// Why a call is refused.
+/// Why an RPC is denied.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Denied {
-    /// The connection has no TLS.
+    /// The connection does not use TLS.
     NoTls,
-    /// The other end showed no certificate.
+    /// The peer presented no certificate.
     NoCertificate,
-    /// It showed one that was not verified.
+    /// The peer's certificate could not be verified.
     NotVerified,
-    /// The wrong role.
+    /// The certificate has the wrong role.
     Role {
-        /// Those that are allowed.
+        /// The roles that may make the call.
         allowed: Vec<Role>,
     },
-    /// A certificate of another cluster.
+    /// The certificate belongs to another cluster.
     Organization {
-        /// This cluster.
+        /// This cluster's ID.
         ours: Id,
     },
-    /// A node that was removed.
+    /// The node was removed from the swarm.
     Removed {
-        /// Which.
+        /// The removed node's ID.
         node: Id,
     },
 }
@@ -58,19 +57,18 @@ impl fmt::Display for Denied {
 }
 
 impl Denied {
-    /// As the caller gets it.
+    /// The gRPC error returned to the caller.
     pub fn error(&self) -> ApiError {
         ApiError::grpc(Code::PermissionDenied, self.to_string())
     }
 }
 
-/// Roles that may call what only managers may.
+/// The roles allowed for manager-only RPCs.
 pub const MANAGERS: &[Role] = &[Role::Manager];
-/// Roles that may call what every node may, as SwarmKit lists them.
+/// The roles allowed for RPCs open to all nodes, in SwarmKit's order.
 pub const NODES: &[Role] = &[Role::Worker, Role::Manager];
 
-/// Whether the holder of a certificate may make a call; says who it is. The role is looked at first, then the cluster,
-/// then the blacklist.
+/// Authorises a call and returns the caller's node ID. Checks the role, then the cluster, then the blacklist.
 pub fn authorize(
     certificate: Option<&Certificate>,
     allowed: &[Role],

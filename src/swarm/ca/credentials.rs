@@ -1,4 +1,4 @@
-//! What a node has on its disk to be known by: its certificate, whom it trusts, and how its keys lie there.
+//! A node's TLS credentials on disk: its certificate, trusted root and key encryption state.
 
 use super::certificate::Certificate;
 use super::key::DiskKeys;
@@ -9,16 +9,16 @@ use crate::swarm::object::{Cluster, Id, Role};
 /// A node's credentials.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Credentials {
-    /// Who it is.
+    /// The node's certificate.
     pub certificate: Certificate,
-    /// Whom it trusts.
+    /// The root CA that the node trusts.
     pub trust: RootCa,
-    /// Its keys.
+    /// The encryption state of the node's keys.
     pub keys: DiskKeys,
 }
 
 impl Credentials {
-    /// The first ones of a node, as its cluster issues them at this time of the leader's clock.
+    /// Issues a new node's credentials at the leader's wall-clock time `wall`.
     pub fn issue(cluster: &Cluster, node: Id, role: Role, wall: Time, serial: u64) -> Self {
         Self {
             certificate: cluster.signer().sign(node, role, wall, serial),
@@ -27,8 +27,7 @@ impl Credentials {
         }
     }
 
-    /// A renewed certificate takes the place of the old one. With another role the keys are written anew: a manager gets
-    /// the cluster's unlock key along with it, a worker's lie open.
+    /// Installs a renewed certificate. Promotion encrypts the keys with the cluster's KEK; demotion decrypts them.
     pub fn install(&mut self, certificate: Certificate, kek: super::Kek) {
         match (self.certificate.role, certificate.role) {
             (Role::Worker, Role::Manager) => self.keys = DiskKeys::new(true, kek),

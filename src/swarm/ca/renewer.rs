@@ -1,39 +1,39 @@
-//! A node's renewal of its own certificate (raft-and-security.md §6.3).
+//! A node's certificate renewal loop (raft-and-security.md §6.3).
 //!
-//! One alarm, weeks ahead, at a whole minute drawn from the second half of the certificate's life; nothing ticks. An
-//! order to renew (the role changed, the root is being replaced) comes before it. What fails is tried again, later and
-//! later, for as long as the daemon runs: also with a certificate that has expired, which no peer accepts any more.
+//! A single timer is set for a random minute between 50 % and 80 % of the certificate's validity. A forced renewal
+//! (role change, root rotation) preempts it. Failures are retried with backoff while the daemon runs, even after the
+//! certificate has expired and peers reject it.
 
 use super::certificate::{CertStatus, Certificate};
 use crate::engine::{Duration, Stream, Time};
 use crate::swarm::object::Role;
 
-/// An ordered renewal waits a moment first, so that the leader can write the role that it is about.
+/// Delay before a forced renewal, so that the leader can commit the new role first.
 const PAUSE: Duration = Duration::from_millis(500);
-/// One request may take so long.
+/// Timeout of one request.
 const TIMEOUT: Duration = Duration::from_secs(5);
-/// Requests of one try; the second and later ones never go to the node's own manager.
+/// Number of requests per renewal. All but the first go to a remote manager.
 const ATTEMPTS: u32 = 5;
-/// Waits between tries: the first is drawn below this, later ones below this more than a doubled step...
+/// Backoff unit: after n failures, the wait is random and below `BACKOFF * (1 + 2^(n-1))`.
 const BACKOFF: Duration = Duration::from_secs(5);
-/// ... and at most below this.
+/// Upper bound of the backoff.
 const BACKOFF_MAX: Duration = Duration::from_hours(1);
 
-/// An alarm; the number tells whether it is still meant.
+/// A renewer timer. The number identifies its generation, so that stale timers are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RenewerAlarm {
-    /// Ask for a new certificate.
+    /// Request a new certificate.
     Wake(u32),
-    /// A request had no answer.
+    /// A request timed out.
     Timeout(u32),
 }
 
-/// What the renewer wants done.
+/// The renewer's outputs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RenewerOutbox {
-    /// Ask a manager: the number that the answer must carry, and whether it must be another host's manager.
+    /// A request to send: its ID, and whether it must go to a remote manager.
     pub ask: Option<(u32, bool)>,
-    /// The alarm to set, this long from now.
+    /// A timer to set, relative to now.
     pub alarm: Option<(Duration, RenewerAlarm)>,
     /// The certificate to use from now on.
     pub install: Option<Certificate>,
@@ -42,22 +42,22 @@ pub struct RenewerOutbox {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Doing {
     Sleeping,
-    /// An order came; a moment passes.
+    /// Waiting for `PAUSE` before a forced renewal.
     Pausing,
     Asking {
         attempt: u32,
     },
 }
 
-/// A node's renewal, while its daemon runs.
+/// A node's certificate renewer. It runs as long as the daemon does.
 #[derive(Clone, Debug)]
 pub struct Renewer {
     certificate: Certificate,
     draws: Stream,
     doing: Doing,
-    /// Grows with whatever begins: alarms and answers of what is over are void.
+    /// Incremented for each timer and request, to detect stale timers and responses.
     stamp: u32,
-    /// An order has not been followed yet.
+    /// A forced renewal is outstanding.
     ordered: bool,
     /// The role that the new certificate must have.
     expected: Option<Role>,
@@ -65,7 +65,7 @@ pub struct Renewer {
 }
 
 impl Renewer {
-    /// A renewer for the certificate that is in use.
+    /// Starts a renewer for the current certificate.
     pub fn start(certificate: Certificate, draws: Stream, wall: Time, out: &mut RenewerOutbox) -> Self {
         let mut renewer =
             Self { certificate, draws, doing: Doing::Sleeping, stamp: 0, ordered: false, expected: None, failures: 0 };
@@ -78,32 +78,32 @@ impl Renewer {
         &self.certificate
     }
 
-    /// Tries that have failed since the last that succeeded.
+    /// The number of consecutive failed renewals.
     pub fn failures(&self) -> u32 {
         self.failures
     }
 
-    /// A renewal is wanted now; with a role, only a certificate of that role will do.
+    /// Forces a renewal. If `role` is given, it is repeated until the certificate has that role.
     pub fn order(&mut self, role: Option<Role>, out: &mut RenewerOutbox) {
         if role.is_some() {
             self.expected = role;
         }
         self.ordered = true;
-        // Who asks already, or is about to, or waits because it failed, needs no second order.
+        // A renewal that is already pausing or in flight covers this one.
         if self.doing == Doing::Sleeping {
             self.doing = Doing::Pausing;
             self.alarm(PAUSE, out);
         }
     }
 
-    /// What was ordered is not wanted any more. What is under way goes on, as a renewal like any other.
+    /// Cancels a forced renewal. A request in flight continues as an ordinary renewal.
     pub fn call_off(&mut self) {
         self.ordered = false;
         self.expected = None;
         self.failures = 0;
     }
 
-    /// An alarm.
+    /// Handles a timer.
     pub fn alarm_rings(&mut self, alarm: RenewerAlarm, wall: Time, out: &mut RenewerOutbox) {
         match alarm {
             RenewerAlarm::Wake(stamp) if stamp == self.stamp => self.ask(0, out),
@@ -112,21 +112,21 @@ impl Renewer {
         }
     }
 
-    /// The answer to the request of this number: a certificate, or none (refused, reset, nobody there).
+    /// Handles the response to request `number`. `None` means that the request failed.
     pub fn answer(&mut self, number: u32, certificate: Option<Certificate>, wall: Time, out: &mut RenewerOutbox) {
         if number != self.stamp || !matches!(self.doing, Doing::Asking { .. }) {
             return;
         }
         let Some(certificate) = certificate else { return self.attempt_failed(wall, out) };
         if certificate.status(wall) != CertStatus::Valid {
-            // By this node's clock it is of another time: it is not taken, and another one would be no better.
+            // The certificate is not valid on this node's clock. Discard it; an immediate retry would fail too.
             self.failures += 1;
             return self.sleep(wall, out);
         }
         out.install = Some(certificate);
         self.certificate = certificate;
         if self.expected.is_some_and(|role| role != certificate.role) {
-            // The leader does not know of the role yet: the certificate is in use, but the order stands.
+            // The leader has not committed the new role yet. Use the certificate, but retry.
             self.ordered = true;
             self.failures += 1;
         } else {
@@ -137,7 +137,7 @@ impl Renewer {
         self.sleep(wall, out);
     }
 
-    /// The manager that was asked can not be reached any more.
+    /// Handles the loss of the connection to the manager.
     pub fn connection_lost(&mut self, wall: Time, out: &mut RenewerOutbox) {
         if matches!(self.doing, Doing::Asking { .. }) {
             self.attempt_failed(wall, out);
@@ -175,7 +175,7 @@ impl Renewer {
         out.alarm = Some((wait, RenewerAlarm::Wake(self.stamp)));
     }
 
-    /// A whole minute after the beginning of validity, evenly from the half to four fifths of it.
+    /// Picks the renewal time: a whole minute, uniformly between 50 % and 80 % of the validity period.
     fn moment(&mut self) -> Time {
         let minute = Duration::from_minutes(1);
         let minutes = u64::try_from(self.certificate.validity().as_nanos() / minute.as_nanos()).unwrap_or(0);
@@ -229,7 +229,7 @@ mod tests {
         out.alarm.expect("an alarm is set")
     }
 
-    /// Rings what is set, and gives back what comes of it.
+    /// Fires the timer in `out` and returns the new outputs.
     fn ring(renewer: &mut Renewer, out: &RenewerOutbox, wall: Time) -> RenewerOutbox {
         let mut next = RenewerOutbox::default();
         renewer.alarm_rings(wake(out).1, wall, &mut next);
@@ -242,7 +242,7 @@ mod tests {
         next
     }
 
-    /// Lets all the attempts of one try fail.
+    /// Fails all requests of one renewal.
     fn fail(renewer: &mut Renewer, mut out: RenewerOutbox, wall: Time) -> RenewerOutbox {
         for attempt in 0..ATTEMPTS {
             assert_eq!(out.ask.map(|(_, remote)| remote), Some(attempt > 0), "attempt {attempt}");
@@ -265,7 +265,7 @@ mod tests {
             prop_assert_eq!(out.ask, None);
         }
 
-        /// However often it fails, the wait stays within an hour, and exactly one alarm or request is on its way.
+        /// The backoff stays below one hour after any number of failures.
         #[test]
         fn waits_are_bounded(seed: u64, failures in 1u32..60) {
             let wall = Time::ZERO + DEFAULT_EXPIRY + SECOND;
@@ -302,7 +302,7 @@ mod tests {
         let out = answer(&mut renewer, &out, Some(new), wall);
         assert_eq!(out.install, Some(new));
         assert!(wake(&out).0 > Duration::from_hours(1000));
-        // What belongs to the past is void.
+        // Stale timers and responses are ignored.
         let mut late = RenewerOutbox::default();
         renewer.alarm_rings(RenewerAlarm::Timeout(2), wall, &mut late);
         renewer.answer(2, None, wall, &mut late);
@@ -315,7 +315,7 @@ mod tests {
         let mut out = RenewerOutbox::default();
         renewer.order(Some(Role::Manager), &mut out);
         assert_eq!(wake(&out).0, PAUSE);
-        // A second order while the first is under way asks for nothing more.
+        // A second forced renewal while the first is pending has no effect.
         let mut again = RenewerOutbox::default();
         renewer.order(Some(Role::Manager), &mut again);
         assert_eq!(again, RenewerOutbox::default());
@@ -337,7 +337,7 @@ mod tests {
         let mut out = RenewerOutbox::default();
         renewer.order(None, &mut out);
         let out = ring(&mut renewer, &out, Time::ZERO);
-        // The leader's clock is two hours ahead: by this one, it begins in an hour.
+        // The leader's clock is two hours ahead, so the certificate becomes valid here in one hour.
         let early = certificate(Role::Worker, Time::ZERO + Duration::from_hours(2), DEFAULT_EXPIRY);
         let out = answer(&mut renewer, &out, Some(early), Time::ZERO);
         assert_eq!((out.install, out.ask, renewer.failures()), (None, None, 1));
@@ -358,7 +358,7 @@ mod tests {
             out = ring(&mut renewer, &out, Time::ZERO);
         }
         assert_eq!(waited, SECOND * 25);
-        // Not ordered and not expired: it draws a new minute, as the real one does.
+        // Neither forced nor expired: a new renewal time is picked, as in SwarmKit.
         assert!(wake(&out).0 > Duration::from_hours(1000));
     }
 

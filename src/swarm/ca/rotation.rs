@@ -1,9 +1,8 @@
-//! Replacing a cluster's root: what may be asked for, how nodes are brought along, and when it is done
-//! (raft-and-security.md §6.5).
+//! Root CA rotation: validation of requests, and reconciliation of node certificates (raft-and-security.md §6.5).
 //!
-//! While it lasts everybody still trusts the old root; new certificates are signed by the new one, for which the old one
-//! vouches. Each few seconds some of the nodes that still have old certificates are told to renew. Only when the last
-//! node has done so does the new root take the old one's place. A node that is down holds it up.
+//! During a rotation all nodes still trust the old root, and new certificates are signed by the new root, cross-signed
+//! by the old. Every few seconds a batch of nodes with old certificates is asked to renew. The new root takes over only
+//! when all have done so; a node that is down blocks the rotation.
 
 use super::root::{RootCa, RootId};
 use super::server::IssuanceState;
@@ -11,34 +10,34 @@ use crate::engine::{Duration, Time};
 use crate::swarm::object::NodeKey;
 pub use crate::swarm::object::pki::RootRotation;
 
-/// Between two looks at the nodes.
+/// Interval between reconciliation passes.
 pub const PERIOD: Duration = Duration::from_secs(3);
-/// Nodes told at once.
+/// Maximum number of nodes asked to renew per pass.
 pub const BATCH: usize = 30;
-/// A root must be good for at least a year of 365 days.
+/// Minimum remaining validity of a new root.
 const LEAST_VALIDITY: Duration = Duration::from_hours(365 * 24);
 
-/// What one look at the nodes comes to.
+/// The result of a reconciliation pass.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reconciliation {
-    /// Every node has a certificate of the new root: it takes the old one's place, with two new tokens.
+    /// All nodes have certificates from the new root. It replaces the old one, and both join tokens change.
     Complete,
-    /// These are told to renew; nobody where all that are left have been told.
+    /// Ask these nodes to renew. Empty if all remaining nodes have been asked.
     Tell(Vec<NodeKey>),
 }
 
-/// A node as the reconciler sees it: the issuer that it last reported, and how far its certificate is.
+/// A node's progress in a root rotation.
 #[derive(Clone, Copy, Debug)]
 pub struct Progress {
-    /// Which.
+    /// The node.
     pub node: NodeKey,
-    /// The issuer of its certificate; none where it has never reported.
+    /// The issuer that the node last reported, if any.
     pub issuer: Option<RootId>,
-    /// Its certificate.
+    /// The issuance state of its certificate.
     pub state: IssuanceState,
 }
 
-/// One look at all nodes, in order.
+/// Runs one reconciliation pass over `nodes` for the new root `next`.
 pub fn reconcile(next: RootId, nodes: impl Iterator<Item = Progress>) -> Reconciliation {
     let mut unconverged = nodes.filter(|node| node.issuer != Some(next)).peekable();
     if unconverged.peek().is_none() {
@@ -48,92 +47,92 @@ pub fn reconcile(next: RootId, nodes: impl Iterator<Item = Progress>) -> Reconci
     Reconciliation::Tell(unconverged.filter(|node| !told(node.state)).map(|node| node.node).take(BATCH).collect())
 }
 
-/// A certificate that a user hands in for the root.
+/// A user-supplied root certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProvidedCert {
-    /// No certificate at all.
+    /// The input could not be parsed.
     Unreadable,
-    /// More than one.
+    /// The input contains several certificates.
     Several,
-    /// One.
+    /// A single certificate.
     One {
         /// Its key pair.
         id: RootId,
-        /// Valid from.
+        /// Start of the validity period.
         not_before: Time,
-        /// Valid until.
+        /// End of the validity period.
         not_after: Time,
     },
 }
 
-/// What `swarm ca --rotate`, or the cluster's spec, asks for.
+/// A CA change requested by `docker swarm ca --rotate` or the cluster spec.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RotationRequest {
-    /// `--ca-cert`
+    /// The certificate from `--ca-cert`.
     pub cert: Option<ProvidedCert>,
-    /// `--ca-key`: the key pair that it is of.
+    /// The key pair from `--ca-key`.
     pub key: Option<RootId>,
-    /// `--external-ca`: the roots that reachable external authorities sign for.
+    /// The roots for which a reachable `--external-ca` signs.
     pub external: Vec<RootId>,
-    /// The cluster's counter of ordered rotations was raised.
+    /// The spec's force-rotate counter was incremented.
     pub force: bool,
 }
 
-/// What the cluster has.
+/// The cluster's current CA state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Present {
-    /// Trusted now.
+    /// The trusted root.
     pub root: RootCa,
-    /// The managers hold its key; otherwise an external authority does.
+    /// Whether the managers hold the root's key, rather than an external CA.
     pub has_key: bool,
-    /// Under way.
+    /// The rotation in progress, if any.
     pub rotation: Option<RootRotation>,
 }
 
-/// What an accepted request does.
+/// The action for a valid request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Plan {
-    /// Nothing.
+    /// Change nothing.
     Keep,
-    /// What is under way is given up.
+    /// Abort the rotation in progress.
     Abort,
-    /// This root takes the old one's place; it replaces what is under way.
+    /// Start a rotation, replacing any in progress.
     Begin {
-        /// The root to come; none: one that the leader makes itself.
+        /// The new root. `None` means that the leader generates one.
         next: Option<RootCa>,
     },
 }
 
-/// Why a request is refused.
+/// Why a rotation request is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum RotationError {
-    /// A key alone.
+    /// A key was given without a certificate.
     #[error("if a signing CA key is provided, the signing CA cert must also be provided")]
     KeyWithoutCert,
-    /// From one to another.
+    /// Both the old and the new root are external.
     #[error("rotating from one external CA to a different external CA is not supported")]
     ExternalToExternal,
-    /// Nobody could vouch.
+    /// No CA is available to cross-sign the new root.
     #[error("must provide an external CA for the current external root CA to generate a cross-signed certificate")]
     NobodyVouches,
-    /// A certificate without key and without an authority.
+    /// A root has neither a key nor an external CA.
     #[error("there must be at least one valid, reachable external CA corresponding to the {0} CA certificate")]
     NoExternal(&'static str),
-    /// More than one.
+    /// The input contains several certificates.
     #[error("the desired CA certificate cannot contain multiple certificates")]
     Several,
-    /// None.
+    /// The certificate could not be parsed.
     #[error("could not parse the desired CA certificate")]
     Unreadable,
-    /// Not good for a year.
+    /// The certificate expires within a year.
     #[error("CA certificate expires too soon")]
     TooSoon,
-    /// The same key in another certificate.
+    /// The new certificate has the current root's key.
     #[error("Cannot update to a cert with an identical key")]
     SameKey,
 }
 
-/// Checks a request and says what it comes to.
+/// Validates a request and returns the action to take.
 pub fn plan(present: &Present, request: &RotationRequest, wall: Time) -> Result<Plan, RotationError> {
     if request.key.is_some() && request.cert.is_none() {
         return Err(RotationError::KeyWithoutCert);
@@ -209,8 +208,8 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever the nodes' states: it is complete exactly when all have the new issuer; nobody is told twice, nobody
-        /// who is done is told; and with everybody obeying it comes to an end.
+        /// From any state, the rotation completes exactly when all nodes have the new issuer. No node is asked twice or
+        /// after converging, and the rotation terminates if nodes comply.
         #[test]
         fn it_ends_with_everybody(states in prop::collection::vec((0u8..3, 0u8..5), 0..100)) {
             let mut nodes: Vec<Progress> = states

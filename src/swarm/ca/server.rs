@@ -1,5 +1,4 @@
-//! The certificate authority on the leader: who gets a certificate, in which role, and what it says
-//! (raft-and-security.md §6.2).
+//! The CA's decision on a certificate request: renew, admit or reject (raft-and-security.md §6.2).
 
 use super::authorize::{Blacklist, NODES, authorize};
 use super::certificate::Certificate;
@@ -10,26 +9,26 @@ use crate::swarm::api::{ApiError, Code};
 pub use crate::swarm::object::pki::{IssuanceState, Signer};
 use crate::swarm::object::{Id, Role};
 
-/// A certificate that could not be signed is tried again after this long.
+/// Interval between retries of a failed signing.
 pub const RETRY: Duration = Duration::from_secs(10);
 
-/// Whether the leader's authority is at work.
+/// The state of the leader's CA server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Authority {
-    /// This manager does not lead (any more).
+    /// This manager is not the leader.
     Stopped,
     /// The leader has not read the cluster object yet.
     Starting,
-    /// It signs.
+    /// The server is issuing certificates.
     Running,
 }
 
-/// What the authority knows of its cluster.
+/// The cluster state that the CA needs to decide on a request.
 #[derive(Clone, Copy, Debug)]
 pub struct Realm<'a> {
-    /// Id of the cluster.
+    /// The cluster ID.
     pub organization: Id,
-    /// The root that everybody trusts now.
+    /// The currently trusted root.
     pub root: &'a RootCa,
     /// Secret of the worker token.
     pub worker_secret: Id,
@@ -42,35 +41,35 @@ pub struct Realm<'a> {
 /// A request for a certificate.
 #[derive(Clone, Copy, Debug)]
 pub struct IssueRequest<'a> {
-    /// There is a request to sign in it.
+    /// The request contains a certificate signing request (CSR).
     pub has_csr: bool,
-    /// It came by the manager's own socket, from this node.
+    /// The local node's ID, if the request came over the manager's local socket.
     pub local: Option<Id>,
-    /// The certificate that was shown in the handshake.
+    /// The certificate presented in the TLS handshake.
     pub shown: Option<&'a Certificate>,
     /// The join token.
     pub token: &'a str,
 }
 
-/// What comes of a request.
+/// The outcome of an accepted request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// This node gets another certificate, in the role that it has now.
+    /// Renew an existing node's certificate with its current role.
     Renew {
-        /// Which.
+        /// The node's ID.
         node: Id,
-        /// Its role.
+        /// The node's current role.
         role: Role,
     },
-    /// A new node.
+    /// Admit a new node.
     Admit {
-        /// By the token.
+        /// The role that its join token grants.
         role: Role,
     },
 }
 
-/// Decides about a request, in the order of the real one. A certificate that is expired, foreign, or of a removed node is
-/// as good as none: the token decides. `role_of` finds a node's present role.
+/// Decides on a request, with checks in SwarmKit's order. An expired, foreign or blacklisted certificate is ignored,
+/// and the token decides. `role_of` looks up a node's current role.
 pub fn decide(
     authority: Authority,
     request: &IssueRequest<'_>,
@@ -156,7 +155,7 @@ mod tests {
     #[test]
     fn a_valid_certificate_needs_no_token_and_gets_the_present_role() {
         let lab = lab();
-        // The certificate says worker, the node object manager.
+        // The certificate has the worker role, but the node object has the manager role.
         let shown = lab.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
         let renewed = Ok(Decision::Renew { node: NODE, role: Role::Manager });
         assert_eq!(lab.ask(Some(&shown), "", 1), renewed);
@@ -181,7 +180,7 @@ mod tests {
         assert_eq!(lab.ask(None, &worker, 0), admitted(Role::Worker));
         assert_eq!(lab.ask(None, &manager, 0), admitted(Role::Manager));
         assert_eq!(lab.ask(Some(&foreign), &worker, 0), admitted(Role::Worker));
-        // Expired, or from before the clock.
+        // The certificate is expired or not yet valid.
         assert_eq!(lab.ask(Some(&shown), &worker, 11), admitted(Role::Worker));
         for (shown, hours) in [(None, 0), (Some(&foreign), 0), (Some(&shown), 11), (Some(&shown), -2)] {
             for token in ["", "foobaz", &lab.token(3)] {
@@ -216,7 +215,7 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever is shown and typed: who is let in had one of the two tokens, and who renews had a good certificate.
+        /// For any certificate and token, admission requires a valid token and renewal requires a valid certificate.
         #[test]
         fn nobody_comes_in_by_another_door(
             organization in 8u128..10, issuer in 0u128..3, node in 4u128..7, hours in -3i64..15, secret in 0u128..4,

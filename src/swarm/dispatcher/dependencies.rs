@@ -1,4 +1,4 @@
-//! Secrets and configs that an agent has been given: only those that its tasks name, and only for as long as they do.
+//! Tracks the secrets and configs sent to an agent. It receives only those that its live tasks reference.
 //!
 //! Source: SwarmKit's `manager/dispatcher/assignments.go`.
 
@@ -7,7 +7,7 @@ use crate::swarm::store::State;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// What one agent has been given, and for which tasks.
+/// The secrets and configs that one agent holds, and the tasks that use them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Dependencies {
     users: BTreeMap<FileKey, BTreeSet<TaskKey>>,
@@ -15,7 +15,7 @@ pub(super) struct Dependencies {
 }
 
 impl Dependencies {
-    /// A task is sent: what it needs, and the agent does not have yet, goes along.
+    /// Registers a task's references, and appends to `new` those that the agent does not have yet.
     pub(super) fn add(&mut self, task: &Task, state: &State, new: &mut Vec<Arc<StoredFile>>) {
         let uses = &task.spec.uses;
         if uses.files.is_empty() || task.status.state > TaskState::Running || self.tasks.contains_key(&task.key) {
@@ -31,7 +31,7 @@ impl Dependencies {
         }
     }
 
-    /// A task has ended or is gone. Gives what no other task of the agent needs.
+    /// Unregisters a task. Returns the secrets and configs that no other task uses.
     pub(super) fn release(&mut self, task: TaskKey) -> Vec<FileKey> {
         let Some(uses) = self.tasks.remove(&task) else { return Vec::new() };
         let mut gone = Vec::new();
@@ -47,7 +47,7 @@ impl Dependencies {
         gone
     }
 
-    /// The agent has a new session: it is given everything again.
+    /// Resets the state for a new session.
     pub(super) fn clear(&mut self) {
         self.users.clear();
         self.tasks.clear();

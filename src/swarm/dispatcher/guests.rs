@@ -1,7 +1,7 @@
-//! Containers that no service owns and that come onto a network of the swarm: their node asks, and the place is written down for
-//! the allocator to give it an address.
+//! Network attachments of standalone containers. The dispatcher records a node's request in the node object, and the
+//! allocator then assigns the address.
 //!
-//! The real Swarm makes a task of a kind of its own for each, already on its node, and hands it to the agent as others.
+//! SwarmKit instead creates a special preassigned task for each attachment.
 //!
 //! Source: networking.md §1.7; swarmkit `manager/resourceapi/allocator.go`.
 
@@ -12,7 +12,7 @@ use crate::swarm::object::{Attachment, ContainerId, Guest, Id, Network, Node, No
 use crate::swarm::store::{State, Transaction, Why};
 use std::sync::Arc;
 
-/// The network that is meant, if it lets such containers in.
+/// Looks up a network by name or ID, and checks that it is attachable.
 fn open_network(name: &str, state: &State) -> Result<Arc<Network>, ApiError> {
     let mut networks = state.networks.values().filter(|network| network.is_called(name));
     let network = networks.next().ok_or_else(|| ApiError::grpc(Code::NotFound, format!("network {name} not found")))?;
@@ -23,13 +23,13 @@ fn open_network(name: &str, state: &State) -> Result<Arc<Network>, ApiError> {
     }
 }
 
-/// The id of the task that the real Swarm would make: one for each container.
+/// The ID of SwarmKit's attachment task, derived from the container ID.
 fn task_id(container: ContainerId) -> Id {
     Id(container.0.rotate_left(61))
 }
 
 impl Dispatcher {
-    /// A node wants something for a container of its own.
+    /// Handles a request to attach or detach a standalone container.
     #[allow(clippy::too_many_arguments, reason = "an order with what it is judged by")]
     pub(super) fn guest_asked(
         &mut self,
@@ -50,18 +50,18 @@ impl Dispatcher {
             return self.outgoing.push((route, ToAgent::NotAttached { session, container, network, error }));
         }
         self.guests.push((node, order.clone()));
-        // Somebody waits: this is in no batch.
+        // A client is waiting, so do not wait for the next batch.
         out.turn(Writer::Dispatcher);
     }
 
-    /// What was asked for.
+    /// Writes the queued attach and detach requests to `tx`.
     pub(super) fn write_guests(&mut self, tx: &mut Transaction) {
         for (key, order) in std::mem::take(&mut self.guests) {
             let Some(node) = tx.state().nodes.get(key).cloned() else { continue };
             let mut guests: Vec<Guest> = node.guests.to_vec();
             match order {
                 GuestOrder::Attach { container, network, wanted } => {
-                    // It may have been removed meanwhile: whoever waits gives up.
+                    // The network may have been removed meanwhile. The requester then times out.
                     let Ok(network) = open_network(&network, tx.state()) else { continue };
                     let known = |guest: &Guest| guest.container == container && guest.place.network.key == network.key;
                     if guests.iter().any(known) {

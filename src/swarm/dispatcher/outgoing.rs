@@ -1,5 +1,5 @@
-//! What agents are told between registrations. Of their tasks: changes are collected for a moment, and with each task goes
-//! what it needs of secrets and configs. At once: of certificates, and of who the managers are.
+//! Messages that the dispatcher pushes during a session. Assignment changes are debounced and carry the secrets and
+//! configs that they need. Certificate and manager list changes are sent immediately.
 //!
 //! Source: control-plane.md §7.5, §7.7.
 
@@ -13,7 +13,7 @@ use crate::swarm::store::State;
 use std::sync::Arc;
 
 impl Dispatcher {
-    /// The wait for more changes of a node's tasks is over.
+    /// Sends the node's pending assignment changes once the debounce delay has elapsed.
     pub(super) fn assignments_due(&mut self, node: NodeKey, state: &State, now: Time, out: &mut Outbox) {
         let Some(session) = self.sessions.get_mut(&node) else { return };
         session.armed = false;
@@ -38,7 +38,7 @@ impl Dispatcher {
             }
         }
         let mut gone = std::mem::take(&mut session.gone);
-        // What one task needs no more another may need anew.
+        // A file released by one task may be needed by a new one.
         gone.retain(|key| !files.iter().any(|file| file.key == *key));
         session.sequence += 1;
         let (route, id, sequence) = (session.route, session.id, session.sequence);
@@ -46,11 +46,11 @@ impl Dispatcher {
         self.outgoing.push((route, message));
     }
 
-    /// A node's task has changed, or is none of its any more.
+    /// Queues a task update for the node, or a removal if `task` is `None`.
     pub(super) fn assign(&mut self, node: NodeKey, key: TaskKey, task: Option<Arc<Task>>, now: Time, out: &mut Outbox) {
         let Some(session) = self.sessions.get_mut(&node) else { return };
         if session.id == 0 || self.registering.contains(&node) || self.registered.contains(&node) {
-            // The complete set that follows the registration will have it.
+            // The complete assignment set sent after registration will include it.
             return;
         }
         session.pending.insert(key, task);
@@ -61,7 +61,7 @@ impl Dispatcher {
         }
     }
 
-    /// A task that has ended or is gone needs no secrets and configs any more.
+    /// Releases the secrets and configs of a task that terminated or was deleted.
     pub(super) fn release(&mut self, old: Option<&Task>, new: Option<&Task>, now: Time, out: &mut Outbox) {
         let live = |task: Option<&Task>| task.is_some_and(|task| task.status.state <= TaskState::Running);
         let Some(old) = old.filter(|old| !old.spec.uses.files.is_empty()) else { return };
@@ -78,11 +78,11 @@ impl Dispatcher {
         }
     }
 
-    /// Tells a node with a session that something is to be done about its certificate.
+    /// Sends the node's certificate status, if it has a session.
     pub(super) fn tell_news(&mut self, node: &Node) {
         let news = self.news(node);
         if self.registering.contains(&node.key) || self.registered.contains(&node.key) {
-            // The answer to its registration will say so.
+            // The registration response will include it.
             return;
         }
         if let Some(session) = self.sessions.get(&node.key).filter(|session| session.id != 0) {
@@ -94,17 +94,17 @@ impl Dispatcher {
         CertificateNews { rotate: node.certificate.state == IssuanceState::Rotate, root: self.root }
     }
 
-    /// Whose session it is.
+    /// The node that owns a session.
     pub fn node_of(&self, session: u64) -> Option<NodeKey> {
         self.sessions.iter().find(|(_, known)| known.id == session).map(|(node, _)| *node)
     }
 
-    /// A node has a session.
+    /// Whether the node has a session.
     pub fn hears_from(&self, node: NodeKey) -> bool {
         self.sessions.get(&node).is_some_and(|session| session.id != 0)
     }
 
-    /// The set of Raft members has changed: every agent is told who the managers are now.
+    /// Sends the manager list to all agents after a Raft membership change.
     pub fn members_changed(&mut self, state: &State) {
         for session in self.sessions.values().filter(|session| session.id != 0) {
             self.outgoing.push((session.route, ToAgent::Managers { session: session.id, managers: managers(state) }));

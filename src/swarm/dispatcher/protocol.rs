@@ -1,4 +1,4 @@
-//! What agents and the dispatcher say to each other (SwarmKit's `dispatcher.proto`, cut to what the model needs).
+//! Messages between agents and the dispatcher: the simulated subset of SwarmKit's `dispatcher.proto`.
 
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
@@ -11,217 +11,217 @@ use crate::swarm::object::{
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// How an agent is reached: directly, or through the manager that its session goes by.
+/// The route to an agent: direct, or through the manager that it is connected to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Route {
     /// The agent's host.
     pub host: HostId,
-    /// The manager that relays, if it is not the leader itself.
+    /// The follower that forwards the session, if any.
     pub via: Option<HostId>,
 }
 
-/// From an agent.
+/// A message from an agent to the dispatcher.
 #[derive(Clone, Debug)]
 pub enum ToDispatcher {
-    /// A session, please.
+    /// Opens a session.
     Register {
-        /// Who.
+        /// The node's key.
         node: NodeKey,
-        /// Its id: after a force-new-cluster two clusters may give one row to different nodes.
+        /// The node's ID. After force-new-cluster, two clusters may use one key for different nodes.
         id: Id,
-        /// Where.
+        /// The node's IP address.
         addr: Ipv4Addr,
-        /// What it is like.
+        /// The node's description.
         description: Arc<NodeDescription>,
-        /// The certificate that it shows.
+        /// The certificate that the node presented.
         shown: Option<Certificate>,
     },
-    /// Still here.
+    /// Keeps the session alive.
     Heartbeat {
-        /// Who.
+        /// The sending node.
         node: NodeKey,
-        /// Its session.
+        /// The session ID.
         session: u64,
     },
-    /// How its tasks are.
+    /// Task status updates.
     Reports {
-        /// Who.
+        /// The sending node.
         node: NodeKey,
-        /// Its session.
+        /// The session ID.
         session: u64,
-        /// Of this message, to be confirmed.
+        /// The message ID, echoed in the acknowledgement.
         number: u64,
-        /// The newest status of each task that has news.
+        /// The latest status of each changed task.
         reports: Vec<(TaskKey, Report)>,
     },
-    /// A container that no service owns comes onto a network, or leaves it.
+    /// Attaches a standalone container to a network, or detaches it.
     Guest {
-        /// On this node.
+        /// The container's node.
         node: NodeKey,
-        /// Its session.
+        /// The session ID.
         session: u64,
-        /// What is wanted.
+        /// The request.
         order: GuestOrder,
     },
-    /// For the log broker: what containers of its tasks have written.
+    /// Container logs for the log broker.
     Logs {
-        /// Who.
+        /// The sending node.
         node: NodeKey,
-        /// Its session.
+        /// The session ID.
         session: u64,
-        /// Which subscription.
+        /// The subscription ID.
         subscription: u64,
-        /// Task after task.
+        /// The log lines, grouped by task.
         lines: Arc<Vec<LogLine>>,
-        /// That is all.
+        /// Whether this is the node's last message for the subscription.
         done: bool,
     },
 }
 
-/// What a node wants for a container of its own.
+/// A network attachment request for a standalone container.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum GuestOrder {
-    /// A place on a network.
+    /// Attach the container to a network.
     Attach {
-        /// Whose.
+        /// The container.
         container: ContainerId,
-        /// By name or id.
+        /// The network's name or ID.
         network: String,
-        /// It takes no other address.
+        /// The specific address requested, if any.
         wanted: Option<Ipv4Addr>,
     },
-    /// It needs one place no more, or none.
+    /// Detach the container from one or all networks.
     Detach {
-        /// Whose.
+        /// The container.
         container: ContainerId,
-        /// Where; absent: everywhere.
+        /// The network, or `None` for all.
         network: Option<NetworkKey>,
     },
 }
 
-/// To an agent.
+/// A message from the dispatcher to an agent.
 #[derive(Clone, Debug)]
 pub enum ToAgent {
-    /// The session stands.
+    /// The session is established.
     Registered {
-        /// Its number.
+        /// The session ID.
         session: u64,
-        /// When to send the next heartbeat after the first.
+        /// The heartbeat period.
         period: Duration,
         /// All managers.
         managers: Vec<(NodeKey, HostId)>,
-        /// What the user wants the node to be.
+        /// The node's desired role.
         role: Role,
-        /// About its certificate.
+        /// The node's certificate status.
         news: CertificateNews,
-        /// Its places on networks.
+        /// The node's load balancer attachments.
         attachments: Arc<[Attachment]>,
-        /// And those of containers that no service owns.
+        /// The attachments of its standalone containers.
         guests: Arc<[Guest]>,
     },
-    /// Its places on networks are others now.
+    /// The node's network attachments changed.
     Attachments {
-        /// Of this session.
+        /// The session ID.
         session: u64,
-        /// All of them.
+        /// All of the node's load balancer attachments.
         attachments: Arc<[Attachment]>,
-        /// And those of containers that no service owns.
+        /// All attachments of its standalone containers.
         guests: Arc<[Guest]>,
     },
-    /// A container of its own does not get the place that was asked for.
+    /// An attach request for a standalone container was rejected.
     NotAttached {
-        /// Of this session.
+        /// The session ID.
         session: u64,
-        /// Whose.
+        /// The container.
         container: ContainerId,
-        /// As it was asked for.
+        /// The network, as named in the request.
         network: String,
-        /// Why, as gRPC has it.
+        /// The gRPC error.
         error: ApiError,
     },
-    /// There is news about its certificate, or about the root that all trust.
+    /// The node's certificate status or the trusted root changed.
     Certificate {
-        /// Of this session.
+        /// The session ID.
         session: u64,
-        /// How it is now.
+        /// The current status.
         news: CertificateNews,
     },
-    /// The user wants the node to be this now.
+    /// The node's desired role changed.
     DesiredRole {
-        /// Of this session.
+        /// The session ID.
         session: u64,
         /// Worker or manager.
         role: Role,
     },
     /// The set of managers has changed.
     Managers {
-        /// Of this session.
+        /// The session ID.
         session: u64,
         /// All managers.
         managers: Vec<(NodeKey, HostId)>,
     },
-    /// A heartbeat arrived.
+    /// Acknowledges a heartbeat.
     HeartbeatDone {
-        /// Of this session.
+        /// The session ID.
         session: u64,
-        /// When to send the next.
+        /// The time until the next heartbeat.
         period: Duration,
     },
-    /// Reports arrived.
+    /// Acknowledges task status updates.
     ReportsDone {
-        /// Of this session.
+        /// The session ID.
         session: u64,
-        /// This message.
+        /// The ID of the acknowledged message.
         number: u64,
     },
-    /// What the node has to do.
+    /// The node's task assignments.
     Assignments {
-        /// Of this session.
+        /// The session ID.
         session: u64,
-        /// Counts from 1; a gap makes the agent start a new session.
+        /// Sequence number, starting at 1. A gap makes the agent open a new session.
         sequence: u64,
-        /// All there is; what is not in it is to be removed.
+        /// Whether this is the complete set, so that unlisted tasks must be removed.
         complete: bool,
         /// New and changed tasks.
         tasks: Vec<Arc<Task>>,
-        /// Tasks to forget.
+        /// Tasks to remove.
         removed: Vec<TaskKey>,
-        /// Secrets and configs that they need and the agent does not have.
+        /// Secrets and configs that the tasks need and the agent does not have yet.
         files: Vec<Arc<StoredFile>>,
-        /// Secrets and configs to forget.
+        /// Secrets and configs to remove.
         gone: Vec<FileKey>,
     },
-    /// From the log broker.
+    /// A message from the log broker.
     Logs {
-        /// Of this session.
+        /// The session ID.
         session: u64,
-        /// What.
+        /// The subscription change.
         order: LogOrder,
     },
-    /// No.
+    /// The request was rejected.
     Refused {
-        /// The session that was named (0: none).
+        /// The session ID in the request, or 0 if it had none.
         session: u64,
-        /// Why.
+        /// The reason.
         refusal: Refusal,
     },
-    /// The manager ends the session.
+    /// The manager closed the session.
     Closed {
-        /// This one.
+        /// The session ID.
         session: u64,
     },
 }
 
-/// What a session tells a node about its certificate.
+/// A node's certificate status, as sent over its session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct CertificateNews {
-    /// It should be renewed.
+    /// The node must renew its certificate for a root rotation.
     pub rotate: bool,
-    /// Whom to trust.
+    /// The root CA to trust.
     pub root: RootCa,
 }
 
-/// Why the dispatcher refuses.
+/// Why the dispatcher rejected a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Refusal {
     /// `node not registered`
@@ -234,35 +234,35 @@ pub enum Refusal {
     OtherNodesTask,
     /// `node %s exceeded rate limit count of registrations`
     RateLimit,
-    /// The manager has no leader to relay to.
+    /// The manager has no leader to forward to.
     NoLeader,
-    /// Its certificate does not allow it.
+    /// The node's certificate is not authorised.
     Denied,
 }
 
-/// An agent's word on one task.
+/// An agent's status update for one task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// Which task, by its id: after a forced new cluster another task may have its row.
+    /// The task's ID. After force-new-cluster, its key may belong to another task.
     pub id: Id,
-    /// State.
+    /// The observed state.
     pub state: TaskState,
-    /// In words.
+    /// A human-readable description of the current step.
     pub message: &'static str,
-    /// What went wrong.
+    /// The error, if any.
     pub err: Option<Arc<str>>,
-    /// When the agent saw it.
+    /// When the agent observed the state.
     pub timestamp: Time,
-    /// The container.
+    /// The container, once created.
     pub container: Option<ContainerId>,
-    /// Of an ended container.
+    /// The container's exit code, once it has exited.
     pub exit_code: i32,
-    /// The numbers of ports that the service left open.
+    /// The host ports assigned to ports without a published number.
     pub chosen_ports: Option<Arc<[u16]>>,
 }
 
 impl Report {
-    /// Whether the store knows all of it already.
+    /// Whether the stored status already matches this update.
     pub fn same_as(&self, status: &TaskStatus) -> bool {
         self.state == status.state
             && self.message == status.message
@@ -271,7 +271,7 @@ impl Report {
             && self.container == status.container
     }
 
-    /// Writes it into a task's status.
+    /// Copies the update into a task's status.
     pub fn apply_to(&self, status: &mut TaskStatus) {
         status.state = self.state;
         status.message = self.message;
@@ -283,17 +283,17 @@ impl Report {
     }
 }
 
-/// Whose log is wanted.
+/// Selects the tasks of a log subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LogSelector {
-    /// Of all tasks of a service.
+    /// All tasks of a service.
     Service(Id),
-    /// Of one task.
+    /// A single task.
     Task(Id),
 }
 
 impl LogSelector {
-    /// Whether a task is meant.
+    /// Whether the selector matches the task.
     pub fn selects(self, task: &Task) -> bool {
         match self {
             LogSelector::Service(id) => task.service_id == id,
@@ -305,19 +305,19 @@ impl LogSelector {
 /// A log subscription as sent to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct SubscriptionMessage {
-    /// Its number.
+    /// The subscription ID.
     pub id: u64,
-    /// Whose log.
+    /// The tasks whose logs are requested.
     pub selector: LogSelector,
-    /// Which lines.
+    /// The options that filter the lines.
     pub options: LogOptions,
 }
 
 /// A log subscription message for a node's agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum LogOrder {
-    /// It is wanted.
+    /// Start a subscription.
     Subscribe(Arc<SubscriptionMessage>),
-    /// It is wanted no more.
+    /// End the subscription with this ID.
     Close(u64),
 }

@@ -1,11 +1,11 @@
-//! Acceptance cases 69 to 71 of control-plane.md §13, each named after its source, and what of §7 they leave out.
+//! Dispatcher tests: ports of SwarmKit's tests (control-plane.md §13), and further rules of §7.
 
 use super::*;
 use crate::swarm::object::testing::{plain_node, plain_service, plain_task, plain_task_spec};
 use crate::swarm::object::{Id, NodeStatus, Service, ServiceKey};
 use crate::swarm::store::Change;
 
-/// A store with so many nodes and a task on the first, and a leader's dispatcher.
+/// A dispatcher over a store with two nodes and one task on the first.
 struct Bench {
     state: State,
     dispatcher: Dispatcher,
@@ -67,7 +67,7 @@ impl Bench {
         self.say(from, &register)
     }
 
-    /// Lets time pass: alarms ring, turns are granted.
+    /// Advances time, firing timers and committing writes. Returns the messages sent to agents.
     fn wait(&mut self, time: Duration) -> Vec<ToAgent> {
         let end = self.now + time;
         let mut heard = Vec::new();
@@ -96,7 +96,7 @@ impl Bench {
         heard
     }
 
-    /// Registers and gives the session's number.
+    /// Registers the node and returns its session ID.
     fn session(&mut self, from: NodeKey) -> u64 {
         self.register(from);
         let heard = self.wait(Duration::from_millis(150));
@@ -141,11 +141,11 @@ fn refused(heard: &[ToAgent]) -> Option<Refusal> {
     })
 }
 
-/// Case 69: TestRegisterExceedRateLimit. A node that is in the table may register three times; then it must pause for 8 s.
+/// Upstream: TestRegisterExceedRateLimit. A registered node may re-register three times, then must pause for 8 s.
 #[test]
 fn test_register_exceed_rate_limit() {
     let mut bench = Bench::new();
-    // The first puts it into the table and is not counted.
+    // The first registration does not count.
     assert_eq!(refused(&bench.register(NODE)), None);
     for _ in 0..3 {
         assert_eq!(refused(&bench.register(NODE)), None);
@@ -156,7 +156,7 @@ fn test_register_exceed_rate_limit() {
     assert_eq!(refused(&bench.register(NODE)), None);
 }
 
-/// Case 70: TestHeartbeatTimeout.
+/// Upstream: TestHeartbeatTimeout.
 #[test]
 fn test_heartbeat_timeout() {
     let mut bench = Bench::new();
@@ -166,7 +166,7 @@ fn test_heartbeat_timeout() {
         bench.wait(Duration::from_secs(5));
         assert_eq!(refused(&bench.say(NODE, &ToDispatcher::Heartbeat { node: NODE, session })), None);
     }
-    // Three periods, each drawn from 4.5 s to 5.5 s.
+    // The grace period is three heartbeat periods of 4.5 s to 5.5 s.
     bench.wait(Duration::from_millis(13_400));
     assert_eq!(bench.node_state(NODE).0, NodeState::Ready);
     bench.wait(Duration::from_millis(3_300));
@@ -177,8 +177,7 @@ fn test_heartbeat_timeout() {
     assert_eq!(bench.node_state(NODE).0, NodeState::Ready, "it registers anew");
 }
 
-/// Case 71: TestTaskUpdate. Who reports on another node's task is refused and nothing of the report is stored; nor is a
-/// lower state.
+/// Upstream: TestTaskUpdate. An update for another node's task is rejected, and one that moves backwards is ignored.
 #[test]
 fn test_task_update() {
     let mut bench = Bench::new();
@@ -188,7 +187,7 @@ fn test_task_update() {
     let (own, other) = (bench.session(NODE), bench.session(NodeKey(1)));
     assert_eq!(refused(&bench.report(NodeKey(1), other, TaskState::Failed)), Some(Refusal::OtherNodesTask));
     assert_eq!(bench.stored(), TaskState::Running);
-    // One report on another node's task spoils the others that came with it.
+    // One update for another node's task invalidates the whole message.
     let report = Report {
         id: Id(100),
         state: TaskState::Failed,
@@ -206,7 +205,7 @@ fn test_task_update() {
     bench.wait(Duration::from_millis(150));
     let state = |bench: &Bench, key| bench.state.tasks.get(key).expect("it is there").status.state;
     assert_eq!([TASK, TaskKey(1)].map(|key| state(&bench, key)), [TaskState::Running; 2]);
-    // A task that is gone is no reason, nor is one whose row another node's task has now: the rest is taken.
+    // Updates for deleted tasks are skipped, even if another node's task now has the key. The rest are accepted.
     let gone = Report { id: Id(7), ..report };
     let reports = vec![(TaskKey(7), gone.clone()), (TASK, gone), (TaskKey(1), own_task)];
     let message = ToDispatcher::Reports { node: NodeKey(1), session: other, number: 3, reports };
@@ -221,7 +220,7 @@ fn test_task_update() {
     assert!(applied > Time::ZERO, "with the leader's time");
 }
 
-/// §7.4: a day after a node went down its tasks are orphans, unless it has come back.
+/// §7.4: the tasks of a node that has been down for 24 hours are orphaned.
 #[test]
 fn after_a_day_the_tasks_of_a_node_are_orphans() {
     let mut bench = Bench::new();
@@ -233,14 +232,13 @@ fn after_a_day_the_tasks_of_a_node_are_orphans() {
     assert_eq!(bench.stored(), TaskState::Orphaned);
 }
 
-/// Quirk 14 (control-plane.md §14): of what an agent reports within 100 ms only the last is stored; nobody who looks at the
-/// store sees the states between.
+/// Quirk 14 (control-plane.md §14): only the last update within a 100 ms batch is stored.
 #[test]
 fn quirk_14_states_between_are_often_absent_from_the_store() {
     let mut bench = Bench::new();
     bench.state.apply(&Change::Task(Arc::new(task(TaskState::Assigned))));
     let session = bench.session(NODE);
-    // Just after a flush, so that a whole window lies ahead.
+    // Start just after a flush, so that all updates fall into one batch.
     bench.wait(Duration::from_millis(100));
     let before = bench.state.index;
     use TaskState::{Accepted, Preparing, Ready, Running, Starting};
