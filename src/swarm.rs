@@ -11,12 +11,18 @@ pub mod agent;
 pub mod allocator;
 pub mod api;
 pub mod ca;
+mod client;
 mod clock;
+#[path = "compat"]
+mod compat {
+    pub mod world;
+}
 pub mod component;
 pub mod control;
 pub(crate) mod controlapi;
 pub mod daemon;
 pub mod dispatcher;
+mod filesystem;
 mod invariants;
 pub mod logbroker;
 pub mod manager;
@@ -25,6 +31,7 @@ pub(crate) mod networkdb;
 pub mod object;
 pub mod orchestrator;
 pub(crate) mod rebalancer;
+pub(crate) mod requests;
 mod rpc;
 pub mod scheduler;
 mod settings;

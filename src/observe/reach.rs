@@ -9,10 +9,11 @@ use crate::engine::Duration;
 use crate::i18n::{Locale, Text, ToText, t};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::connection::Outcome;
-use crate::swarm::network::names::{self, Answer};
-use crate::swarm::network::path::{Fate, Place, walk};
+use crate::swarm::network::names::Answer;
+use crate::swarm::network::path::{Fate, Place};
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::network::view::Known;
+use crate::swarm::world::dataplane::{dns, follow};
 use crate::swarm::world::load::Load;
 use crate::swarm::world::{DaemonState, Host, World};
 
@@ -196,7 +197,7 @@ pub(crate) fn load_text(world: &World, load: &Load) -> Text {
 pub fn answer(world: &World, host: &str, port: u16) -> Result<Arc<str>, String> {
     let id = world.host_named(host).ok_or_else(|| format!("there is no host {host:?}"))?;
     let to = (world.host(id).interface, port);
-    let (fate, _) = walk(world.hosts(), &world.env, Place::Outside, to, None, false);
+    let (fate, _) = follow(world.hosts(), &world.env, Place::Outside, to, None, false);
     Ok(match fate {
         Fate::Taken { .. } => "ok",
         Fate::Held => "hangs",
@@ -234,7 +235,7 @@ pub fn resolve_on(world: &World, host: &str, client: &str, names: &[String]) -> 
 
 fn seen_from(world: &World, host: &Host, container: &Container, name: &str) -> Arc<str> {
     let draws = world.env.seed.key("look", &());
-    match names::resolve(host, container, name, draws, &world.env) {
+    match dns::resolve(host, container, name, draws, &world.env) {
         Answer::Addresses(mut found) => {
             found.sort_unstable();
             found.iter().map(Ipv4Addr::to_string).collect::<Vec<_>>().join(" ").into()

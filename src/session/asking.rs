@@ -10,10 +10,11 @@ use super::{Session, TerminalId};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::reach;
-use crate::swarm::daemon::engine::visits::Asked;
-use crate::swarm::daemon::inside::caller::{Heard, Wants, on_host_with_input};
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::path::Place;
+use crate::swarm::requests::client::{Heard, Wants};
+use crate::swarm::requests::{Asked, programs};
+use crate::swarm::world::dataplane::NetworkAccess;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::load::Clients;
 use crate::swarm::world::{Asker, DaemonState, Told};
@@ -158,9 +159,8 @@ impl Session {
             return;
         };
         let (client, started, now) = (*client, *started, self.world.now());
-        let Some((left, new, wants)) =
-            on_host_with_input(self.world.hosts(), &self.world.env, host, words, input, started, told)
-        else {
+        let network = NetworkAccess { hosts: self.world.hosts(), env: &self.world.env, place: Place::Host(host) };
+        let Some((left, new, wants)) = programs::run_command(&network, words, input, started, told) else {
             return self.end_process(id, client, 127);
         };
         told.extend(new.iter().cloned());

@@ -12,15 +12,14 @@ mod call;
 mod checks;
 mod containers;
 mod credentials;
-mod directory;
 pub mod engine;
 pub mod events;
+pub mod exec;
 mod guests;
 pub mod health;
 pub mod image;
 mod images;
 mod info;
-pub mod inside;
 mod limits;
 mod line;
 mod membership;
@@ -34,8 +33,15 @@ mod recover;
 pub mod registry;
 mod role;
 mod service_logs;
-pub mod tree;
 pub mod volumes;
+
+/// File trees: a host's disk, or a container's writable layer.
+pub mod tree {
+    pub use crate::swarm::filesystem::tree::*;
+}
+
+#[doc(hidden)]
+pub use exec as inside;
 
 pub use call::{Call, CallAlarm};
 pub use credentials::NotStarted;

@@ -1,13 +1,13 @@
-//! The data plane: name resolution, and the path of a request through the swarm's networks.
+//! The vocabulary of the data plane: interfaces, DNS answers, packet paths and connections.
 //!
 //! Three planes fail independently. Managers allocate addresses, nodes gossip [`record`]s of which container has which
 //! ([`spread`], or [`gossip`] packet by packet), and each kernel forwards by its own [`view`], however stale. A dead node's
 //! containers therefore get requests until the other nodes detect the failure.
 //!
-//! [`names`] is DNS, [`interface`] lists a container's networks, [`path`] follows a packet, and [`connection`] handles
-//! retries and timeouts. The other modules are re-exported from `networkdb`, the control plane.
+//! [`connection`] handles retries and timeouts. Following a packet needs every host, so `world::dataplane` does it. The
+//! control plane's modules are re-exported from `networkdb`.
 //!
-//! Source: networking.md; recordings dataplane/01, 02, 03 and 06.
+//! Source: networking.md.
 
 pub mod connection;
 pub mod interface;
@@ -17,6 +17,11 @@ pub mod path;
 
 pub use super::networkdb::{balancer, gossip, ingress, keys, packets, record, spread, view};
 pub use lifecycle::{NetworkAlarm, Sandbox};
+
+/// The default bridge network.
+pub const BRIDGE: &str = "bridge";
+/// The bridge that gives containers on overlay networks external access.
+pub const GATEWAY_BRIDGE: &str = "docker_gwbridge";
 
 /// The port on which nodes tell each other who has which address.
 pub const GOSSIP_PORT: u16 = 7946;

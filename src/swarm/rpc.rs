@@ -10,6 +10,9 @@ use crate::raft::{MemberId, Message};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+/// The default cluster management port.
+pub const SWARM_PORT: u16 = 2377;
+
 /// What a packet says.
 #[derive(Clone, Debug)]
 pub enum Body {

@@ -5,9 +5,9 @@
 
 mod activity;
 mod agent;
-mod asking;
 mod assumptions;
 pub mod check;
+pub(crate) mod dataplane;
 mod disk;
 mod distribution;
 mod engine;
@@ -18,6 +18,7 @@ mod host;
 pub mod load;
 mod manager;
 pub mod record;
+mod requests;
 mod routing;
 mod scheduling;
 mod setup;
@@ -25,16 +26,18 @@ mod tls;
 mod wires;
 
 pub use super::clock::Clock;
+pub use super::requests::table::{Asker, Asking};
+pub use super::requests::trace::{Story, Target};
+pub use super::rpc::SWARM_PORT;
 #[cfg(any(test, feature = "mutants"))]
 pub use super::settings::Mutants;
 pub use super::settings::Settings;
-pub(in crate::swarm) use asking::packet_sent;
-pub use asking::{Asker, Asking, Story, Target};
 pub use check::Violation;
 pub use disk::{Disk, NodeIdentity};
 pub use fault::Flaps;
 pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
+pub(crate) use requests::step_process;
 pub use setup::{DataCentre, HostSpec};
 
 use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace};
@@ -62,9 +65,6 @@ use std::sync::Arc;
 pub type StreamKey = (HostId, HostId, bool);
 /// The number of the next retransmission, and the segments that wait for it.
 type Segments = (u32, Arc<Vec<Arc<Packet>>>);
-
-/// Swarm's own port.
-pub const SWARM_PORT: u16 = 2377;
 
 /// A simulated data centre at one moment.
 #[derive(Clone, Debug)]

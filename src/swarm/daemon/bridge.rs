@@ -10,12 +10,10 @@ use crate::swarm::object::{ContainerId, IpamConfig, Subnet};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
-/// The bridge that every engine has.
-pub const BRIDGE: &str = "bridge";
+pub use crate::swarm::network::{BRIDGE, GATEWAY_BRIDGE};
+
 /// Two networks of one host want the same addresses.
 pub const POOL_OVERLAPS: &str = "invalid pool request: Pool overlaps with other one on this address space";
-/// The bridge through which containers on networks of the swarm reach the world.
-pub const GATEWAY_BRIDGE: &str = "docker_gwbridge";
 
 /// The bridges of a host, beside those that every engine has.
 #[derive(Clone, Debug, Default)]

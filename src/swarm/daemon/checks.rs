@@ -4,7 +4,7 @@
 //! A host has one address on `eth0`, so none of the texts about several addresses can come up.
 
 use crate::swarm::api::{ApiError, SwarmInitRequest, SwarmJoinRequest};
-use crate::swarm::world::SWARM_PORT;
+use crate::swarm::rpc::SWARM_PORT;
 use std::net::{IpAddr, Ipv4Addr};
 
 const BAD_LISTEN: &str = "listen address must be an IP address or network interface (with optional port number)";

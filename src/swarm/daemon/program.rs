@@ -7,9 +7,9 @@
 
 mod course;
 
+use super::exec::programs::{self, Found, basename};
 use super::image::{Contents, ImageBehaviour};
-use super::inside::programs::{self, Found, basename};
-use super::{inside, official};
+use super::{exec, official};
 use crate::engine::Duration;
 use crate::shell::{self, Environment};
 use crate::swarm::api::ContainerSpec;
@@ -128,10 +128,8 @@ impl Launcher<'_> {
     fn classify(&self, program: &mut Program, wrapper: Option<&String>, argv: &[String], limit: u32) -> Launch {
         let (spec, contents) = (self.spec, self.contents);
         let name = argv.first().map_or("", String::as_str);
-        let given = (self.piped && inside::is_shell(name))
-            || contents.built
-            || !spec.command.is_empty()
-            || !spec.args.is_empty();
+        let given =
+            (self.piped && exec::is_shell(name)) || contents.built || !spec.command.is_empty() || !spec.args.is_empty();
         // `/app` is also a common name for a compiled program.
         let is_program = name == "/app" && (self.find)(name) != Found::Missing;
         if !is_program && name.strip_prefix('/').is_some_and(|dir| official::FOLDERS.contains(&dir)) {
@@ -152,8 +150,7 @@ impl Launcher<'_> {
             program.missing = Some(not_found(name).into());
             return Launch::Waits;
         }
-        if !self.piped && (spec.tty || spec.open_stdin) && argv.len() == 1 && (inside::is_shell(name) || name == "cat")
-        {
+        if !self.piped && (spec.tty || spec.open_stdin) && argv.len() == 1 && (exec::is_shell(name) || name == "cat") {
             // Its input stays open.
             program.follow(Course::default());
             return Launch::Waits;
@@ -236,7 +233,7 @@ impl Program {
 
     /// Whether `command` is a script whose end cannot be predicted. If so, it is no longer treated as the image's server.
     pub fn carried_out(&mut self, command: &[String]) -> bool {
-        let script = *self.course == Course::default() && self.missing.is_none() && inside::is_script(command);
+        let script = *self.course == Course::default() && self.missing.is_none() && exec::is_script(command);
         if script {
             self.follow(Course::default());
         }

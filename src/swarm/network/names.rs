@@ -1,21 +1,11 @@
-//! What a name stands for: the resolver that every container on a network with names asks, and that lives in its node's docker
-//! daemon.
+//! DNS answers, and the records that a node has for a network.
 //!
-//! It answers by what that node has heard. A service's name is there from its first container that can be found until the last
-//! one is gone; what nobody here knows is asked of the hosts' own resolver, which knows no services.
-//!
-//! Source: networking.md §3; recordings dataplane/02 and docker-29/01.
+//! Source: networking.md §3.
 
-use super::interface::{Interface, interfaces};
-use super::path::Place;
 use super::view::Known;
-use crate::engine::Key;
-use crate::i18n::{Text, t};
-use crate::swarm::daemon::bridge::GATEWAY_BRIDGE;
-use crate::swarm::daemon::engine::Container;
-use crate::swarm::world::{DaemonState, Env, Host};
 use std::net::Ipv4Addr;
-use std::sync::Arc;
+
+pub use crate::swarm::compat::world::network::{lookup, resolve, reverse, why_unknown};
 
 /// What a name stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,76 +16,6 @@ pub enum Answer {
     NoSuchName,
     /// Nobody who could know it can be asked.
     Failed,
-}
-
-/// What a name stands for inside a container; `draws` orders several addresses. Programs look into `/etc/hosts` first.
-pub fn resolve(host: &Host, container: &Container, name: &str, draws: Key, env: &Env) -> Answer {
-    match in_file(host, container, name) {
-        Some(address) => Answer::Addresses(vec![address]),
-        None => lookup(host, container, name, draws, env),
-    }
-}
-
-/// The address that a container's `/etc/hosts` has for a name: those that it was given, and its own hostname.
-fn in_file(host: &Host, container: &Container, name: &str) -> Option<Ipv4Addr> {
-    let given = container.extra_hosts().into_iter().find(|(own, _)| own.eq_ignore_ascii_case(name));
-    if let Some((_, address)) = given {
-        return address.parse().ok();
-    }
-    if !container.hostname().eq_ignore_ascii_case(name) {
-        return None;
-    }
-    let listed = |interface: &Interface| !interface.ingress && &*interface.network != GATEWAY_BRIDGE;
-    interfaces(host, container).into_iter().find(listed).map(|interface| interface.address)
-}
-
-/// What the server that a container asks for names says.
-pub fn lookup(host: &Host, container: &Container, name: &str, draws: Key, env: &Env) -> Answer {
-    let name = name.strip_suffix('.').unwrap_or(name).to_lowercase();
-    if let Ok(address) = name.parse() {
-        return Answer::Addresses(vec![address]);
-    }
-    if name == "localhost" {
-        return Answer::Addresses(vec![Ipv4Addr::LOCALHOST]);
-    }
-    let all = interfaces(host, container);
-    let nets: Vec<&Interface> = all.iter().filter(|interface| interface.has_names()).collect();
-    if !nets.is_empty() && (host.daemon != DaemonState::Running || host.is_paused()) {
-        return Answer::Failed;
-    }
-    // `web`, and for `web.mynet` that name on that network.
-    let mut candidates = vec![(name.as_str(), None)];
-    candidates.extend(name.rmatch_indices('.').map(|(at, _)| (&name[..at], Some(&name[at + 1..]))));
-    for (wanted, network) in candidates {
-        for net in nets.iter().filter(|net| network.is_none_or(|network| net.network.eq_ignore_ascii_case(network))) {
-            let mut found = match net.key {
-                Some(key) => host.network.network(key).map(|known| known.find(wanted)).unwrap_or_default(),
-                None => on_bridge(host, &net.network, wanted),
-            };
-            if !found.is_empty() {
-                found.sort_unstable();
-                found.dedup();
-                draws.stream().shuffle(&mut found);
-                return Answer::Addresses(found);
-            }
-        }
-    }
-    // Whoever has no way out asks nobody outside.
-    if !all.is_empty() && all.iter().all(|interface| interface.gateway.is_none()) {
-        return Answer::Failed;
-    }
-    outside(host, &container.dns().nameservers, env)
-}
-
-/// What servers outside say, asked one after the other until one has an answer. Those of the world know no name of the lab; on the
-/// lab's own hosts none listens, and the next one is asked.
-fn outside(host: &Host, servers: &[String], env: &Env) -> Answer {
-    let listens = |server: &String| match server.parse::<Ipv4Addr>() {
-        Ok(address) => !address.is_loopback() && env.net.host_at(address).is_none(),
-        Err(_) => true,
-    };
-    let asked = servers.is_empty() || servers.iter().any(listens);
-    if asked && env.registry.reaches(host.id) { Answer::NoSuchName } else { Answer::Failed }
 }
 
 impl Known {
@@ -129,87 +49,4 @@ impl Known {
         let (_, served) = self.served().find(|(_, served)| served.address == address && !served.disabled)?;
         Some(format!("{}.{}", served.names.first()?, self.network.name()))
     }
-}
-
-/// Why a name stands for nothing where it was asked for: who was asked, and the reason.
-pub fn why_unknown(hosts: &[Arc<Host>], env: &Env, from: Place, name: &str) -> (String, String) {
-    let (resolver, reason) = lookup_failure(hosts, env, from, name);
-    (resolver.to_string(), reason.to_string())
-}
-
-/// Like [`why_unknown`], in no particular language.
-pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: Place, name: &str) -> (Text, Text) {
-    let Place::Container(at) = from else {
-        let why = t!(why_dns_no_host, name);
-        let resolver = match from {
-            Place::Host(host) => t!(why_dns_on, node = env.name(host)),
-            _ => t!(why_dns_external),
-        };
-        return (resolver, why);
-    };
-    let host = &*hosts[at.host.index()];
-    let place = t!(why_dns_on, node = host.name);
-    let Some(container) = host.engine.containers.get(&at.container) else { return (place, t!(why_dns_client_gone)) };
-    let nets: Vec<Interface> = interfaces(host, container).into_iter().filter(Interface::has_names).collect();
-    if nets.is_empty() {
-        return (place, t!(why_dns_no_network));
-    }
-    if host.daemon != DaemonState::Running || host.is_paused() {
-        return (place, t!(why_dns_daemon_down, node = host.name));
-    }
-    let name = name.strip_prefix("tasks.").unwrap_or(name);
-    let is_task = |container: &&Container| {
-        container.runs() && container.task().is_some_and(|task| task.service_name.eq_ignore_ascii_case(name))
-    };
-    let mut tasks =
-        hosts.iter().flat_map(|host| host.engine.containers.values().filter(is_task).map(move |c| (host, c)));
-    let Some((there, task)) = tasks.next() else {
-        return (place, t!(why_dns_no_tasks, name));
-    };
-    let on: Vec<&Arc<str>> = there
-        .engine
-        .places(task)
-        .filter(|place| !place.network.spec.ingress && !place.network.is_node_local())
-        .map(|place| place.network.name())
-        .collect();
-    let shared = on.iter().any(|network| nets.iter().any(|net| net.network == **network));
-    let list = |names: Vec<&str>| if names.is_empty() { t!(why_dns_none) } else { Text::join(names, ", ") };
-    let why = if !shared {
-        let (theirs, ours) = (on.iter().map(|name| &***name).collect(), nets.iter().map(|net| &*net.network).collect());
-        t!(why_dns_other_network, name, networks = list(theirs), client_networks = list(ours))
-    } else if there.network.is_served(super::record::Endpoint::new(there.id, task.id)) {
-        let silent = there.daemon != DaemonState::Running || there.is_paused();
-        let why = if silent { t!(why_dns_peer_daemon_down, node = there.name) } else { Text::default() };
-        t!(why_dns_not_propagated, name, peer = there.name, node = host.name, reason = why)
-    } else {
-        t!(why_dns_not_ready, name)
-    };
-    (place, why)
-}
-
-/// What a name stands for on a bridge that somebody made on this host.
-fn on_bridge(host: &Host, network: &str, name: &str) -> Vec<Ipv4Addr> {
-    let mut found = Vec::new();
-    for (id, lease) in host.engine.bridges.users(network) {
-        let Some(container) = host.engine.containers.get(&id) else { continue };
-        let endpoints = container.own().map(|own| &own.endpoints[..]).unwrap_or_default();
-        let aliases = endpoints.iter().filter(|endpoint| *endpoint.network == *network).flat_map(|e| &e.aliases);
-        let own = [container.name.to_string(), container.id.text()[..12].to_owned(), container.hostname()];
-        if own.iter().chain(aliases).any(|own| own.eq_ignore_ascii_case(name)) {
-            found.push(lease.address);
-        }
-    }
-    found
-}
-
-/// The name of whoever has an address on one of a container's networks (`NAME.NETWORK`).
-pub fn reverse(host: &Host, container: &Container, address: Ipv4Addr) -> Option<String> {
-    interfaces(host, container).iter().filter(|interface| interface.has_names()).find_map(|interface| {
-        if let Some(key) = interface.key {
-            return host.network.network(key)?.name_of(address);
-        }
-        let mut users = host.engine.bridges.users(&interface.network);
-        let (id, _) = users.find(|(_, lease)| lease.address == address)?;
-        Some(format!("{}.{}", host.engine.containers.get(&id)?.name, interface.network))
-    })
 }

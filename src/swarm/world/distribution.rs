@@ -1,6 +1,7 @@
 //! Carries out builds, pushes and logins. They need the whole world, because a registry may be a container on another
 //! host that is reached through the routing mesh.
 
+use super::dataplane::follow;
 use super::event::{ClientId, Event};
 use super::{DaemonState, World};
 use crate::engine::Duration;
@@ -12,7 +13,7 @@ use crate::swarm::daemon::EngineAlarm;
 use crate::swarm::daemon::build::{Builder, context};
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag};
 use crate::swarm::daemon::registry::{HUB, Storage, domain, layers_of};
-use crate::swarm::network::path::{Fate, Place, walk};
+use crate::swarm::network::path::{Fate, Place};
 use crate::swarm::network::record::Endpoint;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -119,7 +120,7 @@ impl World {
         let Some(address) = self.registry_address(domain) else {
             return if self.env.registry.reaches(host) { Ok(None) } else { failed("connect: network is unreachable") };
         };
-        let (fate, path) = walk(&self.hosts, &self.env, Place::Host(host), address, None, false);
+        let (fate, path) = follow(&self.hosts, &self.env, Place::Host(host), address, None, false);
         if let Some(entry) = path.entry.filter(|_| path.fresh) {
             entry.take(self.host_mut(entry.host).0);
         }

@@ -5,6 +5,7 @@ use crate::net::{Boot, HostId};
 use crate::swarm::agent::AgentAlarm;
 use crate::swarm::api::{Answer, Request};
 use crate::swarm::ca::{RenewerAlarm, RootCa};
+pub use crate::swarm::client::ClientId;
 use crate::swarm::component::Alarm;
 use crate::swarm::daemon::{CallAlarm, EngineAlarm, RoleAlarm};
 use crate::swarm::dispatcher::{ToAgent, ToDispatcher};
@@ -14,10 +15,6 @@ use crate::swarm::network::record::Record;
 pub use crate::swarm::rpc::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest, MemberGrant, Packet};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
-
-/// A docker client or another asker outside of the model; numbered by whoever starts it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct ClientId(pub u32);
 
 /// An event.
 #[derive(Clone, Debug)]

@@ -5,144 +5,18 @@
 //!
 //! Source: docs/architecture.md §4 (`load`).
 
-mod balancer;
-mod stats;
-
-use super::asking::{Asker, arrives, plain_page, work};
 use super::event::{ClientId, Event};
-use super::{Told, World};
+use super::requests::{arrives, plain_page, work};
+use super::{Asker, Told, World};
 use crate::engine::{Duration, Time};
 use crate::swarm::daemon::engine::visits::{Asked, KEPT, Visit};
 use crate::swarm::network::connection::{Connection, Outcome};
-use crate::swarm::network::path::{Fate, Place};
-use crate::swarm::network::record::Endpoint;
-use balancer::{Balancer, CHECK_INTERVAL, HealthChange, Probe};
-use stats::RequestResult;
-use std::collections::BTreeMap;
+use crate::swarm::network::path::Fate;
+use crate::swarm::requests::load::balancer::{CHECK_INTERVAL, Probe};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-pub use stats::RequestStats;
-pub(crate) use stats::Traffic;
-
-/// Failures closer together than that belong to one gap.
-const GAP: Duration = Duration::from_secs(2);
-/// The longest time that is told apart, in microseconds.
-const LONGEST: u64 = 1_000_000_000;
-
-/// A stretch of time in which requests failed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Gap {
-    /// When the first of them was sent.
-    pub first: Time,
-    /// When the last one was.
-    pub last: Time,
-    /// How many ended in which way.
-    pub kinds: BTreeMap<&'static str, u64>,
-}
-
-/// Which clients come.
-#[derive(Clone, Copy, Debug)]
-pub struct Clients {
-    /// From here.
-    pub from: Place,
-    /// To this address and port.
-    pub to: (Ipv4Addr, u16),
-    /// One after so long.
-    pub every: Duration,
-    /// So many.
-    pub count: u64,
-    /// Each goes away after so long without an answer.
-    pub patience: Duration,
-}
-
-/// The clients of one order, and how they fared.
-#[derive(Clone, Debug)]
-pub struct Load {
-    clients: Clients,
-    begun: Time,
-    /// Requests sent so far.
-    came: u64,
-    asker: ClientId,
-    /// The number of the terminal that started it.
-    terminal: Option<usize>,
-    /// Chooses the address instead of `clients.to` if there are several targets.
-    balancer: Option<Balancer>,
-    stats: RequestStats,
-    by: BTreeMap<Endpoint, u64>,
-    gaps: Vec<Gap>,
-    /// The request of the last client that was not answered.
-    last_failed: Option<u64>,
-    /// When and by whom the last clients were answered, and where they seemed to come from: for the servers' logs.
-    visits: Vec<(Time, Endpoint, Ipv4Addr)>,
-}
-
-impl Load {
-    /// From its first client to the last one that has come.
-    pub fn span(&self) -> (Time, Time) {
-        (self.begun, self.begun + self.clients.every * i64::try_from(self.came).unwrap_or(i64::MAX))
-    }
-
-    /// How many were answered.
-    pub fn served(&self) -> u64 {
-        self.stats.total - self.stats.failed
-    }
-
-    /// How many were not.
-    pub fn failed(&self) -> u64 {
-        self.stats.failed
-    }
-
-    /// The number of the last request that was not: it can be explained.
-    pub fn last_failed(&self) -> Option<u64> {
-        self.last_failed
-    }
-
-    /// So many of a thousand were answered within these microseconds.
-    pub fn within(&self, share: u64) -> u64 {
-        self.stats.latency(share).map_or(0, |latency| latency.as_nanos().unsigned_abs() / 1_000)
-    }
-
-    /// By whom, and how many each.
-    pub fn by(&self) -> impl Iterator<Item = (Endpoint, u64)> {
-        self.by.iter().map(|(endpoint, count)| (*endpoint, *count))
-    }
-
-    /// When requests were not answered.
-    pub fn gaps(&self) -> &[Gap] {
-        &self.gaps
-    }
-
-    /// When the external load balancer removed or restored a target.
-    pub(crate) fn health_changes(&self) -> &[HealthChange] {
-        self.balancer.as_ref().map_or(&[], |balancer| &balancer.changes)
-    }
-
-    fn record(&mut self, result: RequestResult, traffic: &mut Traffic) {
-        self.stats.record(result);
-        traffic.record(self.terminal, result);
-    }
-
-    fn served_by(&mut self, by: Endpoint, took: Duration, traffic: &mut Traffic) {
-        self.record(RequestResult::Served(took), traffic);
-        *self.by.entry(by).or_default() += 1;
-    }
-
-    fn fails(&mut self, begun: Time, kind: &'static str, traffic: &mut Traffic) {
-        self.record(RequestResult::Failed { sent: begun, next: begun + self.clients.every }, traffic);
-        // They end in another order than they began.
-        let near = |gap: &&mut Gap| begun >= gap.first - GAP && begun <= gap.last + GAP;
-        let gap = match self.gaps.iter_mut().rev().find(near) {
-            Some(gap) => gap,
-            None => {
-                self.gaps.push(Gap { first: begun, last: begun, kinds: BTreeMap::new() });
-                self.gaps.last_mut().expect("pushed just now")
-            }
-        };
-        (gap.first, gap.last) = (gap.first.min(begun), gap.last.max(begun));
-        *gap.kinds.entry(kind).or_default() += 1;
-    }
-}
+pub use crate::swarm::requests::load::{Clients, Gap, Load, RequestStats};
 
 impl World {
     /// Clients come, one after another; `asker` is told when the last one has gone.
@@ -163,19 +37,7 @@ impl World {
         terminal: Option<usize>,
         asker: ClientId,
     ) -> u32 {
-        let load = Load {
-            clients,
-            begun: self.now(),
-            came: 0,
-            asker,
-            terminal,
-            balancer: (targets.len() > 1).then(|| Balancer::new(targets, self.now())),
-            stats: RequestStats::default(),
-            by: BTreeMap::new(),
-            gaps: Vec::new(),
-            last_failed: None,
-            visits: Vec::new(),
-        };
+        let load = Load::new(clients, targets, terminal, asker, self.now());
         let number = asker.0;
         self.env.asking.loads.insert(number, load);
         self.env.kernel.schedule_in(Duration::ZERO, Event::Client(number));

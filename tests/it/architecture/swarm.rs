@@ -4,11 +4,12 @@ use super::{Source, hold, rooms_named, sources};
 use std::collections::BTreeSet;
 
 /// The modules of `swarm`, lowest first.
-const ORDER: &str = "api clock object store component ca allocator scheduler orchestrator rebalancer invariants \
-                     dispatcher agent networkdb settings rpc controlapi logbroker manager network daemon world control";
+const ORDER: &str = "api client clock filesystem object store component ca allocator scheduler orchestrator rebalancer \
+                     invariants dispatcher agent networkdb settings rpc controlapi logbroker manager network requests \
+                     daemon world control";
 
 /// Released signatures in `daemon` and `network` take a `Host`, an `Env` or a `Container`.
-const UPWARD: [(&str, &str); 3] = [("daemon", "world"), ("network", "daemon"), ("network", "world")];
+const UPWARD: [(&str, &str); 2] = [("daemon", "world"), ("network", "daemon")];
 
 /// The modules of `swarm` that a file in it names, by absolute or relative paths.
 fn modules_used(source: &Source) -> Vec<String> {

@@ -9,9 +9,9 @@ use crate::swarm::api::{
 };
 use crate::swarm::daemon::engine::mounting::anonymous_volumes;
 use crate::swarm::daemon::engine::{Container, ContainerState, Own, Owner};
-use crate::swarm::daemon::inside::programs::Found;
+use crate::swarm::daemon::exec::programs::Found;
 use crate::swarm::daemon::program::Program;
-use crate::swarm::daemon::{inside, limits, mounts, volumes};
+use crate::swarm::daemon::{exec, limits, mounts, volumes};
 use crate::swarm::object::{ContainerId, Id};
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::{Env, Host};
@@ -135,7 +135,7 @@ impl Host {
         let (behaviour, contents) = self.engine.resolve_image(&reference, &env.catalogue);
         let program = Program::server(&behaviour, &contents, &order.spec);
         let words: Vec<String> = order.spec.command.iter().chain(&order.spec.args).cloned().collect();
-        if let Some(text) = inside::not_modelled(&words)
+        if let Some(text) = exec::not_modelled(&words)
             && Found::in_image(&behaviour, &contents, &words[0]) != Found::Missing
             && !(contents.built
                 || contents.is_server(&words[0])

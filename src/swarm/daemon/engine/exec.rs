@@ -7,12 +7,12 @@ use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::shell::Pid;
 use crate::swarm::api::{ExecRequest, Executed, Response, ShellState};
-use crate::swarm::daemon::inside::caller::Heard;
-use crate::swarm::daemon::inside::{Process, Progress, Role, environment, is_shell};
+use crate::swarm::client::ClientId;
+use crate::swarm::daemon::exec::{Process, Progress, Role, environment, is_shell};
 use crate::swarm::daemon::program::KILL;
 use crate::swarm::daemon::tree::Change;
 use crate::swarm::object::ContainerId;
-use crate::swarm::world::event::ClientId;
+use crate::swarm::requests::client::Heard;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

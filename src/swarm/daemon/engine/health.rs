@@ -10,9 +10,9 @@ use super::{
 };
 use crate::i18n::t;
 use crate::swarm::api::{ExecRequest, HealthConfig};
+use crate::swarm::daemon::exec::{Role, environment};
 use crate::swarm::daemon::health::{Answers, Health, HealthCheck, HealthStatus};
 use crate::swarm::daemon::image::{familiar, without_digest};
-use crate::swarm::daemon::inside::{Role, environment};
 use crate::swarm::daemon::mounts::Paths;
 use crate::swarm::daemon::program;
 use crate::swarm::network::Sandbox;

@@ -8,10 +8,10 @@ use super::{CREATE, Container, ContainerState, Engine, EngineAlarm, EngineOutbox
 use crate::engine::Duration;
 use crate::swarm::agent::Outcome;
 use crate::swarm::api::{ApiError, Attached, Labels, Response};
+use crate::swarm::client::ClientId;
 use crate::swarm::daemon::program::KILL as KILL_SIGNAL;
 use crate::swarm::network::Sandbox;
 use crate::swarm::object::ContainerId;
-use crate::swarm::world::event::ClientId;
 use std::sync::Arc;
 
 /// The first pause of a restart policy.

@@ -4,9 +4,11 @@
 //! Source: networking.md §5.5, §6; recordings docker-29/03 and 05.
 
 use super::{Container, Engine, EngineOutbox, Occurrence, Owner, Subject, Surroundings, happen::Wire};
+use crate::net::USUAL_MTU;
 use crate::swarm::api::{ApiError, PortRequest};
 use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE};
 use crate::swarm::network::Sandbox;
+use crate::swarm::network::interface::Interface;
 use crate::swarm::object::{Attachment, ContainerId, Network, NetworkKey, PortConfig, Protocol};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,6 +26,48 @@ fn builtin(name: &str) -> &'static str {
 }
 
 impl Engine {
+    /// The interfaces of a container. At its start they are numbered overlay networks first, then local ones, then ingress.
+    pub(crate) fn interfaces(&self, container: &Container) -> Vec<Interface> {
+        let mut all = Vec::new();
+        let places: Vec<&Attachment> = self.places(container).collect();
+        let of_swarm = |place: &Attachment| {
+            let address = place.address?;
+            Some(Interface {
+                number: 0,
+                network: place.network.name().clone(),
+                key: Some(place.network.key),
+                ingress: place.network.spec.ingress,
+                address,
+                subnet: place.network.subnet_of(address)?,
+                mtu: place.network.mtu(),
+                gateway: None,
+            })
+        };
+        all.extend(places.iter().copied().filter(|place| !place.network.spec.ingress).filter_map(of_swarm));
+        for name in self.local_networks(container) {
+            if let Some(lease) = self.bridges.leased(&name, container.id) {
+                all.push(Interface {
+                    number: 0,
+                    network: name.as_str().into(),
+                    key: None,
+                    ingress: false,
+                    address: lease.address,
+                    subnet: lease.subnet,
+                    mtu: USUAL_MTU,
+                    gateway: Some(lease.gateway).filter(|_| !self.bridges.is_internal(&name)),
+                });
+            }
+        }
+        all.extend(places.iter().copied().filter(|place| place.network.spec.ingress).filter_map(of_swarm));
+        let wires = container.own().map(|own| &own.wires[..]).unwrap_or_default();
+        for (place, interface) in all.iter_mut().enumerate() {
+            let kept = wires.iter().position(|wire| wire.as_ref() == Some(&interface.network));
+            interface.number = kept.unwrap_or(wires.len() + place);
+        }
+        all.sort_by_key(|interface| interface.number);
+        all
+    }
+
     /// The networks of this host's own that a container is on while it runs.
     pub fn local_networks(&self, container: &Container) -> Vec<String> {
         self.local_networks_but(container, None)

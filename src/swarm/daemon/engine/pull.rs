@@ -10,11 +10,11 @@ use super::{CREATE, Duration, Engine, EngineAlarm, EngineOutbox, Surroundings};
 use crate::engine::Time;
 use crate::swarm::agent::Outcome;
 use crate::swarm::api::{ApiError, Response};
+use crate::swarm::client::ClientId;
 use crate::swarm::daemon::bridge::POOL_OVERLAPS;
 use crate::swarm::daemon::image::{ImageNames, canonical, without_digest};
 use crate::swarm::daemon::registry::{PullError, PullFailure, Requester, domain, layers, layers_of};
 use crate::swarm::object::{Task, TaskKey};
-use crate::swarm::world::event::ClientId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -13,28 +13,12 @@ use crate::swarm::daemon::official;
 use crate::swarm::daemon::registry::Storage;
 use crate::swarm::daemon::tree::whole;
 use crate::swarm::object::ContainerId;
+pub use crate::swarm::requests::Asked;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// So many requests are kept of one container.
 pub const KEPT: usize = 1_000;
-
-/// What somebody asks a web server for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Asked {
-    /// `GET`
-    pub method: &'static str,
-    /// `/`
-    pub path: String,
-    /// What the client says that it is.
-    pub agent: &'static str,
-}
-
-impl Default for Asked {
-    fn default() -> Self {
-        Self { method: "GET", path: "/".into(), agent: "-" }
-    }
-}
 
 /// A request that was answered.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,19 +6,7 @@ use super::contents::basename;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::mounts::Paths;
 use crate::swarm::daemon::tree::whole;
-
-/// A client such as `pg_isready`, whose result depends only on whether it can connect.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Probe {
-    pub host: String,
-    pub port: u16,
-    /// Its output if it connects.
-    pub success: String,
-    /// Its output otherwise.
-    pub failure: String,
-    /// Its exit status if it does not connect.
-    pub status: i32,
-}
+use crate::swarm::requests::programs::Probe;
 
 /// The values of a flag, or of a variable if `option` starts with `$`. A leading `*` matches any prefix.
 fn values<'a>(option: &str, words: &'a [String], env: &'a [String]) -> Vec<&'a str> {

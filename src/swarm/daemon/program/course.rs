@@ -5,7 +5,7 @@
 use super::{Ending, TERM};
 use crate::engine::{Duration, Time};
 use crate::shell::{self, Disposition, Effect, Environment, Flavor, Lookup, Metadata, Pid, Shell, Stream, System};
-use crate::swarm::daemon::inside::programs::{basename, follows_file};
+use crate::swarm::daemon::exec::programs::{basename, follows_file};
 use crate::swarm::daemon::official::FOLDERS;
 use crate::swarm::daemon::tree::{Change, Tree};
 use std::cell::Cell;

@@ -2,9 +2,9 @@
 
 use super::{PullError, Registry, Storage};
 use crate::net::HostId;
+use crate::swarm::client::ClientId;
 use crate::swarm::daemon::image::local::{Image, full_name, pinned_id};
 use crate::swarm::daemon::image::{Catalogue, canonical, repository, tag, without_registry};
-use crate::swarm::world::event::ClientId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

@@ -1,0 +1,26 @@
+//! Runs commands in a container: `docker exec`, the container's own command and its health check.
+//!
+//! All three are a `Process`: the lab's shell, connected to the container's files and to the simulated network. This module
+//! adds the programs that the shell cannot provide, such as `ip` and `ps`. Network clients come from `requests`.
+//! See docs/containers.md.
+
+pub mod condition;
+mod context;
+mod cycle;
+mod files;
+mod ip;
+mod jobs;
+mod machine;
+mod process;
+pub(super) mod programs;
+mod ps;
+mod start;
+
+#[allow(deprecated, reason = "released path")]
+pub use crate::swarm::compat::world::exec::{Look, caller, run};
+pub use crate::swarm::requests::Left;
+use crate::swarm::requests::NOTICE;
+pub(crate) use context::ExecContext;
+pub(crate) use process::{Process, Progress, Role};
+pub use programs::{is_script, is_shell, is_usual, not_modelled};
+pub(super) use start::environment;

@@ -1,0 +1,436 @@
+//! The programs that a container's shell starts and waits for: network tools, the image's server, and unknown programs.
+
+use super::process::{EXEC_PID, Process, Role, Step};
+use super::programs::{self, basename};
+use super::{Left, NOTICE, ip, ps};
+use crate::engine::{Duration, Time};
+use crate::i18n::t;
+use crate::shell::{self, Exec, Pid, Stream, System};
+use crate::swarm::daemon::engine::Container;
+use crate::swarm::daemon::image::{ImageBehaviour, familiar, without_digest};
+use crate::swarm::daemon::program::is_last_command;
+use crate::swarm::network::connection::Outcome;
+use crate::swarm::network::names::Answer;
+use crate::swarm::requests::client::{Client, Heard, Wants};
+use crate::swarm::requests::nc::{self, Listener};
+use crate::swarm::requests::options::Options;
+use crate::swarm::requests::ping::Ping;
+use crate::swarm::requests::programs as clients;
+use std::net::Ipv4Addr;
+
+/// The status of a program that was killed by SIGPIPE.
+const BROKEN_PIPE: i32 = 141;
+
+/// A program that the shell waits for.
+#[derive(Clone, Debug)]
+pub(super) struct Job {
+    pub pid: Pid,
+    /// As `ps` shows it.
+    pub command: String,
+    /// When it continues; [`Time::MAX`] if it waits for an event.
+    pub wake: Time,
+    pub work: Work,
+}
+
+/// What a job does when it wakes.
+#[derive(Clone, Debug)]
+pub(super) enum Work {
+    Start(Box<Exec>),
+    Exit(i32),
+    /// The image's server, which exits with this status.
+    Server(i32),
+    /// A network client. It is rerun with all responses so far whenever `request` is answered.
+    Client {
+        exec: Box<Exec>,
+        started: Time,
+        told: Vec<Heard>,
+        request: Option<u64>,
+    },
+    Ping {
+        ping: Box<Ping>,
+        started: Time,
+    },
+    Listen(Listener),
+    /// `tail -f`, which has printed this many bytes.
+    Follow {
+        path: String,
+        offset: usize,
+    },
+}
+
+impl Job {
+    pub fn sleep(pid: Pid, duration: Duration, wake: Time) -> Self {
+        let command = match duration {
+            Duration::MAX => "sleep infinity".to_owned(),
+            _ => format!("sleep {}", duration.as_millis() as f64 / 1000.0),
+        };
+        Self { pid, command, wake, work: Work::Exit(0) }
+    }
+
+    /// It neither has a timer nor waits for a response.
+    pub fn is_idle(&self) -> bool {
+        self.wake == Time::MAX && !matches!(self.work, Work::Client { .. })
+    }
+}
+
+impl Process {
+    /// Records the number of the request that a job waits for.
+    pub fn requested(&mut self, pid: Pid, number: u64) {
+        if let Some(Job { work: Work::Client { request, .. }, .. }) = self.jobs.iter_mut().find(|job| job.pid == pid) {
+            *request = Some(number);
+        }
+    }
+
+    /// The ports that `nc -l` has open, each with whether it is UDP.
+    pub fn ports(&self) -> impl Iterator<Item = (u16, bool)> {
+        self.jobs.iter().filter_map(|job| match &job.work {
+            Work::Listen(listener) => Some((listener.port, listener.udp)),
+            _ => None,
+        })
+    }
+
+    /// Passes a message to the `nc -l` on a port and returns its reply.
+    pub fn accept(&mut self, port: (u16, bool), message: &str, now: Time) -> Option<String> {
+        for job in &mut self.jobs {
+            if let Work::Listen(listener) = &mut job.work
+                && (listener.port, listener.udp) == port
+            {
+                let reply = std::mem::take(&mut listener.reply);
+                if !self.shell.write(job.pid, Stream::Out, message, None) || !listener.persistent {
+                    (job.wake, job.work) = (now, Work::Exit(0));
+                }
+                return Some(reply);
+            }
+        }
+        None
+    }
+}
+
+/// How a job continues: with more work at a later time, or, as the error, with its result.
+type Next = Result<(Time, Work), Left>;
+
+impl<'a> Step<'a, '_> {
+    pub fn container(&self) -> &'a Container {
+        self.machine.files.cx.container
+    }
+
+    pub fn image(&self) -> &'a str {
+        familiar(without_digest(&self.container().image))
+    }
+
+    fn client<'b>(&self, started: Time, journal: &'b [Heard]) -> Client<'b>
+    where
+        'a: 'b,
+    {
+        Client::new(self.machine.files.cx.network, started, journal)
+    }
+
+    pub fn receive_responses(&mut self) {
+        for heard in &self.exec.told {
+            let Heard::Page(outcome, _, number) = heard else { continue };
+            self.process.read_placeholder |=
+                matches!(outcome, Outcome::Answered(page) if page.file.is_none() && page.status < 400);
+            for job in &mut self.process.jobs {
+                if let Work::Client { told, request, .. } = &mut job.work
+                    && request.take_if(|request| *request == *number).is_some()
+                {
+                    told.push(heard.clone());
+                    job.wake = self.now;
+                }
+            }
+        }
+    }
+
+    pub fn cancel(&mut self, pid: Pid) {
+        if let Some(index) = self.process.jobs.iter().position(|job| job.pid == pid) {
+            self.progress.server_stopped |= matches!(self.process.jobs.remove(index).work, Work::Server(_));
+        }
+    }
+
+    /// Makes a `ping` that is the only program print its statistics and exit. Returns whether there is one.
+    pub fn interrupt_ping(&mut self) -> bool {
+        let [Job { pid, work: Work::Ping { ping, .. }, .. }] = &self.process.jobs[..] else { return false };
+        let (pid, result) = (*pid, ping.statistics());
+        self.process.jobs.clear();
+        self.finish(pid, &result);
+        true
+    }
+
+    /// Continues one job that is due. Returns whether there was one.
+    pub fn run_due_job(&mut self) -> bool {
+        let due = |job: &Job| match &job.work {
+            Work::Follow { path, offset } if job.wake == Time::MAX => {
+                self.machine.metadata(path).is_some_and(|file| !file.is_dir && file.size != *offset)
+            }
+            _ => job.wake <= self.now,
+        };
+        let Some(index) = self.process.jobs.iter().position(due) else { return false };
+        let Job { pid, command, work, .. } = self.process.jobs.remove(index);
+        let next = match work {
+            Work::Start(exec) => self.start_program(exec),
+            Work::Exit(status) => Err(Left::failed(status, "")),
+            Work::Server(status) => {
+                self.progress.server_stopped = true;
+                Err(Left::failed(status, ""))
+            }
+            Work::Client { exec, started, told, .. } => self.run_client(exec, started, told),
+            Work::Ping { ping, started } => self.run_ping(pid, ping, started),
+            Work::Listen(_) => Err(Left::failed(1, "nc: timeout\n")),
+            Work::Follow { path, offset } => self.follow(pid, path, offset),
+        };
+        match next {
+            Ok((wake, work)) => self.process.jobs.push(Job { pid, command, wake, work }),
+            Err(result) => self.finish(pid, &result),
+        }
+        true
+    }
+
+    fn finish(&mut self, pid: Pid, result: &Left) {
+        for line in result.err.split_inclusive('\n') {
+            if line.starts_with(NOTICE) {
+                self.notice(line.to_owned().into());
+            } else {
+                self.process.shell.write(pid, Stream::Err, line, None);
+            }
+        }
+        // The program has ended, so a broken pipe no longer matters.
+        let _ = self.print(pid, &result.out);
+        self.process.shell.finish(pid, result.status);
+    }
+
+    fn print(&mut self, pid: Pid, text: &str) -> Result<(), Left> {
+        let written = text.is_empty() || self.process.shell.write(pid, Stream::Out, text, None);
+        if written { Ok(()) } else { Err(Left::failed(BROKEN_PIPE, "")) }
+    }
+
+    fn start_program(&mut self, exec: Box<Exec>) -> Next {
+        let args: Vec<&str> = exec.argv[1..].iter().map(String::as_str).collect();
+        let (name, container) = (basename(&exec.argv[0]), self.container());
+        // A health check is rerun when its container changes. A script has no such signal.
+        self.depends_on_others(self.exec.role != Role::HealthCheck);
+        if let Some((text, stderr)) = container.contents.reply(&exec.argv) {
+            return Err(if stderr { Left::failed(0, text) } else { Left::said(text) });
+        }
+        match name {
+            "ip" => return Err(ip::ip(&self.machine.files.cx, &args)),
+            "ps" => return Err(ps::ps(&self.process_table(Some(exec.argv.join(" "))), &args)?),
+            "pgrep" | "pidof" => return Err(ps::find(&self.process_table(None), name, &args)?),
+            "tail" => return self.start_following(&exec.dir, &args),
+            "ping" => return self.start_ping(&args),
+            "nc" => {
+                if let Some(listener) = nc::listener(&args, &input(&exec))? {
+                    return self.listen(listener);
+                }
+            }
+            _ => {}
+        }
+        if programs::CLIENTS.contains(&name) || container.probe(&exec.argv, &variables(&exec)).is_some() {
+            return self.run_client(exec, self.now, Vec::new());
+        }
+        self.assume_program(&exec)
+    }
+
+    fn depends_on_others(&self, depends: bool) {
+        self.machine.volatile.set(self.machine.volatile.get() || depends);
+    }
+
+    fn is_own_address(&self, address: Ipv4Addr) -> bool {
+        address.is_loopback() || self.machine.files.cx.interfaces().iter().any(|own| own.address == address)
+    }
+
+    fn note_lookups(&mut self, heard: Vec<Heard>) {
+        for heard in &heard {
+            let Heard::Name(name, answer) = heard else { continue };
+            let fixed = &**name == "localhost" || name.parse::<Ipv4Addr>().is_ok();
+            self.depends_on_others(!fixed && **name != self.container().hostname());
+            if *answer == Answer::NoSuchName && clients::is_public_name(name) {
+                self.progress.assumptions.push(t!(container_no_internet, name));
+            }
+        }
+        self.progress.heard.extend(heard);
+    }
+
+    fn run_client(&mut self, exec: Box<Exec>, started: Time, mut told: Vec<Heard>) -> Next {
+        let args: Vec<&str> = exec.argv[1..].iter().map(String::as_str).collect();
+        let (name, container) = (basename(&exec.argv[0]), self.container());
+        let client = self.client(started, &told);
+        let result = clients::run(&client, name, &args, &input(&exec));
+        let result =
+            result.or_else(|| Some(clients::probe(&client, name, container.probe(&exec.argv, &variables(&exec))?)));
+        let (mut result, (heard, wants)) = (result.unwrap_or_default(), client.finish());
+        told.extend(heard.iter().cloned());
+        self.note_lookups(heard);
+        self.depends_on_others(name == "nslookup" || self.exec.role != Role::HealthCheck);
+        let wake = match wants {
+            Some(Wants::Moment(at)) => at,
+            Some(wants @ Wants::Page { to, .. }) => {
+                self.note_connection(to);
+                self.progress.requests.push((exec.pid, wants));
+                Time::MAX
+            }
+            None if started + result.took > self.now => started + result.took,
+            None => {
+                for (path, content) in std::mem::take(&mut result.saved) {
+                    if path == "/dev/stdout" {
+                        result.out += &content;
+                    } else if path != "/dev/null"
+                        && let Err(error) =
+                            self.machine.write(&shell::absolute(&exec.dir, &path), content.as_bytes(), false)
+                    {
+                        result.err += &format!("{name}: can't open '{path}': {error}\n");
+                        result.status = 1;
+                    }
+                }
+                return Err(result);
+            }
+        };
+        Ok((wake, Work::Client { exec, started, told, request: None }))
+    }
+
+    fn note_connection(&mut self, (address, port): (Ipv4Addr, u16)) {
+        let (container, own) = (self.container(), self.is_own_address(address));
+        // Without interfaces it may be on the host's network, where `localhost` reaches other containers.
+        let shared = self.machine.files.cx.interfaces().is_empty();
+        self.depends_on_others(!own || shared || container.behaviour.asks().next().is_some());
+        if own && self.exec.role == Role::HealthCheck && self.runs_unknown_server() && !container.listens(port.into()) {
+            self.progress.assumed_port = Some(port);
+            self.progress.assumptions.push(t!(container_port_assumed, image = self.image(), port = port.to_string()));
+        }
+    }
+
+    /// Neither the catalogue nor the user has described the program that the container runs.
+    fn runs_unknown_server(&self) -> bool {
+        let container = self.container();
+        let unknown = container.contents.name.is_empty() && *container.behaviour == ImageBehaviour::default();
+        container.program.own && (unknown || container.runtime.assumed_server)
+    }
+
+    fn start_ping(&mut self, args: &[&str]) -> Next {
+        let client = self.client(self.now, &[]);
+        let ping = Ping::start(&client, args);
+        match &ping {
+            Ok(ping) if ping.external => self.progress.assumptions.push(t!(container_ping_assumed, name = ping.name)),
+            _ => self.note_lookups(client.finish().0),
+        }
+        Ok((self.now, Work::Ping { ping: Box::new(ping?), started: self.now }))
+    }
+
+    fn run_ping(&mut self, pid: Pid, mut ping: Box<Ping>, started: Time) -> Next {
+        let local = matches!(ping.name.as_str(), "localhost" | "127.0.0.1");
+        self.depends_on_others(!local || self.exec.role != Role::HealthCheck);
+        let (result, ended) = ping.step(&self.client(started, &[]));
+        if ended {
+            return Err(result);
+        }
+        self.print(pid, &result.out)?;
+        Ok(((self.now + result.took).max(self.admit()), Work::Ping { ping, started }))
+    }
+
+    fn listen(&self, listener: Listener) -> Next {
+        let (container, port) = (self.container(), (listener.port, listener.udp));
+        let by_server = !listener.udp && container.listens(listener.port.into()) && !container.runtime.has_socket(port);
+        let processes = self.machine.files.cx.engine.processes(container.id).chain([&*self.process]);
+        if by_server || processes.flat_map(Process::ports).any(|open| open == port) {
+            return Err(Left::failed(1, "nc: bind: Address in use\n"));
+        }
+        Ok((listener.timeout.map_or(Time::MAX, |timeout| self.now + timeout), Work::Listen(listener)))
+    }
+
+    fn start_following(&mut self, dir: &str, args: &[&str]) -> Next {
+        let options = Options::parse("tail", args, "fFqn:", &[])?;
+        let [name] = options.operands[..] else { return self.assume_idle("tail -f") };
+        let path = shell::absolute(dir, name);
+        let content = match self.machine.read(&path) {
+            Ok(content) => content,
+            Err(_) if options.has('F') => return Ok((Time::MAX, Work::Follow { path, offset: 0 })),
+            // The file would have come from a program that was not run.
+            Err(_) if self.process.unmodelled => return self.assume_idle("tail -f"),
+            Err(error) => return Err(Left::failed(1, format!("tail: can't open '{name}': {error}\ntail: no files\n"))),
+        };
+        let count = options.number("tail", 'n')?.unwrap_or(10) as usize;
+        let lines: Vec<usize> = content.split_inclusive(|byte| *byte == b'\n').map(<[u8]>::len).collect();
+        let from_start = options.value('n').is_some_and(|count| count.starts_with('+'));
+        let skipped = if from_start { count.saturating_sub(1) } else { lines.len().saturating_sub(count) };
+        Ok((Time::MAX, Work::Follow { path, offset: lines.iter().take(skipped).sum() }))
+    }
+
+    fn follow(&mut self, pid: Pid, path: String, offset: usize) -> Next {
+        let content = self.machine.read(&path).map_err(|error| Left::failed(1, format!("tail: {error}\n")))?;
+        if content.len() == offset {
+            return Ok((Time::MAX, Work::Follow { path, offset }));
+        }
+        self.depends_on_others(true);
+        self.print(pid, &String::from_utf8_lossy(content.get(offset..).unwrap_or(&content)))?;
+        // The pause keeps a `tail` that feeds its own file from stopping the clock.
+        Ok((self.now + Duration::from_secs(1), Work::Follow { path, offset: content.len() }))
+    }
+
+    /// The container's processes, followed by `own` if the program lists itself.
+    fn process_table(&mut self, own: Option<String>) -> Vec<ps::Entry> {
+        let (container, engine) = (self.container(), &self.machine.files.cx.engine);
+        self.depends_on_others(container.script);
+        self.process.unmodelled |= self.runs_unknown_server();
+        let user = super::machine::User::parse(&container.spec().user).name;
+        let mut table = vec![ps::Entry { pid: 1, user: user.clone(), command: container.runtime.argv().join(" ") }];
+        let jobs = engine.processes(container.id).chain([&*self.process]).flat_map(|process| &process.jobs);
+        for (pid, job) in (7..).zip(jobs) {
+            if job.command != table[0].command {
+                table.push(ps::Entry { pid, user: user.clone(), command: job.command.clone() });
+            }
+        }
+        let own = own.filter(|command| *command != table[0].command);
+        table.extend(own.map(|command| ps::Entry { pid: EXEC_PID, user: self.machine.user.name.clone(), command }));
+        table
+    }
+
+    fn assume_idle(&mut self, program: &str) -> Next {
+        self.progress.assumptions.push(t!(container_daemon_assumed, image = self.image(), program));
+        Ok((Time::MAX, Work::Exit(0)))
+    }
+
+    /// Handles a program that the image has, or may have, and that the lab cannot run.
+    fn assume_program(&mut self, exec: &Exec) -> Next {
+        let (container, image, program) = (self.container(), self.image(), basename(&exec.argv[0]));
+        self.process.unmodelled = true;
+        if programs::installs(&exec.argv) {
+            self.machine.installed = true;
+            self.progress.assumptions.push(t!(container_install_assumed, image, program));
+            return Err(Left::default());
+        }
+        if self.exec.role != Role::Main {
+            return Err(Left::notice(126, &t!(container_program_not_modelled, program)));
+        }
+        let known = container.contents.is_server(program);
+        if !known && programs::is_daemon(&exec.argv) && program != "httpd" {
+            return self.assume_idle(program);
+        }
+        let last = exec.replaces_shell || is_last_command(&self.process.shell, exec.pid);
+        if !(known || programs::is_daemon(&exec.argv) || (last && !programs::is_tool(&container.contents, program))) {
+            self.progress.assumptions.push(t!(container_success_assumed, image, program));
+            return Err(Left::default());
+        }
+        if let Some(error) = container.contents.startup_error(&exec.argv, &variables(exec)) {
+            return Err(Left::failed(1, format!("{}\n", error.trim_end())));
+        }
+        if !known {
+            self.progress.assumptions.push(t!(container_server_assumed, image, program));
+        }
+        self.progress.server = Some((exec.argv.clone(), exec.replaces_shell));
+        if exec.argv == ["nginx"] && !last {
+            // Without `daemon off` it moves to the background.
+            return Err(Left::default());
+        }
+        Ok(match container.behaviour.exit.filter(|_| !container.behaviour.is_shell()) {
+            Some(exit) => (self.now.saturating_add(exit.after), Work::Server(exit.code)),
+            None => (Time::MAX, Work::Server(0)),
+        })
+    }
+}
+
+fn input(exec: &Exec) -> String {
+    String::from_utf8_lossy(exec.stdin.as_deref().unwrap_or_default()).into_owned()
+}
+
+fn variables(exec: &Exec) -> Vec<String> {
+    exec.env.iter().map(|(key, value)| format!("{key}={value}")).collect()
+}

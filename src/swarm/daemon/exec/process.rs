@@ -1,0 +1,373 @@
+//! A command that runs in a container: a shell, and the programs that it waits for.
+//!
+//! [`Process::step`] only reads its context and returns a [`Progress`], which the engine and the world then apply.
+
+use super::ExecContext;
+use super::NOTICE;
+use super::cycle::Detector;
+use super::files::{Files, Written};
+use super::jobs::{Job, Work};
+use super::machine::{Machine, User};
+use super::programs::is_shell;
+use super::start;
+use crate::engine::{Duration, Time};
+use crate::i18n::{Text, t};
+use crate::shell::limits::ITERATIONS;
+use crate::shell::{Disposition, Effect, Environment, Flavor, Pid, Shell, Stream};
+use crate::swarm::api::{ExecRequest, Executed, ShellState};
+use crate::swarm::daemon::engine::Executing;
+use crate::swarm::daemon::engine::output::Repeat;
+use crate::swarm::requests::client::{Heard, Wants};
+use std::cell::Cell;
+
+/// The process ID of every command but the container's own.
+pub(super) const EXEC_PID: u32 = 42;
+/// Loop iterations between the two states that are compared to recognise a busy loop.
+const SLICE: u32 = 60;
+/// Sleeps and programs that a process may start per second, once it has used up [`BURST`].
+const RATE: i64 = 20;
+const BURST: i64 = 1_000;
+const SIGINT: i32 = 2;
+
+/// Why a command runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Role {
+    /// It is the container's command.
+    Main,
+    Exec,
+    HealthCheck,
+}
+
+/// The effects of one step.
+#[derive(Default)]
+pub(crate) struct Progress {
+    /// Output, and whether it went to stderr.
+    pub output: Vec<(bool, String)>,
+    pub written: Option<Written>,
+    pub assumptions: Vec<Text>,
+    pub heard: Vec<Heard>,
+    pub requests: Vec<(Pid, Wants)>,
+    /// The image's server was started with these words, and whether it replaced the shell.
+    pub server: Option<(Vec<String>, bool)>,
+    /// The image's server was killed.
+    pub server_stopped: bool,
+    /// The server of an unknown image is assumed to listen here too.
+    pub assumed_port: Option<u16>,
+    pub installed: bool,
+    /// A signal for process 1.
+    pub signal: Option<i32>,
+    /// The script repeats itself from now on, and needs no more steps.
+    pub repeat: Option<Repeat>,
+    /// The command has ended.
+    pub status: Option<i32>,
+}
+
+impl Progress {
+    fn print(&mut self, stderr: bool, text: String) {
+        match self.output.last_mut() {
+            Some((stream, last)) if *stream == stderr => *last += &text,
+            _ => self.output.push((stderr, text)),
+        }
+    }
+
+    pub fn append_to(&self, result: &mut Executed) {
+        for (stderr, text) in &self.output {
+            *(if *stderr { &mut result.stderr } else { &mut result.stdout }) += text;
+        }
+        result.signal = self.signal.or(result.signal);
+    }
+}
+
+/// A command in a container.
+#[derive(Clone, Debug)]
+pub(crate) struct Process {
+    pub(super) shell: Shell,
+    pub(super) jobs: Vec<Job>,
+    /// The request has not been handed to the shell yet.
+    pub fresh: bool,
+    /// Signals and when they arrive.
+    pub signals: Vec<(Time, i32)>,
+    pub reads_files: bool,
+    /// Running it again may give another result, even if nothing in the container changes.
+    pub volatile: bool,
+    /// It needed something that is not modelled.
+    pub unmodelled: bool,
+    /// It read output that the lab made up, such as the page of an image's server.
+    pub read_placeholder: bool,
+    /// It is in a busy loop, and continues only when something else happens to it.
+    spinning: bool,
+    cycle: Detector,
+    /// When the rate limit will have recovered completely.
+    rested: Time,
+}
+
+impl Process {
+    pub fn new(environment: Environment, role: Role) -> Self {
+        let mut shell = Shell::new(Flavor::Busybox, environment);
+        if role != Role::Main {
+            shell.set_process_id(EXEC_PID);
+        }
+        Self {
+            shell,
+            jobs: Vec::new(),
+            fresh: true,
+            signals: Vec::new(),
+            reads_files: false,
+            volatile: false,
+            unmodelled: false,
+            read_placeholder: false,
+            spinning: false,
+            cycle: Detector::default(),
+            rested: Time::ZERO,
+        }
+    }
+
+    /// Runs until every job waits.
+    pub fn step(&mut self, cx: ExecContext<'_>, exec: &Executing) -> Progress {
+        let ExecContext { container, now, .. } = cx;
+        let machine = Machine {
+            files: Files::of(cx),
+            user: User::parse(start::user(container, &exec.request)),
+            random: cx.seed.stream("container.random", &(container.id.0, exec.started.nanos(), now.nanos())),
+            installed: container.runtime.installed,
+            read_files: Cell::new(false),
+            volatile: Cell::new(false),
+            unknown_path: Cell::new(None),
+        };
+        let mut step = Step { process: self, exec, machine, now, slept: None, progress: Progress::default() };
+        if !std::mem::take(&mut step.process.fresh) || step.start(&exec.request) {
+            step.run();
+        }
+        let Step { machine, mut progress, slept, .. } = step;
+        (progress.written, progress.installed) = (machine.files.written(), machine.installed);
+        let volatile = machine.volatile.get() || progress.written.is_some();
+        self.volatile |= volatile;
+        self.reads_files |= machine.read_files.get();
+        let quiet = exec.role == Role::Main && !volatile && !self.spinning && self.signals.is_empty();
+        let alone = |pid: Pid| self.jobs.iter().all(|job| job.pid == pid || job.is_idle());
+        let whole_lines = progress.output.iter().all(|(_, text)| text.ends_with('\n'));
+        match slept.filter(|(pid, _)| quiet && whole_lines && alone(*pid)) {
+            Some(sleep) => progress.repeat = self.cycle.observe(&self.shell, sleep, &progress.output, now),
+            None => self.resume(now),
+        }
+        if progress.repeat.is_some() {
+            self.jobs.retain(Job::is_idle);
+        }
+        progress
+    }
+
+    /// When it needs its next step; [`Time::MAX`] if only an event can wake it.
+    pub fn next_wake(&self) -> Time {
+        self.jobs.iter().map(|job| job.wake).chain(self.signals.iter().map(|(at, _)| *at)).min().unwrap_or(Time::MAX)
+    }
+
+    pub fn is_repeating(&self) -> bool {
+        self.cycle.is_repeating()
+    }
+
+    /// Whether it reacts at once when a file changes.
+    pub fn watches_files(&self) -> bool {
+        self.spinning || self.jobs.iter().any(|job| matches!(job.work, Work::Follow { .. }))
+    }
+
+    pub fn has_jobs(&self) -> bool {
+        !self.jobs.is_empty()
+    }
+
+    /// Brings a repeating script up to date, because its next iteration may differ.
+    pub fn resume(&mut self, now: Time) {
+        if let Some((state, wake)) = self.cycle.reset(now) {
+            self.shell = state.shell;
+            self.jobs.push(Job::sleep(state.pid, state.duration, wake));
+        }
+    }
+
+    /// The state of an interactive shell, or `None` after `exit`.
+    pub fn shell_state(&self) -> Option<ShellState> {
+        let environment = self.shell.environment();
+        let state = || ShellState {
+            dir: environment.dir.clone(),
+            variables: environment.variables(),
+            status: environment.status,
+        };
+        (!self.shell.has_exited()).then(state)
+    }
+}
+
+/// A process during one step.
+pub(super) struct Step<'a, 'p> {
+    pub process: &'p mut Process,
+    pub exec: &'a Executing,
+    pub machine: Machine<'a>,
+    pub now: Time,
+    pub progress: Progress,
+    /// The last sleep that began in this step.
+    slept: Option<(Pid, Duration)>,
+}
+
+impl Step<'_, '_> {
+    /// Hands the command to the shell. Returns whether there is anything to run.
+    fn start(&mut self, request: &ExecRequest) -> bool {
+        if request.shell.is_some() {
+            self.process.shell.start_line(request.command.get(2).map_or("", String::as_str));
+            return true;
+        }
+        if let Some((status, stderr, text)) = start::refusal(&self.machine, request) {
+            self.progress.print(stderr, text);
+            self.progress.status = Some(status);
+            return false;
+        }
+        if request.tty && matches!(&request.command[..], [name] if is_shell(name)) {
+            self.progress.status = Some(0);
+            return false;
+        }
+        self.process.shell.set_stdin(request.stdin.as_bytes());
+        self.process.shell.start_command(&request.command);
+        true
+    }
+
+    fn run(&mut self) {
+        let (mut slices, mut earlier) = (0, None);
+        self.process.spinning = false;
+        self.refuel(SLICE);
+        self.receive_responses();
+        loop {
+            match self.process.shell.run(&mut self.machine) {
+                Effect::Output { stream, text, .. } => self.progress.print(stream == Stream::Err, text),
+                Effect::Notice(text) => self.notice(text),
+                Effect::Sleep { pid, duration } => {
+                    let duration = duration.max(Duration::from_millis(1));
+                    let wake = self.now.saturating_add(duration).max(self.admit());
+                    self.slept = Some((pid, duration)).filter(|_| wake < Time::MAX);
+                    self.process.jobs.push(Job::sleep(pid, duration, wake));
+                }
+                Effect::Exec(exec) => {
+                    let (pid, command, wake) = (exec.pid, exec.argv.join(" "), self.admit());
+                    self.process.jobs.push(Job { pid, command, wake, work: Work::Start(exec) });
+                }
+                Effect::RawLine { pid, .. } => self.process.shell.finish(pid, 127),
+                Effect::Cancel(pid) => self.cancel(pid),
+                Effect::SignalInit(signal) => {
+                    self.machine.volatile.set(true);
+                    if self.exec.role != Role::Main || self.process.shell.signal(signal) == Disposition::Default {
+                        self.progress.signal = Some(signal);
+                    }
+                }
+                Effect::OutOfFuel => {
+                    self.deliver_signal();
+                    slices += 1;
+                    let pure = !self.machine.volatile.get() && !self.machine.files.is_changed();
+                    let endless = pure && earlier.as_ref() == Some(&self.process.shell);
+                    if slices < 3 && !(endless && self.progress.output.is_empty()) {
+                        earlier = Some(self.process.shell.clone());
+                        self.refuel(if slices == 1 { SLICE } else { ITERATIONS });
+                    } else if !self.give_up(slices < 3) {
+                        return;
+                    }
+                }
+                Effect::Blocked => {
+                    if !self.run_due_job() && !self.deliver_signal() {
+                        return;
+                    }
+                }
+                Effect::Done(status) => {
+                    if status != 0 && self.recover_from_unknown_file() {
+                        continue;
+                    }
+                    // Background jobs outlive a command under `docker exec`.
+                    if self.exec.role != Role::Exec || !self.run_due_job() {
+                        self.progress.status = Some(status);
+                        return;
+                    }
+                }
+            }
+        }
+    }
+
+    /// Reports a failure on a file that the real image may have. A task's start-up script is then assumed to have started
+    /// the image's server; returns whether that happened.
+    fn recover_from_unknown_file(&mut self) -> bool {
+        let Some(path) = self.machine.unknown_path.take() else { return false };
+        let (container, image) = (self.container(), self.image());
+        let complained = self.progress.output.iter().any(|(stderr, _)| *stderr);
+        let service =
+            container.task().is_some_and(|task| task.job_iteration.is_none()) && !container.behaviour.is_shell();
+        if self.exec.role != Role::Main || !service || !complained {
+            self.progress.assumptions.push(t!(container_file_assumed_missing, image, path));
+            return false;
+        }
+        self.progress.assumptions.push(t!(container_script_assumed, image, path));
+        self.progress.server = Some((self.exec.request.command.clone(), true));
+        self.process.jobs.clear();
+        self.process.shell = Shell::new(Flavor::Busybox, Environment::default());
+        self.process.shell.start_command(&["sleep".into(), "infinity".into()]);
+        true
+    }
+
+    fn refuel(&mut self, iterations: u32) {
+        self.process.shell.set_iteration_limit(iterations);
+        self.process.shell.refuel();
+    }
+
+    /// Stops running a busy loop, which is `exact` if the loop has no effects. Returns whether the shell goes on.
+    fn give_up(&mut self, exact: bool) -> bool {
+        if self.exec.role == Role::Exec && !self.exec.request.detach {
+            self.notice(t!(container_loop_aborted, limit = ITERATIONS));
+            self.process.shell.abort(1);
+            self.refuel(SLICE);
+            return true;
+        }
+        if !exact {
+            self.notice(t!(container_loop_suspended, limit = ITERATIONS));
+            self.process.reads_files = false;
+            self.machine.read_files.set(false);
+            self.process.jobs.retain(Job::is_idle);
+        }
+        while self.run_due_job() {}
+        self.process.spinning = true;
+        false
+    }
+
+    /// Applies the rate limit. Returns the earliest time for one more sleep or program.
+    pub fn admit(&mut self) -> Time {
+        let cost = Duration::from_millis(1_000 / RATE);
+        self.process.rested = self.process.rested.max(self.now) + cost;
+        let earliest = self.process.rested.saturating_sub(cost * BURST);
+        if earliest > self.now {
+            self.progress.assumptions.push(t!(container_loop_slowed, image = self.image(), rate = RATE));
+        }
+        earliest.max(self.now)
+    }
+
+    /// Delivers one signal that is due. Process 1 ignores a signal that it has no handler for.
+    fn deliver_signal(&mut self) -> bool {
+        let Some(index) = self.process.signals.iter().position(|(at, _)| *at <= self.now) else { return false };
+        let (_, signal) = self.process.signals.remove(index);
+        self.machine.volatile.set(true);
+        if signal == SIGINT && self.interrupt_ping() {
+            return true;
+        }
+        // SIGCHLD to SIGURG and SIGWINCH do not terminate a process.
+        let fatal = self.container().spec().init == Some(true) && !matches!(signal, 17..=23 | 28);
+        if self.process.shell.signal(signal) == Disposition::Default && fatal {
+            self.process.shell.abort(128 + signal);
+        }
+        true
+    }
+
+    /// Reports something that is not modelled, on a stream that redirections cannot hide.
+    pub fn notice(&mut self, text: Text) {
+        let line = text.to_string();
+        // Syntax errors and limits arrive here too, and are real failures.
+        self.process.unmodelled |= line.contains("not modelled");
+        let line = line.trim_end().trim_start_matches(NOTICE);
+        self.progress.print(true, format!("{NOTICE}{line}\n"));
+        if self.exec.role == Role::Main || self.exec.request.detach {
+            self.progress.assumptions.push(t!(
+                container_notice,
+                image = self.image(),
+                notice = line.lines().next().unwrap_or_default()
+            ));
+        }
+    }
+}

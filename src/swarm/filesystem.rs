@@ -1,0 +1,71 @@
+//! The files of hosts and containers.
+
+pub mod tree;
+
+use crate::engine::Time;
+use std::sync::Arc;
+use tree::{Change, Entry, File, Tree, inside, whole};
+
+/// What every host has.
+const USUAL: &str = "/ /bin /boot /dev /etc /etc/alternatives /etc/apt /etc/ca-certificates /etc/cron.d /etc/default /etc/docker \
+    /etc/environment /etc/fstab /etc/group /etc/hostname /etc/hosts /etc/localtime /etc/machine-id /etc/nsswitch.conf \
+    /etc/os-release /etc/passwd /etc/profile /etc/resolv.conf /etc/security /etc/shadow /etc/shells /etc/ssh /etc/ssl \
+    /etc/ssl/certs /etc/sysctl.conf /etc/systemd /etc/systemd/system /etc/timezone /home /home/lab /lib /lib/modules /lib/systemd \
+    /lib64 /media /mnt /opt /proc /root /run /run/containerd /run/containerd/containerd.sock /run/docker.sock /run/docker \
+    /run/lock /run/systemd /run/udev /run/user /sbin /srv /sys /tmp /usr /usr/bin /usr/bin/docker /usr/include /usr/lib \
+    /usr/lib/os-release /usr/libexec /usr/local /usr/local/bin /usr/local/etc /usr/local/lib /usr/local/share /usr/sbin /usr/share \
+    /usr/share/ca-certificates /usr/share/doc /usr/share/zoneinfo /usr/share/zoneinfo/UTC /usr/src /var /var/backups /var/cache \
+    /var/lib /var/lib/containerd /var/lib/docker /var/lib/docker/containers /var/lib/docker/swarm /var/lib/docker/volumes \
+    /var/lib/systemd /var/lock /var/log /var/log/journal /var/log/syslog /var/mail /var/opt /var/run /var/run/docker \
+    /var/run/docker.sock /var/spool /var/spool/cron /var/tmp";
+
+/// A host's disk: what people and containers have written, and what every host has. Volumes are folders of it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Paths(Tree);
+
+impl Paths {
+    /// Whether something is there.
+    pub fn has(&self, path: &str) -> bool {
+        let path = whole(path);
+        self.0.file(&path).is_some() || self.has_folder(&path) || USUAL.split_whitespace().any(|usual| usual == path)
+    }
+
+    /// Whether a folder is there, as far as that is known: of the usual ones those whose name has no dot.
+    pub fn has_folder(&self, path: &str) -> bool {
+        let path = whole(path);
+        // What the kernel shows is not listed.
+        let of_kernel = ["/dev/", "/proc/", "/sys/"].iter().any(|folder| inside(&path).starts_with(folder));
+        let usual = !path.contains('.') && USUAL.split_whitespace().any(|usual| usual == path);
+        of_kernel || usual || self.0.has_folder(&path)
+    }
+
+    /// What was written: files and the folders that were made.
+    pub fn written(&self) -> &Tree {
+        &self.0
+    }
+
+    /// A file is there, written at a time of the host's clock.
+    pub fn put_file(&mut self, path: &str, content: Arc<[u8]>, at: Time) {
+        self.0.put(whole(path), Entry::File(File { content, mode: 0o644, owner: (0, 0), at }));
+    }
+
+    /// A folder is there.
+    pub fn put_folder(&mut self, path: &str, at: Time) {
+        self.0.put(whole(path), Entry::Folder(at));
+    }
+
+    /// Stores a file with its own mode and owner.
+    pub(crate) fn put(&mut self, path: String, file: File) {
+        self.0.put(path, Entry::File(file));
+    }
+
+    /// A file, or a folder with all that is in it, is gone.
+    pub fn remove(&mut self, path: &str) {
+        self.0.take(&whole(path));
+    }
+
+    /// A container does something to files here.
+    pub fn apply(&mut self, change: &Change, at: Time) {
+        self.0.apply(change, at);
+    }
+}

@@ -1,0 +1,74 @@
+//! Requests between programs: the clients that send them, and the table that tracks them.
+//!
+//! [`programs`] has `curl`, `wget`, `nc`, `ping` and the DNS tools. They run on hosts and in containers alike, and see the
+//! cluster only through [`client::Network`]. [`table`] and [`load`] hold the requests in flight, which `world` advances.
+
+pub mod client;
+mod curl;
+pub mod load;
+pub mod nc;
+pub mod options;
+pub mod ping;
+pub mod programs;
+pub mod table;
+pub mod trace;
+
+use crate::engine::Duration;
+use crate::i18n::{Text, t};
+
+/// An HTTP request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Asked {
+    /// The method, such as `GET`.
+    pub method: &'static str,
+    /// The path, such as `/`.
+    pub path: String,
+    /// The `User-Agent` header.
+    pub agent: &'static str,
+}
+
+impl Default for Asked {
+    fn default() -> Self {
+        Self { method: "GET", path: "/".into(), agent: "-" }
+    }
+}
+
+/// Starts every line that comes from the lab rather than from a simulated program.
+pub(crate) const NOTICE: &str = "swarmlab: ";
+
+/// The result of a program.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Left {
+    /// Standard output.
+    pub out: String,
+    /// Standard error.
+    pub err: String,
+    /// Its exit status.
+    pub status: i32,
+    /// How long it ran.
+    pub took: Duration,
+    /// Downloads, as file name and content.
+    pub saved: Vec<(String, String)>,
+}
+
+impl Left {
+    pub(crate) fn said(out: impl Into<String>) -> Self {
+        Self { out: out.into(), ..Self::default() }
+    }
+
+    pub(crate) fn failed(status: i32, err: impl Into<String>) -> Self {
+        Self { err: err.into(), status, ..Self::default() }
+    }
+
+    pub(crate) fn notice(status: i32, text: &Text) -> Self {
+        Self::failed(status, format!("{NOTICE}{text}\n"))
+    }
+
+    pub(crate) fn unsupported(program: &str, option: &str) -> Self {
+        Self::notice(2, &t!(container_option_not_modelled, program, option))
+    }
+
+    pub(crate) fn after(self, took: Duration) -> Self {
+        Self { took, ..self }
+    }
+}

@@ -1,0 +1,158 @@
+//! The state and the results of a `load`: requests sent at a fixed rate.
+
+pub(crate) mod balancer;
+mod stats;
+
+use crate::engine::{Duration, Time};
+use crate::swarm::client::ClientId;
+use crate::swarm::network::path::Place;
+use crate::swarm::network::record::Endpoint;
+use balancer::{Balancer, HealthChange};
+use stats::RequestResult;
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+
+pub use stats::RequestStats;
+pub(crate) use stats::Traffic;
+
+/// Failures closer together than that belong to one gap.
+const GAP: Duration = Duration::from_secs(2);
+/// The longest time that is told apart, in microseconds.
+const LONGEST: u64 = 1_000_000_000;
+
+/// A stretch of time in which requests failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Gap {
+    /// When the first of them was sent.
+    pub first: Time,
+    /// When the last one was.
+    pub last: Time,
+    /// How many ended in which way.
+    pub kinds: BTreeMap<&'static str, u64>,
+}
+
+/// Which clients come.
+#[derive(Clone, Copy, Debug)]
+pub struct Clients {
+    /// From here.
+    pub from: Place,
+    /// To this address and port.
+    pub to: (Ipv4Addr, u16),
+    /// One after so long.
+    pub every: Duration,
+    /// So many.
+    pub count: u64,
+    /// Each goes away after so long without an answer.
+    pub patience: Duration,
+}
+
+/// The clients of one order, and how they fared.
+#[derive(Clone, Debug)]
+pub struct Load {
+    pub(crate) clients: Clients,
+    begun: Time,
+    /// Requests sent so far.
+    pub(crate) came: u64,
+    pub(crate) asker: ClientId,
+    /// The number of the terminal that started it.
+    terminal: Option<usize>,
+    /// Chooses the address instead of `clients.to` if there are several targets.
+    pub(crate) balancer: Option<Balancer>,
+    pub(crate) stats: RequestStats,
+    by: BTreeMap<Endpoint, u64>,
+    gaps: Vec<Gap>,
+    /// The request of the last client that was not answered.
+    pub(crate) last_failed: Option<u64>,
+    /// When and by whom the last clients were answered, and where they seemed to come from: for the servers' logs.
+    pub(crate) visits: Vec<(Time, Endpoint, Ipv4Addr)>,
+}
+
+impl Load {
+    /// With several `targets`, the requests go through an external load balancer.
+    pub(crate) fn new(
+        clients: Clients,
+        targets: &[Ipv4Addr],
+        terminal: Option<usize>,
+        asker: ClientId,
+        now: Time,
+    ) -> Self {
+        Self {
+            clients,
+            begun: now,
+            came: 0,
+            asker,
+            terminal,
+            balancer: (targets.len() > 1).then(|| Balancer::new(targets, now)),
+            stats: RequestStats::default(),
+            by: BTreeMap::new(),
+            gaps: Vec::new(),
+            last_failed: None,
+            visits: Vec::new(),
+        }
+    }
+
+    /// From its first client to the last one that has come.
+    pub fn span(&self) -> (Time, Time) {
+        (self.begun, self.begun + self.clients.every * i64::try_from(self.came).unwrap_or(i64::MAX))
+    }
+
+    /// How many were answered.
+    pub fn served(&self) -> u64 {
+        self.stats.total - self.stats.failed
+    }
+
+    /// How many were not.
+    pub fn failed(&self) -> u64 {
+        self.stats.failed
+    }
+
+    /// The number of the last request that was not: it can be explained.
+    pub fn last_failed(&self) -> Option<u64> {
+        self.last_failed
+    }
+
+    /// So many of a thousand were answered within these microseconds.
+    pub fn within(&self, share: u64) -> u64 {
+        self.stats.latency(share).map_or(0, |latency| latency.as_nanos().unsigned_abs() / 1_000)
+    }
+
+    /// By whom, and how many each.
+    pub fn by(&self) -> impl Iterator<Item = (Endpoint, u64)> {
+        self.by.iter().map(|(endpoint, count)| (*endpoint, *count))
+    }
+
+    /// When requests were not answered.
+    pub fn gaps(&self) -> &[Gap] {
+        &self.gaps
+    }
+
+    /// When the external load balancer removed or restored a target.
+    pub(crate) fn health_changes(&self) -> &[HealthChange] {
+        self.balancer.as_ref().map_or(&[], |balancer| &balancer.changes)
+    }
+
+    fn record(&mut self, result: RequestResult, traffic: &mut Traffic) {
+        self.stats.record(result);
+        traffic.record(self.terminal, result);
+    }
+
+    pub(crate) fn served_by(&mut self, by: Endpoint, took: Duration, traffic: &mut Traffic) {
+        self.record(RequestResult::Served(took), traffic);
+        *self.by.entry(by).or_default() += 1;
+    }
+
+    pub(crate) fn fails(&mut self, begun: Time, kind: &'static str, traffic: &mut Traffic) {
+        self.record(RequestResult::Failed { sent: begun, next: begun + self.clients.every }, traffic);
+        // They end in another order than they began.
+        let near = |gap: &&mut Gap| begun >= gap.first - GAP && begun <= gap.last + GAP;
+        let gap = match self.gaps.iter_mut().rev().find(near) {
+            Some(gap) => gap,
+            None => {
+                self.gaps.push(Gap { first: begun, last: begun, kinds: BTreeMap::new() });
+                self.gaps.last_mut().expect("pushed just now")
+            }
+        };
+        (gap.first, gap.last) = (gap.first.min(begun), gap.last.max(begun));
+        *gap.kinds.entry(kind).or_default() += 1;
+    }
+}

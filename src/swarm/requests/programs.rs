@@ -1,0 +1,287 @@
+//! Network clients: `nslookup`, `getent`, `wget` and probes such as `pg_isready`, with BusyBox's texts.
+//!
+//! Source: networking.md §3.4, §4.3; recordings docker-29/01 and 05, docker/10, dataplane/02; busybox 1.35.
+
+use super::Asked;
+use super::Left;
+use super::client::{Client, Heard, Network, Wants};
+use super::options::Options;
+use crate::engine::{Duration, Time};
+use crate::swarm::network::connection::Outcome;
+use crate::swarm::network::names::Answer;
+use std::net::Ipv4Addr;
+
+/// busybox's wget waits so long for an answer.
+const WGET_PATIENCE: Duration = Duration::from_secs(900);
+
+/// Runs a command line from its journal. Returns its output, the new journal entries and what it waits for, or `None` if it
+/// is not a client program.
+pub(crate) fn run_command(
+    network: &dyn Network,
+    words: &[String],
+    input: &str,
+    started: Time,
+    journal: &[Heard],
+) -> Option<(Left, Vec<Heard>, Option<Wants>)> {
+    let client = Client::new(network, started, journal);
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    let (name, args) = words.split_first()?;
+    let output = run(&client, name, args, input)?;
+    let (new, pending) = client.finish();
+    Some((output, new, pending))
+}
+
+/// Runs a client program. Returns `None` if `name` is not one.
+pub(crate) fn run(client: &Client<'_>, name: &str, args: &[&str], input: &str) -> Option<Left> {
+    Some(match name {
+        "nslookup" => nslookup(client, args),
+        "getent" => getent(client, args),
+        "ping" => super::ping::ping(client, args).unwrap_or_else(|error| error),
+        "nc" => super::nc::connect(client, args, input).unwrap_or_else(|error| error),
+        "wget" => wget(client, args).unwrap_or_else(|error| error),
+        "curl" => super::curl::curl(client, args),
+        _ => return None,
+    })
+}
+
+/// Types of records that can be asked for.
+const RECORDS: [&str; 10] = ["any", "a", "aaaa", "cname", "mx", "ns", "ptr", "soa", "srv", "txt"];
+/// So long a server is waited for that does not answer, twice.
+const NO_SERVER: Duration = Duration::from_secs(10);
+
+/// The address in the name of its reverse record.
+fn reversed(name: &str) -> Option<Ipv4Addr> {
+    let [a, b, c, d] = name.trim_end_matches('.').strip_suffix(".in-addr.arpa")?.parse::<Ipv4Addr>().ok()?.octets();
+    Some(Ipv4Addr::new(d, c, b, a))
+}
+
+fn nslookup(client: &Client<'_>, args: &[&str]) -> Left {
+    let (flags, names): (Vec<&str>, Vec<&str>) = args.iter().partition(|arg| arg.starts_with('-'));
+    let Some(name) = names.first() else {
+        return Left::failed(
+            1,
+            "BusyBox v1.35.0 multi-call binary.\n\nUsage: nslookup [-type=QUERY_TYPE] [-debug] HOST [DNS_SERVER]\n\nQuery DNS about HOST\n",
+        );
+    };
+    let wanted = flags.iter().filter_map(|flag| flag[1..].split_once('=')).filter(|(key, _)| {
+        // Options may be cut short.
+        !key.is_empty() && ["type", "querytype"].iter().any(|whole| whole.starts_with(key))
+    });
+    let wanted: Vec<String> = wanted.map(|(_, kind)| kind.to_lowercase()).collect();
+    if let Some(kind) = wanted.iter().find(|kind| !RECORDS.contains(&kind.as_str())) {
+        return Left::failed(1, format!("nslookup: invalid query type \"{kind}\"\n"));
+    }
+    let own = client.network.resolver();
+    let server = match names.get(1).map(|server| (server, client.resolve(server))) {
+        None => own.to_owned(),
+        Some((_, Answer::Addresses(found))) => found[0].to_string(),
+        Some((server, _)) => return Left::failed(1, format!("nslookup: bad address '{server}'\n")),
+    };
+    let stranger = server != own;
+    let mut out = format!("Server:\t\t{server}\nAddress:\t{server}:53\n\n");
+    if stranger && !client.network.reaches_internet() {
+        out += ";; connection timed out; no servers could be reached\n\n";
+        return Left { out, status: 1, ..Left::default() }.after(NO_SERVER);
+    }
+    if let Some(address) = name.parse().ok().or_else(|| reversed(name)) {
+        let [a, b, c, d] = address.octets();
+        let back = format!("{d}.{c}.{b}.{a}.in-addr.arpa");
+        return match client.network.reverse_lookup(address).filter(|_| !stranger) {
+            Some(found) => Left::said(format!("{out}Non-authoritative answer:\n{back}\tname = {found}\n\n")),
+            None => {
+                out += &format!("** server can't find {back}: NXDOMAIN\n\n");
+                Left { out, status: 1, ..Left::default() }
+            }
+        };
+    }
+    // Without a type two questions are asked, for addresses of both kinds, and answered in any order.
+    let questions = wanted.len().max(1) * if wanted.is_empty() { 2 } else { 1 };
+    match if stranger { Answer::NoSuchName } else { client.lookup(name) } {
+        Answer::Addresses(addresses) => {
+            let found: String =
+                addresses.iter().map(|address| format!("Name:\t{name}\nAddress: {address}\n")).collect();
+            let parts: Vec<&str> = match client.random("nslookup.order").below(0, 2) {
+                _ if !wanted.is_empty() => wanted
+                    .iter()
+                    .map(|kind| if matches!(kind.as_str(), "a" | "any") { found.as_str() } else { "" })
+                    .collect(),
+                0 => vec![&found, ""],
+                _ => vec!["", &found],
+            };
+            for part in parts {
+                out += &format!("Non-authoritative answer:\n{part}\n");
+            }
+            Left::said(out)
+        }
+        failed => {
+            let why = if failed == Answer::Failed { "SERVFAIL" } else { "NXDOMAIN" };
+            for _ in 0..questions {
+                out += &format!("** server can't find {name}: {why}\n\n");
+            }
+            Left { out, status: 1, ..Left::default() }
+        }
+    }
+}
+
+fn getent(client: &Client<'_>, args: &[&str]) -> Left {
+    match args {
+        ["hosts" | "ahosts" | "ahostsv4", name] => match client.resolve(name) {
+            Answer::Addresses(addresses) => {
+                let shown = if args[0] == "hosts" { &addresses[..1] } else { &addresses[..] };
+                Left::said(shown.iter().map(|address| format!("{address:<15} {name}\n")).collect::<String>())
+            }
+            _ => Left { status: 2, ..Left::default() },
+        },
+        _ => Left::unsupported("getent", &args.join(" ")),
+    }
+}
+
+/// Whether a name looks like one on the Internet.
+pub(crate) fn is_public_name(name: &str) -> bool {
+    const DOMAINS: &str = "biz ca cn co com de edu eu fr gov in info io jp me net nl org ru su uk us";
+    let top = name.trim_end_matches('.').rsplit_once('.').filter(|(rest, _)| *rest != "tasks");
+    top.is_some_and(|(_, top)| DOMAINS.split(' ').any(|domain| domain == top))
+}
+
+/// The `strerror` text if no connection was established.
+pub(crate) fn connect_error(outcome: &Outcome) -> Option<&'static str> {
+    match outcome {
+        Outcome::Refused | Outcome::NoName => Some("Connection refused"),
+        Outcome::NoRoute => Some("Host is unreachable"),
+        Outcome::Unreachable => Some("Network is unreachable"),
+        Outcome::GaveUp | Outcome::TimedOut => Some("Operation timed out"),
+        Outcome::Answered(_) | Outcome::NoAnswer | Outcome::Reset | Outcome::Empty => None,
+    }
+}
+
+/// A client such as `pg_isready`, whose result depends only on whether it can connect.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Probe {
+    pub host: String,
+    pub port: u16,
+    /// Its output if it connects.
+    pub success: String,
+    /// Its output otherwise.
+    pub failure: String,
+    /// Its exit status if it does not connect.
+    pub status: i32,
+}
+
+/// Runs a client whose result depends only on whether it can connect.
+pub(crate) fn probe(client: &Client<'_>, program: &str, probe: Probe) -> Left {
+    // pg_isready gives up after three seconds, and reports failures on stdout.
+    let postgres = program == "pg_isready";
+    let (outcome, took, _) = match client.resolve(&probe.host) {
+        Answer::Addresses(found) => {
+            let connect = Asked { method: super::nc::TCP, path: String::new(), agent: "-" };
+            client.request((found[0], probe.port), postgres.then_some(Duration::from_secs(3)).into(), None, connect)
+        }
+        _ => (Outcome::NoName, Duration::ZERO, 0),
+    };
+    match outcome {
+        Outcome::Answered(_) => Left::said(probe.success).after(took),
+        _ if postgres => Left { status: probe.status, took, ..Left::said(probe.failure) },
+        _ => Left::failed(probe.status, probe.failure).after(took),
+    }
+}
+
+/// A URL.
+pub(crate) struct Url {
+    /// Its host as written, without the brackets of an address of IPv6.
+    pub host: String,
+    /// None: what stands there is no port.
+    pub port: Option<u16>,
+    pub path: String,
+}
+
+impl Url {
+    pub(super) fn read(text: &str) -> Self {
+        let (secure, rest) = match text.split_once("://") {
+            Some((scheme, rest)) => (scheme == "https", rest),
+            None => (false, text),
+        };
+        let (authority, path) =
+            rest.split_once('/').map_or((rest, "/".to_owned()), |(host, path)| (host, format!("/{path}")));
+        let (host, port) = match authority.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
+            Some((address, rest)) => (address, rest.strip_prefix(':')),
+            None => authority.rsplit_once(':').map_or((authority, None), |(host, port)| (host, Some(port))),
+        };
+        let port = port.map_or(Some(if secure { 443 } else { 80 }), |port| port.parse().ok());
+        Self { host: host.to_owned(), port, path }
+    }
+}
+
+/// The long options of `wget`. Headers and request bodies (`+`) do not affect a simulated server, and `_` needs no action.
+const WGET_OPTIONS: [(&str, char); 14] = [
+    ("quiet", 'q'),
+    ("spider", 's'),
+    ("server-response", 'S'),
+    ("output-document", 'O'),
+    ("timeout", 'T'),
+    ("tries", 't'),
+    ("user-agent", 'U'),
+    ("proxy", 'Y'),
+    ("header", '+'),
+    ("post-data", '+'),
+    ("no-verbose", '_'),
+    ("no-cache", '_'),
+    ("no-proxy", '_'),
+    ("no-check-certificate", '_'),
+];
+
+fn wget(client: &Client<'_>, args: &[&str]) -> Result<Left, Left> {
+    // BusyBox itself ignores -t and -n.
+    let options = Options::parse("wget", args, "qsS4O:T:t:U:Y:n:P:+:", &WGET_OPTIONS)?;
+    let Url { host, port, path } = match options.operands[..] {
+        [url] => Url::read(url),
+        [] => {
+            return Err(Left::failed(
+                1,
+                "BusyBox v1.35.0 multi-call binary.\n\nUsage: wget [-cqS] [--spider] [-O FILE] [-o LOGFILE] [--header STR]\n\t[--post-data STR | --post-file FILE] [-Y on/off]\n\t[-P DIR] [-U AGENT] [-T SEC] URL...\n",
+            ));
+        }
+        _ => return Err(Left::unsupported("wget", "URL URL")),
+    };
+    let port = port.ok_or_else(|| Left::failed(1, format!("wget: bad port spec '{host}'\n")))?;
+    let name = path.rsplit('/').next().filter(|name| !name.is_empty()).unwrap_or("index.html");
+    let file = match (options.value('O'), options.value('P')) {
+        (None, Some(dir)) => format!("{dir}/{name}"),
+        (file, _) => file.unwrap_or(name).to_owned(),
+    };
+    let (quiet, limit) = (options.has('q'), options.seconds("wget", 'T')?);
+    let Answer::Addresses(addresses) = client.resolve(&host) else {
+        return Err(Left::failed(1, format!("wget: bad address '{host}'\n")));
+    };
+    let found = addresses[0];
+    let mut err = if quiet { String::new() } else { format!("Connecting to {host} ({found}:{port})\n") };
+    let what = Asked { path, agent: "Wget", ..Asked::default() };
+    let (outcome, took, _) = client.request((found, port), limit.or(Some(WGET_PATIENCE)).into(), None, what);
+    if let (Outcome::Answered(page), true) = (&outcome, options.has('S')) {
+        err.extend(super::curl::head(page).lines().flat_map(|line| ["  ", line, "\n"]));
+    }
+    let failure = match outcome {
+        Outcome::Answered(page) if page.status >= 400 => {
+            format!("server returned error: HTTP/1.1 {} {}", page.status, page.reason())
+        }
+        Outcome::Answered(_) if options.has('s') => {
+            return Ok(Left::failed(0, err + if quiet { "" } else { "remote file exists\n" }).after(took));
+        }
+        Outcome::Answered(page) => {
+            let body = page.html();
+            if !quiet {
+                let bar = format!("{file:<20} 100% |{}| {:>5}  0:00:00 ETA", "*".repeat(32), body.len());
+                err += &match file.as_str() {
+                    "-" => format!("writing to stdout\n{bar}\nwritten to stdout\n"),
+                    _ => format!("saving to '{file}'\n{bar}\n'{file}' saved\n"),
+                };
+            }
+            let (out, saved) = if file == "-" { (body, Vec::new()) } else { (String::new(), vec![(file, body)]) };
+            return Ok(Left { out, err, status: 0, took, saved });
+        }
+        Outcome::TimedOut | Outcome::NoAnswer => "download timed out".to_owned(),
+        Outcome::Reset => "error getting response: Connection reset by peer".to_owned(),
+        Outcome::Empty => "error getting response".to_owned(),
+        other => format!("can't connect to remote host ({found}): {}", connect_error(&other).unwrap_or_default()),
+    };
+    Err(Left::failed(1, format!("{err}wget: {failure}\n")).after(took))
+}

@@ -1,0 +1,391 @@
+//! Requests between programs: from the first packet to the page, or to the reason why there is none.
+//!
+//! A request is followed as a flow, not packet by packet: the way of its first packet is looked up (and again for each
+//! repetition), what it costs to travel there and back is drawn from the links, and the page comes when the program has made
+//! it; one that asks others first does so from its own container.
+//!
+//! Source: networking.md §5.3, §7; recordings dataplane/01 and 06.
+
+mod datagram;
+mod exec;
+mod keep_alive;
+
+use super::dataplane::transit::{Sent, packet_sent};
+use super::dataplane::{dns, follow};
+use super::event::Event;
+use super::{Told, World};
+use crate::engine::{Duration, Key, Time};
+use crate::i18n::{Text, t};
+use crate::swarm::daemon::engine::Container;
+use crate::swarm::daemon::engine::visits::{Served, Visit, itself, served, writes_visits};
+use crate::swarm::daemon::image::ImageBehaviour;
+use crate::swarm::network::connection::{Connection, Next, Outcome, Page, Patience};
+use crate::swarm::network::names::Answer;
+use crate::swarm::network::path::{Fate, Narrow, Place, Step};
+use crate::swarm::network::record::Endpoint;
+use crate::swarm::requests::client::Heard;
+use crate::swarm::requests::table::{Asker, Open, Stage};
+use crate::swarm::requests::trace::{Story, Target};
+pub(crate) use exec::step_process;
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+/// So long a segment that nobody acknowledges is sent again in all (Linux's `tcp_retries2`).
+const RESENT: Duration = Duration::from_secs(924);
+/// What stands before a page in its first packet, in bytes.
+const HEADERS: i64 = 200;
+/// Programs ask others one in another so deep at most.
+const DEPTH: u32 = 8;
+
+/// Whether a page comes through a wire that not all packets pass: what is too large vanishes without a word.
+pub(super) fn arrives(image: &ImageBehaviour, narrow: Option<Narrow>) -> bool {
+    narrow.is_none_or(|narrow| image.page + HEADERS <= i64::from(narrow.fits))
+}
+
+/// The page of one that asks nobody else.
+pub(super) fn plain_page(container: &Container) -> String {
+    Page::of(&itself(container))
+}
+
+/// How long a program needs for its page: a fifth more or less, as machines are.
+pub(super) fn work(image: &ImageBehaviour, draws: Key) -> Duration {
+    let base = image.answers_after.as_nanos().unsigned_abs();
+    Duration::from_nanos((base - base / 5 + draws.below(u64::MAX, base * 2 / 5)) as i64)
+}
+
+impl World {
+    /// Asks for a page; whoever asks is told how it went.
+    pub fn ask(&mut self, from: Place, to: (Ipv4Addr, u16), patience: impl Into<Patience>, asker: Asker) -> u64 {
+        let connection = Connection::new(from, to, self.now(), patience);
+        let number = self.env.asking.number();
+        let open = Open { connection, asker, stage: Stage::Opening, parts: Vec::new(), what: Arc::default() };
+        self.env.asking.open.insert(number, open);
+        self.asking_goes_on(number);
+        number
+    }
+
+    /// A request whose first packet was sent just now goes on like any other.
+    pub(super) fn ask_on(&mut self, connection: Connection, mut sent: Sent, asker: Asker) {
+        if sent.hops.is_empty() {
+            // Nobody wanted to know its way before it went wrong.
+            let (_, way) = follow(&self.hosts, &self.env, connection.from, connection.to, sent.entry, true);
+            sent.hops = way.steps.unwrap_or_default();
+        }
+        let number = self.env.asking.number();
+        let open = Open {
+            connection: connection.clone(),
+            asker,
+            stage: Stage::Opening,
+            parts: Vec::new(),
+            what: Arc::default(),
+        };
+        self.env.asking.open.insert(number, open);
+        self.sent(number, connection, sent, self.env.kernel.now());
+    }
+
+    /// A name was asked for that stands for nothing: it can be explained like a request. Gives its number.
+    pub fn nameless(&mut self, from: Place, name: &str, for_another: bool) -> u64 {
+        let (place, why) = dns::lookup_failure(&self.hosts, &self.env, from, name);
+        let step = Step::new(place, why);
+        let (now, number) = (self.now(), self.env.asking.number());
+        let story = Story {
+            number,
+            from,
+            to: Target::Name(name.into()),
+            begun: now,
+            tries: vec![(now, vec![step.in_english()])],
+            parts: Vec::new(),
+            entry: None,
+            for_another,
+            outcome: Some(Outcome::NoName),
+            took: Duration::ZERO,
+        };
+        self.env.asking.keep(story, vec![vec![step]]);
+        number
+    }
+
+    /// The same for those that somebody's program was told of.
+    pub fn names_failed<'a>(&mut self, from: Place, heard: impl IntoIterator<Item = &'a Heard>) {
+        for heard in heard {
+            if let Heard::Name(name, Answer::NoSuchName | Answer::Failed) = heard {
+                self.nameless(from, name, false);
+            }
+        }
+    }
+
+    /// The chance of a request: that of its ends and its moment, so that one more moves none of the others.
+    fn draws(&self, connection: &Connection) -> Key {
+        self.env.seed.key("request", &(connection.from, connection.to, connection.begun.nanos()))
+    }
+
+    /// A request comes to its next stage.
+    pub(super) fn asking_goes_on(&mut self, number: u64) {
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let now = self.env.kernel.now();
+        let late = open.connection.limit.is_some_and(|limit| now >= limit);
+        match std::mem::replace(&mut open.stage, Stage::Opening) {
+            Stage::Opening => self.send_first(number),
+            Stage::Travelling { by, seen, back } => {
+                if !self.answers_raw(number, by, seen, back) {
+                    self.arrives(number, by, seen, back);
+                }
+            }
+            Stage::Working { .. } if late => self.ends(number, Outcome::NoAnswer),
+            working @ Stage::Working { .. } => open.stage = working,
+            Stage::Done(outcome) => self.ends(number, outcome),
+        }
+    }
+
+    /// It waits for something until a moment, or until its client's patience ends.
+    fn waits(&mut self, number: u64, until: Time, stage: Stage) {
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let (until, stage) = match open.connection.limit {
+            Some(limit) if limit < until => (limit, Stage::Done(Outcome::NoAnswer)),
+            _ => (until, stage),
+        };
+        open.stage = stage;
+        self.env.kernel.schedule(until, Event::Asking(number));
+    }
+
+    /// What becomes of a first packet that is sent now; the `tries`-th of a request whose chance is `draws`.
+    pub(super) fn send(&mut self, connection: &Connection, draws: Key, tries: u64, explain: bool) -> Sent {
+        let Connection { from, to, entry, .. } = *connection;
+        let sent = packet_sent(&self.hosts, &self.env, (from, to), entry, (draws, tries), explain);
+        if let Some(entry) = sent.entry.filter(|_| sent.fresh) {
+            entry.take(self.host_mut(entry.host).0);
+            self.check_turn(&entry);
+        }
+        sent
+    }
+
+    /// The first packet is sent, or sent again.
+    fn send_first(&mut self, number: u64) {
+        let now = self.env.kernel.now();
+        let Some(open) = self.env.asking.open.get(&number) else { return };
+        let connection = open.connection.clone();
+        let draws = self.draws(&connection);
+        let sent = self.send(&connection, draws, connection.tries.len() as u64, true);
+        self.sent(number, connection, sent, now);
+    }
+
+    /// What has become of a first packet decides how the request goes on.
+    fn sent(&mut self, number: u64, mut connection: Connection, sent: Sent, now: Time) {
+        let Sent { fate, entry, narrow, travel, data, hops, .. } = sent;
+        (connection.entry, connection.narrow) = (entry, narrow);
+        // While an address is asked for on the wire, nothing is sent again.
+        if !connection.only_waits(fate) {
+            connection.record_attempt(now, hops);
+        }
+        if fate == Fate::NoRoute && !connection.has_asked() {
+            connection.joins_question(self.env.asking.seeks(connection.from, connection.to.0, now));
+        }
+        let next = connection.looked(fate, now);
+        let limit = connection.connect_by;
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        open.connection = connection;
+        match next {
+            Next::Look(at) => {
+                self.env.kernel.schedule(at, Event::Asking(number));
+            }
+            Next::Taken { by, seen } => match limit {
+                // Its client goes before it is connected.
+                Some(limit) if limit <= now + travel => {
+                    open.stage = Stage::Done(Outcome::TimedOut);
+                    self.env.kernel.schedule(limit, Event::Asking(number));
+                }
+                _ => {
+                    let back = data / 2;
+                    self.waits(number, now + travel + (data - back), Stage::Travelling { by, seen, back });
+                }
+            },
+            Next::Over(at, outcome) => {
+                // Who refuses is as far away as who takes.
+                let near = matches!(outcome, Outcome::Refused | Outcome::Reset);
+                let at = if near { now + travel } else { at };
+                open.stage = Stage::Done(outcome);
+                self.env.kernel.schedule(at, Event::Asking(number));
+            }
+        }
+    }
+
+    /// It has reached the program, which asks others first if that is its way.
+    fn arrives(&mut self, number: u64, by: Endpoint, seen: Ipv4Addr, back: Duration) {
+        let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
+        let Some(container) = container.filter(|container| container.runs()) else {
+            return self.waits(number, self.now() + back, Stage::Done(Outcome::Reset));
+        };
+        if container.behaviour.asks().next().is_none() || self.depth(number) >= DEPTH {
+            return self.answers(number, by, seen, back, &[]);
+        }
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        open.stage = Stage::Working { by, seen, back, heard: Vec::new() };
+        if let Some(limit) = open.connection.limit {
+            self.env.kernel.schedule(limit, Event::Asking(number));
+        }
+        self.asks_next(number);
+    }
+
+    /// How many programs have asked one another for it.
+    fn depth(&self, number: u64) -> u32 {
+        match self.env.asking.open.get(&number).map(|open| open.asker) {
+            Some(Asker::Program(_, depth)) => depth,
+            _ => 0,
+        }
+    }
+
+    /// The program asks the next of those that it asks, or answers when it has asked all.
+    fn asks_next(&mut self, number: u64) {
+        let Some(open) = self.env.asking.open.get(&number) else { return };
+        let Stage::Working { by, seen, back, heard } = &open.stage else { return };
+        let (by, seen, back, heard) = (*by, *seen, *back, heard.clone());
+        let host = &self.hosts[by.host.index()];
+        let container = host.engine.containers.get(&by.container).filter(|container| container.runs());
+        let Some(container) = container else {
+            return self.waits(number, self.now() + back, Stage::Done(Outcome::Reset));
+        };
+        let Some(url) = container.behaviour.asks().nth(heard.len()).cloned() else {
+            return self.answers(number, by, seen, back, &heard);
+        };
+        let (name, port) = address(&url);
+        let draws = self.env.seed.key("request.name", &(by.container.0, heard.len(), self.env.kernel.now().nanos()));
+        let from = Place::Container(by);
+        match dns::resolve(host, container, name, draws, &self.env) {
+            Answer::Addresses(found) => {
+                let asker = Asker::Program(number, self.depth(number) + 1);
+                // It is under way before it is known by its number.
+                let part = self.env.asking.next + 1;
+                self.notes_part(number, &url, part);
+                self.ask(from, (found[0], port), None, asker);
+            }
+            _ => {
+                let part = self.nameless(from, name, true);
+                self.notes_part(number, &url, part);
+                self.part_ends(number, Outcome::NoName);
+            }
+        }
+    }
+
+    fn notes_part(&mut self, number: u64, url: &Arc<str>, part: u64) {
+        if let Some(open) = self.env.asking.open.get_mut(&number) {
+            open.parts.push((url.clone(), part));
+        }
+    }
+
+    /// Whom a program has asked has answered, or not.
+    fn part_ends(&mut self, number: u64, outcome: Outcome) {
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let Stage::Working { by, back, heard, .. } = &mut open.stage else { return };
+        let (by, back, at) = (*by, *back, heard.len());
+        let failed = !matches!(outcome, Outcome::Answered(_));
+        heard.push(outcome);
+        let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
+        let breaks = container.is_some_and(|c| c.behaviour.breaks && at < c.behaviour.calls.len());
+        if failed && breaks {
+            return self.waits(number, self.now() + back, Stage::Done(Outcome::Empty));
+        }
+        self.asks_next(number);
+    }
+
+    /// The program makes its page, of what others have told it.
+    fn answers(&mut self, number: u64, by: Endpoint, seen: Ipv4Addr, back: Duration, heard: &[Outcome]) {
+        let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
+        let Some(container) = container.filter(|container| container.runs()) else {
+            return self.waits(number, self.now() + back, Stage::Done(Outcome::Reset));
+        };
+        let behaviour = container.behaviour.clone();
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        if let Some(narrow) = open.connection.narrow.filter(|_| !arrives(&behaviour, open.connection.narrow)) {
+            let whose = container.task().map_or_else(|| container.name.to_string(), |task| task.name());
+            let Narrow { largest, added, carries, ends: (a, b), .. } = narrow;
+            let around = if added == 0 { Text::default() } else { t!(why_mtu_overhead, bytes = added) };
+            let what = t!(
+                why_hop_mtu_exceeded,
+                bytes = behaviour.page + HEADERS,
+                size = largest,
+                overhead = around,
+                from = self.env.names[a.index()],
+                to = self.env.names[b.index()],
+                mtu = carries
+            );
+            open.connection.record_step(Step::new(t!(why_hop_response, task = whose), what));
+            // It is sent again and again, until the server's kernel gives up.
+            return self.waits(number, self.now() + RESENT, Stage::Done(Outcome::NoAnswer));
+        }
+        let mut text = itself(container);
+        let takes = work(&behaviour, self.draws(&self.env.asking.open[&number].connection));
+        let mut status = 200;
+        for (at, (url, part)) in behaviour.asks().zip(heard).enumerate() {
+            let (name, _) = address(url);
+            match part {
+                Outcome::Answered(page) if page.status < 500 => text += &format!("; {name}: {}", page.text),
+                failed => {
+                    if at < behaviour.calls.len() && !behaviour.breaks {
+                        status = 500;
+                    }
+                    text += &format!("; {name}: {}", failed.word());
+                }
+            }
+        }
+        let asked = self.env.asking.open.get(&number).map(|open| open.what.clone()).unwrap_or_default();
+        let mut file = None;
+        if status == 200 {
+            match served(container, &self.hosts[by.host.index()].engine.paths, &asked.path) {
+                Served::Itself => {}
+                Served::Page(content) => {
+                    let said = String::from_utf8_lossy(&content);
+                    text = said.lines().find(|line| !line.trim().is_empty()).unwrap_or_default().trim().to_owned();
+                    file = Some(content.clone());
+                }
+                Served::Nothing => (status, text) = (403, "403 Forbidden".to_owned()),
+                Served::Unknown => (status, text) = (404, "404 Not Found".to_owned()),
+            }
+        }
+        let page = Arc::new(Page { status, text, file, by, seen });
+        let (at, bytes) = (self.now() + takes, page.html().len());
+        if !self.env.asking.open[&number].connection.unlisted {
+            self.visited(by, Visit { at, from: seen, asked, status, bytes });
+        }
+        if !self.expires_before(number, at) {
+            self.waits(number, at + back, Stage::Done(Outcome::Answered(page)));
+        }
+    }
+
+    /// A server has answered somebody: some write that down.
+    pub(super) fn visited(&mut self, by: Endpoint, visit: Visit) {
+        let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
+        if container.is_some_and(writes_visits) {
+            let (host, env) = self.host_mut(by.host);
+            host.engine_do(env, |engine, _, out| engine.visited(by.container, visit, out));
+        }
+    }
+
+    /// Whoever has asked is told.
+    fn ends(&mut self, number: u64, outcome: Outcome) {
+        let Some(open) = self.env.asking.open.remove(&number) else { return };
+        let (begun, now) = (open.connection.begun, self.now());
+        let took = now - begun;
+        if !open.connection.unlisted {
+            let story = open.story(number, now, Some(outcome.clone()));
+            self.env.asking.keep(story, open.connection.paths);
+        }
+        match open.asker {
+            Asker::Client(client) => self.env.told.push(Told::Heard { client, request: number, outcome, took }),
+            Asker::Inside(host, exec) => {
+                self.host_mut(host).0.engine.told(exec, [Heard::Page(outcome, took, number)]);
+                self.inside(host, exec);
+            }
+            Asker::Program(of, _) => self.part_ends(of, outcome),
+            Asker::Load(load) => self.load_told(load, number, begun, outcome, took),
+        }
+    }
+}
+
+/// The host and the port of a URL.
+fn address(url: &str) -> (&str, u16) {
+    let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let authority = rest.split('/').next().unwrap_or(rest);
+    match authority.split_once(':') {
+        Some((name, port)) => (name, port.parse().unwrap_or(80)),
+        None => (authority, 80),
+    }
+}
