@@ -52,10 +52,10 @@ use std::sync::Arc;
 use subject::Subject;
 use telling::rounds;
 
-/// The longest chain that is followed; of its restarts only the newest and the first round are told.
+/// Maximum length of a causal chain.
 const LONGEST: usize = 10_000;
 
-/// The event that let a task be placed that had waited, as was found by going back to it.
+/// The event that unblocked a pending task, found by replay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Unlocked {
     /// The task.
@@ -64,49 +64,50 @@ pub struct Unlocked {
     pub event: EventId,
 }
 
-/// A node that cannot have a task, as its decision found it.
+/// A node that the scheduler rejected for a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stopped {
     /// Its name.
     pub node: Arc<str>,
-    /// The filter that stopped it.
+    /// The filter that rejected it.
     pub filter: Filter,
     /// It is drained or paused.
     pub unavailable: bool,
     /// It is not ready.
     pub unheard: bool,
-    /// What a constraint asks for and that is otherwise here: `node.labels.zone`, `node.role`.
+    /// The key of the failing constraint, such as `node.labels.zone` or `node.role`.
     pub constraint: Option<String>,
-    /// The services whose tasks hold there what the task lacks.
+    /// The services whose tasks hold the resources or ports that the task needs.
     pub held_by: Vec<Arc<str>>,
-    /// The task reserves more than it has, even when it is empty.
+    /// The task's reservation exceeds the node's total capacity.
     pub too_small: bool,
 }
 
-/// What was found out beside the trace.
+/// Scheduling details that are not in the trace.
 #[derive(Clone, Debug, Default)]
 pub struct Found {
-    /// What let a task in that had waited.
+    /// The event that unblocked a pending task.
     pub unlocked: Option<Unlocked>,
-    /// The nodes that could not have it.
+    /// The rejected nodes.
     pub stopped: Vec<Stopped>,
-    /// When the decision was made; none where it is not made, and the nodes are those of now.
+    /// The time of the decision, or `None` if the task is still pending.
     pub decided: Option<Time>,
 }
 
-/// The tasks of a service that are meant by a name.
+/// The series of tasks that a name refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Named {
-    /// Those of a slot.
+    /// A service and slot.
     Slot(String, u32),
-    /// Those of a node, of a service that has one on each.
+    /// A global service and node.
     OnNode(String, String),
 }
 
-/// Tells why a task (`web.3`, or its id), a service, a node or `leader` is as it is.
+/// Explains the state of a task (`web.3`, or its id), a service, a node or `leader` in English.
 ///
 /// # Errors
-/// When nothing bears the name, or the trace knows nothing of it.
+///
+/// The name is unknown, or the trace has no record of it.
 pub fn explain(world: &World, subject: &str, found: &Found) -> Result<String, String> {
     explanation::rendered(Explanation::of(world, subject, found), Locale::ENGLISH)
 }
@@ -143,7 +144,7 @@ impl Explanation {
         }
         let mut told = Vec::new();
         let leaderless = Observed(world).leader().is_none();
-        // While nobody leads, that a node was well before is no news.
+        // Without a leader, a node's last healthy state is stale, so skip it.
         let is_news = |newest: &usize| {
             let is_well = match history.what(*newest) {
                 What::Node { state, availability, .. } => *state == NodeState::Ready && availability.is_none(),
@@ -198,7 +199,7 @@ impl Explanation {
             out.note(t!(why_unreachable_heading, node = name));
             history.tell(&history.chain(lost), &mut out);
         }
-        // Of a task that belongs to a node only that one matters.
+        // For a global task, only its own node is relevant.
         let own = |stopped: &&Stopped| match &subject {
             Subject::Task { node: Some(node), .. } => *stopped.node == **node,
             _ => true,
@@ -212,7 +213,7 @@ impl Explanation {
     }
 }
 
-/// The task that is meant, the newest of its slot; none for another subject.
+/// Resolves `subject` to a slot or node. Returns `None` for a replaced task or another kind of subject.
 pub fn task_named(world: &World, subject: &str) -> Option<Named> {
     let history = History::of(world);
     if history.older(subject).is_some() {
@@ -225,7 +226,7 @@ pub fn task_named(world: &World, subject: &str) -> Option<Named> {
     }
 }
 
-/// The service that is meant, by its own name or by one of its tasks.
+/// Resolves `subject` to a service, by its own name or by one of its current tasks.
 pub fn service_named(world: &World, subject: &str) -> Option<String> {
     let history = History::of(world);
     if history.older(subject).is_some() {
@@ -237,13 +238,13 @@ pub fn service_named(world: &World, subject: &str) -> Option<String> {
     }
 }
 
-/// What the trace holds, oldest first; a place is an index into it.
+/// The trace's records, oldest first. Methods refer to records by index.
 struct History<'a> {
     world: &'a World,
     records: Vec<&'a Record<What>>,
-    /// The places of the faults.
+    /// The indices of the fault records.
     faults: Vec<usize>,
-    /// The places that tell who leads and who is a manager.
+    /// The indices of the leadership and membership records.
     memberships: Vec<usize>,
     unlocked: Option<Unlocked>,
 }
@@ -260,14 +261,14 @@ impl<'a> History<'a> {
                 true
             }
             What::Left { .. } => true,
-            // Of a swarm that was there from the beginning nobody was taken in.
+            // The initial managers have no `MemberAdded` records.
             What::Reachable { .. } => record.at < Time::ZERO,
             _ => false,
         });
         Self { world, records, faults, memberships, unlocked: None }
     }
 
-    /// The names of all services that there ever were.
+    /// The names of all services in the trace, including removed ones.
     fn services(&self) -> Vec<String> {
         let names = self.records.iter().filter_map(|record| match &record.what {
             What::Service { name, .. } | What::ServiceRemoved { name } => Some(&**name),
@@ -276,22 +277,22 @@ impl<'a> History<'a> {
         names.collect::<BTreeSet<&str>>().into_iter().map(str::to_owned).collect()
     }
 
-    /// The newest record of that kind.
+    /// The newest matching record.
     fn newest(&self, wanted: impl Fn(&What) -> bool) -> Option<usize> {
         self.before(self.records.len(), wanted)
     }
 
-    /// The newest record of that kind before a place.
+    /// The newest matching record before an index.
     fn before(&self, place: usize, wanted: impl Fn(&What) -> bool) -> Option<usize> {
         self.records[..place].iter().rposition(|record| wanted(&record.what))
     }
 
-    /// Where a task was made that is spoken of at a place: whatever belongs to its life comes after.
+    /// Like `birth`, but 0 if the creation record has expired.
     fn born(&self, place: usize, own: TaskKey) -> usize {
         self.birth(place, own).unwrap_or(0)
     }
 
-    /// The same; none where the trace has forgotten it.
+    /// The record of a task's creation, searching backwards from an index.
     fn birth(&self, place: usize, own: TaskKey) -> Option<usize> {
         self.before(place, |what| matches!(what, What::Task { task, from: None, .. } if *task == own))
     }
@@ -300,9 +301,9 @@ impl<'a> History<'a> {
         &self.records[place].what
     }
 
-    /// The records from one back to what began it, by their places.
+    /// The indices of a record and its causes, back to the root cause.
     fn chain(&self, newest: usize) -> Vec<usize> {
-        // A cause may have been noticed later than its effect, so a place may not come twice.
+        // A cause may be recorded after its effect, so guard against cycles.
         let mut seen = BTreeSet::new();
         std::iter::successors(Some(newest), |&at| self.cause(at))
             .take_while(|at| seen.insert(*at))
@@ -310,8 +311,8 @@ impl<'a> History<'a> {
             .collect()
     }
 
-    /// Why a task had been made, where the chain does not lead there: it had waited for its node, and the chain goes on from
-    /// what let it in; or it replaced another, and has lost its node or used up its attempts since.
+    /// Explains a task's creation if the main chain does not reach it. This happens when the task was pending, or is a
+    /// replacement that has since lost its node or used up its restart attempts.
     fn tell_making(&self, subject: &Subject, told: &mut Vec<usize>, out: &mut Explanation) {
         if !matches!(subject, Subject::Task { .. }) {
             return;
@@ -329,7 +330,7 @@ impl<'a> History<'a> {
         let Some(What::Task { task, .. }) = placed.or_else(newest).map(|placed| self.what(placed)) else { return };
         let Some(birth) = self.birth(self.records.len(), *task) else { return };
         let chain = self.chain(birth);
-        // In whose place it came is told even where the fault behind that is known.
+        // Show which task it replaced, even if the underlying fault was already reported.
         let replaced = matches!(self.what(birth), What::Task { why: Why::Restart(_) | Why::NodeInvalid(_), .. });
         if (replaced && !told.contains(&birth)) || !self.is_told(&chain, told) {
             out.note(t!(why_creation_heading));
@@ -338,7 +339,7 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Why a task should go, or why its service did, where something else was told of it: that its node is lost, or how it ended.
+    /// Explains a task's scale-down or its service's removal, if the main chain is about something else.
     fn tell_going(&self, subject: &Subject, told: &mut Vec<usize>, out: &mut Explanation) {
         let Subject::Task { service, .. } = subject else { return };
         let own = subject.own_task(self);
@@ -364,7 +365,7 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Where a fault was typed: ` (typed at m1)`.
+    /// Names the host on which a fault was typed: ` (typed at m1)`.
     fn typed_at(&self, place: usize) -> Option<Text> {
         let What::Fault { text, .. } = self.what(place) else { return None };
         let event = self.records[place].event;
@@ -374,7 +375,7 @@ impl<'a> History<'a> {
         Some(t!(why_typed_on, host = self.world.env.name(host)))
     }
 
-    /// Of a task that was placed after it had waited for a node: when it began to wait, and what it waited for last.
+    /// For the assignment of a task that was pending, its first and last Pending records with a scheduler error.
     fn waited(&self, place: usize) -> Option<(usize, usize)> {
         let What::Task { task: own, state: TaskState::Assigned, from: Some((TaskState::Pending, _)), .. } =
             self.what(place)
@@ -387,23 +388,23 @@ impl<'a> History<'a> {
     }
 }
 
-/// Whether a record lets a task start that was held back until then.
+/// Whether a record advances a task's desired state from Ready.
 fn lets_start(what: &What) -> bool {
     matches!(what, What::Task { from: Some((before, TaskState::Ready)), state, desired, .. }
         if before == state && matches!(desired, TaskState::Running | TaskState::Complete))
 }
 
-/// Whether a record lets a task start that has no node yet: nothing follows from that.
+/// Whether a record is a start request for an unassigned task, which has no effect.
 fn lets_start_nowhere(what: &What) -> bool {
     lets_start(what) && matches!(what, What::Task { state: TaskState::New | TaskState::Pending, .. })
 }
 
-/// Whether a record tells that there is no node for a task.
+/// Whether a record says that no node is suitable for a task.
 fn waits_for_node(what: &What) -> bool {
     matches!(what, What::Task { state: TaskState::Pending, err: Some(_), why: Why::Unplaceable, .. })
 }
 
-/// Whether a container is this task's: `web.1.ID`.
+/// Whether a container (`web.1.ID`) belongs to this task.
 fn is_of(container: &str, task: crate::swarm::object::Id) -> bool {
     container.rsplit_once('.').is_some_and(|(_, id)| id == task.text())
 }

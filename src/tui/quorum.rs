@@ -10,7 +10,7 @@ use crate::swarm::world::World;
 use crate::swarm::world::check::quorum::Quorum as Count;
 use ratatui::layout::Rect;
 
-/// Draws the quorum of a world.
+/// The quorum state of a world, for display.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Quorum(Count);
 

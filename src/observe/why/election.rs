@@ -1,6 +1,6 @@
 //! Explains why a quorum has not elected a leader yet, and why a healthy worker has not reconnected yet.
 //!
-//! It looks into the members as they are now, not into the trace.
+//! This module inspects the members' current state rather than the trace.
 //!
 //! Source: raft-and-security.md §2 (votes), §8 (how an agent chooses a manager).
 
@@ -16,7 +16,7 @@ use crate::swarm::world::record::What;
 use std::collections::BTreeSet;
 
 impl History<'_> {
-    /// Of managers that could elect a leader, and have asked in vain or are back only now: why none of them leads yet.
+    /// Explains why there is no leader yet although a quorum is available, after failed elections or a recent repair.
     pub(super) fn tell_vain_elections(&self, asks_for_leader: bool, told: &[usize], out: &mut Explanation) {
         let (end, quorum) = (self.records.len(), self.world.quorum());
         if !quorum.is_available() {
@@ -70,8 +70,7 @@ impl History<'_> {
         }
     }
 
-    /// The repairs by which managers that could elect a leader are there again, and reach each other, since what was told of the
-    /// old leader's end.
+    /// The repairs that reconnected the electable managers after the last reported fault.
     fn back_since(&self, able: &[HostId], told: &[usize]) -> BTreeSet<usize> {
         let Some(lost) = told.iter().copied().filter(|place| self.fault(*place).is_some()).max() else {
             return BTreeSet::new();
@@ -80,7 +79,7 @@ impl History<'_> {
         pairs.filter_map(|parts| self.mended(self.records.len(), &parts)).filter(|repair| *repair > lost).collect()
     }
 
-    /// Of a node that is believed lost though its word could come: that its agent still tries managers that do not answer.
+    /// Explains that a node is still down because its agent is trying unreachable managers.
     pub(super) fn still_tries(&self, host: HostId) -> Option<Text> {
         let (leader, _) = Observed(self.world).leader()?;
         let agent = self.world.host(host).agent.as_ref().filter(|agent| agent.manager().is_none())?;
@@ -89,7 +88,7 @@ impl History<'_> {
             let member = self.managers_at(end).contains(&manager);
             member && self.broken(end, Time::MAX, &between(host, manager)).is_none()
         };
-        // A manager's own agent asks its own manager.
+        // A manager's agent connects only to its local manager.
         if self.managers_at(end).contains(&host) || !serves(leader) || self.cut_off(end, host, Time::MAX).is_some() {
             return None;
         }

@@ -1,11 +1,10 @@
-//! Which faults stand at a moment, and whom they touch.
+//! Determines which faults are active at a point in the trace, and which hosts they affect.
 //!
-//! The faults of the trace are lived through once more, each for one part of the data centre: a host, what one host sends to
-//! another, a port, a registry. What broke a part is its fault until something mends that very part. So a fault that was
-//! mended, or that never touched whom it is about, is nobody's cause. Above that stands what Swarm needs: a node is heard of
-//! while some manager carries its word to the leader, a leader leads while it reaches a majority.
+//! The trace's faults are replayed per component: a host, one direction of a link, a port, a registry. A fault stays
+//! active until that same component is repaired, so a repaired or unrelated fault is never blamed. Swarm's requirements
+//! are built on top: a node needs a path to the leader through some manager, and a leader needs to reach a majority.
 //!
-//! It reads what a fault did ([`Fault`]), never its words.
+//! Faults are interpreted from their [`Fault`] values, never from the command text.
 
 use super::History;
 use crate::engine::{Duration, Time};
@@ -17,50 +16,50 @@ use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, SWARM_PORT};
 use std::collections::BTreeSet;
 
-/// From this share on a lossy wire is as good as cut.
+/// The loss rate, per million, from which a link counts as cut.
 const LOST: u32 = 500_000;
 
-/// A clock that is off by no more harms no certificate.
+/// The largest clock offset that cannot invalidate a certificate.
 const JUMP: Duration = Duration::from_hours(1);
 
-/// One that is too fast or too slow by no more, in parts of 10⁹, harms no timer.
+/// The largest clock drift, in parts per billion, that does not disturb timers.
 const DRIFT: i64 = 100_000_000;
 
-/// Something that can be broken, and mended.
+/// A component that can fail and be repaired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
-    /// A host with its daemon: it runs.
+    /// A host's daemon is running.
     Host(HostId),
-    /// It has power.
+    /// A host has power.
     Power(HostId),
-    /// What the first sends arrives at the second.
+    /// Packets from the first host reach the second.
     Way(HostId, HostId),
-    /// The same, but for packets that are lost by chance.
+    /// Like `Way`, but ignoring random packet loss.
     Wire(HostId, HostId),
-    /// Others can speak to the swarm on this host.
+    /// The host's swarm port is open.
     Port(HostId),
-    /// The wire between the two is as good as it was.
+    /// The link between two hosts is no worse than the default.
     Quality(HostId, HostId),
-    /// The disk is as quick as it was.
+    /// The disk has its normal latency.
     Disk(HostId),
-    /// The disk has room.
+    /// The disk has free space.
     Room(HostId),
-    /// The clock is right, as far as it matters.
+    /// The clock is within tolerance.
     Clock(HostId),
-    /// The registries answer at all.
+    /// The registries are up.
     Registries,
-    /// They answer this host.
+    /// The registries are reachable from this host.
     RegistriesOf(HostId),
 }
 
-/// How a part is at some moment.
+/// The state of a component at one point in the trace.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Standing {
-    /// The fault that broke it, while it is broken.
+    /// The fault that broke it, if it is still broken.
     broken: Option<usize>,
-    /// The last that was done to it since: of a host the one that acts, as each goes further than those before.
+    /// The latest fault applied to it. For a host, this is the one in effect.
     last: Option<usize>,
-    /// The last time that it was broken and mended: by which fault, by which repair.
+    /// The last fault that was repaired, and its repair.
     mended: Option<(usize, usize)>,
 }
 
@@ -72,17 +71,17 @@ impl History<'_> {
         }
     }
 
-    /// The faults before a place, the newest last.
+    /// The indices of the faults before `at`, oldest first.
     pub(super) fn faults_before(&self, at: usize) -> &[usize] {
         &self.faults[..self.faults.partition_point(|place| *place < at)]
     }
 
-    /// The newest fault of that kind before a place.
+    /// The newest matching fault before `at`.
     pub(super) fn newest_fault(&self, at: usize, wanted: impl Fn(&Fault) -> bool) -> Option<usize> {
         self.faults_before(at).iter().copied().rfind(|place| self.fault(*place).is_some_and(&wanted))
     }
 
-    /// Whether a fault is the end of one.
+    /// Whether the action is a repair.
     pub(super) fn repairs(&self, fault: &Fault) -> bool {
         match fault {
             Fault::Boot(_)
@@ -105,7 +104,7 @@ impl History<'_> {
         spec.latency > well.latency || spec.jitter > well.jitter || spec.loss_per_million > well.loss_per_million
     }
 
-    /// What a fault does to a part: breaks it, mends it, or nothing.
+    /// Whether a fault breaks (`true`) or repairs (`false`) a component, or `None` if it does not affect it.
     fn change(&self, fault: &Fault, part: Part) -> Option<bool> {
         let pair = |a: &HostId, b: &HostId, x: HostId, y: HostId| (*a, *b) == (x, y) || (*a, *b) == (y, x);
         let is = Some::<bool>;
@@ -167,24 +166,24 @@ impl History<'_> {
         }
     }
 
-    /// How a part is just before a place.
+    /// The state of a component just before `at`.
     fn standing(&self, at: usize, part: Part) -> Standing {
         let mut set = Duration::ZERO;
         self.faults_before(at).iter().fold(Standing::default(), |mut standing, &place| {
             let change = match (part, self.fault(place)) {
-                // Of a clock that was set several times the sum counts.
+                // Clock offsets accumulate.
                 (Part::Clock(own), Some(Fault::ClockJump { host, by })) if *host == own => {
                     set += *by;
                     Some(set > JUMP || -set > JUMP)
                 }
-                // A wire that loses little is no better for that where it is cut.
+                // Lowering the loss rate repairs a lossy link, but not a cut one.
                 (Part::Way(from, to), Some(Fault::Link { a, b, spec }))
                     if spec.loss_per_million < LOST && [(*a, *b), (*b, *a)].contains(&(from, to)) =>
                 {
                     let lossy = standing.broken.and_then(|broken| self.fault(broken));
                     matches!(lossy, Some(Fault::Link { .. })).then_some(false)
                 }
-                // Nobody dials a worker.
+                // Workers accept no connections on the swarm port.
                 (Part::Port(own), Some(Fault::Block { host, .. }))
                     if *host == own && !self.managers_at(place).contains(&own) =>
                 {
@@ -206,7 +205,8 @@ impl History<'_> {
         })
     }
 
-    /// Whether a fault is a setting that takes the place of an older one. Of a wire that is so only where nothing bad is kept.
+    /// Whether a fault is a setting that supersedes an older one. A link setting does so only if it keeps none of the
+    /// degraded values.
     fn replaces(&self, newer: usize, older: usize) -> bool {
         match (self.fault(newer), self.fault(older)) {
             (Some(Fault::Link { spec, .. }), Some(Fault::Link { spec: old, .. })) => {
@@ -224,14 +224,15 @@ impl History<'_> {
         }
     }
 
-    /// What keeps a host from running at a place, whatever had been done to it before: who loses its power is paused no more.
+    /// The fault that currently stops a host. A later one takes precedence: a paused host that loses power is no longer
+    /// paused.
     pub(super) fn halted_by(&self, at: usize, host: HostId) -> Option<usize> {
         let standing = self.standing(at, Part::Host(host));
         standing.broken.and(standing.last)
     }
 
-    /// The first fault that breaks one of these parts at a place, or else the last that still did after `since`: what is
-    /// noticed late may be mended by then.
+    /// The earliest fault active on any of these components at `at`. Failing that, the last one repaired at or after
+    /// `since`, because an effect may be noticed after the repair.
     pub(super) fn broken(&self, at: usize, since: Time, parts: &[Part]) -> Option<usize> {
         let standing: Vec<Standing> = parts.iter().map(|part| self.standing(at, *part)).collect();
         let ended = |standing: &Standing| standing.mended.filter(|(_, repair)| self.records[*repair].at >= since);
@@ -239,21 +240,20 @@ impl History<'_> {
         standing.iter().filter_map(|standing| standing.broken).min().or_else(last)
     }
 
-    /// The repair after which all of these parts were whole, as they are at that place; none if one is broken, or none ever
-    /// was.
+    /// The last repair of these components, or `None` if one is still broken or none ever was.
     pub(super) fn mended(&self, at: usize, parts: &[Part]) -> Option<usize> {
         let standing: Vec<Standing> = parts.iter().map(|part| self.standing(at, *part)).collect();
         let whole = standing.iter().all(|standing| standing.broken.is_none());
         standing.iter().filter_map(|standing| standing.mended).map(|(_, repair)| repair).max().filter(|_| whole)
     }
 
-    /// The fault that a repair ended.
+    /// The fault that a repair cleared.
     pub(super) fn ended_by(&self, repair: usize) -> Option<usize> {
         let hosts = (0..self.world.hosts().len() as u16).map(HostId);
         let of = |a: HostId, b: HostId| [Part::Way(a, b), Part::Way(b, a), Part::Quality(a, b)];
         let parts: Vec<Part> = match self.fault(repair)? {
             Fault::Boot(host) => {
-                // One that was paused before it was taken away stands still for both, and is started for the second.
+                // If the host was paused and then stopped, the boot clears the stop.
                 let first = self.standing(repair + 1, Part::Host(*host)).mended.filter(|(_, by)| *by == repair);
                 let taken = self.newest_fault(repair, |fault| match fault {
                     Fault::PowerCut(own) | Fault::StopHost(own) | Fault::KillDaemon(own) | Fault::StopDaemon(own) => {
@@ -278,7 +278,7 @@ impl History<'_> {
         ended.filter(|(_, by)| *by == repair).map(|(fault, _)| fault).max()
     }
 
-    /// The newest cut that a `heal` took away.
+    /// The newest cut that a `heal` cleared.
     fn cuts_ended_by(&self, repair: usize) -> Option<usize> {
         let healed = match self.fault(repair) {
             Some(Fault::HealHosts(hosts)) => Some(hosts),
@@ -288,7 +288,8 @@ impl History<'_> {
             self.standing(repair + 1, Part::Way(from, to)).mended == Some((fault, repair))
         };
         self.faults_before(repair).iter().copied().rfind(|&place| match self.fault(place) {
-            // One pair tells for all: the first of a group, or who is healed, and the first of another group.
+            // It is enough to test the healed hosts, or the first host of each group, against the first host of each
+            // group.
             Some(Fault::Partition(groups)) => {
                 let firsts: Vec<HostId> = groups.iter().filter_map(|group| group.first().copied()).collect();
                 let own = healed.unwrap_or(&firsts);
@@ -301,7 +302,7 @@ impl History<'_> {
         })
     }
 
-    /// Who led last before a place.
+    /// The last leader before `at`.
     pub(super) fn leader_at(&self, at: usize) -> Option<HostId> {
         self.memberships.iter().rev().filter(|place| **place < at).find_map(|place| match self.what(*place) {
             What::Leads { host, .. } => Some(*host),
@@ -309,19 +310,18 @@ impl History<'_> {
         })
     }
 
-    /// Why the managers can hear nothing of a node: of what was done to its host and to the ways on which its word came, the first
-    /// with which none was left.
+    /// The fault that cut a node's last path to the leader, or stopped its host.
     pub(super) fn cut_off(&self, at: usize, host: HostId, since: Time) -> Option<usize> {
         let ways = self.ways(at, host, &self.hearers(at, host));
         let lost = |parts: fn(HostId, HostId) -> Vec<Part>| {
             let lost = ways.iter().map(|way| self.broken(at, since, &way.map(|(from, to)| parts(from, to)).concat()));
             lost.collect::<Option<Vec<usize>>>()?.into_iter().max()
         };
-        // Where only the answers are lost its word still comes, now and then.
+        // If only the replies are lost, heartbeats still arrive intermittently.
         lost(towards).or_else(|| lost(between)).or_else(|| self.broken(at, since, &[Part::Host(host)]))
     }
 
-    /// Whether what a host sends still comes to the leader's, though nothing may get back.
+    /// Whether a host's packets still reach the leader, regardless of the return path.
     pub(super) fn is_heard(&self, host: HostId) -> bool {
         let end = self.records.len();
         let Some(leader) = self.leader_at(end) else { return false };
@@ -332,22 +332,22 @@ impl History<'_> {
         ways.any(|way| self.broken(end, Time::MAX, &way).is_none())
     }
 
-    /// Why the leader heard nothing of a node for too long: it was cut off, or its word was late.
+    /// Why a node's heartbeats timed out: it was cut off, or they were delayed.
     pub(super) fn silenced_by(&self, at: usize, host: HostId, since: Time) -> Option<usize> {
         let leader = self.leader_at(at)?;
         let direct = || self.broken(at, since, &between(host, leader));
         self.cut_off(at, host, since).or_else(direct).or_else(|| self.strained(at, since, leader, host))
     }
 
-    /// The ways from a node to whoever leads, or could: a worker's word comes by any manager, a manager's from itself.
+    /// The two-hop paths from a node to each of `leaders`. A worker can use any manager, and a manager uses itself.
     fn ways(&self, at: usize, host: HostId, leaders: &[HostId]) -> Vec<[(HostId, HostId); 2]> {
         let managers = self.managers_at(at);
         let by = if managers.contains(&host) { BTreeSet::from([host]) } else { managers };
         leaders.iter().flat_map(|leader| by.iter().map(move |via| [(host, *via), (*via, *leader)])).collect()
     }
 
-    /// To whom the word of a host must come: the leader. While there is none now, every manager that has a majority around it; or
-    /// where none has, every other one that runs.
+    /// The hosts that a node must reach: the leader. If there is none now, the managers that reach a majority, or else
+    /// all other running managers.
     fn hearers(&self, at: usize, host: HostId) -> Vec<HostId> {
         if at < self.records.len() || Observed(self.world).leader().is_some() {
             return self.leader_at(at).into_iter().collect();
@@ -358,7 +358,7 @@ impl History<'_> {
         if able.is_empty() { alone.into_iter().filter(|other| *other != host).collect() } else { able }
     }
 
-    /// The managers that run now, as far as the trace tells.
+    /// The managers that are running now, according to the trace.
     pub(super) fn running_managers(&self) -> Vec<HostId> {
         let end = self.records.len();
         let runs = |host: &HostId| {
@@ -368,30 +368,29 @@ impl History<'_> {
         current.map(|member| member.host).filter(runs).collect::<BTreeSet<_>>().into_iter().collect()
     }
 
-    /// The repair since which a node can be heard of, if it could not before.
+    /// The repair that reconnected a node to the leader, if it was cut off.
     pub(super) fn heard_since(&self, at: usize, host: HostId) -> Option<usize> {
         let own = self.mended(at, &[Part::Host(host)]);
         let ways = self.ways(at, host, self.leader_at(at).as_slice());
         let ways: Vec<Vec<Part>> =
             ways.into_iter().map(|way| way.map(|(from, to)| between(from, to)).concat()).collect();
-        // The first way that is open again is enough.
+        // The first path to reopen is enough.
         let whole = ways.iter().filter(|way| self.broken(at, Time::MAX, way).is_none());
         own.max(whole.map(|way| self.mended(at, way)).min().flatten())
     }
 
-    /// What does not part two hosts and yet may keep the first from hearing the second in time.
+    /// A degraded link or a wrong clock that can delay heartbeats between two connected hosts.
     pub(super) fn strained(&self, at: usize, since: Time, listener: HostId, speaker: HostId) -> Option<usize> {
         let parts = [Part::Quality(listener, speaker), Part::Clock(speaker), Part::Clock(listener)];
         parts.iter().find_map(|part| self.broken(at, since, &[*part]))
     }
 
-    /// What keeps a manager from leading in time: it writes down what it decides before it says so.
+    /// A full or slow disk, which delays a manager because it persists its state before sending messages.
     pub(super) fn slowed(&self, at: usize, since: Time, manager: HostId) -> Option<usize> {
         self.broken(at, since, &[Part::Room(manager), Part::Disk(manager)])
     }
 
-    /// The fault by which a manager lost its majority: of those that took other managers from it, the one with which too few
-    /// were left.
+    /// The fault that left a manager with too few reachable peers for a majority.
     pub(super) fn majority_lost(&self, at: usize, own: HostId, since: Time) -> Option<usize> {
         if let Some(itself) = self.broken(at, since, &[Part::Host(own)]) {
             return Some(itself);
@@ -408,13 +407,14 @@ impl History<'_> {
         self.peers_at(at, own).iter().filter_map(|peer| peer.left.or_else(|| unreachable(peer.host))).collect()
     }
 
-    /// The repairs with which a manager had a majority again, if it had none since the old leader was lost; the newest first.
+    /// The repairs that restored a manager's majority after the old leader was lost, newest first.
     pub(super) fn majority_back(&self, at: usize, own: HostId) -> Vec<usize> {
         let Some((since, lost)) = self.regained(at, own) else { return Vec::new() };
         since.into_iter().flatten().filter(|repair| lost < *repair).collect::<BTreeSet<_>>().into_iter().rev().collect()
     }
 
-    /// Of the nearest managers that make a majority with one: since which repair each is back; and the fault behind the loss.
+    /// The repair, if any, of each of the first peers that complete a manager's majority, and the fault behind the
+    /// loss.
     fn regained(&self, at: usize, own: HostId) -> Option<(Vec<Option<usize>>, usize)> {
         let peers_needed = Quorum::majority_of(self.members_at(at).len()) - 1;
         let others = self.peers_at(at, own).into_iter().filter(|peer| peer.left.is_none());
@@ -425,7 +425,7 @@ impl History<'_> {
         let repair = since.get(peers_needed.checked_sub(1)?).copied().flatten()?;
         let is_fault = |place: &usize| self.fault(*place).is_some();
         let lost = std::iter::successors(Some(at), |place| self.cause(*place)).take(6).find(is_fault)?;
-        // Whoever led since then had a majority, too: this election has another reason.
+        // If there has been a leader since the repair, this election has another cause.
         let led = self.before(at, |what| matches!(what, What::Leads { .. }));
         let is_new = |repair: &usize| lost < *repair && led.is_none_or(|led| led < *repair);
         self.majority_lost(repair, own, Time::MAX).map(|_| repair).filter(is_new)?;
@@ -434,7 +434,7 @@ impl History<'_> {
     }
 }
 
-/// All that two hosts need to speak with each other; the hosts themselves included.
+/// The components that two hosts need for communicating, including the hosts themselves.
 pub(super) fn between(a: HostId, b: HostId) -> Vec<Part> {
     if a == b {
         return vec![Part::Host(a)];
@@ -442,7 +442,7 @@ pub(super) fn between(a: HostId, b: HostId) -> Vec<Part> {
     vec![Part::Host(a), Part::Host(b), Part::Way(a, b), Part::Way(b, a), Part::Port(a), Part::Port(b)]
 }
 
-/// All that the first needs to be heard by the second.
+/// The components needed for packets from the first host to reach the second.
 pub(super) fn towards(from: HostId, to: HostId) -> Vec<Part> {
     let mut parts = between(from, to);
     parts.retain(|part| *part != Part::Way(to, from));

@@ -14,7 +14,7 @@ use crate::swarm::world::{Fault, SWARM_PORT};
 use std::collections::BTreeSet;
 
 impl History<'_> {
-    /// Why a daemon that was started does not start its swarm: who locked it, or set its clock beyond the end of its
+    /// Why swarm mode failed to start: the command that enabled autolock, or the clock fault that invalidated the
     /// certificate.
     pub(super) fn keeps_from_starting(&self, at: usize) -> Option<usize> {
         let What::NotStarted { host, text } = self.what(at) else { return None };
@@ -25,7 +25,7 @@ impl History<'_> {
         self.broken(at, Time::MAX, &[Part::Clock(*host)]).filter(|_| text.contains("certificate"))
     }
 
-    /// The repair since which a manager can write again whose swarm had ended for want of room.
+    /// The repair that freed the disk of a manager that had stopped because it was full.
     pub(super) fn has_room_since(&self, at: usize, host: HostId) -> Option<usize> {
         let stopped = |what: &What| matches!(what, What::SwarmStopped { host: own, .. } if *own == host);
         let stopped = self.before(at, stopped)?;
@@ -34,7 +34,7 @@ impl History<'_> {
         self.mended(at, &[Part::Room(host)]).filter(|repair| is_full && stopped < *repair)
     }
 
-    /// Of a host whose swarm was not started since its clock was wrong: that it is right by now, and what that takes to be seen.
+    /// For a swarm that failed to start because of a wrong clock, notes that the clock has since been corrected.
     pub(super) fn certified_too_late(&self, host: HostId) -> Option<Text> {
         let end = self.records.len();
         let What::NotStarted { text, .. } = self.what(self.swarm_ended(end, host)?) else { return None };
@@ -44,7 +44,7 @@ impl History<'_> {
         Some(t!(why_clock_corrected, node = name, command = text, time = at))
     }
 
-    /// The start of a daemon that did not start its swarm, where that start is not told as the cause.
+    /// The daemon start at which swarm mode failed, if the chain names another cause.
     pub(super) fn started_in_vain(&self, at: usize) -> Option<usize> {
         let What::NotStarted { host, .. } = self.what(at) else { return None };
         self.keeps_from_starting(at)?;
@@ -59,7 +59,7 @@ impl History<'_> {
             && managers.next().is_some()
     }
 
-    /// What is wrong with a node's machine now, as far as it was not told.
+    /// Reports the current faults of a node's host that have not been reported yet.
     pub(super) fn tell_troubles(&self, node: &str, told: &mut Vec<usize>, out: &mut Explanation) {
         let Some(host) = self.world.host_named(node) else { return };
         let interface = self.world.env.net.interface(host);
@@ -97,7 +97,7 @@ impl History<'_> {
         let others = self.world.hosts().iter().filter(|other| other.id != host);
         let ways = others.flat_map(|other| [Part::Way(host, other.id), Part::Way(other.id, host)]);
         let mut cuts: BTreeSet<usize> = ways.filter_map(|way| self.broken(end, Time::MAX, &[way])).collect();
-        // What only loses packets is told below, and a partition is about those whom it keeps from the managers.
+        // Lossy links are reported below, and partitions only if they cut the node off from the managers.
         cuts.retain(|fault| {
             matches!(self.fault(*fault), Some(Fault::Cut { .. } | Fault::LinkDown { .. } | Fault::LinkFlaps { .. }))
         });
@@ -121,7 +121,7 @@ impl History<'_> {
         }
     }
 
-    /// Of a node that has left, and was to join again in vain: the line for that.
+    /// Reports a failed attempt to rejoin by a node that has left.
     pub(super) fn tell_refused(&self, host: HostId, told: &mut Vec<usize>, out: &mut Explanation) {
         let left = self.newest(|what| matches!(what, What::Left { host: own } if *own == host));
         let tried = self.newest(|what| joins(what, host)).filter(|tried| left.is_some_and(|left| left < *tried));
@@ -132,7 +132,7 @@ impl History<'_> {
         }
     }
 
-    /// Of a machine that never was a node: the line by which it was to join, or that there was none.
+    /// For a host that was never a node, reports its failed join command or suggests one.
     pub(super) fn never_joined(&self, host: HostId, out: &mut Explanation) {
         let name = self.world.env.name(host);
         let Some(tried) = self.newest(|what| joins(what, host)) else {
@@ -143,7 +143,7 @@ impl History<'_> {
     }
 }
 
-/// What a port is for, where a node that lacks it is ready all the same.
+/// The purpose of a port that a node does not need in order to be ready.
 fn used_for(port: u16) -> Text {
     match port {
         GOSSIP_PORT => t!(why_port_gossip),
@@ -152,7 +152,7 @@ fn used_for(port: u16) -> Text {
     }
 }
 
-/// Whether a line is to let a host join a swarm.
+/// Whether a record is a `docker swarm join` on this host.
 fn joins(what: &What, host: HostId) -> bool {
     matches!(what, What::Command { host: on, line } if *on == host && line.contains("swarm join "))
 }

@@ -40,8 +40,8 @@ impl History<'_> {
         }
     }
 
-    /// The repair that let a manager back in which had begun newer elections while it was cut off: at its first word the
-    /// leader learns that it is outdated.
+    /// The repair that reconnected a manager whose term rose while it was cut off. Its first message makes the leader
+    /// step down.
     fn let_in(&self, at: usize, own: HostId) -> Option<usize> {
         let led = self.before(at, |what| matches!(what, What::Leads { host, .. } if *host == own))?;
         let What::Leads { term: led, .. } = self.what(led) else { return None };
@@ -53,7 +53,7 @@ impl History<'_> {
         })
     }
 
-    /// Why a manager asks for votes, in words.
+    /// Describes why a manager started an election.
     pub(super) fn why_asks(&self, at: usize) -> Text {
         match self.cause(at).map(|cause| self.what(cause)) {
             Some(What::NewCluster { .. }) => t!(why_election_only_manager),
@@ -64,13 +64,13 @@ impl History<'_> {
         }
     }
 
-    /// Since when something must have been broken to matter to an election now: a manager waits at most two election
-    /// time-outs until it asks for votes, or notices that it has no majority.
+    /// The earliest time at which a fault can have caused this election. A manager campaigns, or notices a lost quorum,
+    /// within two election timeouts.
     fn lately(&self, at: usize) -> Time {
         self.records[at].at - Duration::from_secs(25)
     }
 
-    /// Where a host began a swarm of its own after it had left another one.
+    /// The `swarm init` that a host ran after leaving another swarm.
     fn began_anew(&self, at: usize, own: HostId) -> Option<usize> {
         let left = self.before(at, |what| matches!(what, What::Left { host } if *host == own))?;
         self.before(
@@ -80,10 +80,10 @@ impl History<'_> {
         .filter(|begun| left < *begun)
     }
 
-    /// Why somebody asks for votes: what became of the leader before, or what parted the two.
+    /// The cause of a candidacy: what stopped the previous leader, or separated the two.
     fn leader_lost(&self, at: usize, own: HostId) -> Option<usize> {
         let has_left = self.before(at, |what| matches!(what, What::Left { host } if *host == own)).is_some();
-        // Who leads another swarm is nothing to it.
+        // Ignore the leaders of other swarms.
         let led = (0..at).rev().find(|place| match self.what(*place) {
             What::Leads { host, .. } => has_left || self.began_anew(*place, *host).is_none(),
             _ => false,
@@ -99,13 +99,13 @@ impl History<'_> {
             | What::SwarmStopped { host, .. } => *host == leader,
             _ => false,
         });
-        // Whoever leaves a swarm and begins one of its own never had that leader.
+        // A host that left and created its own swarm never followed that leader.
         if self.began_anew(at, own) > Some(led) {
             return None;
         }
         let since = self.lately(at);
         let ended = ended.filter(|place| *place > led);
-        // One that leads again after its daemon was gone does so since that is back.
+        // A leader that is re-elected after a daemon restart campaigns because of that restart.
         let up = self.before(at, |what| matches!(what, What::DaemonUp { host } if *host == own && own == leader));
         let is_unseated = ended.is_some_and(|ended| matches!(self.what(ended), What::SteppedDown { .. }));
         let up = up.filter(|up| *up > led && !is_unseated);
@@ -116,22 +116,22 @@ impl History<'_> {
             .or_else(|| self.strained(at, since, own, leader))
     }
 
-    /// Why nobody leads now: what became of the last leader.
+    /// Why there is no leader now: what happened to the last one.
     pub(super) fn leaderless(&self) -> Option<usize> {
         let end = self.records.len();
         let led = self.newest(|what| matches!(what, What::Leads { .. }))?;
         let leader = self.leader_at(end)?;
-        // What became of it when it led no more is another matter.
+        // Only the first event that ended its leadership matters.
         let ended = (led..end).find(|place| match self.what(*place) {
             What::SteppedDown { host, .. } | What::SwarmStopped { host, .. } | What::Left { host } => *host == leader,
             _ => false,
         });
-        // It may be back by now, and leads no more all the same.
+        // The host may have recovered without regaining leadership.
         let gone = || self.broken(end, self.records[led].at, &[Part::Host(leader)]);
         ended.or_else(|| self.halted_by(end, leader)).or_else(gone).or(Some(led))
     }
 
-    /// Why no other manager can take its place, if too few reach each other for a majority: the faults behind that.
+    /// The faults that prevent every running manager from reaching a majority. Empty if one can.
     pub(super) fn no_majority(&self) -> BTreeSet<usize> {
         let end = self.records.len();
         let mut faults = BTreeSet::new();
@@ -149,9 +149,9 @@ impl History<'_> {
         faults
     }
 
-    /// Why nobody leads, for whoever asks about something of which nobody can know therefore; and why nobody can take over.
+    /// Explains why there is no leader, and why no manager can take over.
     pub(super) fn tell_leaderless(&self, subject: &Subject, told: &mut Vec<usize>, out: &mut Explanation) {
-        // A manager whose disk is full ends again and again: once will do.
+        // A manager with a full disk stops repeatedly, so report that only once.
         let is_told = |lost: usize, told: &[usize]| match self.what(lost) {
             What::SwarmStopped { host: own, .. } => {
                 told.iter().any(|place| matches!(self.what(*place), What::SwarmStopped { host, .. } if host == own))
@@ -193,12 +193,12 @@ impl History<'_> {
         }
     }
 
-    /// Of a leader that leads no more in truth, and has not noticed: it stands still, or no majority reaches it.
+    /// Explains that the leader is halted or has lost its majority, but has not stepped down yet.
     pub(super) fn tell_outnumbered(&self, told: &mut Vec<usize>, out: &mut Explanation) {
         let Some((leader, _)) = Observed(self.world).leader() else { return };
         let (end, name) = (self.records.len(), self.world.env.name(leader));
         let Some(lost) = self.majority_lost(end, leader, Time::MAX) else { return };
-        // One that has led on for so long with it is let enough through.
+        // If it has kept leading for over a minute, enough messages get through despite the fault.
         if self.world.now() - self.records[lost].at > Duration::from_minutes(1) {
             return;
         }
@@ -209,7 +209,7 @@ impl History<'_> {
             None => t!(why_leader_without_quorum, node = name),
         });
         let parted = self.lost_peers(end, leader, Time::MAX).into_iter();
-        // Where others could take over, what parts them from it does not matter.
+        // If the leader is halted and others can take over, its links do not matter.
         let matters = still.is_none() || self.running_managers().is_empty();
         let faults: BTreeSet<usize> = parted.filter(|_| matters).chain(still).collect();
         for fault in faults {
@@ -218,7 +218,7 @@ impl History<'_> {
         }
     }
 
-    /// The managers that run and do not know who leads, since they are cut off from it.
+    /// Reports running managers that do not know the leader because they are cut off from it.
     pub(super) fn tell_unaware(&self, told: &[usize], out: &mut Explanation) {
         let Some((leader, manager)) = Observed(self.world).leader() else { return };
         let end = self.records.len();
@@ -277,8 +277,8 @@ impl History<'_> {
         }
     }
 
-    /// Of a manager that is taken in again after another one had begun a new cluster without it: the repair that brought it back,
-    /// or that beginning.
+    /// For a former manager that is re-added after `--force-new-cluster`, the repair that reconnected it, or else the
+    /// new cluster's creation.
     pub(super) fn taken_back(&self, at: usize) -> Option<usize> {
         let What::MemberAdded { peer, .. } = self.what(at) else { return None };
         let begun = self.before(at, |what| matches!(what, What::NewCluster { .. }))?;
@@ -289,7 +289,7 @@ impl History<'_> {
         Some(self.mended(at, &between(*host, *peer)).filter(|repair| begun < *repair).unwrap_or(begun))
     }
 
-    /// The line that asked for another role of a node, or took it out.
+    /// The command that changed a node's role, removed it or joined it.
     fn role_asked(&self, at: usize, host: HostId) -> Option<usize> {
         let name = self.world.env.name(host);
         let wanted = self.before(at, |what| match what {
@@ -304,7 +304,7 @@ impl History<'_> {
                 |what| matches!(what, What::Command { line, .. } if changes_role(line, name, id.as_deref())),
             )
         };
-        // Who joins is asked for where it is.
+        // A join command runs on the joining host itself.
         let joins = || {
             self.before(
                 at,
@@ -317,7 +317,7 @@ impl History<'_> {
     }
 }
 
-/// Whether a line asks for another role of this node.
+/// Whether a command line changes this node's role.
 fn changes_role(line: &str, node: &str, id: Option<&str>) -> bool {
     let mut words = line.split_whitespace();
     let asks =

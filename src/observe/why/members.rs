@@ -67,7 +67,7 @@ impl History<'_> {
         self.members_at(at).iter().map(|member| member.host).collect()
     }
 
-    /// The members before record `at`, except for the newest one of `own`.
+    /// The members before record `at`, except for the newest one on the host `own`.
     pub(super) fn peers_at(&self, at: usize, own: HostId) -> Vec<PastMember> {
         let mut members = self.members_at(at);
         if let Some(index) = members.iter().rposition(|member| member.host == own) {

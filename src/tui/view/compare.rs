@@ -1,4 +1,4 @@
-//! Two futures side by side at the same moment: the view of each, and below them what differs.
+//! Compares two branches at the same time: their views side by side, and a table of differences.
 
 use super::{Scene, VIEWS};
 use crate::i18n::t;
@@ -12,16 +12,16 @@ use ratatui::layout::Rect;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// From this width on each future has a view of its own.
+/// Minimum width for showing both views.
 const WIDE: u16 = 60;
 
-/// If there are so many rows.
+/// Minimum height for showing both views.
 const HIGH: u16 = 15;
 
-/// Draws both.
+/// Draws the comparison.
 pub fn draw(scene: &Scene<'_>, other: &Other, view: usize, canvas: &mut Canvas<'_>, area: Rect) {
     let (facts, same) = differing(scene, other);
-    // Border, heads, what differs, how much does not.
+    // Rows for the border, the header, the differences and the count of equal items.
     let needed = u16::try_from(facts.len() + 4).unwrap_or(u16::MAX).min(area.height / 2).max(5);
     let height = if area.width >= WIDE && area.height >= HIGH { needed } else { area.height };
     let views = Rect { height: area.height - height, ..area };
@@ -48,7 +48,7 @@ pub fn draw(scene: &Scene<'_>, other: &Other, view: usize, canvas: &mut Canvas<'
     differences(scene, other, canvas, below(area, area.height - height), &facts, same);
 }
 
-/// What can be compared of a moment, in the order in which it is shown.
+/// The comparable properties of a snapshot, as (name, value) in display order.
 fn facts(scene: &Scene<'_>, picture: &Picture) -> Vec<(String, String)> {
     let words = scene.words;
     let raft = &picture.raft;
@@ -90,7 +90,7 @@ fn facts(scene: &Scene<'_>, picture: &Picture) -> Vec<(String, String)> {
     facts
 }
 
-/// What differs (its name, here, there), and how many things are the same.
+/// The differing properties as (name, value in A, value in B), and the number of equal ones.
 fn differing(scene: &Scene<'_>, other: &Other) -> (Vec<[String; 3]>, usize) {
     let (here, there) = (facts(scene, scene.picture), facts(scene, other.picture()));
     let of: BTreeMap<&str, &str> = there.iter().map(|(name, value)| (&**name, &**value)).collect();
@@ -101,7 +101,7 @@ fn differing(scene: &Scene<'_>, other: &Other) -> (Vec<[String; 3]>, usize) {
     (differ.into_iter().map(|(name, a, b)| [name, a, b].map(str::to_owned)).collect(), same.len())
 }
 
-/// Tells of it.
+/// Draws the table of differences.
 fn differences(
     scene: &Scene<'_>,
     other: &Other,

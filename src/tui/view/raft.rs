@@ -26,7 +26,7 @@ const WIDE: u16 = 100;
 /// The height of the smallest useful pane, with its border.
 const SMALL_PANE: u16 = 4;
 
-/// A member, as this view needs it.
+/// A Raft member with its host's state.
 struct Seat<'a> {
     name: Arc<str>,
     host: &'a Host,
@@ -94,7 +94,7 @@ impl<'a> Seat<'a> {
         }
     }
 
-    /// Its name in the consensus.
+    /// Its Raft member id.
     fn id(&self) -> MemberId {
         self.member.id
     }
@@ -107,7 +107,7 @@ fn seats<'a>(scene: &Scene<'a>) -> Vec<Seat<'a>> {
     scene.world.raft_members().into_iter().map(seat).collect()
 }
 
-/// Draws it.
+/// Draws the Raft view.
 pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let seats = seats(scene);
     let count = u16::try_from(seats.len()).unwrap_or(u16::MAX);
@@ -174,7 +174,7 @@ fn summary(scene: &Scene<'_>, seats: &[Seat<'_>]) -> Text {
     let reaches_majority = |seat: &Seat<'_>| {
         seats.iter().filter(|peer| peer.up && world.raft_connected(seat.host.id, peer.host.id)).count() >= needed
     };
-    // A newly elected leader is not in the picture until it has committed its first entry.
+    // A newly elected leader is not in the snapshot until it has committed its first entry.
     let leaders =
         seats.iter().filter(|seat| seat.role() == Some(Role::Leader) || seat.is_named(&scene.picture.raft.leader));
     let Some(seat) = leaders.max_by_key(|seat| seat.term()) else {

@@ -1,4 +1,4 @@
-//! The log, entry by entry: who holds it, who knows it to be committed, who has applied it, and what the leader knows of that.
+//! The Raft log pane: each entry's state on each manager, and the leader's `matchIndex` and `nextIndex`.
 
 use super::{Scene, Seat};
 use crate::i18n::t;
@@ -9,7 +9,7 @@ use crate::tui::table::{below, indented, row};
 use crate::tui::theme::Ink;
 use ratatui::layout::Rect;
 
-/// Columns for what the leader knows of each member, where there is room.
+/// Width of the `matchIndex` and `nextIndex` columns.
 const KNOWN: u16 = 13;
 
 /// The rows needed without a border: the indexes, one per manager, and the description of an entry.
@@ -17,7 +17,7 @@ pub(super) fn rows(seats: &[Seat<'_>]) -> u16 {
     u16::try_from(seats.len() + 2).unwrap_or(u16::MAX)
 }
 
-/// Draws it.
+/// Draws the log pane.
 pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, seats: &[Seat<'_>]) {
     let words = scene.words;
     let title = [(words.log, Ink::Plain), ("  ", Ink::Plain), (words.log_legend, Ink::Quiet)];
