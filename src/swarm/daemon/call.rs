@@ -1,4 +1,5 @@
-//! An API request that only the leader can carry out, from the daemon that received it (raft-and-security.md §1.5, §4.2).
+//! API requests that a daemon cannot answer immediately, chiefly those forwarded to the Raft leader
+//! (raft-and-security.md §1.5, §4.2).
 
 use super::guests::AttachCall;
 use super::membership::{JoinCall, LeaveCall};
@@ -12,17 +13,17 @@ use crate::swarm::world::event::{Body, ClientId, ControlRequest, Event};
 use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
-/// The daemon gives up on a request after so long.
+/// Timeout of a request to the leader.
 const LIMIT: Duration = Duration::from_secs(20);
-/// How often it looks for a leader meanwhile.
+/// Interval at which a call checks for a leader.
 const POLL: Duration = Duration::from_secs(1);
 
-/// How often it looks for another leader when the one that it knew does not take its call.
+/// Delay before retrying after the known leader refuses the connection.
 const RETRY_POLL: Duration = Duration::from_millis(500);
 
 pub(super) const NO_LEADER: &str = "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.";
 
-/// A call under way at a daemon.
+/// An API request in progress at a daemon.
 #[derive(Clone, Debug)]
 pub struct Call {
     pub(super) client: ClientId,
@@ -33,41 +34,41 @@ pub struct Call {
 
 #[derive(Clone, Debug)]
 pub(super) enum CallKind {
-    /// For the leader.
+    /// A control API request for the leader.
     Control {
         request: Arc<ControlRequest>,
         warnings: Vec<String>,
-        /// At this leader now.
+        /// The leader to which it has been sent, if any.
         at: Option<HostId>,
     },
     /// `swarm join`.
     Join(JoinCall),
-    /// `swarm init`: waits for the node to be ready; then it is said what of its settings was refused.
+    /// `swarm init`: waits for the node to be ready, then reports any rejected setting.
     Init { refused: Option<ApiError> },
     /// `swarm init --force-new-cluster`: waits for the old node to stop and for the new one to be ready.
     Recover(RecoverCall),
     /// `swarm leave`.
     Leave(LeaveCall),
-    /// `swarm unlock`: waits for the manager to be started.
+    /// `swarm unlock`: waits for the manager to start.
     Unlock,
-    /// A container's start, or its coming onto a network: waits for its places there.
+    /// A container start or network connect: waits for the container's network attachments.
     Attach(AttachCall),
-    /// `network create` with a driver that is searched for in vain; then this is said.
+    /// `network create` with an unknown driver: returns this response after the plugin search times out.
     Search(Answer),
 }
 
-/// An alarm of a call.
+/// A timer of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum CallAlarm {
-    /// Look for a leader again.
+    /// Check for a leader again.
     Poll,
-    /// The limit is reached.
+    /// The call has timed out.
     Deadline,
-    /// Try to join again.
+    /// Retry the join.
     Retry,
-    /// What takes its time is done.
+    /// The operation's simulated duration has elapsed.
     Finish,
-    /// Calls have ended: those who waited for that may go on. It is no one call's.
+    /// Resume the requests queued behind finished calls. Not tied to one call.
     Line,
 }
 
@@ -82,7 +83,7 @@ impl Host {
         env.kernel.schedule_in(self.clock.timer(after), Event::Call(self.id, self.boot, call, alarm));
     }
 
-    /// Takes a request for the leader.
+    /// Starts a request for the leader.
     pub(super) fn call_start(
         &mut self,
         client: ClientId,
@@ -97,7 +98,7 @@ impl Host {
             return self.call_done(call, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()), env);
         }
         self.call_try(call, env);
-        // Most are answered at once by the leader's own daemon.
+        // The leader's own daemon usually completes the call immediately.
         if self.calls.contains_key(&call) {
             self.call_alarm_in(call, LIMIT, CallAlarm::Deadline, env);
         }
@@ -126,7 +127,7 @@ impl Host {
         }
     }
 
-    /// An alarm of a call.
+    /// Handles a call's timer.
     pub fn call_alarm(&mut self, call: u64, alarm: CallAlarm, env: &mut Env) {
         if alarm == CallAlarm::Line {
             return self.line_moves(env);
@@ -156,7 +157,7 @@ impl Host {
         }
     }
 
-    /// The leader's answer.
+    /// Completes a call with the leader's response.
     pub fn call_done(&mut self, number: u64, answer: Answer, env: &mut Env) {
         if matches!(self.calls.get(&number), Some(Call { kind: CallKind::Leave(_), .. })) {
             let stats = match &answer {
@@ -193,8 +194,8 @@ impl Host {
         self.line_may_move(env);
     }
 
-    /// The connection to a leader was reset: what was under way there fails once, with the words of a broken stream.
-    /// A dial that was refused is tried again, perhaps at another leader.
+    /// Handles a connection reset by `peer`. Calls in flight fail with gRPC's stream error; a refused dial is retried,
+    /// possibly at another leader.
     pub fn call_reset(&mut self, peer: HostId, refused: bool, env: &mut Env) {
         let broken: Vec<_> = self
             .calls
@@ -223,14 +224,14 @@ impl Host {
         }
     }
 
-    /// How gRPC speaks of a connection to a leader that broke under a call.
+    /// gRPC's error for a connection that was reset during a call.
     pub(super) fn connection_reset(&self, call: u64, peer: HostId, env: &Env) -> ApiError {
         let (port, address) = (32768 + call % 28000, env.swarm_addr(peer));
         let read = format!("read tcp {}:{port}->{address}: read: connection reset by peer", self.addr);
         ApiError::grpc(Code::Unavailable, format!("error reading from server: {read}"))
     }
 
-    /// The handshake of a new connection to a manager failed: what was to be asked there fails with it.
+    /// Fails the calls sent to `peer` after a failed TLS handshake.
     pub fn call_refused(&mut self, peer: HostId, text: &str, env: &mut Env) {
         let at_peer = |call: &Call| matches!(&call.kind, CallKind::Control { at, .. } if *at == Some(peer));
         let broken: Vec<_> = self.calls.iter().filter(|(_, call)| at_peer(call)).map(|(number, _)| *number).collect();
@@ -239,12 +240,12 @@ impl Host {
         }
     }
 
-    /// A `swarm init` waits for its first manager to be ready.
+    /// Whether a `swarm init` is waiting for its manager to become ready.
     pub fn initialises(&self) -> bool {
         self.calls.values().any(|call| matches!(call.kind, CallKind::Init { .. }))
     }
 
-    /// Clients whose requests die with the daemon.
+    /// Takes the pending client requests, which fail when the daemon dies.
     pub fn take_clients(&mut self) -> Vec<(ClientId, u64)> {
         let early = std::mem::take(&mut self.early).into_iter().map(|(client, number, ..)| (client, number));
         let swarm = self.take_swarm_clients();
@@ -267,7 +268,7 @@ impl Host {
         clients
     }
 
-    /// The error part of an answer, as `docker info` shows it.
+    /// The error message of a response, as `docker info` shows it.
     pub(super) fn error_text(answer: &Answer) -> String {
         match answer {
             Err(Failure::Api(error)) => error.message.clone(),

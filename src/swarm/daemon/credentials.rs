@@ -1,4 +1,4 @@
-//! The credentials of one host: whether its swarm may start with them, their renewal, and the lock on a manager's keys
+//! A host's swarm credentials: startup checks, certificate renewal and manager autolock
 //! (raft-and-security.md §5.6, §6.3-§6.5).
 
 use crate::engine::Duration;
@@ -12,29 +12,30 @@ use crate::swarm::world::record::What;
 use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
-/// What starting a manager takes after it has been unlocked.
+/// Time for a manager to start after it is unlocked.
 const UNLOCK: Duration = Duration::from_millis(560);
 
 pub(super) const LOCKED: &str = "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock it.";
 pub(super) const LOCKED_LEAVE: &str =
     "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
 
-/// Why a daemon that runs has not started its swarm.
+/// Why a running daemon has not started its swarm node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotStarted {
     /// The manager's keys are encrypted.
     Locked,
-    /// In the words of `docker info`.
+    /// Startup failed with this error, which `docker info` shows.
     Failed(Arc<str>),
 }
 
 impl Host {
-    /// The swarm is locked.
+    /// Whether the manager is waiting for its unlock key.
     pub fn is_locked(&self) -> bool {
         self.not_started == Some(NotStarted::Locked)
     }
 
-    /// Whether what lies on the disk lets the swarm start; otherwise says why not. The keys are looked at first.
+    /// Checks the lock and then the certificate on disk. Returns whether the swarm node can start, and records the
+    /// reason if not.
     pub fn may_start(&mut self, unlocked: bool, force_new_cluster: bool, env: &mut Env) -> bool {
         self.not_started = None;
         let (Some(credentials), true) = (&self.disk.credentials, self.disk.node.is_some()) else { return true };
@@ -54,7 +55,7 @@ impl Host {
         true
     }
 
-    /// Puts a new node's credentials onto its disk.
+    /// Stores a new node's credentials and starts certificate renewal.
     pub fn credentials_granted(&mut self, credentials: Credentials, env: &mut Env) {
         self.disk.credentials = Some(credentials);
         env.net.forget_handshakes(self.id);
@@ -62,7 +63,7 @@ impl Host {
         self.renewer_start(env);
     }
 
-    /// Begins to look after the certificate on the disk.
+    /// Starts renewing the certificate on disk, unless already started.
     pub fn renewer_start(&mut self, env: &mut Env) {
         let Some(credentials) = &self.disk.credentials else { return };
         if self.renewer.is_some() || self.disk.node.is_none() {
@@ -75,7 +76,7 @@ impl Host {
         self.renewer_drain(out, Kek::default(), env);
     }
 
-    /// An alarm of the renewal.
+    /// Handles a renewal timer.
     pub fn renewer_alarm(&mut self, alarm: RenewerAlarm, env: &mut Env) {
         let wall = self.wall(env.kernel.now());
         let mut out = RenewerOutbox::default();
@@ -84,7 +85,7 @@ impl Host {
         self.renewer_drain(out, Kek::default(), env);
     }
 
-    /// What came of asking for another certificate.
+    /// Handles the response to a renewal request.
     pub fn renew_done(&mut self, number: u32, renewed: &Renewed, env: &mut Env) {
         let wall = self.wall(env.kernel.now());
         let mut out = RenewerOutbox::default();
@@ -94,7 +95,7 @@ impl Host {
         self.renewer_drain(out, granted.map(|(_, kek)| kek).unwrap_or_default(), env);
     }
 
-    /// The manager that may have been asked for a certificate cannot be reached.
+    /// Tells the renewer that its connection to a manager was lost.
     fn renewer_lost(&mut self, env: &mut Env) {
         let wall = self.wall(env.kernel.now());
         let mut out = RenewerOutbox::default();
@@ -113,7 +114,7 @@ impl Host {
         if let Some((number, elsewhere)) = out.ask {
             let Some(credentials) = &self.disk.credentials else { return };
             let shown = credentials.certificate;
-            // A try that finds nobody to ask ends by its time-out.
+            // If there is no manager to ask, the attempt times out.
             if let Some(manager) = self.authority(number, elsewhere, env) {
                 let body = Body::Renew { number, host: self.id, shown, via: None };
                 env.send(self.id, self.boot, manager, None, body);
@@ -121,8 +122,8 @@ impl Host {
         }
     }
 
-    /// Whom to ask for a certificate: a manager asks itself first; everybody else, and a manager that was refused, any of
-    /// the managers known.
+    /// Chooses the CA for a renewal. A manager tries itself first; a worker, or a manager whose own attempt failed,
+    /// picks a random known manager.
     fn authority(&self, number: u32, elsewhere: bool, env: &Env) -> Option<HostId> {
         if self.manager.is_some() && !elsewhere {
             return Some(self.id);
@@ -144,7 +145,7 @@ impl Host {
         if before.issuer != certificate.issuer || before.role != certificate.role {
             env.net.forget_handshakes(self.id);
         }
-        // A new session makes the new issuer known.
+        // Open a new session so that the managers learn the new issuer.
         if before.issuer != certificate.issuer {
             self.agent_do(env, |agent, now, out| agent.register_again(now, out));
         }
@@ -153,7 +154,7 @@ impl Host {
         }
     }
 
-    /// A session has told this node about its certificate.
+    /// Handles a certificate update from the dispatcher session.
     pub fn certificate_news(&mut self, news: &CertificateNews, env: &mut Env) {
         let Some(credentials) = &mut self.disk.credentials else { return };
         credentials.trust = news.root;
@@ -162,7 +163,7 @@ impl Host {
         }
     }
 
-    /// A new certificate is wanted, perhaps of another role.
+    /// Requests a new certificate, optionally for a different role.
     pub(super) fn renewal_ordered(&mut self, role: Option<Role>, env: &mut Env) {
         let mut out = RenewerOutbox::default();
         let Some(renewer) = &mut self.renewer else { return };
@@ -170,20 +171,20 @@ impl Host {
         self.renewer_drain(out, Kek::default(), env);
     }
 
-    /// It is wanted no more.
+    /// Cancels a requested renewal.
     pub(super) fn renewal_called_off(&mut self) {
         if let Some(renewer) = &mut self.renewer {
             renewer.call_off();
         }
     }
 
-    /// A connection that this host opened came to nothing in its handshake.
+    /// Handles a failed TLS handshake on an outgoing connection.
     pub fn tls_failed(&mut self, peer: HostId, failure: &TlsFailure, env: &mut Env) {
-        // Each kind of refusal is told once, until one of them works again.
+        // Record each kind of failure once per peer, until a handshake succeeds.
         if self.refused_by.insert(peer, failure.stranger.is_some()) != Some(failure.stranger.is_some()) {
             env.record(What::Refused { host: peer, peer: self.id, text: failure.text.as_str().into() });
         }
-        // A worker that has missed the new root fetches it; a manager does not.
+        // A worker that missed a root rotation fetches the new root; a manager does not.
         if let (Some(root), None, Some(credentials)) = (failure.stranger, &self.manager, &mut self.disk.credentials) {
             credentials.trust = root;
         }
@@ -194,19 +195,19 @@ impl Host {
         self.agent_do(env, |agent, now, out| agent.reset(peer, now, out));
     }
 
-    /// The connection to a peer was reset.
+    /// Handles a connection reset.
     pub fn credentials_reset(&mut self, env: &mut Env) {
         self.renewer_lost(env);
     }
 
-    /// A manager has applied a cluster object: what it says about locking is written to the disk.
+    /// Writes the autolock settings to disk after the manager has applied a cluster update.
     pub fn cluster_applied(&mut self) {
         if let Some(manager) = &self.manager {
             manager.update_disk_keys(&mut self.disk.credentials);
         }
     }
 
-    /// `swarm unlock`: only a locked manager takes a key; every other state says what it is instead.
+    /// `swarm unlock`. Only a locked manager accepts a key; any other state returns its own error.
     pub(super) fn swarm_unlock(&mut self, client: ClientId, number: u64, key: &str, env: &mut Env) {
         let refuse = |error: UnlockError| -> Result<(), Failure> {
             Err(ApiError::new(error.status(), error.to_string()).into())

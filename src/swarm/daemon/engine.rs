@@ -1,10 +1,10 @@
-//! The container engine of one host: images and containers, whoever asked for them.
+//! The container engine of one host: its images, and both task and standalone containers.
 //!
-//! Containers belong to the host, not to the daemon's process: they live on when dockerd is killed (the shims hold them)
-//! and are stopped by the daemon that starts next. A power cut ends them all.
+//! Containers belong to the host, not to the daemon process. They survive when dockerd is killed (the shims keep them
+//! running) and are stopped by the next daemon that starts. A power cut ends them all.
 //!
-//! Every container that runs has at most one fate, the earliest of what would end it (its own end, lack of memory, a signal),
-//! and one alarm for it; another one for the next change of its health. Nothing is counted or probed in between.
+//! A running container has at most one scheduled exit, the earliest of its own exit, an OOM kill and a signal. It has
+//! one timer for that exit and one for its next health change; nothing is polled in between.
 //!
 //! Source: control-plane.md §2.1, §2.4; cli.md §5.8; recording docker-29/12.
 
@@ -48,20 +48,20 @@ use pull::Pull;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Creating a container takes at least so long, and up to twice.
+/// Minimum time to create a container. The maximum is twice this.
 const CREATE: Duration = Duration::from_millis(60);
-/// Killing one takes so long.
+/// Time for SIGKILL to take effect.
 const KILL: Duration = Duration::from_millis(150);
-/// Before a task on an overlay network or with an ingress port is stopped, its addresses are taken out of the others'
-/// tables, and this long is left for the word to spread.
+/// Delay between removing a task from service discovery and stopping it, which lets gossip propagate. Applies to tasks
+/// with an overlay network or an ingress port.
 const GOSSIP_PAUSE: Duration = Duration::from_secs(2);
 
-/// Something happens to a container. The number tells whether it is still meant.
+/// An engine timer. A number after a task or container is an operation or generation, used to ignore stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum EngineAlarm {
-    /// A task that waits for its node's places on networks looks again.
+    /// Recheck a task that is waiting for its node's network attachments.
     Attached(TaskKey, u32),
-    /// The registry has answered: the image is here, or the reason why it is not.
+    /// A task's image pull has succeeded or failed.
     Pulled(TaskKey, u32),
     /// Container created.
     Prepared(TaskKey, u32),
@@ -71,43 +71,43 @@ pub enum EngineAlarm {
     Ended(ContainerId, u32),
     /// A container's health changes.
     Health(ContainerId, u32),
-    /// An image that a client asked for is here, or the reason why it is not.
+    /// A client's image pull has succeeded or failed.
     ClientPulled(u32),
-    /// A restart policy's pause is over.
+    /// A restart policy's delay has elapsed.
     Again(ContainerId, u32),
-    /// A container that was to go with its end goes.
+    /// Remove an auto-remove container that has exited.
     Gone(ContainerId),
-    /// A client's container is made.
+    /// A standalone container has been created.
     Made(u32),
     /// A container writes its next line.
     Writes(ContainerId),
-    /// A command inside a container does what it does: the whole world is looked at.
+    /// Run the next step of a command in a container. Handled by the host, because it needs the whole world.
     Exec(u32),
-    /// It has ended.
+    /// A command in a container has finished.
     ExecDone(u32),
-    /// The time that a client wants events of is over.
+    /// The `until` time of an event stream has been reached.
     EventsOver,
-    /// A command inside a container does something to files.
+    /// Apply the file changes of a command in a container.
     ExecWrites(u32),
     /// No longer set: a container's command runs on [`Self::Exec`].
     Changes(ContainerId, u32),
 }
 
-/// Someone who waits for the end of an operation.
+/// An agent operation that awaits its outcome.
 #[derive(Clone, Copy, Debug)]
 struct Waiting {
     task: TaskKey,
     operation: u32,
 }
 
-/// A client of this daemon that waits for a container.
+/// A client request that is waiting for a container to stop or start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WaitingClient {
-    /// Who.
+    /// The client.
     pub client: ClientId,
-    /// With which request.
+    /// The request ID.
     pub number: u64,
-    /// The container is to be started again when it has ended.
+    /// Whether to start the container again after it exits.
     pub restart: bool,
 }
 
@@ -116,114 +116,114 @@ pub struct WaitingClient {
 pub struct Engine {
     /// Images on this host, as canonical references.
     pub images: BTreeMap<String, ImageNames>,
-    /// Those of them that were made in the lab, by canonical reference with any digest.
+    /// Images built, committed or tagged in the lab, by canonical reference including any digest.
     pub(crate) custom_images: BTreeMap<String, super::image::local::Image>,
     pub(crate) plugins: Vec<super::plugins::Installed>,
-    /// How far the host's clock is ahead; its host sets it before it lets the engine do something.
+    /// Offset of the host's clock from virtual time. The host sets it before each call.
     pub ahead: Duration,
-    /// What people have put on the host's disk: it can be mounted.
+    /// Files on the host's disk, available to mounts.
     pub paths: super::mounts::Paths,
-    /// All containers, ended ones included.
+    /// All containers, including exited ones.
     pub containers: BTreeMap<ContainerId, Container>,
-    /// The container of a task.
+    /// The container of each task.
     by_task: BTreeMap<TaskKey, ContainerId>,
-    /// Preparations under way: operation, and whose.
+    /// Tasks being prepared, with their operation numbers.
     preparing: BTreeMap<TaskKey, (u32, Arc<Task>)>,
-    /// Images on their way, as canonical references.
+    /// Pulls in progress, by canonical reference.
     pulls: BTreeMap<String, Pull>,
-    /// Why a task's image could not be had: it is asked for once.
+    /// The cached pull error of each task. A task pulls only once.
     pull_errors: BTreeMap<TaskKey, Arc<str>>,
-    /// `docker pull`s under way, by number.
+    /// `docker pull` requests in progress, by number.
     client_pulls: BTreeMap<u32, (ClientId, u64, String, String)>,
     starting: BTreeMap<ContainerId, Waiting>,
     waiting: BTreeMap<ContainerId, Waiting>,
     stopping: BTreeMap<ContainerId, Waiting>,
     clients: BTreeMap<ContainerId, Vec<WaitingClient>>,
-    /// Clients that wait for a container's end, or for its being gone.
+    /// Clients waiting for a container's exit or removal.
     waiters: BTreeMap<ContainerId, Vec<(ClientId, u64, bool)>>,
-    /// Who sees what containers write.
+    /// Attached clients and log subscriptions.
     following: Following,
-    /// Containers that clients have asked for and that are being made.
+    /// Standalone containers being created.
     making: BTreeMap<u32, (ClientId, u64, Box<Container>)>,
-    /// Commands that run inside containers.
+    /// Commands running in containers.
     executing: BTreeMap<u32, Executing>,
     /// Volumes.
     pub volumes: super::volumes::Volumes,
-    /// To be removed as soon as they have stopped.
+    /// Containers to remove once they have stopped.
     condemned: BTreeSet<ContainerId>,
     numbers: u32,
     /// Assumptions made during the current operation. The host passes them on to `Env::assume`.
     pub(crate) assumptions: Vec<crate::i18n::Text>,
-    /// What the swarm gave this host.
+    /// Network attachments, secrets and configs received from the managers.
     pub provision: Provision,
-    /// The host's own networks.
+    /// Local bridge networks.
     pub bridges: Bridges,
 }
 
-/// What the engine wants done or said.
+/// The outputs of an engine operation, which the host carries out.
 #[derive(Clone, Debug, Default)]
 pub struct EngineOutbox {
-    /// Alarms to set.
+    /// Timers to set.
     pub alarms: Vec<(Time, EngineAlarm)>,
-    /// For the agent: task, operation, what came of it.
+    /// Results for the agent: task, operation and outcome.
     pub outcomes: Vec<(TaskKey, u32, Outcome)>,
-    /// For the trace.
+    /// Events for the trace.
     pub happened: Vec<Happened>,
-    /// Clients' requests that are done, or why not.
+    /// Responses to client requests.
     pub answers: Vec<(ClientId, u64, Result<Response, ApiError>)>,
-    /// For `docker events`.
+    /// Events for `docker events`.
     pub events: Vec<Occurrence>,
-    /// For the networks of the swarm: what happens to the containers on them.
+    /// Sandbox lifecycle changes for the overlay networks.
     pub sandboxes: Vec<(ContainerId, Sandbox)>,
-    /// For the log broker: subscription, lines, and whether that is all.
+    /// Messages for the log broker: subscription, lines, and whether the stream is complete.
     pub published: Vec<(u64, Vec<LogLine>, bool)>,
 }
 
-/// Something that the trace tells of a container.
+/// A container event for the trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Happened {
-    /// It started, and holds these ports of its host.
+    /// The container started, with these host ports.
     Started(Arc<str>, Arc<[u16]>),
-    /// It ended.
+    /// The container exited.
     Ended {
-        /// Its name.
+        /// The container's name.
         name: Arc<str>,
-        /// With this code.
+        /// Exit code.
         code: i32,
-        /// The kernel killed it for its memory.
+        /// Whether the OOM killer terminated it.
         oom: bool,
-        /// The notable event that led to the client's request which ended it; none where no client did.
+        /// The trace event of the client request that caused the exit, if any.
         asked: Option<EventId>,
     },
-    /// It is healthy, or unhealthy.
+    /// The container became healthy (`true`) or unhealthy.
     Health(Arc<str>, bool),
 }
 
-/// What the engine needs to know of the world.
+/// The context of an engine operation.
 pub struct Surroundings<'a> {
     /// Virtual time.
     pub now: Time,
-    /// Draws.
+    /// Seed for random draws.
     pub seed: Seed,
-    /// Ids.
+    /// ID generator.
     pub ids: &'a mut Ids,
-    /// How images behave.
+    /// The image catalogue.
     pub catalogue: &'a Catalogue,
-    /// How the registries answer.
+    /// The state of the registries.
     pub registry: &'a Registry,
     /// The host.
     pub host: HostId,
-    /// The host's size and name.
+    /// The host's name and resources.
     pub description: &'a NodeDescription,
     /// The node's id.
     pub node_id: Id,
-    /// What the node knows of the routing mesh, whose ports nobody else can have there.
+    /// The node's view of the routing mesh, whose published ports containers cannot bind.
     pub mesh: Option<&'a Known>,
-    /// Nothing more can be written to the disk.
+    /// Whether the disk is full.
     pub disk_full: bool,
-    /// The daemon runs, and starts again what is to be started again.
+    /// Whether the daemon is running. Restart policies apply only then.
     pub daemon: bool,
-    /// While a client's request is carried out: the notable event that led to it.
+    /// The trace event that caused the client request being handled, if any.
     pub asked: Option<EventId>,
 }
 
@@ -233,7 +233,7 @@ impl Engine {
         self.containers.get(self.by_task.get(&task)?)
     }
 
-    /// The agent asks for something.
+    /// Carries out an action from the agent.
     pub fn act(&mut self, action: Action, around: &mut Surroundings<'_>, out: &mut EngineOutbox) {
         if matches!(action, Action::Prepare { .. } | Action::Attach(..)) {
             self.provision.bridge_subnets.clear();
@@ -264,7 +264,7 @@ impl Engine {
         }
     }
 
-    /// An alarm of a container.
+    /// Handles a timer.
     pub fn alarm(&mut self, alarm: EngineAlarm, around: &mut Surroundings<'_>, out: &mut EngineOutbox) {
         match alarm {
             EngineAlarm::Attached(task, operation) => match self.provision.look(task, operation, around.now) {
@@ -295,7 +295,7 @@ impl Engine {
             EngineAlarm::Gone(id) => self.gone(id, around, out),
             EngineAlarm::Made(number) => self.made(number, around, out),
             EngineAlarm::Writes(id) => self.writes(id, around, out),
-            // What it does depends on more than this host: the host looks first.
+            // The host handles these, because they depend on state outside the engine.
             EngineAlarm::Exec(_) | EngineAlarm::Changes(..) | EngineAlarm::EventsOver => {}
             EngineAlarm::ExecWrites(number) => self.exec_writes(number, around),
             EngineAlarm::ExecDone(number) => self.exec_done(number, around, out),
@@ -363,7 +363,7 @@ impl Engine {
             Some(container) => {
                 self.waiting.insert(container.id, Waiting { task, operation });
             }
-            // Removed behind the swarm's back: the real engine reports a container that ended by SIGKILL.
+            // The container was removed outside Swarm. Docker reports this as a SIGKILL exit.
             None => out.outcomes.push((task, operation, exit(137, false))),
         }
     }
@@ -377,7 +377,7 @@ impl Engine {
         };
         match self.containers[&id].state {
             ContainerState::Exited { code, .. } => {
-                // It ended before the word to stop came: the task shows how, not that it was told to.
+                // It exited before the stop request, so the task reports the exit rather than a shutdown.
                 out.outcomes.push((task.key, operation, exit(code, false)));
             }
             ContainerState::Created => out.outcomes.push((task.key, operation, Outcome::Stopped { code: 0 })),
@@ -391,7 +391,7 @@ impl Engine {
         }
     }
 
-    /// Something happens to a container that the networks of the swarm are to know.
+    /// Reports a sandbox change, if the container is on a swarm network.
     fn tell_networks(&self, id: ContainerId, step: Sandbox, out: &mut EngineOutbox) {
         let task = self.containers.get(&id).and_then(Container::task);
         if task.is_some_and(|task| task.networks.iter().any(|place| !place.network.is_node_local()))
@@ -440,12 +440,12 @@ impl Engine {
         self.condemned.remove(&id);
     }
 
-    /// An agent has told a container to stop.
+    /// Whether the agent is stopping the container.
     pub fn is_stopping(&self, id: ContainerId) -> bool {
         self.stopping.contains_key(&id)
     }
 
-    /// Whether the image is in use by some container: the newest of them.
+    /// The newest container that uses the image.
     pub fn user_of(&self, reference: &str) -> Option<&Container> {
         let uses = |container: &&Container| canonical(&container.image) == reference;
         self.containers.values().filter(uses).max_by_key(|container| (container.created_at, container.id))
@@ -464,8 +464,8 @@ impl Engine {
         self.close_logs();
     }
 
-    /// The daemon's process is gone: nothing is waited for any more, preparations are lost, nobody probes. Containers live
-    /// on, also those that it was about to kill.
+    /// Discards the daemon's in-memory state when it dies: pending operations, preparations and health probes.
+    /// Containers keep running, including those that it was about to kill.
     pub fn forget_daemon(&mut self) {
         self.making.clear();
         self.client_pulls.clear();
@@ -483,7 +483,7 @@ impl Engine {
         }
     }
 
-    /// The clients that wait for a container or an image: whoever asks must answer them.
+    /// Takes the pending client requests. The caller must respond to them.
     pub fn take_clients(&mut self) -> Vec<(ClientId, u64)> {
         let own = self.take_own_clients();
         let pulls = std::mem::take(&mut self.client_pulls).into_values().map(|(client, number, ..)| (client, number));
@@ -491,15 +491,14 @@ impl Engine {
         pulls.chain(waiting.map(|waiting| (waiting.client, waiting.number))).chain(own).collect()
     }
 
-    /// How long a daemon that starts needs to stop what its predecessor left running.
+    /// The time that a starting daemon needs to stop the containers left running by its predecessor.
     pub fn stop_leftovers(&self) -> Duration {
         let grace = Duration::from_secs(10);
         let running = self.containers.values().filter(|container| container.runs());
         running.map(|container| leftover(container, grace).0).max().unwrap_or(Duration::ZERO)
     }
 
-    /// The leftovers have been stopped by the daemon that starts: those that heed the signal in their own way, others were
-    /// killed.
+    /// Ends the containers left running by the previous daemon, by their stop signal or else by SIGKILL.
     pub fn end_leftovers(&mut self, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let grace = Duration::from_secs(10);
         let running: Vec<_> = self
@@ -513,7 +512,7 @@ impl Engine {
         }
     }
 
-    /// The power is cut: everything ends at once, and nobody sees it. Docker shows 255 for such containers later.
+    /// Handles a power cut: all containers end immediately without events. Docker later shows exit code 255 for them.
     pub fn power_cut(&mut self, now: Time) {
         self.forget_daemon();
         self.provision = Provision::default();
@@ -530,7 +529,7 @@ impl Engine {
         self.bridges.release_all();
     }
 
-    /// The node leaves its swarm: its tasks' containers go at once.
+    /// Removes all task containers when the node leaves its swarm.
     pub fn remove_all(&mut self, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let of_tasks = self.containers.values().filter(|container| container.task().is_some());
         let all: Vec<_> = of_tasks.map(|container| container.id).collect();
@@ -539,13 +538,13 @@ impl Engine {
             self.remove(id, true, around, out);
         }
         self.provision.leave_swarm();
-        // Others live on, without the networks that are gone.
+        // Standalone containers keep running, but lose their swarm networks.
         for own in self.containers.values_mut().filter_map(Container::own_mut) {
             own.endpoints.retain(|endpoint| self.bridges.knows(&endpoint.network));
         }
     }
 
-    /// Tells of networks of the swarm that were set up or taken down here.
+    /// Emits events for the swarm networks created or removed on this host.
     pub fn tell_provision(&mut self, now: Time, out: &mut EngineOutbox) {
         for (made, network) in self.provision.take_news() {
             let action = if made { "create" } else { "destroy" };
@@ -560,7 +559,7 @@ impl Engine {
     }
 }
 
-/// How long a container takes to be stopped by a daemon that finds it, and its code.
+/// How long a starting daemon takes to stop a leftover container, and the exit code.
 fn leftover(container: &Container, grace: Duration) -> (Duration, i32) {
     match container.ended_by(container.stop_signal()) {
         Some((after, code)) if after <= grace => (after, code),
@@ -568,9 +567,9 @@ fn leftover(container: &Container, grace: Duration) -> (Duration, i32) {
     }
 }
 
-/// What is left for the word to spread that a task's addresses are no longer its.
+/// The delay before a task is stopped, during which its removal from service discovery propagates.
 fn gossip_pause(task: &Task) -> Duration {
-    // Whoever is on the host's own default bridge alone is in nobody's tables.
+    // A task that is only on the default bridge has no gossip entries.
     let known = task.networks.iter().any(|place| &**place.network.name() != "bridge");
     if known || task.ports.iter().any(|port| port.ingress) { GOSSIP_PAUSE } else { Duration::ZERO }
 }

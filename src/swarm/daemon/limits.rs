@@ -1,5 +1,5 @@
-//! What an engine refuses of a container before it makes it: values that SwarmKit lets pass and the engine does not. The task
-//! is rejected with these words.
+//! The engine's validation of a container before creation. These values pass SwarmKit's checks, so the task is rejected
+//! on the node with the engine's message.
 //!
 //! Source: recording docker-29/14 (swappiness, oom score); the engine's own checks for the others.
 
@@ -8,24 +8,24 @@ use super::program::signal;
 use crate::swarm::api::{ContainerSpec, HostOptions, Resources, TaskSpec};
 use crate::swarm::object::NodeDescription;
 
-/// The least memory that a container may be limited to.
+/// Minimum memory limit.
 const LEAST_MEMORY: i64 = 6 << 20;
 
-/// Why this engine does not make such a container, if it does not.
+/// Validates a task's container, returning the engine's error message if it is invalid.
 pub fn refused(spec: &TaskSpec, container: &ContainerSpec, host: &NodeDescription, paths: &Paths) -> Option<String> {
     if let Some(text) = of_container(container, paths) {
         return Some(text);
     }
     let resources = spec.resources.as_ref()?;
     let limits = resources.limits.as_ref();
-    // -1 is the host's own.
+    // -1 selects the host's setting.
     if let Some(swappiness) = resources.memory_swappiness.filter(|value| !(-1..=100).contains(value)) {
         return Some(format!("Invalid value: {swappiness}, valid memory swappiness range is 0-100"));
     }
     limits.and_then(|limits| beyond(limits, host))
 }
 
-/// What the engine says of a container's own settings, whoever makes it.
+/// Validates the settings shared by task and standalone containers.
 pub fn of_container(container: &ContainerSpec, paths: &Paths) -> Option<String> {
     if !container.stop_signal.is_empty() && signal(&container.stop_signal).is_none() {
         return Some(format!("invalid signal: {}", container.stop_signal));
@@ -39,8 +39,7 @@ pub fn of_container(container: &ContainerSpec, paths: &Paths) -> Option<String> 
         .or_else(|| super::mounts::refused(&container.mounts, paths))
 }
 
-/// What the engine says of memory and its swap, of the driver of a log and of the runtime (moby
-/// `daemon/daemon_unix.go`, `daemon/logger`).
+/// Validates the logging driver, runtime, memory and swap options (moby `daemon/daemon_unix.go`, `daemon/logger`).
 pub fn of_host(options: &HostOptions, memory: i64) -> Option<String> {
     const DRIVERS: [&str; 11] =
         ["", "none", "awslogs", "fluentd", "gcplogs", "gelf", "journald", "json-file", "local", "splunk", "syslog"];
@@ -79,7 +78,7 @@ pub fn of_host(options: &HostOptions, memory: i64) -> Option<String> {
     }
 }
 
-/// What the engine says of limits that the host cannot keep.
+/// Validates resource limits against the minimum memory and the host's CPU count.
 pub fn beyond(limits: &Resources, host: &NodeDescription) -> Option<String> {
     if limits.memory_bytes != 0 && limits.memory_bytes < LEAST_MEMORY {
         return Some("Minimum memory limit allowed is 6MB".into());
@@ -145,7 +144,7 @@ fn unknown_capability(container: &ContainerSpec) -> Option<String> {
     )
 }
 
-/// The hosts run Linux, which has no managed accounts.
+/// Rejects credential specs, which need Windows.
 fn windows_only(container: &ContainerSpec) -> Option<String> {
     let spec = container.privileges.as_ref()?.credential_spec.as_ref()?;
     let source =

@@ -1,4 +1,4 @@
-//! `swarm init`, `join` and `leave` at the daemon that is asked (raft-and-security.md §3.6, §5; cli.md §5.1).
+//! The daemon's side of `swarm init`, `join` and `leave` (raft-and-security.md §3.6, §5; cli.md §5.1).
 
 mod addresses;
 
@@ -26,48 +26,48 @@ const ALREADY_IN: &str =
     "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
 const TIMEOUT: &str = "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
 
-/// The daemon waits so long for a node to be in.
+/// Time after which `swarm join` returns and the attempt continues in the background.
 const JOIN_LIMIT: Duration = Duration::from_secs(20);
-/// A refused certificate is asked for again, so many times in all...
+/// Number of attempts to obtain a certificate.
 const JOIN_TRIES: u32 = 5;
-/// ... so far apart; the last refusal is reported after one more pause.
+/// Delay between attempts. The last error is reported after one more delay.
 const JOIN_PAUSE: Duration = Duration::from_secs(2);
-/// What `swarm init` takes beyond what is modelled: certificates, networks.
+/// Minimum duration of `swarm init`, covering unmodelled certificate and network setup.
 const INIT: Duration = Duration::from_millis(560);
-/// What `swarm join` takes beyond what is modelled.
+/// Minimum duration of a worker's `swarm join`.
 const JOIN: Duration = Duration::from_millis(60);
-/// What leaving takes, and with containers to remove.
+/// Duration of `swarm leave`. `LEAVE_BUSY` applies if there are task containers to remove.
 const LEAVE: Duration = Duration::from_millis(260);
 const LEAVE_BUSY: Duration = Duration::from_millis(850);
-/// `swarm leave` asks the leader for the managers' state, but not for longer than this.
+/// Timeout for the manager statistics that `swarm leave` requests from the leader.
 const STATS_LIMIT: Duration = Duration::from_secs(5);
 
-/// A join under way.
+/// A `swarm join` in progress.
 #[derive(Clone, Debug)]
 pub(super) struct JoinCall {
     request: Arc<JoinRequest>,
-    /// As typed, with its port.
+    /// The remote address as given, with the default port added.
     pub(super) remote_addr: String,
-    /// The host that has the address, if any has.
+    /// The host at that address, if any.
     pub(super) remote: Option<HostId>,
-    /// That host listens on the port.
+    /// Whether that host listens on the port.
     listens: bool,
     tries: u32,
     refusal: String,
-    /// The client has been told that it goes on in the background.
+    /// Whether the client has been told that the join continues in the background.
     answered: bool,
-    /// The grant has come; the agent's session is waited for.
+    /// Whether the certificate has been issued, leaving only the agent's session to wait for.
     granted: bool,
 }
 
 impl JoinCall {
-    /// The host is certified; its node is being started.
+    /// Whether the certificate has been issued and the node is starting.
     pub(super) fn is_granted(&self) -> bool {
         self.granted
     }
 }
 
-/// A leave under way: what comes of it is known, or the managers' state is waited for.
+/// A `swarm leave` in progress. If `refusing`, it is waiting for manager statistics to word its error.
 #[derive(Clone, Debug)]
 pub(super) struct LeaveCall {
     refusing: bool,
@@ -123,7 +123,7 @@ impl Host {
         self.disk.raft = Some(RaftDisk { member, lineage, stored });
         self.disk.node = Some(NodeIdentity { node, id, role: Role::Manager, lineage, managers: vec![(node, self.id)] });
         self.call_open(client, number, CallKind::Init { refused: check_at_init(init).err() }, env);
-        // Whoever makes a cluster holds its key.
+        // The node that creates a cluster has its unlock key.
         if self.may_start(true, false, env) {
             self.start_swarm_unlocked(env);
         }
@@ -193,7 +193,7 @@ impl Host {
             return env.answer(client, request, Err(ApiError::new(500, text).into()));
         }
         join.tries += 1;
-        // A host that nobody has swallows the request: only the daemon's own limit ends it.
+        // A request to an unassigned address is dropped, and ends only by the join timeout.
         let Some(remote) = join.remote else { return };
         if !join.listens {
             return self.join_refused(number, remote, env);
@@ -202,7 +202,7 @@ impl Host {
         env.send(own, boot, remote, None, body);
     }
 
-    /// Nobody listens at the address.
+    /// Fails a join attempt with "connection refused".
     pub(super) fn join_refused(&mut self, number: u64, peer: HostId, env: &mut Env) {
         let port = match self.calls.get(&number).map(|call| &call.kind) {
             Some(CallKind::Join(join)) => join.remote_addr.rsplit(':').next().unwrap_or_default(),
@@ -215,7 +215,7 @@ impl Host {
         self.join_done(number, Err(JoinError { message: text }), env);
     }
 
-    /// A host asks this one to let it in.
+    /// Handles another host's join request.
     pub fn join_asked(
         &mut self,
         call: u64,
@@ -248,12 +248,12 @@ impl Host {
         }
     }
 
-    /// What came of asking to be let in.
+    /// Handles the response to a join request.
     pub fn join_done(&mut self, number: u64, result: Result<JoinGrant, JoinError>, env: &mut Env) {
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Join(join) = &mut call.kind else { return };
         if join.granted {
-            // The answer to an earlier try that took a long way round: the node that it made stays behind as a ghost.
+            // A late response to an earlier attempt. The node object that it created remains in the cluster, unused.
             return;
         }
         match result {
@@ -280,7 +280,7 @@ impl Host {
         }
     }
 
-    /// The node was certified and could not become a manager: the host is in no swarm again.
+    /// Aborts a join whose node got a certificate but could not become a manager. The host leaves the swarm again.
     pub(super) fn join_failed(&mut self, number: u64, text: &str, env: &mut Env) {
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Join(join) = &call.kind else { return };
@@ -291,8 +291,7 @@ impl Host {
         }
     }
 
-    /// The host is in no swarm any more: what it kept for one is wiped, and alarms of the node that it was must not reach the
-    /// one that it may become.
+    /// Wipes the host's swarm state, and stops the node so that its timers cannot affect a later membership.
     pub fn forget_swarm(&mut self, env: &mut Env) {
         self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
         self.networks_gone(env);
@@ -316,12 +315,12 @@ impl Host {
         }
     }
 
-    /// The agent has a session: an init or a join that waited for it is done.
+    /// Completes a pending init or join once the agent has a session.
     pub fn node_is_in(&mut self, env: &mut Env) {
         self.serve(env);
         let now = env.kernel.now();
         let manages = self.disk.node.as_ref().is_some_and(|node| node.role == Role::Manager);
-        // A manager is ready when it is a Raft member, too.
+        // A manager must also be a Raft member.
         let ready = !manages || self.manager.is_some();
         let has_session = self.agent.as_ref().is_some_and(|agent| agent.manager().is_some());
         if !ready || !has_session {
@@ -400,7 +399,8 @@ impl Host {
         self.call_alarm_in(call, if busy { LEAVE_BUSY } else { LEAVE }, CallAlarm::Finish, env);
     }
 
-    /// The managers' state, or none within the limit: a manager is told why it should not leave.
+    /// Rejects a manager's `swarm leave`, explaining the effect on the quorum. `nodes` is `None` if the statistics are
+    /// unavailable.
     pub(super) fn leave_stats(&mut self, number: u64, nodes: Option<&Vec<Node>>, env: &mut Env) {
         let refusing = matches!(
             self.calls.get(&number).map(|call| &call.kind),

@@ -6,28 +6,28 @@ use std::sync::{Arc, LazyLock};
 /// An official image.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Official {
-    /// Its repository.
+    /// Repository name.
     pub name: &'static str,
-    /// The program that is always started.
+    /// The entrypoint.
     pub entrypoint: &'static [&'static str],
-    /// Its arguments, or the program where there is no entrypoint: what a service may replace.
+    /// The default command, which a service can override.
     pub command: &'static [&'static str],
-    /// Where its program begins.
+    /// Working directory.
     pub dir: &'static str,
-    /// The signal that asks it to stop, where it is not SIGTERM.
+    /// The stop signal; empty means SIGTERM.
     pub stop_signal: &'static str,
-    /// The variable that tells its version, and the version of tags that name none.
+    /// The environment variable that holds the version, and the version of tags without a number.
     pub version: (&'static str, &'static str),
-    /// Programs that it has and others have not.
+    /// Programs specific to this image.
     pub programs: &'static [&'static str],
-    /// Folders that are volumes, whether somebody has asked for one or not.
+    /// The volumes that it declares.
     pub volumes: &'static [&'static str],
-    /// The folder and the names of the web pages that it brings.
+    /// The document root and the names of the pages in it.
     pub site: (&'static str, &'static [&'static str]),
 }
 
-/// In a page that an image brings: what its server says of itself. Here that is who answers, so that one sees how requests are
-/// spread.
+/// Placeholder in an image's pages for the server's default response, which names the responding container so that load
+/// balancing is visible.
 pub const ITSELF: char = '\u{f8f4}';
 
 /// The images whose tags are checked, by name.
@@ -125,7 +125,7 @@ pub const FOLDERS: [&str; 21] = [
     "root", "run", "sbin", "srv", "tmp", "usr", "var",
 ];
 
-/// Where programs are looked for, unless an image says otherwise.
+/// The default `PATH`.
 pub const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 #[cfg(test)]

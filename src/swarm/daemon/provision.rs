@@ -1,8 +1,8 @@
-//! What the swarm has given a host for its tasks: its places on networks, the networks that are set up here, secrets and
+//! The swarm resources provisioned on a host for its tasks: network attachments, instantiated networks, secrets and
 //! configs.
 //!
-//! A network of the swarm exists on a host only while a task uses it here. A task that comes before the node has its
-//! places on all of the task's overlay networks waits, and is given up after half a minute.
+//! A swarm network exists on a host only while a task there uses it. A task waits until the node is attached to all of
+//! its overlay networks, and is rejected after 30 seconds.
 //!
 //! Source: networking.md §1.5; moby `daemon/cluster/executor/container` (`waitNodeAttachments`, `Configure`).
 
@@ -16,54 +16,54 @@ use crate::swarm::object::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// A task waits so long for its node's places.
+/// How long a task waits for its node's network attachments.
 pub(super) const ATTACHMENT_TIMEOUT: Duration = Duration::from_secs(30);
-/// Meanwhile it looks again so often.
+/// Interval at which a waiting task rechecks them.
 const POLL: Duration = Duration::from_millis(100);
-/// What is then said of it.
+/// The task's error after that timeout.
 pub(super) const NO_ATTACHMENT: &str = "node is missing network attachments, ip addresses may be exhausted";
 
-/// A network of the swarm that is set up on a host.
+/// A swarm network instantiated on a host.
 #[derive(Clone, Debug)]
 pub struct Instance {
     /// The network.
     pub network: Arc<Network>,
-    /// Since when.
+    /// When it was instantiated.
     pub created_at: Time,
-    /// Tasks whose containers are on it.
+    /// Tasks whose containers are attached.
     users: BTreeSet<TaskKey>,
 }
 
 /// A secret or a config in a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MountedFile {
-    /// Where: `/run/secrets/NAME`.
+    /// The path in the container, such as `/run/secrets/NAME`.
     pub path: String,
     /// Permissions.
     pub mode: u32,
-    /// Its user and its group, by their numbers.
+    /// Owner UID and GID.
     pub owner: (u32, u32),
-    /// What it says.
+    /// File content.
     pub content: Arc<[u8]>,
 }
 
-/// What the swarm has given a host.
+/// The swarm resources on one host.
 #[derive(Clone, Debug, Default)]
 pub struct Provision {
-    /// The node's places on networks, as the manager said last.
+    /// The node's network attachments, as last sent by the manager.
     attachments: Arc<[Attachment]>,
-    /// The places of containers here that no service owns, as the manager said last.
+    /// Attachments of local standalone containers, as last sent by the manager.
     guests: Arc<[Guest]>,
     instances: BTreeMap<NetworkKey, Instance>,
     /// The subnets of the host's bridges, which share one address space with its overlay networks.
     pub(super) bridge_subnets: Vec<Subnet>,
-    /// Networks that were set up (true) or taken down, and nobody was told.
+    /// Networks created (`true`) or removed whose events have not been emitted yet.
     news: Vec<(bool, Arc<Network>)>,
-    /// The kernel's keys for encrypted networks are of that time, if its daemon is gone.
+    /// The time as of which the kernel's overlay encryption keys are frozen while the daemon is down.
     pub keys_of: Time,
     files: BTreeMap<FileKey, Arc<StoredFile>>,
     expansions: BTreeMap<TaskKey, templates::Expansion>,
-    /// Tasks that wait for the node's places: since when, which operation, and who.
+    /// Tasks waiting for attachments: start of the wait, operation number and task.
     waiting: BTreeMap<TaskKey, (Time, u32, Arc<Task>)>,
 }
 
@@ -72,33 +72,33 @@ fn overlaps(network: &Network, subnet: Subnet) -> bool {
 }
 
 impl Provision {
-    /// The node's places on networks.
+    /// The node's network attachments.
     pub fn attachments(&self) -> &[Attachment] {
         &self.attachments
     }
 
-    /// The networks of the swarm that are set up here.
+    /// The swarm networks instantiated on this host.
     pub fn instances(&self) -> impl Iterator<Item = &Instance> {
         self.instances.values()
     }
 
-    /// The places that a container has which no service owns. It can use them: its networks are set up.
+    /// A standalone container's usable attachments: those with an address, on an instantiated network.
     pub fn guest(&self, container: ContainerId) -> impl Iterator<Item = &Attachment> {
         let own = self.guests.iter().filter(move |guest| guest.container == container && guest.place.address.is_some());
         own.map(|guest| &guest.place).filter(|place| self.instances.contains_key(&place.network.key))
     }
 
-    /// The same, for the network of this name or id.
+    /// A standalone container's attachment to the network with this name or ID.
     pub fn guest_on(&self, container: ContainerId, network: &str) -> Option<&Attachment> {
         self.guest(container).find(|place| place.network.is_called(network))
     }
 
-    /// Containers that have places without being a service's.
+    /// Standalone containers that have attachments.
     pub(super) fn guests(&self) -> impl Iterator<Item = ContainerId> {
         self.guests.iter().map(|guest| guest.container)
     }
 
-    /// A container gives its places back, or one of them.
+    /// Releases a standalone container's attachment to `network`, or all of them if `None`.
     pub(super) fn forget_guest(&mut self, container: ContainerId, network: Option<NetworkKey>) {
         let gone =
             |guest: &Guest| guest.container == container && network.is_none_or(|key| guest.place.network.key == key);
@@ -110,7 +110,7 @@ impl Provision {
         task.networks.iter().filter(|place| !place.network.is_node_local()).all(|place| there(place.network.key))
     }
 
-    /// A task is to be prepared. Gives it back if the node has its places on all of the task's networks; else it waits.
+    /// Returns the task if the node is attached to all of its networks. Otherwise queues it to wait.
     pub(super) fn admit(&mut self, task: Arc<Task>, operation: u32, now: Time) -> Option<Arc<Task>> {
         if self.has_places(&task) {
             self.join(&task, now);
@@ -120,7 +120,7 @@ impl Provision {
         None
     }
 
-    /// A task that waited looks again, or for the last time. Gives it with what came of that.
+    /// Rechecks a waiting task. Returns it with `true` if it is ready, or `false` if it has timed out.
     pub(super) fn look(&mut self, task: TaskKey, operation: u32, now: Time) -> Option<(Arc<Task>, bool)> {
         let (since, known, waiting) = self.waiting.get(&task)?;
         let ready = self.has_places(waiting);
@@ -134,13 +134,13 @@ impl Provision {
         Some((task, ready))
     }
 
-    /// A task is not to be prepared any more.
+    /// Stops waiting for a task's attachments.
     pub(super) fn cancel(&mut self, task: TaskKey) {
         self.waiting.remove(&task);
     }
 
-    /// The node's places are these. Networks that it has no place on any more are taken down unless containers hold them.
-    /// Gives the tasks that can go on, each with the moment at which it looks again.
+    /// Replaces the attachments, and removes unused networks to which the node is no longer attached. Returns the
+    /// waiting tasks that are now ready, each with its next poll time.
     pub(super) fn attach(
         &mut self,
         attachments: Arc<[Attachment]>,
@@ -193,19 +193,19 @@ impl Provision {
         self.news.extend(self.instances.remove(&key).map(|instance| (false, instance.network)));
     }
 
-    /// The host is in no swarm any more.
+    /// Drops all state when the host leaves the swarm.
     pub(super) fn leave_swarm(&mut self) {
         let gone = std::mem::take(self);
         self.news = gone.instances.into_values().map(|instance| (false, instance.network)).collect();
     }
 
-    /// Networks that were set up (true) or taken down since somebody asked.
+    /// Takes the networks created (`true`) or removed since the last call.
     pub(super) fn take_news(&mut self) -> Vec<(bool, Arc<Network>)> {
         std::mem::take(&mut self.news)
     }
 
-    /// Sets up the networks of a task, but for those whose addresses another one has here: the swarm may have removed that
-    /// one and given its subnet away while containers were still on it.
+    /// Instantiates a task's networks, skipping any whose subnet is in use on this host. That can happen if the swarm
+    /// removed a network and reallocated its subnet while containers were still attached.
     pub(super) fn join(&mut self, task: &Task, now: Time) {
         for place in task.networks.iter().filter(|place| !place.network.is_node_local()) {
             if self.overlaps_bridge(&place.network)
@@ -217,7 +217,7 @@ impl Provision {
         }
     }
 
-    /// Are all networks of a task set up?
+    /// Whether all of a task's networks are instantiated.
     pub(super) fn has_joined(&self, task: &Task) -> bool {
         let here = |place: &Attachment| {
             self.instances.get(&place.network.key).is_some_and(|instance| instance.network.id == place.network.id)
@@ -225,7 +225,7 @@ impl Provision {
         task.networks.iter().filter(|place| !place.network.is_node_local()).all(here)
     }
 
-    /// A task's container has ended: it is on no network any more.
+    /// Detaches a task from its networks when its container exits.
     pub(super) fn leave(&mut self, task: &Task) {
         self.expansions.remove(&task.key);
         for place in task.networks.iter() {
@@ -235,7 +235,7 @@ impl Provision {
         }
     }
 
-    /// A task was stopped or removed in order: the agent takes its networks down where nobody else is on them.
+    /// Detaches a task that the agent stopped or removed, and removes its networks if they are now unused.
     pub(super) fn take_down(&mut self, task: &Task) {
         self.leave(task);
         for place in task.networks.iter().filter(|place| !place.network.spec.ingress) {
@@ -247,7 +247,7 @@ impl Provision {
         }
     }
 
-    /// Keeps secrets and configs for tasks that come, and forgets others.
+    /// Applies a complete or incremental update of the secrets and configs.
     pub(super) fn provide(&mut self, complete: bool, files: Vec<Arc<StoredFile>>, gone: &[FileKey]) {
         if complete {
             self.files.clear();
@@ -262,7 +262,7 @@ impl Provision {
         self.files.values().find(|file| file.kind == kind && file.id.text() == id)
     }
 
-    /// The secrets and configs that a task's container finds.
+    /// The secret and config files to mount in a task's container.
     pub(super) fn mounted(&self, task: &Task) -> Arc<[MountedFile]> {
         let container = &task.spec.api.container_spec;
         let expanded = self.expansions.get(&task.key).map_or(&[][..], |expansion| &expansion.files[..]);
@@ -290,8 +290,8 @@ impl Provision {
         secrets.chain(configs).collect()
     }
 
-    /// Why a task's container cannot have its secrets and configs: one was removed while nothing used it, and a rollback has
-    /// brought back a specification that names it.
+    /// The error if a task's secrets or configs are unavailable. A rollback can restore a reference to one that has
+    /// since been removed.
     pub(super) fn lacks(&self, task: &Task) -> Option<String> {
         let container = &task.spec.api.container_spec;
         let has = |kind: FileKind, id: &str| self.file(kind, id).is_some();
@@ -304,7 +304,7 @@ impl Provision {
             .or_else(|| self.expansions.get(&task.key)?.error.clone())
     }
 
-    /// Forgets what the managers told an agent that has stopped. Networks that are set up stay.
+    /// Drops the attachments and waiting tasks of an agent that has stopped. Instantiated networks remain.
     pub(super) fn forget_agent(&mut self) {
         self.waiting.clear();
         self.attachments = Arc::default();

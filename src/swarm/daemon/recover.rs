@@ -1,9 +1,9 @@
-//! `swarm init --force-new-cluster`: a manager begins a new cluster of one from what its own Raft log holds.
+//! `swarm init --force-new-cluster`: a manager starts a single-manager cluster from its own Raft log.
 //!
-//! What is kept: everything committed that this manager knows (nodes, services, tasks, tokens, the CA). What is lost:
-//! entries that were not committed, and the other managers' places in Raft: they are forgotten, and whoever of them speaks to
-//! this manager again is told so and wipes its own Raft state. A majority of the old managers that is alive elsewhere is not
-//! asked: it goes on as the old cluster, and there are two.
+//! All entries that this manager knows to be committed are kept (nodes, services, tasks, tokens, the CA). Uncommitted
+//! entries are discarded, and the other managers are removed from Raft; one that contacts this manager again is told so
+//! and wipes its Raft state. A surviving majority of the old managers is not consulted and continues as the old
+//! cluster, which results in two clusters.
 //!
 //! Source: raft-and-security.md §4.4, §4.5.
 
@@ -23,16 +23,16 @@ use crate::swarm::world::{Env, Host};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What stopping the old node and starting the new one takes.
+/// Time to stop the old node and start the new one.
 const RESTART: Duration = Duration::from_millis(700);
-/// What it takes more when the node has tasks of its own: their grace period.
+/// Additional time if containers are running: their grace period.
 const WITH_TASKS: Duration = Duration::from_secs(10);
 
-/// A force-new-cluster under way.
+/// A `--force-new-cluster` in progress.
 #[derive(Clone, Debug)]
 pub(super) struct RecoverCall {
     init: Arc<SwarmInitRequest>,
-    /// The new node is being started.
+    /// Whether the new node is starting.
     started: bool,
 }
 
@@ -43,7 +43,7 @@ impl RecoverCall {
 }
 
 impl Host {
-    /// Begins: the node stops.
+    /// First phase: stops the swarm node.
     pub(super) fn recover(&mut self, client: ClientId, number: u64, init: &SwarmInitRequest, env: &mut Env) {
         if self.manager.is_none() {
             let text = if self.role.is_joining() { super::PREPARED } else { super::NOT_A_MANAGER };
@@ -74,7 +74,7 @@ impl Host {
         env.kernel.schedule_in(self.clock.timer(takes), Event::Role(self.id, self.boot, RoleAlarm::Recover(call)));
     }
 
-    /// Goes on: the log is rewritten, and the node starts as the only member.
+    /// Second phase: rewrites the log and starts the node as the only member.
     pub(super) fn recover_restart(&mut self, number: u64, env: &mut Env) {
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Recover(recover) = &mut call.kind else { return };
@@ -90,19 +90,19 @@ impl Host {
         node.managers = vec![(node.node, self.id)];
         debug_assert_eq!(node.role, Role::Manager, "only a manager comes here");
         env.record(What::NewCluster { host: self.id });
-        // It was unlocked before; an expired certificate is let pass and renewed at once.
+        // The node was already unlocked. An expired certificate is accepted and renewed immediately.
         if self.may_start(true, true, env) {
             self.start_swarm_unlocked(env);
             self.manager_input(Input::Campaign, env);
         }
     }
 
-    /// The settings that the request names are merged into the cluster object, which is there already.
+    /// The pending recovery request, whose settings are merged into the existing cluster object.
     pub fn recover_settings(&self) -> Option<Arc<SwarmInitRequest>> {
         pending_recovery(&self.calls).cloned()
     }
 
-    /// A daemon that has started serves its API when its node is in, but does not wait for that for ever.
+    /// Starts serving the API once the swarm node is ready, or after a timeout.
     pub fn serve_when_in(&mut self, env: &mut Env) {
         if self.disk.node.is_none() {
             return self.serve(env);
@@ -110,14 +110,14 @@ impl Host {
         env.kernel.schedule_in(self.clock.timer(SERVE_LIMIT), Event::Role(self.id, self.boot, RoleAlarm::Serve));
     }
 
-    /// The API is served from now on: those who have waited come first.
+    /// Starts serving the API, beginning with the requests queued during startup.
     pub(in crate::swarm) fn serve(&mut self, env: &mut Env) {
         if std::mem::replace(&mut self.serves, true) {
             return;
         }
         env.changes.hosts += 1;
         for (client, number, request, asked) in std::mem::take(&mut self.early) {
-            // What comes of it was asked for by whoever waited, and not by the start.
+            // Attribute the effects to the queued request, not to the daemon's start.
             let started = env.kernel.follow((asked, false));
             self.api_request(client, number, &request, env);
             env.kernel.follow(started);

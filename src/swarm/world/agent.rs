@@ -1,4 +1,4 @@
-//! Routes between a host and its agent: packets and alarms go in, and the agent's outputs are carried out.
+//! Connects a host to its agent: delivers packets and timers, and carries out the agent's outputs.
 
 use super::event::{Body, Event};
 use super::{Env, Host};
@@ -19,7 +19,7 @@ impl Host {
             env.send(self.id, self.boot, route.host, None, Body::ToAgent { route, message: message.clone() });
             return;
         }
-        // A late word of a manager that the agent has left does not concern it.
+        // Ignore late messages from a manager that the agent is no longer connected to.
         let by = route.via.unwrap_or(from);
         if self.agent.as_ref().is_some_and(|agent| agent.speaks_with(by) || from == by) {
             self.agent_do(env, |agent, now, out| agent.receive(message, now, out));
@@ -47,7 +47,7 @@ impl Host {
         }
     }
 
-    /// Lets the agent do something, and carries out what it asks for.
+    /// Runs `act` on the agent and carries out its outputs.
     pub fn agent_do(&mut self, env: &mut Env, act: impl FnOnce(&mut Agent, Time, &mut AgentOutbox)) {
         let Some(agent) = &mut self.agent else { return };
         let session = agent.session();
@@ -65,7 +65,7 @@ impl Host {
         }
     }
 
-    /// Carries out what the agent asks for.
+    /// Carries out the agent's outputs.
     pub fn agent_drain(&mut self, mut out: AgentOutbox, env: &mut Env) {
         self.agent_outputs(&mut out, env);
     }
@@ -94,7 +94,7 @@ impl Host {
         }
     }
 
-    /// Carries out what the agent asks of its own daemon.
+    /// Carries out the agent's requests to the local daemon.
     #[inline(never)]
     fn agent_orders(&mut self, out: &mut AgentOutbox, env: &mut Env) {
         let AgentOutbox { actions, managers_changed, desired_role, logs, .. } = out;
