@@ -1,7 +1,7 @@
-//! Who reaches whom: what each node knows of the swarm's networks, how a request went, and what an address or a name would give
-//! just now.
+//! Reachability queries: each node's load balancers, request outcomes, and what a port or a name would return now.
 //!
-//! Pure looks: no packet is sent, nothing is drawn, and no load balancer loses a turn. It follows networking.md §7.
+//! The queries have no side effects: they send no packets, draw no random numbers and do not advance any load balancer.
+//! See networking.md §7.
 
 use super::look::row;
 use super::why;
@@ -20,14 +20,14 @@ use crate::swarm::world::{DaemonState, Host, World};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// More rows would not be read.
+/// Maximum number of rows in the load balancer table.
 const MOST_ROWS: usize = 60;
 
-/// The name by which people know an end of a network: `web.2`.
+/// An endpoint's task name, such as `web.2`.
 fn called(known: &Known, endpoint: Endpoint) -> String {
     let served = known.served().find(|(own, _)| *own == endpoint);
     let name = served.and_then(|(_, served)| served.names.first());
-    // Behind the last dot comes the task's id.
+    // Strip the task id.
     name.map_or_else(|| "?".into(), |name| name.rsplit_once('.').map_or(&**name, |(name, _)| name).to_owned())
 }
 
@@ -52,7 +52,7 @@ pub(crate) fn networks_text(world: &World) -> Text {
                 let ports: Vec<String> = ports.collect();
                 let backends = balancer.backends();
                 let next = balancer.next().unwrap_or(0);
-                // While a slot's task is replaced there are two of one name.
+                // While a task is being replaced, two backends have the same name.
                 let same = |name: &String| backends.iter().filter(|b| called(known, b.endpoint) == *name).count() > 1;
                 let turns = (next..next + backends.len()).map(|at| &backends[at % backends.len()]).map(|backend| {
                     let (name, endpoint) = (called(known, backend.endpoint), backend.endpoint);
@@ -111,7 +111,7 @@ fn name_of(container: &Container) -> String {
     container.task().map_or_else(|| container.name.to_string(), |task| task.name())
 }
 
-/// To hundredths of a millisecond: more would not be read.
+/// Truncates a duration to 10 µs, for display.
 pub fn readable(span: Duration) -> Duration {
     Duration::from_micros(span.as_nanos() / 10_000 * 10)
 }
@@ -136,16 +136,17 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> Text {
     }
 }
 
-/// `why request [NUMBER]`: the way of a request that has ended lately or is under way, hop by hop, and those that a program has
-/// made for its sake.
+/// `why request [NUMBER]`: the hop-by-hop path of a recent or pending request, and of the upstream requests that it
+/// caused.
 ///
 /// # Errors
-/// There is none of that number.
+///
+/// There is no such request.
 pub fn request(world: &World, number: Option<&str>) -> Result<String, String> {
     why::explanation::rendered(why::explain_request(world, number), Locale::ENGLISH)
 }
 
-/// A container by its id's beginning, for where its name is not enough.
+/// A short container id, for telling apart containers with the same name.
 fn short(endpoint: Endpoint) -> String {
     endpoint.container.text()[..6].to_owned()
 }
@@ -190,7 +191,7 @@ pub(crate) fn load_text(world: &World, load: &Load) -> Text {
     Text::lines(lines)
 }
 
-/// What a client outside of the cluster would meet at a port of a host.
+/// The result of connecting to a host's port from outside the cluster.
 ///
 /// # Errors
 /// There is no such host.
@@ -210,10 +211,11 @@ pub fn answer(world: &World, host: &str, port: u16) -> Result<Arc<str>, String> 
     .into())
 }
 
-/// What a name stands for inside a task's container: its addresses in their natural order, `NXDOMAIN` or `SERVFAIL`.
+/// Resolves a name inside a task's container. Returns the sorted addresses, `NXDOMAIN` or `SERVFAIL`.
 ///
 /// # Errors
-/// No such task runs.
+///
+/// The task is not running.
 pub fn resolve(world: &World, client: &str, name: &str) -> Result<Arc<str>, String> {
     let running = |host: &Host| {
         let found = host.engine.containers.values().find(|container| container.runs() && name_of(container) == client);
@@ -225,7 +227,7 @@ pub fn resolve(world: &World, client: &str, name: &str) -> Result<Arc<str>, Stri
     Ok(seen_from(world, host, &host.engine.containers[&container], name))
 }
 
-/// The same of several names, in a task that runs on a known host; none where it does not run there.
+/// Like [`resolve`], for several names and a task on a given host. Returns `None` if the task is not running there.
 pub fn resolve_on(world: &World, host: &str, client: &str, names: &[String]) -> Option<Vec<Arc<str>>> {
     let host = world.host(world.host_named(host)?);
     let running = |container: &&Container| container.runs() && name_of(container) == client;

@@ -1,7 +1,8 @@
-//! The picture of a [`World`]: what its leader believes, and what is.
+//! The [`View`] of a [`World`]: its reported and its actual state.
 //!
-//! Belief is the store of the leader of the highest term, wherever that leader is; truth looks into every host. Where somebody has
-//! begun a second swarm, the one with more nodes is meant. The picture is made when it is asked for, list by list.
+//! The reported state is the store of the leader with the highest term, whether or not it is reachable. The actual
+//! state is read from every host. If there are several swarms, the one with the most nodes is shown. Each list is built
+//! on demand.
 
 use super::reach;
 use super::{Container, Host, Member, Network, Node, Port, Raft, Root, Service, Task, Text, Thing, Update, View};
@@ -20,12 +21,12 @@ use crate::swarm::world::{self, DaemonState, World};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A world, to be looked at.
+/// A read-only view of a world.
 #[derive(Clone, Copy)]
 pub struct Observed<'a>(pub &'a World);
 
 impl<'a> Observed<'a> {
-    /// The leader of the highest term, if there is one that has announced itself.
+    /// The established leader with the highest term, if any.
     pub fn leader(self) -> Option<(HostId, &'a Manager)> {
         self.0.swarm_leader()
     }
@@ -38,7 +39,7 @@ impl<'a> Observed<'a> {
         self.0.env.name(host).clone()
     }
 
-    /// The service or node that its list has under this name.
+    /// Looks up a service or node by name, without building the whole list.
     pub(crate) fn named(self, list: Root, name: &str) -> Option<Thing> {
         let (_, manager) = self.leader()?;
         let state = &manager.state;
@@ -145,7 +146,7 @@ fn text(value: impl Into<Text>) -> Text {
     value.into()
 }
 
-/// Addresses by network; most have none, and share that.
+/// The addresses of some attachments, by network name.
 fn addresses(places: &[Attachment]) -> Arc<BTreeMap<Text, Text>> {
     if places.is_empty() {
         return Arc::default();
@@ -170,7 +171,7 @@ impl View for Observed<'_> {
     fn nodes(&self) -> Option<Arc<Vec<Node>>> {
         let (_, manager) = self.leader()?;
         let mut nodes: Vec<_> = manager.state.nodes.values().map(|node| self.node(node, manager)).collect();
-        // A host that left and joined again has two nodes; who names it means the newer one.
+        // A host that left and rejoined has two nodes. Put the newer one first, so that lookups by name find it.
         nodes.reverse();
         nodes.sort_by(|a, b| a.name.cmp(&b.name));
         Some(Arc::new(nodes))
@@ -294,7 +295,7 @@ impl View for Observed<'_> {
             Root::Hosts => changes.hosts,
             Root::Containers => changes.containers,
             Root::Time => self.0.now().nanos() as u64,
-            // Each only grows.
+            // Each counter only grows, so the sum changes whenever one does.
             Root::Reach => changes.network + changes.hosts + changes.containers,
             Root::Typed => 0,
         }
@@ -348,10 +349,10 @@ pub(super) fn container(host: &world::Host, container: &engine::Container, with_
     }
 }
 
-/// What was written where a container can read it.
+/// The files written in a container and its mounts.
 fn written(host: &world::Host, container: &engine::Container) -> BTreeMap<Text, Text> {
     let found = container.written(&host.engine.paths);
     let said = found.map(|(path, file)| (path, String::from_utf8_lossy(&file.content)));
-    // What an image brings nobody has written.
+    // Exclude the image's own files.
     said.filter(|(_, said)| !said.contains(ITSELF)).map(|(path, said)| (text(path), text(said))).collect()
 }

@@ -1,7 +1,7 @@
 //! Resolves the subject of `why` and builds the headline of its explanation.
 //!
-//! Docker names a task by its slot, and where the slot is 0 (global services and jobs, the first slot of a replicated job)
-//! by its node's id; both that and the node's name are understood, and what is printed is what `docker service ps` shows
+//! Docker names a task by its slot, or by its node's id if the slot is 0 (global services and jobs, and the first slot
+//! of a replicated job). Node names are accepted too. Output uses the names that `docker service ps` shows
 //! (control-plane.md §2.5, cli.md).
 
 use super::explanation::state_name;
@@ -17,10 +17,10 @@ use crate::swarm::store::Why;
 use crate::swarm::world::World;
 use crate::swarm::world::record::What;
 
-/// Who is asked about.
+/// The subject of a `why` query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Subject {
-    /// A slot: a number, or a node's name.
+    /// The tasks of one slot or, for a global service, of one node.
     Task {
         service: String,
         slot: u32,
@@ -66,7 +66,8 @@ impl Subject {
         Err(unknown(history, name))
     }
 
-    /// The task of a record, if it may be called so: `web.1`, `agent.w1`, `agent.ID-OF-W1`, and with the task's id behind.
+    /// The record's task, if `name` refers to it as `web.1`, `agent.w1` or `agent.NODE-ID`, optionally followed by the
+    /// task id.
     fn called(world: &World, what: &What, name: &str) -> Option<Self> {
         let What::Task { service, slot, id, node, .. } = what else { return None };
         let rest = name.strip_prefix(&**service)?.strip_prefix('.')?;
@@ -77,7 +78,7 @@ impl Subject {
             let id = docker_node(world, node);
             rest == node || id.is_some_and(|id| id == rest || (rest.len() >= 4 && id.starts_with(rest)))
         };
-        // As docker calls one that is to be named by its node, and has none yet.
+        // Docker shows an unassigned task in slot 0 as `SERVICE.`.
         let unplaced = *slot == 0 && node.is_none() && rest.is_empty();
         let fits = unplaced
             || (numbered && rest == slot.to_string())
@@ -85,7 +86,7 @@ impl Subject {
         fits.then_some(task)
     }
 
-    /// The task that a node might have of a service that has one on every node: `agent.w3`.
+    /// Resolves a name such as `agent.w3` for a node that has no task of that global service.
     fn none_there(world: &World, name: &str) -> Option<Self> {
         let (_, manager) = Observed(world).leader()?;
         let by_node = |service: &&std::sync::Arc<Service>| service.spec.mode.is_by_node();
@@ -106,7 +107,7 @@ impl Subject {
         Some(Self::Task { service: service.to_string(), slot: *slot, node })
     }
 
-    /// Its name where nobody knows ids.
+    /// The name without any ids.
     pub(super) fn plain(&self) -> String {
         match self {
             Self::Task { service, node: Some(node), .. } => format!("{service}.{node}"),
@@ -116,7 +117,7 @@ impl Subject {
         }
     }
 
-    /// Its name as docker shows it.
+    /// The name as Docker shows it.
     pub(super) fn name(&self, world: &World) -> String {
         match self {
             Self::Task { service, node: Some(node), .. } => docker_name(world, service, 0, Some(node)),
@@ -124,7 +125,7 @@ impl Subject {
         }
     }
 
-    /// The newest record about it, from which its chain begins.
+    /// The record from which the subject's causal chain starts.
     pub(super) fn newest(&self, history: &History<'_>) -> Option<usize> {
         if let Some(known) = self.unnoticed(history).or_else(|| self.service_gone(history)) {
             return Some(known);
@@ -139,7 +140,7 @@ impl Subject {
             let own = |what: &What| matches!(what, What::Task { id, .. } if id.text() == *current.id);
             history.newest(|what| own(what) && !lets_start_nowhere(what))
         });
-        // An older task of its slot may be written of later.
+        // The slot's newest record may belong to an older task.
         let last = || {
             let own = self.own_task(history)?;
             let own = |what: &What| matches!(what, What::Task { id, .. } if *id == own);
@@ -152,7 +153,7 @@ impl Subject {
             .or_else(|| history.newest(|what| self.concerns(history.world, what)))
     }
 
-    /// Of a service that was removed, and not created again: the record of that.
+    /// The removal record of a service that has not been recreated.
     fn service_gone(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(service) = self else { return None };
         let newest = history.newest(|what| match what {
@@ -162,10 +163,10 @@ impl Subject {
         matches!(history.what(newest), What::ServiceRemoved { .. }).then_some(newest)
     }
 
-    /// Of a task that the managers believe to live: the end of its container, which nobody has told them.
+    /// For a task that is reported as live, a container exit that the managers have not heard of.
     pub(super) fn ended_unheard(&self, history: &History<'_>) -> Option<usize> {
         let Self::Task { .. } = self else { return None };
-        // An older one of its slot may be written of later.
+        // The slot's newest record may belong to an older task.
         let current = self.current(history.world).map(|task| task.id);
         let own = |what: &What| match (what, &current) {
             (What::Task { id, .. }, Some(current)) => id.text() == **current,
@@ -179,8 +180,7 @@ impl Subject {
         if state.is_terminal() || is_forgotten { None } else { history.container_gone(*id) }
     }
 
-    /// Of a task that has not started yet and will not, since its node may have none any more, or is not there: what was done
-    /// to the node.
+    /// For a task that cannot start because its node is unreachable or ineligible, the record that made the node so.
     fn node_lost(&self, history: &History<'_>) -> Option<usize> {
         let current = self.current(history.world)?;
         if matches!(&*current.state, "assigned" | "accepted" | "preparing" | "ready" | "starting")
@@ -196,16 +196,16 @@ impl Subject {
         is_to_go.then(|| history.node_changed(history.records.len(), &current.node)).flatten()
     }
 
-    /// Of a service that lacks tasks: the newest trouble of one of these, whatever became of others.
+    /// The newest record among a service's missing tasks.
     fn missing(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(name) = self else { return None };
         history.missing(name).first().copied()
     }
 
-    /// Of a service that has all its tasks: the newest that happened to it. What a task waited for in vain is over.
+    /// The newest relevant record of a service that has all its tasks. Past scheduling errors are superseded.
     fn latest(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(service) = self else { return None };
-        // A node that is there again, or new, has got its task.
+        // A global task was created because a node joined or returned.
         let came_with_node = |place: usize| {
             matches!(history.what(place), What::Task { service: own, from: None, why: Why::FillNode, .. } if **own == **service)
                 && history.cause(place).is_some_and(|cause| !matches!(history.what(cause), What::Service { .. }))
@@ -214,7 +214,7 @@ impl Subject {
             matches!(history.what(place), What::Task { service: own, .. } if **own == **service)
                 && (history.waited(place).is_some() || history.addresses_freed(place).is_some())
         };
-        // The end of a task that had been told to stop is as old as the telling, however late it was heard of.
+        // Date a requested shutdown by the request, however late its completion was reported.
         let since = |place: usize| match history.what(place) {
             What::Task { task, state, from: Some((_, wanted)), .. }
                 if state.is_terminal() && *wanted > TaskState::Complete =>
@@ -247,8 +247,8 @@ impl Subject {
         }
     }
 
-    /// Of a node: since when it is not ready, or the fault that keeps it from being heard of now, though nobody has noticed
-    /// yet.
+    /// For a node, the record that marked it as not ready, removed or rejoined, or else a fault that the managers have
+    /// not detected yet.
     fn unnoticed(&self, history: &History<'_>) -> Option<usize> {
         let Self::Node(node) = self else { return None };
         if let Some(lost) = history.lost(history.records.len(), node) {
@@ -268,12 +268,12 @@ impl Subject {
         let Some(fault) = history.cut_off(history.records.len(), host, Time::MAX) else {
             return own.filter(|_| !is_ready).and_then(|_| history.lost_to_last_leader(history.records.len(), host));
         };
-        // One that stands so long, and has not made it believed down, lets enough through.
+        // A fault that has not made the node go down within a minute lets enough heartbeats through.
         let is_new = history.world.now() - history.records[fault].at < Duration::from_minutes(1);
         (fault > newest && (is_new || !is_ready)).then_some(fault)
     }
 
-    /// The task of a slot, or of a node, that is wanted now.
+    /// The task that is currently desired in this slot or on this node.
     pub(super) fn current(&self, world: &World) -> Option<Task> {
         let Self::Task { service, slot, node } = self else { return None };
         let tasks = Observed(world).tasks()?;
@@ -286,8 +286,8 @@ impl Subject {
         tasks.iter().rfind(own).cloned()
     }
 
-    /// The task that stands for a slot, or for a node: the one that is wanted now, else one that still runs though its service is
-    /// gone, else the one that was made last.
+    /// The task that represents this slot or node: the desired one, else one that outlives its service, else the
+    /// newest.
     pub(super) fn own_task(&self, history: &History<'_>) -> Option<Id> {
         let Self::Task { .. } = self else { return None };
         let place = match (self.current(history.world), self.runs_on(history)) {
@@ -305,7 +305,7 @@ impl Subject {
         }
     }
 
-    /// Of a service whose update has halted: the record of that, which matters more than what goes on beside it.
+    /// The record of a service's paused or rolled-back update, which takes precedence over other activity.
     fn halted(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(service) = self else { return None };
         let newest = history.newest(|what| match what {
@@ -331,13 +331,13 @@ impl Subject {
         }
     }
 
-    /// Of a node that has left its swarm: it is in no other.
+    /// Whether the subject is a host that is in no swarm.
     pub(super) fn is_alone(&self, world: &World) -> bool {
         let Self::Node(node) = self else { return false };
         world.host_named(node).is_some_and(|host| world.host(host).disk.node.is_none())
     }
 
-    /// How it stands, as the leader believes.
+    /// The subject's state, as reported by the leader.
     pub(super) fn headline(&self, history: &History<'_>) -> Explanation {
         let world = history.world;
         let view = Observed(world);
@@ -367,7 +367,7 @@ impl Subject {
                 let Some(nodes) = view.nodes() else {
                     return if self.is_alone(world) { t!(why_not_in_swarm, node = name).into() } else { unknown() };
                 };
-                // Whoever left and joined again is there twice, the newer one first.
+                // A host that left and rejoined has several nodes, newest first.
                 let older = nodes.iter().filter(|node| *node.name == *name).skip(1);
                 let Some(node) = nodes.iter().find(|node| *node.name == *name) else {
                     return t!(why_not_a_member, node = name).into();
@@ -419,7 +419,7 @@ impl Subject {
                 && node.as_deref().is_none_or(|node| *task.node == *node)
         };
         let task = self.current(world).or_else(|| tasks.iter().rfind(own).cloned())?;
-        // What came after it in its slot may be gone by now, and its slot with it.
+        // A later task of the slot may already have been deleted by a scale-down.
         let is_newest = self.own_task(history).is_none_or(|own| own.text() == *task.id);
         if !service_is_there || (!is_newest && self.was_scaled_away(history, history.records.len())) {
             return None;
@@ -457,7 +457,7 @@ impl Subject {
         skipped().is_some()
     }
 
-    /// Whether a record tells what a node is in the consensus.
+    /// Whether a record concerns this node's Raft membership or role.
     pub(super) fn concerns_role(&self, world: &World, what: &What) -> bool {
         let Self::Node(node) = self else { return false };
         match what {
@@ -469,7 +469,7 @@ impl Subject {
         }
     }
 
-    /// Of a manager that the leader does not reach: the record of that.
+    /// For a manager that the leader cannot reach, the record that explains why.
     pub(super) fn out_of_reach(&self, history: &History<'_>) -> Option<usize> {
         let Self::Node(node) = self else { return None };
         let (leader, _) = Observed(history.world).leader()?;
@@ -482,11 +482,11 @@ impl Subject {
             _ => false,
         })?;
         let lost = matches!(history.what(newest), What::Reachable { active: false, .. }).then_some(newest)?;
-        // What took it away may be mended, and its swarm not started since.
+        // The original fault may be repaired while its swarm is still stopped.
         Some(history.swarm_ended(history.records.len(), own).filter(|ended| *ended > lost).unwrap_or(lost))
     }
 
-    /// Whether it is a manager that was one when the swarm was set up.
+    /// Whether the subject is one of the swarm's initial managers.
     pub(super) fn is_founder(&self, history: &History<'_>) -> bool {
         let Self::Node(node) = self else { return false };
         let Some(host) = history.world.host_named(node) else { return false };
@@ -508,7 +508,7 @@ impl Subject {
             (Self::Node(node), What::DaemonUp { host } | What::SwarmStopped { host, .. } | What::Left { host }) => {
                 **world.env.name(*host) == **node
             }
-            // Who led before may step down after the new one leads.
+            // The old leader may step down after the new one is elected.
             (Self::Leader, What::Leads { host, .. }) => {
                 Observed(world).leader().is_none_or(|(leader, _)| leader == *host)
             }
@@ -518,12 +518,12 @@ impl Subject {
     }
 }
 
-/// Whether a task was made in the place of another, which had ended or lost its node.
+/// Whether a record creates a replacement for a task that ended or lost its node.
 fn is_replacement(from: Option<&(TaskState, TaskState)>, why: &Why) -> bool {
     from.is_none() && matches!(why, Why::Restart(_) | Why::NodeInvalid(_))
 }
 
-/// What docker calls the node of this name, if it is known.
+/// The id by which Docker names this node in task names, if known.
 fn docker_node(world: &World, node: &str) -> Option<String> {
     docker_name(world, "", 0, Some(node)).strip_prefix('.').map(str::to_owned)
 }

@@ -1,8 +1,8 @@
-//! Lines that ask for more than there is: each is refused with a word, in little time and room.
+//! Commands that exceed a limit fail with a message, in bounded time and memory.
 
 use super::*;
 
-/// What a line says on stderr, and its status, which is a failure's.
+/// Runs a line that must fail, and returns its stderr and status.
 fn fails(lab: &mut Lab, line: &str) -> (String, i32) {
     let (_, err, status) = lab.run(line);
     assert_ne!(status, 0, "{err}");
@@ -16,7 +16,7 @@ fn doubled_variables_are_refused() {
     assert_eq!(status, 1);
     let text = "swarmlab: command aborted: it expands to more than 2097152 bytes\n";
     assert!(err.starts_with(text), "{err}");
-    // In one command, too, where an assignment sees the one before.
+    // The same applies within one command, where each assignment sees the previous one.
     let chain: String = (1..60).map(|n| format!(" A{n}=$A{0}$A{0}", n - 1)).collect();
     assert_eq!(fails(&mut lab, &format!("A0=aaaaaaaa{chain}")), (text.to_owned(), 1));
     let many: String = (0..20).map(|n| format!("; B{n}=$X")).collect();
@@ -99,7 +99,7 @@ fn a_third_ctrl_c_ends_what_hears_none() {
     assert_eq!(lab.out("docker ps --format '{{.Names}}'"), "own\n");
 }
 
-/// Compose files that are hostile, through the prompt.
+/// Malformed and oversized Compose files are rejected with an error.
 #[test]
 fn hostile_compose_files_are_refused() {
     let levels: String = (1..30)

@@ -1,4 +1,4 @@
-//! `docker service logs` from the prompt: through the client, the daemons, the leader's log broker and the agents.
+//! End-to-end tests of `docker service logs`: client, daemons, the leader's log broker and agents.
 
 use super::*;
 use crate::swarm::daemon::image::ImageBehaviour;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 const TIMECHECK: &str = "docker service create -d --name web --replicas 4 timecheck; wait 12s";
 
-/// Managers, workers, and an image that tells the time every five seconds.
+/// A swarm with an image that logs the time every five seconds.
 fn lab(managers: usize, workers: usize) -> Lab {
     let mut centre = DataCentre::swarm(7, managers, workers);
     let line: Arc<str> = "time check: {time}".into();
@@ -26,7 +26,7 @@ fn timecheck() -> Lab {
     lab
 }
 
-/// Lines of tasks by their slots, without what is drawn.
+/// The sorted slot numbers of the log lines, without the random task ids.
 fn slots(text: &str) -> Vec<&str> {
     let mut slots: Vec<&str> = text.lines().filter_map(|line| line.split('.').nth(1)).collect();
     slots.sort_unstable();
@@ -73,7 +73,7 @@ fn a_terminals_log_is_printed_raw_or_not_at_all() {
     assert!(lab.out("docker service logs --raw --tail 1 web").ends_with("\r\n"));
 }
 
-/// Types a line that does not end, lets it run, and interrupts it.
+/// Runs a streaming command for some time and interrupts it.
 fn interrupted(lab: &mut Lab, line: &str, seconds: i64, meanwhile: Option<&str>) -> (String, String, i32) {
     lab.session.type_lines(lab.terminal, line).expect("the line parses");
     if let Some(meanwhile) = meanwhile {
@@ -96,7 +96,7 @@ fn a_log_is_followed_until_somebody_presses_control_c() {
     let (out, err, status) = interrupted(&mut lab, "docker service logs -f --tail 1 web", 9, None);
     assert_eq!((err.as_str(), status), ("", 130));
     assert_eq!(slots(&out), ["1", "1", "1", "2", "2", "2", "3", "3", "3", "4", "4", "4"], "{out}");
-    // Nobody writes for a reader who has gone.
+    // The streams are closed after the client has gone.
     lab.pass(30);
     let world = lab.session.world();
     assert!(world.hosts().iter().all(|host| host.log_streams.is_empty()));
@@ -125,7 +125,7 @@ fn a_node_that_was_lost_leaves_the_log_incomplete() {
     lab.out("kill w2; wait 3s");
     let asked = lab.session.world().now();
     let (out, err, status) = lab.run("docker service logs --tail 1 web");
-    // It is asked, and its silence is noticed in the end.
+    // The broker subscribes on the dead node and waits until it times out.
     assert_eq!((err, status), (reason("disconnected unexpectedly"), 1));
     assert!(lab.session.world().now() - asked >= Duration::from_secs(20));
     assert!(!out.contains("@w2") && out.contains("@w1"), "{out}");
@@ -158,7 +158,7 @@ fn followers_log_breaks_when_its_leader_is_gone() {
             && err.ends_with("connection reset by peer\n\n"),
         "{err}"
     );
-    // Without a quorum there is nobody to ask.
+    // Without a quorum, there is no log broker.
     let third = ["m1", "m2", "m3"].into_iter().find(|host| *host != leader && *host != other).expect("three");
     lab.out(&format!("kill {third} daemon; wait 60s"));
     let (_, err, _) = lab.run("docker service logs web");

@@ -1,4 +1,4 @@
-//! Recordings: the file's round trip, replays that equal the original, damaged files.
+//! Tests of recordings: round trips, exact replays and damaged files.
 
 use super::*;
 use proptest::prelude::*;
@@ -115,7 +115,7 @@ fn another_model_replays_by_time_and_warns() {
     assert_eq!(replayed.session.fingerprint(), lab.session.fingerprint(), "here it has not changed in truth");
 }
 
-/// A short random session: lines typed at two terminals, Ctrl-C, time.
+/// Plays a short session of commands at two terminals, interrupts and waits.
 fn play(steps: &[(u8, u8, u32)]) -> Session {
     let mut lab = Lab::of(&DataCentre::swarm(11, 3, 2));
     let other = lab.session.open(HostId(3), Some(80));
@@ -157,7 +157,7 @@ proptest! {
 fn ctrl_c_at_any_moment_and_another_width_are_told_again() {
     let mut timeline = Timeline::new(Session::new(&DataCentre::swarm(3, 1, 2)));
     let id = timeline.open(HostId(0), Some(120));
-    // Moments at which nothing else happens, as a person finds them.
+    // Use instants at which no event occurs, as a real user would.
     for (name, nanos, width) in
         [("a", 1_234_567_891, Some(80)), ("b", 13_000_001, None), ("c", 6_999_999_999, Some(60))]
     {

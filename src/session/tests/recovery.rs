@@ -1,4 +1,4 @@
-//! Leaving a swarm that hangs, backups that come back, and certificates on hosts whose clock jumps.
+//! Tests of leaving a swarm without a quorum, restoring backups, and certificates under clock jumps.
 
 use super::*;
 
@@ -6,7 +6,7 @@ fn swarm(managers: usize, workers: usize) -> Lab {
     Lab::of(&DataCentre::swarm(7, managers, workers))
 }
 
-/// Types a line at a terminal and says how long it took.
+/// Runs a line at a terminal and returns (duration, stdout, stderr).
 fn timed(lab: &mut Lab, terminal: TerminalId, line: &str) -> (Duration, String, String) {
     let before = lab.session.world().now();
     lab.session.type_lines(terminal, line).expect("it parses");
@@ -18,13 +18,13 @@ fn timed(lab: &mut Lab, terminal: TerminalId, line: &str) -> (Duration, String, 
 fn a_leave_waits_for_the_calls_in_flight() {
     let mut lab = swarm(3, 0);
     lab.out("wait 5s; kill m2; kill m3; wait 21s");
-    // No leader any more: the call hangs, its client gives up, and it goes on hanging.
+    // Without a leader the call hangs, and stays in flight after its client gives up.
     lab.session.type_lines(lab.terminal, "docker node ls").expect("it parses");
     lab.pass(4);
     assert!(!lab.session.is_idle(lab.terminal), "it hangs");
     lab.session.interrupt(lab.terminal);
     lab.finish(lab.terminal);
-    // Whatever comes while the leave waits stands behind it.
+    // Later calls queue behind the waiting leave.
     let other = lab.session.open(HostId(0), None);
     let leave = lab.terminal;
     lab.session.type_lines(leave, "docker swarm leave").expect("it parses");
@@ -66,7 +66,7 @@ fn a_new_cluster_waits_too_and_a_killed_daemon_lets_nobody_wait() {
     assert!(err.starts_with("error during connect"), "{err}");
 }
 
-/// A swarm with a service, a backup of its second manager, and then another service and another node.
+/// Creates a service, backs up m2, and then creates a second service.
 fn backed_up(lab: &mut Lab) {
     lab.out("wait 10s; docker service create -d --name before --replicas 3 nginx; wait 20s");
     lab.out("stop m2 daemon; backup m2 as monday; boot m2; wait 20s");
@@ -80,11 +80,11 @@ fn a_backup_comes_back_as_a_new_cluster() {
     lab.out("kill m1; kill m3; on m2; stop m2 daemon; restore m2 from monday; boot m2; wait 2s");
     lab.run("docker swarm init --force-new-cluster");
     lab.out("wait 1m");
-    // Copies on hosts that are lost count along, as in life.
+    // Tasks on lost hosts still count as running, as in Docker.
     assert_eq!(lab.out("docker service ls --format '{{.Name}}'"), "before\n");
     let nodes = lab.out("docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'");
     assert_eq!(nodes, "m1 Down \nm2 Ready Leader\nm3 Down \nw1 Ready \nw2 Ready \n");
-    // The numbers that were given out in the time that never was are given out again.
+    // Keys that were allocated after the backup are allocated again.
     lab.out("docker service create -d --name other --replicas 5 nginx; wait 30s");
     assert_eq!(lab.out("docker service ls --format '{{.Name}} {{.Replicas}}'"), "before 5/3\nother 5/5\n");
     assert_eq!(lab.session.broken(), None);
@@ -99,7 +99,7 @@ fn a_manager_alone_goes_on_from_its_backup_by_itself() {
     );
     lab.out("stop m1 daemon; restore m1 from one; boot m1; wait 1m");
     assert_eq!(lab.out("docker service ls --format '{{.Name}} {{.Replicas}}'"), "before 2/2\n");
-    // Twice from the same copy, and a new cluster from it.
+    // Restore the same backup again, and force a new cluster from it.
     lab.out(
         "docker service create -d --name again nginx; wait 10s; stop m1 daemon; restore m1 from one; boot m1; wait 20s",
     );
@@ -148,7 +148,8 @@ fn an_old_copy_among_its_old_peers_breaks_no_check() {
     let mut lab = swarm(3, 2);
     backed_up(&mut lab);
     lab.out("stop m2 daemon; restore m2 from monday; on m3; boot m2; wait 1m");
-    // Its leader counts on entries that it has forgotten: it falls over them again and again, until somebody else leads.
+    // The leader's commit index is beyond the restored log, so the manager crashes repeatedly until another leader is
+    // elected.
     let broken = lab.session.world().host(HostId(1)).broken.as_ref().map(|broken| broken.error.to_string());
     let error = broken.expect("its swarm part has ended");
     assert!(
@@ -180,7 +181,7 @@ fn a_copy_is_refused_where_it_makes_no_sense() {
     }
 }
 
-/// The certificate on a host's disk: until when it is good.
+/// The expiry time of the certificate on a host's disk.
 fn not_after(lab: &Lab, host: u16) -> Time {
     lab.session.world().host(HostId(host)).disk.credentials.expect("it has one").certificate.not_after
 }
@@ -190,7 +191,7 @@ fn a_clock_that_jumps_a_hundred_days_is_noticed_when_the_certificate_is_looked_a
     let mut lab = swarm(1, 2);
     let before = not_after(&lab, 1);
     lab.out("wait 10s; clock w1 +2400h; wait 10m");
-    // Timers do not jump, and a connection that stands outlives its certificate.
+    // Timers do not jump, and an established connection outlives its certificate.
     assert_eq!(not_after(&lab, 1), before);
     assert_eq!(lab.out("docker node ls --format '{{.Status}}'"), "Ready\nReady\nReady\n");
     lab.out("stop w1 daemon; boot w1; wait 5s");
@@ -211,12 +212,12 @@ fn a_renewal_that_is_of_another_time_is_tried_again_without_hurry() {
     lab.out("wait 10s; clock w1 +2400h");
     let handled = lab.session.world().env.kernel.handled();
     lab.pass(2 * 3600);
-    // By the clock of w1 what it is given has expired long ago: it keeps trying, as rarely as after other failures.
+    // By w1's clock every new certificate has already expired, so it keeps retrying with the normal backoff.
     assert_eq!(not_after(&lab, 1), before.0);
     assert!(not_after(&lab, 2) > before.1);
     let events = lab.session.world().env.kernel.handled() - handled;
     assert!(events < 200_000, "{events}");
-    // Once it has expired by the managers' clocks, too, it is refused: a clock that is put right comes too late.
+    // Once the certificate has also expired by the managers' clocks, correcting the clock no longer helps.
     lab.out("clock w1 -2400h");
     lab.pass(90 * 60);
     assert_eq!(not_after(&lab, 1), before.0);

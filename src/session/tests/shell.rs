@@ -1,4 +1,4 @@
-//! The shell's interpreter by example: lists, pipes, substitutions, redirects, waiting, Ctrl-C.
+//! Tests of the shell interpreter: lists, pipes, substitutions, redirects, waits and Ctrl-C.
 
 use super::*;
 

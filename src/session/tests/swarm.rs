@@ -1,4 +1,5 @@
-//! The swarm's own settings, from init to unlock key, through client, daemon and leader. Texts: recordings 01, 05, 14.
+//! End-to-end tests of swarm settings, from init to the unlock key. The expected texts come from Docker recordings 01,
+//! 05 and 14.
 
 use super::*;
 
@@ -50,7 +51,7 @@ fn an_init_that_is_refused_early_leaves_nothing() {
     assert_eq!(lab.out("docker info | grep Swarm"), " Swarm: inactive\n");
     let (_, err, _) = lab.run("docker swarm unlock");
     assert_eq!(err, "error: this node is not part of a swarm\n");
-    // An address that no interface has is taken, as recorded.
+    // As recorded, an address that no interface has is accepted.
     assert!(lab.out("docker swarm init --advertise-addr 1.2.3.4").contains(" 1.2.3.4:2377\n"));
 }
 
@@ -84,7 +85,7 @@ fn the_lock_has_a_key_while_it_is_on() {
     let text = lab.out("docker swarm update --autolock=true");
     assert!(text.starts_with("Swarm updated.\nTo unlock a swarm manager after it restarts"), "{text}");
     let first = lab.out("docker swarm unlock-key -q");
-    // On again is on still.
+    // Enabling autolock again keeps the key.
     assert_eq!(lab.out("docker swarm update --autolock=true"), "Swarm updated.\n");
     assert_eq!(lab.out("docker swarm unlock-key -q"), first);
     let second = lab.out("docker swarm unlock-key --rotate -q");
@@ -149,8 +150,8 @@ fn nobody_is_asked_for_a_key_while_the_swarm_is_not_locked() {
     }
 }
 
-/// control-plane.md §8.3: a removed node goes on as before until its daemon starts anew, and is then let in no more. Its
-/// node is ready with its first session, which it never gets.
+/// control-plane.md §8.3: a removed node stays active until its daemon restarts. It is then pending, because it never
+/// gets its first dispatcher session.
 #[test]
 fn a_removed_node_is_pending_once_its_daemon_starts_again() {
     let mut lab = Lab::new();
@@ -167,7 +168,7 @@ fn a_removed_node_is_pending_once_its_daemon_starts_again() {
         lab.out("on w1; docker swarm leave; docker info | grep Swarm; on m1"),
         "Node left the swarm.\n Swarm: inactive\n"
     );
-    // A worker that finds no manager when it starts is pending until it does; one that loses them later is active.
+    // A worker that starts without a reachable manager is pending. One that loses its managers later stays active.
     lab.out("stop w2 daemon; kill m1; boot w2 daemon; wait 1m");
     let waits = lab.out("on w2; docker info -f '{{.Swarm.LocalNodeState}}'");
     assert_eq!(waits, "pending\n");
@@ -191,7 +192,7 @@ fn a_join_advertises_what_it_is_told_to() {
     for (host, flags) in [
         ("h2", "--advertise-addr 10.9.8.7"),
         ("h3", "--advertise-addr eth0:2377"),
-        // What is no address is passed over in silence, as by the engine.
+        // Like the Engine, silently ignore a value that is not an address.
         ("h4", "--advertise-addr nowhere"),
     ] {
         assert_eq!(join(&mut lab, host, flags).0, "This node joined a swarm as a manager.\n", "{host}");
@@ -208,12 +209,12 @@ fn a_join_advertises_what_it_is_told_to() {
         assert!(addr.starts_with("10.90.0."), "{addr}");
         assert_eq!(addrs(&mut lab, node), format!("{addr} {addr}:2377\n"));
     }
-    // The others reach it there: it can be the leader's only follower.
+    // The other managers reach it at the advertised address.
     assert_eq!(
         lab.out("docker node ls --format '{{.ManagerStatus}}' | sort | uniq -c | tr -s ' '"),
         " 1 Leader\n 3 Reachable\n"
     );
-    // Another host's address would be two hosts'.
+    // Advertising another host's address is rejected.
     let (taken, not_yet) = (own(&lab, 0), "Error response from daemon: swarmlab: ");
     let (_, err, status) = join(&mut lab, "h5", &format!("--advertise-addr {taken}"));
     assert!(err.starts_with(&format!("{not_yet}{taken} is the address of h1: ")) && status == 1, "{err}");
@@ -221,7 +222,7 @@ fn a_join_advertises_what_it_is_told_to() {
     assert!(err.starts_with(not_yet) && err.contains("version 6") && status == 1, "{err}");
 }
 
-/// cli.md §5.1, §6.5: in a pipe every text without a bar is a line of its own, each time that it is written.
+/// cli.md §5.1, §6.5: in a pipe, each progress message without a bar is printed as a new line on every update.
 #[test]
 fn an_attached_rotation_shows_how_far_it_is_and_the_new_root() {
     let mut lab = Lab::new();
@@ -236,11 +237,11 @@ fn an_attached_rotation_shows_how_far_it_is_and_the_new_root() {
         lines[3..].iter().all(|line| line.starts_with("desired root digest: sha256:")) && lines.len() > 5,
         "{text}"
     );
-    // The old one until the new one is in force: two in all.
+    // There are two distinct digests: the old one and then the new one.
     lines.dedup();
     assert_eq!(lines.len(), 5, "{text}");
     assert_eq!(lab.out("docker swarm ca --rotate -q"), "");
-    // Ctrl-C leaves it to itself.
+    // Ctrl-C detaches, and the rotation continues.
     lab.session.type_lines(lab.terminal, "docker swarm ca --rotate").unwrap();
     lab.pass(1);
     lab.session.interrupt(lab.terminal);
@@ -249,7 +250,7 @@ fn an_attached_rotation_shows_how_far_it_is_and_the_new_root() {
     assert!(out.ends_with(end) && status == 0, "{out}{err}");
 }
 
-/// Recorded, docker-29/05: an address is advertised for as long as the node is in that swarm.
+/// Recorded, docker-29/05: an advertised address lasts only while the node is in that swarm.
 #[test]
 fn an_advertised_address_is_forgotten_on_leaving() {
     let mut lab = machine();
@@ -258,7 +259,7 @@ fn an_advertised_address_is_forgotten_on_leaving() {
     assert!(again.contains(":2377\n") && !again.contains("1.2.3.4"), "{again}");
 }
 
-/// Recorded, docker-29/05: the engine has bound a port of the host twice, for IPv4 and IPv6, and the task tells of both.
+/// Recorded, docker-29/05: the Engine binds a host port for both IPv4 and IPv6, and the task reports both bindings.
 #[test]
 fn a_port_of_the_host_is_told_twice() {
     let mut lab = Lab::of(&DataCentre::swarm(7, 1, 0));
@@ -266,7 +267,7 @@ fn a_port_of_the_host_is_told_twice() {
     assert!(lab.out("docker service ps web").contains("*:8050->80/tcp,*:8050->80/tcp"));
 }
 
-/// Recording 12: the endpoint's mode is a part of every task.
+/// Recording 12: the endpoint mode is part of each task's spec.
 #[test]
 fn another_endpoint_mode_replaces_the_tasks() {
     let mut lab = Lab::new();
@@ -274,7 +275,7 @@ fn another_endpoint_mode_replaces_the_tasks() {
     assert!(lab.out("docker service inspect --pretty web").contains(" State:\t\tupdating\n"));
     lab.pass(30);
     assert_eq!(lab.out("docker service ps -q web | wc -l"), "2\n");
-    // What is the same again replaces nothing.
+    // Setting the same mode again replaces no tasks.
     lab.out("docker service update -d --endpoint-mode dnsrr web; wait 10s");
     assert_eq!(lab.out("docker service ps -q web | wc -l"), "2\n");
 }

@@ -1,4 +1,4 @@
-//! The lab's verbs that look, explain and hand files in.
+//! Tests of the lab's verbs.
 
 use super::*;
 
@@ -98,7 +98,7 @@ fn unhealthy_needs_a_health_check_and_is_the_reason() {
     lab.run(&format!("docker service create -d --name sick {check} nginx; wait 20s"));
     lab.out("unhealthy sick.1; wait 6s");
     let table = lab.out("docker service ps -f desired-state=shutdown sick");
-    // nginx heeds its stop signal and ends with 0: not a failure, and replaced all the same.
+    // nginx handles the stop signal and exits with 0. The task is Complete rather than Failed, but is still replaced.
     assert!(table.contains("Complete "), "{table}");
     let why = lab.out("why sick.1");
     assert!(why.contains("unhealthy sick.1"), "{why}");
