@@ -3,7 +3,8 @@
 /// Evaluates an expression. `value` returns the text of a variable, empty if it is unset.
 ///
 /// # Errors
-/// Bash's words for what is wrong, without the expression.
+///
+/// Returns Bash's error message, without the expression.
 ///
 /// ```
 /// use swarmlab::swarm::daemon::arithmetic::evaluate;

@@ -1,5 +1,5 @@
-//! The networks that a host has for itself: `bridge`, `host` and `none` from the first, `docker_gwbridge` since it was in a
-//! swarm for the first time, and bridges that users made.
+//! A host's local networks: the predefined `bridge`, `host` and `none`, `docker_gwbridge` once the host has joined a
+//! swarm, and user-defined bridges.
 //!
 //! Source: networking.md §6; moby `daemon/network.go`, libnetwork's default pools.
 
@@ -12,32 +12,32 @@ use std::net::Ipv4Addr;
 
 pub use crate::swarm::network::{BRIDGE, GATEWAY_BRIDGE};
 
-/// Two networks of one host want the same addresses.
+/// The error for a subnet that overlaps another network on the host.
 pub const POOL_OVERLAPS: &str = "invalid pool request: Pool overlaps with other one on this address space";
 
-/// The bridges of a host, beside those that every engine has.
+/// The local networks of one host, and their address allocations.
 #[derive(Clone, Debug, Default)]
 pub struct Bridges {
-    /// `docker_gwbridge`: since when, and its subnet.
+    /// Creation time and subnet of `docker_gwbridge`.
     gateway: Option<(Time, Subnet)>,
     made: Vec<Bridge>,
-    /// Addresses that running containers have, by network.
+    /// Addresses allocated to running containers, by network.
     leases: BTreeMap<String, Leases>,
-    /// How often the daemon has started anew: each time it makes `bridge` again.
+    /// Number of daemon restarts. Each one recreates `bridge` with a new ID.
     starts: u64,
 }
 
-/// The addresses that are given away on one bridge.
+/// The addresses allocated on one bridge.
 #[derive(Clone, Debug, Default)]
 struct Leases {
     by_container: BTreeMap<ContainerId, Ipv4Addr>,
     taken: BTreeSet<Ipv4Addr>,
-    /// None below this one is free, so that the search for the lowest does not begin anew each time.
+    /// All addresses below this one are in use, so the search for a free one starts here.
     full_below: Option<Ipv4Addr>,
 }
 
 impl Leases {
-    /// The lowest of these addresses that nobody has.
+    /// The lowest free address in `first..last`.
     fn lowest(&mut self, first: u32, last: u32, gateway: Ipv4Addr) -> Option<Ipv4Addr> {
         let from = self.full_below.map_or(first, |below| first.max(below.into()));
         let mut free = (from..last).map(Ipv4Addr::from);
@@ -59,18 +59,18 @@ impl Leases {
     }
 }
 
-/// A container's place on a bridge.
+/// A container's address allocation on a bridge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lease {
-    /// Its address.
+    /// The container's address.
     pub address: Ipv4Addr,
     /// The bridge's subnet.
     pub subnet: Subnet,
-    /// The bridge's own address.
+    /// The gateway address.
     pub gateway: Ipv4Addr,
 }
 
-/// How many addresses are in use of some subnets, each with the range that is given from and its gateway.
+/// Computes the address usage of each `(subnet, allocation range, gateway)` pool.
 pub(super) fn status(
     pools: impl Iterator<Item = (Subnet, Option<Subnet>, Ipv4Addr)>,
     given: &[Ipv4Addr],
@@ -89,7 +89,7 @@ pub(super) fn status(
     api::NetworkStatus { ipam: api::IpamStatus { subnets: subnets.collect() } }
 }
 
-/// A bridge that a user made.
+/// A user-defined bridge.
 #[derive(Clone, Debug)]
 struct Bridge {
     id: String,
@@ -106,7 +106,7 @@ fn block(a: u8, b: u8, c: u8, length: u8) -> Subnet {
     Subnet { base: Ipv4Addr::new(a, b, c, 0), length }
 }
 
-/// The first address behind that of the network itself.
+/// The first host address of a subnet.
 fn first_address(subnet: Subnet) -> Ipv4Addr {
     Ipv4Addr::from(if subnet.length < 31 { subnet.first() + 1 } else { subnet.first() })
 }
@@ -124,7 +124,7 @@ fn ipam(config: &IpamConfig) -> api::Ipam {
 }
 
 impl Bridges {
-    /// The host is in a swarm: it has `docker_gwbridge` from now on.
+    /// Creates `docker_gwbridge` when the host first joins a swarm.
     pub fn join_swarm(&mut self, now: Time) {
         if self.gateway.is_none()
             && let Some(subnet) = self.free_subnet()
@@ -133,18 +133,18 @@ impl Bridges {
         }
     }
 
-    /// The daemon has started anew.
+    /// Records a daemon restart.
     pub fn started_anew(&mut self) {
         self.starts += 1;
     }
 
-    /// The place of the routing mesh's entry on `docker_gwbridge`.
+    /// The address of the ingress sandbox on `docker_gwbridge`.
     pub fn mesh_entry(&self) -> Option<Lease> {
         let (subnet, gateway) = self.block_of(GATEWAY_BRIDGE)?;
         Some(Lease { address: Ipv4Addr::from(subnet.first() + 2), subnet, gateway })
     }
 
-    /// The bridge whose subnet an address is of, with its own address.
+    /// The name and gateway of the bridge whose subnet contains `address`.
     pub fn bridge_at(&self, address: Ipv4Addr) -> Option<(&str, Ipv4Addr)> {
         let names = [BRIDGE, GATEWAY_BRIDGE].into_iter().chain(self.made.iter().map(|made| &*made.request.name));
         names
@@ -152,7 +152,7 @@ impl Bridges {
             .find_map(|(name, (subnet, gateway))| subnet.contains(address).then_some((name, gateway)))
     }
 
-    /// What is wrong with an address that somebody wants on a network of this host's own.
+    /// Validates a static address on a local network, returning Docker's error if it is invalid.
     pub fn refuses_address(&self, network: &str, address: &str) -> Option<String> {
         let wanted = address.parse::<Ipv4Addr>().ok()?;
         let mut errors = Vec::new();
@@ -160,7 +160,7 @@ impl Bridges {
             errors.push("user specified IP address is supported on user defined networks only".to_owned());
         }
         let made = self.made.iter().find(|made| made.request.name == network);
-        // The engine's own bridge has a subnet that was configured, as it sees it.
+        // Docker treats the default bridge's subnet as user-configured.
         let configured = network == BRIDGE || made.is_some_and(|made| !made.request.ipam.is_empty());
         let block = self.block_of(network);
         if block.is_some_and(|(subnet, _)| configured && !subnet.contains(wanted)) {
@@ -178,7 +178,7 @@ impl Bridges {
         }
     }
 
-    /// A bridge's subnet and its own address; none: there is no such bridge.
+    /// A bridge's subnet and gateway, or `None` if there is no such bridge.
     fn block_of(&self, network: &str) -> Option<(Subnet, Ipv4Addr)> {
         if network == BRIDGE {
             let subnet = block(172, 17, 0, 16);
@@ -191,12 +191,12 @@ impl Bridges {
         Some((made.ipam.subnet, made.ipam.gateway.unwrap_or_else(|| first_address(made.ipam.subnet))))
     }
 
-    /// The id of a bridge that a user made.
+    /// The ID of a user-defined bridge.
     pub fn id_of(&self, network: &str) -> Option<String> {
         self.made.iter().find(|made| made.request.name == network).map(|made| made.id.clone())
     }
 
-    /// The name of a bridge that a user made, whose id this is or begins so; else what was given.
+    /// Resolves the name or ID prefix of a user-defined bridge to its name. Other references are returned unchanged.
     pub fn name_of(&self, reference: &str) -> String {
         let found = self.made.iter().find(|made| made.request.name == reference);
         let found =
@@ -204,7 +204,7 @@ impl Bridges {
         found.map_or_else(|| reference.to_owned(), |made| made.request.name.clone())
     }
 
-    /// Whether a bridge that a user made has no way out.
+    /// Whether `network` is an internal user-defined bridge.
     pub fn is_internal(&self, network: &str) -> bool {
         self.made.iter().any(|made| made.request.internal && made.request.name == network)
     }
@@ -214,10 +214,11 @@ impl Bridges {
         matches!(network, "host" | "none") || self.block_of(network).is_some()
     }
 
-    /// Gives a container a place on a bridge: the address that it wants, else the lowest that is free.
+    /// Allocates an address to a container: the requested one, or else the lowest free one.
     ///
     /// # Errors
-    /// There is no such network, the address is taken, or there is none left.
+    ///
+    /// Fails if the network does not exist, the address is in use, or the pool is exhausted.
     pub fn lease(&mut self, network: &str, container: ContainerId, wanted: Option<Ipv4Addr>) -> Result<(), ApiError> {
         if matches!(network, "host" | "none") {
             return Ok(());
@@ -226,7 +227,7 @@ impl Bridges {
             return Err(ApiError::new(404, format!("network {network} not found")));
         };
         let leases = self.leases.entry(network.to_owned()).or_default();
-        // What it has already is no obstacle to itself.
+        // Release the container's current address first, so that it can request it again.
         let before = leases.remove(container);
         let address = match wanted {
             Some(address) if leases.taken.contains(&address) || address == gateway => {
@@ -234,7 +235,7 @@ impl Bridges {
             }
             Some(address) => Ok(address),
             None => {
-                // The second address of the swarm's bridge is the routing mesh's.
+                // The second address of `docker_gwbridge` is reserved for the ingress sandbox.
                 let first = subnet.first() + if network == GATEWAY_BRIDGE { 3 } else { 1 };
                 let free = leases.lowest(first, subnet.last(), gateway);
                 free.ok_or_else(|| ApiError::new(500, "no available IPv4 addresses on this network's address pools"))
@@ -246,34 +247,34 @@ impl Bridges {
         address.map(|_| ())
     }
 
-    /// A container's place on a bridge.
+    /// A container's allocation on a bridge.
     pub fn leased(&self, network: &str, container: ContainerId) -> Option<Lease> {
         let address = *self.leases.get(network)?.by_container.get(&container)?;
         let (subnet, gateway) = self.block_of(network)?;
         Some(Lease { address, subnet, gateway })
     }
 
-    /// Who is on a bridge.
+    /// The containers on a bridge, with their allocations.
     pub fn users<'a>(&'a self, network: &'a str) -> impl Iterator<Item = (ContainerId, Lease)> + 'a {
         let of = self.leases.get(network).into_iter().flat_map(|leases| leases.by_container.keys().copied());
         of.filter_map(move |container| Some((container, self.leased(network, container)?)))
     }
 
-    /// A container has ended.
+    /// Releases all of a container's addresses.
     pub fn release(&mut self, container: ContainerId) {
         for leases in self.leases.values_mut() {
             leases.remove(container);
         }
     }
 
-    /// A container has left a bridge.
+    /// Releases a container's address on one bridge.
     pub fn release_one(&mut self, network: &str, container: ContainerId) {
         if let Some(leases) = self.leases.get_mut(network) {
             leases.remove(container);
         }
     }
 
-    /// Nothing runs any more.
+    /// Releases all addresses.
     pub fn release_all(&mut self) {
         self.leases.clear();
     }
@@ -284,14 +285,14 @@ impl Bridges {
         first.into_iter().chain(gateway).chain(self.made.iter().map(|bridge| bridge.ipam.subnet))
     }
 
-    /// The first of the engine's pools that no bridge has.
+    /// The first default address pool that no bridge uses.
     fn free_subnet(&self) -> Option<Subnet> {
         let large = (17..=31).map(|second| block(172, second, 0, 16));
         let small = (0..16).map(|part| block(192, 168, part * 16, 20));
         large.chain(small).find(|pool| self.subnets().all(|taken| !taken.overlaps(*pool)))
     }
 
-    /// All of the host's own networks; it has an entry of the routing `mesh`, or has not.
+    /// Lists the local networks. `mesh` is whether the host has an ingress sandbox.
     pub fn list(&self, seed: Seed, host: &str, mesh: bool) -> Vec<api::Network> {
         let key = seed.key("network.local", host);
         let in_use = |name: &str, config: &IpamConfig| {
@@ -332,7 +333,7 @@ impl Bridges {
                 ("driver.mtu", "1500"),
             ])),
             status: in_use(BRIDGE, &default),
-            // The first three have the numbers behind it.
+            // IDs 1 to 3 belong to `host`, `none` and `docker_gwbridge`.
             ..network(if self.starts == 0 { 0 } else { 3 + self.starts }, "bridge", "bridge", Time::ZERO)
         };
         let mut all = vec![bridge, network(1, "host", "host", Time::ZERO), network(2, "none", "null", Time::ZERO)];
@@ -362,10 +363,11 @@ impl Bridges {
         all
     }
 
-    /// What is wrong with a request for a network of this host's own.
+    /// Validates a request to create a local network.
     ///
     /// # Errors
-    /// In the engine's words.
+    ///
+    /// Returns the engine's error for an invalid name, driver or option.
     pub fn check(&self, request: &NetworkCreateRequest) -> Result<(), ApiError> {
         reserved_name(&request.name)?;
         match request.driver.as_str() {
@@ -392,10 +394,11 @@ impl Bridges {
         Ok(())
     }
 
-    /// Makes a bridge.
+    /// Creates a bridge and returns its ID.
     ///
     /// # Errors
-    /// Its subnet is another's, or there is none left.
+    ///
+    /// Fails if the subnet overlaps another one, or if no pool is free.
     pub fn create(
         &mut self,
         id: String,
@@ -421,10 +424,11 @@ impl Bridges {
         Ok(id)
     }
 
-    /// Removes a network of the host's own.
+    /// Removes a local network.
     ///
     /// # Errors
-    /// The engine needs it.
+    ///
+    /// Fails if the network is predefined or has active endpoints.
     pub fn remove(&mut self, network: &api::Network, in_swarm: bool) -> Result<(), ApiError> {
         if matches!(network.name.as_str(), "bridge" | "host" | "none") {
             let text = format!("{} is a pre-defined network and cannot be removed", network.name);
@@ -456,7 +460,7 @@ impl Bridges {
         Ok(())
     }
 
-    /// Removes what a user made and nothing uses; gives the names.
+    /// Removes the unused user-defined bridges whose labels match, and returns their names.
     pub fn prune(&mut self, wanted: impl Fn(&Labels) -> bool) -> Vec<String> {
         let leases = &self.leases;
         let used = |name: &str| leases.get(name).is_some_and(|leases| !leases.by_container.is_empty());

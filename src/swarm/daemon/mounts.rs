@@ -1,16 +1,16 @@
-//! What an engine refuses of a container's mounts before it makes it. The task is rejected with these words.
+//! The engine's validation of mounts before it creates a container. A task is rejected with the resulting message.
 //!
-//! Source: recording docker/05 (a path that is not there), the engine's own checks for the others (cli.md §7.3).
+//! Source: recording docker/05 for a missing path, and the engine's own checks for the rest (cli.md §7.3).
 
 use crate::swarm::api::Mount;
 pub use crate::swarm::filesystem::Paths;
 
-/// What the engine says of a folder that is not there.
+/// The error for a missing bind mount source.
 pub fn no_source(source: &str) -> String {
     format!("invalid mount config for type \"bind\": bind source path does not exist: {source}")
 }
 
-/// Why an engine does not make a container with these mounts, if it does not.
+/// Returns the error for the first invalid mount, if any.
 pub fn refused(mounts: &[Mount], paths: &Paths) -> Option<String> {
     mounts.iter().find_map(|mount| one(mount, paths))
 }

@@ -1,4 +1,4 @@
-//! A container's own command: how it starts, becomes the image's server, receives signals and ends.
+//! A container's main command: how it starts, launches the image's server, receives signals and exits.
 
 use super::output::Output;
 use super::{Container, Engine, EngineOutbox, Surroundings};

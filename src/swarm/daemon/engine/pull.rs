@@ -1,10 +1,10 @@
-//! How a host gets its images: preparing a task, pulls under way, and what becomes of those that fail.
+//! Image pulls, for task preparation and for `docker pull`.
 //!
-//! An image that is here is used, whatever the registry does. What the registry refuses ends the task; a registry that
-//! cannot be reached does not: the task's preparation is tried again each second, but its image is asked for only once, so
-//! that it stays so when the registry is back. Another task asks anew.
+//! A local image is used regardless of the registry's state. If the registry rejects a pull, the task fails. If it is
+//! unreachable, preparation is retried every second, but each task pulls only once and then repeats the cached error,
+//! even after the registry recovers. A new task pulls again.
 //!
-//! Source: control-plane.md §2.1 (table of images that cannot be pulled); recordings docker-29/01, 04 and 11.
+//! Source: control-plane.md §2.1 (table of images that cannot be pulled); recordings docker-29/01 and 04.
 
 use super::{CREATE, Duration, Engine, EngineAlarm, EngineOutbox, Surroundings};
 use crate::engine::Time;
@@ -21,16 +21,16 @@ use std::sync::Arc;
 /// How long a registry takes to answer when there is nothing to download.
 const LOOKUP: Duration = Duration::from_millis(20);
 
-/// An image on its way.
+/// A pull in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Pull {
     ends: Time,
-    /// How often the registry had been lost from here when it began.
+    /// The host's registry outage count when the pull began.
     outages: u64,
 }
 
 impl Engine {
-    /// An image is here, by whatever reference it is asked for.
+    /// Whether the referenced image is present locally.
     pub fn has_image(&self, reference: &str) -> bool {
         if self.images.is_empty() && self.custom_images.is_empty() {
             return false;
@@ -40,17 +40,17 @@ impl Engine {
             || (self.images.contains_key(&name) && self.custom_images.keys().all(|own| without_digest(own) != name))
     }
 
-    /// From now on the image is here by these names, too.
+    /// Records that an image is present under these reference forms.
     pub fn keep_image(&mut self, canonical: String, names: ImageNames) {
         self.images.entry(canonical).or_default().add(names);
     }
 
-    /// These images are here from the start.
+    /// Adds the images that the host has initially.
     pub fn preload(&mut self, canonical: impl Iterator<Item = String>) {
         canonical.for_each(|reference| self.keep_image(reference, ImageNames { tagged: true, pinned: false }));
     }
 
-    /// Whether a task's image was asked for in vain, so that its preparation repeats that error and asks no more.
+    /// Whether a task's pull has failed, so that its preparation repeats the cached error.
     pub fn repeats_pull_error(&self, task: TaskKey) -> bool {
         self.pull_errors.contains_key(&task)
     }
@@ -79,7 +79,7 @@ impl Engine {
             return;
         }
         if here && (exact || !around.registry.is_mutable(image, around.catalogue)) {
-            // A tag is looked up again each time; a digest that is here needs no registry.
+            // A tag is resolved at the registry every time; a local digest is not.
             let asked =
                 if pinned || !around.registry.reaches(around.host) { Duration::ZERO } else { around.registry.delay() };
             return self.create_after(task, operation, asked, around, out);
@@ -97,7 +97,7 @@ impl Engine {
         }
     }
 
-    /// Joins a pull that is under way, or begins one. Returns when it ends.
+    /// Starts a pull, or joins one in progress. Returns its completion time.
     fn begin_pull(&mut self, reference: &str, by: Requester, around: &Surroundings<'_>) -> Result<Time, PullFailure> {
         let (name, registry) = (canonical(reference), around.registry);
         let running = self.pulls.get(&name).map(|pull| pull.ends.max(around.now));
@@ -123,7 +123,7 @@ impl Engine {
         Ok(ends)
     }
 
-    /// Stores the image, unless the registry was lost meanwhile.
+    /// Stores the image, unless there was a registry outage during the pull.
     fn end_pull(&mut self, reference: &str, by: Requester, around: &Surroundings<'_>) -> Result<(), PullFailure> {
         let (name, registry) = (canonical(reference), around.registry);
         let broken = match self.pulls.remove(&name) {
@@ -171,7 +171,7 @@ impl Engine {
         out.outcomes.push((task, operation, outcome));
     }
 
-    /// The container is made, which takes its time.
+    /// Schedules the creation of the task's container after `after` plus the creation time.
     fn create_after(
         &mut self,
         task: Arc<Task>,
@@ -186,7 +186,7 @@ impl Engine {
         self.preparing.insert(task.key, (operation, task));
     }
 
-    /// A task that is to stop no longer wants its image: a pull that nobody else waits for is given up.
+    /// Drops a stopping task's interest in its image, and cancels the pull if nothing else waits for it.
     pub(super) fn give_up_pull(&mut self, task: &Task) {
         self.pull_errors.remove(&task.key);
         if self.pulls.is_empty() {
@@ -200,7 +200,7 @@ impl Engine {
         }
     }
 
-    /// `docker pull`: the client is answered when the image is here, or told why it is not.
+    /// `docker pull`: responds to the client when the pull succeeds or fails.
     pub fn pull_for(
         &mut self,
         client: ClientId,
@@ -212,7 +212,7 @@ impl Engine {
         let (asked, reference) = (reference.to_owned(), canonical(reference));
         let (registry, by) = (around.registry, user(&asked, around));
         let ends = if self.has_image(&asked) && !registry.is_mutable(&asked, around.catalogue) {
-            // The registry is asked all the same.
+            // The registry is queried even for a local image.
             registry.locate(&asked, by, around.catalogue).map(|_| around.now + registry.delay())
         } else {
             self.begin_pull(&asked, by, around)
@@ -233,7 +233,7 @@ impl Engine {
         let Some((client, request, reference, asked)) = self.client_pulls.remove(&number) else { return };
         let known = self.images.get(&reference).copied();
         let before = self.has_image(&asked).then(|| self.image_id(&asked));
-        // What is here by another name is new by this one.
+        // An image that is present only under another reference form counts as newer.
         let newer = ImageNames::of(&asked).without(known.unwrap_or_default()) != ImageNames::default();
         let answer = match self.end_pull(&asked, user(&asked, around), around) {
             Err(error) => Err(refusal(error)),
@@ -251,7 +251,7 @@ impl Engine {
         out.answers.push((client, request, answer));
     }
 
-    /// Images that are on their way, and when they are here: for whoever looks at the world.
+    /// The pulls in progress and their completion times.
     pub fn pulls(&self) -> BTreeMap<&str, Time> {
         self.pulls.iter().map(|(reference, pull)| (reference.as_str(), pull.ends)).collect()
     }

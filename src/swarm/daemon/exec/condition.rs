@@ -3,7 +3,8 @@
 /// Evaluates a condition. `seen` tests a path: `d` for a directory, `f` for a file, `s` for a non-empty file, `e` for any.
 ///
 /// # Errors
-/// The words are not a valid condition.
+///
+/// Fails if the words are not a valid condition.
 pub fn holds(words: &[&str], seen: &dyn Fn(char, &str) -> bool) -> Result<bool, String> {
     crate::shell::condition::holds(words, seen)
 }

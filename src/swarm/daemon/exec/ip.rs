@@ -1,6 +1,6 @@
-//! `ip` inside a container: its interfaces and routes, with busybox's texts.
+//! BusyBox's `ip` in a container: interfaces and routes.
 //!
-//! Source: networking.md §6; recordings docker-29/01 and dataplane/02.
+//! Source: networking.md §6; recording docker-29/01.
 
 use super::super::networks::{bridge_mac, mac};
 use super::ExecContext;
@@ -54,7 +54,7 @@ pub(super) fn ip(cx: &ExecContext<'_>, args: &[&str]) -> Left {
     }
 }
 
-/// What is between two hosts' ends of a pair of interfaces has two numbers, one behind the other.
+/// The interface index of the container's end of a veth pair. The peer has the next index.
 fn index(cx: &ExecContext<'_>, number: usize) -> usize {
     let base = 10 + usize::try_from(cx.container.id.0 % 40).unwrap_or(0) * 4;
     base + number * 4

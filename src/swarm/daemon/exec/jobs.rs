@@ -106,7 +106,7 @@ impl Process {
     }
 }
 
-/// How a job continues: with more work at a later time, or, as the error, with its result.
+/// `Ok` holds a job's next wake time and work; `Err` holds its final output.
 type Next = Result<(Time, Work), Left>;
 
 impl<'a> Step<'a, '_> {

@@ -309,7 +309,7 @@ impl Step<'_, '_> {
         self.process.shell.refuel();
     }
 
-    /// Stops running a busy loop, which is `exact` if the loop has no effects. Returns whether the shell goes on.
+    /// Stops running a busy loop. `exact` means that the loop has no effects. Returns whether the shell continues.
     fn give_up(&mut self, exact: bool) -> bool {
         if self.exec.role == Role::Exec && !self.exec.request.detach {
             self.notice(t!(container_loop_aborted, limit = ITERATIONS));
