@@ -1,5 +1,5 @@
-//! The control API: what the leader does for users. Reads are answered from its store at once, without asking a quorum;
-//! writes wait for their turn.
+//! The control API: the leader's handlers for user requests. Reads are served from its store immediately, without a
+//! quorum check; writes wait for a write turn.
 //!
 //! Source: control-plane.md §1.3-§1.5, §8; SwarmKit's `manager/controlapi`, the engine's `daemon/cluster`.
 
@@ -36,27 +36,27 @@ use crate::swarm::settings::Settings;
 use crate::swarm::store::{State, Transaction};
 use std::sync::Arc;
 
-/// The members as the leader sees them at one moment: who they are and whom it reaches.
+/// The leader's view of the Raft members and their reachability.
 #[derive(Clone, Debug, Default)]
 pub struct MembersView {
-    /// Node, name in Raft, and whether the leader reaches it (itself it does).
+    /// Each member's node, Raft ID and reachability. The leader counts as reachable.
     pub members: Vec<(NodeKey, MemberId, bool)>,
 }
 
 impl MembersView {
-    /// The member that a node is.
+    /// The Raft ID of a node, if it is a member.
     pub fn of_node(&self, node: NodeKey) -> Option<MemberId> {
         self.members.iter().find(|(known, ..)| *known == node).map(|(_, member, _)| *member)
     }
 
-    /// Whether those that are reached without this one are a majority of what then remains (`CanRemoveMember`).
+    /// Whether the reachable members would still form a quorum without `member` (`CanRemoveMember`).
     pub fn can_remove(&self, member: MemberId) -> bool {
         let reached = self.members.iter().filter(|(_, known, active)| *known != member && *active).count();
         reached > (self.members.len().max(1) - 1) / 2
     }
 }
 
-/// What a read sees: the leader's store and what it knows of the other managers.
+/// The inputs of a read: the leader's store and its view of the other managers.
 pub(crate) struct View<'a> {
     pub(crate) state: &'a State,
     pub(crate) leader: MemberId,
@@ -66,7 +66,7 @@ pub(crate) struct View<'a> {
     pub(crate) settings: &'a Settings,
 }
 
-/// Answers a read; `None` for a request that writes.
+/// Serves a read request. Returns `None` for a write.
 pub(crate) fn read(request: &ControlRequest, view: &View<'_>) -> Option<Answer> {
     let request = match request {
         ControlRequest::Api(request) => request,
@@ -123,7 +123,7 @@ pub(crate) fn read(request: &ControlRequest, view: &View<'_>) -> Option<Answer> 
     })
 }
 
-/// Carries out a write in its transaction; the answer is given once that is committed.
+/// Applies a write request to `tx`. The response is sent once the transaction commits.
 pub(crate) fn write(
     request: &ControlRequest,
     tx: &mut Transaction,

@@ -1,15 +1,15 @@
-//! The log broker: what the leader does for `docker service logs`.
+//! The log broker: the leader's side of `docker service logs`.
 //!
-//! Whoever wants a log subscribes; every node that has tasks of it is asked, each over the stream that its agent keeps open,
-//! and what the nodes send is passed on as it comes. A subscription ends when all of them are done. A node that does not
-//! listen, and a task that is on no node, are told of when it ends. One that is followed does not end, and finds new tasks
-//! and nodes by the store's watch queue.
+//! A client's subscription is sent to every node with a matching task, over the stream that its agent keeps open, and
+//! the nodes' lines are forwarded as they arrive. It ends when all nodes are done; unavailable nodes and unscheduled
+//! tasks are then reported as an error. A subscription with `--follow` never ends, and picks up new tasks from store
+//! events.
 //!
-//! A node's stream stands and falls with its session's connection, not with the session: a node that has become silent
-//! listens until its kernel's peer gives it up.
+//! A node's stream lives as long as its TCP connection, not its session: an unresponsive node stays connected until the
+//! TCP user timeout expires.
 //!
-//! Source: moby/swarmkit `manager/logbroker` (broker.go, subscription.go), `agent/worker.go`; grpc-go's server transport,
-//! which has the kernel give up on a peer that acknowledges nothing for 20 s.
+//! Source: moby/swarmkit `manager/logbroker` (broker.go, subscription.go), `agent/worker.go`; grpc-go's server
+//! transport, which sets a TCP user timeout of 20 s.
 
 use super::api::{ApiError, LogLine, LogPart, Request};
 use super::component::{Alarm, Outbox};
@@ -23,37 +23,37 @@ use crate::net::HostId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How long a kernel waits for a peer to acknowledge what it was sent.
+/// The TCP user timeout: how long sent data may remain unacknowledged.
 const USER_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Who wants a log: a stream at a manager's daemon.
+/// A client's log stream on a manager's daemon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Subscriber {
     /// The manager's host.
     pub host: HostId,
-    /// The stream there.
+    /// The stream ID on that host.
     pub stream: u64,
 }
 
-/// The log broker of one leader.
+/// The leader's log broker.
 #[derive(Clone, Debug, Default)]
 pub struct LogBroker {
-    /// Nodes whose agents listen.
+    /// Nodes whose agents have an open stream.
     listening: BTreeMap<NodeKey, Listener>,
     subscriptions: BTreeMap<u64, Subscription>,
     last: u64,
-    /// For agents.
+    /// Messages to send to agents.
     pub outgoing: Vec<(Route, ToAgent)>,
-    /// For subscribers.
+    /// Log data to send to subscribers.
     pub parts: Vec<(Subscriber, LogPart)>,
 }
 
-/// A node's agent that listens.
+/// An agent's open stream.
 #[derive(Clone, Copy, Debug)]
 struct Listener {
     session: u64,
     route: Route,
-    /// Since when something that it was sent may be unacknowledged.
+    /// Since when data sent to it may be unacknowledged.
     doubted: Option<Time>,
 }
 
@@ -67,10 +67,10 @@ impl Listener {
 struct Subscription {
     message: Arc<SubscriptionMessage>,
     subscriber: Subscriber,
-    /// Nodes that are not done; when it is followed, all that there have been.
+    /// Nodes that are not done yet. With `follow`, all nodes seen so far.
     nodes: BTreeMap<NodeKey, Id>,
     errors: Vec<String>,
-    /// Tasks that are on no node.
+    /// Tasks that are not scheduled yet.
     pending: BTreeMap<TaskKey, Id>,
 }
 
@@ -79,14 +79,14 @@ impl Subscription {
         self.message.options.follow
     }
 
-    /// Takes a task in; says whether its node is a new one.
+    /// Adds a task. Returns its node if that is new to the subscription.
     fn add(&mut self, task: &Task, state: &State) -> Option<NodeKey> {
         let Some(node) = task.node else {
             self.pending.insert(task.key, task.id);
             return None;
         };
         self.pending.remove(&task.key);
-        // Also of a node that has been removed.
+        // `node_id` also resolves removed nodes.
         let id = state.node_id(node).unwrap_or_default();
         self.nodes.insert(node, id).is_none().then_some(node)
     }
@@ -114,7 +114,7 @@ impl Subscription {
 }
 
 impl LogBroker {
-    /// A node's agent has a session now, and listens.
+    /// Registers an agent's stream for a new session, and sends it the subscriptions that involve its node.
     pub fn connect(&mut self, node: NodeKey, session: u64, route: Route) {
         self.disconnect(node);
         self.listening.insert(node, Listener { session, route, doubted: None });
@@ -123,7 +123,7 @@ impl LogBroker {
         orders.into_iter().for_each(|order| self.send(node, order));
     }
 
-    /// A node's stream has broken.
+    /// Handles a broken stream.
     fn disconnect(&mut self, node: NodeKey) {
         if self.listening.remove(&node).is_none() {
             return;
@@ -134,34 +134,33 @@ impl LogBroker {
         self.complete();
     }
 
-    /// The connection to a host was reset: with it the streams that go by it break.
+    /// Breaks all streams that use the connection to `host`.
     pub fn reset(&mut self, host: HostId) {
         let broken = self.listening.iter().filter(|(_, listener)| listener.next() == host);
         let broken: Vec<_> = broken.map(|(node, _)| *node).collect();
         broken.into_iter().for_each(|node| self.disconnect(node));
     }
 
-    /// The end of its session was said to a node that may not be there to hear it.
+    /// Starts the TCP user timeout after a session close was sent to a node that may be unreachable.
     pub fn doubt(&mut self, node: NodeKey, now: Time) {
         if let Some(listener) = self.listening.get_mut(&node) {
             listener.doubted.get_or_insert(now);
         }
     }
 
-    /// Nodes that have been in doubt for so long that their streams may have been given up, each with the next host on the
-    /// way to it.
+    /// The nodes whose TCP user timeout has elapsed, each with its next hop.
     pub fn overdue(&self, now: Time) -> Vec<(NodeKey, HostId)> {
         let overdue = |listener: &Listener| listener.doubted.is_some_and(|since| now - since >= USER_TIMEOUT);
         let all = self.listening.iter().filter(|(_, listener)| overdue(listener));
         all.map(|(node, listener)| (*node, listener.next())).collect()
     }
 
-    /// The next host on the way to a node whose stream is in doubt, if it is still the same stream.
+    /// The next hop to the node, if its stream still belongs to `session`.
     pub fn doubted(&self, node: NodeKey, session: u64) -> Option<HostId> {
         self.listening.get(&node).filter(|listener| listener.session == session).map(|listener| listener.next())
     }
 
-    /// The kernel has given a node up.
+    /// Breaks the node's stream after a TCP timeout.
     pub fn given_up(&mut self, node: NodeKey) {
         self.disconnect(node);
     }
@@ -172,7 +171,7 @@ impl LogBroker {
         }
     }
 
-    /// Somebody wants a log.
+    /// Starts a subscription for a client.
     pub fn subscribe(
         &mut self,
         request: &Request,
@@ -199,7 +198,7 @@ impl LogBroker {
         };
         let of_service = matches!(selector, LogSelector::Service(_));
         for task in state.tasks.values().filter(|task| selector.selects(task)) {
-            // Of a service's tasks those that do not run yet have no log to wait for.
+            // For a service, skip tasks that have not started: they have no logs yet.
             if options.follow || !of_service || task.status.state >= TaskState::Running {
                 subscription.add(task, state);
             }
@@ -219,7 +218,7 @@ impl LogBroker {
         Ok(())
     }
 
-    /// A subscriber has gone away.
+    /// Closes the subscriptions of a disconnected client.
     pub fn leave(&mut self, subscriber: Subscriber) {
         let by = |(_, known): &(&u64, &Subscription)| known.subscriber == subscriber;
         let left: Vec<u64> = self.subscriptions.iter().filter(by).map(|(id, _)| *id).collect();
@@ -235,7 +234,7 @@ impl LogBroker {
         Some(subscription)
     }
 
-    /// Ends the subscriptions that all nodes are done with.
+    /// Ends the subscriptions for which all nodes are done.
     fn complete(&mut self) {
         let done = |(_, known): &(&u64, &Subscription)| !known.follows() && known.nodes.is_empty();
         let done: Vec<u64> = self.subscriptions.iter().filter(done).map(|(id, _)| *id).collect();
@@ -248,7 +247,7 @@ impl LogBroker {
         }
     }
 
-    /// Lines that a node has sent.
+    /// Forwards a node's log lines to the subscriber.
     pub fn publish(&mut self, node: NodeKey, session: u64, id: u64, lines: &Arc<Vec<LogLine>>, done: bool) {
         if self.doubted(node, session).is_none() {
             return;
@@ -265,7 +264,7 @@ impl LogBroker {
         }
     }
 
-    /// The store has changed: what is followed may have a task on another node.
+    /// Handles a store event: extends `follow` subscriptions to the nodes of new tasks.
     pub fn watch(&mut self, event: &Event, state: &State) {
         let Event::Task { new: Some(task), .. } = event else { return };
         let mut orders = Vec::new();
@@ -280,7 +279,7 @@ impl LogBroker {
         orders.into_iter().for_each(|(node, order)| self.send(node, order));
     }
 
-    /// Leadership is lost, and every stream with it.
+    /// Cancels all subscriptions when leadership is lost.
     pub fn stop(&mut self) {
         for (_, subscription) in std::mem::take(&mut self.subscriptions) {
             let ended = Some(Err("rpc error: code = Canceled desc = context canceled".to_owned()));

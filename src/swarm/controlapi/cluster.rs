@@ -1,6 +1,6 @@
-//! The cluster object: what users may change of it, and how it is shown (raft-and-security.md §5.5, §5.6).
+//! Reading and updating the cluster object (raft-and-security.md §5.5, §5.6).
 //!
-//! Asking for a new root begins here; carrying the replacement out is the leader's authority's (`swarm::ca`).
+//! A root CA rotation is requested here and carried out by `swarm::ca`.
 
 use crate::engine::{Duration, Seed, Time};
 use crate::swarm::api::{self, ApiError, ClusterSpec, Code, Response, RotateFlags, SwarmInitRequest};
@@ -12,15 +12,15 @@ use crate::swarm::settings::Settings;
 use crate::swarm::store::{State, Transaction, Why};
 use std::sync::Arc;
 
-/// No certificate may be valid for less than this.
+/// The minimum node certificate validity: one hour, in nanoseconds.
 const SHORTEST_CERT: i64 = 3_600_000_000_000;
 
 fn invalid(text: &str) -> ApiError {
     ApiError::grpc(Code::InvalidArgument, text)
 }
 
-/// The settings as users see them. A root that a user gave is never shown, so that writing back what was read does not
-/// ask for it again.
+/// The cluster spec for the API. A user-supplied signing CA is redacted, so that writing the spec back does not request
+/// it again.
 pub fn spec(cluster: &Cluster, settings: &Settings) -> ClusterSpec {
     ClusterSpec {
         name: "default".into(),
@@ -40,8 +40,8 @@ pub fn spec(cluster: &Cluster, settings: &Settings) -> ClusterSpec {
     }
 }
 
-/// The address pool as users see it: the built-in one only once leadership has changed, as in Docker, where the first
-/// leader holds an empty list and later ones hold none at all.
+/// The default address pool for the API. As in Docker, the built-in pool appears only after a leader change: the first
+/// leader holds an empty list and later ones a nil list.
 pub fn pool(cluster: &Cluster) -> Option<Vec<String>> {
     match cluster.default_addr_pool.is_empty() {
         false => Some(cluster.default_addr_pool.to_vec()),
@@ -49,14 +49,14 @@ pub fn pool(cluster: &Cluster) -> Option<Vec<String>> {
     }
 }
 
-/// The key that unlocks managers; empty when they do not lock.
+/// The unlock key, or an empty string if autolock is off.
 pub fn unlock_key(state: &State) -> String {
     state.cluster.as_ref().and_then(|cluster| cluster.unlock_keys).map(|key| key.to_string()).unwrap_or_default()
 }
 
-/// What is wrong with settings by themselves.
+/// Validates the certificate expiry and heartbeat period.
 fn check(cert_expiry: i64, heartbeat_period: i64) -> Result<(), ApiError> {
-    // Zero stands for the default in both.
+    // Zero selects the default for both.
     if cert_expiry != 0 && cert_expiry < SHORTEST_CERT {
         return Err(invalid("minimum certificate expiry time is: 1h0m0s"));
     }
@@ -70,8 +70,7 @@ fn or(nanos: i64, default: Duration) -> Duration {
     if nanos == 0 { default } else { Duration::from_nanos(nanos) }
 }
 
-/// Takes over the settings of a request; the lock follows its switch: switched on it makes a key if there is none,
-/// switched off it forgets the key.
+/// Enables or disables autolock. Enabling generates a key if there is none or `renew` is set; disabling drops it.
 fn lock(cluster: &mut Cluster, on: bool, renew: bool, ids: &mut Ids) {
     cluster.autolock = on;
     cluster.unlock_keys = match cluster.unlock_keys.filter(|_| !renew) {
@@ -124,19 +123,20 @@ pub fn update(
     Ok(Response::Done)
 }
 
-/// What is refused of an init's settings. The real daemon finds out only when the swarm is already made, and leaves it
-/// there.
+/// Validates the settings of `swarm init`. Docker does so only after creating the swarm, and keeps the swarm on
+/// failure.
 ///
 /// # Errors
-/// In the daemon's words.
+///
+/// The daemon's error message.
 pub fn check_at_init(init: &SwarmInitRequest) -> Result<(), ApiError> {
     let checked = check(init.cert_expiry.unwrap_or(0), init.heartbeat_period.unwrap_or(0));
     checked
         .map_err(|error| ApiError { message: format!("error updating cluster settings: {}", error.message), ..error })
 }
 
-/// Puts an init's settings into a cluster object: of a new cluster, or of one that begins anew from what a manager has.
-/// Settings that [`check_at_init`] refuses are left out, all of them.
+/// Applies the settings of `swarm init` to a new or force-new cluster. If [`check_at_init`] fails, only the network and
+/// autolock settings apply.
 pub fn at_init(cluster: &mut Cluster, init: &SwarmInitRequest, ids: &mut Ids) {
     if !init.default_addr_pool.is_empty() {
         cluster.default_addr_pool = init.default_addr_pool.as_slice().into();
@@ -173,7 +173,7 @@ pub fn at_init(cluster: &mut Cluster, init: &SwarmInitRequest, ids: &mut Ids) {
     }
 }
 
-/// A removed node's certificate is good for nothing from now on.
+/// Blacklists a removed node's certificate.
 pub fn blacklist(node: Id, tx: &mut Transaction) {
     let Some(cluster) = tx.state().cluster.clone() else { return };
     let mut cluster = (*cluster).clone();
@@ -181,8 +181,8 @@ pub fn blacklist(node: Id, tx: &mut Transaction) {
     tx.put_cluster(cluster, Why::Request);
 }
 
-/// What an update says about the root: nothing, a new one that the leader makes, or one that the user gives. The text of
-/// a given certificate stands for its key pair; it is taken to be valid for as long as one made here.
+/// The root rotation after an update with `spec`. A supplied certificate's text identifies its key pair, and it is
+/// assumed to be valid as long as a generated root.
 fn rotation(old: &Cluster, spec: &ClusterSpec, now: Time, ids: &mut Ids) -> Result<Option<RootRotation>, ApiError> {
     let present = Present { root: old.root, has_key: true, rotation: old.root_rotation };
     let given = (!spec.signing_ca_cert.is_empty()).then(|| {

@@ -1,4 +1,4 @@
-//! Secrets and configs: made, listed, shown, relabelled, removed (control-plane.md §1.5).
+//! Control API handlers for secrets and configs (control-plane.md §1.5).
 
 use super::list::{any, check_keys, labels};
 use super::present::{moment, version};
@@ -12,10 +12,11 @@ use std::sync::Arc;
 const BAD_NAME: &str =
     "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end character must be [a-zA-Z0-9]";
 
-/// Finds one as the engine does: by id, by name, by unique prefix of an id.
+/// Looks up a secret or config by ID, then name, then unique ID prefix.
 ///
 /// # Errors
-/// Not found, or ambiguous, in the engine's words.
+///
+/// The engine's "not found" or "ambiguous" error.
 pub fn find(kind: FileKind, state: &State, name: &str) -> Result<Arc<StoredFile>, ApiError> {
     let noun = kind.noun();
     let by_id = state.files_of(kind).find(|file| file.id.text() == name);
@@ -40,7 +41,7 @@ fn check_name(name: &str) -> Result<(), ApiError> {
     }
 }
 
-/// Makes a secret or a config.
+/// Creates a secret or config.
 pub fn create(kind: FileKind, spec: &api::FileSpec, tx: &mut Transaction, ids: &mut Ids) -> Result<Response, ApiError> {
     check_name(&spec.name)?;
     let (noun, limit) = (kind.noun(), kind.limit());
@@ -62,7 +63,7 @@ pub fn create(kind: FileKind, spec: &api::FileSpec, tx: &mut Transaction, ids: &
     Ok(Response::Created(id.text()))
 }
 
-/// Changes the labels; nothing else may change.
+/// Updates the labels, which are the only mutable field.
 pub fn update(
     kind: FileKind,
     id: &str,
@@ -71,7 +72,7 @@ pub fn update(
     tx: &mut Transaction,
 ) -> Result<Response, ApiError> {
     let file = find(kind, tx.state(), id)?;
-    // Who read a secret has no content to send back.
+    // Empty data is accepted because clients cannot read a secret's data to send it back.
     if *spec.name != *file.spec.name || !(spec.data.is_empty() || *spec.data == *file.spec.data) {
         return Err(invalid("only updates to Labels are allowed"));
     }
@@ -84,7 +85,7 @@ pub fn update(
     Ok(Response::Done)
 }
 
-/// Removes one that no service names.
+/// Removes a secret or config, unless a service references it.
 pub fn remove(kind: FileKind, name: &str, tx: &mut Transaction) -> Result<Response, ApiError> {
     let file = find(kind, tx.state(), name)?;
     let named = |service: &&Arc<Service>| service.spec.task.uses.files.contains(&file.key);
@@ -104,9 +105,9 @@ pub fn remove(kind: FileKind, name: &str, tx: &mut Transaction) -> Result<Respon
     Ok(Response::Done)
 }
 
-/// Secrets or configs.
+/// Lists the secrets or configs that match `filters`.
 pub fn list(kind: FileKind, filters: &Filters, state: &State) -> Result<Vec<api::File>, ApiError> {
-    // Only secrets can be asked for by whole names (moby `daemon/cluster/filters.go`).
+    // Only secrets support the exact-match `names` filter (moby `daemon/cluster/filters.go`).
     check_keys(
         filters,
         if kind == FileKind::Secret { &["names", "name", "id", "label"] } else { &["name", "id", "label"] },
@@ -120,7 +121,7 @@ pub fn list(kind: FileKind, filters: &Filters, state: &State) -> Result<Vec<api:
     Ok(state.files_of(kind).filter(wanted).map(|file| present(file)).collect())
 }
 
-/// As the API shows it: the content of a secret is not shown.
+/// Converts to the Engine API type. A secret's data is omitted.
 pub fn present(file: &StoredFile) -> api::File {
     let templating = &file.spec.templating;
     api::File {

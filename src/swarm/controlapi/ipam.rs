@@ -1,4 +1,4 @@
-//! What is wrong with the subnets of a network request: the engine's own checks, before SwarmKit sees them.
+//! The engine's validation of a network request's IPAM configuration, which precedes SwarmKit's.
 //!
 //! Source: moby `daemon/network.go`, `api/types/network/ipam.go`; networking.md §1.2.
 
@@ -6,10 +6,11 @@ use crate::swarm::api::{self, ApiError};
 use crate::swarm::object::{IpamConfig, Subnet};
 use std::net::IpAddr;
 
-/// Reads the subnets of a request.
+/// Parses and validates the subnets of a request.
 ///
 /// # Errors
-/// All that is wrong with them, in the engine's words.
+///
+/// All validation errors, in the engine's wording.
 pub fn read(configs: &[api::IpamConfig]) -> Result<Vec<IpamConfig>, ApiError> {
     let mut errors: Vec<String> = Vec::new();
     let mut subnets = Vec::new();

@@ -1,4 +1,4 @@
-//! Making a cluster, and letting hosts in (control-plane.md §0, §8.5; raft-and-security.md §5, §7).
+//! Cluster creation and node joins (control-plane.md §0, §8.5; raft-and-security.md §5, §7).
 
 use super::{networks, nodes};
 use crate::engine::Time;
@@ -15,16 +15,16 @@ use crate::swarm::store::{LineageId, Transaction, Why};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// What the first leader of a new cluster puts into the store: kept by the host until it is done.
+/// The initial objects of a new cluster. The host keeps them until the first leader has committed them.
 #[derive(Clone, Debug)]
 pub struct Setup {
     /// The cluster object.
     pub cluster: Cluster,
-    /// The nodes that are there from the first, by key.
+    /// The initial nodes, in key order.
     pub nodes: Vec<Node>,
 }
 
-/// Secrets and ids of a new cluster begun on a host at this time of its clock.
+/// Creates a cluster object with a new ID, root CA and join secrets, at the host's wall-clock time `wall`.
 pub fn new_cluster(ids: &mut Ids, host: &str, env_settings: &crate::swarm::settings::Settings, wall: Time) -> Cluster {
     Cluster {
         id: ids.secret("id.cluster", host),
@@ -39,7 +39,7 @@ pub fn new_cluster(ids: &mut Ids, host: &str, env_settings: &crate::swarm::setti
     }
 }
 
-/// A node object as it is before the node has registered.
+/// Creates the object of a node that has not registered yet.
 #[allow(clippy::too_many_arguments, reason = "all of them are facts of the node")]
 pub fn new_node(
     key: NodeKey,
@@ -66,8 +66,8 @@ pub fn new_node(
     }
 }
 
-/// A new leader's first transaction: what is missing of the cluster is made. After a force-new-cluster the cluster is there,
-/// and the settings that its request names are merged into it.
+/// A new leader's first transaction. Creates the initial objects if they are missing; after force-new-cluster, merges
+/// that request's settings into the existing cluster.
 pub fn setup(tx: &mut Transaction, setup: Option<&Setup>, recovery: Option<&SwarmInitRequest>, ids: &mut Ids) {
     match (tx.state().cluster.clone(), setup) {
         (None, Some(setup)) => {
@@ -78,7 +78,7 @@ pub fn setup(tx: &mut Transaction, setup: Option<&Setup>, recovery: Option<&Swar
             networks::first_networks(tx, ids);
         }
         (Some(cluster), _) if !cluster.leadership_changed || recovery.is_some() => {
-            // The first change of leadership completes what the init left out: the default address pool.
+            // The first leader change makes the default address pool visible.
             let mut cluster = Cluster { leadership_changed: true, ..(*cluster).clone() };
             if let Some(init) = recovery {
                 super::cluster::at_init(&mut cluster, init, ids);
@@ -89,7 +89,7 @@ pub fn setup(tx: &mut Transaction, setup: Option<&Setup>, recovery: Option<&Swar
     }
 }
 
-/// Lets a host in as a node, if its token says so.
+/// Admits a host as a node, with the role that its join token grants.
 pub fn join(request: &JoinRequest, host: HostId, tx: &mut Transaction, ids: &mut Ids) -> Result<JoinGrant, ApiError> {
     let Some(cluster) = tx.state().cluster.clone() else {
         return Err(ApiError::grpc(Code::Unavailable, "the cluster is not ready"));
@@ -98,7 +98,7 @@ pub fn join(request: &JoinRequest, host: HostId, tx: &mut Transaction, ids: &mut
     if let Some(expected) = token_digest(&request.token)
         && expected != cluster.root.digest_hex()
     {
-        // The joiner finds this out itself in the real one: the manager shows another certificate than the token says.
+        // In Docker the joining node detects this, by comparing the manager's root with the token's digest.
         return Err(ApiError::new(500, format!("remote CA does not match fingerprint. Expected: {expected}")));
     }
     let role = if request.token == cluster.token(true) {

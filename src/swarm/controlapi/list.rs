@@ -1,4 +1,4 @@
-//! Lists with their filters (cli.md §5.2, §5.3, §9).
+//! List requests and their filters (cli.md §5.2, §5.3, §9).
 
 use super::{View, nodes, present, services};
 use crate::swarm::api::{self, ApiError, Filters};
@@ -7,7 +7,7 @@ use crate::swarm::orchestrator::DirtyTest;
 use crate::swarm::store::State;
 use std::sync::Arc;
 
-/// Refuses what cannot be filtered by.
+/// Rejects unsupported filter keys.
 pub(super) fn check_keys(filters: &Filters, known: &[&str]) -> Result<(), ApiError> {
     match filters.0.keys().find(|key| !known.contains(&key.as_str())) {
         Some(key) => Err(ApiError::new(400, format!("invalid filter '{key}'"))),
@@ -15,19 +15,19 @@ pub(super) fn check_keys(filters: &Filters, known: &[&str]) -> Result<(), ApiErr
     }
 }
 
-/// Any of the accepted values, or no filter at all.
+/// Whether the filter `key` is absent or any of its values passes `test`.
 pub(super) fn any(filters: &Filters, key: &str, test: impl Fn(&str) -> bool) -> bool {
     let values = filters.get(key);
     values.is_empty() || values.iter().any(|value| test(value))
 }
 
-/// The same of words; one that is empty is none.
+/// Like [`any`], but ignores empty values.
 fn word(filters: &Filters, key: &str, test: impl Fn(&str) -> bool) -> bool {
     let mut words = filters.get(key).iter().filter(|word| !word.is_empty()).peekable();
     words.peek().is_none() || words.any(|word| test(word))
 }
 
-/// All of the wanted labels (`key` or `key=value`).
+/// Whether `labels` matches all values of the filter `key`, each either `name` or `name=value`.
 pub(super) fn labels(filters: &Filters, key: &str, labels: &api::Labels) -> bool {
     filters.get(key).iter().all(|wanted| match wanted.split_once('=') {
         Some((name, value)) => labels.get(name).is_some_and(|found| found == value),
@@ -35,10 +35,10 @@ pub(super) fn labels(filters: &Filters, key: &str, labels: &api::Labels) -> bool
     })
 }
 
-/// Refuses what `node ls` cannot filter by.
+/// Validates the filters of `docker node ls`.
 pub fn check_node_filters(filters: &Filters) -> Result<(), ApiError> {
     check_keys(filters, &["id", "label", "node.label", "membership", "name", "role"])?;
-    // An empty word is none, and the others may be written in any case: so are all of the store's numbers read.
+    // Enum values are case-insensitive, and empty ones are ignored.
     for role in filters.get("role") {
         if !matches!(role.to_ascii_lowercase().as_str(), "worker" | "manager" | "") {
             return Err(ApiError::new(400, format!("Invalid role filter: '{role}'")));
@@ -52,7 +52,7 @@ pub fn check_node_filters(filters: &Filters) -> Result<(), ApiError> {
     Ok(())
 }
 
-/// Nodes.
+/// Lists the nodes that match `filters`.
 pub fn nodes(filters: &Filters, view: &View<'_>) -> Vec<api::Node> {
     let state = view.state;
     let mut nodes: Vec<api::Node> = state
@@ -68,24 +68,24 @@ pub fn nodes(filters: &Filters, view: &View<'_>) -> Vec<api::Node> {
         })
         .map(|node| present::node(node, view))
         .collect();
-    // The store finds them by their ids.
+    // SwarmKit's store returns nodes in ID order.
     nodes.sort_by(|a, b| a.id.cmp(&b.id));
     nodes
 }
 
-/// Refuses what `service ls` cannot filter by.
+/// Validates the filters of `docker service ls`.
 pub fn check_service_filters(filters: &Filters) -> Result<(), ApiError> {
     check_keys(filters, &["id", "label", "mode", "name", "runtime"])
 }
 
-/// Services.
+/// Lists the services that match `filters`, with task counts if `status` is set.
 pub fn services(filters: &Filters, status: bool, state: &State) -> Vec<api::Service> {
     state
         .services
         .values()
         .filter(|service| {
             any(filters, "id", |id| service.id.text().starts_with(id))
-                // There are no plugins here.
+                // Plugin services are not simulated.
                 && any(filters, "runtime", |runtime| runtime == "container")
                 && any(filters, "name", |name| service.name().starts_with(name))
                 && labels(filters, "label", &service.spec.api.labels)
@@ -101,7 +101,8 @@ pub fn services(filters: &Filters, status: bool, state: &State) -> Vec<api::Serv
         .collect()
 }
 
-/// The numbers of `service ls`: what runs, whatever is desired of it and wherever it is (control-plane.md §2.6).
+/// The task counts of `docker service ls`. Running tasks count regardless of their desired state and node
+/// (control-plane.md §2.6).
 pub fn counts(service: &Service, state: &State) -> api::ServiceStatus {
     let iteration = service.job_status.map(|status| status.iteration);
     let indexed = state.task_counts(service.key);
@@ -126,10 +127,11 @@ pub fn counts(service: &Service, state: &State) -> api::ServiceStatus {
     }
 }
 
-/// Tasks.
+/// Lists the tasks that match `filters`.
 ///
 /// # Errors
-/// A filter that does not exist, or a service or node that does not.
+///
+/// A filter is invalid or names an unknown service or node.
 pub fn tasks(filters: &Filters, state: &State) -> Result<Vec<api::Task>, ApiError> {
     check_keys(filters, &["name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime"])?;
     for desired in filters.get("desired-state") {
@@ -153,7 +155,7 @@ pub fn tasks(filters: &Filters, state: &State) -> Result<Vec<api::Task>, ApiErro
             && any(filters, "name", |name| format!("{}.{}", task.name(), task.id).starts_with(name))
             && labels(filters, "label", &task.spec.api.container_spec.labels)
             && word(filters, "desired-state", |desired| desired.eq_ignore_ascii_case(task.desired.as_str()))
-            // What an update need not replace; after a scale that is every old task, though of an older version.
+            // Up to date means not dirty, so tasks of an older spec version still match after scaling.
             && (!up_to_date
                 || state.services.get(task.service).is_some_and(|service| !DirtyTest::new(service, state).task(task)))
     };
@@ -164,10 +166,11 @@ pub fn tasks(filters: &Filters, state: &State) -> Result<Vec<api::Task>, ApiErro
     Ok(all.filter(|task| wanted(task)).map(|task| present::task(task, state)).collect())
 }
 
-/// Finds a task by its id or a unique prefix.
+/// Looks up a task by ID or unique ID prefix.
 ///
 /// # Errors
-/// Not found, or ambiguous, in the engine's words.
+///
+/// The engine's "not found" or "ambiguous" error.
 pub fn find_task(state: &State, name: &str) -> Result<Arc<Task>, ApiError> {
     let mut matches = state.tasks.values().filter(|task| !name.is_empty() && task.id.text().starts_with(name));
     match (matches.next(), matches.count()) {

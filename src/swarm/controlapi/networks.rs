@@ -1,6 +1,6 @@
-//! Networks of the swarm: made, listed, shown, removed (networking.md §1.8, control-plane.md §1.5).
+//! Control API handlers for swarm networks (networking.md §1.8, control-plane.md §1.5).
 //!
-//! A network is only *wanted* here: the allocator gives it its subnets afterwards, or fails to, without a word.
+//! Creating a network only stores its spec. The allocator assigns its subnets later, and fails silently.
 
 use super::present::{moment, version};
 use super::{ipam, spec};
@@ -11,10 +11,11 @@ use crate::swarm::store::{State, Transaction, Why};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Finds a network as the engine does: by id, by name, by unique prefix of an id. The predefined ones are found too.
+/// Looks up a network, including predefined ones, by ID, then name, then unique ID prefix.
 ///
 /// # Errors
-/// Not found, or ambiguous, in the engine's words.
+///
+/// The engine's "not found" or "ambiguous" error.
 pub fn find(state: &State, name: &str) -> Result<Arc<Network>, ApiError> {
     let all = || state.networks.values();
     let exact = all().find(|network| network.id.text() == name).or_else(|| all().find(|n| **n.name() == *name));
@@ -32,7 +33,7 @@ pub fn find(state: &State, name: &str) -> Result<Arc<Network>, ApiError> {
     }
 }
 
-/// The networks that a new cluster has from the first: the routing mesh's, and two that stand for the hosts' own.
+/// Creates a new cluster's networks: `ingress`, and the predefined `bridge` and `host`.
 pub fn first_networks(tx: &mut Transaction, ids: &mut Ids) {
     let network = |spec: NetworkSpec, tx: &Transaction, ids: &mut Ids| Network {
         key: tx.state().networks.next_key(),
@@ -50,13 +51,13 @@ pub fn first_networks(tx: &mut Transaction, ids: &mut Ids) {
     }
 }
 
-/// Makes a network of the swarm.
+/// Creates a swarm network.
 pub fn create(request: &NetworkCreateRequest, tx: &mut Transaction, ids: &mut Ids) -> Result<Response, ApiError> {
     if tx.state().networks.values().any(|network| **network.name() == *request.name) {
         return Err(name_taken(&request.name));
     }
     if request.driver != "overlay" {
-        // A network of the host's own: it makes it itself, now that the name is known to be free in the swarm.
+        // A local network: the daemon creates it, now that the name is known not to clash in the swarm.
         return Ok(Response::Done);
     }
     reserved_name(&request.name)?;
@@ -64,7 +65,7 @@ pub fn create(request: &NetworkCreateRequest, tx: &mut Transaction, ids: &mut Id
         return Err(ApiError::new(400, "IPv4 cannot be disabled in a Swarm scoped network"));
     }
     let ipam = ipam::read(&request.ipam)?;
-    // From here on it is SwarmKit that refuses.
+    // The remaining checks are SwarmKit's.
     if request.attachable && request.ingress {
         return Err(spec::invalid("ingress network cannot be attachable"));
     }
@@ -97,24 +98,25 @@ pub fn create(request: &NetworkCreateRequest, tx: &mut Transaction, ids: &mut Id
     Ok(Response::Created(id.text()))
 }
 
-/// A network of this name is there.
+/// The error for a duplicate network name.
 pub fn name_taken(name: &str) -> ApiError {
     ApiError::new(409, format!("network with name {name} already exists"))
 }
 
-/// Names that every engine has for its own networks.
+/// Rejects the names of the engine's built-in networks.
 ///
 /// # Errors
-/// It is one of them.
+///
+/// The name is reserved.
 pub fn reserved_name(name: &str) -> Result<(), ApiError> {
     if matches!(name, "bridge" | "host" | "none" | "default") {
-        // The space at the end is Docker's.
+        // Docker's message has the trailing space.
         return Err(ApiError::new(403, format!("operation is not permitted on predefined {name} network ")));
     }
     Ok(())
 }
 
-/// The services that name a network, in SwarmKit's order: by id.
+/// The services that reference a network, in ID order as in SwarmKit.
 fn services_on<'a>(network: &Network, state: &'a State) -> Vec<&'a Arc<Service>> {
     let on_it = |service: &&Arc<Service>| service.spec.task.uses.networks.contains(&network.key);
     let mut services: Vec<_> = state.services.values().filter(on_it).collect();
@@ -122,7 +124,7 @@ fn services_on<'a>(network: &Network, state: &'a State) -> Vec<&'a Arc<Service>>
     services
 }
 
-/// Why a network cannot be removed now.
+/// Checks that the network can be removed.
 fn check_unused(network: &Network, state: &State) -> Result<(), ApiError> {
     let refuse = |text: String| Err(ApiError::grpc(Code::FailedPrecondition, text));
     let id = network.id;
@@ -145,7 +147,7 @@ fn check_unused(network: &Network, state: &State) -> Result<(), ApiError> {
     if let Some(service) = services_on(network, state).first() {
         return refuse(format!("network {id} is in use by service {}", service.id));
     }
-    // Tasks that have been told to stop do not hold it.
+    // Tasks that are shutting down do not block the removal.
     let task = state.tasks.values().find(|task| {
         task.desired <= TaskState::Running
             && task.status.state <= TaskState::Running
@@ -167,7 +169,7 @@ pub fn remove(name: &str, tx: &mut Transaction) -> Result<Response, ApiError> {
     Ok(Response::Done)
 }
 
-/// Removes what nobody uses; the routing mesh's stays.
+/// Removes unused networks, except the ingress and predefined ones.
 pub fn prune(filters: &Filters, tx: &mut Transaction) -> Result<Response, ApiError> {
     super::list::check_keys(filters, &["label", "label!", "until"])?;
     let mut unused: Vec<Arc<Network>> = tx
@@ -189,12 +191,12 @@ pub fn prune(filters: &Filters, tx: &mut Transaction) -> Result<Response, ApiErr
     Ok(Response::Deleted(unused.iter().map(|network| network.name().to_string()).collect()))
 }
 
-/// The networks of the swarm that a list shows: not those that stand for the hosts' own.
+/// Lists the swarm's networks, except the predefined ones.
 pub fn list(state: &State) -> Vec<api::Network> {
     state.networks.values().filter(|network| !network.is_predefined()).map(|network| present(network)).collect()
 }
 
-/// A network as the engine shows one of the swarm.
+/// Converts a swarm network to the Engine API type.
 pub fn present(network: &Network) -> api::Network {
     let spec = &network.spec;
     let state = network.allocated.as_deref();
@@ -222,17 +224,17 @@ fn ipam_of(state: &NetworkState) -> api::Ipam {
         ip_range: pool.range.map(|range| range.to_string()).unwrap_or_default(),
         gateway: pool.gateway.to_string(),
     });
-    // On a network that every node has for itself nobody gives addresses.
+    // Node-local networks have no IPAM driver.
     let driver = if state.pools.is_empty() { "" } else { "default" };
     api::Ipam { driver: driver.into(), options: None, config: Some(config.collect()) }
 }
 
-/// How many addresses of a network are given, by subnet.
+/// The numbers of used and available addresses in each of the network's subnets.
 pub fn status(network: &Network, state: &State) -> Option<api::NetworkStatus> {
     let pools = &network.allocated.as_ref()?.pools;
     let mut used: BTreeMap<Subnet, u64> = BTreeMap::new();
     for pool in pools {
-        // The gateway's, and those of the network and of its broadcasts.
+        // The gateway, network and broadcast addresses.
         used.insert(pool.subnet, if pool.subnet.length < 31 { 3 } else { 1 });
     }
     let services = state.services.values().flat_map(|service| service.endpoint.vips.iter());
@@ -253,13 +255,13 @@ pub fn status(network: &Network, state: &State) -> Option<api::NetworkStatus> {
     Some(api::NetworkStatus { ipam: api::IpamStatus { subnets: subnets.collect() } })
 }
 
-/// The network of this name, id or prefix, with how many of its addresses are given.
+/// Looks up a network and includes its address usage.
 pub fn inspect(name: &str, state: &State) -> Result<api::Network, ApiError> {
     let network = find(state, name)?;
     Ok(api::Network { status: status(&network, state), ..present(&network) })
 }
 
-/// A task's place on a network.
+/// Converts a task's attachment to the Engine API type.
 pub fn attachment(place: &Attachment) -> api::NetworkAttachment {
     let network = &place.network;
     let (spec, state) = (&network.spec, network.allocated.as_deref());

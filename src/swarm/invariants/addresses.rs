@@ -1,7 +1,7 @@
-//! Addresses of the swarm's networks: no two live holders share one, none is a gateway's, each lies in its network.
+//! IP address invariants: an address has at most one live holder, lies in its network's subnet, and is not the gateway.
 //!
-//! Held at every proposal of a leader on what the proposal gives out, with an index that the leader's first look fills; and
-//! of a whole store. An address is free again when its task has ended or is gone, or its holder has given it up.
+//! An index built when the leader starts lets each proposal be checked incrementally. An address becomes free when its
+//! holder releases it, or when its task terminates or is deleted.
 //!
 //! Source: control-plane.md §12 (14), networking.md §10 (1-6).
 
@@ -12,27 +12,27 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// Who holds an address.
+/// The holder of an IP address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Holder {
-    /// A task, until it has ended.
+    /// A task that has not terminated.
     Task(TaskKey),
-    /// A service, as its virtual address.
+    /// A service's VIP.
     Service(ServiceKey),
-    /// A node, for its load balancer.
+    /// A node's load balancer.
     Node(NodeKey),
-    /// A container on a node that no service owns.
+    /// A standalone container on a node.
     Guest(NodeKey, ContainerId),
 }
 
-/// Which address was last given to whom.
+/// The most recent holder of each address.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Addresses {
     given: BTreeMap<(NetworkKey, Ipv4Addr), Holder>,
 }
 
 impl Addresses {
-    /// All addresses of a store, and what is wrong with them.
+    /// Indexes all addresses in the store, and returns the first violation.
     pub(super) fn of(state: &State) -> (Self, Option<Broken>) {
         let mut addresses = Self::default();
         let mut wrong = None;
@@ -49,7 +49,7 @@ impl Addresses {
         (addresses, wrong)
     }
 
-    /// What a change breaks by the addresses that it gives out; `state` has the change.
+    /// Checks the addresses that a change allocates. `state` includes the change.
     pub(super) fn look(&mut self, event: &Event, state: &State) -> Option<Broken> {
         match event {
             Event::Task { old, new: Some(new) } if !new.status.state.is_terminal() => {
@@ -99,7 +99,7 @@ impl Addresses {
 }
 
 impl Holder {
-    /// Whether the store says so too.
+    /// Whether the holder still has the address in the store.
     fn holds(self, network: NetworkKey, address: Ipv4Addr, state: &State) -> bool {
         let among = |places: &[Attachment]| {
             places.iter().any(|place| place.network.key == network && place.address == Some(address))

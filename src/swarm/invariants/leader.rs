@@ -1,15 +1,15 @@
-//! Promises for which one must remember what one leader has done: delays, attempts, the order and the width of updates,
-//! history that is trimmed, addresses that are given out.
+//! Invariants that depend on one leader's history: restart delays and attempts, update order and parallelism, task
+//! history limits, and address allocation.
 //!
-//! Looked at in every proposal of a leader, on what the proposal touches. The memory lives and dies with the leader, as that
-//! of its loops does: what SwarmKit itself forgets at a change of leaders (control-plane.md §4.6) nobody is held to.
+//! Each proposal is checked incrementally. The state is discarded on a leader change, as SwarmKit's own is
+//! (control-plane.md §4.6).
 //!
-//! Where the real one makes an exception, so does the check:
-//! * a replacement that an update takes over follows the update's rules, not the restart delay (§6.2);
-//! * an update that overtakes another leaves that one's slots in flight alone (§6.1), so only slots of the spec in force
-//!   count for the parallelism, and only of one request;
-//! * an old task whose node is down or gone, or that has had its minute, is not waited for (§5);
-//! * global jobs are not held to their attempts (§5), jobs' history is not trimmed (§4.5).
+//! The checks allow the same exceptions as SwarmKit:
+//! * a replacement adopted by an update follows the update's rules, not the restart delay (§6.2);
+//! * a superseding update ignores the old one's slots in flight (§6.1), so parallelism counts only the slots of the
+//!   current spec and request;
+//! * an old task is not waited for if its node is down or removed, or after one minute (§5);
+//! * global jobs ignore `max_attempts` (§5), and job history is not trimmed (§4.5).
 //!
 //! Source: control-plane.md §12 (8, 9, 14, 19-22).
 
@@ -26,47 +26,47 @@ use crate::swarm::store::{Change, Event, State, Transaction, Why};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// How long an old task is waited for.
+/// How long a replacement waits for the old task to stop.
 const MINUTE: Duration = Duration::from_minutes(1);
-/// A transaction with so many changes is full: the rest comes later.
+/// A transaction with this many changes is full, and its writer continues in the next.
 const FULL: usize = 200;
 
-/// A slot: its number, and of services with one task a node that node.
+/// A slot: its service, its number and, in global modes, its node.
 type Place = (ServiceKey, u32, Option<NodeKey>);
 
-/// What must be remembered of one leader.
+/// The state of the invariant checks for one leader.
 #[derive(Clone, Debug, Default)]
 pub struct LeaderChecks {
-    /// Replacements that wait for their release.
+    /// Start conditions of the replacements that are still READY.
     releases: BTreeMap<TaskKey, Release>,
-    /// When a service's update last had the turn.
+    /// When each service's updater last had a write turn.
     updated: BTreeMap<ServiceKey, Time>,
-    /// Replacements made in a slot under one version of its spec.
+    /// Restart history per slot, for its latest spec version.
     restarts: BTreeMap<Place, Restarts>,
-    /// Tasks that an update has made and that do not run yet, with the version of their spec.
+    /// Tasks created by an update that are not running yet, with their spec versions.
     under_way: BTreeMap<ServiceKey, BTreeMap<TaskKey, u64>>,
-    /// The last task that an update made in a slot, and the version of the service object then.
+    /// The last task that an update created in each slot, with the service's object version at the time.
     newest: BTreeMap<Place, (TaskKey, u64)>,
     /// Slots with a new task since the reaper's last turn.
     grown: BTreeSet<Place>,
-    /// The reaper's last turn left something over.
+    /// The reaper's last transaction was full.
     reaper_full: bool,
     addresses: Addresses,
-    /// When it last proposed anything.
+    /// The time of the leader's last proposal.
     changed: Time,
 }
 
-/// A task that may not start before...
+/// The conditions under which a replacement may start.
 #[derive(Clone, Copy, Debug)]
 struct Release {
     service: ServiceKey,
     spec_version: u64,
-    /// ... then, ...
+    /// The end of its restart delay.
     not_before: Time,
-    /// ... and not before this one has stopped.
+    /// The old task that must stop first.
     waits: Option<TaskKey>,
     since: Time,
-    /// An update made it.
+    /// Whether an update created the replacement.
     by_update: bool,
 }
 
@@ -74,23 +74,23 @@ struct Release {
 struct Restarts {
     spec_version: u64,
     total: u64,
-    /// When, if the policy has a window.
+    /// The restart times. Kept only if the policy has a window.
     times: VecDeque<Time>,
 }
 
 impl LeaderChecks {
-    /// A leader's loops begin on this store; and what is wrong with its addresses.
+    /// Starts the checks for a new leader, and returns any address violation in its store.
     pub(in crate::swarm) fn start(state: &State, now: Time) -> (Self, Option<Broken>) {
         let (addresses, wrong) = Addresses::of(state);
         (Self { addresses, changed: now, ..Self::default() }, wrong)
     }
 
-    /// When the leader last proposed anything.
+    /// The time of the leader's last proposal.
     pub(in crate::swarm) fn changed(&self) -> Time {
         self.changed
     }
 
-    /// What a proposal breaks. `before` is the store that its writer found.
+    /// Checks a proposal against `before`, the state on which its transaction was opened.
     pub(in crate::swarm) fn look(
         &mut self,
         before: &State,
@@ -133,7 +133,7 @@ impl LeaderChecks {
                     let old = before.services.get(new.key);
                     if old.is_some_and(|old| !Arc::ptr_eq(&old.spec, &new.spec)) {
                         self.under_way.remove(&new.key);
-                        // The next update may keep a task of this one, and let it wait for another (§6.2).
+                        // The next update may keep one of these tasks and make it wait for a different one (§6.2).
                         self.releases.retain(|_, release| release.service != new.key || !release.by_update);
                     }
                     let event = Event::Service { old: old.cloned(), new: Some(new.clone()) };
@@ -163,7 +163,7 @@ impl LeaderChecks {
         self.newest.retain(|place, _| place.0 != service);
     }
 
-    /// Whoever waits for a task of this node waits no more.
+    /// Stops waiting for old tasks on a node that is down or removed.
     fn lost(&mut self, node: NodeKey, before: &State) {
         for release in self.releases.values_mut() {
             let of_node = |old: TaskKey| before.tasks.get(old).is_some_and(|task| task.node == Some(node));
@@ -199,7 +199,7 @@ impl LeaderChecks {
                     by_update: true,
                 };
                 self.releases.insert(new.key, release);
-                // Of an update that was overtaken a moment ago.
+                // The task belongs to an update that was just superseded.
                 if new.spec_version != service.spec_version {
                     return None;
                 }
@@ -220,7 +220,7 @@ impl LeaderChecks {
         }
     }
 
-    /// 9, 22: the restart supervisor made this task in the old one's place.
+    /// Invariants 9 and 22: the restart supervisor replaced `old` with `new`.
     fn replaced(
         &mut self,
         old: &Task,
@@ -303,7 +303,7 @@ impl LeaderChecks {
         None
     }
 
-    /// 9, and 20 for stop-first: the old task has stopped, or need not be waited for.
+    /// Invariant 9, and 20 for stop-first: a task starts only after its delay and after the old task has stopped.
     fn released(&mut self, new: &Task, before: &State, now: Time) -> Option<Broken> {
         let release = self.releases.remove(&new.key)?;
         let overtaken = if release.by_update {
@@ -330,13 +330,13 @@ impl LeaderChecks {
         broken(promise, format!("{} starts while {} is {:?}", name(new), old.id, old.status.state))
     }
 
-    /// 20: an update tells a task to stop.
+    /// Invariant 20: an update shuts an old task down.
     fn told(&mut self, old: &Task, tx: &Transaction<'_>, made: &BTreeMap<Place, TaskKey>) -> Option<Broken> {
         let service = tx.state().services.get(old.service)?;
         let place = place_of(old, service);
         if let Some(new) = made.get(&place) {
-            // Stop-first: both in one write. The last that is told is waited for, if it still runs (§6.2); one whose policy
-            // ended it while the update was under way may count as the last.
+            // Stop-first creates the new task in the same transaction. It waits for the last old task if that still
+            // runs (§6.2); a task that terminated without restart during the update may count as the last.
             let waits = !old.status.state.is_terminal() && !has_given_up(place, service, tx.state());
             if let Some(release) = self.releases.get_mut(new) {
                 release.waits = waits.then_some(old.key);
@@ -354,7 +354,7 @@ impl LeaderChecks {
         None
     }
 
-    /// 21: after the reaper's turn. What it may not delete may stay.
+    /// Invariant 21: after a reaper transaction, only undeletable tasks may exceed the history limit.
     fn reaped(&mut self, tx: &Transaction<'_>) -> Option<Broken> {
         let grown: Vec<Place> = std::mem::take(&mut self.grown).into_iter().collect();
         let full = tx.len() >= FULL;
@@ -391,8 +391,8 @@ impl LeaderChecks {
     }
 }
 
-/// 8: a task that may not start yet has something that will let it. Without its service nobody will: a new leader deletes it,
-/// and another loop may write it a moment before (§4.6).
+/// Invariant 8: every READY task has a pending delayed start. Tasks of a removed service are exempt: a new leader
+/// deletes them, but another loop may write them first (§4.6).
 fn unheld(task: &Task, state: &State, orchestrators: &Orchestrators) -> Option<Broken> {
     let waits = task.desired == TaskState::Ready && !task.status.state.is_terminal();
     if !waits || orchestrators.is_delayed(task.key) || state.services.get(task.service).is_none() {
@@ -401,13 +401,13 @@ fn unheld(task: &Task, state: &State, orchestrators: &Orchestrators) -> Option<B
     broken("every delayed task has a pending start", name(task))
 }
 
-/// A task of this slot has ended, and its policy may have said that nothing takes its place.
+/// Whether the slot has a terminated task whose restart policy may forbid a replacement.
 fn has_given_up(place: Place, service: &Service, state: &State) -> bool {
     let ends = |policy: &RestartPolicy| policy.condition != RestartCondition::Any || policy.max_attempts > 0;
     let has_ended = |task: &Arc<Task>| {
         place_of(task, service) == place && task.status.state.is_terminal() && ends(&task.spec.restart)
     };
-    // Only then is it worth the look at all of its tasks.
+    // Check the policies first, to avoid scanning the tasks.
     let previous = service.previous_spec.as_deref().is_some_and(|spec| ends(&spec.task.restart));
     (ends(&service.spec.task.restart) || previous)
         && state.tasks_in_slots(service.key, &[place.1]).into_iter().any(has_ended)

@@ -1,9 +1,8 @@
-//! Promises of services, tasks and nodes, checked as each change is committed, on what the change touches, and as a whole
-//! where somebody asks for it.
+//! Stateless invariants of services, tasks and nodes, checked on each committed change or, on request, on the whole
+//! store.
 //!
-//! Not here: what needs a memory of its own (delayed starts, attempts, parallelism: `leader`), and the liveness of a cluster
-//! at rest (`rest`). 8, 15 and 16 are of the whole: while an update, a repair or a queued event is under way they need not
-//! hold, and each change would ask for a look at all tasks of its service.
+//! Invariants that need history are in `leader`, and steady-state ones in `rest`. Invariants 8, 15 and 16 are checked
+//! only on the whole store: they can be false during an update or repair, and each check scans all tasks of a service.
 //!
 //! Source: control-plane.md §12 (6-8, 11, 13-18).
 
@@ -14,13 +13,13 @@ use crate::swarm::object::{
 use crate::swarm::store::{Event, State, Why};
 use std::collections::BTreeSet;
 
-/// Ports that the allocator chooses by itself.
+/// The range of automatically assigned ports.
 const AUTOMATIC: std::ops::RangeInclusive<u16> = 30_000..=32_767;
 
-/// A promise and how it was broken.
+/// The name of a violated invariant, and the details.
 pub(super) type Broken = (&'static str, String);
 
-/// What a change breaks; `state` has it already.
+/// Checks one change. `state` includes the change.
 pub(in crate::swarm) fn broken_by(event: &Event, why: Why, state: &State) -> Option<Broken> {
     match event {
         Event::Task { old: None, new: Some(new) } => made(new, state),
@@ -41,14 +40,14 @@ pub(super) fn name(task: &Task) -> String {
     format!("{} ({})", task.name(), task.id)
 }
 
-/// 6, 7
+/// Invariants 6 and 7.
 fn made(task: &Task, state: &State) -> Option<Broken> {
     let Some(service) = state.services.get(task.service) else {
         return broken("a task is made for a service that exists", name(task));
     };
     let fits = match service.spec.mode {
         Mode::Replicated { .. } => task.slot >= 1 && task.node.is_none(),
-        // An update may have changed the total since the plan was made; then the iteration differs too.
+        // The slot is not compared with the total, which an update may have changed since planning.
         Mode::ReplicatedJob { .. } => task.node.is_none() && task.job_iteration.is_some(),
         Mode::Global => task.slot == 0 && task.node.is_some(),
         Mode::GlobalJob => task.slot == 0 && task.node.is_some() && task.job_iteration.is_some(),
@@ -56,7 +55,7 @@ fn made(task: &Task, state: &State) -> Option<Broken> {
     if fits { None } else { broken("a task has the slot or the node that its service's mode asks for", name(task)) }
 }
 
-/// 11, 13
+/// Checks a task update: a placement is valid (invariants 11 and 13), and an orchestrator's write changes something.
 fn written(old: &Task, new: &Task, why: Why, state: &State) -> Option<Broken> {
     if matches!(why, Why::Placed(_)) && new.status.state == TaskState::Assigned {
         let node = new.node.and_then(|node| state.nodes.get(node))?;
@@ -67,7 +66,7 @@ fn written(old: &Task, new: &Task, why: Why, state: &State) -> Option<Broken> {
     if told_anew && from_here { broken("no write is redundant", name(new)) } else { None }
 }
 
-/// 11, 13: at the moment of a placement. The scheduler decides while it holds the turn, so nothing has changed since.
+/// Invariants 11 and 13 for a placement. The scheduler decides during its write turn, so `state` is what it saw.
 fn placed(task: &Task, node: &Node, state: &State) -> Option<Broken> {
     let on = |what: &'static str| broken(what, format!("{} on {}", name(task), node.display_name()));
     if !task.spec.constraints.iter().all(|constraint| constraint.matches(node)) {
@@ -98,9 +97,9 @@ fn placed(task: &Task, node: &Node, state: &State) -> Option<Broken> {
     None
 }
 
-/// SwarmKit filters nodes for one task of a service's spec and takes the others to be its equals. Their ports are not, where
-/// the service was updated or rolled back while some of them were not allocated yet: a task is given the ports that its
-/// service has then (control-plane.md §3.5, §9). Such tasks may clash; looked at only when they do.
+/// Whether tasks of this spec version have different ports, which excuses a host port clash. SwarmKit filters nodes for
+/// one task per spec version, but each task gets the ports that its service has at allocation, which an update or
+/// rollback can change (control-plane.md §3.5, §9).
 fn has_uneven_ports(task: &Task, state: &State) -> bool {
     let mut group = state.tasks_of_service(task.service).filter(|other| other.spec_version == task.spec_version);
     task.ports != task.spec.ports || group.any(|other| other.ports != task.ports)
@@ -110,7 +109,7 @@ fn host_ports(ports: &[PortConfig]) -> impl Iterator<Item = (Protocol, u16)> {
     ports.iter().filter(|port| !port.ingress && port.published != 0).map(|port| (port.protocol, port.published))
 }
 
-/// 17, 18
+/// Invariants 17 and 18.
 fn service_written(old: &Service, new: &Service, why: Why) -> Option<Broken> {
     let iteration = |service: &Service| service.job_status.map(|status| status.iteration);
     if iteration(new) < iteration(old) {
@@ -138,15 +137,15 @@ fn may_become(from: Option<UpdateState>, to: Option<UpdateState>, why: Why) -> b
         _ if from == to => true,
         (None, Some(Updating)) | (Some(Updating), Some(Completed | Paused | RollbackStarted)) => true,
         (Some(RollbackStarted), Some(RollbackCompleted | RollbackPaused)) => true,
-        // A second pass, and what may happen in it (§6.2).
+        // Transitions of a second update pass (§6.2).
         (Some(Completed | RollbackCompleted), Some(Completed | Paused | RollbackStarted)) => true,
-        // A rollback that wants to roll back is paused and then completed all the same.
+        // A rollback whose failure action is rollback is paused, and then completes anyway.
         (Some(RollbackPaused), Some(Completed | Paused)) => true,
         _ => false,
     }
 }
 
-/// 14: looked at only where a service's ports have changed.
+/// Invariant 14, checked when a service's ports change.
 fn ports_taken(old: &Service, new: &Service, state: &State) -> Option<Broken> {
     let ports = new.endpoint.ports.as_deref().unwrap_or_default();
     if ports.is_empty() || (!std::ptr::eq(old, new) && old.endpoint.ports == new.endpoint.ports) {
@@ -168,7 +167,7 @@ fn ports_taken(old: &Service, new: &Service, state: &State) -> Option<Broken> {
     broken("a published port belongs to one service", format!("{} and {clash}", new.name()))
 }
 
-/// What the whole of a store breaks, whatever was written last: 8, 13-16. A look at everything.
+/// Checks invariants 8 and 13-16 on the whole store.
 pub(in crate::swarm) fn broken_whole(state: &State) -> Option<Broken> {
     let (_, addresses) = super::addresses::Addresses::of(state);
     addresses
@@ -176,9 +175,8 @@ pub(in crate::swarm) fn broken_whole(state: &State) -> Option<Broken> {
         .or_else(|| state.services.values().find_map(|service| doubled(service, state)))
 }
 
-/// While an update is under way a slot may have two tasks that should run; so it may where a start-first update
-/// was interrupted by another one, until that comes to the slot. An update has no status where the request was sent again
-/// (§6.1); then the specs of its tasks tell of it.
+/// Whether a slot may have two tasks desired to run: during an update, or after an interrupted start-first update. A
+/// repeated request clears the update status (§6.1), so outdated tasks also indicate an update.
 fn is_changing(service: &Service, state: &State) -> bool {
     let starts_first =
         |spec: &ServiceSpec| [spec.update, spec.rollback].iter().any(|config| config.order == UpdateOrder::StartFirst);
@@ -191,7 +189,7 @@ fn is_changing(service: &Service, state: &State) -> bool {
     !at_rest || starts_first(&service.spec) || service.previous_spec.as_deref().is_some_and(starts_first)
 }
 
-/// 13. (12 has excuses that only a memory of the node knows; the scheduler is held to it at each placement.)
+/// Invariant 13. Invariant 12 depends on the node's history, so it is checked at each placement instead.
 fn clashing(node: &Node, state: &State) -> Option<Broken> {
     let mut held = BTreeSet::new();
     for task in state.tasks_of_node(node.key) {
@@ -209,7 +207,7 @@ fn clashing(node: &Node, state: &State) -> Option<Broken> {
     None
 }
 
-/// 8, 15, 16
+/// Invariants 8, 15 and 16.
 fn doubled(service: &Service, state: &State) -> Option<Broken> {
     let mut live: BTreeSet<(u32, Option<NodeKey>)> = BTreeSet::new();
     let (mut complete, mut seen) = (BTreeSet::new(), 0u32);

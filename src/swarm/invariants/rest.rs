@@ -1,11 +1,12 @@
-//! What holds of a cluster at rest: every service has what it wants or says why not, and looking again writes nothing.
+//! Steady-state invariants: every service has converged or reports why not, and reconciling again changes nothing.
 //!
-//! By their nature these do not hold after every event: control-plane.md §12 asks for them "at quiescence". A world is looked
-//! at every so many events, where also the whole store is; it counts as at rest when the leader has proposed nothing for a
-//! while, no delayed start and no update is under way, and no task is between two steps.
+//! They hold only at quiescence (control-plane.md §12) and are checked periodically, with the whole-store invariants. A
+//! cluster is quiescent when the leader has proposed nothing for [`QUIET`], no delayed start or update is pending, and
+//! no task is in transition.
 //!
-//! Exceptions, as in the real one: jobs (they do not look at nodes, and a slot that may not be restarted stops a job, §4.3);
-//! for the second promise a node that is not ready and active (a label that it lost is noticed only by the next look, §4.4).
+//! Jobs are exempt, as in SwarmKit: they ignore node events, and an exhausted slot blocks them (§4.3). The second
+//! invariant is skipped unless all nodes are ready and active, because label changes on other nodes are enforced later
+//! (§4.4).
 //!
 //! Source: control-plane.md §12 (27, 28).
 
@@ -20,10 +21,10 @@ use crate::swarm::store::{Change, Event, State, Transaction};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A leader that has proposed nothing for so long may be at rest: longer than anything takes that has no time of its own.
+/// Time without proposals after which a cluster may be quiescent. Longer than any wait that is not tracked explicitly.
 pub(in crate::swarm) const QUIET: Duration = Duration::from_minutes(2);
 
-/// What a leader's store and loops break if they are at rest. `changed`: when it last proposed anything.
+/// Checks the steady-state invariants if the cluster is quiescent. `changed` is the time of the last proposal.
 pub(in crate::swarm) fn broken_at_rest(
     state: &State,
     orchestrators: &Orchestrators,
@@ -47,20 +48,20 @@ fn on_a_ready_node(task: &Task, state: &State) -> bool {
     node.is_some_and(|node| node.status.state == NodeState::Ready)
 }
 
-/// Its agent is about to do something with it, or it has not been looked at yet.
+/// Whether the task's agent is about to change its state.
 fn is_between(task: &Task, state: &State) -> bool {
     let stops = task.desired >= TaskState::Shutdown;
     match task.status.state {
         TaskState::New | TaskState::Pending => false,
         TaskState::Running => stops && on_a_ready_node(task, state),
-        // An image that cannot be had: for good.
+        // Stuck retrying an image pull.
         TaskState::Preparing if task.status.err.is_some() && !stops => false,
         state_of if state_of < TaskState::Running => on_a_ready_node(task, state),
         _ => false,
     }
 }
 
-/// 27
+/// Invariant 27: each live task is running or explained, and the slot count matches the spec.
 fn wanting(service: &Service, state: &State) -> Option<Broken> {
     if service.spec.mode.is_job() {
         return None;
@@ -70,7 +71,7 @@ fn wanting(service: &Service, state: &State) -> Option<Broken> {
         let live = task.desired <= TaskState::Running;
         let explained = match task.status.state {
             TaskState::Running | TaskState::New => true,
-            // One that found no node while its service had a newer spec is not looked at again, nor told why (§3.7).
+            // An unschedulable task with an outdated spec is not retried and gets no error (§3.7).
             TaskState::Pending => task.status.err.is_some() || task.meta.created_at < service.meta.updated_at,
             TaskState::Preparing => task.status.err.is_some() || !on_a_ready_node(task, state),
             state_of => !state_of.is_terminal() && !on_a_ready_node(task, state),
@@ -93,7 +94,7 @@ fn wanting(service: &Service, state: &State) -> Option<Broken> {
     None
 }
 
-/// Its policy may have said that it is not replaced.
+/// Whether the task's restart policy may forbid a replacement.
 fn may_be_given_up(task: &Task) -> bool {
     let policy = &task.spec.restart;
     match policy.condition {
@@ -103,7 +104,7 @@ fn may_be_given_up(task: &Task) -> bool {
     }
 }
 
-/// 28: looking at every service again writes nothing, but that what is left of slots which were scaled away may go.
+/// Invariant 28: reconciling every service again writes nothing, except to remove leftovers of scaled-down slots.
 fn restless(state: &State, orchestrators: &Orchestrators, ids: &Ids, now: Time) -> Option<Broken> {
     let sound = |node: &Arc<crate::swarm::object::Node>| {
         node.status.state == NodeState::Ready && node.spec.availability == Availability::Active
@@ -141,7 +142,7 @@ fn restless(state: &State, orchestrators: &Orchestrators, ids: &Ids, now: Time) 
     None
 }
 
-/// No update of it was stopped in the middle.
+/// Whether the service has no unfinished update and does not use start-first.
 fn is_settled(service: &Service) -> bool {
     let status = service.update_status.as_ref().map(|status| status.state);
     let starts_first = service.spec.update.order == UpdateOrder::StartFirst;

@@ -1,4 +1,4 @@
-//! The log broker alone: who is asked, what is passed on, and how a log ends. The texts are those that users report.
+//! Unit tests of the log broker. The error messages are taken from user reports.
 
 use super::*;
 use crate::swarm::api::LogOptions;
@@ -9,7 +9,7 @@ use crate::swarm::store::Change;
 const WEB: ServiceKey = ServiceKey(0);
 const ASKER: Subscriber = Subscriber { host: HostId(9), stream: 5 };
 
-/// A service with a task on each of three nodes, and one that waits for a node.
+/// A service with a running task on each of three nodes, and one pending task.
 struct Bench {
     state: State,
     broker: LogBroker,
@@ -61,7 +61,7 @@ impl Bench {
         self.ask(service().id, false, follow).expect("the service is there");
     }
 
-    /// Hosts that were told something since the last look, and what kind of thing.
+    /// Drains the messages to agents, as (host, kind).
     fn told(&mut self) -> Vec<(u16, &'static str)> {
         let kind = |message: ToAgent| match message {
             ToAgent::Logs { order: LogOrder::Subscribe(_), .. } => "subscribe",
@@ -75,7 +75,7 @@ impl Bench {
         self.broker.publish(NodeKey(node), u64::from(node) + 1, 1, &lines(text), true);
     }
 
-    /// What the asker got: lines, and `Some` at the end.
+    /// Drains the subscriber's data: the lines, and the result once the stream has ended.
     fn got(&mut self) -> Vec<(String, Option<Result<(), String>>)> {
         let text = |part: &LogPart| part.lines.iter().map(|line| line.text.clone()).collect::<Vec<_>>().join(",");
         self.broker.parts.drain(..).map(|(_, part)| (text(&part), part.ended)).collect()
@@ -97,7 +97,7 @@ fn every_node_with_tasks_is_asked_and_the_log_ends_when_all_are_done() {
     bench.done(0, "zero");
     assert_eq!(bench.got(), [("one".into(), None), ("zero".into(), None)]);
     bench.done(2, "two");
-    // A task that waits for a node is not missed in a service's log.
+    // A pending task is not an error in a service's log.
     assert_eq!(bench.got(), [("two".into(), None), (String::new(), Some(Ok(())))]);
     bench.done(2, "too late");
     assert_eq!((bench.got(), bench.told()), (vec![], vec![]));
@@ -134,7 +134,7 @@ fn what_is_followed_finds_new_tasks_and_ends_with_its_reader() {
     bench.done(0, "zero");
     bench.done(1, "one");
     assert_eq!(bench.got(), [("zero".into(), None), ("one".into(), None)]);
-    // A node that comes back is asked, and so is one that gets its first task.
+    // The subscription reaches a node that reconnects, and one that gets its first task.
     bench.broker.connect(NodeKey(2), 7, route(2));
     assert_eq!(bench.told(), [(2, "subscribe")]);
     bench.state.apply(&Change::Node(Arc::new(plain_node(NodeKey(3), "n"))));
@@ -164,7 +164,7 @@ fn lines_of_another_session_are_not_passed_on() {
     bench.ask_web(false);
     bench.broker.publish(NodeKey(0), 99, 1, &lines("old"), true);
     assert_eq!(bench.got(), []);
-    // Doubt belongs to a session, too.
+    // `doubted` matches only the current session.
     assert_eq!(bench.broker.doubted(NodeKey(0), 1), Some(HostId(0)));
     bench.broker.connect(NodeKey(0), 9, route(0));
     assert_eq!(bench.broker.doubted(NodeKey(0), 1), None);

@@ -1,7 +1,8 @@
-//! Tests of the orchestrators on a small world without Raft, wires or daemons: one store, the leader's loops over it,
-//! and a fake node with the agent's own machines.
+//! Orchestrator tests on a harness without Raft, networking or daemons: one store, the leader's loops, and fake nodes
+//! that run the real agent state machine.
 //!
-//! SwarmKit's own cases (control-plane.md §13) are tests named after their source. Where each is held:
+//! Ports of SwarmKit's tests are named after the originals. This table maps their numbers in control-plane.md §13 to
+//! files:
 //!
 //! | Cases | Where |
 //! |---|---|

@@ -1,5 +1,5 @@
-//! The facts that a naive simulator gets wrong (control-plane.md §14), by number. Each is held by a test that names it and
-//! fails if the quirk were mended; `tests/it/architecture/mod.rs` checks that none is without one.
+//! Tests of the counter-intuitive SwarmKit behaviours numbered in control-plane.md §14. Each has a test that names it
+//! and would fail if the behaviour were "fixed"; `tests/it/architecture/mod.rs` checks that none is missing.
 //!
 //! | Quirk | Where |
 //! |---|---|
@@ -142,7 +142,7 @@ fn quirk_13_global_tasks_wait_for_unknown_nodes_and_not_for_drained_or_lost_ones
     let waiting = world.state.tasks.values().find(|task| task.node == Some(NodeKey(1))).expect("made");
     assert_eq!(waiting.status.state, TaskState::Pending);
     assert_eq!(waiting.status.err.as_deref(), Some("1 node not available for new tasks"));
-    // A task that was shut down on a drained node is not made again there, whatever happens to its service.
+    // A task shut down on a drained node is not recreated there, even when its service changes.
     world.availability(NodeKey(0), Availability::Drain);
     world.update(&global_spec("agent", "app:v2"));
     world.until(9000);
@@ -162,7 +162,7 @@ fn quirk_17_a_stop_costs_a_second_more_and_the_replacement_stands_ready_meanwhil
     world.until(3000);
     assert_eq!(world.slots("web"), ["1: shutdown/running app:v1 v1, ready/ready app:v2 v2"]);
     world.until(5000);
-    // 20 ms until its agent knows, a second's pause, 100 ms to stop.
+    // 20 ms for the assignment, a 1 s pause, and 100 ms to stop.
     assert_eq!(world.when("web.1#1", "shutdown shutdown"), Some(3120));
     assert_eq!(world.when("web.1#2", "running ready"), Some(3120));
 }
@@ -182,7 +182,7 @@ fn quirk_18_an_update_hangs_when_a_node_dies_holding_the_new_task() {
     world.until(400_000);
     assert_eq!(world.running("web"), 3, "the service recovers");
     assert_eq!((world.status("web"), world.slots_with("web", "app:v2")), ("updating".to_owned(), vec![1]), "it hangs");
-    // Until the node is back: then the task that it waits for ends, and is blamed.
+    // When the node returns, the awaited task terminates and counts as a failure.
     world.node_up(node);
     world.until(420_000);
     assert_eq!(world.status("web"), "paused");
@@ -220,7 +220,7 @@ fn quirk_20_a_start_first_rollback_is_completed_twice() {
 
 #[test]
 fn quirk_23_failures_are_judged_when_they_are_handled() {
-    // The first task runs for 300 ms. Meanwhile the last slot is being worked on, for five seconds and more.
+    // The first task exits after 300 ms, while the last slot takes over five seconds to update.
     let ended = |monitor: i64| {
         let slow = Image::default().start(5000).slots(&[2]);
         let mut world = World::new(2).image("app:v2", Image::exits(300, 1).first(1).of_image().slots(&[1]));
