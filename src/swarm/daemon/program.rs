@@ -3,7 +3,7 @@
 //! Process 1 ignores a signal that it has no handler for. A shell or a `sleep` therefore ends only by SIGKILL, unless the
 //! container has an init process.
 //!
-//! Source: recordings docker-29/04, 08 and 12; signal(7).
+//! Source: recordings docker-29/04 and 12; signal(7).
 
 mod course;
 
@@ -17,44 +17,44 @@ pub(crate) use course::is_last_command;
 pub use course::{Course, DATE, DATE_END, HOSTNAME, Said};
 use std::sync::Arc;
 
-/// What runs in a container.
+/// The main program of a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Program {
     /// Program and arguments, as `docker ps` shows them.
     pub command: Arc<str>,
-    /// The same, word by word.
+    /// The command line as separate words.
     pub words: Arc<[String]>,
-    /// Why it cannot be started.
+    /// The error that prevents it from starting, if any.
     pub missing: Option<Arc<str>>,
-    /// It ends by itself.
+    /// Set if it exits on its own.
     pub ends: Option<Ending>,
-    /// Signals that end it.
+    /// The signals that terminate it.
     pub handles: Handles,
-    /// So long after such a signal, with this code (none: 128 and the signal's number).
+    /// Delay from such a signal to the exit, and the exit code (`None` means 128 plus the signal number).
     pub stops: (Duration, Option<i32>),
-    /// It is the image's own: the catalogue's words of logs, ports, health and memory are about it.
+    /// Whether this is the image's own server, to which the catalogue's logs, ports, health and memory apply.
     pub own: bool,
-    /// The predicted course of a command that is not the image's server.
+    /// The predicted behaviour of a command that is not the image's server.
     pub course: Arc<Course>,
 }
 
-/// A process that ends by itself.
+/// How a process exits on its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ending {
-    /// So long after its start.
+    /// Time from start to exit.
     pub after: Duration,
-    /// With this code.
+    /// Exit code.
     pub code: i32,
 }
 
-/// Which signals end a process (SIGKILL always does).
+/// The signals that terminate a process, besides SIGKILL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Handles {
-    /// None.
+    /// No signals.
     Nothing,
-    /// Those that are meant to: HUP, INT, QUIT, TERM.
+    /// The usual termination signals: HUP, INT, QUIT and TERM.
     Usual,
-    /// Those of these numbers, as bits.
+    /// The signals in this bit set.
     These(u64),
 }
 
@@ -63,7 +63,7 @@ pub const KILL: i32 = 9;
 /// SIGTERM.
 pub const TERM: i32 = 15;
 
-/// How long an entrypoint script takes to fail, or an init process to pass on a signal.
+/// Time for an entrypoint script to fail, or for an init process to forward a signal.
 const MOMENT: Duration = Duration::from_millis(10);
 
 /// The number of a signal: `SIGTERM`, `term`, `15`.
@@ -97,8 +97,8 @@ pub(super) struct Launcher<'a> {
 }
 
 impl Launcher<'_> {
-    /// Completes a program from [`Program::server`]. Returns how many of its words are entrypoint scripts that only start
-    /// the rest, and how to run that.
+    /// Completes a program from [`Program::server`]. Returns the number of leading words that are only entrypoint
+    /// wrappers, and how to run the rest.
     pub fn launch(&self, program: &mut Program) -> (usize, Launch) {
         self.launch_within(program, course::BRIEF)
     }
@@ -252,7 +252,7 @@ impl Program {
         Launch::Fails(error)
     }
 
-    /// How a signal ends it, if it does: so long after, with this code.
+    /// The delay and exit code if `signal` terminates the program.
     pub fn ended_by(&self, signal: i32) -> Option<(Duration, i32)> {
         let handled = match self.handles {
             Handles::Nothing => false,
@@ -280,7 +280,7 @@ pub fn made_from(image: &ImageBehaviour, reference: &str) -> (Vec<String>, Vec<S
     Contents::of(reference).made_from(image)
 }
 
-/// Program and arguments on one line: what holds a blank is put between quotes, whatever it holds.
+/// Joins a command line as Docker displays it: arguments that contain a space are quoted, without escaping.
 fn line(words: &[String]) -> String {
     let mut line = String::with_capacity(words.iter().map(|word| word.len() + 1).sum());
     for (place, word) in words.iter().enumerate() {
@@ -306,7 +306,7 @@ pub(super) fn predict_test(
     find: &dyn Fn(&str) -> Found,
 ) -> Option<(Ending, bool)> {
     let course = predict(&test_command(test), environment, course::BRIEF, find).filter(|course| course.certain)?;
-    // One that never ends runs into any timeout.
+    // A check that never ends exceeds any timeout.
     Some((course.ends.unwrap_or(Ending { after: Duration::from_hours(24), code: 1 }), course.only_waits()))
 }
 
@@ -334,7 +334,7 @@ mod tests {
         run(words).ends.map(|ending| (ending.after.as_millis(), ending.code))
     }
 
-    /// The commands of the recordings.
+    /// The commands used in the recordings.
     #[test]
     fn recorded_commands_do_what_they_did() {
         assert_eq!(ends(&["sh", "-c", "exit 2"]), Some((0, 2)));

@@ -1,13 +1,13 @@
-//! Promises that hold at all times in every run, checked on what each event touches.
+//! Runtime invariant checks, applied to whatever each event touches.
 //!
-//! A broken one is a bug in the model (or a mutant at work), unless somebody has put an older copy of a disk in its place:
-//! it is reported loudly, with its name, the event and the seed, and the run stops.
+//! A violation is a bug in the model (or an injected mutant), unless a disk was restored from an older backup. It stops
+//! the run and is reported with its name, event and seed.
 //!
-//! Raft's own are in `raft`, those of certificates and tokens in `security`, and those of a single store or
-//! leader in `swarm::invariants`. Every [`LOOK_SPACING`] events the newest store is also looked at as a whole.
+//! Raft's invariants are in `raft`, those for certificates and tokens in `security`, and those for a single store or
+//! leader in `swarm::invariants`. The newest store is also checked in full every [`LOOK_SPACING`] events.
 //!
-//! Source: raft-and-security.md §10 (5), control-plane.md §12 (here 1-5, 10, 12, 26, and of 11 that the node was not long
-//! down). Not here: 24 and 25, which are the consensus's (`raft`), and 23, which is a registration's (`security`).
+//! Source: raft-and-security.md §10 (5) and control-plane.md §12 (1-5, 10, 12, 26, and the part of 11 that a node has
+//! not been down for long). Invariants 24 and 25 are checked in `raft`, and 23 in `security`.
 
 mod election;
 #[path = "quorum.rs"]
@@ -29,28 +29,28 @@ use crate::swarm::store::{Event as StoreEvent, LineageId, State, Why};
 use std::fmt;
 use std::sync::Arc;
 
-/// Events between two looks at the whole: so many, ...
+/// Base number of events between two full checks.
 pub(super) const LOOK_SPACING: u64 = 2_000;
-/// ... and so many more for each host.
+/// Additional events between full checks for each host.
 pub(super) const LOOK_SPACING_PER_HOST: u64 = 200;
 
-/// Changes in one proposal of a loop, at most.
+/// Maximum number of changes in one proposal from a control loop.
 const MAX_CHANGES: usize = 200;
 
-/// A broken promise.
+/// An invariant violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The promise's name.
+    /// The invariant's name.
     pub invariant: &'static str,
-    /// What was seen.
+    /// What was observed.
     pub detail: String,
-    /// During which event.
+    /// The event during which it was detected.
     pub event: EventId,
-    /// When.
+    /// The time of that event.
     pub at: Time,
-    /// In the run of this seed.
+    /// The seed of the run.
     pub seed: u64,
-    /// A host whose disk was replaced from outside before: then the model need not be wrong.
+    /// A host whose disk was restored from a backup earlier, in which case the model may not be at fault.
     pub restored: Option<HostId>,
 }
 
@@ -64,7 +64,7 @@ impl fmt::Display for Violation {
     }
 }
 
-/// What must be remembered to check.
+/// The state that the checks need.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Checks {
     pub(super) violation: Option<Violation>,
@@ -75,7 +75,7 @@ pub(super) struct Checks {
 }
 
 impl Env {
-    /// Reports a broken promise; the first one stays.
+    /// Reports an invariant violation. Only the first is kept.
     pub fn violate(&mut self, invariant: &'static str, mut detail: String) {
         if self.checks.violation.is_none() {
             let restored = self.checks.raft.replaced();
@@ -102,7 +102,7 @@ impl Env {
         }
     }
 
-    /// The task model's promises about one change.
+    /// Checks the task state machine's invariants for one change.
     pub fn check_change(&mut self, host: HostId, event: &StoreEvent, why: Why) {
         let StoreEvent::Task { old, new: Some(new) } = event else { return };
         if let Some(broken) = broken_by(old.as_deref(), new, why) {
@@ -121,7 +121,7 @@ impl Env {
         }
     }
 
-    /// Tells the trace of a root that begins to be replaced, or has been.
+    /// Records the start or completion of a root CA rotation.
     fn record_rotation(&mut self, cluster: &Cluster) {
         let under_way = cluster.root_rotation.is_some();
         if std::mem::replace(&mut Arc::make_mut(&mut self.checks).rotating, under_way) != under_way {
@@ -129,7 +129,7 @@ impl Env {
         }
     }
 
-    /// A proposal of one of the leader's loops has at most so many changes (26).
+    /// Invariant 26: a control loop's proposal has at most [`MAX_CHANGES`] changes.
     pub fn check_size(&mut self, changes: &[(crate::swarm::store::Change, Why)]) {
         let by_a_loop = !changes.iter().any(|(_, why)| matches!(why, Why::Request | Why::Setup | Why::Joined));
         if changes.len() > MAX_CHANGES && by_a_loop {
@@ -137,21 +137,21 @@ impl Env {
         }
     }
 
-    /// Looks at a whole store, for those who stop at a moment.
+    /// Checks the invariants of a whole store.
     pub fn check_whole(&mut self, state: &State) {
         if let Some((broken, detail)) = invariants::broken_whole(state) {
             self.violate(broken, detail);
         }
     }
 
-    /// What a leader's memory says of a proposal, or of its store at rest.
+    /// Reports a violation that the leader's own checks found, if any.
     pub fn check_found(&mut self, found: Option<(&'static str, String)>) {
         if let Some((broken, detail)) = found {
             self.violate(broken, detail);
         }
     }
 
-    /// An agent starts nothing that it may not start yet, or not any more (10).
+    /// Invariant 10: an agent starts a task only if its desired state allows it.
     pub fn check_start(&mut self, host: HostId, task: &Task) {
         if !matches!(task.desired, TaskState::Running | TaskState::Complete) {
             let detail =
@@ -160,7 +160,7 @@ impl Env {
         }
     }
 
-    /// Tells the trace of a committed change.
+    /// Checks a committed change and records it in the trace.
     pub fn record_change(&mut self, event: &StoreEvent, why: Why, state: &State) {
         if let Some((broken, detail)) = invariants::broken_by(event, why, state) {
             self.violate(broken, detail);
@@ -168,7 +168,8 @@ impl Env {
         self.trace_change(event, why, state, &[]);
     }
 
-    /// The same without the checks that the leader has made. `state` may include the rest of `proposal`.
+    /// Like [`Self::record_change`], without the checks that the leader has already made. `state` may include the rest
+    /// of `proposal`.
     pub(super) fn trace_change(&mut self, event: &StoreEvent, why: Why, state: &State, proposal: &[StoreEvent]) {
         match event {
             StoreEvent::Cluster(cluster) => {
@@ -295,7 +296,7 @@ impl Env {
         }
     }
 
-    /// Tells the trace of a network; those that stand for the hosts' own go without a word.
+    /// Records a network change in the trace, except for the predefined node-local networks.
     fn record_network(&mut self, old: Option<&Network>, new: Option<&Network>) {
         let Some(network) = new.or(old).filter(|network| !network.is_predefined()) else { return };
         let allocated = |network: Option<&Network>| network.is_some_and(|network| network.allocated.is_some());
@@ -311,10 +312,11 @@ impl Env {
         self.record(What::Object { kind: "network", name: network.name().clone(), change, detail });
     }
 
-    /// The scheduler's promise: a task's node was ready when it was chosen, and has room.
+    /// Checks that the scheduler chose a node that was ready and has enough resources.
     fn check_placement(&mut self, task: &Task, state: &State) {
         let Some(node) = task.node.and_then(|node| state.nodes.get(node)) else { return };
-        // A node may have been drained or lost a moment ago; one that has been down for a second was known to be.
+        // The scheduler may not have seen a very recent change, but must know of a node that has been down for a
+        // second.
         let long_down = node.status.state == NodeState::Down
             && self.kernel.now() - node.meta.updated_at > crate::engine::Duration::from_secs(1);
         if long_down {
@@ -328,7 +330,7 @@ impl Env {
             return;
         }
         for other in state.tasks_of_node(node.key) {
-            // One that waits for room on its node has been promised none.
+            // A pending task holds no reservation, even if it has a node.
             if (TaskState::Assigned..=TaskState::Running).contains(&other.status.state) {
                 free.0 -= other.spec.reserved.nano_cpus;
                 free.1 -= other.spec.reserved.memory_bytes;
@@ -341,12 +343,12 @@ impl Env {
     }
 }
 
-/// What a store breaks when it is looked at as a whole.
+/// The first invariant that a whole store violates, if any.
 pub(in crate::swarm) fn broken_whole(state: &State) -> Option<String> {
     invariants::broken_whole(state).map(|(promise, detail)| format!("{promise}: {detail}"))
 }
 
-/// What a committed change breaks; `state` has it already.
+/// The invariant that a committed change violates, if any. `state` already includes the change.
 #[cfg(test)]
 pub(in crate::swarm) fn broken_by_change(
     event: &StoreEvent,
@@ -362,7 +364,7 @@ pub(in crate::swarm) fn broken_by_change(
     of_task.or_else(|| invariants::broken_by(event, why, state))
 }
 
-/// Which promise of the task model a change breaks.
+/// The task invariant that a change violates, if any.
 fn broken_by(old: Option<&Task>, new: &Task, why: Why) -> Option<&'static str> {
     if new.status.state == TaskState::Remove {
         return Some("\"remove\" is desired, never observed");
@@ -405,7 +407,7 @@ fn broken_by(old: Option<&Task>, new: &Task, why: Why) -> Option<&'static str> {
     None
 }
 
-/// What is wanted of a node now that was not, in words; none if that is the same. Its availability is told elsewhere.
+/// Describes the changes to a node's role and labels, if any. Availability is reported separately.
 fn wanted_of(old: &Node, new: &Node) -> Option<String> {
     let mut changes = Vec::new();
     if old.spec.role != new.spec.role {

@@ -26,33 +26,33 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 impl Entry {
-    /// The turn is taken.
+    /// Commits the load balancer's choice, advancing its round-robin position.
     pub fn take(&self, host: &mut Host) {
         Arc::make_mut(&mut host.network).take(self.network, self.turn.0, self.turn.1);
     }
 }
 
-/// The way of a packet.
+/// The path of one packet.
 #[derive(Clone, Debug)]
 pub struct Walk<'a> {
     hosts: &'a [Arc<Host>],
     env: &'a Env,
-    /// An entry that an earlier packet of the same connection has made, then that of this one.
+    /// The connection's IPVS entry: from an earlier packet, or created by this one.
     pub entry: Option<Entry>,
-    /// The entry is new: its turn is to be taken.
+    /// Whether this packet created the entry, so that the choice must be committed.
     pub fresh: bool,
-    /// It begins in a container that has addresses of its own.
+    /// Whether the source is a container with its own network namespace.
     inside: bool,
     protocol: Protocol,
-    /// Not all packets arrive that are sent; none: all do.
+    /// Set if a link's MTU is too small for full-size packets.
     pub narrow: Option<Narrow>,
-    /// So large are those that the program at the end may send.
+    /// The largest packet that the destination may send, in bytes.
     largest: u16,
-    /// The hosts between which it travels, in order.
+    /// The host-to-host legs of the path, in order.
     pub legs: [Option<(HostId, HostId)>; 2],
-    /// The hops, if somebody wants to know.
+    /// The hops, if an explanation was requested.
     pub hops: Option<Vec<Hop>>,
-    /// The same hops in no particular language.
+    /// The hops with untranslated messages.
     pub(crate) steps: Option<Vec<Step>>,
 }
 
@@ -102,7 +102,7 @@ pub(crate) fn route<'a>(
 }
 
 impl<'a> Walk<'a> {
-    /// Writes down a place and what happens there, if somebody wants to know.
+    /// Records a hop, if an explanation was requested.
     fn note(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
         if self.steps.is_some() {
             let (place, what) = hop(self);
@@ -110,14 +110,14 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Writes down what is in the way at the last place.
+    /// Attaches a drop cause to the last hop.
     fn ends_for(&mut self, trouble: Option<Trouble>) {
         if let Some(hop) = self.steps.as_mut().and_then(|hops| hops.last_mut()) {
             hop.trouble = trouble;
         }
     }
 
-    /// Writes down what becomes of it between two nodes.
+    /// Records a hop that crosses a link between two nodes.
     fn note_wire(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
         self.note(hop);
         if let Some(hop) = self.steps.as_mut().and_then(|hops| hops.last_mut()) {
@@ -125,7 +125,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Packets of up to so many bytes come over a wire, with so many added around them: not all of them, perhaps.
+    /// Checks whether packets of `largest` bytes plus `added` bytes of encapsulation fit the link's MTU, and keeps the
+    /// tightest bottleneck.
     fn passes_wire(&mut self, a: HostId, b: HostId, largest: u16, added: u16) {
         let net = &self.env.net;
         let carries = net.link(b, a).mtu().min(net.link(a, b).mtu());
@@ -143,7 +144,7 @@ impl<'a> Walk<'a> {
         self.hosts[endpoint.host.index()].engine.containers.get(&endpoint.container)
     }
 
-    /// What a container is called where people read it: `web.2`.
+    /// A container's display name, such as `web.2`.
     fn called(&self, endpoint: Endpoint) -> Text {
         let Some(container) = self.container(endpoint) else { return t!(why_hop_removed_container) };
         container.task().map_or_else(|| container.name.to_text(), |task| task.name().into())
@@ -168,7 +169,7 @@ impl<'a> Walk<'a> {
         let machine = self.env.net.host_at(to);
         if let Some(interface) = all.iter().find(|interface| interface.subnet.contains(to)) {
             if machine.is_some() {
-                // Nobody checks a swarm's subnets against the wires of its hosts.
+                // Swarm does not check its subnets against the hosts' network.
                 let network = &interface.network;
                 self.note(|_| {
                     let what = t!(why_hop_subnet_overlap, network, address = to);
@@ -198,7 +199,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// On a network of the swarm, from an address there.
+    /// Routes a packet on an overlay network.
     fn overlay(&mut self, node: HostId, known: &'a Known, from: Ipv4Addr, to: Ipv4Addr, port: u16) -> Fate {
         let network = known.network.name();
         if let Some(balancer) = known.balancer_at(to) {
@@ -239,7 +240,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// A load balancer chooses, or has chosen.
+    /// Returns the connection's existing backend, or lets the load balancer choose one.
     fn balanced(&mut self, node: HostId, known: &'a Known, number: usize) -> Option<Endpoint> {
         let balancer = &known.balancers()[number];
         let place = || t!(why_hop_balancer, network = known.network.name(), node = self.hosts[node.index()].name);
@@ -273,7 +274,7 @@ impl<'a> Walk<'a> {
         Some(backend)
     }
 
-    /// To a container whose address this node knows.
+    /// Forwards a packet to a container whose address this node knows.
     fn deliver(&mut self, node: HostId, known: &'a Known, to: Endpoint, port: u16, seen: Ipv4Addr) -> Fate {
         self.largest = known.network.mtu();
         if to.host == node {
@@ -319,17 +320,17 @@ impl<'a> Walk<'a> {
             self.note_wire(|_| (place(), lost));
             return Fate::Silence;
         }
-        // What containers send is as large as their network says, whatever the hosts' wire carries.
+        // Containers use the overlay's MTU regardless of the underlying link's.
         self.passes_wire(node, to.host, known.network.mtu(), known.network.on_the_wire(0));
         self.note_wire(|_| (place(), t!(why_hop_forwarded)));
         match self.program(to, port, seen) {
-            // Nobody is there who could say so.
+            // A remote node sends no ICMP error for a missing endpoint.
             Fate::NoRoute => Fate::Silence,
             fate => fate,
         }
     }
 
-    /// At a container's own door.
+    /// Delivers a packet to the destination container.
     fn program(&mut self, at: Endpoint, port: u16, seen: Ipv4Addr) -> Fate {
         let place = |walk: &Self| t!(why_located, name = walk.called(at), node = walk.host(at.host).name);
         let Some(container) = self.container(at) else {
@@ -337,7 +338,7 @@ impl<'a> Walk<'a> {
             return Fate::NoRoute;
         };
         if !container.runs() {
-            // Its sandbox stands as long as its own node knows its address.
+            // The sandbox exists as long as its node still has the endpoint's records.
             let stands = !self.host(at.host).network.records_of(at).is_empty();
             self.note(|walk| (place(walk), t!(why_hop_stale_exited)));
             self.ends_for(container.task().map(|task| Trouble::Ended(task.id)));
@@ -359,7 +360,7 @@ impl<'a> Walk<'a> {
         Fate::Taken { by: at, port, seen }
     }
 
-    /// To a port of a host, from another one or from outside.
+    /// Routes a packet to a host's port, from a host or from outside the cluster.
     fn arrive_at_host(&mut self, from: Option<HostId>, to: Ipv4Addr, port: u16) -> Fate {
         let net = &self.env.net;
         let host = match (from, net.host_at(to)) {
@@ -415,18 +416,18 @@ impl<'a> Walk<'a> {
         self.arrives(host, client, to, port)
     }
 
-    /// The address of clients outside of the cluster: a high one on the hosts' wire, that no host has.
+    /// The address of external clients: the highest unused one in the hosts' subnet.
     fn outside(&self) -> Ipv4Addr {
         let wire = u32::from(self.hosts[0].interface) & 0xffff_ff00;
         let mut free = (1..=250).rev().map(|last| Ipv4Addr::from(wire | last));
         free.find(|address| self.env.net.host_at(*address).is_none()).unwrap_or(Ipv4Addr::UNSPECIFIED)
     }
 
-    /// At a port of a host: of a container there, or of the routing mesh.
+    /// Dispatches a packet at a host's port to the routing mesh or a local container.
     fn arrives(&mut self, host: HostId, client: Ipv4Addr, to: Ipv4Addr, port: u16) -> Fate {
         let there = self.host(host);
         let known = there.network.ingress().filter(|_| self.env.settings.ipvs);
-        // The mesh's rule stands before those of the host's own containers.
+        // The ingress rule takes precedence over local port mappings.
         let Some((known, (balancer, bound))) = known.and_then(|k| Some((k, k.published(port, self.protocol)?))) else {
             return self.closing(host, port).unwrap_or_else(|| self.own_port(host, client, to, port));
         };
@@ -442,7 +443,7 @@ impl<'a> Walk<'a> {
         self.through_mesh(host, known, (balancer, bound), client)
     }
 
-    /// Through the routing mesh, from the node where it is entered.
+    /// Forwards a packet through the routing mesh from the node where it entered.
     fn through_mesh(
         &mut self,
         host: HostId,
@@ -454,8 +455,8 @@ impl<'a> Walk<'a> {
         self.deliver(host, known, backend, bound.target, known.balancer.unwrap_or(client))
     }
 
-    /// At a port whose last task has gone just now: its rules go step by step. At first what comes is lost, then it finds the socket
-    /// with which the docker daemon has kept the port, and that is closed.
+    /// Handles a published port whose last task has just gone. Its rules are removed in steps: packets are first
+    /// dropped, then reach the daemon's placeholder socket and are reset.
     fn closing(&mut self, host: HostId, port: u16) -> Option<Fate> {
         let there = self.host(host);
         let known = there.network.ingress().filter(|_| self.env.settings.ipvs)?;
@@ -471,7 +472,7 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// It has no network of its own: its ports are its host's.
+/// Whether the container uses the host's network namespace.
 fn on_host_network(container: &Container) -> bool {
     match &container.owner {
         Owner::Task(task) => {

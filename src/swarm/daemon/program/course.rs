@@ -19,11 +19,11 @@ pub const DATE: char = '\u{f8f1}';
 /// See [`DATE`].
 pub const DATE_END: char = '\u{f8f2}';
 
-/// How many sleeps, and loop iterations between two sleeps, are run when a container starts.
+/// Limit on sleeps, and on loop iterations between two sleeps, when predicting at container start.
 pub(super) const BRIEF: u32 = 8;
-/// The same for a caller that wants the whole course.
+/// The limit for a caller that wants a full prediction.
 pub(super) const THOROUGH: u32 = 2_000;
-/// The same for a query up to a given time.
+/// The limit for a query up to a given time.
 const LONGEST: u32 = 100_000;
 /// How far ahead the next line or change is looked for.
 const HORIZON: Duration = Duration::from_hours(1);
@@ -33,7 +33,7 @@ const HORIZON: Duration = Duration::from_hours(1);
 pub struct Said {
     /// The time since its start.
     pub after: Duration,
-    /// It goes to stderr.
+    /// Whether it goes to stderr.
     pub errors: bool,
     /// The line, without its newline.
     pub text: Arc<str>,
@@ -110,7 +110,7 @@ impl Course {
         run
     }
 
-    /// The last `most` lines that it has written after running for `ran`.
+    /// The last `most` lines written after running for `ran`.
     pub fn lines(&self, ran: Duration, most: usize) -> Vec<Said> {
         let mut lines = self.until(ran).said;
         lines.split_off(lines.len().saturating_sub(most))
@@ -131,7 +131,7 @@ impl Course {
         self.changes(done, done.unwrap_or_default() + HORIZON).first().map(|(after, _)| *after)
     }
 
-    /// What it writes when a signal ends it.
+    /// The lines written when a signal terminates it.
     pub fn last_words(&self) -> &[Arc<str>] {
         &self.last
     }

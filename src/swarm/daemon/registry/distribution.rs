@@ -34,7 +34,7 @@ pub(crate) struct Distribution {
     pub service_credentials: BTreeMap<String, String>,
 }
 
-/// Who asks a registry.
+/// The identity under which a registry is queried.
 #[derive(Clone, Copy)]
 pub(crate) struct Requester<'a> {
     pub host: HostId,

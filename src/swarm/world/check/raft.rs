@@ -1,9 +1,9 @@
-//! Raft's promises, checked on what each event touches: a write, a message, an election, a commit.
+//! Raft's invariants, checked on each write, message, election and commit.
 //!
-//! What must be remembered for that is little: who led which term, who voted for whom last, which entries were written at
-//! the last few thousand places of each line of history, and how far each member has come.
+//! The checks keep little state: the leader of each term, each member's recent votes, the entries written at the last
+//! few thousand indexes of each lineage, and each member's progress.
 //!
-//! Not here: State Machine Safety, which the shared history of the stores holds (`store::Lineage`).
+//! State Machine Safety is checked by the stores' shared history (`store::Lineage`).
 //!
 //! Source: raft-and-security.md §10 (1-4, 6-16).
 
@@ -17,19 +17,19 @@ use crate::swarm::store::{LineageId, Proposal};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Places of the log in one part of the memory; copies share the parts.
+/// Number of log indexes per chunk of the written-entry history. Clones share chunks.
 const PART: Index = 64;
-/// Votes that are remembered of each member.
+/// Number of votes remembered per member.
 const VOTES: usize = 64;
-/// Parts that are remembered of each line of history.
+/// Number of chunks remembered per lineage.
 const PARTS: usize = 64;
 
 type Payload = Arc<Proposal>;
 
-/// An entry that some member has written: place, term, term of the entry before, and what it says.
+/// An entry that some member has written: index, term, previous entry's term and content ID.
 type Written = (Index, Term, Term, u64);
 
-/// What must be remembered.
+/// The state of the Raft checks.
 #[derive(Clone, Debug, Default)]
 pub(in crate::swarm::world) struct Facts {
     leaders: BTreeMap<(LineageId, Term), HostId>,
@@ -45,24 +45,24 @@ impl Facts {
         self.leaders.len()
     }
 
-    /// A host whose disk was replaced from outside.
+    /// A host whose disk was restored from a backup, if any.
     pub(super) fn replaced(&self) -> Option<HostId> {
         self.replaced.values().next().copied()
     }
 }
 
-/// How far a member's process has come.
+/// The last observed state of a member's process.
 #[derive(Clone, Copy, Debug, Default)]
 struct Reached {
     boot: Boot,
     term: Term,
     commit: Index,
     applied: Index,
-    /// While it leads this term: the last index of its log.
+    /// The term and last log index, while it is the leader.
     leading: Option<(Term, Index)>,
 }
 
-/// What an entry says, as a number.
+/// A number that identifies an entry's content.
 fn identity(kind: &EntryKind<Payload>) -> u64 {
     match kind {
         EntryKind::Empty => 0,
@@ -72,9 +72,9 @@ fn identity(kind: &EntryKind<Payload>) -> u64 {
 }
 
 impl Env {
-    /// The disk of a member was replaced from outside by an older copy, which may have forgotten votes that the member gave and
-    /// entries that it had. Raft's promises do not hold for such a member: what is remembered of its votes and what the leader
-    /// believes of its log is not held against it. If the others suffer by it, the run ends and says of whose disk.
+    /// Records that a member's disk was replaced with an older copy, which may have lost votes and entries. Raft's
+    /// guarantees do not cover such a member, so its earlier votes and the leader's view of its log are no longer
+    /// checked. A violation that results elsewhere still stops the run, and names this host.
     pub fn disk_replaced(&mut self, host: HostId, member: MemberId) {
         let facts = &mut Arc::make_mut(&mut self.checks).raft;
         facts.voted.remove(&member);
@@ -82,8 +82,8 @@ impl Env {
         facts.replaced.insert(member, host);
     }
 
-    /// Election Safety: at most one leader a term. Leader Completeness: whoever is elected has every entry that was
-    /// committed in an older term.
+    /// Checks Election Safety (at most one leader per term) and Leader Completeness (a new leader has every entry
+    /// committed in an earlier term).
     pub fn check_election(&mut self, lineage: LineageId, term: Term, host: HostId, log: &Log<Payload>) {
         let facts = &mut Arc::make_mut(&mut self.checks).raft;
         let first = *facts.leaders.entry((lineage, term)).or_insert(host);
@@ -91,7 +91,7 @@ impl Env {
             let detail = format!("{} and {} both lead term {term}", self.name(first), self.name(host));
             self.violate("Election Safety", detail);
         }
-        // A leader of an older term, elected behind the back of a newer one, need not have what that one commits.
+        // A leader elected late for an older term need not have the entries that a newer leader committed.
         let Some((index, committed)) = self.lineages[lineage.0 as usize].last_before(term) else { return };
         let missing = log.last_index() < index || log.term(index).is_some_and(|own| own != committed);
         if missing {
@@ -105,7 +105,7 @@ impl Env {
         }
     }
 
-    /// Log Matching: entries of the same place and term say the same, and follow an entry of the same term.
+    /// Checks Log Matching: entries with the same index and term have the same content and the same previous term.
     pub fn check_written(&mut self, host: HostId, lineage: LineageId, first: Index, log: &Log<Payload>) {
         let mut before = log.term(first - 1).unwrap_or(0);
         for entry in log.iter_from(first) {
@@ -137,8 +137,8 @@ impl Env {
         }
     }
 
-    /// Durability before reply: what a message says of its sender is on the sender's disk. And one vote a term, restarts
-    /// included.
+    /// Checks that the state a message attests to is on the sender's disk, and that a member votes once per term, even
+    /// across restarts.
     #[inline]
     pub fn check_sent(&mut self, host: HostId, member: MemberId, message: &Message<Payload>, disk: &Stored<Payload>) {
         let attests =
@@ -169,7 +169,7 @@ impl Env {
             self.violate("Raft state is persisted before replying", detail);
         }
         let Some(vote) = vote else { return };
-        // A slow disk lets out an old vote behind a newer one: what counts is that each term has one.
+        // With a slow disk, an old vote can be sent after a newer one, so votes are compared per term.
         let known = Arc::make_mut(&mut self.checks).raft.voted.entry(member).or_default();
         let before = *known.entry(message.term).or_insert(vote);
         if known.len() > VOTES {
@@ -185,7 +185,8 @@ impl Env {
         }
     }
 
-    /// Terms, commit and applied indexes of a process never go back and keep their order; a leader's log only grows.
+    /// Checks that a process's term, commit index and applied index never decrease, that `applied <= commit <= last`,
+    /// and Leader Append-Only.
     pub fn check_reached(&mut self, host: HostId, boot: Boot, manager: &Manager) {
         let raft = &manager.raft;
         let (term, commit, applied, last) = (raft.term(), raft.commit(), raft.applied(), raft.last_index());
@@ -210,7 +211,8 @@ impl Env {
         }
     }
 
-    /// Ids of members are used once, a node is one member, and Raft counts the same voters as the store shows.
+    /// Checks that member IDs are not reused, that each node is at most one member, and that Raft's voters match the
+    /// store.
     pub fn check_members(&mut self, host: HostId, manager: &Manager) {
         let members = &manager.state.members;
         let voters: Vec<_> = manager.raft.voters().collect();
@@ -230,19 +232,20 @@ impl Env {
         self.violate("Raft members are unique and match the store", detail);
     }
 
-    /// CheckQuorum: nobody leads for longer than two election time-outs without a word from a majority.
+    /// Reports a CheckQuorum violation: a leader has not heard from a majority for two election timeouts.
     pub fn check_leads(&mut self, host: HostId, silent: u64) {
         let detail = format!("{} leads and has not heard from a majority for {silent} ticks", self.name(host));
         self.violate("a leader hears from a majority", detail);
     }
 
-    /// The lease: whoever heard from a leader within the shortest election time-out follows no candidate.
+    /// Reports a lease violation: a member followed a candidate within the minimum election timeout of hearing from its
+    /// leader.
     pub fn check_lease(&mut self, host: HostId, elapsed: u32) {
         let detail = format!("{} follows a candidate {elapsed} ticks after it heard from its leader", self.name(host));
         self.violate("the lease holds", detail);
     }
 
-    /// One change of the set of members at a time.
+    /// Reports that more than one membership change is pending.
     pub fn check_one_change(&mut self, host: HostId, changes: usize) {
         let detail =
             format!("the leader {} has {changes} changes of the members that are not applied", self.name(host));
@@ -251,15 +254,15 @@ impl Env {
 }
 
 impl World {
-    /// The commit rule, when a leader's commit index has moved: the entry is of the leader's term and on the disks of a
-    /// majority; and what the leader believes of the others' logs is so.
+    /// Checks an advance of the leader's commit index: the entry is from the leader's term and persisted on a majority,
+    /// and the leader's progress for each follower matches that follower's log.
     pub(in crate::swarm::world) fn check_commit(&mut self, leader: HostId, before: Index) {
         let host = &self.hosts[leader.index()];
         let Some(manager) = host.manager.as_ref().filter(|manager| manager.raft.role() == Role::Leader) else { return };
         let (commit, term) = (manager.raft.commit(), manager.raft.term());
         let log = manager.raft.log();
         let of_term = log.term(commit);
-        // Whoever is taken out by the entry itself counts for it, and is listed no more.
+        // A member that this entry removes still counts towards it, but is no longer listed in the store.
         let disk_of = |member: MemberId| {
             let listed = manager.state.members.iter().find(|known| known.raft == member);
             let host = listed.map(|known| &self.hosts[known.host.index()]);
@@ -274,8 +277,8 @@ impl World {
                 snapshot || stored.log.term(commit) == of_term
             })
         };
-        // Those who counted: the members of now or, if changes of the members were committed and applied in this very event,
-        // those of before each of them.
+        // The candidate configurations: the current one, and the one before each membership change that was committed
+        // and applied in this event.
         let mut counted = vec![manager.raft.voters().collect::<Vec<_>>()];
         let committed = log.iter_from((before + 1).max(log.first_index())).take_while(|entry| entry.index <= commit);
         let changes = committed.filter_map(|entry| match &entry.kind {

@@ -1,7 +1,7 @@
-//! Promises about certificates, tokens and locks (raft-and-security.md §10, 20 to 25).
+//! Invariants for certificates, join tokens and autolock (raft-and-security.md §10, 20 to 25).
 //!
-//! 20 is looked at where a session is admitted (the handshake itself is `world::tls`), 21 where a certificate is signed,
-//! 22 where a node is let in, 23 where the cluster object changes, 24 where a packet arrives, 25 at admission again.
+//! Invariants 20 and 25 are checked when a session is admitted (the handshake itself is in `world::tls`), 21 when a
+//! certificate is signed, 22 when a node joins, 23 when the cluster object changes, and 24 when a packet arrives.
 
 use super::Env;
 use crate::net::HostId;
@@ -11,17 +11,18 @@ use crate::swarm::store::State;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What must be remembered to check.
+/// The state of the security checks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seen {
-    /// Who holds the key of a node: the host that its first certificate went to.
+    /// The host that holds each node's key: the one that received its first certificate.
     holders: BTreeMap<Id, HostId>,
-    /// The cluster object of each cluster as it was last.
+    /// The last observed cluster object of each cluster.
     clusters: BTreeMap<Id, Arc<Cluster>>,
 }
 
 impl Env {
-    /// A session is admitted only with this cluster's certificate, of a node that is there, from the host that is it.
+    /// Checks that a session is admitted only with this cluster's certificate, for a node that has not been removed,
+    /// and from that node's host.
     pub fn check_registration(
         &mut self,
         shown: &Certificate,
@@ -42,7 +43,7 @@ impl Env {
         }
     }
 
-    /// A certificate says the node's role, and goes to the host that has always had the node's key.
+    /// Checks that a certificate carries the node's role and goes to the host that holds the node's key.
     pub fn check_signed(&mut self, certificate: &Certificate, role: Option<Role>, host: HostId) {
         if role.is_some_and(|role| role != certificate.role) {
             let detail = format!("{} got a certificate as {:?}", certificate.node, certificate.role);
@@ -56,19 +57,20 @@ impl Env {
         }
     }
 
-    /// Whoever is let in named one of the two tokens in force.
+    /// Checks that a joining node presented the current token for its role.
     pub fn check_token(&mut self, token: &str, role: Role, cluster: &Cluster) {
         if token != cluster.token(role == Role::Manager) {
             self.violate("only current join tokens are accepted", format!("a {} joined with {token}", role.as_str()));
         }
     }
 
-    /// No root takes over while a node has another issuer, and both tokens change with it.
+    /// Checks that a root CA rotation completes only once every node has the new issuer, and that it changes both join
+    /// tokens.
     pub fn check_root(&mut self, cluster: &Arc<Cluster>, state: &State) {
         let checks = Arc::make_mut(&mut self.checks);
         let Some(before) = checks.security.clusters.insert(cluster.id, cluster.clone()) else { return };
         let root = cluster.root;
-        // An object from before a force-new-cluster may show an older root again; that is no completion.
+        // A force-new-cluster can bring back an older root, which is not a completed rotation.
         if before.root == root || before.root_rotation.is_none_or(|rotation| rotation.next != root) {
             return;
         }
@@ -87,7 +89,7 @@ mod tests {
     use super::*;
     use crate::swarm::world::{DataCentre, World};
 
-    /// What the checks say about a world in which something is done that must not be.
+    /// The invariant that is reported after `break_it` tampers with a fresh world.
     fn seen(break_it: impl FnOnce(&mut World, Cluster)) -> &'static str {
         let mut world = World::new(&DataCentre::swarm(1, 1, 1));
         world.run_until(crate::engine::Time::ZERO);

@@ -13,11 +13,11 @@ use crate::swarm::object::NetworkKey;
 use crate::swarm::world::DaemonState;
 use std::collections::BTreeMap;
 
-/// After so long without news or faults all nodes know the same: a time of suspicion, and a bulk sync.
+/// Quiet period after which all nodes must have converged: long enough for a suspicion timeout and a bulk sync.
 const CALM: Duration = Duration::from_minutes(2);
 
 impl World {
-    /// 8 and 9: a balancer has picked a backend for a new connection.
+    /// Invariants 8 and 9: checks the backend that a load balancer chose for a new connection.
     pub(in crate::swarm::world) fn check_turn(&mut self, entry: &Entry) {
         let known = self.hosts[entry.host.index()].network.network(entry.network);
         if let Some(detail) = known.and_then(|known| known.broken(entry.backend)) {
@@ -30,7 +30,7 @@ impl World {
         }
     }
 
-    /// 11: nothing has happened for a while, and nothing is amiss: all nodes on a network know the same of it.
+    /// Invariant 11: after a quiet period without faults, all nodes on a network have the same view of it.
     pub(in crate::swarm::world) fn check_views(&mut self) {
         self.check_quorum(self.quorum());
         let Some(since) = self.env.gossip.last_change else { return };

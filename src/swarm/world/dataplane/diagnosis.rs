@@ -1,5 +1,5 @@
-//! Why a packet does not arrive, and why a node knows of nobody: what the way itself does not show, looked up in the world as it
-//! is, for whoever wants to know.
+//! Explains dropped packets and missing backends from the actual state of the world, which the packet's path alone does
+//! not show.
 //!
 //! Source: networking.md §8.
 
@@ -12,7 +12,7 @@ use crate::swarm::network::{ESP_PROTOCOL, GOSSIP_PORT};
 use crate::swarm::world::{DaemonState, Host};
 
 impl Walk<'_> {
-    /// Why nothing that one host sends to a port of another arrives, if so.
+    /// The reason why traffic from one host to a port of another is blocked, if it is.
     pub(super) fn barrier(&self, from: HostId, to: HostId, port: u16) -> Option<Text> {
         let net = &self.env.net;
         if net.passable(from, to, port) {
@@ -40,15 +40,16 @@ impl Walk<'_> {
         })
     }
 
-    /// Whether the service of a container's task is still there, as far as a leader knows: a node without its daemon, or cut off,
-    /// runs on what was removed.
+    /// Whether the task's service still exists according to the leader. A partitioned node, or one whose daemon is
+    /// down, keeps running removed tasks.
     fn is_wanted(&self, container: &Container) -> bool {
         let mut leaders = self.hosts.iter().filter_map(|host| host.manager.as_ref()).filter(|own| own.leads());
         let Some(task) = container.task() else { return false };
         leaders.next().is_none_or(|leader| leader.state.services.get(task.service).is_some())
     }
 
-    /// Why a node knows of no task behind a published port, where there is one; and what keeps the news away, if something does.
+    /// Explains why a node knows no backend for a published port although one is running. Also returns what blocks the
+    /// gossip, if anything.
     pub(super) fn unheard(&self, here: &Host, port: u16) -> Option<(Text, Option<Trouble>)> {
         let publishes = |container: &Container| {
             let mut ports = container.task().into_iter().flat_map(|task| task.ports.iter());

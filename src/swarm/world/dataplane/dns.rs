@@ -1,10 +1,9 @@
-//! What a name stands for: the resolver that every container on a network with names asks, and that lives in its node's docker
-//! daemon.
+//! Docker's embedded DNS server, which runs in each node's daemon and serves containers on user-defined networks.
 //!
-//! It answers by what that node has heard. A service's name is there from its first container that can be found until the last
-//! one is gone; what nobody here knows is asked of the hosts' own resolver, which knows no services.
+//! It answers from that node's gossip records. A service name resolves from when its first container is discoverable
+//! until its last one is gone. Unknown names are forwarded to the host's resolver, which knows no services.
 //!
-//! Source: networking.md §3; recordings dataplane/02 and docker-29/01.
+//! Source: networking.md §3; recording docker-29/01.
 
 use crate::engine::Key;
 use crate::i18n::{Text, t};
@@ -18,7 +17,7 @@ use crate::swarm::world::{DaemonState, Env, Host};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// What a name stands for inside a container; `draws` orders several addresses. Programs look into `/etc/hosts` first.
+/// Resolves a name in a container, trying `/etc/hosts` before DNS. `draws` shuffles the addresses.
 pub fn resolve(host: &Host, container: &Container, name: &str, draws: Key, env: &Env) -> Answer {
     match in_file(host, container, name) {
         Some(address) => Answer::Addresses(vec![address]),
@@ -26,7 +25,7 @@ pub fn resolve(host: &Host, container: &Container, name: &str, draws: Key, env: 
     }
 }
 
-/// The address that a container's `/etc/hosts` has for a name: those that it was given, and its own hostname.
+/// Looks a name up in a container's `/etc/hosts`: its extra hosts and its own hostname.
 fn in_file(host: &Host, container: &Container, name: &str) -> Option<Ipv4Addr> {
     let given = container.extra_hosts().into_iter().find(|(own, _)| own.eq_ignore_ascii_case(name));
     if let Some((_, address)) = given {
@@ -39,7 +38,7 @@ fn in_file(host: &Host, container: &Container, name: &str) -> Option<Ipv4Addr> {
     host.engine.interfaces(container).into_iter().find(listed).map(|interface| interface.address)
 }
 
-/// What the server that a container asks for names says.
+/// Queries the container's DNS server.
 pub fn lookup(host: &Host, container: &Container, name: &str, draws: Key, env: &Env) -> Answer {
     let name = name.strip_suffix('.').unwrap_or(name).to_lowercase();
     if let Ok(address) = name.parse() {
@@ -53,7 +52,7 @@ pub fn lookup(host: &Host, container: &Container, name: &str, draws: Key, env: &
     if !nets.is_empty() && (host.daemon != DaemonState::Running || host.is_paused()) {
         return Answer::Failed;
     }
-    // `web`, and for `web.mynet` that name on that network.
+    // Try the whole name, then each split into `NAME.NETWORK`.
     let mut candidates = vec![(name.as_str(), None)];
     candidates.extend(name.rmatch_indices('.').map(|(at, _)| (&name[..at], Some(&name[at + 1..]))));
     for (wanted, network) in candidates {
@@ -70,15 +69,15 @@ pub fn lookup(host: &Host, container: &Container, name: &str, draws: Key, env: &
             }
         }
     }
-    // Whoever has no way out asks nobody outside.
+    // A container without a gateway cannot reach an upstream server.
     if !all.is_empty() && all.iter().all(|interface| interface.gateway.is_none()) {
         return Answer::Failed;
     }
     outside(host, &container.dns().nameservers, env)
 }
 
-/// What servers outside say, asked one after the other until one has an answer. Those of the world know no name of the lab; on the
-/// lab's own hosts none listens, and the next one is asked.
+/// Queries the upstream servers in order. Public servers know no lab names; the lab's hosts run no DNS server and are
+/// skipped.
 fn outside(host: &Host, servers: &[String], env: &Env) -> Answer {
     let listens = |server: &String| match server.parse::<Ipv4Addr>() {
         Ok(address) => !address.is_loopback() && env.net.host_at(address).is_none(),
@@ -138,7 +137,7 @@ pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: Place, name: 
     (place, why)
 }
 
-/// What a name stands for on a bridge that somebody made on this host.
+/// Resolves a name on a user-defined bridge.
 fn on_bridge(host: &Host, network: &str, name: &str) -> Vec<Ipv4Addr> {
     let mut found = Vec::new();
     for (id, lease) in host.engine.bridges.users(network) {
@@ -153,7 +152,7 @@ fn on_bridge(host: &Host, network: &str, name: &str) -> Vec<Ipv4Addr> {
     found
 }
 
-/// The name of whoever has an address on one of a container's networks (`NAME.NETWORK`).
+/// Reverse lookup on a container's networks. Returns `NAME.NETWORK`.
 pub fn reverse(host: &Host, container: &Container, address: Ipv4Addr) -> Option<String> {
     host.engine.interfaces(container).iter().filter(|interface| interface.has_names()).find_map(|interface| {
         if let Some(key) = interface.key {

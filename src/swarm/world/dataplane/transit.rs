@@ -1,7 +1,7 @@
-//! What a packet's way costs: the time that it takes there and back over each wire, or that it is lost there.
+//! Latency and packet loss along a packet's path.
 //!
-//! The way itself is [`follow`]'s; chance is drawn here, from the key that the caller gives, so that the same packet has the same
-//! luck whoever asks.
+//! [`follow`] computes the path. Random draws use the caller's key, so the same packet has the same outcome for every
+//! caller.
 
 use super::follow;
 use crate::engine::{Duration, Key};
@@ -12,47 +12,47 @@ use crate::swarm::world::{Env, Host};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// A segment that is lost on an open connection is sent again after so long.
+/// Retransmission timeout for a segment lost on an established connection.
 const AGAIN: Duration = Duration::from_millis(200);
-/// A wire that is slower is worth a word.
+/// Link latency from which an explanation mentions it.
 const SLOW: Duration = Duration::from_millis(100);
-/// Draws for one packet's try.
+/// Number of random draws reserved for each attempt.
 const DRAWS: u64 = 64;
-/// ... and for one wire of it.
+/// Number of those draws reserved for each link.
 const DRAWS_A_WIRE: u64 = 16;
 
-/// What has become of a first packet.
+/// The outcome of sending a connection's first packet.
 pub(in crate::swarm::world) struct Sent {
     pub fate: Fate,
-    /// What load balancers have decided.
+    /// The load balancer's choice.
     pub entry: Option<Entry>,
-    /// They have decided it now: the turn is to be taken.
+    /// Whether the choice is new and must be committed.
     pub fresh: bool,
-    /// Packets of the answer that are too large do not arrive.
+    /// Set if large response packets exceed a link's MTU.
     pub narrow: Option<Narrow>,
-    /// The handshake's way there and back, and the request's.
+    /// Round-trip time of the handshake. `data` is that of the request.
     pub travel: Duration,
     pub data: Duration,
     pub hops: Vec<Step>,
 }
 
-/// Where a packet is lost: on which leg of the way, and whether it is the answer.
+/// Where a packet was lost: on which leg, and whether it was the reply.
 #[derive(Clone, Copy)]
 struct Lost {
     leg: usize,
     back: bool,
     link: LinkSpec,
-    /// Between these; none where one of them is outside.
+    /// The link's endpoints, or `None` for an external client's link.
     ends: Option<(HostId, HostId)>,
 }
 
 impl Lost {
-    /// How far the packet and its answer have come until then.
+    /// The position of the loss in the round trip, from 0 to 3.
     fn place(self) -> usize {
         if self.back { 3 - self.leg } else { self.leg }
     }
 
-    /// Writes it into what was noted of the way as if all had gone well.
+    /// Amends the hops, which were recorded as if nothing had been lost.
     fn tell(self, hops: &mut Vec<Step>, wire: Text) {
         let share = f64::from(self.link.loss_per_million) / 10_000.0;
         let why = t!(why_packet_loss, percent = share.to_string());
@@ -67,7 +67,7 @@ impl Lost {
     }
 }
 
-/// Notes of a wire on the way that it takes long.
+/// Adds a link's latency to the hops if it is high.
 fn tell_slow(hops: &mut Vec<Step>, leg: usize, link: LinkSpec, (a, b): (HostId, HostId), env: &Env) {
     if link.latency < SLOW {
         return;
@@ -86,8 +86,7 @@ fn tell_slow(hops: &mut Vec<Step>, leg: usize, link: LinkSpec, (a, b): (HostId, 
     }
 }
 
-/// What it costs to travel over one link there and back, with the chance of one packet's try; or whether it was the answer that
-/// was lost.
+/// Draws the round-trip time over one link. `Err` means a loss, and is `true` if the reply was lost.
 fn there_and_back(link: LinkSpec, draws: Key, first: u64) -> Result<Duration, bool> {
     let jitter = link.jitter.as_nanos().unsigned_abs();
     if link.loss_per_million > 0 {
@@ -100,7 +99,7 @@ fn there_and_back(link: LinkSpec, draws: Key, first: u64) -> Result<Duration, bo
     Ok(link.latency * 2 + Duration::from_nanos(more as i64))
 }
 
-/// What becomes of a first packet that is sent now, the `tries`-th of a connection whose chance is `draws`.
+/// Sends a connection's first packet. `tries` is the attempt number and `draws` the connection's random key.
 pub(in crate::swarm::world) fn packet_sent(
     hosts: &[Arc<Host>],
     env: &Env,
@@ -111,7 +110,7 @@ pub(in crate::swarm::world) fn packet_sent(
 ) -> Sent {
     let (mut fate, walk) = follow(hosts, env, from, to, entry, explain);
     let net = &env.net;
-    // There and back over every link, for the handshake and for the request itself.
+    // Sum the round trips over every link, for the handshake and for the request.
     let (mut travel, mut data) = (LOOPBACK * 2, LOOPBACK * 2);
     let between = |(leg, ends): (usize, &Option<(HostId, HostId)>)| {
         let (a, b) = (*ends)?;
@@ -143,7 +142,7 @@ pub(in crate::swarm::world) fn packet_sent(
     if let Some(lost) = lost {
         fate = Fate::Silence;
         if lost.place() == 0 {
-            // It has not come to any load balancer.
+            // The packet never reached a load balancer.
             (decided, fresh) = (entry, false);
         }
         if explain {
