@@ -1,4 +1,4 @@
-//! Time that passes at a terminal because somebody asked for it: `sleep`, `wait`, and how long there is to wait.
+//! Timers for `sleep` and `wait`, bounded by the maximum duration of a run.
 
 use super::terminal::Process;
 use super::{Session, TerminalId};
@@ -8,7 +8,7 @@ use crate::i18n::{Text, t};
 use crate::shell::Pid;
 
 impl Session {
-    /// Lets a process of the shell sleep. Several can sleep at once.
+    /// Puts a shell process to sleep. Several can sleep at once.
     pub(super) fn sleep(&mut self, id: TerminalId, pid: Pid, span: Duration) {
         if span > self.left() {
             let message = self.too_long();
@@ -20,17 +20,17 @@ impl Session {
         self.world.client_timer(client, 0, span);
     }
 
-    /// How much time the lab still has.
+    /// The virtual time that remains before the limit.
     pub(super) fn left(&self) -> Duration {
         Time::ZERO.saturating_add(MAX_DURATION).since(self.world.now())
     }
 
-    /// Why it does not wait for so long.
+    /// The error for a wait that would pass the limit.
     pub(super) fn too_long(&self) -> Text {
         t!(wait_too_long, limit = MAX_DURATION)
     }
 
-    /// Lets the terminal wait.
+    /// Blocks the terminal for `span`.
     pub(super) fn pass_time(&mut self, id: TerminalId, span: Duration) {
         let client = self.new_client(id);
         self.terminals[id.0].process = Some(Process::Sleep { client });

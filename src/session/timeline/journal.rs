@@ -1,4 +1,4 @@
-//! What was typed and printed on the way to a moment: what a person who has sat there all the time would see.
+//! The journal: a transcript of everything typed and printed up to the viewed time.
 
 use super::Timeline;
 use crate::docker::Asked;
@@ -10,23 +10,23 @@ use crate::session::terminal::notice;
 use crate::session::{Chunk, Input, Prompt, Session, TerminalId};
 use std::sync::Arc;
 
-/// Something that stood on a terminal.
+/// An item of the transcript.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Shown {
-    /// A line, behind its prompt.
+    /// A typed line, with its prompt.
     Typed(Prompt, String),
-    /// What was printed.
+    /// Output.
     Printed(Chunk),
 }
 
-/// Where a terminal was, and whether it shows what a command asks for while it is typed.
+/// A terminal's host, and whether it echoes the input that its command is reading.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Stood {
     host: HostId,
     echoes: bool,
 }
 
-/// Whether a terminal shows the line that its command asks for: all but secrets are shown.
+/// Whether a terminal echoes the input that its command is reading. Secrets are not echoed.
 pub(super) fn echoes(session: &Session, id: TerminalId) -> bool {
     session.terminal(id).asks().is_some_and(|asked| asked != Asked::Secret)
 }
@@ -101,7 +101,7 @@ impl Timeline {
         chunks
     }
 
-    /// What had been taken of a terminal's output by the moment that is looked at: its scrollback.
+    /// A terminal's output up to the viewed time.
     pub fn scrollback(&self, id: TerminalId) -> impl Iterator<Item = &Chunk> {
         self.journal().filter_map(move |(terminal, shown)| match shown {
             Shown::Printed(chunk) if terminal == id => Some(chunk),
@@ -109,7 +109,7 @@ impl Timeline {
         })
     }
 
-    /// What had been typed and printed at all terminals by the moment that is looked at.
+    /// The input and output of all terminals up to the viewed time.
     pub fn journal(&self) -> impl Iterator<Item = (TerminalId, &Shown)> {
         let position = self.session().position();
         let past = self.journal.iter().take_while(move |entry| entry.position <= position);
@@ -121,16 +121,17 @@ impl Timeline {
         self.journal.push(Entry { position, terminal, shown: Shown::Typed(prompt, text.to_owned()), message: None });
     }
 
-    /// A line that a command has asked for stands where it was typed.
+    /// Records a line of input that a command has read.
     pub(super) fn note_echo(&mut self, terminal: TerminalId, line: &[u8], position: u64) {
-        // Keys that only mean something leave no trace.
+        // Control keys are not echoed.
         let Some(text) = std::str::from_utf8(line).ok().filter(|text| text.ends_with('\n')) else { return };
         let text = text.to_owned();
         let shown = Shown::Printed(Chunk { stderr: false, text });
         self.journal.push(Entry { position, terminal, shown, message: None });
     }
 
-    /// Writes down what one step of a replay has brought, after so many inputs; `stood` is how each terminal stood before.
+    /// Records the input and output of one replay step. `inputs` counts the inputs already recorded, and `stood` holds
+    /// the terminals' previous states.
     pub(super) fn follow(&mut self, session: &mut Session, inputs: &mut usize, stood: &mut Vec<Stood>) {
         let position = session.position();
         for entry in &session.inputs[*inputs..] {

@@ -1,48 +1,48 @@
-//! One node's load balancer for one service on one network (IPVS, round robin): who gets the next connection.
+//! One node's IPVS round-robin load balancer for one service on one network.
 //!
-//! The list has the container first that the node has learnt of last, and a pick takes the next one behind that of the last
-//! pick. A newcomer comes in at the head and the place is kept, so it has its turn when the round begins anew. Each node
-//! has a round of its own, whoever asks there.
+//! Backends are listed newest first, and each pick takes the backend after the previous pick. A new backend is inserted
+//! at the head without moving the cursor, so it is first picked when the rotation wraps around. Each node has its own
+//! rotation, shared by all its clients.
 //!
-//! Source: networking.md §4.2; recordings dataplane/01 and 02; Linux `ip_vs_rr.c`.
+//! Source: networking.md §4.2; Linux `ip_vs_rr.c`.
 
 use super::record::{Endpoint, Served};
 use crate::swarm::object::{PortConfig, ServiceKey};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// A container that connections go to.
+/// A container that receives connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Backend {
-    /// Which, and where.
+    /// The container and its host.
     pub endpoint: Endpoint,
     /// Its address on the network.
     pub address: Ipv4Addr,
-    /// 1; or 0: it keeps what it has and gets nothing new.
+    /// 1, or 0 if it keeps its connections but gets no new ones.
     pub weight: u8,
 }
 
-/// A virtual service of IPVS. A service whose ports are changed has two while its tasks are replaced.
+/// An IPVS virtual service. A service whose ports change has two while its tasks are replaced.
 #[derive(Clone, Debug)]
 pub struct Balancer {
-    /// Whose tasks.
+    /// The service.
     pub service: ServiceKey,
-    /// Its name.
+    /// The service's name.
     pub name: Arc<str>,
-    /// Its virtual address; none: there is nothing to balance, and names stand for tasks.
+    /// Its virtual IP, or `None` if names resolve directly to tasks.
     pub vip: Option<Ipv4Addr>,
     /// Its ports on the routing mesh.
     pub ports: Arc<[PortConfig]>,
-    /// The firewall mark by which the kernel knows it.
+    /// The firewall mark that identifies it in the kernel.
     pub mark: u32,
     /// The newest first. Nodes with the same tables share the list.
     backends: Arc<Vec<Backend>>,
-    /// Whose turn it was last; none: the round has not begun.
+    /// The index of the last pick, if any.
     last: Option<usize>,
 }
 
 impl Balancer {
-    /// One without backends yet, for a service.
+    /// Creates a balancer without backends.
     pub fn new((service, name): &(ServiceKey, Arc<str>), served: &Served, mark: u32) -> Self {
         Self {
             service: *service,
@@ -60,7 +60,7 @@ impl Balancer {
         Self { backends: Arc::new(backends), ..self.clone() }
     }
 
-    /// It is the one for such a container.
+    /// Whether an endpoint record belongs to this balancer.
     pub fn is_for(&self, served: &Served) -> bool {
         served.service.as_ref().is_some_and(|(service, _)| *service == self.service)
             && self.ports == served.ports
@@ -72,7 +72,7 @@ impl Balancer {
         &self.backends
     }
 
-    /// A container is known from now on, or with another weight.
+    /// Adds a backend, or updates its weight.
     pub fn put(&mut self, endpoint: Endpoint, served: &Served) {
         let weight = u8::from(!served.disabled);
         match Arc::make_mut(&mut self.backends).iter_mut().find(|backend| backend.endpoint == endpoint) {
@@ -84,26 +84,26 @@ impl Balancer {
         }
     }
 
-    /// A container is gone. The round goes on behind the one before it.
+    /// Removes a backend. The rotation continues from its predecessor.
     pub fn remove(&mut self, endpoint: Endpoint) {
         let Some(at) = self.backends.iter().position(|backend| backend.endpoint == endpoint) else { return };
         Arc::make_mut(&mut self.backends).remove(at);
         self.last = self.last.and_then(|last| if last >= at { last.checked_sub(1) } else { Some(last) });
     }
 
-    /// Whose turn it is, without taking it: a place for [`Balancer::take`]. None: nobody takes new connections.
+    /// The index of the next backend, to be passed to [`Balancer::take`]. `None` if no backend accepts new connections.
     pub fn next(&self) -> Option<usize> {
         let begin = self.last.map_or(0, |last| last + 1);
         let count = self.backends.len();
         (begin..begin + count).map(|at| at % count).find(|at| self.backends[*at].weight > 0)
     }
 
-    /// The turn is taken.
+    /// Advances the rotation to the backend at `at`.
     pub fn take(&mut self, at: usize) {
         self.last = Some(at);
     }
 
-    /// It still has this container, at whatever weight.
+    /// Whether this endpoint is a backend, with any weight.
     pub fn has(&self, endpoint: Endpoint) -> bool {
         self.backends.iter().any(|backend| backend.endpoint == endpoint)
     }
@@ -152,7 +152,7 @@ mod tests {
         (0..count).map_while(|_| pick()).collect()
     }
 
-    /// The rounds that were recorded on four nodes (dataplane/01), each by the order in which that node learnt of the tasks.
+    /// The rotations recorded on real nodes, given the order in which each node learned of the tasks.
     #[test]
     fn the_newest_is_first_and_the_own_task_last() {
         assert_eq!(picks(&mut learnt(&[24, 23, 22]), 6), [22, 23, 24, 22, 23, 24]);
@@ -181,7 +181,8 @@ mod tests {
     }
 
     proptest! {
-        /// Whoever stays for k rounds of n is picked k times (networking.md §10, invariant 14), also when others come and go before.
+        /// Over k rotations, each backend is picked k times, whatever changes came before (networking.md §10, invariant
+        /// 14).
         #[test]
         fn a_round_is_fair(before in prop::collection::vec((0u8..8, 0u8..3), 0..30), rounds in 1usize..4) {
             let mut balancer = learnt(&[1]);

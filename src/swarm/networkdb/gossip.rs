@@ -1,26 +1,23 @@
-//! The gossip plane of a swarm: how nodes learn, from each other and from no manager, who is alive, who is on which
-//! overlay network, and which containers stand behind which name. memberlist and NetworkDB, port 7946.
+//! A model of memberlist and NetworkDB (port 7946). Nodes gossip about which nodes are alive, which are on each overlay
+//! network, and which endpoints back each service name. Managers take no part in this.
 //!
-//! One [`Gossip`] is one start of one daemon: a machine without input or output of its own. It takes packets and the
-//! time, and returns packets to send, the moment at which it wants to be woken, and [`News`]. It is not the wires
-//! (whoever owns the machine delivers packets, late, twice or never), not the names and backends made from the records,
-//! and it never asks a manager.
+//! A [`Gossip`] is the state machine of one daemon start and does no I/O. It takes packets and the current time, and
+//! returns packets to send, its next wake-up time and [`News`]. Its owner delivers the packets, and builds DNS names
+//! and backends from the records.
 //!
-//! - `members`: who is alive, suspect, failed or gone; refutation. `probe`: how that is found out. `suspicion`: how long
-//!   a suspect has.
-//! - `records`: the tables of a network, their Lamport times, tombstones, hiding and restoring. `attendance`: who is on
-//!   which network.
-//! - `stream`: what goes over TCP: joining, exchanges of everything, bulk syncs, reconnecting.
-//! - `queue` and `spread`: what is told, how often and to whom. `wave`: the same, worked out at once.
-//! - `plane`: all machines of a swarm together, for whoever has a clock and wires. `calm`: when they can sleep. `cluster`: a
-//!   swarm of nothing but gossip, for study, tests and benches.
+//! - `members`: member states and refutation. `probe`: failure detection. `suspicion`: the suspicion timeout.
+//! - `records`: a network's tables, with Lamport times and tombstones. `attendance`: network membership.
+//! - `stream`: TCP traffic for joins, push/pull, bulk syncs and reconnects.
+//! - `queue` and `spread`: broadcast queues and dissemination. `wave`: precomputed dissemination delays.
+//! - `plane`: the driver for all machines of a swarm. `calm`: quiescence detection. `cluster`: a gossip-only cluster
+//!   for tests and benchmarks.
 //!
 //! # Two fidelities
 //!
-//! Awake, a machine probes and gossips packet by packet. When nothing is new and no wire is at fault, all that would
-//! change nothing: [`settled`] proves it, the machines are put to [sleep](Gossip::sleep) and want no event at all. A
-//! sleeping machine still has news to tell: it tells every peer directly, each after the time that the epidemic would
-//! have taken, which `wave` works out with the same ticks, fan-out and limits. Any fault [rouses](Gossip::rouse) all.
+//! An awake machine probes and gossips packet by packet. When there are no updates or faults, that traffic changes
+//! nothing. [`settled`] detects this, and the machines then [sleep](Gossip::sleep) and schedule no events. A sleeping
+//! machine sends its updates directly to every peer, each with the delay that gossip would have taken. `wave` computes
+//! those delays from the same tick, fan-out and retransmit limit. Any fault [wakes](Gossip::rouse) all machines.
 //!
 //! Follows networking.md §2, §9, §10 (11 to 13, 17) and the measurements in §8.1.
 
@@ -51,13 +48,13 @@ pub use node::Gossip;
 pub use records::Record;
 use std::sync::Arc;
 
-/// One start of the daemon of one host. The real id is random hex, drawn at each start; all that matters of it is that a
-/// daemon that starts again is somebody new, at the same address.
+/// One start of one host's daemon. It stands in for the random id that Docker draws at each start, so a restarted
+/// daemon is a new member at the same address.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Peer {
-    /// The host's number, in place of its address.
+    /// The host's index, which serves as its address.
     pub host: u16,
-    /// Which start of its daemon; later ones are higher.
+    /// The daemon's start count.
     pub start: u32,
 }
 
@@ -65,35 +62,35 @@ pub struct Peer {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NetworkId(pub u128);
 
-/// The key of a record, unique to its owner: the number of its table and an endpoint's id.
+/// A record's key, unique per owner: a table number and an endpoint id.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Key(pub u8, pub u128);
 
-/// What a machine tells those who watch it on its own host.
+/// An event that a machine reports to watchers on its own host.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum News<V> {
-    /// Another node's record can be seen: it is new, or its owner has returned.
+    /// Another node's record became visible: it is new, or its owner has recovered.
     Appeared(NetworkId, Peer, Key, Arc<V>),
-    /// A record that can be seen has a new value.
+    /// A visible record has a new value.
     Changed(NetworkId, Peer, Key, Arc<V>),
-    /// A record can be seen no more: it was deleted, or its owner has failed or left.
+    /// A record is no longer visible: it was deleted, or its owner has failed or left.
     Vanished(NetworkId, Peer, Key),
-    /// A node that was never heard of, or that had left.
+    /// A new node has joined.
     Joined(Peer),
-    /// A node does not answer and did not defend itself.
+    /// A suspect node did not refute the suspicion in time.
     Failed(Peer),
-    /// A failed node is back.
+    /// A failed node has recovered.
     Returned(Peer),
-    /// A node has said farewell, or its daemon has started again and is somebody else now.
+    /// A node has left gracefully, or its daemon has restarted as a new member.
     Left(Peer),
 }
 
-/// What a machine wants done.
+/// The outputs of a machine.
 #[derive(Clone, Debug)]
 pub struct Out<V> {
     /// Packets, in the order of sending.
     pub sends: Vec<Send<V>>,
-    /// What has changed for those who watch, in the order of learning.
+    /// Events for watchers, in order.
     pub news: Vec<News<V>>,
 }
 

@@ -1,13 +1,15 @@
-//! Whole rounds that were recorded while containers came and went (dataplane/01 and 03): each must be one that a balancer can make.
+//! Checks that response sequences recorded on a real swarm, while containers came and went, are ones that the balancer
+//! can produce.
 //!
-//! A recording says who answered, not when a node learnt of whom. So every balancer that may have been there is kept: after each
-//! answer those that would have chosen another one are dropped, and none may be left over at the end.
+//! A recording shows which backend answered, but not when the node learned of each change. The test therefore tracks
+//! all possible balancer states and, after each response, discards those that would have picked differently. At least
+//! one must remain.
 
 use super::tests::{endpoint, served};
 use super::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A balancer by what decides: its list with the weights, and whose turn it was last.
+/// A balancer's relevant state: its backends with their weights, and its last pick.
 type Shape = (Vec<(u8, u8)>, Option<usize>);
 
 fn shape(balancer: &Balancer) -> Shape {
@@ -15,8 +17,8 @@ fn shape(balancer: &Balancer) -> Shape {
     (list.collect(), balancer.last)
 }
 
-/// All balancers that could be there before the next answer of `rest`: whoever answers later may be learnt of now, and whoever does
-/// not for a while may be told to stop, or be gone.
+/// All states reachable before the next response in `rest`. A backend that answers later may be added now, and one that
+/// does not answer soon may be disabled or removed.
 fn possible(known: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Balancer> {
     let mut found: BTreeMap<Shape, Balancer> = BTreeMap::new();
     let mut todo = known;
@@ -43,7 +45,7 @@ fn possible(known: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Balancer> {
     found.into_values().collect()
 }
 
-/// The place of the first answer that no balancer gives; none: all are as they would be.
+/// The index of the first response that no balancer state can produce, if any.
 fn first_wrong(answers: &str) -> Option<usize> {
     let answers: Vec<u8> = answers.bytes().filter(u8::is_ascii_uppercase).collect();
     let all: Vec<u8> = answers.iter().copied().collect::<BTreeSet<u8>>().into_iter().collect();
@@ -65,18 +67,19 @@ fn first_wrong(answers: &str) -> Option<usize> {
 #[test]
 fn recorded_rounds_are_those_of_a_balancer() {
     let rounds = |round: &str, count: usize| round.repeat(count);
-    // A node is drained: A goes, D comes in its place, and has its turn before the others.
+    // A node is drained: D replaces A and, being the newest, is picked first.
     let drained = format!("ABC{}{}B", rounds("BC", 19), rounds("BDC", 6));
-    // 2377 cut at one of four nodes: a replacement beside the old task, then the old one goes; by the mesh and by the service's
-    // address, on three nodes.
+    // Port 2377 is blocked on one of four nodes: a replacement runs beside the old task until that is removed. Observed
+    // on three nodes, through the routing mesh and through the VIP.
     let outside = format!("{}{}{}ABC", rounds("ABCD", 17), rounds("ABCDE", 9), rounds("ABCE", 12));
     let entry = format!("{}{}{}", rounds("ABCD", 17), rounds("EABCD", 9), rounds("EBCD", 4));
     let inside = format!("{}{}{}", rounds("ABCD", 17), rounds("EABCD", 8), rounds("EACD", 14));
-    // 7946 cut: a node loses two of four and has them back, newest first.
+    // Port 7946 is blocked: a node loses two of four backends and regains them, newest first.
     let lost = format!("{}AB{}{}", rounds("ABCD", 14), rounds("DB", 28), rounds("ACDB", 15));
     for answers in [drained, outside, entry, inside, lost] {
         assert_eq!(first_wrong(&answers), None, "{answers}");
     }
-    // (One is cut short where two clients' packets overtook each other.) Not everything is possible.
+    // One sequence above is truncated where two clients' packets were reordered. An impossible sequence must be
+    // rejected.
     assert_eq!(first_wrong("ABCABCABCACBABCABC"), Some(10));
 }

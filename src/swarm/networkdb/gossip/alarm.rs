@@ -1,35 +1,35 @@
-//! When a machine wants to be woken: one moment for each thing that it does by itself.
+//! A machine's timers, one for each background activity.
 
 use super::timing;
 use crate::engine::{Duration, Stream, Time};
 
-/// What a machine does by itself.
+/// A background activity.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Task {
-    /// The next step of the probe under way, or the next probe.
+    /// The next step of the current probe, or the next probe.
     Probe,
     /// A round of gossip about members.
     Rumours,
     /// A round of gossip about records.
     Records,
-    /// A suspect's time is over.
+    /// A suspicion times out.
     Suspicion,
-    /// A probe made for another node is over.
+    /// An indirect probe for another node times out.
     Relay,
-    /// A connection is tried again or given up.
+    /// A connection attempt is retried or times out.
     Dial,
-    /// An exchange of everything about members.
+    /// A push/pull exchange of the membership state.
     Exchange,
     /// Bulk syncs.
     Sync,
-    /// Another try to reach a failed node.
+    /// An attempt to reconnect to a failed node.
     Reconnect,
-    /// A look at the bootstrap peers.
+    /// A check for whether to rejoin the bootstrap peers.
     Rejoin,
 }
 
 impl Task {
-    /// All, in the order in which those due at one moment are done.
+    /// All activities, in the order in which simultaneous ones run.
     pub(super) const ALL: [Task; 10] = [
         Task::Probe,
         Task::Rumours,
@@ -43,7 +43,7 @@ impl Task {
         Task::Rejoin,
     ];
 
-    /// Of a task that is done at regular ticks, their distance.
+    /// The interval of a periodic activity; zero for the others.
     const fn period(self) -> Duration {
         match self {
             Task::Rumours | Task::Records => timing::GOSSIP_TICK,
@@ -57,28 +57,28 @@ impl Task {
     }
 }
 
-/// The moments, and where the ticks of each loop lie.
+/// The deadline and the tick phase of each activity.
 #[derive(Clone, Debug)]
 pub(super) struct Alarms {
     due: [Time; 10],
-    /// A tick of each loop, in nanoseconds.
+    /// The time of one tick of each periodic activity, in nanoseconds.
     phase: [i64; 10],
 }
 
 impl Alarms {
-    /// Nothing is due; each loop gets a random stagger.
+    /// Creates unarmed timers, each with a random phase.
     pub(super) fn new(now: Time, chance: &mut Stream) -> Alarms {
         let phase = Task::ALL.map(|task| (now + chance.between(Duration::ZERO, task.period())).nanos());
         Alarms { due: [Time::MAX; 10], phase }
     }
 
-    /// When something is due.
+    /// The earliest deadline.
     #[inline]
     pub(super) fn next(&self) -> Time {
         self.due.iter().copied().fold(Time::MAX, Time::min)
     }
 
-    /// Whether a task is due; if so it is taken off.
+    /// Returns whether a timer is due, and disarms it if so.
     #[inline]
     pub(super) fn take(&mut self, task: Task, now: Time) -> bool {
         let due = &mut self.due[task as usize];
@@ -89,12 +89,12 @@ impl Alarms {
         is_due
     }
 
-    /// Lets a task be done at `at`, in place of when it was due.
+    /// Sets a timer's deadline, replacing any earlier setting.
     pub(super) fn set(&mut self, task: Task, at: Time) {
         self.due[task as usize] = at;
     }
 
-    /// Lets a task be done at its next tick, unless it is due already.
+    /// Arms a timer for its next tick, unless it is already armed.
     pub(super) fn tick(&mut self, task: Task, now: Time) {
         let due = &mut self.due[task as usize];
         if *due == Time::MAX {
@@ -102,18 +102,18 @@ impl Alarms {
         }
     }
 
-    /// The first tick of a task's loop after `now`.
+    /// The first tick of a periodic activity after `now`.
     pub(super) fn after(&self, task: Task, now: Time) -> Time {
         next_tick(self.phase[task as usize], task.period(), now)
     }
 
-    /// Nothing is due any more.
+    /// Disarms all timers.
     pub(super) fn clear(&mut self) {
         self.due = [Time::MAX; 10];
     }
 }
 
-/// The first moment after `now` that lies a whole number of periods from `phase`.
+/// The first time after `now` that is a whole number of periods from `phase`.
 fn next_tick(phase: i64, period: Duration, now: Time) -> Time {
     let since = (now.nanos() - phase).rem_euclid(period.as_nanos());
     now + Duration::from_nanos(period.as_nanos() - since)

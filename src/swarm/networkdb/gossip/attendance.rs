@@ -1,4 +1,5 @@
-//! Who is on which network. Every node knows that of every other, whether or not it is on the network itself.
+//! Network membership. Every node tracks which networks each other node has joined, including networks that it is not
+//! on.
 //!
 //! Follows networking.md §2.1.
 
@@ -11,39 +12,39 @@ use crate::engine::Time;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// A node's coming to a network or going from it.
+/// A node's join or leave event for a network.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Attendance {
-    /// Who.
+    /// The node.
     pub peer: Peer,
-    /// The Lamport time at which it came or went.
+    /// The event's Lamport time.
     pub time: u64,
-    /// Whether it came.
+    /// True for a join, false for a leave.
     pub here: bool,
 }
 
-/// A network as a node sees it.
+/// One node's state for a network.
 #[derive(Clone, Debug)]
 pub(super) struct Network<V> {
-    /// By peer.
+    /// Sorted by peer.
     pub(super) attendance: Arc<Vec<Attendance>>,
-    /// Its records and the news about them, if this node is on it.
+    /// The records and broadcast queues, if this node has joined the network.
     pub(super) joined: Option<Joined<V>>,
     /// Tombstones for this node's records from before it left. A peer that misses the leave event still has the records.
     pub(super) left: Vec<(Key, Entry<V>)>,
 }
 
-/// What only a node on the network has.
+/// The state that exists only while this node is on the network.
 #[derive(Clone, Debug)]
 pub(super) struct Joined<V> {
     pub(super) table: Arc<Table<V>>,
-    /// News about this node's own records, told first.
+    /// Broadcasts of this node's own records, which have priority.
     pub(super) own: Queue<Key, Record<V>>,
-    /// News that this node passes on.
+    /// Rebroadcasts of other nodes' records.
     pub(super) relayed: Queue<(Peer, Key), Record<V>>,
-    /// Whether the first bulk sync is over: before that, nothing is passed on.
+    /// Whether the first bulk sync has finished. Nothing is rebroadcast before that.
     pub(super) synced: bool,
-    /// Changes of its own records that may not have reached everybody yet, the oldest first.
+    /// Changes of its own records that may still be propagating, oldest first.
     pub(super) recent: VecDeque<(Time, Key)>,
 }
 
@@ -72,7 +73,7 @@ impl<V> Network<V> {
         at.is_ok_and(|at| self.attendance[at].here)
     }
 
-    /// Notes a coming or going, unless it is old.
+    /// Applies a join or leave event unless it is stale. Returns whether it was applied.
     fn note(&mut self, new: Attendance) -> bool {
         match self.attendance.binary_search_by_key(&new.peer, |attendance| attendance.peer) {
             Ok(at) if self.attendance[at].time >= new.time => return false,
@@ -85,7 +86,7 @@ impl<V> Network<V> {
 }
 
 impl<V: Clone> Gossip<V> {
-    /// The network is made on this host: from now on its records are kept here.
+    /// Joins a network and starts a bulk sync with its members.
     pub fn join_network(&mut self, now: Time, network: NetworkId, out: &mut Out<V>) {
         if self.networks.entry(network).or_default().joined.is_some() {
             return;
@@ -100,7 +101,7 @@ impl<V: Clone> Gossip<V> {
         self.sync_all(now, network, out);
     }
 
-    /// The network is taken down on this host: its records are forgotten, and this node's own everywhere.
+    /// Leaves a network, dropping its table and deleting this node's records on all peers.
     pub fn leave_network(&mut self, now: Time, network: NetworkId) {
         let own = self.records(network).filter(|(owner, ..)| *owner == self.me).map(|(_, key, _)| key);
         for key in own.collect::<Vec<_>>() {
@@ -149,7 +150,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Whether another node, or this one, is on a network.
+    /// Whether a node is known to be on a network.
     pub fn has(&self, network: NetworkId, peer: Peer) -> bool {
         self.networks.get(&network).is_some_and(|network| network.has(peer))
     }

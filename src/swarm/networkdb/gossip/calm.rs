@@ -1,7 +1,7 @@
-//! When a cluster can sleep: when no probe, round of gossip or sync could find anything out.
+//! Quiescence detection: a cluster can sleep when no probe, gossip round or sync could change anything.
 //!
-//! That is proved, not assumed: nobody has anything under way, everybody believes exactly those alive whom it can reach,
-//! and all who reach each other know the same.
+//! This holds if no node has work in progress, each node considers exactly the reachable nodes alive, and all connected
+//! nodes have the same state.
 
 use super::attendance::Attendance;
 use super::node::Gossip;
@@ -10,15 +10,16 @@ use super::{Key, NetworkId, Standing};
 use crate::engine::Time;
 use std::sync::Arc;
 
-/// Whether these machines, all that run, in the order of their hosts, can be put to sleep while the wires stay as they are.
+/// Whether the `running` machines, sorted by host, can sleep until the network changes.
 ///
-/// `reaches` says whether two hosts can exchange packets of both kinds on the gossip's port, without loss; it must be the
-/// same both ways. News of records may be under way: whoever told it tells it again before it sleeps.
+/// `reaches` must be symmetric, and says whether two hosts can exchange UDP and TCP on the gossip port without loss.
+/// Record updates may still be in flight, because their owners resend them on going to sleep.
 pub fn settled<V: Clone>(now: Time, running: &[&Gossip<V>], reaches: impl Fn(u16, u16) -> bool) -> bool {
     running.iter().all(|gossip| gossip.is_quiet(now))
         && running.iter().enumerate().all(|(at, gossip)| {
             let reached = |other: &&&Gossip<V>| reaches(gossip.me.host, other.me.host);
-            // Whoever is reached first stands for all who are reached; only where they differ is each one asked.
+            // Compare with the first reachable node as a representative, and with all of them only if the tables
+            // differ.
             let first = running[..at].iter().find(reached);
             knows_who_lives(gossip, running, &reaches)
                 && first.is_none_or(|first| {
@@ -29,14 +30,14 @@ pub fn settled<V: Clone>(now: Time, running: &[&Gossip<V>], reaches: impl Fn(u16
         })
 }
 
-/// Whether it believes alive just those whom it reaches.
+/// Whether a node considers exactly the reachable nodes alive.
 fn knows_who_lives<V: Clone>(gossip: &Gossip<V>, running: &[&Gossip<V>], reaches: &impl Fn(u16, u16) -> bool) -> bool {
     let me = gossip.me;
     let alive = gossip.members.iter().filter(|member| member.standing == Standing::Alive).map(|member| member.peer);
     alive.eq(running.iter().map(|other| other.me).filter(|other| *other == me || reaches(me.host, other.host)))
 }
 
-/// Whether two nodes know the same of who among the living is on which network.
+/// Whether two nodes agree on the network memberships of all live nodes.
 fn agree_on_attendance<V: Clone>(a: &Gossip<V>, b: &Gossip<V>) -> bool {
     let same_lists = |(a, b): (&Arc<Vec<_>>, &Arc<Vec<_>>)| Arc::ptr_eq(a, b);
     let lists =
@@ -58,7 +59,7 @@ fn table<V: Clone>(gossip: &Gossip<V>, id: NetworkId) -> Option<&Table<V>> {
     Some(&gossip.networks.get(&id)?.joined.as_ref()?.table)
 }
 
-/// Whether `b` is on all networks that `a` is on, and both have the same records there.
+/// Whether `b` is on all of `a`'s networks, with the same records.
 fn have_the_same<V: Clone>(a: &Gossip<V>, b: &Gossip<V>) -> bool {
     a.networks.keys().all(|&id| match (table(a, id), table(b, id)) {
         (Some(a), Some(b)) => a.digest() == b.digest(),
@@ -70,7 +71,7 @@ fn know_each_other<V: Clone>(now: Time, a: &Gossip<V>, b: &Gossip<V>) -> bool {
     knows_records_of(now, a, b) && knows_records_of(now, b, a)
 }
 
-/// Whether a node has all that an owner says on their common networks, but for what it has changed just now.
+/// Whether a node has all of an owner's records on their common networks, apart from recent changes.
 fn knows_records_of<V: Clone>(now: Time, gossip: &Gossip<V>, owner: &Gossip<V>) -> bool {
     owner.networks.iter().all(|(&id, network)| match (&network.joined, table(gossip, id)) {
         (Some(joined), Some(table)) => {

@@ -1,28 +1,28 @@
-//! A cluster of nothing but gossip, on simple wires of its own: for study, tests and benches.
+//! A gossip-only cluster on a simple network model, for experiments, tests and benchmarks.
 //!
-//! It is not the world: no managers, no containers.
+//! It has no managers or containers.
 
 use super::plane::{Around, Event, Fidelity, Plane};
 use super::{Gossip, Key, Known, NetworkId, News, Out, Peer, Transport};
 use crate::engine::{Duration, Kernel, Limits, QueueKind, Seed, Stream, Time};
 use std::sync::Arc;
 
-/// The wires of a cluster: every pair alike, but for the faults.
+/// The cluster's network. All links are alike, apart from faults.
 #[derive(Clone, Debug)]
 pub struct Wires {
-    /// The least that a packet takes.
+    /// The minimum delay of a packet.
     pub latency: Duration,
-    /// What chance adds.
+    /// The upper bound of the random extra delay.
     pub jitter: Duration,
-    /// Of a million datagrams, how many are lost.
+    /// Datagrams lost per million.
     pub loss_per_million: u32,
-    /// By host: hosts of different islands do not reach each other.
+    /// Each host's partition. Hosts in different partitions cannot reach each other.
     pub island: Vec<u16>,
-    /// By host: whether datagrams to and from it vanish.
+    /// For each host, whether its UDP traffic is dropped.
     pub no_datagrams: Vec<bool>,
-    /// By host: whether connections to and from it vanish.
+    /// For each host, whether its TCP traffic is dropped.
     pub no_streams: Vec<bool>,
-    /// By host: since when its own firewall refuses what it sends.
+    /// For each host, the time from which its own firewall rejects outbound packets.
     pub refused: Vec<Option<Time>>,
     chance: Stream,
     kernel: Kernel<Event<u64>>,
@@ -68,12 +68,12 @@ impl Around<u64> for Wires {
     }
 }
 
-/// The cluster. Records say a number.
+/// A gossip cluster whose record values are integers.
 #[derive(Clone, Debug)]
 pub struct Cluster {
     plane: Plane<u64>,
     wires: Wires,
-    /// By host: how often its daemon has started.
+    /// The start count of each host's daemon.
     starts: Vec<u32>,
     seed: Seed,
     bootstrap: Arc<[u16]>,
@@ -85,7 +85,7 @@ fn chance(seed: Seed, me: Peer) -> Stream {
 }
 
 impl Cluster {
-    /// So many hosts without a daemon. The first three (fewer in a small cluster) are the bootstrap hosts.
+    /// Creates `hosts` hosts with no daemon running. The first three are the bootstrap hosts.
     pub fn new(seed: u64, hosts: u16, fidelity: Fidelity) -> Cluster {
         let (n, seed) = (usize::from(hosts), Seed(seed));
         let wires = Wires {
@@ -103,7 +103,7 @@ impl Cluster {
         Cluster { plane: Plane::new(fidelity), wires, starts: vec![0; n], seed, bootstrap, news: Vec::new() }
     }
 
-    /// A cluster that has long stood, all on one network.
+    /// Creates a converged cluster with all nodes on one network.
     pub fn standing(seed: u64, hosts: u16, network: NetworkId, fidelity: Fidelity) -> Cluster {
         let mut cluster = Cluster::new(seed, hosts, fidelity);
         cluster.starts.fill(1);
@@ -114,7 +114,7 @@ impl Cluster {
         cluster
     }
 
-    /// Now.
+    /// The current time.
     pub fn now(&self) -> Time {
         self.wires.now()
     }
@@ -124,7 +124,7 @@ impl Cluster {
         self.wires.kernel.handled()
     }
 
-    /// Whether no machine wants anything.
+    /// Whether all machines are asleep.
     pub fn is_asleep(&self) -> bool {
         self.plane.is_asleep()
     }
@@ -134,12 +134,12 @@ impl Cluster {
         self.plane.gossip(host)
     }
 
-    /// What was told since the last time of asking: when, on which host, and what.
+    /// Takes the events reported since the last call, with their times and hosts.
     pub fn take_news(&mut self) -> Vec<(Time, u16, News<u64>)> {
         std::mem::take(&mut self.news)
     }
 
-    /// Changes the wires: a fault, or its end.
+    /// Changes the network, to inject or heal a fault.
     pub fn wires(&mut self, change: impl FnOnce(&mut Wires)) {
         change(&mut self.wires);
         self.plane.disturbed(&mut self.wires);
@@ -153,32 +153,32 @@ impl Cluster {
         self.plane.start(&mut self.wires, me, self.bootstrap.clone(), chance(self.seed, me));
     }
 
-    /// Kills a host's daemon. The host lives on and refuses connections.
+    /// Kills a host's daemon. The host stays up and refuses connections.
     pub fn kill(&mut self, host: u16) {
         self.plane.stop(&mut self.wires, host);
     }
 
-    /// Lets a host's daemon say farewell.
+    /// Makes a host's daemon leave gracefully.
     pub fn leave(&mut self, host: u16) {
         self.act(host, |gossip, now, _| gossip.leave(now));
     }
 
-    /// Puts a host on a network.
+    /// Makes a host join a network.
     pub fn join(&mut self, host: u16, network: NetworkId) {
         self.act(host, |gossip, now, out| gossip.join_network(now, network, out));
     }
 
-    /// Takes a host off a network.
+    /// Makes a host leave a network.
     pub fn part(&mut self, host: u16, network: NetworkId) {
         self.act(host, |gossip, now, _| gossip.leave_network(now, network));
     }
 
-    /// Lets a host write a record.
+    /// Writes a record on a host.
     pub fn put(&mut self, host: u16, network: NetworkId, key: Key, value: u64) {
         self.act(host, |gossip, now, _| gossip.put(now, network, key, Arc::new(value)));
     }
 
-    /// Lets a host delete a record.
+    /// Deletes a record on a host.
     pub fn delete(&mut self, host: u16, network: NetworkId, key: Key) {
         self.act(host, |gossip, now, _| gossip.delete(now, network, key));
     }
@@ -187,7 +187,7 @@ impl Cluster {
         self.plane.act(&mut self.wires, host, act);
     }
 
-    /// Lets time pass.
+    /// Advances time.
     pub fn run(&mut self, length: Duration) {
         let end = self.now() + length;
         while self.wires.kernel.next_time().is_some_and(|next| next <= end) {

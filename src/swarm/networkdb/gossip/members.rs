@@ -1,4 +1,4 @@
-//! Who is a member, and whether it lives: what a node makes of what it hears about others and about itself.
+//! Member states and their transitions on alive, suspect and dead messages, as in memberlist.
 //!
 //! Follows networking.md §2.4, §2.5.
 
@@ -11,29 +11,29 @@ use super::{News, Out, Peer};
 use crate::engine::Time;
 use std::sync::Arc;
 
-/// What one node believes of another.
+/// A member's state, as seen by one node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Standing {
-    /// It answers, or nobody has found that it does not.
+    /// Not suspected.
     Alive,
-    /// It did not answer and has time to defend itself. Its records are used as ever.
+    /// It failed a probe and may still refute that. Its records stay visible.
     Suspect,
-    /// It did not defend itself. Its records are hidden.
+    /// The suspicion timed out. Its records are hidden.
     Failed,
-    /// It said farewell. Its records are gone.
+    /// It left gracefully. Its records are deleted.
     Left,
 }
 
 /// A member as one node sees it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Member {
-    /// Who.
+    /// The member.
     pub peer: Peer,
-    /// What is believed.
+    /// Its state.
     pub standing: Standing,
-    /// How often it has defended itself; 0 when that is forgotten.
+    /// Its incarnation number, which it raises to refute a suspicion; 0 once forgotten.
     pub incarnation: u32,
-    /// Since when it stands so.
+    /// The time of its last state change.
     pub since: Time,
 }
 
@@ -42,26 +42,26 @@ impl Member {
         Member { peer, standing: Standing::Alive, incarnation, since }
     }
 
-    /// Whether it takes part, as far as is known.
+    /// Whether it is alive or suspect.
     pub fn lives(&self) -> bool {
         matches!(self.standing, Standing::Alive | Standing::Suspect)
     }
 
-    /// Whether it is still told news.
+    /// Whether it is still a gossip target. Dead nodes remain so for a while.
     pub(super) fn is_told(&self, now: Time) -> bool {
         self.lives() || now - self.since <= GOSSIP_TO_THE_DEAD
     }
 }
 
-/// A member in a list that is ordered by peer.
+/// Finds a member in a list sorted by peer.
 pub(super) fn find(members: &[Member], peer: Peer) -> Option<&Member> {
-    // In most clusters a host's number is its place.
+    // In most clusters, a member's index equals its host number.
     let guess = members.get(usize::from(peer.host)).filter(|member| member.peer == peer);
     guess.or_else(|| members.binary_search_by_key(&peer, |member| member.peer).ok().map(|at| &members[at]))
 }
 
 impl<V: Clone> Gossip<V> {
-    /// What this node believes of another; nothing when it does not know it.
+    /// This node's view of a member, if it knows the member.
     pub fn member(&self, peer: Peer) -> Option<&Member> {
         find(&self.members, peer)
     }
@@ -76,7 +76,7 @@ impl<V: Clone> Gossip<V> {
         Some(&mut Arc::make_mut(&mut self.members)[at])
     }
 
-    /// Takes in what another node, or this one, says of a member.
+    /// Applies a membership update.
     pub(super) fn hear(&mut self, now: Time, rumour: Rumour, out: &mut Out<V>) {
         match rumour {
             Rumour::Alive(peer, incarnation) => self.hear_alive(now, peer, incarnation, out),
@@ -101,12 +101,12 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Somebody who was never heard of. Who had that address before is somebody else, and gone.
+    /// Adds a new member. Any earlier member at the same address has left.
     fn meet(&mut self, now: Time, peer: Peer, incarnation: u32, out: &mut Out<V>) {
         let at = self.members.partition_point(|member| member.peer < peer);
         let same_host = |member: &&Member| member.peer.host == peer.host;
         if self.members.get(at).as_ref().is_some_and(same_host) {
-            return; // A late rumour of an earlier start.
+            return; // A stale message from an earlier start.
         }
         let before = at.checked_sub(1).map(|before| self.members[before]).filter(|member| same_host(&member));
         Arc::make_mut(&mut self.members).insert(at, Member::alive(peer, incarnation, now));
@@ -147,7 +147,7 @@ impl<V: Clone> Gossip<V> {
         self.alarms.set(Task::Suspicion, first.unwrap_or(Time::MAX));
     }
 
-    /// Suspects whose time is over have failed.
+    /// Declares members failed whose suspicion has timed out.
     pub(super) fn judge_suspects(&mut self, now: Time, out: &mut Out<V>) {
         while let Some(suspicion) = self.suspicions.iter().find(|suspicion| suspicion.ends() <= now) {
             let suspect = suspicion.suspect;
@@ -159,7 +159,7 @@ impl<V: Clone> Gossip<V> {
 
     fn hear_dead(&mut self, now: Time, peer: Peer, incarnation: u32, from: Peer, out: &mut Out<V>) {
         let Some(&member) = self.member(peer) else { return };
-        // Whoever says farewell has left, even if it was thought to have failed.
+        // A node's own dead message means that it has left, even if it was marked as failed.
         let farewell = from == peer;
         let settled = member.standing == Standing::Left || member.standing == Standing::Failed && !farewell;
         if incarnation < member.incarnation || settled {
@@ -183,7 +183,7 @@ impl<V: Clone> Gossip<V> {
         self.alarms.tick(Task::Reconnect, now);
     }
 
-    /// A member is gone for good, and its records with it.
+    /// Marks a member as left and deletes its records.
     fn depart(&mut self, now: Time, peer: Peer, out: &mut Out<V>) {
         self.suspicions.retain(|suspicion| suspicion.suspect != peer);
         self.stand(now, peer, Standing::Left);
@@ -196,7 +196,8 @@ impl<V: Clone> Gossip<V> {
         (member.standing, member.since) = (standing, now);
     }
 
-    /// Somebody thinks ill of this node: it contradicts, with a higher incarnation, and thinks less of its own health.
+    /// Refutes a suspect or dead message about this node with a higher incarnation, and worsens its Lifeguard health
+    /// score.
     fn refute(&mut self, now: Time, accused: u32) {
         self.prober.health = (self.prober.health + 1).min(WORST_HEALTH);
         let me = self.me;
@@ -206,13 +207,13 @@ impl<V: Clone> Gossip<V> {
         self.tell(now, Rumour::Alive(me, incarnation));
     }
 
-    /// What this node knows of members and networks, to be exchanged.
+    /// This node's membership state, for a push/pull exchange.
     pub(super) fn known(&self) -> Known {
         let networks = self.networks.iter().map(|(&id, network)| (id, network.attendance.clone()));
         Known { members: self.members.clone(), networks: networks.collect() }
     }
 
-    /// Takes in all that another node knows. What it calls failed is only suspected: it may be wrong.
+    /// Merges another node's membership state. A member that it reports as failed is only suspected.
     pub(super) fn merge(&mut self, now: Time, known: &Known, out: &mut Out<V>) {
         if !Arc::ptr_eq(&self.members, &known.members) {
             for (at, &theirs) in known.members.iter().enumerate() {
@@ -234,8 +235,8 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Forgets what is long past: the incarnation of a node that failed half a minute ago (it may return with the same),
-    /// and after a day the node. What is left counts as the cluster's size.
+    /// Resets the incarnation of nodes that failed over 30 s ago, so that they can return with the same one, and
+    /// forgets them after a day. Then recomputes the cluster size.
     pub(super) fn recount(&mut self, now: Time) {
         let forget = |member: &Member| !member.is_told(now) && member.standing == Standing::Failed;
         let expired = |member: &Member| !member.lives() && now - member.since > NODE_MEMORY;

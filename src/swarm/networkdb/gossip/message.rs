@@ -1,4 +1,4 @@
-//! What nodes say to each other: packets, and the rumours about members that ride on them.
+//! Gossip packets, and the membership updates that are piggybacked on them.
 
 use super::attendance::Attendance;
 use super::members::Member;
@@ -8,94 +8,94 @@ use crate::engine::{Duration, Time};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// How a packet travels. Both go to port 7946; they are lost, blocked and refused differently.
+/// A packet's transport. Both use port 7946, but they fail in different ways.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Transport {
-    /// UDP: it arrives, twice, late or never.
+    /// UDP: may be delayed, duplicated or lost.
     Datagram,
-    /// TCP: it arrives unless the way is cut. The machine repeats what gets no answer as the kernel repeats a SYN.
+    /// TCP: delivered unless the path is cut. The machine retries an unanswered packet as the kernel retries a SYN.
     Stream,
 }
 
 /// A packet to send.
 #[derive(Clone, Debug)]
 pub struct Send<V> {
-    /// The host to which it goes: whatever daemon runs there gets it.
+    /// The destination host. Whichever daemon runs there receives it.
     pub to: u16,
-    /// How it travels.
+    /// The transport.
     pub by: Transport,
-    /// How much later than now it is sent.
+    /// The delay before it is sent.
     pub after: Duration,
-    /// What it says.
+    /// The packet.
     pub packet: Arc<Packet<V>>,
 }
 
-/// What one node says to another.
+/// A gossip packet.
 #[derive(Clone, Debug)]
 pub struct Packet<V> {
-    /// Who says it.
+    /// The sender.
     pub from: Peer,
-    /// The sender tells every peer by itself, so that nobody needs to pass it on.
+    /// The sender sends this to every peer directly, so it need not be rebroadcast.
     pub direct: bool,
-    /// Rumours that ride along.
+    /// Piggybacked membership updates.
     pub rumours: Vec<Rumour>,
-    /// What it is about.
+    /// The message.
     pub body: Body<V>,
 }
 
-/// What a packet is about.
+/// A gossip message.
 #[derive(Clone, Debug)]
 pub enum Body<V> {
-    /// Only its rumours.
+    /// Only piggybacked updates.
     Rumours,
-    /// Are you there? Only `target` answers: at the same address somebody else may live by now.
+    /// A direct probe. Only `target` replies, since another member may have its address by now.
     Ping {
-        /// The question's number, which the answer repeats.
+        /// The sequence number, which the reply echoes.
         number: u32,
-        /// Who is meant.
+        /// The member being probed.
         target: Peer,
     },
-    /// Is `target` there? I get no answer.
+    /// A request to probe `target` indirectly.
     PingFor {
-        /// The question's number.
+        /// The sequence number.
         number: u32,
-        /// Who is meant.
+        /// The member being probed.
         target: Peer,
     },
-    /// Yes.
+    /// A probe succeeded.
     Ack {
-        /// The question's number.
+        /// The probe's sequence number.
         number: u32,
     },
-    /// I get no answer either.
+    /// An indirect probe failed.
     Nack {
-        /// The question's number.
+        /// The probe's sequence number.
         number: u32,
     },
     /// Records of a network.
     Records(NetworkId, Vec<Record<V>>),
-    /// All that is known of members and networks, and the wish to know the same, or the answer to it.
+    /// A push/pull request or response with the full membership state.
     Exchange {
-        /// The dial's number.
+        /// The sequence number.
         number: u32,
-        /// Whether this is the answer.
+        /// Whether this is the response.
         answer: bool,
-        /// What the sender knows.
+        /// The sender's membership state.
         known: Known,
     },
-    /// All records of common networks, and the wish to get the same, or the answer to it.
+    /// A bulk sync request or response with all records of the common networks.
     Sync {
-        /// The dial's number.
+        /// The sequence number.
         number: u32,
-        /// Whether this is the answer.
+        /// Whether this is the response.
         answer: bool,
-        /// Whole tables.
+        /// The complete tables.
         tables: Vec<(NetworkId, Arc<Table<V>>)>,
     },
 }
 
 impl<V> Body<V> {
-    /// The question's number, which ties the answer to it; of records, how many there are.
+    /// The sequence number or, for records, their count.
     pub(super) fn number(&self) -> u32 {
         match self {
             Body::Rumours => 0,
@@ -108,7 +108,7 @@ impl<V> Body<V> {
     }
 }
 
-/// What a node knows of members and of who is on which network.
+/// A node's member list and network memberships.
 #[derive(Clone, Debug, Default)]
 pub struct Known {
     pub(super) members: Arc<Vec<Member>>,
@@ -116,7 +116,7 @@ pub struct Known {
 }
 
 impl Known {
-    /// What all know in a swarm that has stood for a while: these members, all on these networks.
+    /// The state of a converged cluster in which all `peers` are on all `networks`.
     pub fn standing(now: Time, peers: &[Peer], networks: &[NetworkId]) -> Known {
         let mut peers = peers.to_vec();
         peers.sort_unstable();
@@ -129,20 +129,20 @@ impl Known {
     }
 }
 
-/// News about members, which spreads through the whole cluster.
+/// A membership update, which is broadcast to the whole cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rumour {
-    /// It is alive. The number is its incarnation, which only it raises.
+    /// The member is alive, with this incarnation. Only the member itself raises that number.
     Alive(Peer, u32),
-    /// It did not answer the last one named.
+    /// The first peer, at this incarnation, is suspected by the second.
     Suspect(Peer, u32, Peer),
-    /// It is declared failed by the last one named; by itself: it has left.
+    /// The first peer, at this incarnation, is declared dead by the second. If they are equal, it has left.
     Dead(Peer, u32, Peer),
-    /// It has joined a network, or left it, at this Lamport time.
+    /// A node has joined or left a network.
     Attends(NetworkId, Attendance),
 }
 
-/// What a rumour is about: a newer one on the same subject replaces it.
+/// The key of an update. A newer update with the same key replaces an older one in the queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Subject {
     Member(Peer),
@@ -158,7 +158,7 @@ impl Rumour {
     }
 }
 
-/// For fingerprints: who says what kind of thing under which number; not whole tables.
+/// For fingerprints. Hashes only the sender, update count, message kind and sequence number.
 impl<V> Hash for Packet<V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.from.hash(state);

@@ -1,4 +1,4 @@
-//! The machine: its whole state, its inputs, and the order in which it does what is due.
+//! The gossip state machine: its state, inputs and timer dispatch.
 
 use super::alarm::{Alarms, Task};
 use super::attendance::{Joined, Network};
@@ -14,10 +14,10 @@ use crate::engine::{Stream, Time};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The gossip of one start of one daemon. Plain data: a copy goes on by itself.
+/// The gossip state of one daemon start. It is plain data, so a clone is independent.
 ///
-/// Whoever owns it calls [`Gossip::wake`] when [`Gossip::next_wake`] says so, hands over packets that arrive, and sends
-/// what stands in [`Out`]. `V` is what records say; the machine never looks at it.
+/// The owner calls [`Gossip::wake`] at [`Gossip::next_wake`], delivers incoming packets, and sends the packets in
+/// [`Out`]. `V` is the type of record values, which the machine never inspects.
 #[derive(Clone, Debug)]
 pub struct Gossip<V> {
     pub(super) me: Peer,
@@ -26,23 +26,23 @@ pub struct Gossip<V> {
     pub(super) chance: Stream,
     pub(super) alarms: Alarms,
     pub(super) asleep: bool,
-    /// Since the farewell: until when it is told.
+    /// After a graceful leave, the deadline for broadcasting it.
     pub(super) leaving: Option<Time>,
-    /// Its own host refuses what it sends.
+    /// The host's own firewall rejects outbound packets.
     pub(super) muted: bool,
-    /// What is being taken in was sent to everybody and needs no passing on.
+    /// The packet being handled was sent to all peers, so it need not be rebroadcast.
     pub(super) is_told_by_all: bool,
 
-    /// By peer, itself included.
+    /// All members including this node, sorted by peer.
     pub(super) members: Arc<Vec<Member>>,
-    /// How many members count for limits and time-outs.
+    /// The cluster size used for retransmit limits and timeouts.
     pub(super) size: u32,
     pub(super) suspicions: Vec<Suspicion>,
     pub(super) rumours: Queue<Subject, Rumour>,
     pub(super) prober: Prober,
 
     pub(super) networks: BTreeMap<NetworkId, Network<V>>,
-    /// Lamport clocks: of comings and goings, and of records.
+    /// The Lamport clocks of network events and of table events.
     pub(super) network_clock: u64,
     pub(super) record_clock: u64,
 
@@ -51,7 +51,7 @@ pub struct Gossip<V> {
 }
 
 impl<V: Clone> Gossip<V> {
-    /// A daemon starts and dials its bootstrap hosts. `chance` should belong to the host and this start.
+    /// Starts a daemon and joins its bootstrap hosts. `chance` should be keyed by the host and start.
     pub fn start(now: Time, me: Peer, bootstrap: Arc<[u16]>, chance: Stream, out: &mut Out<V>) -> Self {
         let alone = Known { members: Arc::new(vec![Member::alive(me, 1, now)]), networks: Vec::new() };
         let mut gossip = Self::standing(now, me, bootstrap, chance, &alone);
@@ -60,7 +60,7 @@ impl<V: Clone> Gossip<V> {
         gossip
     }
 
-    /// A daemon that has long been a member of a swarm where all know the same. It sleeps.
+    /// Creates a sleeping member of a converged cluster.
     pub fn standing(now: Time, me: Peer, bootstrap: Arc<[u16]>, mut chance: Stream, known: &Known) -> Self {
         let network = |(id, attendance): &(NetworkId, Arc<Vec<super::attendance::Attendance>>)| {
             let mut network = Network { attendance: attendance.clone(), ..Network::default() };
@@ -89,18 +89,18 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Who this is.
+    /// This node's identity.
     pub fn me(&self) -> Peer {
         self.me
     }
 
-    /// When it wants to be woken; [`Time::MAX`] for never.
+    /// The next wake-up time, or [`Time::MAX`] if there is none.
     #[inline]
     pub fn next_wake(&self) -> Time {
         self.alarms.next()
     }
 
-    /// Does what is due. Harmless when nothing is.
+    /// Runs the timers that are due, if any.
     pub fn wake(&mut self, now: Time, out: &mut Out<V>) {
         for task in Task::ALL {
             if self.alarms.take(task, now) {
@@ -120,7 +120,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Takes in a packet that has arrived.
+    /// Handles an incoming packet.
     pub fn receive(&mut self, now: Time, by: Transport, packet: &Packet<V>, out: &mut Out<V>) {
         if self.leaving.is_some() {
             return;
@@ -151,7 +151,7 @@ impl<V: Clone> Gossip<V> {
         self.is_told_by_all = false;
     }
 
-    /// The daemon says farewell. It goes on for a second at most, until [`Gossip::is_gone`].
+    /// Starts a graceful leave, which is broadcast for up to a second, until [`Gossip::is_gone`].
     pub fn leave(&mut self, now: Time) {
         let incarnation = self.member(self.me).map_or(1, |member| member.incarnation);
         self.alarms.clear();
@@ -160,13 +160,13 @@ impl<V: Clone> Gossip<V> {
         self.tell(now, Rumour::Dead(self.me, incarnation, self.me));
     }
 
-    /// Whether a daemon that said farewell has told enough.
+    /// Whether a graceful leave has finished.
     pub fn is_gone(&self, now: Time) -> bool {
         self.leaving.is_some_and(|until| now >= until || self.rumours.is_empty())
     }
 
-    /// Stops all that would find nothing new. Only right while [`super::settled`] holds; whoever puts machines to sleep
-    /// [rouses](Gossip::rouse) all of them at any fault, and when a fault ends.
+    /// Stops the periodic activities. Valid only while [`super::settled`] holds: the caller must [wake](Gossip::rouse)
+    /// all machines when a fault starts or ends.
     pub fn sleep(&mut self, now: Time) {
         self.asleep = true;
         self.alarms.clear();
@@ -181,24 +181,23 @@ impl<V: Clone> Gossip<V> {
         self.prober = Prober::default();
     }
 
-    /// Its own host refuses what it sends, by a rule of its firewall, or does so no more. A refused probe says nothing about
-    /// its target (networking.md §2.4).
+    /// Sets whether the host's own firewall rejects outbound packets. A rejected probe says nothing about its target
+    /// (networking.md §2.4).
     pub fn mute(&mut self, muted: bool) {
         self.muted = muted;
     }
 
-    /// Whether it has said farewell and still tells so.
+    /// Whether a graceful leave has started.
     pub fn is_leaving(&self) -> bool {
         self.leaving.is_some()
     }
 
-    /// Whether it sleeps.
+    /// Whether the machine is asleep.
     pub fn is_asleep(&self) -> bool {
         self.asleep
     }
 
-    /// Wakes a sleeping machine for good: its loops begin again, each at a random point of its period, as if they had run
-    /// on all the time.
+    /// Ends sleep mode. The periodic activities resume at random phases, as if they had never stopped.
     pub fn rouse(&mut self, now: Time) {
         if !self.asleep || self.leaving.is_some() {
             return;
@@ -222,7 +221,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Whether it has nothing under way but records: nobody in doubt, itself in good health.
+    /// Whether nothing but record updates is in progress: no suspicions, overdue probes or health penalty.
     pub(super) fn is_quiet(&self, now: Time) -> bool {
         self.rumours.is_empty()
             && self.suspicions.is_empty()

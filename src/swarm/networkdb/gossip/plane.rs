@@ -1,7 +1,7 @@
-//! All machines of a swarm together: who is woken when, where packets go, and when everybody may sleep.
+//! The driver for all gossip machines of a swarm: wake-ups, packet delivery and sleep mode.
 //!
-//! It has no clock and no wires of its own. Whoever owns it tells of them through [`Around`], hands every [`Event`] back when
-//! it is due, says when hosts or wires have [changed](Plane::disturbed), and passes on what nodes have [heard](Plane::heard).
+//! It has no clock or network of its own. The owner provides them through [`Around`], passes each [`Event`] back when
+//! it is due, reports [changes](Plane::disturbed) of hosts or links, and collects the machines' [events](Plane::heard).
 
 use super::timing::PROBE_INTERVAL;
 use super::{Gossip, Known, News, Out, Packet, Peer, Transport, settled};
@@ -9,17 +9,17 @@ use crate::engine::{Duration, Stream, Time};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// How much of the gossip is played.
+/// How much gossip traffic is simulated.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fidelity {
     /// Every packet, always.
     Packets,
-    /// Every packet while something is at fault; otherwise only news, each piece told once to each peer.
+    /// Every packet while a fault is active; otherwise only updates, sent once to each peer.
     Quick,
 }
 
 impl Fidelity {
-    /// As settings have it.
+    /// Its name in the settings.
     pub fn name(self) -> &'static str {
         match self {
             Fidelity::Packets => "packets",
@@ -27,39 +27,39 @@ impl Fidelity {
         }
     }
 
-    /// The one of this name.
+    /// Parses a name from the settings.
     pub fn named(name: &str) -> Option<Self> {
         [Fidelity::Packets, Fidelity::Quick].into_iter().find(|fidelity| fidelity.name() == name)
     }
 }
 
-/// Something that happens to a machine, or to all.
+/// A scheduled gossip event.
 #[derive(Clone, Debug)]
 pub enum Event<V> {
     /// A packet arrives.
     Packet {
-        /// At this host.
+        /// The destination host.
         to: u16,
-        /// By this way.
+        /// The transport.
         by: Transport,
-        /// What it says.
+        /// The packet.
         packet: Arc<Packet<V>>,
     },
     /// A host's kernel refuses a connection.
     Refused {
-        /// Who learns of it.
+        /// The host that tried to connect.
         to: u16,
-        /// Whose kernel.
+        /// The host that refused.
         host: u16,
     },
-    /// A machine wants to do something.
+    /// A machine's timer fires.
     Wake {
-        /// On this host.
+        /// The machine's host.
         host: u16,
-        /// For this moment; void if another was set since.
+        /// The scheduled time. The event is stale if the machine has been rescheduled since.
         at: Time,
     },
-    /// Can all sleep, or must they be roused?
+    /// A check for whether the machines can sleep or must wake.
     Look,
 }
 
@@ -75,46 +75,46 @@ impl<V> Hash for Event<V> {
     }
 }
 
-/// What is around the machines: the clock, the wires and the hosts.
+/// The machines' environment: the clock, the network and the hosts.
 pub trait Around<V> {
-    /// Now.
+    /// The current time.
     fn now(&self) -> Time;
-    /// Lets an event happen then.
+    /// Schedules an event.
     fn schedule(&mut self, at: Time, event: Event<V>);
-    /// When a packet arrives that is sent so much later than now; `None` if it is lost or the way is cut.
+    /// The arrival time of a packet sent after a delay, or `None` if it is dropped.
     fn carry(&mut self, from: u16, to: u16, by: Transport, after: Duration) -> Option<Time>;
-    /// Whether two hosts exchange packets of both kinds, both ways and without loss.
+    /// Whether two hosts can exchange UDP and TCP in both directions without loss.
     fn reach(&self, a: u16, b: u16) -> bool;
-    /// Whether a host's own firewall refuses what its gossip sends, which its sender is told, as it is not of what others drop.
+    /// Whether a host's own firewall rejects its outbound gossip. Unlike a remote drop, this gives the sender an error.
     fn refuses(&self, host: u16) -> bool;
-    /// Whether processes on a host do anything: it is on and not paused.
+    /// Whether a host is powered on and not paused.
     fn runs(&self, host: u16) -> bool;
 }
 
 #[derive(Clone, Debug)]
 struct Machine<V> {
     gossip: Gossip<V>,
-    /// The wake-up that counts.
+    /// The time of the current wake-up event.
     wake: Time,
 }
 
-/// The machines, by host. A copy is cheap: they are shared until they change.
+/// The machines, by host. Clones share them until they change.
 #[derive(Clone, Debug)]
 pub struct Plane<V> {
     fidelity: Fidelity,
     machines: Vec<Option<Arc<Machine<V>>>>,
     asleep: bool,
-    /// A look is on its way.
+    /// A quiescence check is scheduled.
     looks: bool,
     last_news: Time,
     heard: Vec<(u16, News<V>)>,
 }
 
-/// After news among sleepers, when it is made sure that all have heard it.
+/// The delay after an update before checking that all sleeping machines have converged.
 const CERTAINTY: Duration = Duration::from_secs(10);
 
 impl<V: Clone> Plane<V> {
-    /// No machine yet.
+    /// Creates a plane without machines.
     pub fn new(fidelity: Fidelity) -> Self {
         Plane {
             fidelity,
@@ -126,8 +126,7 @@ impl<V: Clone> Plane<V> {
         }
     }
 
-    /// These daemons have long been members of one swarm; all know what is `known`. `chance` should belong to a host and its
-    /// start.
+    /// Adds the members of a converged cluster with the state `known`. `chance` should be keyed by the host and start.
     pub fn stand(
         &mut self,
         around: &mut impl Around<V>,
@@ -144,7 +143,7 @@ impl<V: Clone> Plane<V> {
         }
     }
 
-    /// A daemon starts and dials its bootstrap hosts, the managers that it knows. What ran on the host before is gone.
+    /// Starts a daemon, which joins its bootstrap hosts. Replaces any machine on that host.
     pub fn start(&mut self, around: &mut impl Around<V>, me: Peer, bootstrap: Arc<[u16]>, chance: Stream) {
         let mut out = Out::default();
         self.put(Gossip::start(around.now(), me, bootstrap, chance, &mut out));
@@ -152,7 +151,7 @@ impl<V: Clone> Plane<V> {
         self.disturbed(around);
     }
 
-    /// A daemon is gone without a word.
+    /// Removes a daemon without a graceful leave.
     pub fn stop(&mut self, around: &mut impl Around<V>, host: u16) {
         if self.machines.get_mut(usize::from(host)).and_then(Option::take).is_some() {
             self.disturbed(around);
@@ -176,7 +175,7 @@ impl<V: Clone> Plane<V> {
         self.machines.get_mut(usize::from(host))?.as_mut().map(Arc::make_mut)
     }
 
-    /// A node does something: joins a network, writes a record, leaves.
+    /// Applies an operation to a host's machine, such as joining a network or writing a record.
     pub fn act(&mut self, around: &mut impl Around<V>, host: u16, act: impl FnOnce(&mut Gossip<V>, Time, &mut Out<V>)) {
         let now = around.now();
         let Some(machine) = self.machine(host) else { return };
@@ -187,17 +186,17 @@ impl<V: Clone> Plane<V> {
         self.look_after(around, CERTAINTY);
     }
 
-    /// What nodes have heard since the last time of asking, in order.
+    /// Takes the events that the machines have reported since the last call, in order.
     pub fn heard(&mut self) -> Vec<(u16, News<V>)> {
         std::mem::take(&mut self.heard)
     }
 
-    /// Whether no machine does anything by itself.
+    /// Whether the machines are asleep.
     pub fn is_asleep(&self) -> bool {
         self.asleep
     }
 
-    /// A host or a wire has changed: a fault, or the end of one. All are roused.
+    /// Wakes all machines after a host or link has changed.
     pub fn disturbed(&mut self, around: &mut impl Around<V>) {
         self.asleep = false;
         let now = around.now();
@@ -248,7 +247,7 @@ impl<V: Clone> Plane<V> {
         }
     }
 
-    /// Sees to it that a machine is woken in time.
+    /// Schedules a machine's next wake-up.
     fn watch(&mut self, around: &mut impl Around<V>, host: u16) {
         let now = around.now();
         let Some(machine) = self.machine(host) else { return };
@@ -269,13 +268,13 @@ impl<V: Clone> Plane<V> {
         self.watch(around, host);
     }
 
-    /// An event is due.
+    /// Handles a scheduled event.
     pub fn handle(&mut self, around: &mut impl Around<V>, event: Event<V>) {
         let now = around.now();
         let mut out = Out::default();
         let host = match event {
             Event::Packet { to, by, packet } => {
-                // Who stands still reads nothing; who is gone refuses connections, if its host still can.
+                // A paused daemon reads nothing. A running host without a daemon refuses connections.
                 let runs = around.runs(to);
                 match self.machine(to).filter(|_| runs) {
                     Some(machine) => machine.gossip.receive(now, by, &packet, &mut out),
@@ -300,7 +299,7 @@ impl<V: Clone> Plane<V> {
                 machine.gossip.mute(refuses);
                 machine.wake = Time::MAX;
                 if !runs {
-                    // Whoever lets it go on says that something has changed, and it is watched again.
+                    // Resuming the host calls `disturbed`, which reschedules the machine.
                     return;
                 }
                 machine.gossip.wake(now, &mut out);

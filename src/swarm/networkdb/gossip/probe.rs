@@ -1,4 +1,4 @@
-//! How a node finds out who is alive: one member a second is asked, directly, then through others, then over TCP.
+//! SWIM failure detection. One member is probed each second: directly, and then indirectly and over TCP.
 //!
 //! Follows networking.md §2.4.
 
@@ -12,21 +12,21 @@ use super::{Out, Peer, Standing};
 use crate::engine::{Duration, Time};
 use std::sync::Arc;
 
-/// All that belongs to probing.
+/// The failure detector's state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Prober {
-    /// Members in the order of this round; some may have failed since.
+    /// The probe order of this round. Some members may have failed since it began.
     pub(super) order: Vec<Peer>,
     next: usize,
     current: Option<Probe>,
-    /// Probes made for others.
+    /// Indirect probes in progress for other nodes.
     relays: Vec<Relay>,
-    /// How badly this node itself seems to do: it stretches its probe interval by that many seconds, so as not to blame
-    /// others for its own deafness.
+    /// The Lifeguard health score. It lengthens the probe interval by this many seconds, so that a node with local
+    /// problems does not blame others.
     pub(super) health: u32,
 }
 
-/// The probe under way.
+/// The probe in progress.
 #[derive(Clone, Debug)]
 struct Probe {
     number: u32,
@@ -34,34 +34,34 @@ struct Probe {
     incarnation: u32,
     began: Time,
     ends: Time,
-    /// Whether others were asked.
+    /// Whether indirect probes were requested.
     indirect: bool,
-    /// How many others were asked, and how many of them said that they get no answer either.
+    /// Number of indirect probes requested, and of nacks received.
     asked: u32,
     nacks: u32,
-    /// An answer came over TCP: datagrams are lost, but the member lives.
+    /// The TCP fallback succeeded: UDP is being lost, but the member is alive.
     saved: bool,
 }
 
-/// A probe made for another node.
+/// An indirect probe on behalf of another node.
 #[derive(Clone, Debug)]
 struct Relay {
     number: u32,
-    /// Who asked, and under which number.
+    /// The requesting host and its sequence number.
     asker: u16,
     asked: u32,
     ends: Time,
 }
 
 impl Prober {
-    /// Whether nothing is in doubt. A probe that was only just sent is not.
+    /// Whether the node is healthy and no probe is overdue.
     pub(super) fn is_quiet(&self, now: Time) -> bool {
         self.health == 0 && self.current.as_ref().is_none_or(|probe| now - probe.began < PROBE_TIMEOUT)
     }
 }
 
 impl<V: Clone> Gossip<V> {
-    /// A new order of all members that live.
+    /// Starts a round with the live members in random order.
     pub(super) fn begin_round(&mut self, now: Time) {
         self.recount(now);
         let me = self.me;
@@ -73,7 +73,7 @@ impl<V: Clone> Gossip<V> {
         self.prober.next = 0;
     }
 
-    /// Whoever was asleep is anywhere in a round.
+    /// Moves to a random position in the round, after sleep mode.
     pub(super) fn skip_part_of_round(&mut self) {
         self.prober.next = self.chance.below(self.prober.order.len() as u64 + 1) as usize;
     }
@@ -120,7 +120,7 @@ impl<V: Clone> Gossip<V> {
             saved: false,
         });
         if target.standing == Standing::Suspect {
-            // Told at once, it can defend itself at once.
+            // Notify the suspect directly, so that it can refute at once.
             let rumours = vec![Rumour::Suspect(target.peer, target.incarnation, self.me)];
             let packet = Packet { from: self.me, direct: false, rumours, body: Body::Rumours };
             let (by, after) = (Transport::Datagram, Duration::ZERO);
@@ -130,7 +130,7 @@ impl<V: Clone> Gossip<V> {
         self.alarms.set(Task::Probe, now + PROBE_TIMEOUT);
     }
 
-    /// No direct answer in time.
+    /// Starts the indirect probes and the TCP fallback after the direct probe has timed out.
     fn ask_others(&mut self, now: Time, out: &mut Out<V>) {
         let Some(Probe { number, target, ends, .. }) = self.prober.current else { return };
         let members = self.members.clone();
@@ -149,10 +149,10 @@ impl<V: Clone> Gossip<V> {
         self.alarms.set(Task::Probe, ends);
     }
 
-    /// No answer by any way.
+    /// Suspects the target after all probes have failed.
     fn suspect_target(&mut self, now: Time) {
         let Some(Probe { target, incarnation, asked, nacks, .. }) = self.prober.current else { return };
-        // When those who were asked keep silent as well, the fault may be here. With nobody to ask, that is assumed.
+        // Missing nacks suggest a local problem. Without any helpers, assume one.
         let worse = if asked > 0 { asked.saturating_sub(nacks) as i32 } else { 1 };
         self.end_probe(now, worse);
         self.hear_suspect(now, target, incarnation, self.me);
@@ -162,7 +162,7 @@ impl<V: Clone> Gossip<V> {
         let Some(probe) = self.prober.current.take() else { return };
         self.dials.retain(|dial| !dial.is_probe(probe.number));
         self.prober.health = self.prober.health.saturating_add_signed(worse).min(WORST_HEALTH);
-        // A tick that passed meanwhile is made up for, but only one.
+        // Make up for at most one missed tick.
         let next = self.alarms.after(Task::Probe, probe.began);
         self.alarms.set(Task::Probe, next.max(now));
     }
@@ -185,7 +185,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Another node gets no answer from `target`.
+    /// Handles a request to probe `target` indirectly.
     pub(super) fn ping_for(&mut self, now: Time, asker: u16, asked: u32, target: Peer, out: &mut Out<V>) {
         let number = self.number();
         self.prober.relays.push(Relay { number, asker, asked, ends: now + PROBE_TIMEOUT });

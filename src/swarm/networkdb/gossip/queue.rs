@@ -1,14 +1,15 @@
-//! News that waits to be told: each piece a limited number of times, the least told first, and of those the newest.
+//! A broadcast queue. Each message is sent a limited number of times, the least-sent first and, among those, the
+//! newest.
 //!
-//! memberlist's TransmitLimitedQueue. News about the same subject takes the place of older news.
+//! This is memberlist's `TransmitLimitedQueue`. A message replaces any older one with the same key.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// News by subject.
+/// Broadcasts of type `T`, keyed by `S`.
 #[derive(Clone, Debug)]
 pub(super) struct Queue<S, T> {
-    /// By how often it was told, then the newest first.
+    /// Ordered by transmit count, then newest first.
     waiting: BTreeMap<Place, (S, T)>,
     places: BTreeMap<S, Place>,
     pushed: u64,
@@ -33,7 +34,7 @@ impl<S, T> Queue<S, T> {
 }
 
 impl<S: Ord + Clone, T: Clone> Queue<S, T> {
-    /// Something new to tell about a subject.
+    /// Queues a message, replacing any with the same key.
     pub(super) fn push(&mut self, subject: S, news: T) {
         self.pushed += 1;
         let place = (0, Reverse(self.pushed));
@@ -43,7 +44,7 @@ impl<S: Ord + Clone, T: Clone> Queue<S, T> {
         self.waiting.insert(place, (subject, news));
     }
 
-    /// The next pieces to tell, `room` at most; each is told `limit` times in all and then forgotten.
+    /// Appends up to `room` messages to `told`. A message is dropped after `limit` transmissions.
     pub(super) fn take(&mut self, room: usize, limit: u32, told: &mut Vec<T>) {
         let places: Vec<Place> = self.waiting.keys().copied().take(room).collect();
         for place in places {

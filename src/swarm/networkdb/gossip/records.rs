@@ -1,7 +1,7 @@
-//! The records of a network as one node holds them: Lamport times, tombstones, hiding and restoring.
+//! One node's tables of records, with Lamport times and tombstones.
 //!
-//! Only the owner changes a record. A record is seen while it has a value and its owner has not failed; what is hidden
-//! or deleted is remembered for half an hour.
+//! Only a record's owner changes it. A record is visible while it has a value and its owner has not failed. Hidden and
+//! deleted records are reaped after 30 minutes.
 //!
 //! Follows networking.md §2.1, §2.2, §2.5.
 
@@ -14,25 +14,25 @@ use crate::engine::{Duration, Fingerprint, Time};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A record on its way.
+/// A record as it is gossiped.
 #[derive(Clone, Debug)]
 pub struct Record<V> {
-    /// Whose it is.
+    /// The node that owns it.
     pub owner: Peer,
-    /// Its name.
+    /// Its key.
     pub key: Key,
-    /// What it says, and since when.
+    /// Its value and version.
     pub entry: Entry<V>,
 }
 
-/// What a record says.
+/// A record's value and version.
 #[derive(Clone, Debug)]
 pub struct Entry<V> {
-    /// The Lamport time of the change; the higher one holds.
+    /// The Lamport time of the change. The higher one wins.
     pub time: u64,
-    /// None: it was deleted.
+    /// `None` for a tombstone.
     pub value: Option<Arc<V>>,
-    /// When it is forgotten; never, while it can be seen.
+    /// When it is reaped; [`Time::MAX`] while it is visible.
     pub until: Time,
 }
 
@@ -46,7 +46,7 @@ impl<V> Entry<V> {
 #[derive(Clone, Debug)]
 pub struct Table<V> {
     entries: BTreeMap<(Peer, Key), Entry<V>>,
-    /// A sum over all records that have a value: tables with the same sum say the same.
+    /// A checksum of all records that have a value, for comparing tables.
     digest: u64,
 }
 
@@ -65,7 +65,7 @@ impl<V> Table<V> {
         self.entries.get(&(owner, key))
     }
 
-    /// The part of the digest that is one owner's, without some of its records.
+    /// The digest of one owner's records, excluding some keys.
     pub(super) fn digest_of(&self, owner: Peer, without: &[Key]) -> u64 {
         let owned = self.entries.range((owner, Key(0, 0))..=(owner, Key(u8::MAX, u128::MAX)));
         let counted = owned.filter(|((_, key), _)| !without.contains(key));
@@ -103,7 +103,7 @@ impl<V> Table<V> {
     }
 }
 
-/// What a record adds to its table's digest.
+/// A record's contribution to its table's digest.
 fn share<V>(owner: Peer, key: Key, entry: &Entry<V>) -> u64 {
     if entry.value.is_none() {
         return 0;
@@ -116,7 +116,7 @@ fn share<V>(owner: Peer, key: Key, entry: &Entry<V>) -> u64 {
 }
 
 impl<V: Clone> Gossip<V> {
-    /// Creates one of this node's own records, or changes it. Nothing happens on a network that this node is not on.
+    /// Creates or updates one of this node's records. Does nothing if the node is not on the network.
     pub fn put(&mut self, now: Time, network: NetworkId, key: Key, value: Arc<V>) {
         self.write(now, network, key, Some(value));
     }
@@ -140,7 +140,7 @@ impl<V: Clone> Gossip<V> {
         self.alarms.tick(Task::Records, now);
     }
 
-    /// The records of a network that this node sees, its own included, by owner and key.
+    /// The visible records of a network, including this node's own, sorted by owner and key.
     pub fn records(&self, network: NetworkId) -> impl Iterator<Item = (Peer, Key, &Arc<V>)> {
         let joined = self.networks.get(&network).and_then(|network| network.joined.as_ref());
         let entries = joined.into_iter().flat_map(|joined| &joined.table.entries);
@@ -148,13 +148,13 @@ impl<V: Clone> Gossip<V> {
         seen.filter_map(|(&(owner, key), entry)| Some((owner, key, entry.value.as_ref()?)))
     }
 
-    /// The Lamport time of a record, seen or not.
+    /// The Lamport time of a record, even if it is hidden or deleted.
     pub fn record_time(&self, network: NetworkId, owner: Peer, key: Key) -> Option<u64> {
         let joined = self.networks.get(&network)?.joined.as_ref()?;
         joined.table.get(owner, key).map(|entry| entry.time)
     }
 
-    /// Takes in a record of another node and passes it on if it is news.
+    /// Applies another node's record, and rebroadcasts it if it is new.
     pub(super) fn hear_record(
         &mut self,
         now: Time,
@@ -190,7 +190,8 @@ impl<V: Clone> Gossip<V> {
             _ => None,
         };
         out.news.extend(news);
-        // A deletion of something never known may be an echo: only a sync can tell of one that was truly missed.
+        // A tombstone for an unknown record may be a stale echo. Rebroadcast it only if it is recent and came from a
+        // bulk sync.
         let echo = entry.value.is_none() && !was_known;
         let recent = from_sync && entry.until - now > Duration::from_nanos(ENTRY_MEMORY.as_nanos() / 6);
         let relay = joined.synced && (!echo || recent) && !(from_sync && joined.relayed.len() > RELAY_LIMIT);
@@ -201,7 +202,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Takes in a whole table of another node.
+    /// Merges a table from a bulk sync.
     pub(super) fn merge_table(&mut self, now: Time, id: NetworkId, theirs: &Arc<Table<V>>, out: &mut Out<V>) {
         let Some(joined) = self.networks.get(&id).and_then(|network| network.joined.as_ref()) else { return };
         if joined.table.digest == theirs.digest {
@@ -212,7 +213,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// An owner has failed: its records can be seen no more, but are remembered.
+    /// Hides the records of a failed owner.
     pub(super) fn hide(&mut self, now: Time, owner: Peer, out: &mut Out<V>) {
         self.change_owned(owner, |id, key, entry| {
             if entry.is_seen() {
@@ -222,7 +223,7 @@ impl<V: Clone> Gossip<V> {
         });
     }
 
-    /// An owner is back: what is remembered of it can be seen again at once.
+    /// Makes the hidden records of a recovered owner visible again.
     pub(super) fn restore(&mut self, now: Time, owner: Peer, out: &mut Out<V>) {
         self.change_owned(owner, |id, key, entry| {
             if let Some(value) = entry.value.as_ref().filter(|_| entry.until > now) {
@@ -232,7 +233,7 @@ impl<V: Clone> Gossip<V> {
         });
     }
 
-    /// An owner is gone for good.
+    /// Deletes all records of an owner that has left.
     pub(super) fn purge(&mut self, owner: Peer, out: &mut Out<V>) {
         let networks: Vec<NetworkId> = self.networks.keys().copied().collect();
         for id in networks {
@@ -248,7 +249,7 @@ impl<V: Clone> Gossip<V> {
         out.news.extend(seen.map(|(key, _)| News::Vanished(id, owner, key)));
     }
 
-    /// Changes when entries are forgotten, which no digest counts.
+    /// Applies `change` to an owner's entries. It may change only their reap times, which the digest ignores.
     fn change_owned(&mut self, owner: Peer, mut change: impl FnMut(NetworkId, Key, &mut Entry<V>)) {
         for (&id, network) in &mut self.networks {
             let Some(joined) = network.joined.as_mut().filter(|_| !network.attendance.is_empty()) else { continue };
@@ -258,7 +259,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Forgets what was deleted or hidden long ago.
+    /// Reaps expired tombstones and hidden records.
     pub(super) fn forget_entries(&mut self, now: Time) {
         for joined in self.networks.values_mut().filter_map(|network| network.joined.as_mut()) {
             if joined.table.entries.values().any(|entry| entry.until <= now) {

@@ -1,5 +1,5 @@
-//! How news is told: a few random peers at every tick, or, in a sleeping cluster, all peers directly at the moments at
-//! which it would have reached them.
+//! Dissemination of updates: to a few random peers on each tick or, in sleep mode, directly to all peers with the
+//! delays that gossip would have had.
 //!
 //! Follows networking.md §2.2.
 
@@ -15,23 +15,23 @@ use super::{Key, NetworkId, Out, Peer, Record};
 use crate::engine::{Duration, Stream, Time};
 use std::sync::Arc;
 
-/// Rumours that fit one packet.
+/// Membership updates per packet.
 const RUMOURS: usize = PACKET_BYTES / RUMOUR_BYTES;
-/// Records that fit one packet.
+/// Records per packet.
 const RECORDS: usize = PACKET_BYTES / RECORD_BYTES;
 
 impl<V: Clone> Joined<V> {
-    /// Whether there is something to tell.
+    /// Whether any broadcasts are queued.
     pub(super) fn has_news(&self) -> bool {
         !self.own.is_empty() || !self.relayed.is_empty()
     }
 
-    /// Which of this node's own news may not have reached everybody yet.
+    /// The keys of this node's recent changes, which may still be propagating.
     pub(super) fn told_lately(&self, now: Time) -> impl Iterator<Item = Key> {
         self.recent.iter().filter(move |(told, _)| now - *told < TELLING).map(|(_, key)| *key)
     }
 
-    /// The node goes to sleep, and with it all who would have passed its news on: it tells the latest again, directly.
+    /// Requeues this node's recent changes on going to sleep, since peers will no longer relay them.
     pub(super) fn tell_again(&mut self, now: Time, me: Peer) {
         self.relayed.clear();
         let lately: Vec<Key> = self.told_lately(now).collect();
@@ -45,7 +45,7 @@ impl<V: Clone> Joined<V> {
 }
 
 impl<V: Clone> Gossip<V> {
-    /// Something about members that others should know.
+    /// Queues a membership update for broadcast.
     pub(super) fn tell(&mut self, now: Time, rumour: Rumour) {
         if !self.is_told_by_all {
             self.rumours.push(rumour.subject(), rumour);
@@ -53,7 +53,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Sends a packet now, with what rumours there are if it is a datagram.
+    /// Sends a packet, piggybacking queued updates if it is a datagram.
     pub(super) fn send(&mut self, to: u16, by: Transport, body: Body<V>, out: &mut Out<V>) {
         let mut rumours = Vec::new();
         if by == Transport::Datagram && !self.asleep && !self.rumours.is_empty() {
@@ -67,7 +67,7 @@ impl<V: Clone> Gossip<V> {
     pub(super) fn tell_rumours(&mut self, now: Time, out: &mut Out<V>) {
         let limit = RETRANSMIT_FACTOR * digits(self.size);
         if self.asleep {
-            // Each packet counts as one telling here, not each round.
+            // The retransmit limit for membership updates counts packets rather than rounds.
             let to: Vec<u16> =
                 self.members.iter().filter(|m| m.lives() && m.peer != self.me).map(|m| m.peer.host).collect();
             let mut rumours = Vec::new();
@@ -99,7 +99,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// A round of gossip about records: one packet for each network that has news.
+    /// A round of gossip about records: one packet for each network with queued updates.
     pub(super) fn tell_records(&mut self, now: Time, out: &mut Out<V>) {
         let networks: Vec<NetworkId> = self.networks.keys().copied().collect();
         for id in networks {
@@ -122,7 +122,7 @@ impl<V: Clone> Gossip<V> {
             if self.asleep {
                 let to: Vec<u16> =
                     (0..attendance.len()).filter(|&at| reached(at)).map(|at| attendance[at].peer.host).collect();
-                // Whoever has not heard yet that this node is on the network would throw its records away.
+                // Include the join event: a peer that has not seen it would discard the records.
                 let mine = attendance.iter().find(|there| there.peer == me).map(|&there| Rumour::Attends(id, there));
                 self.tell_directly(&to, limit * FAN_OUT as u32, mine.into_iter().collect(), body, out);
             } else {
@@ -135,7 +135,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Tells all of `to`, each when the epidemic would have reached it, if every node sends a piece `budget` times.
+    /// Sends to each of `to` with the delay that gossip would take if every node retransmitted `budget` times.
     fn tell_directly(&mut self, to: &[u16], budget: u32, rumours: Vec<Rumour>, body: Body<V>, out: &mut Out<V>) {
         let packet = Arc::new(Packet { from: self.me, direct: true, rumours, body });
         let delays = wave(&mut self.chance, to.len(), budget);
@@ -143,8 +143,8 @@ impl<V: Clone> Gossip<V> {
         out.sends.extend(sends.map(|(&to, after)| Send { to, by: Transport::Datagram, after, packet: packet.clone() }));
     }
 
-    /// Somebody has come to a network. In a sleeping cluster nobody passes on what this node told a moment ago, so the
-    /// newcomer may have missed it.
+    /// Syncs with a node that has just joined a network. In sleep mode nothing is relayed, so it may have missed this
+    /// node's recent changes.
     pub(super) fn greet(&mut self, now: Time, id: NetworkId, peer: Peer, out: &mut Out<V>) {
         let joined = self.networks.get(&id).and_then(|network| network.joined.as_ref());
         if self.asleep && joined.is_some_and(|joined| joined.told_lately(now).next().is_some()) {
@@ -153,7 +153,7 @@ impl<V: Clone> Gossip<V> {
     }
 }
 
-/// Up to [`FAN_OUT`] different places below `n` that fit, at random.
+/// Up to [`FAN_OUT`] distinct random indices below `n` that satisfy `fits`.
 pub(super) fn sample(chance: &mut Stream, n: usize, fits: impl Fn(usize) -> bool) -> Vec<usize> {
     let mut found = Vec::with_capacity(FAN_OUT);
     if n <= 4 * FAN_OUT {
@@ -163,7 +163,7 @@ pub(super) fn sample(chance: &mut Stream, n: usize, fits: impl Fn(usize) -> bool
         }
         return found;
     }
-    // As the real one: when few fit, it may find none.
+    // Like memberlist's `kRandomNodes`, this may find none if few are eligible.
     for _ in 0..3 * n {
         let at = chance.below(n as u64) as usize;
         if !found.contains(&at) && fits(at) {

@@ -1,7 +1,7 @@
-//! What goes over TCP: joining, exchanges of all that is known, bulk syncs of records, and the way back to failed nodes.
+//! Gossip over TCP: joins, push/pull exchanges, bulk syncs and reconnects to failed nodes.
 //!
-//! A connection to a host that swallows packets is tried at 0, 1, 3 and 7 seconds, as the kernel repeats a SYN, and given
-//! up after ten; so a node is found again some seconds after its wires are mended, not at once.
+//! A connection to an unresponsive host is retried at 0, 1, 3 and 7 seconds, like a SYN, and times out after ten. A
+//! node is therefore rediscovered a few seconds after its link is healed, not immediately.
 //!
 //! Follows networking.md §2.2, §2.5.
 
@@ -17,13 +17,13 @@ use std::sync::Arc;
 /// Why a connection is made.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Purpose {
-    /// To become a member.
+    /// To join the cluster.
     Join,
-    /// The regular exchange.
+    /// The periodic push/pull.
     Exchange,
-    /// To find a failed node again. The next try waits for this one.
+    /// To reconnect to a failed node. Only one attempt runs at a time.
     Reconnect,
-    /// The last resort of a probe.
+    /// The TCP fallback of a probe.
     Probe,
     /// A bulk sync.
     Sync,
@@ -31,7 +31,7 @@ pub(super) enum Purpose {
     FirstSync(NetworkId),
 }
 
-/// A connection that has brought no answer yet.
+/// A connection that is waiting for its response.
 #[derive(Clone, Debug)]
 pub(super) struct Dial<V> {
     number: u32,
@@ -48,19 +48,19 @@ impl<V> Dial<V> {
         self.purpose == Purpose::Probe && self.number == number
     }
 
-    /// Whether it only looks for somebody who may not be there.
+    /// Whether it targets a host that may not be a live member.
     pub(super) fn is_search(&self) -> bool {
         matches!(self.purpose, Purpose::Reconnect | Purpose::Join)
     }
 
-    /// When the kernel tries again, or the caller gives up.
+    /// The time of the next SYN retry or of the timeout.
     fn next(&self) -> Time {
         (self.began + Duration::from_secs((1 << self.tries) - 1)).min(self.ends)
     }
 }
 
 impl<V: Clone> Gossip<V> {
-    /// Connects and sends; the answer repeats the body's number.
+    /// Connects and sends a request. The response echoes its sequence number.
     pub(super) fn dial(&mut self, now: Time, to: u16, purpose: Purpose, ends: Time, body: Body<V>, out: &mut Out<V>) {
         let number = body.number();
         let packet = Arc::new(Packet { from: self.me, direct: false, rumours: Vec::new(), body });
@@ -86,14 +86,14 @@ impl<V: Clone> Gossip<V> {
         self.watch_dials();
     }
 
-    /// A host has answered that no daemon listens there: a dial to it ends at once.
+    /// Handles a refused connection by ending all dials to that host.
     pub fn refused(&mut self, now: Time, host: u16) {
         while let Some(dial) = self.dials.iter().find(|dial| dial.to == host) {
             self.end_dial(now, dial.number);
         }
     }
 
-    /// An answer has come, or will not come any more.
+    /// Ends a dial after its response, refusal or timeout.
     fn end_dial(&mut self, now: Time, number: u32) -> Option<Purpose> {
         let at = self.dials.iter().position(|dial| dial.number == number)?;
         let dial = self.dials.remove(at);
@@ -130,7 +130,8 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Joins again when no other bootstrap host is among the members: two islands that have forgotten each other meet.
+    /// Rejoins the bootstrap hosts if none of them is a live member. This merges partitions that have forgotten each
+    /// other.
     pub(super) fn rejoin(&mut self, now: Time, out: &mut Out<V>) {
         let me = self.me.host;
         let other = |host: u16| host != me && self.bootstrap.contains(&host);
@@ -140,7 +141,7 @@ impl<V: Clone> Gossip<V> {
         self.alarms.tick(Task::Rejoin, now);
     }
 
-    /// Tries one failed node. The next try comes when this one has ended.
+    /// Tries to reconnect to one random failed node, unless an attempt is in progress.
     pub(super) fn reconnect(&mut self, now: Time, out: &mut Out<V>) {
         if self.dials.iter().any(|dial| dial.purpose == Purpose::Reconnect) {
             return;
@@ -154,12 +155,12 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// The regular exchange, rarer in a large cluster.
+    /// The periodic push/pull, which is less frequent in a large cluster.
     pub(super) fn exchange(&mut self, now: Time, out: &mut Out<V>) {
         if let Some(peer) = self.random_living(|_| true) {
             self.exchange_with(now, peer.host, Purpose::Exchange, out);
         }
-        // The interval grows by itself with each doubling above the limit.
+        // Add one interval for each doubling of the cluster size above the threshold.
         let doublings = self.size.max(1).div_ceil(EXCHANGE_SCALE).next_power_of_two().ilog2();
         self.alarms
             .set(Task::Exchange, now + Duration::from_nanos(EXCHANGE_INTERVAL.as_nanos() * i64::from(doublings + 1)));
@@ -184,7 +185,7 @@ impl<V: Clone> Gossip<V> {
         let purpose = if answer {
             self.end_dial(now, number)
         } else {
-            // What goes back is what was known before.
+            // Reply with the state from before the merge.
             self.send(from.host, Transport::Stream, Body::Exchange { number, answer: true, known: self.known() }, out);
             None
         };
@@ -219,7 +220,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// This node has come to a network: it asks everybody there.
+    /// Bulk syncs with every live member of a network that this node has just joined.
     pub(super) fn sync_all(&mut self, now: Time, id: NetworkId, out: &mut Out<V>) {
         let attendance = self.networks.get(&id).map(|network| network.attendance.clone()).unwrap_or_default();
         let me = self.me;
@@ -233,7 +234,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// The regular bulk sync: each network with one random peer, which gives all that they have in common.
+    /// The periodic bulk sync. For each network not yet covered, syncs all common networks with one random peer.
     pub(super) fn sync(&mut self, now: Time, out: &mut Out<V>) {
         self.forget_entries(now);
         let mut waiting: Vec<NetworkId> =

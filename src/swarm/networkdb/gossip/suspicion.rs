@@ -1,6 +1,6 @@
-//! How long a suspect has to defend itself: the shorter, the more members have found it silent by themselves.
+//! The Lifeguard suspicion timeout, which shrinks as more members confirm the suspicion independently.
 //!
-//! Logarithms are worked out in whole numbers, so that every machine decides alike.
+//! Logarithms are computed in integers, so that all platforms agree.
 
 use super::Peer;
 use super::timing::{PROBE_INTERVAL, SUSPICION_FACTOR, SUSPICION_STRETCH};
@@ -11,23 +11,23 @@ use crate::engine::{Duration, Time};
 pub(super) struct Suspicion {
     pub(super) suspect: Peer,
     began: Time,
-    /// Confirmations at which the time is shortest.
+    /// The number of confirmations at which the timeout reaches its minimum.
     wanted: usize,
     shortest: Duration,
-    /// Who suspects it: the first, then those who confirm.
+    /// The original accuser, followed by the members that confirmed.
     from: Vec<Peer>,
 }
 
 impl Suspicion {
-    /// Somebody begins to suspect a member, in a cluster of `size`.
+    /// Starts a suspicion in a cluster of `size` members.
     pub(super) fn new(now: Time, suspect: Peer, from: Peer, size: u32) -> Suspicion {
         let wanted = (SUSPICION_FACTOR - 2) as usize;
-        // Oneself and the suspect do not confirm: with too few others, none is expected to.
+        // This node and the suspect cannot confirm. If too few others remain, expect no confirmations.
         let wanted = if (size as usize).saturating_sub(2) < wanted { 0 } else { wanted };
         Suspicion { suspect, began: now, wanted, shortest: shortest(size), from: vec![from] }
     }
 
-    /// Another member suspects it. Whether that is worth telling others.
+    /// Records a confirmation. Returns whether it is new and should be rebroadcast.
     pub(super) fn confirm(&mut self, from: Peer) -> bool {
         let worth = self.from.len() <= self.wanted && !self.from.contains(&from);
         if worth {
@@ -36,14 +36,14 @@ impl Suspicion {
         worth
     }
 
-    /// When the suspect is declared failed, as things stand.
+    /// When the suspect will be declared failed, given the current confirmations.
     pub(super) fn ends(&self) -> Time {
         let confirmed = self.from.len() as u32 - 1;
         let longest = Duration::from_nanos(self.shortest.as_nanos() * SUSPICION_STRETCH);
         if self.wanted == 0 {
             return self.began + self.shortest;
         }
-        // The real one takes the ratio of the logarithms, and cuts off at whole milliseconds.
+        // As in memberlist, scale by the ratio of logarithms and truncate to milliseconds.
         let span = longest.as_millis() - self.shortest.as_millis();
         let (done, all) = (log2(confirmed + 1), log2(self.wanted as u32 + 1));
         let saved = (span as u128 * done as u128).div_ceil(all as u128) as i64;
@@ -51,21 +51,21 @@ impl Suspicion {
     }
 }
 
-/// The least that a suspect has: 4 s up to ten members, 8 s for a hundred.
+/// The minimum timeout: 4 s for up to ten members, and 8 s for a hundred.
 fn shortest(size: u32) -> Duration {
     let thousandths = log10_thousandths(size).max(1_000);
     Duration::from_millis(i64::from(SUSPICION_FACTOR) * thousandths * PROBE_INTERVAL.as_millis() / 1_000)
 }
 
-/// The decimal logarithm in thousandths, cut off.
+/// log10(n) in thousandths, truncated.
 fn log10_thousandths(n: u32) -> i64 {
     /// log10 2, times 2^32.
     const LOG10_2: i128 = 1_292_913_986;
-    // The last bits are rounded up, so that the logarithm of 100 is 2 and not a hair less.
+    // Round up slightly, so that log10(100) is exactly 2.
     ((i128::from(log2(n)) * LOG10_2 * 1_000 + (1 << 50)) >> 64) as i64
 }
 
-/// Digits of a number of peers, as retransmissions count them: the decimal logarithm of `n + 1`, rounded up.
+/// ceil(log10(n + 1)), the factor in memberlist's retransmit limit.
 pub(super) fn digits(n: u32) -> u32 {
     let (mut digits, mut reached) = (0, 1u64);
     while reached < u64::from(n) + 1 {
@@ -75,13 +75,13 @@ pub(super) fn digits(n: u32) -> u32 {
     digits
 }
 
-/// The logarithm to the base 2, times 2^32; 0 for 0.
+/// log2(n) times 2^32, or 0 for 0.
 fn log2(n: u32) -> i64 {
     if n < 2 {
         return 0;
     }
     let whole = n.ilog2();
-    // The mantissa, from 1 up to 2, with 62 bits behind the point; squaring it gives one bit of the logarithm at a time.
+    // The mantissa is in [1, 2) with 62 fractional bits. Each squaring yields one bit of the logarithm.
     let mut mantissa = u128::from(n) << (62 - whole);
     let mut log = i64::from(whole);
     for _ in 0..32 {
@@ -101,7 +101,7 @@ mod tests {
         Peer { host, start: 0 }
     }
 
-    /// Seconds that a suspect has with 0, 1, 2, .. confirmations.
+    /// The timeouts in milliseconds after 0, 1, 2, ... confirmations.
     fn times(size: u32) -> Vec<i64> {
         let mut suspicion = Suspicion::new(Time::ZERO, peer(0), peer(1), size);
         let mut times = vec![(suspicion.ends() - Time::ZERO).as_millis()];

@@ -1,5 +1,5 @@
-//! The gossip plane under test: rules one by one, what was recorded on real swarms, random schedules, the two fidelities
-//! against each other, and both against the theory of epidemics.
+//! Gossip tests: individual rules, measurements from real swarms, random schedules, and comparisons of the two
+//! fidelities with each other and with epidemic theory.
 
 mod convergence;
 mod fidelity;

@@ -1,13 +1,14 @@
-//! How long news takes to reach everybody, at packet level, against the theory of epidemics.
+//! Compares packet-level convergence times with epidemic theory.
 //!
-//! Who knows it tells three others a tick, ticks lying anywhere: the number of those who know grows by e^3 a tick, and the
-//! last ones are found at the same rate. So all know after about 2/3 ln n ticks of 200 ms.
+//! Each informed node contacts three others per tick, with unsynchronised ticks. The informed count grows by a factor
+//! of e^3 per tick, and the last nodes are reached at the same rate. Convergence therefore takes about 2/3 ln n ticks
+//! of 200 ms.
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
 use super::measure::{Delays, NET, spread};
 
-/// The median over the seeds of the time until the last one knows.
+/// The median time until all nodes have an update, in milliseconds.
 fn until_all_know(hosts: u16, seeds: u64) -> i64 {
     let mut delays = Delays::default();
     for seed in 0..seeds {
@@ -33,7 +34,7 @@ fn grows_with_the_logarithm() {
     }
 }
 
-/// Up to four nodes: the first tick tells everybody.
+/// With up to four nodes, the first tick reaches all of them.
 #[test]
 fn one_tick_is_enough_for_four() {
     let mut delays = Delays::default();
