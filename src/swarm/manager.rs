@@ -1,11 +1,11 @@
-//! A manager: a Raft member, the store that it has applied, and, while it leads, the leader's loops.
+//! A manager: a Raft member, its applied store and, on the leader, the control loops.
 //!
-//! One pass follows SwarmKit's: take what Raft has ready, write it to the disk, send, apply, advance. While the disk
-//! writes, nothing else is handled: what arrives waits. A member that Raft calls leader announces itself only when its
-//! whole log is applied; until then it accepts no proposal.
+//! As in SwarmKit, each pass takes Raft's `Ready`, writes it to disk, sends messages, applies entries and advances.
+//! Inputs are queued while a disk write is pending. A new Raft leader starts its loops and accepts proposals only once
+//! its whole log is applied.
 //!
-//! A manager never sees its host or the world. Each step borrows a `Context` and leaves messages, alarms and trace events
-//! there as outputs, which `world::manager` carries out.
+//! A manager has no access to its host or the simulation. Each step borrows a `Context` and emits messages, timers and
+//! trace events, which `world::manager` executes.
 //!
 //! Source: raft-and-security.md §1.3-§1.6, §7.
 
@@ -40,7 +40,7 @@ use std::sync::Arc;
 /// After more ticks than this without a known leader, requests fail at once instead of waiting for one.
 const LEADERLESS_TICKS: u32 = 10;
 
-/// Election timeouts, from the manager's own stream.
+/// Randomised election timeouts, drawn from the manager's own stream.
 #[derive(Clone, Debug)]
 pub struct ElectionDraws(pub Stream);
 
@@ -50,43 +50,43 @@ impl Timeouts for ElectionDraws {
     }
 }
 
-/// What a manager keeps on its disk.
+/// A manager's persistent Raft state.
 #[derive(Clone, Debug)]
 pub struct RaftDisk {
-    /// Its own name in Raft.
+    /// The manager's Raft ID.
     pub member: MemberId,
-    /// Which line of history it is on.
+    /// The lineage that its log belongs to.
     pub lineage: LineageId,
     /// Log and hard state.
     pub stored: Stored<Arc<Proposal>>,
 }
 
-/// What a manager's loop takes in, one thing at a time.
+/// An input to the manager's Raft loop.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// A second has passed.
     Tick,
-    /// From a peer.
+    /// A Raft message from a peer.
     Message(Message<Arc<Proposal>>),
-    /// From the leader's loops.
+    /// A proposal from the leader's loops.
     Propose(Arc<Proposal>),
-    /// A change of the set of members, from the leader's loops.
+    /// A membership change from the leader's loops.
     ProposeMember(ConfChange),
     /// A send to this member failed.
     Unreachable(MemberId),
-    /// A snapshot reached this member, or did not.
+    /// Whether a snapshot was delivered to this member.
     SnapshotSent(MemberId, bool),
-    /// Hand the leadership to this member.
+    /// Transfer leadership to this member.
     Transfer(MemberId),
-    /// Stand for election now.
+    /// Start an election now.
     Campaign,
 }
 
-/// What others may see of a manager: while it stays the same, so do the pictures that are made of it. (Whom it reaches
-/// is told apart: that changes in one place.)
+/// A summary of a manager's observable state, used to tell whether cached views are still valid. Peer reachability is
+/// tracked separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outlook {
-    /// It leads.
+    /// Whether it is the active leader.
     pub leads: bool,
     role: Role,
     term: Term,
@@ -104,21 +104,21 @@ impl Outlook {
 /// A running manager.
 #[derive(Clone, Debug)]
 pub struct Manager {
-    /// Its name in Raft.
+    /// The manager's Raft ID.
     pub member: MemberId,
-    /// The Raft machine.
+    /// The Raft state machine.
     pub raft: Raft<Arc<Proposal>, ElectionDraws>,
-    /// Which line of history it is on.
+    /// The lineage that its log belongs to.
     pub lineage: LineageId,
-    /// What it has applied.
+    /// The applied store.
     pub state: Arc<State>,
     /// The other members.
     pub peers: Peers,
     /// Ticks since a leader was known.
     pub leaderless_ticks: u32,
-    /// The loops, while it leads.
+    /// The control loops, while this manager is the leader.
     pub leader: Option<Box<Leader>>,
-    /// Sessions of agents that it relays: agent's host to leader's host.
+    /// The agent sessions that it forwards, from the agent's host to the leader's.
     pub relayed: BTreeMap<HostId, HostId>,
     writing: Option<Ready<Arc<Proposal>>>,
     inbox: VecDeque<Input>,
@@ -126,21 +126,21 @@ pub struct Manager {
     known_leader: MemberId,
     known_term: u64,
     ticks: u64,
-    /// The tick in which it was elected, or last began to hand its leadership on.
+    /// The tick at which the CheckQuorum window last restarted: on election, membership change or leadership transfer.
     leads_since: u64,
-    /// Requests for a vote whose senders are being checked.
+    /// Vote requests waiting for a health check of their sender.
     vote_checks: Vec<VoteCheck>,
     checks: u64,
-    /// Until when it led last.
+    /// When it last stopped being the leader.
     pub led_until: Option<Time>,
-    /// It has learned that it is no member any more.
+    /// Whether it has learned of its removal from the cluster.
     removed: bool,
     /// The serial of the certificate last refused for each host, so that the trace reports it once.
     denied: BTreeMap<HostId, u64>,
 }
 
 impl Manager {
-    /// A manager from what its disk holds.
+    /// Starts a manager from its persistent state.
     pub fn start(disk: &RaftDisk, draws: ElectionDraws, config: Config) -> Self {
         let raft = Raft::new(config, draws, disk.stored.clone());
         let mut manager = Self {
@@ -167,7 +167,7 @@ impl Manager {
         };
         let members = manager.state.members.clone();
         manager.meet(&members);
-        // Members that the log names are known before their entries are applied again: the real one loads them first.
+        // Like SwarmKit, load the members from the log before replaying its entries.
         for entry in disk.stored.log.iter_from(disk.stored.log.first_index()) {
             let EntryKind::ConfChange(change) = &entry.kind else { continue };
             if change.kind != ConfChangeKind::RemoveMember {
@@ -179,7 +179,7 @@ impl Manager {
         manager
     }
 
-    /// Makes the acquaintance of other members.
+    /// Adds `members` as peers, or updates their hosts.
     pub fn meet(&mut self, members: &[Member]) {
         for member in members.iter().filter(|member| member.raft != self.member) {
             match self.peers.get_mut(member.raft) {
@@ -191,7 +191,7 @@ impl Manager {
         }
     }
 
-    /// What others may see of it now.
+    /// The current summary of its observable state.
     #[inline]
     pub fn outlook(&self) -> Outlook {
         Outlook {
@@ -203,12 +203,12 @@ impl Manager {
         }
     }
 
-    /// It leads, and says so.
+    /// Whether it is the leader and has started its loops.
     pub fn leads(&self) -> bool {
         self.leader.is_some()
     }
 
-    /// The leader that Raft knows and where it is, itself included.
+    /// The host of the known Raft leader. `own` is this manager's host.
     pub fn leader_host(&self, own: HostId) -> Option<HostId> {
         match self.raft.leader() {
             crate::raft::NONE => None,
@@ -217,23 +217,23 @@ impl Manager {
         }
     }
 
-    /// A request may be sent to the leader on this host.
+    /// Whether a peer on `host` is reachable.
     pub fn is_active(&self, host: HostId) -> bool {
         self.peers.on(host).any(|peer| peer.active)
     }
 
-    /// There has been no leader for so long that requests fail at once.
+    /// Whether there has been no leader for so long that requests fail immediately.
     pub fn has_lost_quorum(&self) -> bool {
         self.raft.leader() == crate::raft::NONE && self.leaderless_ticks > LEADERLESS_TICKS
     }
 }
 
-/// A conf change's context: the node and its host.
+/// Encodes a node and its host as the context of a conf change.
 pub fn member_context(node: NodeKey, host: HostId) -> u64 {
     u64::from(node.0) << 32 | u64::from(host.0)
 }
 
-/// The member that a change of the set of members is about.
+/// Decodes the member that a conf change refers to.
 fn member_of(change: &ConfChange) -> Member {
     Member {
         raft: change.member,
@@ -243,7 +243,7 @@ fn member_of(change: &ConfChange) -> Member {
 }
 
 impl Manager {
-    /// Hands something to the manager's loop; it waits while the disk writes.
+    /// Handles an input, or queues it while a disk write is pending.
     pub(crate) fn input(&mut self, input: Input, cx: &mut Context<'_>) {
         if self.writing.is_some() {
             self.inbox.push_back(input);
@@ -253,7 +253,7 @@ impl Manager {
         self.pass(cx);
     }
 
-    /// The same for [`Input::Tick`].
+    /// A faster equivalent of `input(Input::Tick)`.
     pub(crate) fn tick(&mut self, cx: &mut Context<'_>) {
         if self.writing.is_some() {
             return self.inbox.push_back(Input::Tick);
@@ -309,7 +309,7 @@ impl Manager {
         }
     }
 
-    /// The disk has written what Raft wanted kept.
+    /// Completes the pending `Ready` once the disk has flushed it.
     pub(crate) fn disk_done(&mut self, cx: &mut Context<'_>) {
         let Some(ready) = self.writing.take() else { return };
         if cx.storage.full {
@@ -317,14 +317,14 @@ impl Manager {
         }
         cx.emit(Output::Flushed);
         self.finish(ready, cx);
-        // All that has come in meanwhile is taken before the next pass, as a busy loop does.
+        // Handle all queued inputs before the next pass, as a busy event loop would.
         while let Some(input) = self.inbox.pop_front() {
             self.handle(input, cx);
         }
         self.pass(cx);
     }
 
-    /// Passes of the loop until Raft has nothing more to do, or the disk writes.
+    /// Processes `Ready`s until there are none or a disk flush is pending.
     pub(crate) fn pass(&mut self, cx: &mut Context<'_>) {
         loop {
             if self.removed {
@@ -401,7 +401,7 @@ impl Manager {
                     cx.trace(Trace::Elected { term });
                 }
                 _ if before == Role::Leader => {
-                    // A leader that hears a higher term knows whose it is or will; one without a quorum keeps its term.
+                    // The term is unchanged only if the leader stepped down because it lost quorum.
                     cx.trace(Trace::SteppedDown { term, no_quorum: same_term });
                 }
                 _ => {}
@@ -412,7 +412,7 @@ impl Manager {
         }
         if leader != self.known_leader {
             self.known_leader = leader;
-            // Sessions that were relayed to the old leader are of no use with the new one.
+            // Sessions forwarded to the old leader are invalid with the new one.
             self.close_relayed(None, cx);
         }
     }

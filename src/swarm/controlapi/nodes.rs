@@ -6,10 +6,11 @@ use crate::swarm::object::{Availability, Node, NodeSpec, NodeState, Role, TaskSt
 use crate::swarm::store::{State, Transaction, Why};
 use std::sync::Arc;
 
-/// Finds a node as the engine does: by id, by name, by unique prefix of an id.
+/// Looks up a node by ID, then name, then unique ID prefix.
 ///
 /// # Errors
-/// Not found, or ambiguous, in the engine's words.
+///
+/// The engine's "not found" or "ambiguous" error.
 pub fn find(state: &State, name: &str) -> Result<Arc<Node>, ApiError> {
     let by_id = state.nodes.values().find(|node| node.id.text() == name);
     if let Some(node) = by_id {
@@ -53,7 +54,7 @@ pub fn update(
     Ok(Response::Done)
 }
 
-/// Whether a manager may become a worker: not the last, a Raft member, and one that the others can do without.
+/// Checks that a manager can be demoted: it is not the last one, is a Raft member, and quorum survives its removal.
 fn may_demote(node: &Node, members: &MembersView, state: &State) -> Result<(), ApiError> {
     let refused = |text| Err(ApiError::grpc(Code::FailedPrecondition, text));
     let mut managers = state.nodes.values().filter(|node| node.role == Role::Manager);
@@ -77,7 +78,7 @@ fn role(text: &str) -> Result<Role, ApiError> {
     }
 }
 
-/// Reads an availability as the engine does.
+/// Parses an availability, ignoring case. An empty string means `active`.
 pub fn availability(text: &str) -> Result<Availability, ApiError> {
     match text.to_ascii_lowercase().as_str() {
         "active" | "" => Ok(Availability::Active),
@@ -87,7 +88,7 @@ pub fn availability(text: &str) -> Result<Availability, ApiError> {
     }
 }
 
-/// Removes a node that is down, or any worker by force.
+/// Removes a node and orphans its tasks. A ready node requires `force`, and a manager must be demoted first.
 pub fn remove(id: &str, force: bool, tx: &mut Transaction) -> Result<Response, ApiError> {
     let node = find(tx.state(), id)?;
     if node.spec.role == Role::Manager && tx.state().member_of_node(node.key).is_some() {

@@ -1,4 +1,4 @@
-//! From what the store keeps to what the API shows.
+//! Conversion of store objects to Engine API types.
 
 use super::{View, cluster, networks};
 use crate::engine::Time;
@@ -10,17 +10,17 @@ use crate::swarm::object::{
 };
 use crate::swarm::store::State;
 
-/// The version that an update quotes.
+/// The object version, which an update request must specify.
 pub(super) fn version(meta: &Meta) -> api::ObjectVersion {
     api::ObjectVersion { index: meta.version }
 }
 
-/// A moment as the API writes it.
+/// Formats a time as RFC 3339.
 pub fn moment(time: Time) -> String {
     rfc3339(time.nanos())
 }
 
-/// A node.
+/// Converts a node, including its manager status.
 pub fn node(node: &Node, view: &View<'_>) -> api::Node {
     let description = &node.description;
     let reported = !description.hostname.is_empty();
@@ -79,12 +79,11 @@ pub fn node(node: &Node, view: &View<'_>) -> api::Node {
     }
 }
 
-/// What the cluster's nodes trust, and who issued the certificates that they should have (`None`: that a certain node
-/// has).
+/// The cluster's trust root and a certificate issuer. `issuer` defaults to the cluster's current signer.
 fn tls_info(cluster: Option<&Cluster>, issuer: Option<RootId>) -> api::TlsInfo {
     let Some(cluster) = cluster else { return api::TlsInfo::default() };
     thread_local! {
-        // It is the same for almost every node of a list.
+        // Cached, because it is the same for almost all nodes in a list.
         static KNOWN: Memo<(RootCa, RootId), api::TlsInfo> = const { Memo::new() };
     }
     let issuer = issuer.unwrap_or(cluster.signer().issuer);
@@ -96,9 +95,9 @@ fn tls_info(cluster: Option<&Cluster>, issuer: Option<RootId>) -> api::TlsInfo {
     KNOWN.with(|memo| memo.get(&(cluster.root, issuer), info))
 }
 
-/// A service; `insert_defaults` shows what SwarmKit makes of what was left out.
+/// Converts a service. `insert_defaults` fills omitted fields with SwarmKit's defaults.
 pub fn service(service: &Service, insert_defaults: bool) -> api::Service {
-    // Of the previous spec only what every conversion shows is filled in.
+    // The previous spec gets only the defaults that result from the conversion itself.
     let present = |spec: &ServiceSpec| if insert_defaults { with_defaults(spec) } else { (*spec.api).clone() };
     let previous = |spec: &ServiceSpec| if insert_defaults { converted(spec) } else { (*spec.api).clone() };
     let ports = |ports: &[PortConfig]| ports.iter().map(port).collect::<Vec<_>>();
@@ -142,7 +141,7 @@ pub fn service(service: &Service, insert_defaults: bool) -> api::Service {
     }
 }
 
-/// A port.
+/// Converts a port.
 pub fn port(port: &PortConfig) -> api::PortConfig {
     api::PortConfig {
         name: String::new(),
@@ -167,7 +166,7 @@ fn with_defaults(spec: &ServiceSpec) -> api::ServiceSpec {
     }
     restart.delay.get_or_insert(5_000_000_000);
     restart.max_attempts.get_or_insert(0);
-    // SwarmKit fills these in whatever the mode.
+    // SwarmKit fills these in for every service mode.
     for config in [&mut shown.update_config, &mut shown.rollback_config] {
         let config = config.get_or_insert_with(|| update_config(&UpdateConfig::default()));
         if config.monitor == 0 {
@@ -177,7 +176,7 @@ fn with_defaults(spec: &ServiceSpec) -> api::ServiceSpec {
     shown
 }
 
-/// A spec as it comes out of the store: some of what was left out is there on the way back.
+/// The spec after a round trip through SwarmKit's types, which fills in some omitted fields.
 fn converted(spec: &ServiceSpec) -> api::ServiceSpec {
     let mut shown = (*spec.api).clone();
     let template = &mut shown.task_template;
@@ -188,7 +187,7 @@ fn converted(spec: &ServiceSpec) -> api::ServiceSpec {
     if let api::ServiceMode::Replicated { replicas } = &mut shown.mode {
         replicas.get_or_insert(1);
     }
-    // In the store these are numbers: a compose file that leaves them out gets their words back.
+    // SwarmKit stores these as enums, so omitted values come back as the zero variant.
     for config in [&mut shown.update_config, &mut shown.rollback_config].into_iter().flatten() {
         for (word, first) in [(&mut config.failure_action, "pause"), (&mut config.order, "stop-first")] {
             if word.is_empty() {
@@ -203,7 +202,7 @@ fn converted(spec: &ServiceSpec) -> api::ServiceSpec {
     shown
 }
 
-/// In the store the isolation is a number, which has a word for what was left out.
+/// SwarmKit stores the isolation as an enum, so an omitted value comes back as `default`.
 fn isolated(template: &mut api::TaskSpec) {
     if template.container_spec.isolation.is_empty() {
         template.container_spec.isolation = "default".into();
@@ -231,7 +230,7 @@ fn update_config(config: &UpdateConfig) -> api::UpdateConfig {
     }
 }
 
-/// A task.
+/// Converts a task.
 pub fn task(task: &Task, state: &State) -> api::Task {
     let status = &task.status;
     let runs = status.state == crate::swarm::object::TaskState::Running;
@@ -259,7 +258,7 @@ pub fn task(task: &Task, state: &State) -> api::Task {
                 exit_code: i64::from(status.exit_code),
             }),
             port_status: api::PortStatus {
-                // The engine tells of its bindings, and there are two of each port: IPv4's and IPv6's (recorded, docker-29/05).
+                // As recorded on Docker 29, the engine reports each port twice: once for IPv4 and once for IPv6.
                 ports: if runs {
                     PortConfig::on_node(&task.ports, status.chosen_ports.as_deref())
                         .flat_map(|config| [port(&config), port(&config)])
@@ -276,7 +275,7 @@ pub fn task(task: &Task, state: &State) -> api::Task {
     }
 }
 
-/// The cluster and its tokens; `None` before the first leader has made it.
+/// Converts the cluster object and its join tokens. `None` until the first leader has created it.
 pub fn swarm(view: &View<'_>) -> Option<api::Swarm> {
     let cluster = view.state.cluster.as_deref()?;
     Some(api::Swarm {

@@ -1,4 +1,5 @@
-//! What a service's spec names: networks, secrets and configs, found in the store (control-plane.md §1.5).
+//! Validation and resolution of the networks, secrets and configs that a service spec references
+//! (control-plane.md §1.5).
 
 use super::{networks, spec};
 use crate::swarm::api::{self, ApiError, Code, FileKind};
@@ -6,10 +7,11 @@ use crate::swarm::object::{FileKey, ServiceSpec, Uses};
 use crate::swarm::store::State;
 use std::sync::Arc;
 
-/// Turns the names of networks into ids, as the engine does before SwarmKit sees the spec.
+/// Replaces network names with IDs, as the engine does before calling SwarmKit.
 ///
 /// # Errors
-/// There is no such network.
+///
+/// A network does not exist.
 pub fn name_networks(spec: &mut api::ServiceSpec, state: &State) -> Result<(), ApiError> {
     for wanted in &mut spec.task_template.networks {
         wanted.target = networks::find(state, &wanted.target)?.id.text();
@@ -17,10 +19,11 @@ pub fn name_networks(spec: &mut api::ServiceSpec, state: &State) -> Result<(), A
     Ok(())
 }
 
-/// Checks that need no store: each reference is whole, and no two go to one place.
+/// Checks that secret and config references are complete and have distinct targets.
 ///
 /// # Errors
-/// In SwarmKit's words.
+///
+/// SwarmKit's error for the first invalid reference.
 pub fn check_targets(container: &api::ContainerSpec) -> Result<(), ApiError> {
     let secrets = container.secrets.iter().map(|secret| (&secret.id, &secret.name, &secret.file.name));
     let configs = container.configs.iter().map(|config| (&config.id, &config.name, &config.file.name));
@@ -51,10 +54,11 @@ fn check<'a>(
     Ok(())
 }
 
-/// No service may be put onto the ingress network by name.
+/// Rejects an explicit attachment to the ingress network.
 ///
 /// # Errors
-/// It names it; or publishes a port on it where there is none.
+///
+/// The spec references the ingress network.
 pub fn check_networks(spec: &ServiceSpec, state: &State) -> Result<(), ApiError> {
     for wanted in &spec.task.api.networks {
         if let Some(network) = state.network_by_id(&wanted.target).filter(|network| network.spec.ingress) {
@@ -65,10 +69,11 @@ pub fn check_networks(spec: &ServiceSpec, state: &State) -> Result<(), ApiError>
     Ok(())
 }
 
-/// A port on the routing mesh needs the network that carries it.
+/// Checks that an ingress network exists if the spec publishes an ingress port.
 ///
 /// # Errors
-/// There is none.
+///
+/// The ingress network is missing.
 pub fn check_ingress(spec: &ServiceSpec, state: &State) -> Result<(), ApiError> {
     if spec.task.ports.iter().any(|port| port.ingress) && state.ingress().is_none() {
         let text = "service needs ingress network, but no ingress network is present";
@@ -77,10 +82,11 @@ pub fn check_ingress(spec: &ServiceSpec, state: &State) -> Result<(), ApiError> 
     Ok(())
 }
 
-/// Finds the rows of everything that a spec names and puts them into it.
+/// Resolves the spec's references to store keys, and records them in the spec.
 ///
 /// # Errors
-/// A secret or a config is not there, or has another name.
+///
+/// A secret or config does not exist with the given ID and name.
 pub fn resolve(spec: &mut ServiceSpec, state: &State) -> Result<(), ApiError> {
     let api = &spec.task.api;
     let container = &api.container_spec;

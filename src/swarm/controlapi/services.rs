@@ -9,10 +9,11 @@ use crate::swarm::object::{Endpoint, JobStatus, Mode, PortConfig, Service, Servi
 use crate::swarm::store::{State, Transaction, Why};
 use std::sync::Arc;
 
-/// Finds a service as the engine does: by id, by name, by unique prefix of an id.
+/// Looks up a service by ID, then name, then unique ID prefix.
 ///
 /// # Errors
-/// Not found, or ambiguous, in the engine's words.
+///
+/// The engine's "not found" or "ambiguous" error.
 pub fn find(state: &State, name: &str) -> Result<Arc<Service>, ApiError> {
     let by_id = state.services.values().find(|service| service.id.text() == name);
     let by_name = || state.services.values().find(|service| &**service.name() == name);
@@ -68,7 +69,7 @@ pub fn create(spec: &api::ServiceSpec, tx: &mut Transaction, ids: &mut Ids, seed
     Ok(Response::ServiceCreated { id: id.text(), warnings: Vec::new() })
 }
 
-/// Updates a service, or rolls it back on the manager.
+/// Updates a service or, with `rollback`, restores its previous spec.
 pub fn update(
     id: &str,
     version: u64,
@@ -108,7 +109,7 @@ pub fn update(
     Ok(Response::ServiceUpdated { warnings: Vec::new() })
 }
 
-/// Whatever is written of a job makes it run once more.
+/// Starts a new iteration if the service is a job. Every update of a job reruns it.
 fn run_again(service: &mut Service, tx: &Transaction) {
     if let Some(status) = &mut service.job_status {
         *status = JobStatus { iteration: status.iteration + 1, last_execution: tx.wall() };
@@ -162,14 +163,15 @@ fn roll_back(service: &Service, version: u64, tx: &mut Transaction) -> Result<Re
     Ok(Response::ServiceUpdated { warnings: Vec::new() })
 }
 
-/// Removes a service; its tasks go afterwards.
+/// Removes a service. The orchestrator removes its tasks afterwards.
 pub fn remove(id: &str, tx: &mut Transaction) -> Result<Response, ApiError> {
     let service = find(tx.state(), id)?;
     tx.remove_service(service.key, Why::Request);
     Ok(Response::Done)
 }
 
-/// A port of the routing mesh may be had by one service only; host-mode ports are the scheduler's business.
+/// Rejects a port conflict with another service if either port is in ingress mode. The scheduler handles host-mode
+/// conflicts.
 fn check_ports(ports: &[PortConfig], own: Option<ServiceKey>, state: &State) -> Result<(), ApiError> {
     for port in ports.iter().filter(|port| port.published != 0) {
         for other in state.services.values().filter(|service| Some(service.key) != own) {
@@ -196,7 +198,7 @@ fn check_ports(ports: &[PortConfig], own: Option<ServiceKey>, state: &State) -> 
     Ok(())
 }
 
-/// A name for a service that was given none: an adjective and a noun, drawn until it is free.
+/// Generates an unused `adjective_noun` name for a service.
 fn random_name(state: &State, seed: Seed) -> String {
     const FIRST: [&str; 16] = [
         "brave", "calm", "clever", "eager", "fair", "gentle", "happy", "keen", "kind", "lively", "modest", "nimble",
@@ -232,7 +234,7 @@ mod tests {
         api::ServiceMode::ReplicatedJob { max_concurrent, total_completions }
     }
 
-    /// Writes, and says what the answer was.
+    /// Runs a request and commits its changes if it succeeds.
     fn write(
         state: &mut State,
         ask: impl FnOnce(&mut Transaction, &mut Ids) -> Result<Response, ApiError>,
@@ -297,14 +299,14 @@ mod tests {
         let mut state = made(api::ServiceMode::Replicated { replicas: Some(2) }).expect("a service");
         let text = "rpc error: code = Unimplemented desc = service mode change is not allowed";
         for mode in [api::ServiceMode::Global {}, job(None, None), api::ServiceMode::GlobalJob {}] {
-            // Whatever else is wrong with the update: the mode comes first.
+            // The mode is checked before the name and the version.
             let mut changed = spec(mode);
             changed.name = "other".into();
             assert_eq!(write(&mut state, |tx, _| update("web", 99, &changed, false, tx)), Err(text.to_owned()));
         }
     }
 
-    /// §1.4: each write of a job makes it run once more, a rollback too.
+    /// §1.4: every update of a job, including a rollback, starts a new iteration.
     #[test]
     fn an_update_of_a_job_counts_its_iteration() {
         let mut state = made(job(Some(1), Some(1))).expect("a job");

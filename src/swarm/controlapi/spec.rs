@@ -1,4 +1,4 @@
-//! From what the API sends to what the store keeps: checks in SwarmKit's order, with its texts.
+//! Validation and parsing of service specs. Checks run in SwarmKit's order and use its messages.
 //!
 //! Source: control-plane.md §1.3, §1.5; cli.md §3.5.
 
@@ -15,17 +15,18 @@ const MIN_CPU: i64 = 1_000_000;
 const MIN_MEMORY: i64 = 4 << 20;
 const MAX_REPLICAS: u64 = crate::engine::limits::MAX_REPLICAS;
 
-/// An argument that SwarmKit does not take.
+/// A gRPC `InvalidArgument` error.
 pub(super) fn invalid(text: impl AsRef<str>) -> ApiError {
     ApiError::grpc(Code::InvalidArgument, text)
 }
 
-/// Reads and checks a service spec.
+/// Validates and parses a service spec.
 ///
 /// # Errors
-/// The first check that fails, in the order of the real one, as Docker words it.
+///
+/// Docker's error for the first check that fails.
 pub fn service(spec: &api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
-    // The engine converts first, and its refusals come without a gRPC prefix.
+    // The engine's conversion runs first, and its errors have no gRPC prefix.
     let update = update_config(spec.update_config.as_ref())?;
     let rollback = update_config(spec.rollback_config.as_ref())?;
     let template = &spec.task_template;
@@ -96,7 +97,7 @@ pub fn service(spec: &api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
     })
 }
 
-/// The name rule of services and networks: a DNS label that may also hold `_`.
+/// Validates a service or network name: a DNS label that may also contain `_`.
 pub(super) fn name(name: &str) -> Result<(), ApiError> {
     if name.is_empty() {
         return Err(invalid("meta: name must be provided"));
@@ -114,7 +115,7 @@ pub(super) fn name(name: &str) -> Result<(), ApiError> {
     Ok(())
 }
 
-/// The engine's own check, before SwarmKit sees the mounts.
+/// Validates the mount types. This is the engine's check, which precedes SwarmKit's.
 fn mount_kinds(mounts: &[api::Mount]) -> Result<(), ApiError> {
     let known = ["", "bind", "volume", "tmpfs", "npipe", "cluster", "image"];
     match mounts.iter().find(|mount| !known.contains(&mount.kind.as_str())) {
@@ -156,7 +157,7 @@ fn resources(template: &api::TaskSpec) -> Result<Resources, ApiError> {
     Ok(Resources { nano_cpus: reserved.nano_cpus, memory_bytes: reserved.memory_bytes })
 }
 
-/// Generic resources; what is wrong with them goes unnoticed [quirk]: what does not ask for a number of a kind is left out.
+/// The generic resource reservations. [quirk] Entries that are not discrete are silently ignored.
 fn generic(template: &api::TaskSpec) -> Vec<GenericRequest> {
     let reservations = template.resources.as_ref().and_then(|requirements| requirements.reservations.as_ref());
     let wanted = reservations.iter().flat_map(|reservations| &reservations.generic_resources);
@@ -170,8 +171,8 @@ fn platform(platform: &api::Platform) -> Platform {
     Platform { os: platform.os.as_str().into(), architecture: platform.architecture.as_str().into() }
 }
 
-/// What the engine of the task's node must have: the drivers of its volumes and of its log (control-plane.md §3.4). Those of
-/// networks are in every engine here.
+/// The volume and log plugins that the task requires (control-plane.md §3.4). Every simulated engine has all network
+/// drivers.
 fn plugins(template: &api::TaskSpec) -> Vec<Plugin> {
     let volumes = template.container_spec.mounts.iter().filter(|mount| mount.kind == "volume");
     let volumes = volumes.filter_map(|mount| mount.volume_options.as_ref()?.driver_config.as_ref());
@@ -182,7 +183,7 @@ fn plugins(template: &api::TaskSpec) -> Vec<Plugin> {
     volumes.map(plugin(PluginKind::Volume)).chain(log.map(plugin(PluginKind::Log))).collect()
 }
 
-/// The engine's own check: no gRPC prefix.
+/// Validates the swap limit. This is the engine's check, so the error has no gRPC prefix.
 fn swap(template: &api::TaskSpec) -> Result<(), ApiError> {
     let Some(resources) = &template.resources else { return Ok(()) };
     let limited = resources.limits.as_ref().is_some_and(|limits| limits.memory_bytes != 0);
@@ -211,7 +212,7 @@ fn healthcheck(check: Option<&api::HealthConfig>) -> Result<(), ApiError> {
     Ok(())
 }
 
-/// CPUs as Go's `%g` writes them: an exponent below a ten-thousandth.
+/// Formats nano-CPUs like Go's `%g`, with an exponent below 0.0001.
 fn cpus(nano: i64) -> String {
     let value = nano as f64 / 1e9;
     if value != 0.0 && value.abs() < 1e-4 {
@@ -316,7 +317,7 @@ fn mode(mode: &api::ServiceMode) -> Result<Mode, ApiError> {
     }
 }
 
-/// The engine fills in a job's numbers before it stores them.
+/// Fills in a replicated job's default counts, as the engine does before storing the spec.
 fn filled(mode: &api::ServiceMode) -> api::ServiceMode {
     match mode {
         api::ServiceMode::ReplicatedJob { max_concurrent, total_completions } => {
@@ -330,7 +331,7 @@ fn filled(mode: &api::ServiceMode) -> api::ServiceMode {
     }
 }
 
-/// SwarmKit keeps numbers for words: what was left out comes back as the first of them.
+/// Fills in each port's default protocol and publish mode, which SwarmKit stores as enums.
 fn whole_ports(endpoint: &api::EndpointSpec) -> api::EndpointSpec {
     let or = |text: &String, usual: &str| if text.is_empty() { usual.to_owned() } else { text.clone() };
     let ports = endpoint.ports.iter().map(|port| api::PortConfig {

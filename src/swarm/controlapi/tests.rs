@@ -1,4 +1,4 @@
-//! Networks, secrets and configs: each refusal in its words (networking.md §1.8, control-plane.md §1.5).
+//! Tests of the validation errors for networks, secrets and configs (networking.md §1.8, control-plane.md §1.5).
 
 use super::{files, networks, services};
 use crate::engine::Time;
@@ -6,7 +6,7 @@ use crate::swarm::api::{self, ApiError, FileKind, NetworkCreateRequest, Response
 use crate::swarm::store::{State, Transaction};
 use crate::swarm::world::{DataCentre, World};
 
-/// A store, and the world that ids are drawn from.
+/// A store, and a simulation that supplies IDs.
 struct Desk {
     state: State,
     world: World,
@@ -79,7 +79,7 @@ fn names_of_networks_are_checked() {
     assert!(desk.network(overlay("net1")).is_ok());
     assert_eq!(desk.network(overlay("net1")), Err("network with name net1 already exists".into()));
     assert_eq!(desk.network(overlay("NET1")), refused("Unknown", "name conflicts with an existing object"));
-    // The swarm has networks of these names, too.
+    // These names are taken by the swarm's initial networks.
     assert_eq!(desk.network(overlay("host")), Err("network with name host already exists".into()));
     assert_eq!(desk.network(overlay("ingress")), Err("network with name ingress already exists".into()));
     assert_eq!(desk.network(overlay("none")), Err("operation is not permitted on predefined none network ".into()));

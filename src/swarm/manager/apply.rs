@@ -1,6 +1,7 @@
-//! What a manager does with committed entries: its store, its snapshots, and the set of members.
+//! Applies committed entries to the store and the member list, and takes and restores snapshots.
 //!
-//! Managers that have applied the same history share one state (`store::Lineage`); the first to come to an index computes it.
+//! Managers that have applied the same log share one state (`store::Lineage`), computed by the first to reach each
+//! index.
 //!
 //! Source: raft-and-security.md §1.3, §1.8, §3.
 
@@ -20,7 +21,7 @@ impl Manager {
         cx.audit(Audit::Entry { lineage: self.lineage, index: entry.index, term: entry.term, proposal });
         if let EntryKind::ConfChange(change) = &entry.kind {
             self.raft.apply_conf_change(change);
-            // Who counts now may have been silent for long while it did not matter.
+            // Restart the CheckQuorum window: the new majority may include members that have long been silent.
             self.leads_since = self.ticks;
             if change.kind != ConfChangeKind::RemoveMember {
                 self.meet(&[member_of(change)]);
@@ -28,7 +29,7 @@ impl Manager {
                 self.peers.remove(change.member);
                 self.removed |= change.member == self.member;
                 if change.member == self.raft.leader() && change.member != self.member {
-                    // Nobody waits for a time-out when the leader was taken out.
+                    // The leader was removed, so campaign without waiting for the election timeout.
                     self.raft.campaign();
                 }
             }
@@ -72,7 +73,7 @@ impl Manager {
         };
         if let EntryKind::ConfChange(change) = &entry.kind {
             self.record_member(change, cx);
-            // The first members of a cluster count from the start, before the entries that name them are applied.
+            // Skip the bootstrap entries: the initial members are voters before those are applied.
             if entry.term > 1 {
                 cx.audit(Audit::MembersChanged);
             }
@@ -90,7 +91,7 @@ impl Manager {
         }
     }
 
-    /// One trace record a change, by whoever applies it first: the leader that proposed it.
+    /// Traces a membership change. Only the leader does, so that it appears once.
     fn record_member(&mut self, change: &ConfChange, cx: &mut Context<'_>) {
         if self.raft.role() != Role::Leader {
             return;
@@ -105,8 +106,7 @@ impl Manager {
         }
     }
 
-    /// A snapshot from the leader takes the place of all that this manager had applied. Members that it does not name are
-    /// forgotten.
+    /// Replaces the store with the leader's snapshot, and drops peers that it does not list.
     pub(super) fn restore(&mut self, snapshot: &Snapshot<Arc<Proposal>>, cx: &mut Context<'_>) {
         self.state = snapshot.data.clone();
         let members = self.state.members.clone();
@@ -115,18 +115,17 @@ impl Manager {
         cx.trace(Trace::SnapshotRestored { index: snapshot.index });
     }
 
-    /// Takes a snapshot when enough entries have been applied since the last one, and drops the entries that no slow follower
-    /// needs any more.
+    /// Takes a snapshot if one is due, and compacts the log except for the entries kept for slow followers.
     pub(super) fn snapshot(&mut self, cx: &mut Context<'_>) {
         let Some(disk) = &mut cx.storage.raft else { return };
         let interval = self.state.cluster.as_ref().map_or(0, |cluster| cluster.snapshot_interval);
         let last = disk.stored.snapshot.as_ref().map_or(0, |snapshot| snapshot.index);
         let applied = self.raft.applied();
         let due = interval != 0 && applied >= last + interval;
-        // A manager that has just been locked must not leave its log readable with the key that lay open beside it.
+        // Enabling autolock rotates the log's encryption key, which needs a snapshot.
         let keys = cx.storage.credentials.as_mut().map(|credentials| &mut credentials.keys);
         let forced = keys.is_some_and(|keys| keys.wants_snapshot(applied, last));
-        // The state may be ahead while a pass is under way.
+        // During a pass, the store may be ahead of Raft's applied index.
         if !(due || forced) || self.state.index != applied {
             return;
         }

@@ -1,5 +1,5 @@
-//! A manager as one to ask for certificates: it hands what nodes ask for to the leader, and the leader decides whom it
-//! lets in (raft-and-security.md §6.2, §6.6).
+//! A manager's CA endpoints: forwarding renewal requests to the leader, and authorising agents
+//! (raft-and-security.md §6.2, §6.6).
 
 use super::Manager;
 use super::context::{Audit, Context, Registration, Trace};
@@ -25,7 +25,7 @@ impl Manager {
         }
     }
 
-    /// Whether an agent's message may pass to the dispatcher; one that may not is refused, and told of.
+    /// Authorises an agent's registration. Returns false after rejecting and tracing an unauthorised one.
     pub(super) fn admit(&mut self, route: Route, message: &ToDispatcher, cx: &mut Context<'_>) -> bool {
         let ToDispatcher::Register { node, shown: Some(shown), .. } = message else { return true };
         let Some(cluster) = &self.state.cluster else { return true };

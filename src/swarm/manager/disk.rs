@@ -1,9 +1,9 @@
-//! A manager's disk: what the kernel has been given, and what is safe.
+//! A manager's Raft storage, including the difference between written and flushed data.
 //!
-//! A Raft write goes to the kernel first and is safe once the disk has flushed it; the member's answers leave only then. So
-//! a killed process loses nothing that it has written, since the kernel writes it out later; a power cut loses the write
-//! that was not flushed yet, and any mere advance of the commit index since the last flush, which Raft does not wait for.
-//! Neither was attested to anybody. A full disk ends the manager with an error; its daemon starts it again after a while.
+//! A Raft write goes to the page cache and is durable once flushed; responses are sent only then. Killing the process
+//! therefore loses nothing. A power failure loses the unflushed write and any commit index advance since the last
+//! flush, neither of which was acknowledged. A full disk stops the manager with an error, and the daemon restarts it
+//! with backoff.
 //!
 //! Source: raft-and-security.md §1.3, §1.8; the engine's `daemon/cluster/noderunner.go` for the delays.
 
@@ -15,19 +15,19 @@ use crate::swarm::object::Role;
 use crate::swarm::store::Proposal;
 use std::sync::Arc;
 
-/// The first pause before a node that ended with an error is started again; each one is twice as long...
+/// Initial delay before a failed node is restarted. It doubles with each failure.
 const FIRST_PAUSE: Duration = Duration::from_millis(200);
-/// ... up to this.
+/// Upper bound of the restart delay.
 const LONGEST_PAUSE: Duration = Duration::from_secs(30);
 
 pub(super) const FULL: &str = "manager stopped: failed to save entries to storage: write /var/lib/docker/swarm/raft/wal-v3-encrypted: no space left on device";
 
-/// Why a node's swarm part does not run, and how often it has ended so in a row.
+/// The error that stopped a daemon's swarm component, and the number of consecutive failures.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Broken {
-    /// As `docker info` shows it.
+    /// The error, as shown by `docker info`.
     pub error: Arc<str>,
-    /// It waits to be started again.
+    /// Whether a restart is pending.
     pub waits: bool,
     times: u32,
 }
@@ -59,8 +59,8 @@ pub(super) fn write(ready: &Ready<Arc<Proposal>>, cx: &mut Context<'_>) {
     }
 }
 
-/// The error when the disk lacks entries that this member has acknowledged, as after restoring an old backup. The real
-/// engine panics with this text.
+/// The error when the disk lacks entries that this member has acknowledged, as after restoring an old backup. Docker
+/// panics with this message.
 pub(super) fn log_lost(commit: u64, last: u64) -> Arc<str> {
     let text = format!(
         "manager stopped: tocommit({commit}) is out of range [lastIndex({last})]. Was the raft log corrupted, truncated, or lost?"

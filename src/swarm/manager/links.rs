@@ -1,4 +1,4 @@
-//! What a manager hears from the other members and how it reaches them: messages, votes that are checked, peers that fail.
+//! The Raft transport of a manager: sending and receiving messages, health checks of candidates, and peer reachability.
 //!
 //! Source: raft-and-security.md §1.5, §1.6.
 
@@ -13,10 +13,10 @@ use crate::swarm::store::Proposal;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Whoever asks for a vote must answer a health check within so long.
+/// Timeout of the health check that a candidate must pass to get a vote.
 const VOTE_CHECK: Duration = Duration::from_secs(2);
 
-/// A request for a vote whose sender is being checked.
+/// A vote request waiting for its sender's health check.
 #[derive(Clone, Debug)]
 pub(super) struct VoteCheck {
     number: u64,
@@ -24,7 +24,7 @@ pub(super) struct VoteCheck {
     message: Message<Arc<Proposal>>,
 }
 
-/// Sends a Raft message on its way. While the pause after a failed dial lasts, it fails at once.
+/// Sends a Raft message. It is dropped while the peer is in dial backoff.
 pub(super) fn send(message: Message<Arc<Proposal>>, peers: &Peers, inbox: &mut VecDeque<Input>, cx: &mut Context<'_>) {
     let now = cx.now;
     let Some(peer) = peers.get(message.to) else { return };
@@ -42,7 +42,7 @@ pub(super) fn send(message: Message<Arc<Proposal>>, peers: &Peers, inbox: &mut V
 }
 
 impl Manager {
-    /// A Raft message arrived.
+    /// Handles a Raft message from the network.
     pub(crate) fn receive(&mut self, message: &Message<Arc<Proposal>>, from: HostId, cx: &mut Context<'_>) {
         if self.state.removed_members.contains(&message.from) {
             let body = Body::RemovedMember { member: message.from };
@@ -65,7 +65,7 @@ impl Manager {
         self.pass(cx);
     }
 
-    /// Raft takes a message; the lease is watched from outside.
+    /// Passes a message to Raft, and audits that a vote request does not break the leader lease.
     pub(super) fn step(&mut self, message: &Message<Arc<Proposal>>, cx: &mut Context<'_>) {
         let ticks = self.ticks;
         if let Some(peer) = self.peers.get_mut(message.from) {
@@ -87,8 +87,8 @@ impl Manager {
         }
     }
 
-    /// A vote is given only to a known member that answers a health check: one that can speak but not hear would win
-    /// elections and lead nobody.
+    /// Health-checks a candidate before handling its vote request. A member that can send but not receive would
+    /// otherwise disrupt the cluster with elections.
     #[cold]
     fn check_vote(&mut self, message: Message<Arc<Proposal>>, cx: &mut Context<'_>) {
         let now = cx.now;
@@ -104,7 +104,7 @@ impl Manager {
         cx.send(host, Body::HealthCheck { number });
     }
 
-    /// The one that was asked is well.
+    /// Handles a successful health check.
     pub(crate) fn healthy(&mut self, number: u64, cx: &mut Context<'_>) {
         let now = cx.now;
         match self.vote_checks.iter().position(|check| check.number == number) {
@@ -118,7 +118,7 @@ impl Manager {
         }
     }
 
-    /// A peer says that this manager, or the member that it once was, is a member no more.
+    /// Handles a peer's notice that `member` was removed. Ignored if that is an earlier Raft ID of this manager.
     pub(crate) fn told_removed(&mut self, member: u64, cx: &mut Context<'_>) {
         if self.member == member {
             self.removed = true;
@@ -126,7 +126,7 @@ impl Manager {
         }
     }
 
-    /// A send to a peer failed: refused, reset or silent for the send time-out.
+    /// Handles a failed send to a peer: refused, reset or timed out.
     pub(crate) fn peer_failed(&mut self, host: HostId, refused: bool, cx: &mut Context<'_>) {
         let (own, now) = (cx.host, cx.now);
         let mut members = Vec::new();
@@ -146,7 +146,7 @@ impl Manager {
         }
     }
 
-    /// A peer took a message.
+    /// Handles a successful send to a peer.
     pub(crate) fn peer_reached(&mut self, host: HostId, snapshot: bool, cx: &mut Context<'_>) {
         let Some(member) = self.served_on(host) else { return };
         let Some(peer) = self.peers.get_mut(member) else { return };
@@ -160,13 +160,13 @@ impl Manager {
         }
     }
 
-    /// Whether this manager thinks that it cannot reach a peer: then a message that gets through is news.
+    /// Whether the member on `host` is marked unreachable, so that a successful send must be reported.
     pub(crate) fn misses(&self, host: HostId) -> bool {
         self.peers.on(host).any(|peer| !peer.active)
             && self.served_on(host).and_then(|member| self.peers.get(member)).is_some_and(|peer| !peer.active)
     }
 
-    /// While it leads: for how many ticks it has not heard from a majority, if that is longer than Raft allows.
+    /// On the leader: the number of ticks without contact from a majority, if that exceeds what CheckQuorum allows.
     pub(super) fn silent_majority(&self) -> Option<u64> {
         if self.raft.role() != Role::Leader {
             return None;
@@ -184,12 +184,12 @@ impl Manager {
         }
         let mut silent: Vec<u64> = silences().collect();
         silent.sort_unstable();
-        // The longest silence among the best majority.
+        // The longest silence within the most recently heard majority.
         silent.get(majority - 1).copied()
     }
 
-    /// The member that a host serves: the newest node of those that it has been. (What was on the host before is a member
-    /// still, until it is demoted, and unreachable.)
+    /// The member currently running on `host`: the one with the newest node. An earlier member on that host stays
+    /// listed, unreachable, until it is demoted.
     fn served_on(&self, host: HostId) -> Option<u64> {
         let node = |member: u64| {
             let known = self.state.members.iter().find(|known| known.raft == member);

@@ -1,7 +1,6 @@
-//! The leader's part in changing the set of Raft members: letting managers in, taking them out, one at a time, and whether
-//! that is safe.
+//! Raft membership changes on the leader. Members are added and removed one at a time, with health and quorum checks.
 //!
-//! Not who should be a manager: that is for `roles` and for the users who ask (`swarm::control`).
+//! `roles` decides which nodes should be managers.
 //!
 //! Source: raft-and-security.md §3.2, §3.3.
 
@@ -17,13 +16,13 @@ use crate::swarm::rpc::{Body, MemberGrant};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// A prospective member must answer a health check within so long.
+/// Timeout of a prospective member's health check.
 const HEALTH_CHECK: Duration = Duration::from_secs(5);
 
 const LOST: &str =
     "rpc error: code = FailedPrecondition desc = raft: failed to process the request: node lost leader status";
 
-/// Where the answer to a manager that wants to be let in goes.
+/// The manager that requested to join Raft.
 #[derive(Clone, Copy, Debug)]
 struct Asker {
     host: HostId,
@@ -38,17 +37,17 @@ impl Asker {
     }
 }
 
-/// A change of the set of members that waits for its turn or its commit.
+/// A pending membership change.
 #[derive(Clone, Copy, Debug)]
 enum Change {
     Add { asker: Asker, node: NodeKey },
     Remove { member: MemberId },
 }
 
-/// What a leader has under way with the set of members.
+/// The leader's pending membership changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Members {
-    /// Managers that are being checked, by the number of the check.
+    /// Join requests waiting for a health check, by check ID.
     checking: BTreeMap<u64, (Asker, NodeKey)>,
     waiting: VecDeque<Change>,
     /// The change that is being committed.
@@ -57,14 +56,14 @@ pub(super) struct Members {
 }
 
 impl Manager {
-    /// The members as this leader sees them.
+    /// The members and their reachability from this leader.
     pub(super) fn members_view(&self) -> MembersView {
         let active = |member: MemberId| member == self.member || self.peers.get(member).is_some_and(|peer| peer.active);
         let members = self.state.members.iter().map(|m| (m.node, m.raft, active(m.raft))).collect();
         MembersView { members }
     }
 
-    /// A node that is certified as a manager wants to be a member: a follower hands that on to the leader.
+    /// Handles a manager's request to join Raft. A follower forwards it to the leader.
     pub(crate) fn member_asked(
         &mut self,
         number: u64,
@@ -85,7 +84,7 @@ impl Manager {
             };
         }
         let (node, id) = node;
-        // Only a node of this cluster that is to be a manager has the certificate that the call needs.
+        // Only a node of this cluster can hold the manager certificate that the call requires.
         if self.state.nodes.get(node).is_none_or(|known| known.id != id) {
             let text = "rpc error: code = PermissionDenied desc = Permission denied: unauthorized peer role: rpc error: code = PermissionDenied desc = Permission denied: remote certificate not part of OUs: [swarm-manager]";
             return asker.answer(Err(text.into()), cx);
@@ -98,7 +97,7 @@ impl Manager {
         }
         let Some(leader) = &mut self.leader else { return };
         leader.members.checks += 1;
-        // Apart from the numbers of the vote checks of the same manager.
+        // The top bit separates these IDs from those of vote checks.
         let check = leader.members.checks | 1 << 63;
         leader.members.checking.insert(check, (asker, node));
         let term = leader.term;
@@ -106,7 +105,7 @@ impl Manager {
         cx.emit(Output::Alarm(term, Alarm::MemberCheck(check), cx.monotonic() + HEALTH_CHECK));
     }
 
-    /// The prospective member answers at the address that it gave.
+    /// Handles a prospective member's successful health check.
     pub(super) fn member_healthy(&mut self, number: u64, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         if let Some((asker, node)) = leader.members.checking.remove(&number) {
@@ -115,7 +114,7 @@ impl Manager {
         }
     }
 
-    /// It has not answered.
+    /// Handles the timeout of a prospective member's health check.
     pub(super) fn member_check_over(&mut self, number: u64, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         if let Some((asker, _)) = leader.members.checking.remove(&number) {
@@ -124,7 +123,7 @@ impl Manager {
         }
     }
 
-    /// Takes a member out, when its turn comes and while that is safe.
+    /// Queues the removal of a member. It is skipped if it would cost the quorum.
     pub(super) fn member_remove(&mut self, member: MemberId, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         let same = |change: &Change| matches!(change, Change::Remove { member: other } if *other == member);
@@ -135,7 +134,7 @@ impl Manager {
         }
     }
 
-    /// Proposes the next change if none is under way.
+    /// Proposes the next queued change, unless one is in flight.
     fn members_next(&mut self, cx: &mut Context<'_>) {
         loop {
             let view = self.members_view();
@@ -146,7 +145,7 @@ impl Manager {
             let Some(change) = leader.members.waiting.pop_front() else { return };
             let conf = match change {
                 Change::Add { asker, node } => {
-                    // A node that moved keeps its name in Raft and changes its address.
+                    // A node that moved keeps its Raft ID and updates its address.
                     let known = self.state.member_of_node(node).map(|member| member.raft);
                     let kind = if known.is_some() { ConfChangeKind::UpdateMember } else { ConfChangeKind::AddMember };
                     let member = known.unwrap_or_else(|| cx.ids.member(&cx.names[asker.host.index()]));
@@ -166,7 +165,7 @@ impl Manager {
         }
     }
 
-    /// A change of the set of members is committed and applied here, on the leader.
+    /// Called on the leader when a membership change has been applied.
     pub(super) fn member_changed(&mut self, conf: &ConfChange, cx: &mut Context<'_>) {
         let state = self.state.clone();
         let Some(leader) = &mut self.leader else { return };
@@ -180,7 +179,7 @@ impl Manager {
         self.members_next(cx);
     }
 
-    /// Raft did not even take the change.
+    /// Called when Raft rejects the proposed change.
     pub(super) fn member_change_lost(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         if let Some((Change::Add { asker, .. }, _)) = leader.members.running.take() {
@@ -194,7 +193,7 @@ impl Manager {
 }
 
 impl Members {
-    /// Leadership is lost: whoever waits is told so.
+    /// Fails all pending join requests when leadership is lost.
     pub(super) fn stop(self, cx: &mut Context<'_>) {
         let checking = self.checking.into_values().map(|(asker, _)| asker);
         let changes = self.running.map(|(change, _)| change).into_iter().chain(self.waiting);
@@ -212,7 +211,7 @@ impl Members {
 mod tests {
     use super::*;
 
-    /// The table of raft-and-security.md §3.3: members, which of them are down, whom to take out, allowed or not.
+    /// The table in raft-and-security.md §3.3: (members, down, member to remove, allowed).
     #[test]
     fn a_member_may_go_while_those_that_are_reached_without_it_are_a_majority_of_the_rest() {
         let table = [

@@ -1,6 +1,6 @@
-//! The other members of the cluster's consensus, as one manager sees them.
+//! A manager's Raft peers, with their reachability and dial backoff.
 //!
-//! A handful: a flat list is quicker to look through than any map, and it is asked with every Raft message.
+//! There are few peers and every Raft message looks one up, so a flat list is faster than a map.
 //!
 //! Source: raft-and-security.md §1.2, §1.6.
 
@@ -8,50 +8,50 @@ use crate::engine::{Duration, Key, Time};
 use crate::net::HostId;
 use crate::raft::MemberId;
 
-/// The pause after the first failed dial; each further failure makes it longer by three fifths...
+/// Backoff after the first failed dial. Each further failure multiplies it by 1.6.
 const BACKOFF: Duration = Duration::from_secs(1);
-/// ... up to this, give or take a fifth.
+/// Upper bound of the backoff, before ±20 % jitter.
 const BACKOFF_MAX: Duration = Duration::from_secs(8);
 
-/// Another member.
+/// Another Raft member.
 #[derive(Clone, Copy, Debug)]
 pub struct Peer {
-    /// Where.
+    /// The peer's host.
     pub host: HostId,
-    /// The last send worked.
+    /// Whether the last send succeeded.
     pub active: bool,
-    /// Dials that failed one after the other.
+    /// Number of consecutive failed dials.
     failed: u32,
-    /// In which tick of the manager's it was heard of last.
+    /// The manager's tick at the last message from this peer.
     pub(super) heard: u64,
-    /// Until then nothing is dialled: what is sent fails at once.
+    /// The end of the dial backoff. Sends fail immediately until then.
     dial_at: Time,
 }
 
 impl Peer {
-    /// A peer that is met in this tick, and not reached yet.
+    /// Creates a peer, initially inactive, at tick `heard`.
     pub fn new(host: HostId, heard: u64) -> Self {
         Self { host, active: false, failed: 0, heard, dial_at: Time::MIN }
     }
 
-    /// Whether a message may be sent: there is a connection, or one may be dialled.
+    /// Whether a message can be sent: a connection exists, or the dial backoff has elapsed.
     pub fn may_send(&self, connected: bool, now: Time) -> bool {
         connected || now >= self.dial_at
     }
 
-    /// A message was taken.
+    /// Records a successful send and resets the backoff.
     pub fn reached(&mut self) {
         self.failed = 0;
         self.dial_at = Time::MIN;
         self.active = true;
     }
 
-    /// A connection that stood was reset: it is dialled anew at once. Says whether the peer was active.
+    /// Marks the peer inactive without a backoff. Returns whether it was active.
     pub fn lost(&mut self) -> bool {
         std::mem::replace(&mut self.active, false)
     }
 
-    /// Nobody listened: the next dial waits, longer each time.
+    /// Records a refused connection and increases the backoff.
     pub fn refused(&mut self, now: Time, key: Key) {
         let mut pause = BACKOFF.as_nanos();
         for _ in 0..self.failed.min(8) {
@@ -63,12 +63,12 @@ impl Peer {
     }
 }
 
-/// The other members, by their names in Raft.
+/// The other members, sorted by Raft ID.
 #[derive(Clone, Debug, Default)]
 pub struct Peers(Vec<(MemberId, Peer)>);
 
 impl Peers {
-    /// Adds a member, or replaces what was known of it.
+    /// Adds or replaces a peer.
     pub fn put(&mut self, member: MemberId, peer: Peer) {
         match self.0.binary_search_by_key(&member, |(known, _)| *known) {
             Ok(place) => self.0[place].1 = peer,
@@ -76,37 +76,37 @@ impl Peers {
         }
     }
 
-    /// Takes a member away.
+    /// Removes a peer.
     pub fn remove(&mut self, member: MemberId) {
         self.0.retain(|(known, _)| *known != member);
     }
 
-    /// Keeps those members only.
+    /// Keeps only the peers for which `keep` returns true.
     pub fn retain(&mut self, keep: impl Fn(MemberId) -> bool) {
         self.0.retain(|(known, _)| keep(*known));
     }
 
-    /// All of them.
+    /// Iterates over the peers in ID order.
     pub fn iter(&self) -> impl Iterator<Item = (MemberId, &Peer)> {
         self.0.iter().map(|(member, peer)| (*member, peer))
     }
 
-    /// A member.
+    /// Looks up a peer.
     pub fn get(&self, member: MemberId) -> Option<&Peer> {
         self.0.iter().find(|(known, _)| *known == member).map(|(_, peer)| peer)
     }
 
-    /// The members on a host: more than one where one has left and joined anew.
+    /// The peers on a host. There are several if the host left and rejoined.
     pub fn on(&self, host: HostId) -> impl Iterator<Item = &Peer> {
         self.0.iter().map(|(_, peer)| peer).filter(move |peer| peer.host == host)
     }
 
-    /// The members on a host, to be changed.
+    /// The peers on a host, mutably and with their IDs.
     pub fn on_mut(&mut self, host: HostId) -> impl Iterator<Item = (MemberId, &mut Peer)> {
         self.0.iter_mut().filter(move |(_, peer)| peer.host == host).map(|(member, peer)| (*member, peer))
     }
 
-    /// A member, to be changed.
+    /// Looks up a peer mutably.
     pub fn get_mut(&mut self, member: MemberId) -> Option<&mut Peer> {
         self.0.iter_mut().find(|(known, _)| *known == member).map(|(_, peer)| peer)
     }

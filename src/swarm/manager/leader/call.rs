@@ -1,5 +1,5 @@
-//! Calls that only the leader carries out: of its own daemon, of other managers' and of hosts that want to join. Each waits
-//! for its turn and is answered when it is committed, or when leadership is lost.
+//! Requests that only the leader handles: API calls from any manager's daemon, and joins. Each waits for a write turn
+//! and is answered when it commits or leadership is lost.
 //!
 //! Source: control-plane.md §11; raft-and-security.md §1.4, §7.
 
@@ -16,14 +16,14 @@ use crate::swarm::settings::Settings;
 use crate::swarm::store::Transaction;
 use std::sync::Arc;
 
-/// A request that waits for its turn or for its commit.
+/// A request waiting for its write turn or its commit.
 #[derive(Clone, Debug)]
 pub struct LeaderCall {
     pub(super) kind: CallKind,
-    /// The notable event that led to it.
+    /// The trace event that caused the request.
     pub(super) asked_by: EventId,
     pub(super) reply: ReplyTo,
-    /// What is answered once it is committed.
+    /// The response to send once the transaction commits.
     pub(super) answer: Option<Arc<Answer>>,
     pub(super) grant: Option<Box<JoinGrant>>,
 }
@@ -34,28 +34,28 @@ pub(super) enum CallKind {
     Join(Arc<JoinRequest>, HostId),
 }
 
-/// Where an answer goes.
+/// The destination of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReplyTo {
-    /// To a call of this host's daemon.
+    /// The leader's own daemon.
     Own {
-        /// The call.
+        /// The call ID.
         call: u64,
     },
-    /// To a call of another manager's daemon.
+    /// Another manager's daemon.
     Follower {
-        /// Where.
+        /// That manager's host.
         host: HostId,
-        /// The call.
+        /// The call ID.
         call: u64,
     },
-    /// To a host that wants to join.
+    /// A joining host.
     Joiner {
-        /// Where.
+        /// The joining host.
         host: HostId,
-        /// The call.
+        /// The call ID.
         call: u64,
-        /// Through this manager.
+        /// The manager that forwarded the request, if any.
         via: Option<HostId>,
     },
 }
@@ -75,7 +75,7 @@ impl Manager {
         )
     }
 
-    /// Queues a request that writes. `asked_by` is the notable event that led to it.
+    /// Queues a write request. `asked_by` is the trace event that caused it.
     pub(crate) fn leader_call(
         &mut self,
         request: Arc<ControlRequest>,
@@ -89,7 +89,7 @@ impl Manager {
         self.leader_queue(CallKind::Api(request), reply, asked_by, cx);
     }
 
-    /// A host wants to join.
+    /// Queues a join request.
     pub(crate) fn leader_join(
         &mut self,
         request: Arc<JoinRequest>,

@@ -1,4 +1,4 @@
-//! The leader's log broker and its ways: to the agents, and to the daemons whose clients read a log.
+//! Connects the leader's log broker to the agents and to the daemons of its subscribers.
 //!
 //! Source: moby/swarmkit `manager/logbroker`; raft-and-security.md §7.
 
@@ -14,7 +14,7 @@ use crate::swarm::rpc::Body;
 use std::sync::Arc;
 
 impl Manager {
-    /// A manager's daemon wants a log for its client, or (without a request) no more of it.
+    /// Starts a daemon's log subscription, or ends it if `request` is `None`.
     pub(crate) fn leader_logs(&mut self, subscriber: Subscriber, request: Option<&Request>, cx: &mut Context<'_>) {
         let (state, now) = (&*self.state, cx.monotonic());
         for (node, next) in self.leader.as_ref().map(|leader| leader.broker.overdue(now)).unwrap_or_default() {
@@ -38,18 +38,18 @@ impl Manager {
         self.leader_drain(cx);
     }
 
-    /// Lines that an agent has sent.
+    /// Handles log lines from an agent.
     pub(super) fn leader_log_lines(&mut self, message: &ToDispatcher, cx: &mut Context<'_>) {
         let ToDispatcher::Logs { node, session, subscription, lines, done } = message else { return };
         self.leader_broker(cx, |broker| broker.publish(*node, *session, *subscription, lines, *done));
     }
 
-    /// A connection was reset.
+    /// Handles the reset of the connection to `peer`.
     pub(crate) fn leader_log_reset(&mut self, peer: HostId, cx: &mut Context<'_>) {
         self.leader_broker(cx, |broker| broker.reset(peer));
     }
 
-    /// What was sent to a node has had its time to be acknowledged.
+    /// Handles a stream's TCP user timeout: breaks the stream if the node is unreachable.
     pub(super) fn leader_log_doubt(&mut self, node: NodeKey, session: u64, cx: &mut Context<'_>) {
         let Some(leader) = &self.leader else { return };
         let next = leader.broker.doubted(node, session);
@@ -64,7 +64,7 @@ impl Manager {
         self.leader_log_drain(cx);
     }
 
-    /// Sends what the broker has to say.
+    /// Sends the broker's pending messages.
     #[inline]
     pub(super) fn leader_log_drain(&mut self, cx: &mut Context<'_>) {
         let broker = self.leader.as_ref().map(|leader| &leader.broker);
