@@ -1,20 +1,18 @@
-//! The keys with which nodes encrypt what they say to each other: gossip always, and containers' packets where a network asks for
-//! it.
+//! The encryption keys for gossip and for encrypted overlay networks.
 //!
-//! Managers replace them every twelve hours. A node has three: the last one, the one that it uses, and the next. So it
-//! understands whoever has missed one replacement, and nobody who has missed two; without a leader nothing is replaced, and all
-//! go on. Here the replacements come at fixed times of the lab's clock, and a node has the keys of the time when a manager last
-//! answered it: nothing is sent for that.
+//! Managers rotate the keys every twelve hours, but not while there is no leader. A node holds the previous, current
+//! and next key, so it can talk to a peer that has missed one rotation but not two. In this model, rotations happen at
+//! fixed virtual times and no keys are sent: a node has the generation of its last contact with a manager.
 //!
 //! Source: networking.md §1.7; swarmkit `manager/keymanager`.
 
 use crate::engine::{Duration, Time};
 use std::collections::BTreeSet;
 
-/// Keys are replaced so often.
+/// The key rotation interval.
 pub const ROTATION: Duration = Duration::from_hours(12);
 
-/// How many times keys had been replaced at a moment.
+/// Number of rotations up to a time.
 pub(crate) fn generation(at: Time) -> i64 {
     at.nanos() / ROTATION.as_nanos()
 }

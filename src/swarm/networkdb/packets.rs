@@ -10,7 +10,7 @@ use crate::net::HostId;
 use crate::swarm::object::{ContainerId, NetworkKey};
 use std::sync::Arc;
 
-/// All nodes' machines.
+/// The gossip machines of all nodes.
 pub type Packets = Plane<Record>;
 
 fn id(network: NetworkKey) -> NetworkId {
@@ -21,7 +21,7 @@ fn own_key(key: RecordKey) -> Key {
     Key(u8::from(key.table == Table::Endpoint), key.endpoint.container.0)
 }
 
-/// A record's key as the tables of a node have it.
+/// Converts a gossip key to a table key.
 fn record_key(network: NetworkId, owner: Peer, key: Key) -> RecordKey {
     let table = if key.0 == 0 { Table::Peer } else { Table::Endpoint };
     let endpoint = Endpoint { host: HostId(owner.host), container: ContainerId(key.1) };
@@ -29,7 +29,7 @@ fn record_key(network: NetworkId, owner: Peer, key: Key) -> RecordKey {
 }
 
 impl Packets {
-    /// The nodes on a network that live, as far as one of them knows.
+    /// The live nodes on a network, according to `observer`.
     pub(crate) fn peers(&self, observer: HostId, network: NetworkKey) -> Vec<HostId> {
         let Some(gossip) = self.gossip(observer.0) else { return Vec::new() };
         let on_it = gossip.members().iter().filter(|member| member.lives() && gossip.has(id(network), member.peer));

@@ -1,8 +1,8 @@
-//! What nodes tell each other of their containers: the entries of NetworkDB's two tables.
+//! The records of NetworkDB's two tables, through which nodes announce their containers.
 //!
-//! A record belongs to the node that made it, and only that node changes it. The peer table says where an address is; the
-//! endpoint table says what it serves and under which names. A container that is not healthy yet has the first and not the
-//! second: it can be reached and not found.
+//! Only the node that created a record changes it. The peer table locates an address, and the endpoint table maps names
+//! and services to it. A container that is not healthy yet has only a peer record, so it is reachable but not
+//! discoverable.
 //!
 //! Source: networking.md §1.6, §2.1, §2.7; moby `daemon/libnetwork/agent.go`.
 
@@ -11,12 +11,12 @@ use crate::swarm::object::{Attachment, ContainerId, NetworkKey, PortConfig, Serv
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// A container's end of a network.
+/// A container's endpoint on a network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Endpoint {
-    /// The node that it is on, and that tells of it.
+    /// The container's host, which owns its records.
     pub host: HostId,
-    /// Whose.
+    /// The container.
     pub container: ContainerId,
 }
 
@@ -29,47 +29,47 @@ pub enum Table {
     Endpoint,
 }
 
-/// Which record.
+/// The key of a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RecordKey {
-    /// Of this network; who is not on it is not told.
+    /// The network. Only nodes on it receive the record.
     pub network: NetworkKey,
-    /// In this table.
+    /// The table.
     pub table: Table,
-    /// Of this end.
+    /// The endpoint.
     pub endpoint: Endpoint,
 }
 
-/// What a record says.
+/// The value of a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Record {
-    /// Where an address is. (Its hardware address is made of it, and the node's own address is known.)
+    /// A peer record. The MAC address is derived from the IP address, and the VTEP is the owner's address.
     Peer(Ipv4Addr),
-    /// What is found there.
+    /// An endpoint record.
     Served(Arc<Served>),
 }
 
-/// A container that can be found.
+/// The service discovery data of a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Served {
     /// Its address on this network.
     pub address: Ipv4Addr,
-    /// Its own names: that of its task, its id's first 12 digits, its hostname.
+    /// The container's DNS names: its task name, short id and hostname.
     pub names: Vec<Arc<str>>,
-    /// Its service, by row and name; none where it is nobody's task.
+    /// Its service's key and name, or `None` for a standalone container.
     pub service: Option<(ServiceKey, Arc<str>)>,
-    /// Further names of the service on this network.
+    /// The service's aliases on this network.
     pub aliases: Vec<Arc<str>>,
-    /// The service's virtual address on this network; none where its name stands for its tasks (`dnsrr`).
+    /// The service's virtual IP on this network, or `None` in `dnsrr` mode.
     pub vip: Option<Ipv4Addr>,
-    /// Its ports on the routing mesh; only on the network that carries that.
+    /// Its published ports. Set only on the ingress network.
     pub ports: Arc<[PortConfig]>,
-    /// It is about to stop: no new connections.
+    /// It is stopping and accepts no new connections.
     pub disabled: bool,
 }
 
 impl Served {
-    /// What a task's container is found by on one of its networks.
+    /// The endpoint record of a task on one of its networks.
     pub fn of(task: &Task, place: &Attachment, names: Vec<Arc<str>>) -> Option<Self> {
         let network = &place.network;
         let meant = |target: &str| network.id.text() == target || &**network.name() == target;
@@ -87,7 +87,7 @@ impl Served {
         })
     }
 
-    /// What a container that no service owns is found by: its names, those among them that it was given on this network.
+    /// The endpoint record of a standalone container. `names` includes its aliases on this network.
     pub fn of_guest(address: Ipv4Addr, names: Vec<Arc<str>>) -> Self {
         let (aliases, ports) = (Vec::new(), Arc::default());
         Self { address, names, service: None, aliases, vip: None, ports, disabled: false }

@@ -64,7 +64,7 @@ pub(crate) enum Timer {
     Round,
 }
 
-/// The circumstances and the outputs of one step.
+/// The context and outputs of one step.
 pub(crate) struct Step {
     now: Time,
     seed: Seed,
@@ -124,7 +124,7 @@ struct Node {
     peers: Peers,
     /// It has announced its departure, which is delivered even though it is gone.
     left: bool,
-    /// Since when no other node has heard it.
+    /// The time since which no other node can reach it.
     isolated: Option<Time>,
 }
 
@@ -176,7 +176,7 @@ impl Node {
         !self.records.is_empty() && self.records.keys().any(|key| networks.contains(&key.network))
     }
 
-    /// What brings an observer of this node, `host`, up to date.
+    /// The changes that bring an observer of this node, `host`, up to date.
     fn changes_since(&self, host: HostId, progress: Progress) -> Vec<Watch> {
         let mut changes = Vec::new();
         let seen = progress.version.checked_sub(self.compacted);

@@ -1,4 +1,4 @@
-//! What one node makes of the records that reach it (networking.md §3.2, §4.4, §5.2 and cases 23 to 26 and 41 of §11).
+//! Tests of a node's view of its records (networking.md §3.2, §4.4, §5.2 and cases 23 to 26 and 41 of §11).
 
 use super::record::{Endpoint, Record, RecordKey, Served, Table};
 use super::view::{Known, View};
@@ -59,13 +59,13 @@ fn a_name_and_a_port_live_from_the_first_container_to_the_end_of_the_last() {
     assert!(
         known(&view).published(8010, Protocol::Tcp).is_some() && known(&view).published(8010, Protocol::Udp).is_none()
     );
-    // Told to stop: it keeps the name alive, and takes nothing new.
+    // A disabled endpoint keeps the service name resolving, but gets no new connections.
     assert!(put(&mut view, 3, Served { disabled: true, ..served(3, "www") }));
     assert_eq!((known(&view).find("web"), known(&view).find("tasks.web")), (vec![address(2)], vec![]));
     assert_eq!(known(&view).balancers()[0].next(), None);
     view.remove(key(3, Table::Endpoint), Time::ZERO);
     assert!(known(&view).find("web").is_empty() && known(&view).balancers().is_empty());
-    // Its address is another record's matter.
+    // Its peer record is independent.
     assert!(known(&view).peer(address(3)).is_some());
 }
 
@@ -108,7 +108,7 @@ fn of_two_that_claim_an_address_the_first_has_it_until_it_is_gone() {
     assert_eq!(known(&view).peer(address(5)), Some(key(4, Table::Peer).endpoint));
 }
 
-/// Case 25: for a moment two services have one name and their containers one address.
+/// networking.md §11, case 25: two services briefly share a name, and their containers share an address.
 #[test]
 fn an_address_is_answered_once() {
     let mut view = view();

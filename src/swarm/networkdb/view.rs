@@ -3,7 +3,7 @@
 //! It covers only the networks that are set up on the node. While the daemon is down the view is frozen, because the kernel
 //! keeps forwarding by its last rules.
 //!
-//! Source: networking.md §1.5, §1.6, §2.7; recordings dataplane/02 and 03.
+//! Source: networking.md §1.5, §1.6, §2.7.
 
 use super::balancer::Balancer;
 use super::record::{Endpoint, Record, RecordKey, Served, Table};

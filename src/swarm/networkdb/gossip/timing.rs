@@ -1,57 +1,57 @@
-//! The timers and limits of the gossip plane: memberlist's profile for local networks and NetworkDB's own.
+//! Gossip timers and limits, from memberlist's LAN profile and NetworkDB.
 //!
 //! Source: networking.md §2.2, §2.4, §9.
 
 use crate::engine::Duration;
 
-/// Between two rounds of gossip, of rumours about members as of the records of networks.
+/// The interval between gossip rounds, for both membership updates and records.
 pub const GOSSIP_TICK: Duration = Duration::from_millis(200);
-/// Peers told in one round, and peers asked to probe in one's place.
+/// Number of peers per gossip round, and per indirect probe.
 pub const FAN_OUT: usize = 3;
-/// Bytes of news in one packet.
+/// The payload size of a packet, in bytes.
 pub const PACKET_BYTES: usize = 1_400;
-/// A record of an endpoint on the wire: names, ids, addresses, aliases. Measured in no recording; five fit a packet.
+/// The encoded size of an endpoint record. This is an estimate, by which five fit in a packet.
 pub const RECORD_BYTES: usize = 260;
-/// A rumour on the wire.
+/// The encoded size of a membership update.
 pub const RUMOUR_BYTES: usize = 90;
-/// A piece of news is sent this often times the number of digits of the peers' number.
+/// An update is sent this many times ceil(log10(n + 1)), for n nodes.
 pub const RETRANSMIT_FACTOR: u32 = 4;
 
-/// Between two probes, for a node in good health.
+/// The interval between probes on a healthy node.
 pub const PROBE_INTERVAL: Duration = Duration::from_secs(1);
-/// How long a probe waits for the direct answer.
+/// The timeout of a direct probe.
 pub const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
-/// The worst state of one's own health: the probe interval is stretched by one more than this.
+/// The maximum Lifeguard health score. The probe interval is multiplied by the score plus one.
 pub const WORST_HEALTH: u32 = 7;
 
-/// Probe intervals that a suspect has at least, times the decimal logarithm of the cluster's size.
+/// The minimum suspicion timeout is this many probe intervals times log10 of the cluster size.
 pub const SUSPICION_FACTOR: u32 = 4;
-/// How much longer it has while nobody confirms the suspicion.
+/// The ratio of the maximum suspicion timeout, without confirmations, to the minimum.
 pub const SUSPICION_STRETCH: i64 = 6;
 
-/// How long a failed node is still told news.
+/// How long a failed node remains a gossip target.
 pub const GOSSIP_TO_THE_DEAD: Duration = Duration::from_secs(30);
-/// Between two exchanges of everything about members with a random peer.
+/// The interval between push/pull exchanges with a random peer.
 pub const EXCHANGE_INTERVAL: Duration = Duration::from_secs(30);
-/// How long news takes to reach everybody at the most, syncs apart. Not a timer of the real thing: only how long a machine
-/// that goes to sleep, or sleeps, keeps in mind what it told.
+/// An upper bound on an update's propagation time by gossip. This is not a Docker timer: it is how long a machine
+/// remembers its recent changes for sleep mode.
 pub const TELLING: Duration = Duration::from_secs(5);
-/// Above this size of the cluster, exchanges become rarer.
+/// The cluster size above which the push/pull interval grows.
 pub const EXCHANGE_SCALE: u32 = 32;
-/// Between two bulk syncs of records, for each network with a random peer.
+/// The interval between bulk syncs with a random peer of each network.
 pub const SYNC_INTERVAL: Duration = Duration::from_secs(30);
-/// How long a connection may take to be made.
+/// The TCP connection timeout.
 pub const DIAL_TIMEOUT: Duration = Duration::from_secs(10);
-/// Between two tries to reach a failed node again.
+/// The interval between attempts to reconnect to a failed node.
 pub const RECONNECT_INTERVAL: Duration = Duration::from_secs(1);
-/// Between two looks whether a bootstrap peer is among the members.
+/// The interval between checks that a bootstrap peer is still a member.
 pub const REJOIN_INTERVAL: Duration = Duration::from_secs(60);
 
-/// How long a deleted record, and a hidden one of a failed node, is remembered.
+/// How long tombstones and a failed node's hidden records are kept.
 pub const ENTRY_MEMORY: Duration = Duration::from_minutes(30);
 /// How long a failed or departed node is remembered.
 pub const NODE_MEMORY: Duration = Duration::from_hours(24);
-/// Records waiting to be relayed above which those of a bulk sync are not.
+/// The relay queue length above which records from a bulk sync are not rebroadcast.
 pub const RELAY_LIMIT: usize = 500;
-/// How long a leaving daemon goes on telling that it leaves.
+/// How long a leaving daemon broadcasts its leave message.
 pub const FAREWELL: Duration = Duration::from_secs(1);

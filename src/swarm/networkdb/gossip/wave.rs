@@ -1,22 +1,22 @@
-//! An epidemic worked out at once: when each peer would hear a piece of news, had it been gossiped packet by packet.
+//! Computes when each peer would receive an update by gossip, without simulating the packets.
 //!
-//! The same rules in little: who knows it tells three random peers at each of its own ticks, a limited number of times.
+//! It uses the same rules: each informed node contacts three random peers per tick, up to the retransmit limit.
 
 use super::timing::{FAN_OUT, GOSSIP_TICK, SYNC_INTERVAL};
 use crate::engine::{Duration, Stream};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// When each of `n` others hears what is told now for the first time; everybody sends it `budget` times.
+/// The delay until each of `n` peers receives an update, if every node sends it `budget` times.
 ///
-/// Whom gossip misses (one in many thousands) a sync reaches within its interval.
+/// A peer that gossip misses (one in many thousands) gets it with the next bulk sync.
 pub(super) fn wave(chance: &mut Stream, n: usize, budget: u32) -> Vec<Duration> {
     let mut heard: Vec<Option<Duration>> = vec![None; n];
     let mut missing = n;
-    // (tick, who, packets that it may still send); the one who begins is number `n`.
+    // (tick, sender, remaining transmissions). The origin has index `n`.
     let mut ticks = BinaryHeap::from([Reverse((Duration::ZERO, n, budget))]);
     while let Some(Reverse((now, who, left))) = ticks.pop().filter(|_| missing > 0) {
-        // A place among all but oneself: one's own stands for the one who began.
+        // Pick among `n` targets. A sender's own index stands for the origin.
         let mut told = [usize::MAX; FAN_OUT];
         let sends = FAN_OUT.min(n).min(left as usize);
         for packet in 0..sends {

@@ -138,7 +138,7 @@ impl Spread {
         all_arrived
     }
 
-    /// `None` for a node that hears nobody.
+    /// A host's class, or `None` if it is isolated or has left.
     fn class(&self, host: HostId) -> Option<Class> {
         let node = self.node(host);
         self.classes.get(host.index()).copied().filter(|_| node.isolated.is_none() && !node.left)

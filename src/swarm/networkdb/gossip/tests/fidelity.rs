@@ -1,4 +1,4 @@
-//! The quick fidelity does less and tells the same: its delays lie where those of every packet lie.
+//! Checks that the quick fidelity has the same delay distributions as the packet-level one.
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
@@ -6,8 +6,8 @@ use super::super::{Key, News};
 use super::measure::{Delays, NET, secs, spread, times, with_records};
 use crate::engine::Duration;
 
-/// Both fidelities, each over its own seeds: the quantiles differ by no more than the given share and so many
-/// milliseconds, which is what chance alone makes of so few seeds.
+/// Asserts that the quantiles of both fidelities differ by at most `share` percent plus `slack` milliseconds, which
+/// allows for sampling noise.
 fn agree(what: &str, share: i64, slack: i64, measure: impl Fn(Fidelity) -> Delays) {
     compare(what, share, slack, &measure(Fidelity::Packets), &measure(Fidelity::Quick));
 }
@@ -33,7 +33,7 @@ fn news_takes_as_long() {
     }
 }
 
-/// Fifty records at once do not fit one packet: they wait for each other alike.
+/// Fifty simultaneous records do not fit in one packet, and queue in the same way in both fidelities.
 #[test]
 fn a_burst_takes_as_long() {
     agree("a burst", 25, 100, |fidelity| {
@@ -80,7 +80,7 @@ fn detection_and_return_take_as_long() {
     }
 }
 
-/// A cluster in which records change all the time falls asleep again after a fault, and nothing is lost at that moment.
+/// A cluster with continuous updates returns to sleep after a fault, without losing any update.
 #[test]
 fn news_under_way_keeps_nobody_awake() {
     for seed in 0..20 {
@@ -102,7 +102,7 @@ fn news_under_way_keeps_nobody_awake() {
     }
 }
 
-/// A quiet cluster costs nothing at all, before and after a fault.
+/// An idle cluster generates no events, before or after a fault.
 #[test]
 fn no_event_when_nothing_happens() {
     let mut cluster = with_records(1, 10, Fidelity::Quick);

@@ -1,4 +1,4 @@
-//! What the tests share: standing clusters, and delays measured over many seeds, in milliseconds.
+//! Test helpers: converged clusters, and delay samples in milliseconds.
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
@@ -11,7 +11,7 @@ pub(super) fn secs(n: i64) -> Duration {
     Duration::from_secs(n)
 }
 
-/// Delays over many seeds.
+/// A sorted sample of delays.
 #[derive(Debug, Default)]
 pub(super) struct Delays(Vec<i64>);
 
@@ -22,7 +22,7 @@ impl Delays {
         }
     }
 
-    /// The delay below which that many of a hundred lie.
+    /// The delay at this percentile.
     pub(super) fn percentile(&self, percent: usize) -> i64 {
         self.0[(self.0.len() - 1) * percent / 100]
     }
@@ -36,7 +36,7 @@ impl Delays {
     }
 }
 
-/// A standing cluster in which each host has a record of its own that all know; loops and faults meet at any phase.
+/// A converged cluster with one record per host. The seed also varies the phase of the timers.
 pub(super) fn with_records(seed: u64, hosts: u16, fidelity: Fidelity) -> Cluster {
     let mut cluster = Cluster::standing(seed, hosts, NET, fidelity);
     for host in 0..hosts {
@@ -48,23 +48,23 @@ pub(super) fn with_records(seed: u64, hosts: u16, fidelity: Fidelity) -> Cluster
     cluster
 }
 
-/// Whether these hosts see so many records.
+/// Whether each of these hosts sees exactly `records` records.
 pub(super) fn everybody_sees(cluster: &Cluster, hosts: std::ops::Range<u16>, records: usize) -> bool {
     hosts.into_iter().all(|host| seen(cluster, host) == records)
 }
 
-/// How many records a host sees.
+/// Number of records visible on a host.
 pub(super) fn seen(cluster: &Cluster, host: u16) -> usize {
     cluster.gossip(host).expect("its daemon runs").records(NET).count()
 }
 
-/// What was told since the last time of asking and fits: when, in milliseconds after `since`.
+/// Takes the reported events and returns the times of the matching ones, in milliseconds after `since`.
 pub(super) fn times(cluster: &mut Cluster, since: Time, fits: impl Fn(u16, &News<u64>) -> bool) -> Vec<i64> {
     let news = cluster.take_news().into_iter().filter(|(_, host, news)| fits(*host, news));
     news.map(|(at, ..)| (at - since).as_millis()).collect()
 }
 
-/// How long a new record takes to each of the others, for one seed.
+/// The delay with which a new record reaches each other host.
 pub(super) fn spread(cluster: &mut Cluster, hosts: u16, seed: u64) -> Vec<i64> {
     cluster.run(Duration::from_millis((seed * 7_919 % 3_000) as i64 + 1));
     let since = cluster.now();

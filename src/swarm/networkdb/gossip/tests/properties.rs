@@ -1,5 +1,5 @@
-//! Whatever happens to nodes and wires (networking.md §10, 11 to 13): only owners raise a record's Lamport time and it
-//! never falls; what a failed node said is invisible; and when the trouble ends, all see what the owners say.
+//! Invariants under random faults (networking.md §10, 11 to 13): only owners raise a record's Lamport time, and it
+//! never decreases; a failed node's records are invisible; and all nodes converge once the faults end.
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
@@ -22,7 +22,7 @@ enum Action {
     Start(u16),
     Join(u16),
     Part(u16),
-    /// The hosts whose bit is set are cut off from the others.
+    /// Partitions the hosts whose bit is set from the others.
     Cut(u8),
     Loss(u32),
     NoDatagrams(u16, bool),
@@ -48,7 +48,7 @@ fn action() -> impl Strategy<Value = Action> {
     ]
 }
 
-/// A cluster, and what its owners have said.
+/// A cluster, and the values that its owners have written.
 struct Trial {
     cluster: Cluster,
     said: BTreeMap<(u16, u8), u64>,
@@ -103,7 +103,7 @@ impl Trial {
         }
     }
 
-    /// What holds at every moment.
+    /// Checks the safety invariants.
     fn check(&mut self) -> Result<(), TestCaseError> {
         for gossip in (0..HOSTS).filter_map(|host| self.cluster.gossip(host)) {
             for (owner, key, _) in gossip.records(NET) {
@@ -124,7 +124,7 @@ impl Trial {
         Ok(())
     }
 
-    /// The trouble ends. In time all who are on the network see just what the owners say.
+    /// Heals all faults and checks that every member converges to the owners' values.
     fn converges(&mut self) -> Result<(), TestCaseError> {
         self.cluster.wires(|wires| {
             wires.loss_per_million = 0;

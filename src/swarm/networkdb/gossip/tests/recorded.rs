@@ -1,4 +1,4 @@
-//! What was measured on a real swarm of four nodes (networking.md §8.1), as windows over many seeds.
+//! Checks delays over many seeds against measurements from a real four-node swarm (networking.md §8.1).
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
@@ -12,8 +12,8 @@ fn vanished(cluster: &mut Cluster, since: Time, on: impl Fn(u16) -> bool) -> Vec
     times(cluster, since, |host, news| on(host) && matches!(news, News::Vanished(..)))
 }
 
-/// Measured on a real swarm: port cut, daemon killed, manager killed, link down: the others drop its records at +5.7, +6.0,
-/// +6 to 7 and +6.0 s.
+/// Measured for a blocked port, a killed daemon, a killed manager and a link going down: the other nodes drop the
+/// records after 5.7, 6.0, 6 to 7 and 6.0 s.
 #[test]
 fn a_silent_node_is_dropped_after_six_seconds() {
     for killed in [false, true] {
@@ -33,26 +33,27 @@ fn a_silent_node_is_dropped_after_six_seconds() {
         }
         let (first, last) = delays.lowest_and_highest();
         assert!(first >= 5_000 && last < 8_000, "{first} to {last}");
-        // What was measured is what usually happens.
+        // The measured values must be typical ones.
         assert!(delays.percentile(20) <= 5_700 && delays.percentile(75) >= 6_000, "{delays:?}");
     }
 }
 
-/// The records that an isolated node of four loses, and when, within 50 s.
+/// The times within 50 s at which an isolated node drops the other nodes' records.
 fn lost_alone(seed: u64, by_own_rules: bool) -> Vec<i64> {
     let mut cluster = with_records(seed, 4, Fidelity::Packets);
     let since = cluster.now();
     cluster.wires(|wires| {
         wires.island[3] = 1;
-        // Rules are written one after the other: what comes in is dropped first, what goes out is refused a second later.
+        // The rules are added in sequence: inbound traffic is dropped first, and outbound traffic is rejected a second
+        // later.
         wires.refused[3] = by_own_rules.then_some(since + secs(1));
     });
     cluster.run(secs(50));
     vanished(&mut cluster, since, |host| host == 3)
 }
 
-/// Measured on a real swarm: the port cut by the node's own firewall. It keeps all it knew until +26 s, because nobody confirms what it
-/// suspects; then it loses the records of one node, and after 50 s it still has those of the others.
+/// Measured with the port blocked by the node's own firewall: it keeps all records for 26 s, because its suspicion is
+/// never confirmed. It then drops one node's records, and still has the others' after 50 s.
 #[test]
 fn a_node_behind_its_own_firewall_keeps_its_view() {
     for seed in 0..SEEDS {
@@ -61,7 +62,7 @@ fn a_node_behind_its_own_firewall_keeps_its_view() {
     }
 }
 
-/// Cut off by others, it is told of no refusal and suspects one after the other, more and more slowly.
+/// A node cut off remotely gets no send errors, so it suspects its peers one by one, increasingly slowly.
 #[test]
 fn an_isolated_node_is_slow_to_forget() {
     let mut last = Delays::default();
@@ -73,7 +74,7 @@ fn an_isolated_node_is_slow_to_forget() {
     assert!(last.percentile(0) >= 31_000, "{last:?}");
 }
 
-/// When the others see an isolated node's record again, after a cut of so many milliseconds.
+/// The delays until the others see an isolated node's record again, after a partition of `cut` milliseconds.
 fn back_after(cut: impl Fn(u64) -> i64) -> Delays {
     let mut delays = Delays::default();
     for seed in 0..SEEDS {
@@ -95,23 +96,24 @@ fn back_after(cut: impl Fn(u64) -> i64) -> Delays {
     delays
 }
 
-/// Measured on a real swarm: after 50 s of a cut port the others had its records again at +3.6 s, seen by looking about once a second. Their
-/// dials of ten seconds stand between the kernel's third and fourth SYN then.
+/// Measured after a 50 s port block, polling about once a second: the records were back after 3.6 s. At that point, the
+/// peers' ten-second dials are between their third and fourth SYN.
 #[test]
 fn a_node_is_back_with_the_next_syn() {
     let delays = back_after(|_| 50_000);
     assert!((2_000..3_600).contains(&delays.percentile(50)) && delays.percentile(100) < 4_000, "{delays:?}");
 }
 
-/// Measured on a real swarm (a link down for half a minute: +1.5 s), and any other length: within four seconds, often at once.
+/// Measured after a link was down for 30 s: 1.5 s. For any duration, recovery takes about four seconds at most and is
+/// often immediate.
 #[test]
 fn a_node_is_back_within_seconds() {
     let delays = back_after(|seed| 20_000 + (seed * 977 % 30_000) as i64);
     assert!(delays.percentile(60) <= 1_500 && delays.percentile(100) < 4_500, "{delays:?}");
 }
 
-/// networking.md §8: only datagrams blocked: the node counts as alive, for it answers over TCP; news comes with the bulk
-/// syncs.
+/// networking.md §8: with only UDP blocked, the node stays alive through the TCP probe, and updates arrive with the
+/// bulk syncs.
 #[test]
 fn without_datagrams_news_is_late_but_nobody_fails() {
     let mut delays = Delays::default();
@@ -133,7 +135,7 @@ fn without_datagrams_news_is_late_but_nobody_fails() {
     assert!(last <= 30_100 && delays.percentile(50) > 2_000, "{delays:?}");
 }
 
-/// networking.md §8: only streams blocked: what is known lives on, but a node that starts again cannot join.
+/// networking.md §8: with only TCP blocked, gossip continues, but a restarted node cannot join.
 #[test]
 fn without_streams_nobody_can_join() {
     let mut cluster = with_records(1, 4, Fidelity::Packets);

@@ -1,4 +1,4 @@
-//! The rules one by one: what a single machine answers, and the acceptance cases 26 to 28 of networking.md §11.
+//! Tests of individual protocol rules, including the acceptance cases 26 to 28 of networking.md §11.
 
 use super::super::attendance::Attendance;
 use super::super::cluster::Cluster;
@@ -12,7 +12,7 @@ fn peer(host: u16) -> Peer {
     Peer { host, start: 1 }
 }
 
-/// One of four machines, awake.
+/// An awake machine in a cluster of four.
 fn machine() -> Gossip<u64> {
     let known = Known::standing(Time::ZERO, &[0, 1, 2, 3].map(peer), &[NET]);
     let mut gossip = Gossip::standing(Time::ZERO, peer(0), [0, 1, 2].into(), Seed(1).stream("gossip", &0), &known);
@@ -31,7 +31,7 @@ fn a_living_suspect_contradicts() {
     let mut gossip = machine();
     says(&mut gossip, Time::ZERO, 1, vec![Rumour::Suspect(peer(0), 1, peer(1))], Body::Rumours);
     assert_eq!(gossip.member(peer(0)).map(|me| (me.standing, me.incarnation)), Some((Standing::Alive, 2)));
-    // It rides on the next answer.
+    // The refutation is piggybacked on the next reply.
     let out = says(&mut gossip, Time::ZERO, 1, vec![], Body::Ping { number: 7, target: peer(0) });
     assert_eq!(out.sends[0].packet.rumours, [Rumour::Alive(peer(0), 2)]);
     assert!(matches!(out.sends[0].packet.body, Body::Ack { number: 7 }));
@@ -69,7 +69,8 @@ fn a_farewell_takes_effect_at_once() {
     assert!(gone.len() == 3 && gone.iter().all(|after| *after < 600), "{gone:?}");
 }
 
-/// Case 26: hidden while the owner is silent, visible again when it returns, gone for good after half an hour.
+/// networking.md §11, case 26: a failed node's records are hidden, restored when it returns, and reaped after 30
+/// minutes.
 #[test]
 fn what_a_failed_node_said_is_remembered_for_half_an_hour() {
     for (minutes, remembered) in [(10, true), (31, false)] {
@@ -77,21 +78,21 @@ fn what_a_failed_node_said_is_remembered_for_half_an_hour() {
         cluster.wires(|wires| wires.island[3] = 1);
         cluster.run(secs(60 * minutes));
         assert_eq!(seen(&cluster, 0), 3);
-        // It answers, and cannot say more than that yet.
+        // Deliver only an alive message, without any records.
         let mut gossip = cluster.gossip(0).expect("it runs").clone();
         let incarnation = gossip.member(peer(3)).expect("it is remembered").incarnation;
         let alive = vec![Rumour::Alive(peer(3), incarnation + 1)];
         let out = says(&mut gossip, cluster.now(), 3, alive, Body::Rumours);
         let back = out.news.iter().filter(|news| matches!(news, News::Appeared(..))).count();
         assert_eq!((back, gossip.records(NET).count()), if remembered { (1, 4) } else { (0, 3) });
-        // In the end it says it all anew.
+        // A later sync restores the records in either case.
         cluster.wires(|wires| wires.island[3] = 0);
         cluster.run(secs(60));
         assert!(everybody_sees(&cluster, 0..4, 4));
     }
 }
 
-/// Case 27: what is remembered of a failed node is dropped when it turns out to have left.
+/// networking.md §11, case 27: a failed node's hidden records are dropped when its leave message arrives.
 #[test]
 fn a_late_farewell_drops_what_was_remembered() {
     let mut cluster = with_records(3, 4, Fidelity::Packets);
@@ -105,7 +106,7 @@ fn a_late_farewell_drops_what_was_remembered() {
     assert!(out.news.is_empty() && gossip.records(NET).count() == 3);
 }
 
-/// Case 28: three bootstrap nodes start again under new names, and five find together.
+/// networking.md §11, case 28: all five nodes reconverge after the three bootstrap nodes restart with new ids.
 #[test]
 fn a_cluster_survives_its_bootstrap_nodes() {
     for fidelity in [Fidelity::Packets, Fidelity::Quick] {
@@ -122,7 +123,7 @@ fn a_cluster_survives_its_bootstrap_nodes() {
     }
 }
 
-/// A daemon that starts again is somebody new; what its predecessor said goes at once, without any suspicion.
+/// A restarted daemon is a new member. Its predecessor's records are dropped at once, without a suspicion period.
 #[test]
 fn a_restart_replaces_the_predecessor() {
     let mut cluster = with_records(5, 4, Fidelity::Packets);
@@ -145,7 +146,7 @@ fn only_nodes_on_a_network_know_its_records() {
         cluster.join(1, other);
         cluster.run(Duration::from_millis(50));
         let on_other = |cluster: &Cluster, host| cluster.gossip(host).expect("it runs").records(other).count();
-        // The first sync has it, before any tick.
+        // The first bulk sync delivers it before any gossip tick.
         assert_eq!([0, 1, 2].map(|host| on_other(&cluster, host)), [1, 1, 0]);
         cluster.part(0, other);
         cluster.run(secs(5));
@@ -154,7 +155,7 @@ fn only_nodes_on_a_network_know_its_records() {
     }
 }
 
-/// A record deleted while its readers are cut off does not come back with them.
+/// A record deleted during a partition is not resurrected when the partition heals.
 #[test]
 fn a_deletion_is_not_undone_by_who_missed_it() {
     let mut cluster = with_records(7, 6, Fidelity::Quick);
@@ -171,7 +172,7 @@ fn a_deletion_is_not_undone_by_who_missed_it() {
     assert_eq!((0..6).map(values).collect::<Vec<_>>(), [6; 6]);
 }
 
-/// Half of all datagrams lost for minutes: some are suspected, TCP saves them, and news still arrives.
+/// With 10% of datagrams lost, no node is declared failed and updates still arrive.
 #[test]
 fn loss_delays_and_does_not_divide() {
     let mut cluster = with_records(8, 10, Fidelity::Packets);
