@@ -1,54 +1,54 @@
-//! The clock of one host. It may be wrong by an offset, and it may run too fast or too slow.
+//! A host's clock, with an optional offset and drift.
 //!
-//! What a host writes down bears the time of its clock ([`Clock::wall`]). Its timers follow the same crystal but know no
-//! jumps ([`Clock::monotonic`], [`Clock::timer`]): setting a clock moves no timer, and a new drift only those that are set
-//! from then on. Integers only.
+//! Timestamps use the wall clock ([`Clock::wall`]). Timers share its drift but not its jumps ([`Clock::monotonic`],
+//! [`Clock::timer`]): stepping the clock moves no timer, and a new drift affects only timers set afterwards. All
+//! arithmetic is in integers.
 
 use crate::engine::{Duration, Time};
 
-/// A billion: what drifts are parts of.
+/// The denominator of drift, which is in parts per billion.
 const BILLION: i128 = 1_000_000_000;
 
 /// The clock of a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Clock {
-    /// How far it was set forward in all.
+    /// The sum of all jumps.
     offset: Duration,
-    /// How many parts in 10⁹ it is fast; negative: slow.
+    /// Drift in parts per billion; negative means slow.
     drift: i64,
-    /// Since when it drifts so.
+    /// When the drift last changed.
     since: Time,
-    /// What it had gained until then.
+    /// The time gained through drift up to `since`.
     gained: Duration,
 }
 
 impl Default for Clock {
-    /// A clock that is right.
+    /// An accurate clock.
     fn default() -> Self {
         Self { offset: Duration::ZERO, drift: 0, since: Time::ZERO, gained: Duration::ZERO }
     }
 }
 
 impl Clock {
-    /// How far it may be set from the right time: 100 years, so that every date that it can show has a name.
+    /// Maximum offset: 100 years, which keeps every date representable.
     pub const FURTHEST: Duration = Duration::from_hours(876_000);
 
-    /// How far it was set forward in all; negative: back.
+    /// The sum of all jumps; negative means behind.
     pub fn offset(&self) -> Duration {
         self.offset
     }
 
-    /// Whether it is right and stays so.
+    /// Whether the clock is accurate and has no drift.
     pub fn is_right(&self) -> bool {
         self.offset == Duration::ZERO && self.drift == 0 && self.gained == Duration::ZERO
     }
 
-    /// Parts in 10⁹ that it is fast.
+    /// Drift in parts per billion.
     pub fn drift(&self) -> i64 {
         self.drift
     }
 
-    /// How much it has gained by running fast.
+    /// The total time gained through drift.
     fn gain(&self, now: Time) -> Duration {
         if self.drift == 0 {
             return self.gained;
@@ -57,28 +57,28 @@ impl Clock {
         self.gained + Duration::from_nanos(i64::try_from(parts.div_euclid(BILLION)).unwrap_or(i64::MAX))
     }
 
-    /// The time by which the host's timers run: never set back or forward.
+    /// The monotonic time that timers use, which is unaffected by jumps.
     pub fn monotonic(&self, now: Time) -> Time {
         now + self.gain(now)
     }
 
-    /// The time that the clock shows.
+    /// The wall-clock time.
     pub fn wall(&self, now: Time) -> Time {
         self.monotonic(now) + self.offset
     }
 
-    /// How long a timer of so long really takes.
+    /// The virtual time that a timer of length `span` takes on this clock.
     pub fn timer(&self, span: Duration) -> Duration {
         if self.drift == 0 {
             return span;
         }
         let rate = BILLION + i128::from(self.drift);
-        // Rounded up, so that it never rings before its time by this clock.
+        // Round up so that the timer never fires early by this clock.
         let nanos = (i128::from(span.as_nanos()) * BILLION + rate - 1).div_euclid(rate);
         Duration::from_nanos(i64::try_from(nanos).unwrap_or(i64::MAX))
     }
 
-    /// The moment when this clock's monotonic time will be `at`: not before now.
+    /// The virtual time at which the monotonic clock reaches `at`, but no earlier than `now`.
     pub fn real(&self, at: Time, now: Time) -> Time {
         if self.drift == 0 {
             return (at - self.gained).max(now);
@@ -86,12 +86,12 @@ impl Clock {
         now + self.timer((at - self.monotonic(now)).max(Duration::ZERO))
     }
 
-    /// It is set forward, or back.
+    /// Steps the wall clock forward or back.
     pub fn jump(&mut self, by: Duration) {
         self.offset += by;
     }
 
-    /// It runs so much too fast from now on.
+    /// Sets the drift from `now` on.
     pub fn set_drift(&mut self, drift: i64, now: Time) {
         (self.gained, self.since, self.drift) = (self.gain(now), now, drift);
     }

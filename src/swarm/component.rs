@@ -1,9 +1,9 @@
-//! What the leader's loops have in common: what they are told, what they may ask for, and where ids come from.
+//! Types shared by the leader's control loops: write turns, timers and ID generation.
 //!
 //! Each loop (allocator, scheduler, orchestrators, dispatcher, reaper) is a sequential process fed by the store's watch
-//! queue. It never writes by itself: it asks for the turn ([`Outbox::turn`]); when granted it is re-entered with a
-//! [`super::store::Transaction`] on the store as it is *then*; the turn is held until the write commits or leadership
-//! is lost. So proposals of one leader are strictly serial, and everything stops when the quorum is gone.
+//! queue. To write, it requests a turn ([`Outbox::turn`]) and is later called with a [`super::store::Transaction`] on
+//! the current store. The turn is held until the write commits or leadership is lost, so a leader's proposals are
+//! strictly serial, and all loops stall without a quorum.
 //!
 //! Source: control-plane.md §0, §11.
 
@@ -12,68 +12,66 @@ use crate::engine::{Seed, Time};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Who may ask for the turn to write.
+/// A component that can request a turn to write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Writer {
-    /// What a new leader completes before its loops start.
+    /// The initial writes of a new leader, before its loops start.
     Setup,
-    /// A user's request that came in as this call.
+    /// The API call with this number.
     Api(u64),
-    /// A node that wants to join, as this call.
+    /// The join request with this call number.
     Join(u64),
     /// The dispatcher's batch of status and node updates.
     Dispatcher,
-    /// New tasks become pending, services get their ports.
+    /// The allocator, which makes new tasks pending and assigns ports.
     Allocator,
-    /// Decisions of one tick.
+    /// The scheduler's decisions of one tick.
     Scheduler,
-    /// Renewed certificates, and a root that is replaced.
+    /// The CA: certificate renewals and root rotation.
     Authority,
-    /// Deletions.
+    /// The task reaper's deletions.
     Reaper,
-    /// What an orchestrator has queued: restarts, then reconciliations.
+    /// An orchestrator's queued restarts, then its reconciliations.
     Orchestrator(Kind),
-    /// Delayed starts of an orchestrator that are due.
+    /// An orchestrator's delayed starts that are due.
     Restart(Kind),
     /// The rolling update of one service.
     Update(ServiceKey),
-    /// Tasks on nodes that no longer meet their constraints.
+    /// The constraint enforcer.
     Enforcer,
-    /// Roles that follow what users want.
+    /// The role manager.
     Roles,
 }
 
 /// The orchestrators, each with its own restart supervisor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
-    /// Of replicated services.
+    /// The replicated service orchestrator.
     Replicated,
-    /// Of jobs, replicated and global.
+    /// The orchestrator of replicated and global jobs.
     Jobs,
-    /// Of global services.
+    /// The global service orchestrator.
     Global,
 }
 
-/// Alarms that the leader's loops set. One that comes too late finds nothing to do: nothing is ever searched for and
-/// taken back.
+/// A timer of the leader's loops. Timers are never cancelled; a stale one has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Alarm {
     /// The scheduler's debounce.
     Scheduler,
-    /// A look at how far the replacement of the root is.
+    /// Check the progress of a root CA rotation.
     RootRotation,
     /// The reaper's batch.
     Reaper,
-    /// A delayed start: the restart delay of this (new) task is over.
+    /// The restart delay of this replacement task has elapsed.
     RestartDelay(TaskKey),
-    /// A delayed start: this (new) task has waited long enough for its predecessor to stop.
+    /// This replacement task has timed out waiting for its predecessor to stop.
     RestartGiveUp(TaskKey),
-    /// A rolling update: a worker has slept its delay, or the monitoring is over. The number tells updates of one
-    /// service apart.
+    /// An update's delay or monitor period has elapsed. The number distinguishes updates of one service.
     Update(ServiceKey, u32),
     /// The dispatcher's batch of status and node updates.
     DispatcherFlush,
-    /// A node's heartbeat may have failed.
+    /// Check a node's heartbeat deadline.
     Heartbeat(NodeKey),
     /// A node's assignments are due.
     Assignments(NodeKey),
@@ -81,51 +79,51 @@ pub enum Alarm {
     Orphan(NodeKey),
     /// The role manager's ticker.
     Roles,
-    /// A prospective Raft member should have answered this health check.
+    /// The health check of a prospective Raft member has timed out.
     MemberCheck(u64),
-    /// What was sent to a node's agent, in this session, is acknowledged by now or never.
+    /// The deadline for an agent to acknowledge a log subscription in this session.
     LogStream(NodeKey, u64),
 }
 
-/// What a loop asks for while it handles something.
+/// The requests that a loop makes while handling an event.
 #[derive(Clone, Debug, Default)]
 pub struct Outbox {
-    /// Turns wanted, in the order of asking. A writer that already waits is not queued twice.
+    /// Requested turns, in order. A writer that is already waiting is not queued again.
     pub turns: Vec<Writer>,
-    /// Alarms to set.
+    /// Timers to set.
     pub alarms: Vec<(Time, Alarm)>,
 }
 
 impl Outbox {
-    /// Asks for the turn to write.
+    /// Requests a turn to write.
     pub fn turn(&mut self, writer: Writer) {
         self.turns.push(writer);
     }
 
-    /// Sets an alarm.
+    /// Sets a timer.
     pub fn alarm(&mut self, at: Time, alarm: Alarm) {
         self.alarms.push((at, alarm));
     }
 }
 
-/// Where ids come from: drawn from the seed by what the object *is* (a service's name, a slot and its how manieth task),
-/// never by an order of creation, so that one object more moves no other's id.
+/// Deterministic ID generator. An ID depends on the seed and the object's identity (a service's name, or a slot and its
+/// task count), not on creation order, so adding an object changes no other ID.
 #[derive(Clone, Debug)]
 pub struct Ids {
     seed: Seed,
-    /// How often an id was drawn for the same thing: by the thing's hash, in [`SHARDS`] parts by the hash's first bits, so
-    /// that the first draw after a copy copies only a small part.
+    /// The number of IDs drawn per owner, split into [`SHARDS`] shards by the top bits of the owner's hash, so that the
+    /// first draw after a clone copies only one shard.
     drawn: Arc<Vec<Option<Arc<Draws>>>>,
 }
 
-/// Parts of what was drawn.
+/// Number of shards of the draw counters.
 const SHARDS: usize = 256;
 
 /// How many ids each owner has drawn, by the hash of the owner.
 type Draws = BTreeMap<u64, u32>;
 
 impl Ids {
-    /// A source for a world.
+    /// Creates a generator for a world's seed.
     pub fn new(seed: Seed) -> Self {
         Self { seed, drawn: Arc::new(vec![None; SHARDS]) }
     }
@@ -140,63 +138,63 @@ impl Ids {
         draw
     }
 
-    /// For a service of this name.
+    /// The ID of a service.
     pub fn service(&mut self, name: &str) -> Id {
         Id(self.draw("id.service", &name))
     }
 
-    /// For a network of this name.
+    /// The ID of a swarm network.
     pub fn network(&mut self, name: &str) -> Id {
         Id(self.draw("id.network", &name))
     }
 
-    /// For a network that only one host has: 64 hex digits.
+    /// The ID of a local network (64 hex digits).
     pub fn local_network(&mut self, host: &str, name: &str) -> String {
         let draw = self.draw("id.network.local", &(host, name));
         ContainerId(draw).text()
     }
 
-    /// For a secret or a config of this name.
+    /// The ID of a secret or config.
     pub fn file(&mut self, kind: FileKind, name: &str) -> Id {
         Id(self.draw("id.file", &(kind, name)))
     }
 
-    /// For the next task of a slot.
+    /// The ID of a slot's next task.
     pub fn task(&mut self, service_name: &str, slot: u32) -> Id {
         Id(self.draw("id.task", &(service_name, slot)))
     }
 
-    /// For the next task of a service that belongs to this node.
+    /// The ID of a global service's next task on a node.
     pub fn task_on(&mut self, service_name: &str, node: Id) -> Id {
         Id(self.draw("id.task", &(service_name, node.0)))
     }
 
-    /// For a host that becomes a node.
+    /// The node ID of a host.
     pub fn node(&mut self, host: &str) -> Id {
         Id(self.draw("id.node", &host))
     }
 
-    /// For a cluster begun on a host, its tokens, its root.
+    /// A random value for a cluster created on `host`, such as a token secret or root CA ID.
     pub fn secret(&mut self, what: &'static str, host: &str) -> Id {
         Id(self.draw(what, &host))
     }
 
-    /// 32 bytes that unlock the managers of a cluster.
+    /// A cluster's 32-byte unlock key.
     pub fn unlock_key(&mut self, cluster: Id) -> [u128; 2] {
         [self.draw("secret.unlock", &cluster.0), self.draw("secret.unlock", &cluster.0)]
     }
 
-    /// For the container of a task.
+    /// The ID of a task's container.
     pub fn container(&mut self, task: Id) -> ContainerId {
         ContainerId(self.draw("id.container", &task.0))
     }
 
-    /// For a container that somebody makes on a host, under this name or without one.
+    /// The ID of a standalone container. `name` may be empty.
     pub fn own_container(&mut self, host: &str, name: &str) -> ContainerId {
         ContainerId(self.draw("id.container.own", &(host, name)))
     }
 
-    /// A Raft id for a member: never zero.
+    /// A non-zero Raft member ID.
     pub fn member(&mut self, host: &str) -> u64 {
         (self.draw("id.member", &host) as u64 >> 1) | 1
     }

@@ -1,4 +1,4 @@
-//! The control API, called with a whole [`Env`]: what the leader does for users.
+//! The leader's control API, for callers that have a whole [`Env`].
 //!
 //! These are the public entry points. The model itself uses `controlapi`, which does not depend on a world.
 
@@ -13,13 +13,13 @@ use super::store::Transaction;
 use super::world::Env;
 use crate::net::HostId;
 
-/// What a read sees: the leader's store and what it knows of the other managers.
+/// The context of a read: the leader's store and its view of the other managers.
 pub struct View<'a> {
     /// The leader.
     pub manager: &'a Manager,
-    /// Its host.
+    /// The leader's host.
     pub own: HostId,
-    /// Addresses.
+    /// The environment, for settings and addresses.
     pub env: &'a Env,
 }
 
@@ -28,7 +28,7 @@ pub fn read(request: &ControlRequest, view: &View<'_>) -> Option<Answer> {
     view.manager.read(request, &view.env.settings, &|host| view.env.swarm_addr(host))
 }
 
-/// Carries out a write in its transaction; the answer is given once that is committed.
+/// Applies a write to a transaction. The response is returned to the client once that commits.
 pub fn write(request: &ControlRequest, tx: &mut Transaction, members: &MembersView, env: &mut Env) -> Answer {
     controlapi::write(request, tx, members, &mut env.ids, env.seed)
 }

@@ -6,7 +6,7 @@ use crate::engine::Time;
 use std::sync::Arc;
 use tree::{Change, Entry, File, Tree, inside, whole};
 
-/// What every host has.
+/// The paths that exist on every host.
 const USUAL: &str = "/ /bin /boot /dev /etc /etc/alternatives /etc/apt /etc/ca-certificates /etc/cron.d /etc/default /etc/docker \
     /etc/environment /etc/fstab /etc/group /etc/hostname /etc/hosts /etc/localtime /etc/machine-id /etc/nsswitch.conf \
     /etc/os-release /etc/passwd /etc/profile /etc/resolv.conf /etc/security /etc/shadow /etc/shells /etc/ssh /etc/ssl \
@@ -19,37 +19,37 @@ const USUAL: &str = "/ /bin /boot /dev /etc /etc/alternatives /etc/apt /etc/ca-c
     /var/lib/systemd /var/lock /var/log /var/log/journal /var/log/syslog /var/mail /var/opt /var/run /var/run/docker \
     /var/run/docker.sock /var/spool /var/spool/cron /var/tmp";
 
-/// A host's disk: what people and containers have written, and what every host has. Volumes are folders of it.
+/// A host's disk: the standard paths, plus the files written by users and containers. Volumes are directories on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Paths(Tree);
 
 impl Paths {
-    /// Whether something is there.
+    /// Whether a file or directory exists.
     pub fn has(&self, path: &str) -> bool {
         let path = whole(path);
         self.0.file(&path).is_some() || self.has_folder(&path) || USUAL.split_whitespace().any(|usual| usual == path)
     }
 
-    /// Whether a folder is there, as far as that is known: of the usual ones those whose name has no dot.
+    /// Whether a directory exists. A standard path counts as a directory unless it contains a dot.
     pub fn has_folder(&self, path: &str) -> bool {
         let path = whole(path);
-        // What the kernel shows is not listed.
+        // Everything under the kernel's virtual file systems is assumed to exist.
         let of_kernel = ["/dev/", "/proc/", "/sys/"].iter().any(|folder| inside(&path).starts_with(folder));
         let usual = !path.contains('.') && USUAL.split_whitespace().any(|usual| usual == path);
         of_kernel || usual || self.0.has_folder(&path)
     }
 
-    /// What was written: files and the folders that were made.
+    /// The files and directories that were created, excluding the standard paths.
     pub fn written(&self) -> &Tree {
         &self.0
     }
 
-    /// A file is there, written at a time of the host's clock.
+    /// Writes a file. `at` is the time on the host's clock.
     pub fn put_file(&mut self, path: &str, content: Arc<[u8]>, at: Time) {
         self.0.put(whole(path), Entry::File(File { content, mode: 0o644, owner: (0, 0), at }));
     }
 
-    /// A folder is there.
+    /// Creates a directory.
     pub fn put_folder(&mut self, path: &str, at: Time) {
         self.0.put(whole(path), Entry::Folder(at));
     }
@@ -59,12 +59,12 @@ impl Paths {
         self.0.put(path, Entry::File(file));
     }
 
-    /// A file, or a folder with all that is in it, is gone.
+    /// Removes a file, or a directory recursively.
     pub fn remove(&mut self, path: &str) {
         self.0.take(&whole(path));
     }
 
-    /// A container does something to files here.
+    /// Applies a container's file change.
     pub fn apply(&mut self, change: &Change, at: Time) {
         self.0.apply(change, at);
     }

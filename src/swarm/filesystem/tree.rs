@@ -1,8 +1,7 @@
-//! Files and folders that somebody has written, by whole paths: on a host's disk, where volumes lie, too, and in a container's own
-//! layer.
+//! A tree of files and directories, keyed by absolute path. Used for a host's disk, including volumes, and for a
+//! container's writable layer.
 //!
-//! A copy costs nothing until one of the two is written to. Source: moby `volume/local` (a volume is a folder of its host), the
-//! layers of overlayfs (what is taken away from an image is noted).
+//! Clones are copy-on-write. Source: moby `volume/local` (a volume is a host directory) and overlayfs (whiteouts).
 
 use crate::engine::Time;
 use std::collections::BTreeMap;
@@ -11,54 +10,54 @@ use std::sync::Arc;
 /// A file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct File {
-    /// What it says.
+    /// File content.
     pub content: Arc<[u8]>,
     /// Permissions.
     pub mode: u32,
-    /// Its user and its group, by their numbers.
+    /// Owner UID and GID.
     pub owner: (u32, u32),
-    /// When it was written, by its host's clock.
+    /// Modification time on the host's clock.
     pub at: Time,
 }
 
-/// What stands at a path.
+/// The entry at a path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Entry {
     /// A file.
     File(File),
-    /// A folder, made at that time.
+    /// A directory, with its creation time.
     Folder(Time),
-    /// Nothing any more, whatever the image has there.
+    /// A whiteout, which hides the image's file at this path.
     Gone,
 }
 
-/// Something that is done to files. Paths begin at the root.
+/// A file system operation. Paths are absolute.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Change {
-    /// A file is written anew, or more is put behind what it says.
+    /// Writes or appends to a file.
     Write {
-        /// Where.
+        /// The file's path.
         path: String,
-        /// What.
+        /// The data to write.
         content: Arc<[u8]>,
-        /// Behind what is there.
+        /// Whether to append rather than overwrite.
         append: bool,
     },
-    /// A folder is made.
+    /// Creates a directory.
     Folder(String),
-    /// A file, or a folder with all that is in it, is taken away.
+    /// Removes a file, or a directory recursively.
     Remove(String),
 }
 
 impl Change {
-    /// Where something is done.
+    /// The affected path.
     pub fn path(&self) -> &str {
         match self {
             Self::Write { path, .. } | Self::Folder(path) | Self::Remove(path) => path,
         }
     }
 
-    /// The same at another place.
+    /// The same operation on another path.
     pub fn moved(&self, to: String) -> Self {
         match self {
             Self::Write { content, append, .. } => Self::Write { path: to, content: content.clone(), append: *append },
@@ -72,7 +71,7 @@ impl Change {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tree(Arc<BTreeMap<String, Entry>>);
 
-/// A path from the root without `.` and `..`.
+/// Normalises a path to an absolute one without `.` and `..`.
 pub fn whole(path: &str) -> String {
     let mut parts: Vec<&str> = Vec::new();
     for part in path.split('/') {
@@ -87,12 +86,12 @@ pub fn whole(path: &str) -> String {
     format!("/{}", parts.join("/"))
 }
 
-/// What the paths in a folder begin with.
+/// The prefix of the paths in a directory: its path with a trailing slash.
 pub fn inside(folder: &str) -> String {
     format!("{}/", folder.trim_end_matches('/'))
 }
 
-/// The folder that a path lies in.
+/// The parent directory of a path.
 pub fn above(path: &str) -> &str {
     match path.rsplit_once('/') {
         Some(("", _)) | None => "/",
@@ -101,12 +100,12 @@ pub fn above(path: &str) -> &str {
 }
 
 impl Tree {
-    /// What was written at a path.
+    /// The entry at a path.
     pub fn get(&self, path: &str) -> Option<&Entry> {
         self.0.get(path)
     }
 
-    /// A file.
+    /// The file at a path.
     pub fn file(&self, path: &str) -> Option<&File> {
         match self.0.get(path)? {
             Entry::File(file) => Some(file),
@@ -114,20 +113,20 @@ impl Tree {
         }
     }
 
-    /// All that lies in a folder and deeper, in the order of the paths.
+    /// All entries below a directory, in path order.
     pub fn within(&self, folder: &str) -> impl Iterator<Item = (&str, &Entry)> {
         let inside = inside(folder);
         let all = self.0.range(inside.clone()..).map(|(path, entry)| (path.as_str(), entry));
         all.take_while(move |(path, _)| path.starts_with(&inside))
     }
 
-    /// Whether a folder is there: one that was made, or that something lies in.
+    /// Whether a directory exists, explicitly or because it contains something.
     pub fn has_folder(&self, path: &str) -> bool {
         matches!(self.0.get(path), Some(Entry::Folder(_)))
             || self.within(path).any(|(_, entry)| !matches!(entry, Entry::Gone))
     }
 
-    /// The names in a folder, each with whether it is a folder itself.
+    /// The names in a directory, each with whether it is a directory.
     pub fn names(&self, folder: &str) -> BTreeMap<String, bool> {
         let length = inside(folder).len();
         let mut names = BTreeMap::new();
@@ -141,7 +140,7 @@ impl Tree {
         names
     }
 
-    /// How much the files say, in bytes.
+    /// The total size of the files, in bytes.
     pub fn bytes(&self) -> usize {
         let length = |entry: &Entry| match entry {
             Entry::File(file) => file.content.len(),
@@ -150,12 +149,12 @@ impl Tree {
         self.0.values().map(length).sum()
     }
 
-    /// Puts something at a path.
+    /// Inserts an entry.
     pub fn put(&mut self, path: String, entry: Entry) {
         Arc::make_mut(&mut self.0).insert(path, entry);
     }
 
-    /// Takes what is at a path, and in it, out of the tree.
+    /// Removes the entry at a path and everything below it.
     pub fn take(&mut self, path: &str) {
         let lies = self.0.contains_key(path) || self.within(path).next().is_some();
         if lies {
@@ -164,7 +163,7 @@ impl Tree {
         }
     }
 
-    /// Does something to the files, at a time of the host's clock.
+    /// Applies a change. `at` is the time on the host's clock.
     pub fn apply(&mut self, change: &Change, at: Time) {
         match change {
             Change::Write { path, content, append } => {

@@ -1,8 +1,8 @@
-//! The role manager: a loop of the leader that brings each node's certified role to the one that the user wants.
+//! The role manager: a leader loop that reconciles each node's certified role with its desired role.
 //!
-//! A promotion is written at once. A demotion takes two passes: first the node leaves the set of Raft members, if that is
-//! safe; only a later pass, which finds it gone, writes the role. A leader that is to go hands its leadership on and leaves
-//! the rest to the next one. Whatever could not be done is tried again every 5 s, and whenever a node is written.
+//! A promotion is written immediately. A demotion takes two passes: the first removes the node from Raft, if that is
+//! safe, and a later one writes the role. A leader that is being demoted transfers leadership and leaves the rest to
+//! its successor. Unfinished work is retried every 5 s and whenever a node changes.
 //!
 //! Source: raft-and-security.md §1.7, §3.4.
 
@@ -15,21 +15,21 @@ use crate::swarm::object::{NodeKey, Role};
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::collections::BTreeSet;
 
-/// How often what is left undone is tried again.
+/// Retry interval.
 const TICK: Duration = Duration::from_secs(5);
-/// How long a leader that is to go waits for another to take over, before it takes itself out.
+/// How long a demoted leader waits for the leadership transfer before it removes itself.
 const TRANSFER: Duration = Duration::from_secs(25);
-/// Whoever has held the turn to write for longer is wedged: the leadership is handed on...
+/// A write turn held for longer than this counts as wedged, and triggers a leadership transfer.
 const WEDGED: Duration = Duration::from_secs(30);
-/// ... at most so often.
+/// Minimum interval between such transfers.
 const WEDGED_PAUSE: Duration = Duration::from_secs(60);
 
-/// What is to be done for a node whose role is not as wanted, other than writing.
+/// A Raft action that a role change requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
-    /// Take this member out.
+    /// Remove this member from Raft.
     Remove(MemberId),
-    /// Hand the leadership on.
+    /// Transfer leadership.
     HandOn,
 }
 
@@ -38,16 +38,16 @@ enum Step {
 pub(super) struct Roles {
     pending: BTreeSet<NodeKey>,
     armed: bool,
-    /// Leadership is being handed on; until then nothing else is done.
+    /// Deadline of a leadership transfer in progress, which suspends other work.
     handing_on: Option<Time>,
-    /// Nodes that were deleted: if one of them is a member still, it is homeless.
+    /// Nodes deleted since the last pass, which may still be Raft members.
     deleted: BTreeSet<NodeKey>,
-    /// Members whose node is gone.
+    /// Raft members whose node has been deleted.
     homeless: BTreeSet<MemberId>,
 }
 
 impl Roles {
-    /// Looks at all nodes; members without a node object are to go.
+    /// Scans all nodes, and marks members without a node object for removal.
     pub fn start(state: &State, now: Time, out: &mut Outbox) -> Self {
         let mut roles = Self::default();
         for node in state.nodes.values() {
@@ -69,7 +69,7 @@ impl Roles {
         }
     }
 
-    /// The store has changed; says whether a pass is due.
+    /// Handles a store event. Returns whether a pass is due.
     pub fn watch(&mut self, event: &Event, now: Time, out: &mut Outbox) -> bool {
         let Event::Node { new, old } = event else { return false };
         match (new, old) {
@@ -89,12 +89,13 @@ impl Roles {
         !self.pending.is_empty() || !self.deleted.is_empty()
     }
 
-    /// The ticker.
+    /// Handles the retry timer.
     pub fn alarm(&mut self) {
         self.armed = false;
     }
 
-    /// One pass over what is pending: asks for the turn where a role can be written, and says what else is to be done.
+    /// Reconciles the pending nodes. Requests a write turn if a role can be written, and returns the Raft actions to
+    /// take.
     fn pass(&mut self, state: &State, own: NodeKey, view: &MembersView, now: Time, out: &mut Outbox) -> Vec<Step> {
         let deleted = std::mem::take(&mut self.deleted);
         self.homeless.extend(deleted.iter().filter_map(|node| Some(state.member_of_node(*node)?.raft)));
@@ -112,7 +113,7 @@ impl Roles {
         steps
     }
 
-    /// It is the role manager's turn to write.
+    /// Writes the roles that are ready to change.
     pub fn write(&mut self, tx: &mut Transaction) {
         for &key in &self.pending {
             let Some(node) = tx.state().nodes.get(key).cloned() else { continue };
@@ -128,7 +129,7 @@ impl Roles {
 }
 
 impl Manager {
-    /// A pass of the role manager.
+    /// Runs one pass of the role manager.
     pub(super) fn leader_roles(&mut self, cx: &mut Context<'_>) {
         let view = self.members_view();
         let now = cx.monotonic();
@@ -157,8 +158,7 @@ impl Manager {
         }
     }
 
-    /// Hands the leadership to one of the members that are reached. (Which one depends on the order of a map in the real
-    /// code; here it is drawn.)
+    /// Transfers leadership to a random reachable member. SwarmKit's choice depends on map order.
     fn leader_hand_on(&mut self, cx: &mut Context<'_>) {
         let active: Vec<_> = self.peers.iter().filter(|(_, peer)| peer.active).map(|(member, _)| member).collect();
         if active.is_empty() {
@@ -169,7 +169,7 @@ impl Manager {
         self.input(Input::Transfer(chosen), cx);
     }
 
-    /// A leader whose writer has waited too long for its commit hands its leadership on.
+    /// Transfers leadership if a write has waited too long for its commit.
     pub(super) fn leader_unwedge(&mut self, cx: &mut Context<'_>) {
         let now = cx.now;
         let Some(leader) = &mut self.leader else { return };
@@ -184,7 +184,7 @@ impl Manager {
 
 #[cfg(test)]
 mod tests {
-    //! SwarmKit's own cases (control-plane.md §13, case 73), named after their source.
+    //! SwarmKit's role manager tests (control-plane.md §13), under their upstream names.
 
     use super::*;
     use crate::net::HostId;
@@ -194,14 +194,14 @@ mod tests {
     use std::net::Ipv4Addr;
     use std::sync::Arc;
 
-    /// Three managers and their members; the first leads.
+    /// Three managers, of which the first is the leader.
     struct Bench {
         state: State,
         roles: Roles,
         now: Time,
     }
 
-    /// What a pass came to: members to be taken out, and whether a role can be written.
+    /// The result of a pass: the Raft actions, and whether a role can be written.
     type Passed = (Vec<Step>, bool);
 
     const DEMOTED: NodeKey = NodeKey(2);
@@ -230,7 +230,7 @@ mod tests {
             Self { state, roles, now: Time::ZERO }
         }
 
-        /// The store changes; says whether a pass is due.
+        /// Applies a store change. Returns whether a pass is due.
         fn change(&mut self, change: &Change) -> bool {
             let event = self.state.apply(change);
             self.roles.watch(&event, self.now, &mut Outbox::default())
@@ -249,7 +249,7 @@ mod tests {
             (steps, out.turns.contains(&Writer::Roles))
         }
 
-        /// Raft has taken a member out.
+        /// Simulates Raft removing a member.
         fn taken_out(&mut self, node: NodeKey) {
             Arc::make_mut(&mut self.state.members).retain(|known| known.node != node);
         }

@@ -1,10 +1,10 @@
-//! One try to open a connection: how long a client's kernel goes on, and what it says in the end.
+//! A TCP connection attempt: the client kernel's retries, and the final result.
 //!
-//! A packet that nobody answers is sent again after 1, 3, 7, 15, 31 and 63 seconds, and each time the way is looked at anew:
-//! what was cut may be mended by then. Where nobody on the wire has the address, the kernel asks for it three times, a second
-//! apart, and gives up.
+//! An unanswered SYN is retransmitted after 1, 3, 7, 15, 31 and 63 seconds. The path is evaluated again each time, so a
+//! healed link is noticed. For an unassigned address on the local network, the kernel sends three ARP requests a second
+//! apart and then gives up.
 //!
-//! Source: networking.md §7; recordings dataplane/02 and 06.
+//! Source: networking.md §7.
 
 use super::path::{Entry, Fate, Hop, Narrow, Place, Step};
 use super::record::Endpoint;
@@ -12,19 +12,19 @@ use crate::engine::{Duration, Time};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// The first packet is sent again so often...
+/// Number of SYN retransmissions.
 const REPEATS: u32 = 6;
-/// ... and the kernel gives up so long after the first one.
+/// Time after the first SYN at which the kernel gives up.
 const GIVE_UP: Duration = Duration::from_secs(127);
-/// An address that nobody on the wire has is given up after so long.
+/// Time after which ARP resolution fails.
 pub const NO_ROUTE: Duration = Duration::from_millis(3_070);
-/// Whoever waits for a program that stands still looks again so often.
+/// Interval for rechecking a connection to a paused server.
 const HELD: Duration = Duration::from_secs(1);
 
-/// How a request ended.
+/// The result of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It was answered.
+    /// The server responded.
     Answered(Arc<Page>),
     /// Connection refused.
     Refused,
@@ -32,22 +32,22 @@ pub enum Outcome {
     NoRoute,
     /// Network is unreachable.
     Unreachable,
-    /// Nobody said anything for as long as the client's kernel goes on.
+    /// The kernel gave up connecting.
     GaveUp,
-    /// ... or for as long as the client itself would wait.
+    /// The client's own timeout expired while connecting.
     TimedOut,
-    /// Connected, and then nothing came for as long as it would wait.
+    /// The connection was established, but no response arrived in time.
     NoAnswer,
-    /// The program ended before it had answered.
+    /// The connection was reset before the response.
     Reset,
-    /// The program closed the connection and said nothing: it failed on this request.
+    /// The server closed the connection without a response.
     Empty,
-    /// Its name stands for nothing.
+    /// The name did not resolve.
     NoName,
 }
 
 impl Outcome {
-    /// In a word, as conditions have it.
+    /// The name of the outcome in conditions.
     pub fn word(&self) -> &'static str {
         match self {
             Outcome::Answered(page) if page.status < 500 => "ok",
@@ -64,23 +64,23 @@ impl Outcome {
     }
 }
 
-/// What a web server answers.
+/// An HTTP response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Page {
-    /// 200, or what went wrong.
+    /// The status code.
     pub status: u16,
-    /// What it says: the image and the container, or the first line of a file.
+    /// A summary: the image and container, or the first line of the file.
     pub text: String,
-    /// The file that it is, if somebody has written one.
+    /// The content, if a file was served.
     pub file: Option<Arc<[u8]>>,
-    /// Whose it is.
+    /// The responding container.
     pub by: Endpoint,
-    /// Where the server saw the request come from.
+    /// The client address that the server saw.
     pub seen: Ipv4Addr,
 }
 
 impl Page {
-    /// As it is sent.
+    /// The response body.
     pub fn html(&self) -> String {
         match &self.file {
             Some(content) => String::from_utf8_lossy(content).into_owned(),
@@ -88,12 +88,12 @@ impl Page {
         }
     }
 
-    /// A page that says this.
+    /// Wraps text in a minimal HTML page.
     pub fn of(text: &str) -> String {
         format!("<html><body>{text}</body></html>\n")
     }
 
-    /// The status in words.
+    /// The HTTP reason phrase.
     pub fn reason(&self) -> &'static str {
         match self.status {
             403 => "Forbidden",
@@ -104,12 +104,12 @@ impl Page {
     }
 }
 
-/// How long a client waits.
+/// A client's timeouts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Patience {
-    /// Until it is connected.
+    /// Timeout for connecting.
     pub connect: Option<Duration>,
-    /// Until it is answered.
+    /// Timeout for the whole request.
     pub whole: Option<Duration>,
 }
 
@@ -119,26 +119,26 @@ impl From<Option<Duration>> for Patience {
     }
 }
 
-/// A try under way.
+/// A connection attempt in progress.
 #[derive(Clone, Debug)]
 pub struct Connection {
-    /// Where it begins.
+    /// The source.
     pub from: Place,
-    /// The address and the port.
+    /// The destination address and port.
     pub to: (Ipv4Addr, u16),
     /// When the first packet was sent.
     pub begun: Time,
-    /// The client waits no longer than that for an answer...
+    /// Deadline for the response.
     pub limit: Option<Time>,
-    /// ... nor than that until it is connected.
+    /// Deadline for connecting.
     pub connect_by: Option<Time>,
-    /// What load balancers have decided about it.
+    /// The load balancer's choice.
     pub entry: Option<Entry>,
-    /// Packets of the answer that are too large do not arrive.
+    /// Set if large response packets exceed a link's MTU.
     pub narrow: Option<Narrow>,
-    /// What each packet passed, with its time.
+    /// The time and path of each packet sent.
     pub tries: Vec<(Time, Vec<Hop>)>,
-    /// The hops of `tries` in no particular language.
+    /// The paths of `tries`, with untranslated messages.
     pub(crate) paths: Vec<Vec<Step>>,
     /// The client sends TCP keepalives, so the connection is never idle.
     pub(crate) keepalive: bool,
@@ -146,27 +146,27 @@ pub struct Connection {
     pub(crate) accepted_port: u16,
     /// It is left out of `why request` and of access logs, as the requests of health checks are.
     pub(crate) unlisted: bool,
-    /// How often the first packet was sent again.
+    /// Number of SYN retransmissions so far.
     repeats: u32,
-    /// Since when the address is asked for on the wire.
+    /// When ARP resolution started.
     asked: Option<Time>,
-    /// Somebody's kernel has taken it.
+    /// Whether the server's kernel has accepted the connection.
     held: bool,
 }
 
-/// How it goes on.
+/// The next step of a connection attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// The way is to be looked at again then.
+    /// Evaluate the path again at this time.
     Look(Time),
-    /// A program has it.
+    /// A server accepted the connection.
     Taken {
-        /// Whose.
+        /// The accepting container.
         by: Endpoint,
-        /// For the program it comes from there.
+        /// The client address that the server sees.
         seen: Ipv4Addr,
     },
-    /// It is over, then.
+    /// The attempt ends at this time with this outcome.
     Over(Time, Outcome),
 }
 
@@ -185,12 +185,13 @@ impl Connection {
         }
     }
 
-    /// Nothing was sent again, though its way was looked at: its address is still asked for on the wire, or it is connected.
+    /// Whether this path evaluation sent no packet, because ARP resolution is pending or the connection is already
+    /// established.
     pub fn only_waits(&self, fate: Fate) -> bool {
         fate == Fate::NoRoute && self.asked.is_some() || fate == Fate::Held && self.held
     }
 
-    /// The first packet is sent now.
+    /// Starts an attempt whose first packet is sent at `now`.
     pub fn new(from: Place, to: (Ipv4Addr, u16), now: Time, patience: impl Into<Patience>) -> Self {
         let Patience { connect, whole } = patience.into();
         let limit = whole.map(|limit| now + limit);
@@ -214,17 +215,18 @@ impl Connection {
         }
     }
 
-    /// It waits for its address to be found on the wire.
+    /// Whether ARP resolution is in progress.
     pub fn has_asked(&self) -> bool {
         self.asked.is_some()
     }
 
-    /// The address is asked for since then, by an earlier connection of the same place: they give up together.
+    /// Joins the ARP resolution that an earlier connection from the same source started at `since`, so that both fail
+    /// together.
     pub fn joins_question(&mut self, since: Time) {
         self.asked = Some(since);
     }
 
-    /// What became of the packet that was sent now.
+    /// Handles the outcome of the packet sent at `now`.
     pub fn looked(&mut self, fate: Fate, now: Time) -> Next {
         let next = match fate {
             Fate::Taken { by, seen, port } => {
@@ -235,7 +237,7 @@ impl Connection {
                 self.held = true;
                 Next::Look(now + HELD)
             }
-            // Its kernel has nobody to give it to.
+            // Nothing listens on the port.
             Fate::Refused | Fate::Echo => Next::Over(now, Outcome::Refused),
             Fate::Reset => Next::Over(now, Outcome::Reset),
             Fate::Unreachable => Next::Over(now, Outcome::Unreachable),
@@ -248,7 +250,7 @@ impl Connection {
             }
             Fate::Silence => {
                 self.asked = None;
-                // A second after the first packet, then after twice as long each time.
+                // Exponential backoff, starting at one second.
                 let mut again = self.begun;
                 while again <= now && self.repeats < REPEATS {
                     self.repeats += 1;
@@ -275,7 +277,7 @@ mod tests {
     use super::*;
     use crate::net::HostId;
 
-    /// Looks until it is over; `fate` says what a packet that is sent at a second meets.
+    /// Runs an attempt to its end. `fate` gives the outcome of a packet sent at a time in milliseconds.
     fn played(limit: Option<i64>, fate: impl Fn(i64) -> Fate) -> (Vec<i64>, Next) {
         let mut now = Time::ZERO;
         let limit = limit.map(Duration::from_millis);

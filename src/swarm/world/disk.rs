@@ -1,5 +1,5 @@
-//! What of a host survives a crash: its manager's log, who it is, its agent's tasks. Also what a crash or a failed write
-//! does to the manager.
+//! A host's persistent state (Raft log, node identity, agent tasks), and the effect of crashes and failed writes on its
+//! manager.
 
 use super::event::Event;
 use super::record::What;
@@ -15,42 +15,42 @@ use crate::swarm::store::LineageId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What survives a crash of the host.
+/// The state that survives a crash of the host.
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
-    /// From a write to its being safe.
+    /// Time for a write to become durable.
     pub latency: Duration,
-    /// Nothing more can be written.
+    /// Whether the disk is full.
     pub full: bool,
-    /// The commit index as it was last flushed, where it has been written without a flush since.
+    /// The last flushed commit index, if a newer one has been written without a flush.
     pub unsynced_commit: Option<u64>,
     /// A manager's log and hard state.
     pub raft: Option<RaftDisk>,
-    /// Who this host is in its swarm.
+    /// The host's identity in its swarm.
     pub node: Option<NodeIdentity>,
-    /// By what it is known there.
+    /// Its certificate and keys.
     pub credentials: Option<Credentials>,
     /// The agent's tasks, while its daemon is not running.
     pub tasks: BTreeMap<TaskKey, AgentTask>,
 }
 
-/// Who a host is in its swarm.
+/// A host's identity in its swarm.
 #[derive(Clone, Debug)]
 pub struct NodeIdentity {
-    /// Its row.
+    /// The node's key in the store.
     pub node: NodeKey,
-    /// Its id.
+    /// The node ID.
     pub id: Id,
-    /// What its certificate says.
+    /// The role in its certificate.
     pub role: Role,
-    /// On which line of history its cluster is.
+    /// The Raft history that its cluster belongs to.
     pub lineage: LineageId,
-    /// The managers that it knew last.
+    /// The last known managers.
     pub managers: Vec<(NodeKey, HostId)>,
 }
 
 impl Host {
-    /// The process ends and its kernel lives: what it had been given to write is written.
+    /// Completes pending writes when the process dies but the kernel keeps running.
     pub fn raft_flushed(&mut self) {
         let writing = self.manager.as_mut().and_then(|manager| manager.take_pending_write());
         if let (Some(ready), Some(disk), false) = (writing, &mut self.disk.raft, self.disk.full) {
@@ -59,7 +59,7 @@ impl Host {
         self.disk.unsynced_commit = None;
     }
 
-    /// The power goes: what was not flushed is lost.
+    /// Discards unflushed writes on a power cut.
     pub fn raft_unflushed_lost(&mut self) {
         if let (Some(commit), Some(disk)) = (self.disk.unsynced_commit.take(), &mut self.disk.raft) {
             disk.stored.hard_state.commit = commit.min(disk.stored.hard_state.commit);
@@ -69,7 +69,7 @@ impl Host {
     /// Stops the swarm node after a fatal error of its manager, and schedules its restart. Containers keep running.
     pub(super) fn swarm_ended(&mut self, error: Arc<str>, env: &mut Env) {
         let broken = Broken::after(self.broken.as_ref(), error);
-        // A first start that fails leaves nothing behind, and `swarm init` says why.
+        // If the first start fails, no state is kept and `swarm init` returns the error.
         let first = self.initialises();
         let text =
             "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
@@ -89,7 +89,7 @@ impl Host {
         self.serve(env);
     }
 
-    /// The pause is over.
+    /// Restarts the swarm node after its backoff delay.
     pub(crate) fn swarm_up(&mut self, env: &mut Env) {
         if let Some(broken) = self.broken.as_mut().filter(|broken| broken.waits) {
             broken.waits = false;

@@ -1,6 +1,5 @@
-//! What can go wrong, injected from outside. Different faults have different symptoms: a power cut is silent, a killed
-//! daemon's kernel answers with resets, a partition swallows packets, a paused process comes back and believes that no
-//! time has passed.
+//! Fault injection. Faults differ in their symptoms: a power cut is silent, a killed daemon's kernel sends resets, a
+//! partition drops packets, and a paused process resumes unaware of the elapsed time.
 
 mod backup;
 mod flap;
@@ -22,156 +21,155 @@ use crate::swarm::object::ContainerId;
 use crate::swarm::scheduler::Policy;
 use std::sync::Arc;
 
-/// A fault, or its end.
+/// A fault to inject, or the removal of one.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Fault {
-    /// The host loses its power.
+    /// Cuts the host's power.
     PowerCut(HostId),
-    /// SIGKILL of the daemon: its containers live on, its connections are reset.
+    /// Sends SIGKILL to the daemon. Its containers keep running and its connections are reset.
     KillDaemon(HostId),
-    /// The host is shut down in order.
+    /// Shuts the host down gracefully.
     StopHost(HostId),
-    /// The daemon is stopped in order, its containers with it.
+    /// Stops the daemon and its containers gracefully.
     StopDaemon(HostId),
-    /// Power on, or the daemon started again.
+    /// Powers the host on, or restarts its daemon.
     Boot(HostId),
-    /// The host's processes stand still.
+    /// Suspends the host's processes.
     Pause(HostId),
-    /// They go on.
+    /// Resumes a paused host.
     Resume(HostId),
-    /// The container of a task ends with this code.
+    /// Makes a container exit.
     Crash {
-        /// Where.
+        /// The container's host.
         host: HostId,
-        /// Which.
+        /// The container.
         container: ContainerId,
-        /// How.
+        /// The exit code.
         code: i32,
     },
-    /// Groups that cannot reach each other.
+    /// Partitions the hosts into groups that cannot reach each other.
     Partition(Vec<Vec<HostId>>),
-    /// All cuts are mended.
+    /// Heals all partitions and cuts.
     Heal,
-    /// The cuts around these hosts are mended.
+    /// Heals the cuts that involve these hosts.
     HealHosts(Vec<HostId>),
-    /// One way.
+    /// Drops all packets in one direction.
     Cut {
-        /// From here...
+        /// The sender.
         from: HostId,
-        /// ... nothing arrives there.
+        /// The receiver.
         to: HostId,
     },
-    /// A port is closed to packets.
+    /// Blocks inbound traffic to a port.
     Block {
-        /// Of this host.
+        /// The host with the firewall rule.
         host: HostId,
-        /// Which.
+        /// The blocked port.
         port: u16,
     },
-    /// A host may send no packets to this port of others.
+    /// Blocks outbound traffic to a port of other hosts.
     BlockOut {
-        /// This host.
+        /// The host with the firewall rule.
         host: HostId,
-        /// Which.
+        /// The destination port.
         port: u16,
     },
-    /// All ports of a host are open again, or of all hosts.
+    /// Removes the firewall rules of one host, or of all hosts.
     Unblock(Option<HostId>),
-    /// One port of a host is open again.
+    /// Removes the firewall rules for one port.
     UnblockPort {
-        /// Of this host.
+        /// The host with the firewall rule.
         host: HostId,
-        /// Which.
+        /// The port to unblock.
         port: u16,
     },
-    /// A host's disk needs so long until a write is safe.
+    /// Sets a disk's write latency, and clears a full disk.
     Disk {
-        /// Whose.
+        /// The disk's host.
         host: HostId,
-        /// How long.
+        /// Time for a write to become durable.
         latency: Duration,
     },
-    /// Another quality of a link, both ways.
+    /// Sets a link's properties in both directions.
     Link {
         /// One end.
         a: HostId,
-        /// The other.
+        /// The other end.
         b: HostId,
-        /// Quality.
+        /// Latency, jitter, loss and MTU.
         spec: LinkSpec,
     },
-    /// A link loses everything, both ways, or carries again.
+    /// Takes a link down in both directions, or brings it back up.
     LinkDown {
         /// One end.
         a: HostId,
-        /// The other.
+        /// The other end.
         b: HostId,
-        /// It loses everything.
+        /// Whether the link is down.
         down: bool,
     },
-    /// A link goes down and up by itself.
+    /// Makes a link alternate between down and up.
     LinkFlaps {
         /// One end.
         a: HostId,
-        /// The other.
+        /// The other end.
         b: HostId,
-        /// So long down, then so long up; absent: no more, and the link is up.
+        /// Duration of each phase. `None` stops the flapping and leaves the link up.
         every: Option<Duration>,
     },
-    /// A host's clock is set forward, or back.
+    /// Steps a host's clock forward or back.
     ClockJump {
-        /// Whose.
+        /// The clock's host.
         host: HostId,
-        /// How far.
+        /// The size of the step.
         by: Duration,
     },
-    /// A host's clock runs too fast, or too slow.
+    /// Makes a host's clock run fast or slow.
     ClockDrift {
-        /// Whose.
+        /// The clock's host.
         host: HostId,
-        /// Parts in 10⁹.
+        /// Drift in parts per billion.
         drift: i64,
     },
-    /// A host's disk is full.
+    /// Fills a host's disk.
     DiskFull(HostId),
-    /// Nodes are ranked by another rule.
+    /// Changes the scheduling policy.
     Policy(Policy),
-    /// The registries answer, or do not: for these hosts, or for all if none are named.
+    /// Changes the registries' availability.
     Registry {
-        /// How they are from now on.
+        /// The new state.
         change: RegistryChange,
-        /// For whom.
+        /// The affected hosts; empty means all.
         hosts: Vec<HostId>,
     },
-    /// From now on a container's health check fails.
+    /// Makes a container's health check fail from now on.
     Unhealthy {
-        /// Where.
+        /// The container's host.
         host: HostId,
-        /// Which.
+        /// The container.
         container: ContainerId,
     },
-    /// The swarm directory of a host whose daemon does not run is copied.
+    /// Backs up the swarm directory of a host whose daemon is stopped.
     Backup {
-        /// Whose.
+        /// The host to back up.
         host: HostId,
-        /// What the copy is called.
+        /// The backup's name.
         name: String,
     },
-    /// It is replaced by such a copy.
+    /// Restores the swarm directory from a backup.
     Restore {
-        /// Whose.
+        /// The host to restore.
         host: HostId,
-        /// Which copy.
+        /// The backup's name.
         name: String,
     },
-    /// Another behaviour of an image, for containers to come; hosts that it names as having the image from the start get
-    /// it now.
+    /// Changes an image's behaviour for future containers. Hosts in its `preloaded` set get the image now.
     Image {
-        /// Which, as it was named.
+        /// The image reference, as given.
         reference: String,
-        /// How its containers behave from now on.
+        /// The new behaviour.
         behaviour: Arc<ImageBehaviour>,
-        /// How they did before.
+        /// The previous behaviour.
         before: Arc<ImageBehaviour>,
     },
 }
@@ -180,64 +178,64 @@ pub enum Fault {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", self.text())]
 pub enum FaultError {
-    /// It is off or has no daemon that runs.
+    /// The host is off or its daemon is not running.
     NotRunning {
         /// The host.
         host: String,
-        /// What was to be done.
+        /// The attempted action.
         verb: &'static str,
     },
-    /// It stands still as it is.
+    /// The host is already paused.
     Paused {
         /// The host.
         host: String,
     },
-    /// Nobody closed that.
+    /// No firewall rule matches.
     NotBlocked(String),
-    /// Its clock would be further off than clocks go.
+    /// The clock's offset would exceed the maximum.
     TooFar {
         /// The host.
         host: String,
-        /// So far it was set.
+        /// The current offset.
         offset: Duration,
     },
-    /// It is not paused.
+    /// The host is not paused.
     NotPaused {
         /// The host.
         host: String,
     },
-    /// It runs.
+    /// The daemon is already running.
     Running {
         /// The host.
         host: String,
     },
-    /// Files that are being written cannot be copied whole.
+    /// A backup or restore requires a stopped daemon.
     DaemonRuns {
         /// The host.
         host: String,
     },
-    /// Nothing looks at how well it is.
+    /// The container has no health check.
     NoHealthCheck {
         /// The container.
         name: String,
     },
-    /// There is no swarm directory.
+    /// The host has no swarm directory.
     NothingThere {
         /// The host.
         host: String,
     },
-    /// No copy has that name.
+    /// No backup has this name.
     NoBackup {
-        /// The name asked for.
+        /// The requested name.
         name: String,
-        /// Those that there are.
+        /// A message suffix that lists the existing backups.
         hint: String,
     },
-    /// The copy is another host's.
+    /// The backup was taken on another host.
     OtherHost {
-        /// The copy.
+        /// The backup's name.
         name: String,
-        /// Where it was taken.
+        /// The host on which it was taken.
         from: String,
     },
 }
@@ -260,22 +258,23 @@ impl FaultError {
     }
 }
 
-/// A daemon takes at least so long to come up, and up to half as much more.
+/// Minimum daemon startup time. The maximum is 1.5 times this.
 const START: Duration = Duration::from_millis(800);
 
 impl World {
-    /// Injects a fault. `text` is what the trace says.
+    /// Injects a fault and records `text` in the trace.
     ///
     /// # Errors
-    /// When the host is not in a state in which the fault makes sense.
+    ///
+    /// Fails if the fault does not apply to the host's current state.
     pub fn fault(&mut self, fault: Fault, text: &str) -> Result<(), FaultError> {
         self.check_fault(&fault)?;
         self.input(What::Fault { text: text.into(), fault: Arc::new(fault.clone()) });
         match fault {
             Fault::PowerCut(host) => self.power_off(host),
             Fault::StopHost(host) => {
-                // Whoever shuts a machine down stops its daemon first, and that its containers: each ends in its own way, or
-                // is killed after its grace. (That the machine waits for the slowest is not modelled: it is off at once.)
+                // A shutdown stops the daemon first, which stops its containers by signal or SIGKILL. The host powers
+                // off immediately; waiting for the slowest container is not modelled.
                 self.stop_daemon(host, DaemonState::Off);
                 let (stopping, env) = self.host_mut(host);
                 stopping.engine_do(env, |engine, around, out| engine.end_leftovers(around, out));
@@ -311,7 +310,7 @@ impl World {
                 }
             }
             Fault::UnblockPort { host, port } => self.env.net.unblock(host, port),
-            // Never nothing at all: a write that takes no time would be read in the middle of its own pass.
+            // Keep the latency above zero, or a write would complete in the middle of the pass that issued it.
             Fault::Disk { host, latency } => {
                 let disk = &mut self.host_mut(host).0.disk;
                 (disk.latency, disk.full) = (latency.max(Duration::from_micros(1)), false);
@@ -362,7 +361,7 @@ impl World {
         Ok(())
     }
 
-    /// Reconfigures a host's interface. `text` is what the trace says.
+    /// Reconfigures a host's interface and records `text` in the trace.
     pub(crate) fn configure_interface(&mut self, host: HostId, mut new: Interface, text: &str) {
         if self.host(host).disk.node.is_none() {
             new.advertised = new.addresses.first().map(|(address, _)| *address);
@@ -469,7 +468,7 @@ impl World {
         self.fail_requests(host);
     }
 
-    /// The process ends without a word; its kernel resets what it held.
+    /// Ends the daemon process abruptly. The kernel resets its connections.
     fn end_daemon(&mut self, host: HostId, state: DaemonState) {
         let (dying, _) = self.host_mut(host);
         dying.set_paused(false);
@@ -496,7 +495,7 @@ impl World {
         self.end_daemon(host, state);
     }
 
-    /// Clients whose request the daemon took with it learn of a closed connection.
+    /// Fails the daemon's pending client requests with a closed connection.
     fn fail_requests(&mut self, host: HostId) {
         let (state, env) = self.host_mut(host);
         let mut of_engine = state.engine.take_clients();
@@ -523,7 +522,7 @@ impl World {
         let leftovers = self.host(host).engine.stop_leftovers();
         let takes = START + Duration::from_nanos(spread as i64) + leftovers;
         if left {
-            // When the containers of its predecessor have ended, what is left of their networks goes.
+            // Clean up the leftover networks once the previous daemon's containers have stopped.
             self.env.kernel.schedule_in(leftovers, Event::Network(host, boot, NetworkAlarm::CleanUp));
         }
         self.env.kernel.schedule_in(takes, Event::DaemonUp(host, boot));

@@ -1,4 +1,4 @@
-//! What the trace says: the notable and the small things that happened, as data. Words are made of them elsewhere.
+//! Trace events, as structured data. Other modules render them as text.
 
 use super::fault::Fault;
 use crate::engine::{EventId, Time};
@@ -11,184 +11,184 @@ use crate::swarm::store::Why;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// What happened. Names are carried along, so that a record can be read when its object is long gone.
+/// A trace event. It includes names, so that it stays readable after its objects are deleted.
 #[derive(Clone, Debug, PartialEq)]
 pub enum What {
-    /// A line was typed at a terminal, or a scenario's step gave it.
+    /// A command line was entered at a terminal or by a scenario step.
     Typed {
-        /// On this host.
+        /// The terminal's host.
         host: HostId,
-        /// The line.
+        /// The command line.
         line: Arc<str>,
     },
-    /// A fault was injected, or mended.
+    /// A fault was injected or removed.
     Fault {
-        /// In words, as the verb was given.
+        /// The command as given.
         text: Arc<str>,
-        /// What was done, for whoever asks which faults stand and whom they touch.
+        /// The fault, from which observers derive the active faults and the affected hosts.
         fault: Arc<Fault>,
     },
-    /// A daemon serves again.
+    /// A daemon finished starting.
     DaemonUp {
-        /// Whose.
+        /// The daemon's host.
         host: HostId,
     },
-    /// A Raft member asks for votes.
+    /// A Raft member started an election.
     Candidate {
-        /// Who.
+        /// The candidate.
         host: HostId,
-        /// In which term.
+        /// The election's term.
         term: u64,
     },
-    /// A Raft member was elected.
+    /// A Raft member was elected leader.
     Elected {
-        /// Who.
+        /// The new leader.
         host: HostId,
-        /// In which term.
+        /// Its term.
         term: u64,
     },
-    /// A leader has applied its log and starts its loops.
+    /// A leader has applied its log and started its control loops.
     Leads {
-        /// Who.
+        /// The leader.
         host: HostId,
-        /// In which term.
+        /// Its term.
         term: u64,
     },
-    /// A leader is one no more.
+    /// A leader stepped down.
     SteppedDown {
-        /// Who.
+        /// The former leader.
         host: HostId,
-        /// In which term it is now.
+        /// Its current term.
         term: u64,
-        /// Because it heard from no majority, rather than of a higher term.
+        /// Whether it lost the quorum, rather than seeing a higher term.
         no_quorum: bool,
     },
-    /// The leader began or ceased to reach another manager.
+    /// The leader marked another manager reachable or unreachable.
     Reachable {
-        /// Who says so.
+        /// The leader.
         host: HostId,
-        /// Of whom.
+        /// The other manager.
         peer: HostId,
-        /// What.
+        /// Whether it is reachable.
         active: bool,
     },
-    /// A Raft member was taken in (or its address changed), as the leader applied it.
+    /// The leader applied the addition of a Raft member, or a change of its address.
     MemberAdded {
         /// The leader.
         host: HostId,
-        /// Who.
+        /// The added member.
         peer: HostId,
-        /// Members now.
+        /// The new member count.
         members: usize,
     },
-    /// A Raft member was taken out, as the leader applied it.
+    /// The leader applied the removal of a Raft member.
     MemberRemoved {
         /// The leader.
         host: HostId,
-        /// Who.
+        /// The removed member.
         peer: HostId,
-        /// Members now.
+        /// The new member count.
         members: usize,
     },
-    /// A manager has learned that it is no Raft member any more; it has stopped.
+    /// A manager learned of its removal from Raft and stopped.
     LeftRaft {
-        /// Who.
+        /// The removed manager.
         host: HostId,
     },
-    /// A node was certified for another role.
+    /// A node received a certificate for a different role.
     Certified {
-        /// Whose node.
+        /// The node's host.
         host: HostId,
-        /// The role.
+        /// The new role.
         role: Role,
     },
-    /// A manager began a new cluster of one from its own state.
+    /// A manager started a single-member cluster from its own state.
     NewCluster {
-        /// Who.
+        /// The manager.
         host: HostId,
     },
     /// A manager took a snapshot of its store.
     SnapshotTaken {
-        /// Who.
+        /// The manager.
         host: HostId,
-        /// Up to this entry.
+        /// The snapshot's last log index.
         index: u64,
     },
     /// A leader sends its snapshot to a member that is too far behind for its log.
     SnapshotSent {
-        /// Who.
+        /// The leader.
         host: HostId,
-        /// To whom.
+        /// The receiver.
         peer: HostId,
-        /// Up to this entry.
+        /// The snapshot's last log index.
         index: u64,
     },
-    /// A manager took over a snapshot from its leader.
+    /// A manager installed a snapshot from its leader.
     SnapshotRestored {
-        /// Who.
+        /// The manager.
         host: HostId,
-        /// Up to this entry.
+        /// The snapshot's last log index.
         index: u64,
     },
-    /// A node object was written with another state or availability.
+    /// A node joined, or its state or availability changed.
     Node {
-        /// Which.
+        /// The node.
         node: NodeKey,
-        /// Its name.
+        /// The node's name.
         name: Arc<str>,
         /// New state.
         state: NodeState,
-        /// Why.
+        /// The status message.
         message: &'static str,
-        /// The availability changed to this.
+        /// The new availability, if it changed.
         availability: Option<&'static str>,
-        /// It is new.
+        /// Whether the node has just joined.
         joined: bool,
     },
-    /// A node object is gone.
+    /// A node was removed from the store.
     NodeRemoved {
-        /// Which; for readers alone.
+        /// The node. Not part of the fingerprint.
         node: NodeKey,
-        /// Its name.
+        /// The node's name.
         name: Arc<str>,
     },
-    /// A service was created, updated, or had its update's state changed.
+    /// A service was created or updated, or its update status changed.
     Service {
-        /// Which.
+        /// The service.
         service: ServiceKey,
-        /// Its name.
+        /// The service's name.
         name: Arc<str>,
-        /// It is new.
+        /// Whether it has just been created.
         created: bool,
-        /// What kind, and how many tasks.
+        /// Its mode and replica count.
         mode: Mode,
-        /// Image wanted.
+        /// The desired image.
         image: Arc<str>,
-        /// The spec changed.
+        /// Whether the spec changed.
         spec_changed: bool,
-        /// ... in what its tasks are made of: they are replaced. For readers alone; it is not in the fingerprint.
+        /// Whether the change replaces its tasks. Not part of the fingerprint.
         tasks_changed: bool,
-        /// What its tasks are made of, as sent; for readers alone.
+        /// The task template, as submitted. Not part of the fingerprint.
         task: Arc<api::TaskSpec>,
-        /// What they publish; for readers alone.
+        /// The published ports. Not part of the fingerprint.
         ports: Arc<[PortConfig]>,
         /// The update's state, if it changed.
         update: Option<(UpdateState, Arc<str>)>,
-        /// Of an update that has just halted: what was counted.
+        /// The failure counts of an update that has just halted.
         failures: Option<UpdateFailures>,
     },
-    /// A service is gone.
+    /// A service was removed.
     ServiceRemoved {
-        /// Its name.
+        /// The service's name.
         name: Arc<str>,
     },
     /// A task was created or changed.
     Task {
-        /// Which.
+        /// The task.
         task: TaskKey,
-        /// Its id.
+        /// The task ID.
         id: Id,
-        /// It belongs to its node rather than to a numbered slot: a global service's, or a global job's.
+        /// Whether it belongs to a node rather than a slot, as in global services and global jobs.
         by_node: bool,
         /// Its service's name.
         service: Arc<str>,
@@ -196,142 +196,141 @@ pub enum What {
         slot: u32,
         /// Its node's name, once it has one.
         node: Option<Arc<str>>,
-        /// State before; `None` for a new task.
+        /// The previous observed and desired states; `None` for a new task.
         from: Option<(TaskState, TaskState)>,
         /// Observed state.
         state: TaskState,
         /// Desired state.
         desired: TaskState,
-        /// What went wrong.
+        /// The task's error, if any.
         err: Option<Arc<str>>,
-        /// Why it was written.
+        /// The reason for the change.
         why: Why,
     },
-    /// A task's row was deleted.
+    /// A task was deleted from the store.
     TaskRemoved {
         /// Its service's name.
         service: Arc<str>,
         /// Its slot.
         slot: u32,
-        /// Why.
+        /// The reason for the deletion.
         why: Why,
     },
     /// A container started.
     ContainerStarted {
-        /// On this host.
+        /// The container's host.
         host: HostId,
-        /// Its name.
+        /// The container's name.
         name: Arc<str>,
-        /// The ports of its host that it holds, if it is no task's. For readers alone; they are not in the fingerprint.
+        /// The host ports of a standalone container. Not part of the fingerprint.
         ports: Arc<[u16]>,
     },
-    /// A container ended.
+    /// A container exited.
     ContainerEnded {
-        /// On this host.
+        /// The container's host.
         host: HostId,
-        /// Its name.
+        /// The container's name.
         name: Arc<str>,
         /// Exit code.
         code: i32,
-        /// The kernel killed it for its memory.
+        /// Whether the OOM killer terminated it.
         oom: bool,
-        /// Where a client's request ended it (`docker stop`, `kill`, `restart`, `rm -f`): the notable event that led to it.
-        /// For readers alone; it is not in the fingerprint.
+        /// The event of the client request that ended it, if any (`docker stop`, `kill`, `restart`, `rm -f`). Not part
+        /// of the fingerprint.
         asked: Option<EventId>,
     },
-    /// A container's health check has changed its mind.
+    /// A container's health status changed.
     ContainerHealth {
-        /// On this host.
+        /// The container's host.
         host: HostId,
-        /// Its name.
+        /// The container's name.
         name: Arc<str>,
-        /// What it says now.
+        /// Whether it is now healthy.
         healthy: bool,
     },
-    /// A packet vanished: cut, blocked, or nobody there.
+    /// A packet was dropped by a cut or a firewall, or had no receiver.
     Dropped {
-        /// From.
+        /// The sender.
         from: HostId,
-        /// To.
+        /// The destination.
         to: HostId,
     },
-    /// A certificate was not good enough.
+    /// A certificate was rejected.
     Refused {
-        /// Whose manager refused.
+        /// The host that rejected it.
         host: HostId,
-        /// Whom.
+        /// The host that presented it.
         peer: HostId,
-        /// In the words of the error that it got.
+        /// The error message.
         text: Arc<str>,
     },
-    /// A daemon runs, but not its swarm.
+    /// A daemon is running but could not start its swarm node.
     NotStarted {
-        /// Whose.
+        /// The daemon's host.
         host: HostId,
-        /// Why.
+        /// The reason.
         text: Arc<str>,
     },
-    /// A node has another certificate.
+    /// A node renewed its certificate.
     Certificate {
-        /// Which host's.
+        /// The node's host.
         host: HostId,
-        /// For this role.
+        /// The certified role.
         role: Role,
-        /// Valid until then.
+        /// The expiry time.
         until: Time,
     },
-    /// The cluster's root is being replaced, or has been (or that was given up).
+    /// A root CA rotation started or ended.
     RootRotation {
-        /// It is over.
+        /// Whether it has ended, by completion or cancellation.
         done: bool,
     },
-    /// A network, a secret or a config was made, allocated or removed.
+    /// A network, secret or config was created, allocated, updated or removed.
     Object {
         /// `network`, `secret` or `config`.
         kind: &'static str,
-        /// Its name.
+        /// The object's name.
         name: Arc<str>,
         /// `created`, `allocated`, `updated` or `removed`.
         change: &'static str,
-        /// Of a network that is allocated: its subnets.
+        /// The subnets of an allocated network.
         detail: Arc<str>,
     },
-    /// A word of the scenario's author.
+    /// A note from the scenario's author.
     Note {
-        /// The word.
+        /// The note.
         text: Arc<str>,
     },
-    /// The swarm part of a node ended with an error; its daemon starts it again later.
+    /// A swarm node stopped with an error. Its daemon restarts it later.
     SwarmStopped {
-        /// Whose.
+        /// The node's host.
         host: HostId,
-        /// Why.
+        /// The error message.
         error: Arc<str>,
     },
-    /// A user wants a node otherwise: its labels, its role. For readers alone; it is not in the fingerprint.
+    /// A node's labels or desired role changed. Not part of the fingerprint.
     NodeWanted {
-        /// Its name.
+        /// The node's name.
         name: Arc<str>,
-        /// What is wanted now that was not: `label zone=east`, `no label zone`, `role manager`, `engine label ssd=yes`.
+        /// The change: `label zone=east`, `no label zone`, `role manager`, `engine label ssd=yes`.
         change: Arc<str>,
     },
-    /// A host has left its swarm, as its daemon did it. For readers alone; it is not in the fingerprint.
+    /// A host left its swarm. Not part of the fingerprint.
     Left {
-        /// Which.
+        /// The host that left.
         host: HostId,
     },
-    /// A shell began one docker command of a line, or has just carried out a verb that is a fault. For readers alone; it is
-    /// not in the fingerprint.
+    /// A shell started one `docker` command of a line, or ran a fault command. Not part of the fingerprint.
     Command {
-        /// On this host.
+        /// The shell's host.
         host: HostId,
-        /// Its words as they were typed.
+        /// The command as typed.
         line: Arc<str>,
     },
 }
 
 impl What {
-    /// Whether the record outlives the recent window of the trace.
+    /// Whether the event is kept after it leaves the trace's recent window.
     pub fn is_notable(&self) -> bool {
         match self {
             What::Dropped { .. } => false,
@@ -344,7 +343,7 @@ impl What {
         }
     }
 
-    /// Name of the kind, as the JSON-lines trace has it.
+    /// The name of the event's kind in the JSON Lines trace.
     pub fn kind(&self) -> &'static str {
         match self {
             What::Typed { .. } => "typed",
@@ -388,7 +387,7 @@ impl What {
 }
 
 impl Hash for What {
-    /// Kinds and numbers, never prose.
+    /// Hashes only kinds and numbers, so that rewording a message does not change a fingerprint.
     fn hash<H: Hasher>(&self, state: &mut H) {
         std::mem::discriminant(self).hash(state);
         match self {

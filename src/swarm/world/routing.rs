@@ -1,4 +1,4 @@
-//! Takes each event to the host or the component that handles it, and each packet to its receiver.
+//! Dispatches each event to its host or component, and each packet to its receiver.
 
 use super::event::{Body, Event, Packet, SEND_TIMEOUT};
 use super::{DaemonState, Env, Host, Told, World};
@@ -12,7 +12,7 @@ use crate::swarm::network::spread::Timer;
 use std::sync::Arc;
 
 impl World {
-    /// Packets, ticks and the agents' timers are nine in ten events, so their path stays clear of the rest.
+    /// Packets, ticks and agent timers make up 90% of all events, so they have a separate fast path.
     #[inline]
     pub(super) fn handle(&mut self, event: Event) {
         match event {
@@ -29,7 +29,7 @@ impl World {
     #[inline(never)]
     fn handle_other(&mut self, event: Event) {
         match &event {
-            // A request, or a call that goes on, may end or remove containers at once; what else it changes shows in its
+            // A request or a resumed call can stop or remove containers immediately. Its other effects show in the
             // host's manager.
             Event::Engine(..) | Event::Request { .. } | Event::Call(..) => self.env.changes.containers += 1,
             Event::DaemonUp(..) | Event::SwarmUp(..) | Event::Flap(..) | Event::Reset { .. } => self.env.changes.all(),
@@ -76,7 +76,7 @@ impl World {
         }
     }
 
-    /// Lets something happen on a host, and notes whether its manager looks different after it.
+    /// Runs a handler on a host, and notes whether its manager's observable state changed.
     pub(in crate::swarm) fn on_host(&mut self, id: HostId, happen: impl FnOnce(&mut Host, &mut Env)) {
         let (host, env) = self.host_mut(id);
         let before = host.manager.as_ref().map(Manager::outlook);
@@ -114,7 +114,7 @@ impl World {
             return self.env.vanished(packet);
         }
         let receiver = &self.hosts[to.index()];
-        // A worker's daemon has nothing on Swarm's port.
+        // A worker does not listen on the swarm port.
         let serves = !to_server || from == to || receiver.serves_raft();
         let serves = serves && receiver.daemon == DaemonState::Running && !receiver.has_ended();
         let listens = serves && !receiver.is_paused();
@@ -126,7 +126,7 @@ impl World {
         }
         let connection = if to_server && from != to { self.env.net.connection(from, to) } else { None };
         if connection.is_some_and(|ends| ends.server.is_none()) {
-            // The process that held the other end is gone: the kernel of today knows nothing of this connection.
+            // The server process has restarted, so its kernel resets the unknown connection.
             self.env.net.close(from, to);
             self.env.reset(to, from, packet.from_boot, true);
             return;
@@ -138,7 +138,7 @@ impl World {
         }
         let snapshot = matches!(&packet.body, Body::Raft(message) if message.snapshot.is_some());
         if matches!(packet.body, Body::Raft(_)) && (snapshot || self.hosts[from.index()].manager_misses(to)) {
-            // The acknowledgement of a send that worked. It is an event only where it changes something.
+            // Acknowledge the send, but only where the sender's state depends on it.
             if let Transit::Arrives(at) = self.env.net.stream(self.env.kernel.now(), to, from, EPHEMERAL) {
                 let done = Event::SendDone { host: from, boot: packet.from_boot, peer: to, snapshot };
                 self.env.kernel.schedule(at, done);
@@ -148,20 +148,20 @@ impl World {
         self.env.packets.recycle(packet);
     }
 
-    /// A packet has reached a host whose daemon is paused, or does not serve it.
+    /// Handles a packet for a daemon that is paused or not listening.
     #[cold]
     fn not_accepted(&mut self, packet: Arc<Packet>, serves: bool) {
         let (from, to, to_server) = (packet.from, packet.to, packet.body.is_request());
         if self.env.net.host(to) == HostState::Paused && serves {
             if matches!(packet.body, Body::Raft(_)) {
-                // Its kernel takes the segment and the process says nothing: the sender waits as for a dead one.
+                // The kernel accepts the segment but the process does not reply, so the send times out.
                 let failed = Event::SendFailed { host: from, boot: packet.from_boot, peer: to };
                 self.env.kernel.schedule_in(SEND_TIMEOUT, failed);
             }
             let (receiver, _) = self.host_mut(to);
             receiver.defer(Event::Packet(packet));
         } else if to_server {
-            // The kernel lives, nobody listens.
+            // Nothing is listening, so the kernel refuses the connection.
             self.env.net.close(from, to);
             self.env.reset(to, from, packet.from_boot, true);
         }

@@ -1,9 +1,8 @@
-//! The handshake of a new connection between two daemons: each looks at the other's certificate with its own clock, and
-//! at whether somebody whom it trusts has signed it (raft-and-security.md §6.6).
+//! The mutual TLS handshake between two daemons. Each side verifies the other's certificate against its own clock and
+//! trust root (raft-and-security.md §6.6).
 //!
-//! Looked at where a connection opens, and never again: one that stands outlives its certificates, as in the real one.
-//! Sessions and renewals open their own each time. What a call needs beyond the handshake (the right role, not being
-//! removed) is looked at where the call arrives.
+//! Certificates are checked only when a connection opens, so, as in Docker, a connection can outlive them. Sessions and
+//! renewals always open a new one. Authorisation (role, removal) is checked where a call arrives.
 
 use super::World;
 use super::event::{Body, Event, Packet, TlsFailure};
@@ -15,7 +14,7 @@ use crate::swarm::dispatcher::ToDispatcher;
 use std::sync::Arc;
 
 impl Body {
-    /// It comes by a connection of its own.
+    /// Whether this message opens a new connection.
     pub(super) fn dials(&self) -> bool {
         match self {
             Body::ToDispatcher { route, message } => {
@@ -26,7 +25,7 @@ impl Body {
         }
     }
 
-    /// Only a manager may say it.
+    /// Whether only a manager may send this message.
     fn is_managers(&self) -> bool {
         match self {
             Body::Raft(_) | Body::Call { .. } | Body::MemberJoin { .. } => true,
@@ -37,11 +36,12 @@ impl Body {
 }
 
 impl World {
-    /// Secures the new connection that a packet from another host needs. If that fails, its sender hears of it.
+    /// Performs the handshake for a packet's new connection. Returns whether it succeeded; otherwise the sender is
+    /// notified.
     #[inline(never)]
     pub(super) fn handshake(&mut self, packet: &Packet) -> bool {
         let (from, to) = (packet.from, packet.to);
-        // Who asks to be let in has nothing to show yet.
+        // A joining node has no certificate yet.
         if matches!(packet.body, Body::Join { .. }) {
             return true;
         }
@@ -59,7 +59,7 @@ impl World {
                 true
             }
             Some(failure) => {
-                // A connection that stands, beside the one that was to be opened, goes on.
+                // Keep an existing secured connection open.
                 if !known {
                     self.env.net.close(from, to);
                 }
@@ -75,8 +75,8 @@ impl World {
         }
     }
 
-    /// Whether an agent gives up before its session can stand: TCP, TLS and the registration take a round trip each, and all
-    /// that may take [`CALL_TIMEOUT`] (control-plane.md §7.7). Such a registration never comes to a manager.
+    /// Whether the agent times out before its session is established. TCP, TLS and registration take one round trip
+    /// each, within [`CALL_TIMEOUT`] (control-plane.md §7.7). Such a registration never reaches a manager.
     fn is_too_far(&self, from: HostId, to: HostId) -> bool {
         self.env.net.link(from, to).latency * 6 > CALL_TIMEOUT
     }
@@ -86,7 +86,7 @@ impl World {
         let now = self.env.kernel.now();
         let (Some(mine), Some(theirs)) = (&client.disk.credentials, &server.disk.credentials) else { return None };
         let seen = |who: &Credentials, by: &Credentials, wall| who.certificate.verify(by.trust.id, wall);
-        // The client looks first; both ends' complaints are reported in the same words.
+        // The client verifies first. Failures on either side produce the same message.
         if let Err(error) = seen(theirs, mine, client.wall(now)) {
             let stranger = (error == TlsError::UnknownAuthority).then_some(theirs.trust);
             return Some(TlsFailure { text: unavailable(&error), stranger });
@@ -103,7 +103,7 @@ impl World {
         None
     }
 
-    /// A locked manager says nothing to anybody (a promise of the model).
+    /// Checks the invariant that a locked manager sends no Raft messages.
     pub(super) fn check_silence(&mut self, packet: &Packet) {
         let sender = &self.hosts[packet.from.index()];
         if sender.not_started.is_some() && packet.from_boot == sender.boot && matches!(packet.body, Body::Raft(_)) {

@@ -1,7 +1,7 @@
-//! Packets on their way: what arrives, what vanishes and is sent again, and connections that end.
+//! Packet delivery: loss, retransmission and connection resets.
 //!
-//! What vanishes is noticed by the sender of a Raft message after a while; everything else is a stream, which the sender's
-//! kernel repairs in order until it gives up.
+//! A lost Raft message is reported to its sender after a timeout. All other traffic is a TCP stream, which the sender's
+//! kernel retransmits in order until it gives up.
 //!
 //! Source: networking.md; raft-and-security.md §1.
 
@@ -13,18 +13,18 @@ use crate::net::{Boot, EPHEMERAL, HostId, Transit};
 use crate::swarm::dispatcher::ToDispatcher;
 use std::sync::Arc;
 
-/// The first pause before a segment that vanished is sent again...
+/// Initial retransmission timeout.
 const RESEND: Duration = Duration::from_millis(200);
-/// ... and how often it is: after 25 s in all, every call has ended by its own time-out.
+/// Maximum number of retransmissions. They span 25 s, by which time every call has timed out.
 const RESENDS: u32 = 7;
-/// A SYN is sent again after 1 s and 3 s. The agent gives up before the next one is due.
+/// A SYN is retransmitted after 1 s and 3 s. The agent gives up before the next one is due.
 const SYN_RESENDS: u32 = 2;
-/// Stands for the peer in the key of an agent's connection attempt, which is not part of any stream yet.
+/// Placeholder peer in the stream key of an agent's connection attempt.
 const CONNECTING: HostId = HostId(u16::MAX);
 
 impl Env {
-    /// Sends a packet on its way. What vanishes is noticed by the sender of a Raft message after [`SEND_TIMEOUT`]; everything
-    /// else is sent again by the sender's kernel, until the way is open or whoever waits for an answer has given up.
+    /// Sends a packet. If it is lost, the sender of a Raft message is notified after [`SEND_TIMEOUT`]; other packets
+    /// are retransmitted until they get through or the kernel gives up.
     #[inline]
     pub fn send(&mut self, from: HostId, from_boot: Boot, to: HostId, to_boot: Option<Boot>, body: Body) {
         let packet = self.packets.allocate(Packet { from, from_boot, to, to_boot, body });
@@ -42,7 +42,7 @@ impl Env {
             if *attempt == RESENDS && registers && packet.body.dials() {
                 return self.connect(packet, 0);
             }
-            // Nothing overtakes on a stream.
+            // Preserve the stream's order.
             Arc::make_mut(stalled).push(packet);
             return;
         }
@@ -51,7 +51,8 @@ impl Env {
 
     /// Sends an agent's registration. A real session has a new connection, which never waits behind the previous one.
     ///
-    /// Sharing the old stream is close enough until its last pause, which at 12.8 s outlasts two whole attempts.
+    /// Sharing the old stream is a good approximation until its last backoff, which at 12.8 s outlasts two whole
+    /// attempts.
     #[cold]
     fn connect(&mut self, packet: Arc<Packet>, attempt: u32) {
         let Packet { from, to, .. } = *packet;
@@ -80,7 +81,7 @@ impl Env {
         let to_server = packet.body.is_request();
         let port = if to_server { self.swarm_port(to) } else { EPHEMERAL };
         if packet.body.dials() && self.net.passable(from, to, port) && !self.net.passable(to, from, EPHEMERAL) {
-            // A new connection needs an answer before anything is said on it; the agent gives up and tries again.
+            // The SYN-ACK is lost, so no data is sent. The agent times out and retries.
             self.record(What::Dropped { from, to });
             return;
         }
@@ -90,7 +91,7 @@ impl Env {
                     self.net.open(from, from_boot, to, self.boots[to.index()]);
                 }
                 if matches!(packet.body, Body::Raft(_)) && at > now + SEND_TIMEOUT {
-                    // On its way for longer than the sender waits.
+                    // The packet arrives after the sender's timeout.
                     self.kernel
                         .schedule(now + SEND_TIMEOUT, Event::SendFailed { host: from, boot: from_boot, peer: to });
                 }
@@ -116,8 +117,8 @@ impl Env {
         }
     }
 
-    /// What vanished on a stream is sent again, in order, as far as the processes that sent it are still there. The pause
-    /// doubles each time, until the sender's kernel gives up.
+    /// Retransmits a stream's lost packets in order, dropping those of dead processes. The timeout doubles with each
+    /// attempt until the kernel gives up.
     pub(super) fn resend(&mut self, stream: StreamKey, attempt: u32) {
         let (from, to, to_server) = stream;
         // A new connection may have emptied the stream since this timer was set.
@@ -146,12 +147,12 @@ impl Env {
         }
     }
 
-    /// The end of a connection is gone: its other end, whichever process holds it now, is told.
+    /// Resets the connection to whichever process currently runs on `to`.
     pub(in crate::swarm) fn reset_by(&mut self, from: HostId, to: HostId) {
         self.reset(from, to, self.boots[to.index()], false);
     }
 
-    /// The kernel of `from` tells the process on `to` that its connection is no more.
+    /// Sends a TCP reset from the kernel of `from` to the process on `to`.
     pub(super) fn reset(&mut self, from: HostId, to: HostId, boot: Boot, refused: bool) {
         if let Transit::Arrives(at) = self.net.stream(self.kernel.now(), from, to, EPHEMERAL) {
             self.kernel.schedule(at, Event::Reset { host: to, boot, peer: from, refused });
@@ -160,7 +161,7 @@ impl Env {
 }
 
 impl Body {
-    /// It goes to a server's port, rather than back from it.
+    /// Whether the message is addressed to a server port, rather than being a response.
     pub(super) fn is_request(&self) -> bool {
         matches!(
             self,

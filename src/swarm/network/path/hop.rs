@@ -1,11 +1,11 @@
-//! The hops that a packet's path is described in.
+//! The hops that describe a packet's path.
 
 use crate::engine::EventId;
 use crate::i18n::Text;
 use crate::net::HostId;
 use crate::swarm::object::Id;
 
-/// A [`Hop`] in no particular language.
+/// A [`Hop`] with untranslated messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Step {
     pub(crate) place: Text,
@@ -25,40 +25,41 @@ impl Step {
     }
 }
 
-/// One place that a packet passes.
+/// One point on a packet's path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hop {
-    /// Where.
+    /// The location.
     pub place: String,
-    /// What is done with it there, and why.
+    /// What happens to the packet there.
     pub what: String,
-    /// It crosses the wire between two nodes here.
+    /// Whether the packet crosses a link between two nodes here.
     pub crosses: bool,
-    /// Where it ends here: what is in the way.
+    /// The cause, if the packet is dropped or delayed here.
     pub trouble: Option<Trouble>,
 }
 
-/// What is in a packet's way, for whoever asks who brought that about.
+/// Why a packet was dropped or delayed, which `why` traces back to a fault or command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trouble {
-    /// Nobody is behind this port of a host.
+    /// Nothing listens on this port of the host.
     Nobody(HostId, u16),
     /// The host is off.
     Off(HostId),
-    /// What the first host sends to this port of the second is lost; of a client outside only the second is known.
+    /// Traffic from the first host to this port of the second is dropped. For an external client, both hosts are the
+    /// destination.
     Lost(HostId, HostId, u16),
-    /// The program stands still, since what followed from this event.
+    /// The container is paused, because of this event.
     Still(Option<EventId>),
-    /// Whoever is behind it is being stopped: this task, and all others.
+    /// All backends are stopping, including this task.
     Stops(Id),
-    /// The program of this task has ended.
+    /// This task's container has exited.
     Ended(Id),
-    /// The wire between these two loses packets, or takes its time.
+    /// The link between these hosts is lossy or slow.
     Poor(HostId, HostId),
 }
 
 impl Hop {
-    /// A place that is no wire.
+    /// Creates a hop within one node.
     pub fn new(place: impl Into<String>, what: impl Into<String>) -> Self {
         Self { place: place.into(), what: what.into(), crosses: false, trouble: None }
     }

@@ -1,7 +1,7 @@
-//! Copies of a host's swarm directory, taken and brought back while its daemon does not run.
+//! Backup and restore of a host's swarm directory while its daemon is stopped.
 //!
-//! A copy holds the host's identity, its certificate and keys, its Raft state and its tasks; not its containers. It comes
-//! back on the host that it was taken from. Another machine that takes over a node's identity is not modelled.
+//! A backup holds the host's identity, certificate, keys, Raft state and tasks, but not its containers. It can be
+//! restored only on the same host; moving a node's identity to another machine is not modelled.
 //!
 //! Source: raft-and-security.md §4.5.
 
@@ -11,7 +11,7 @@ use crate::swarm::store::LineageId;
 use crate::swarm::world::{DaemonState, Disk, World};
 use std::sync::Arc;
 
-/// A copy of what a host keeps on its disk for its swarm.
+/// A copy of a host's swarm directory.
 #[derive(Clone, Debug)]
 pub struct Backup {
     host: HostId,
@@ -61,13 +61,13 @@ impl World {
         let Some(backup) = self.env.backups.get(name).cloned() else { return };
         let (restored, env) = self.host_mut(host);
         let disk = &mut restored.disk;
-        // The machine is the same: how fast and how full its disk is stays.
+        // The disk's latency and free space are not part of the backup.
         *disk = Disk { latency: disk.latency, full: disk.full, ..(*backup.disk).clone() };
         env.net.forget_handshakes(host);
         let (Some(raft), Some(node)) = (&mut disk.raft, &mut disk.node) else { return };
         env.disk_replaced(host, raft.member);
         if raft.stored.voters_at_commit() == [raft.member] {
-            // It need not ask anybody: it goes on by itself from there, and what was decided since then never was.
+            // A sole voter continues from the backup by itself, so its history forks and later entries are lost.
             let lineage = LineageId(u32::try_from(env.lineages.len()).expect("clusters are few"));
             let fork = env.lineages[raft.lineage.0 as usize].fork(raft.stored.hard_state.commit);
             env.lineages.push(fork);

@@ -1,4 +1,4 @@
-//! Links that go down and up by themselves.
+//! Flapping links, which alternate between down and up.
 
 use super::Fault;
 use crate::engine::Duration;
@@ -9,18 +9,18 @@ use crate::swarm::world::record::What;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The links that flap, each named by its lower host first.
+/// The flapping links, keyed with the lower host ID first.
 #[derive(Clone, Debug, Default)]
 pub struct Flaps {
     links: BTreeMap<(HostId, HostId), Flap>,
     begun: u64,
 }
 
-/// One of them.
+/// The state of one flapping link.
 #[derive(Clone, Copy, Debug)]
 struct Flap {
     every: Duration,
-    /// Which flapping it is: events of an earlier one are void.
+    /// Generation number, used to ignore the events of an earlier flap.
     number: u64,
     down: bool,
 }
@@ -30,7 +30,7 @@ fn pair(a: HostId, b: HostId) -> (HostId, HostId) {
 }
 
 impl World {
-    /// Cuts a link both ways, or mends it.
+    /// Cuts or heals a link in both directions.
     pub(super) fn set_link_down(&mut self, a: HostId, b: HostId, down: bool) {
         if down {
             self.env.net.cut(a, b);
@@ -40,12 +40,12 @@ impl World {
         }
     }
 
-    /// The link keeps the state that it has.
+    /// Stops a link's flapping, leaving it in its current state.
     pub(super) fn stop_flapping(&mut self, a: HostId, b: HostId) {
         self.env.flaps.links.remove(&pair(a, b));
     }
 
-    /// The link begins to flap, down at first; or it is mended and stays so.
+    /// Starts a link flapping, beginning with down. With `None`, stops it and heals the link.
     pub(super) fn set_flapping(&mut self, a: HostId, b: HostId, every: Option<Duration>) {
         let (a, b) = pair(a, b);
         self.stop_flapping(a, b);
@@ -58,7 +58,7 @@ impl World {
         }
     }
 
-    /// It is time for the other state.
+    /// Toggles a flapping link.
     pub(in crate::swarm::world) fn flap(&mut self, a: HostId, b: HostId, number: u64) {
         let Some(flap) = self.env.flaps.links.get_mut(&(a, b)).filter(|flap| flap.number == number) else { return };
         flap.down = !flap.down;

@@ -1,7 +1,7 @@
-//! A connection that is used again, as browsers and libraries do: its requests go to one container, however many there are, and it
-//! is lost without notice when it has been idle for too long.
+//! Connection reuse (HTTP keep-alive). All requests on a connection go to one container, and the connection is silently
+//! dropped after being idle for too long.
 //!
-//! Source: networking.md §4.3, §7 (established flows); case 43 of §11.
+//! Source: networking.md §4.3, §7 (established flows).
 
 use super::packet_sent;
 use super::{Asker, Open, RESENT, Stage};
@@ -14,7 +14,7 @@ use crate::swarm::world::World;
 use crate::swarm::world::event::Event;
 use std::sync::Arc;
 
-/// A load balancer forgets a connection on which nothing was said for so long.
+/// IPVS idle timeout for established connections.
 const IDLE: Duration = Duration::from_secs(900);
 
 impl World {
@@ -32,7 +32,8 @@ impl World {
         true
     }
 
-    /// Asks for another page on the connection of an earlier request that was answered; nothing, if there is none.
+    /// Sends another request on the connection of an earlier, answered request. Returns `None` if there is no such
+    /// connection.
     pub fn ask_again(&mut self, earlier: u64, patience: impl Into<Patience>, asker: Asker) -> Option<u64> {
         let now = self.now();
         let story = self.env.asking.story(Some(earlier), now)?;
