@@ -10,10 +10,10 @@ use swarmlab::lesson::{Course, FORMAT, Sources, draft, lesson_of};
 use swarmlab::session::path::replace;
 use swarmlab::session::{MAX_RECORDING_BYTES, Recording};
 
-/// Where lessons are written.
+/// The folder in which new lessons are created.
 const LESSONS: &str = "lessons";
 
-/// Begins, records or checks a lesson.
+/// Creates, records or checks a lesson.
 pub fn author(command: &LessonCommand) -> u8 {
     match command {
         LessonCommand::New { id, lang } => begin(id, &draft::skeleton(id), *lang),

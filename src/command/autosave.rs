@@ -39,7 +39,7 @@ enum Kind {
 struct Target {
     kind: Kind,
     path: PathBuf,
-    /// What this process wrote last. Any other content is someone else's work.
+    /// The content that this process last wrote. Anything else in the file came from another process.
     written: Option<String>,
     backup: Option<PathBuf>,
     error: Option<String>,

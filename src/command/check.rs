@@ -1,9 +1,9 @@
-//! `swarmlab check`: reads scenarios and says what is wrong with them, without running them; lessons are read and played.
+//! `swarmlab check`: validates scenarios without running them, and validates lessons by playing them.
 
 use crate::command::{lesson, load};
 use std::path::PathBuf;
 
-/// Checks files and folders; 2 when any of them cannot be used.
+/// Checks files and folders. Returns 2 if any of them is invalid.
 pub fn check(paths: &[PathBuf]) -> u8 {
     let (mut files, mut status, mut courses) = (Vec::new(), 0, 0);
     for path in paths {

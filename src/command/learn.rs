@@ -35,7 +35,7 @@ pub fn locale(asked: Option<Locale>) -> Locale {
     asked.or_else(|| Locale::find(&spoken()?.to_string_lossy())).unwrap_or_default()
 }
 
-/// Opens a lesson and those that the student continues with, or lists the lessons.
+/// Runs a lesson and any that the student continues with, or lists the lessons.
 pub fn learn(args: &LearnArgs) -> u8 {
     let mut args = args.clone();
     let mut run = || -> Result<u8, String> {

@@ -13,194 +13,194 @@ use std::sync::Arc;
 /// The default cluster management port.
 pub const SWARM_PORT: u16 = 2377;
 
-/// What a packet says.
+/// The payload of a packet.
 #[derive(Clone, Debug)]
 pub enum Body {
-    /// Raft, between managers.
+    /// A Raft message between managers.
     Raft(Message<Arc<Proposal>>),
-    /// From an agent to the dispatcher, perhaps through a manager that relays.
+    /// A message from an agent to the dispatcher, possibly forwarded by a follower.
     ToDispatcher {
-        /// The agent, and the relay once it has passed one.
+        /// The agent, and the forwarding manager if any.
         route: Route,
-        /// What.
+        /// The message.
         message: ToDispatcher,
     },
-    /// From the dispatcher to an agent, perhaps through a manager that relays.
+    /// A message from the dispatcher to an agent, possibly forwarded by a follower.
     ToAgent {
-        /// The way back.
+        /// The route to the agent.
         route: Route,
-        /// What.
+        /// The message.
         message: ToAgent,
     },
-    /// A follower hands an API call to the leader.
+    /// An API call that a follower forwards to the leader.
     Call {
-        /// Number of the call at the follower.
+        /// The follower's call ID.
         call: u64,
-        /// What is asked.
+        /// The request.
         request: Arc<ControlRequest>,
     },
-    /// The leader's answer to it.
+    /// The leader's response to a forwarded call.
     CallDone {
-        /// Number of the call at the follower.
+        /// The follower's call ID.
         call: u64,
-        /// What came of it.
+        /// The response.
         answer: Arc<Answer>,
     },
-    /// A host asks a manager to become a node.
+    /// A request to join the swarm.
     Join {
-        /// Number of the call at the joining host.
+        /// The joining host's call ID.
         call: u64,
-        /// Who asks.
+        /// The joining host.
         host: HostId,
-        /// With what.
+        /// The request.
         request: Arc<JoinRequest>,
-        /// The manager that relays, once it has passed one.
+        /// The manager that forwarded the request, if any.
         via: Option<HostId>,
     },
-    /// A node asks for another certificate.
+    /// A certificate renewal request.
     Renew {
-        /// Of the request, at the node.
+        /// The node's request ID.
         number: u32,
         /// The node's host.
         host: HostId,
-        /// The certificate that it shows.
+        /// The certificate that the node presents.
         shown: Certificate,
-        /// The manager that relays, once it has passed one.
+        /// The manager that forwarded the request, if any.
         via: Option<HostId>,
     },
-    /// What came of that.
+    /// The response to a renewal request.
     RenewDone {
-        /// Of the request, at the node.
+        /// The node's request ID.
         number: u32,
         /// The node's host.
         host: HostId,
-        /// A certificate, or the gRPC error's text.
+        /// The certificate, or the gRPC error message.
         result: Arc<Renewed>,
     },
-    /// A node that is certified as a manager asks for a place among the Raft members.
+    /// A manager's request to join the Raft cluster.
     MemberJoin {
-        /// Which of its tries.
+        /// The attempt number.
         number: u64,
-        /// Who asks.
+        /// The requesting host.
         host: HostId,
-        /// Its node.
+        /// The node's key.
         node: NodeKey,
-        /// Its node's id.
+        /// The node's ID.
         id: Id,
-        /// The manager that relays, once it has passed one.
+        /// The manager that forwarded the request, if any.
         via: Option<HostId>,
     },
-    /// What came of it.
+    /// The response to a Raft join request.
     MemberJoined {
-        /// Which of its tries.
+        /// The attempt number.
         number: u64,
-        /// Who asked.
+        /// The requesting host.
         host: HostId,
-        /// Its name in Raft and the other members, or the error's text.
+        /// The Raft ID and member list, or the error message.
         result: Arc<Result<MemberGrant, String>>,
-        /// The manager that relays.
+        /// The manager that forwards the response, if any.
         via: Option<HostId>,
     },
-    /// Does the manager there serve Raft?
+    /// Checks that a manager is serving Raft.
     HealthCheck {
-        /// Which question of the asker's.
+        /// The sender's check ID.
         number: u64,
     },
-    /// It does.
+    /// The response to a successful health check.
     Healthy {
-        /// Which question.
+        /// The check ID.
         number: u64,
     },
-    /// The answer to a Raft message of someone who is no member any more.
+    /// The response to a Raft message from a removed member.
     RemovedMember {
-        /// Who that is.
+        /// The removed member.
         member: MemberId,
     },
-    /// What came of it.
+    /// The response to a swarm join request.
     JoinDone {
-        /// Number of the call at the joining host.
+        /// The joining host's call ID.
         call: u64,
-        /// Who asked.
+        /// The joining host.
         host: HostId,
-        /// Node and managers, or the gRPC error's text.
+        /// The new node and the managers, or the gRPC error message.
         result: Arc<Result<JoinGrant, JoinError>>,
-        /// The manager that relays.
+        /// The manager that forwards the response, if any.
         via: Option<HostId>,
     },
-    /// A follower's daemon wants the log of a service or task for its client; without a request no more of it.
+    /// Starts or ends a follower's log subscription for a service or task.
     Logs {
-        /// Number of the stream at the follower.
+        /// The follower's stream ID.
         stream: u64,
-        /// What is wanted.
+        /// The log request, or `None` to unsubscribe.
         request: Option<Arc<Request>>,
     },
-    /// A part of that log, or why there is none.
+    /// Log data or an error for a subscription.
     LogsPart {
-        /// Number of the stream at the follower.
+        /// The follower's stream ID.
         stream: u64,
-        /// What has come.
+        /// The data or error.
         part: Arc<Result<LogPart, Failure>>,
     },
 }
 
-/// What the leader is asked for by a manager's daemon.
+/// A request from a manager's daemon to the leader.
 #[derive(Clone, Debug)]
 pub enum ControlRequest {
-    /// An API request of a client.
+    /// A client's API request.
     Api(Request),
     /// The cluster's part of `docker info`.
     Info,
-    /// What `swarm leave` wants to know: reachable and unreachable managers.
+    /// The reachable and unreachable managers, for `docker swarm leave`.
     ManagerStats,
 }
 
-/// A host that wants to join.
+/// A request to join the swarm.
 #[derive(Clone, Debug)]
 pub struct JoinRequest {
-    /// The token as typed.
+    /// The join token.
     pub token: String,
-    /// Where the host is reached.
+    /// The host's advertised address.
     pub addr: Ipv4Addr,
-    /// The host's name, which its id is drawn for.
+    /// The hostname, from which the node ID is derived.
     pub hostname: Arc<str>,
-    /// `active`, `pause`, `drain`.
+    /// The initial availability: `active`, `pause` or `drain`.
     pub availability: String,
-    /// What the host is like.
+    /// The node's description.
     pub description: Arc<NodeDescription>,
 }
 
-/// A host that may join.
+/// The response to an accepted join request.
 #[derive(Clone, Debug)]
 pub struct JoinGrant {
-    /// Its node.
+    /// The new node's key.
     pub node: NodeKey,
-    /// Its id.
+    /// The new node's ID.
     pub id: Id,
-    /// What its certificate says.
+    /// The role in its certificate.
     pub role: Role,
     /// The cluster's managers.
     pub managers: Vec<(NodeKey, HostId)>,
-    /// Which line of history the cluster is on.
+    /// The cluster's lineage.
     pub lineage: crate::swarm::store::LineageId,
-    /// Certificate, trusted root, keys.
+    /// The node's certificate, trusted root and keys.
     pub credentials: Credentials,
 }
 
-/// A manager that was taken in as a Raft member.
+/// The response to an accepted Raft join request.
 #[derive(Clone, Debug)]
 pub struct MemberGrant {
-    /// Its own name in Raft.
+    /// The new member's Raft ID.
     pub member: MemberId,
     /// All members.
     pub members: Vec<Member>,
-    /// Which line of history the cluster is on.
+    /// The cluster's lineage.
     pub lineage: crate::swarm::store::LineageId,
 }
 
-/// A host that may not join (yet).
+/// The response to a rejected join request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JoinError {
-    /// What `docker swarm join` prints after its daemon's prefix.
+    /// The message that `docker swarm join` prints after the daemon's error prefix.
     pub message: String,
 }
 
@@ -213,13 +213,13 @@ pub struct Packet {
     pub from_boot: Boot,
     /// Receiver.
     pub to: HostId,
-    /// The process that it is meant for; a new connection takes any.
+    /// The receiving process. `None` on a new connection, which any process may accept.
     pub to_boot: Option<Boot>,
-    /// What it says.
+    /// The payload.
     pub body: Body,
 }
 
-/// Delivered packets, whose memory is used again: most allocations of an idle cluster are heartbeats.
+/// A free list of delivered packets. Heartbeats account for most allocations in an idle cluster.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PacketPool(Vec<Arc<Packet>>);
 

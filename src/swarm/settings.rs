@@ -1,4 +1,4 @@
-//! Timers and switches that apply to every host of a world.
+//! Timing and feature settings that apply to all hosts of a simulation.
 
 use super::api::Driver;
 use super::ca::certificate::DEFAULT_EXPIRY;
@@ -6,55 +6,55 @@ use super::networkdb::gossip::plane::Fidelity;
 use super::scheduler::Policy;
 use crate::engine::Duration;
 
-/// Timers and switches of the whole data centre; the defaults are Swarm's.
+/// Simulation-wide settings. The defaults match Docker Swarm.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// Of agents' heartbeats.
+    /// The agents' heartbeat period.
     pub heartbeat_period: Duration,
     /// Raft ticks between heartbeats of a Raft leader.
     pub heartbeat_tick: u32,
     /// Raft ticks without a leader before an election.
     pub election_tick: u32,
-    /// One Raft tick.
+    /// The duration of a Raft tick.
     pub tick: Duration,
-    /// Entries kept in the log behind a snapshot, for followers that are a little behind.
+    /// Number of log entries kept before a snapshot, for slow followers.
     pub log_entries_for_slow_followers: u64,
-    /// Tasks kept a slot, the live one included.
+    /// Number of tasks kept per slot, including the live one.
     pub task_history_limit: i64,
-    /// Where the output of tasks goes whose service does not say it; `None`: the engine's own way.
+    /// The default log driver for tasks. `None` uses the engine's default.
     pub task_log_driver: Option<Driver>,
     /// How long a node's certificate is valid.
     pub node_cert_expiry: Duration,
-    /// From a disk write to its being safe.
+    /// Time to flush a disk write.
     pub disk_latency: Duration,
-    /// From a client to its host's daemon, one way.
+    /// One-way latency between a client and its host's daemon.
     pub api_latency: Duration,
-    /// How nodes are ranked at the start; only the default is what Swarm does.
+    /// The initial scheduling policy. Only the default exists in Swarm mode.
     pub policy: Policy,
-    /// The hosts' kernels have IPVS; without it nothing is balanced and no published port opens.
+    /// Whether the kernels support IPVS. Without it, VIPs and ingress ports do not work.
     pub ipvs: bool,
-    /// When a service's last task goes, each of the two steps in which its published ports close takes so long.
+    /// Duration of each of the two steps that close a service's published ports after its last task stops.
     pub port_teardown: Duration,
-    /// Nodes gossip by its protocol, at this fidelity; `None`: news takes the times that were measured.
+    /// The fidelity of the simulated gossip protocol. `None` uses measured propagation delays instead.
     pub gossip: Option<Fidelity>,
-    /// Ties are drawn from the seed instead of taken in natural order.
+    /// Break ties randomly from the seed instead of in natural order.
     pub shuffle_ties: bool,
-    /// Deliberate faults in the model.
+    /// Injected bugs.
     #[cfg(any(test, feature = "mutants"))]
     pub mutants: Mutants,
 }
 
-/// Deliberate faults in the model, to prove that tests bite.
+/// Injected bugs for mutation testing.
 #[cfg(any(test, feature = "mutants"))]
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Mutants {
-    /// Of consensus.
+    /// A bug in Raft.
     pub raft: Option<crate::raft::Mutant>,
-    /// Of placement.
+    /// A bug in the scheduler.
     pub scheduler: Option<crate::swarm::scheduler::Mutant>,
-    /// Of history.
+    /// A bug in the task reaper.
     pub reaper: Option<crate::swarm::orchestrator::Mutant>,
-    /// Of replication and updates.
+    /// A bug in the orchestrators or the updater.
     pub replicated: Option<crate::swarm::orchestrator::Mutant>,
 }
 

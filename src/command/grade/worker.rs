@@ -54,7 +54,7 @@ fn supervise(mut child: Child, recording: &str, timeout: Duration) -> Result<Att
             }
             std::thread::sleep(POLL_INTERVAL);
         };
-        // Both fail only if the worker has already gone.
+        // Both calls fail only if the worker has already exited.
         let _ = (child.kill(), child.wait());
         exchange.join().ok().flatten().ok_or(reason)
     })

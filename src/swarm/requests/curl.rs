@@ -1,7 +1,7 @@
-//! `curl`, on hosts and in containers: the options that people use to look at a service, with the real one's words. One that is
-//! known and not played says so; one that nobody knows is refused as there.
+//! `curl` on hosts and in containers, with the options commonly used to test a service. Other real options are reported
+//! as not modelled, and unknown ones are rejected as curl does.
 //!
-//! Source: curl 8's manual; its words and exit codes were read off a real one.
+//! Source: the curl 8 manual. Messages and exit codes were recorded from curl itself.
 
 use super::Asked;
 use super::Left;
@@ -33,7 +33,7 @@ const VALUED: [(char, &str); 17] = [
     (' ', "noproxy"),
     (' ', "url"),
 ];
-/// ... and of those that take none.
+/// Short and long names of options that take no value.
 const PLAIN: [(char, &str); 22] = [
     ('s', "silent"),
     ('S', "show-error"),
@@ -58,13 +58,13 @@ const PLAIN: [(char, &str); 22] = [
     (' ', "fail-with-body"),
     (' ', "no-progress-meter"),
 ];
-/// Of the others those that the real one has, too.
+/// Real curl options that are not modelled.
 const ELSEWHERE: &str = "-C -D -E -F -G -K -O -T -V -Z -c -h -q -r -x --cacert --cert --cookie-jar --data-binary \
     --data-urlencode --dump-header --fail-early --form --get --help --http2 --interface --json --keepalive-time --key --max-redirs \
     --proxy --range --remote-name --retry-max-time --unix-socket --upload-file --version";
 const TRY: &str = "curl: try 'curl --help' or 'curl --manual' for more information\n";
 
-/// What was asked for.
+/// The parsed command line.
 #[derive(Default)]
 struct Options<'a> {
     given: Vec<(&'static str, &'a str)>,
@@ -142,7 +142,7 @@ fn time(text: &str) -> Option<Duration> {
         .filter(|time| (Duration::ZERO..=Duration::from_hours(24 * 365)).contains(time))
 }
 
-/// How one transfer went.
+/// The result of one transfer.
 #[derive(Default)]
 struct Transfer {
     url: String,
@@ -208,7 +208,7 @@ pub(crate) fn curl(client: &Client<'_>, args: &[&str]) -> Left {
     all
 }
 
-/// A connection that the last transfer has left open: its host and port, its address, and the request that was made on it.
+/// The connection kept alive by the previous transfer: host, port, address and request ID.
 type Kept = Option<(String, u16, Ipv4Addr, u64)>;
 
 fn transfer(
@@ -327,7 +327,7 @@ fn transfer(
     done
 }
 
-/// What `--write-out` adds.
+/// Appends the expansion of a `--write-out` format.
 fn written(format: &str, one: &Transfer, out: &mut Left) {
     let seconds = |span: Duration| {
         let micros = span.as_nanos() / 1_000;

@@ -15,38 +15,38 @@ use std::net::Ipv4Addr;
 pub use stats::RequestStats;
 pub(crate) use stats::Traffic;
 
-/// Failures closer together than that belong to one gap.
+/// Failures within this interval of each other belong to the same outage.
 const GAP: Duration = Duration::from_secs(2);
-/// The longest time that is told apart, in microseconds.
+/// Upper bound of the latency histogram, in microseconds.
 const LONGEST: u64 = 1_000_000_000;
 
-/// A stretch of time in which requests failed.
+/// A period in which requests failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gap {
-    /// When the first of them was sent.
+    /// When the first failed request was sent.
     pub first: Time,
-    /// When the last one was.
+    /// When the last failed request was sent.
     pub last: Time,
-    /// How many ended in which way.
+    /// The number of failures of each kind.
     pub kinds: BTreeMap<&'static str, u64>,
 }
 
-/// Which clients come.
+/// The parameters of a load.
 #[derive(Clone, Copy, Debug)]
 pub struct Clients {
-    /// From here.
+    /// The source of the requests.
     pub from: Place,
-    /// To this address and port.
+    /// The target address and port.
     pub to: (Ipv4Addr, u16),
-    /// One after so long.
+    /// The interval between requests.
     pub every: Duration,
-    /// So many.
+    /// The total number of requests.
     pub count: u64,
-    /// Each goes away after so long without an answer.
+    /// The timeout of each request.
     pub patience: Duration,
 }
 
-/// The clients of one order, and how they fared.
+/// A running or finished load and its results.
 #[derive(Clone, Debug)]
 pub struct Load {
     pub(crate) clients: Clients,
@@ -61,9 +61,10 @@ pub struct Load {
     pub(crate) stats: RequestStats,
     by: BTreeMap<Endpoint, u64>,
     gaps: Vec<Gap>,
-    /// The request of the last client that was not answered.
+    /// The ID of the last failed request.
     pub(crate) last_failed: Option<u64>,
-    /// When and by whom the last clients were answered, and where they seemed to come from: for the servers' logs.
+    /// Recent successful requests, for the servers' access logs: time, serving endpoint and source address as the
+    /// server saw it.
     pub(crate) visits: Vec<(Time, Endpoint, Ipv4Addr)>,
 }
 
@@ -91,37 +92,37 @@ impl Load {
         }
     }
 
-    /// From its first client to the last one that has come.
+    /// The period covered by the requests sent so far.
     pub fn span(&self) -> (Time, Time) {
         (self.begun, self.begun + self.clients.every * i64::try_from(self.came).unwrap_or(i64::MAX))
     }
 
-    /// How many were answered.
+    /// The number of successful requests.
     pub fn served(&self) -> u64 {
         self.stats.total - self.stats.failed
     }
 
-    /// How many were not.
+    /// The number of failed requests.
     pub fn failed(&self) -> u64 {
         self.stats.failed
     }
 
-    /// The number of the last request that was not: it can be explained.
+    /// The ID of the last failed request, for looking up its trace.
     pub fn last_failed(&self) -> Option<u64> {
         self.last_failed
     }
 
-    /// So many of a thousand were answered within these microseconds.
+    /// The latency in microseconds at the quantile `share` / 1000.
     pub fn within(&self, share: u64) -> u64 {
         self.stats.latency(share).map_or(0, |latency| latency.as_nanos().unsigned_abs() / 1_000)
     }
 
-    /// By whom, and how many each.
+    /// The number of successful requests per endpoint.
     pub fn by(&self) -> impl Iterator<Item = (Endpoint, u64)> {
         self.by.iter().map(|(endpoint, count)| (*endpoint, *count))
     }
 
-    /// When requests were not answered.
+    /// The periods in which requests failed.
     pub fn gaps(&self) -> &[Gap] {
         &self.gaps
     }
@@ -143,7 +144,7 @@ impl Load {
 
     pub(crate) fn fails(&mut self, begun: Time, kind: &'static str, traffic: &mut Traffic) {
         self.record(RequestResult::Failed { sent: begun, next: begun + self.clients.every }, traffic);
-        // They end in another order than they began.
+        // Requests can finish out of order.
         let near = |gap: &&mut Gap| begun >= gap.first - GAP && begun <= gap.last + GAP;
         let gap = match self.gaps.iter_mut().rev().find(near) {
             Some(gap) => gap,

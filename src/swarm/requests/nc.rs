@@ -85,7 +85,7 @@ pub(crate) fn connect(client: &Client<'_>, args: &[&str], input: &str) -> Result
         Outcome::Answered(page) if !page.text.is_empty() => result.out = super::curl::head(page) + &page.html(),
         Outcome::Answered(page) if page.file.is_some() => result.out = page.html(),
         Outcome::Answered(_) => result = Left::notice(0, &t!(container_nc_reply_not_modelled, port = number)),
-        // The sender of a datagram does not learn what became of it.
+        // A UDP sender gets no delivery status.
         _ if udp => {}
         failed => {
             if let Some(error) = connect_error(failed) {

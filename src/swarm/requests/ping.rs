@@ -62,7 +62,8 @@ impl Ping {
         Ok(Self { name, address, external, count, bytes, interval, timeout, quiet, sent: 0, received: 0, times })
     }
 
-    /// Sends the next packet, or ends. Returns the output, with the time until the next step, and whether it has ended.
+    /// Sends the next packet or finishes. Returns the output, with the delay until the next step, and whether `ping`
+    /// has finished.
     pub fn step(&mut self, client: &Client<'_>) -> (Left, bool) {
         if self.count == Some(self.sent) {
             return (self.statistics(), true);
@@ -110,7 +111,7 @@ impl Ping {
     }
 }
 
-/// Runs `ping` to its end.
+/// Runs `ping` to completion.
 pub(crate) fn ping(client: &Client<'_>, args: &[&str]) -> Result<Left, Left> {
     let mut ping = Ping::start(client, args)?;
     match ping.count {

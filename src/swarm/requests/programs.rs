@@ -1,6 +1,6 @@
 //! Network clients: `nslookup`, `getent`, `wget` and probes such as `pg_isready`, with BusyBox's texts.
 //!
-//! Source: networking.md §3.4, §4.3; recordings docker-29/01 and 05, docker/10, dataplane/02; busybox 1.35.
+//! Source: networking.md §3.4, §4.3; recordings docker-29/01 and 05, docker/10; BusyBox 1.35.
 
 use super::Asked;
 use super::Left;
@@ -11,7 +11,7 @@ use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
 use std::net::Ipv4Addr;
 
-/// busybox's wget waits so long for an answer.
+/// The default timeout of BusyBox's `wget`.
 const WGET_PATIENCE: Duration = Duration::from_secs(900);
 
 /// Runs a command line from its journal. Returns its output, the new journal entries and what it waits for, or `None` if it
@@ -44,12 +44,12 @@ pub(crate) fn run(client: &Client<'_>, name: &str, args: &[&str], input: &str) -
     })
 }
 
-/// Types of records that can be asked for.
+/// The DNS record types that `nslookup` accepts.
 const RECORDS: [&str; 10] = ["any", "a", "aaaa", "cname", "mx", "ns", "ptr", "soa", "srv", "txt"];
-/// So long a server is waited for that does not answer, twice.
+/// Total time that `nslookup` waits for an unresponsive server, over two attempts.
 const NO_SERVER: Duration = Duration::from_secs(10);
 
-/// The address in the name of its reverse record.
+/// Parses the address from an `in-addr.arpa` name.
 fn reversed(name: &str) -> Option<Ipv4Addr> {
     let [a, b, c, d] = name.trim_end_matches('.').strip_suffix(".in-addr.arpa")?.parse::<Ipv4Addr>().ok()?.octets();
     Some(Ipv4Addr::new(d, c, b, a))
@@ -64,7 +64,7 @@ fn nslookup(client: &Client<'_>, args: &[&str]) -> Left {
         );
     };
     let wanted = flags.iter().filter_map(|flag| flag[1..].split_once('=')).filter(|(key, _)| {
-        // Options may be cut short.
+        // Option names may be abbreviated.
         !key.is_empty() && ["type", "querytype"].iter().any(|whole| whole.starts_with(key))
     });
     let wanted: Vec<String> = wanted.map(|(_, kind)| kind.to_lowercase()).collect();
@@ -94,7 +94,7 @@ fn nslookup(client: &Client<'_>, args: &[&str]) -> Left {
             }
         };
     }
-    // Without a type two questions are asked, for addresses of both kinds, and answered in any order.
+    // Without a type, both A and AAAA are queried, and the answers arrive in any order.
     let questions = wanted.len().max(1) * if wanted.is_empty() { 2 } else { 1 };
     match if stranger { Answer::NoSuchName } else { client.lookup(name) } {
         Answer::Addresses(addresses) => {
@@ -185,11 +185,11 @@ pub(crate) fn probe(client: &Client<'_>, program: &str, probe: Probe) -> Left {
     }
 }
 
-/// A URL.
+/// A parsed URL.
 pub(crate) struct Url {
-    /// Its host as written, without the brackets of an address of IPv6.
+    /// The host as written, without the brackets of an IPv6 address.
     pub host: String,
-    /// None: what stands there is no port.
+    /// `None` if the port is invalid.
     pub port: Option<u16>,
     pub path: String,
 }

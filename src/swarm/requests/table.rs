@@ -13,62 +13,62 @@ use std::collections::{BTreeMap, VecDeque};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// So many orders of clients can be looked at afterwards.
+/// Number of finished loads to keep.
 const LOADS: usize = 20;
 
-/// Who waits for an answer.
+/// The originator of a request, which receives its response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asker {
-    /// A program or a browser of a terminal.
+    /// A terminal's program or browser.
     Client(ClientId),
-    /// A command inside a container: its host, and its number there.
+    /// A command in a container: its host and its ID there.
     Inside(HostId, u32),
-    /// A program that is asked itself: the request to it, and how deep.
+    /// A server handling another request: that request's ID and the call depth.
     Program(u64, u32),
-    /// One of many clients.
+    /// A load, by ID.
     Load(u32),
 }
 
-/// All requests.
+/// The requests and loads in flight, and the recently finished ones.
 #[derive(Clone, Debug, Default)]
 pub struct Asking {
     pub(crate) next: u64,
-    /// Clients that keep coming, by number.
+    /// The running loads, by ID.
     pub loads: BTreeMap<u32, Load>,
     pub(crate) traffic: Traffic,
     pub(crate) open: BTreeMap<u64, Open>,
-    /// Those that ended last, the latest last.
+    /// Traces of recently finished requests, oldest first.
     pub(super) stories: VecDeque<Arc<Story>>,
-    /// The packet paths of `stories` in no particular language, by request number.
+    /// The localisable packet paths of `stories`, by request ID.
     pub(super) paths: BTreeMap<u64, Arc<[Vec<Step>]>>,
-    /// Clients that came and have all gone, oldest first.
+    /// Finished loads, oldest first.
     gone: VecDeque<Arc<Load>>,
-    /// Addresses that are asked for on a wire and that nobody there has: by whom, and since when.
+    /// Unanswered ARP lookups: source, address and start time.
     sought: Vec<(Place, Ipv4Addr, Time)>,
 }
 
-/// A request under way.
+/// A request in flight.
 #[derive(Clone, Debug)]
 pub(crate) struct Open {
     pub(crate) connection: Connection,
     pub(crate) asker: Asker,
     pub(crate) stage: Stage,
-    /// What is asked of others for it, and by which requests.
+    /// The subrequests made by the server, each with its target and request ID.
     pub(crate) parts: Vec<(Arc<str>, u64)>,
-    /// What it asks for, as a server writes it down.
+    /// The request as it appears in the server's log.
     pub(crate) what: Arc<Asked>,
 }
 
-/// What it waits for.
+/// The progress of a request.
 #[derive(Clone, Debug)]
 pub(crate) enum Stage {
-    /// That its way is looked at again.
+    /// Connecting: waiting for the next attempt.
     Opening,
-    /// That it reaches the program.
+    /// In transit to the server.
     Travelling { by: Endpoint, seen: Ipv4Addr, back: Duration },
-    /// That others answer the program, one after the other.
+    /// The server is waiting for its subrequests, one at a time.
     Working { by: Endpoint, seen: Ipv4Addr, back: Duration, heard: Vec<Outcome> },
-    /// That the answer arrives.
+    /// The result is on its way to the client.
     Done(Outcome),
 }
 
@@ -78,7 +78,7 @@ impl Asking {
         self.next
     }
 
-    /// A request that has just begun asks for this.
+    /// Sets the content of a request that has just started.
     pub fn asks_for(&mut self, number: u64, what: Arc<Asked>) {
         if let Some(open) = self.open.get_mut(&number) {
             open.connection.keepalive = what.agent.starts_with("curl") || what.agent.starts_with("Mozilla");
@@ -93,7 +93,7 @@ impl Asking {
         }
     }
 
-    /// Since when a place asks for an address that nobody on the wire has: all its connections share one question.
+    /// The start time of the unanswered ARP lookup of `address` from `from`, which all its connections share.
     pub(crate) fn seeks(&mut self, from: Place, address: Ipv4Addr, now: Time) -> Time {
         self.sought.retain(|(.., since)| now - *since < NO_ROUTE);
         let known = self.sought.iter().find(|(place, sought, _)| (*place, *sought) == (from, address));
@@ -104,7 +104,7 @@ impl Asking {
         now
     }
 
-    /// All clients of an order have gone: how they fared.
+    /// Finishes a load and returns its results.
     pub fn end_load(&mut self, number: u32) -> Option<Arc<Load>> {
         let load = Arc::new(self.loads.remove(&number)?);
         self.gone.push_back(Arc::clone(&load));
@@ -114,12 +114,12 @@ impl Asking {
         Some(load)
     }
 
-    /// Orders of many clients: the last ones that are over, then those under way.
+    /// The recently finished loads, followed by the running ones.
     pub fn loads(&self) -> impl Iterator<Item = &Load> {
         self.gone.iter().map(Arc::as_ref).chain(self.loads.values())
     }
 
-    /// The requests that have ended lately, oldest first.
+    /// Traces of recently finished requests, oldest first.
     pub fn stories(&self) -> impl DoubleEndedIterator<Item = &Arc<Story>> + ExactSizeIterator {
         self.stories.iter()
     }

@@ -1,4 +1,4 @@
-//! What can be told of a request afterwards, or while it is under way.
+//! Traces of requests, both finished and in flight.
 
 use super::table::{Asker, Asking, Open};
 use crate::engine::{Duration, Time};
@@ -8,15 +8,15 @@ use std::fmt;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// So many requests can be explained afterwards.
+/// Number of finished request traces to keep.
 const STORIES: usize = 100;
 
-/// Where a request goes.
+/// The destination of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// To this address and port.
+    /// An address and port.
     Address(Ipv4Addr, u16),
-    /// Nowhere: its name stands for nothing.
+    /// A name that did not resolve.
     Name(Arc<str>),
 }
 
@@ -30,33 +30,33 @@ impl fmt::Display for Target {
     }
 }
 
-/// How a request went, or goes.
+/// The trace of a request.
 #[derive(Clone, Debug)]
 pub struct Story {
-    /// Its number.
+    /// The request ID.
     pub number: u64,
-    /// Where it began.
+    /// The source.
     pub from: Place,
-    /// Where it went.
+    /// The destination.
     pub to: Target,
-    /// When.
+    /// When the request started.
     pub begun: Time,
-    /// The way of its first packet, and of each repetition.
+    /// The time and path of the first packet and of each retransmission.
     pub tries: Vec<(Time, Vec<Hop>)>,
-    /// What the program at its end asked of others for it, one after the other, and by which requests.
+    /// The subrequests made by the server, in order, each with its target and request ID.
     pub parts: Vec<(Arc<str>, u64)>,
-    /// What load balancers had decided about its connection.
+    /// The load balancing decision for its connection.
     pub entry: Option<Entry>,
-    /// A program asked it for the sake of another request.
+    /// Whether this is a subrequest of another request.
     pub for_another: bool,
-    /// How it ended; none: it has not yet.
+    /// The outcome, or `None` while in flight.
     pub outcome: Option<Outcome>,
-    /// After how long, or for how long it has gone on.
+    /// The total duration, or the time elapsed so far.
     pub took: Duration,
 }
 
 impl Open {
-    /// Its story up to now.
+    /// The request's trace so far.
     pub(crate) fn story(&self, number: u64, now: Time, outcome: Option<Outcome>) -> Story {
         let connection = &self.connection;
         Story {
@@ -75,7 +75,7 @@ impl Open {
 }
 
 impl Asking {
-    /// A request that has ended lately or is under way; without a number the last one that somebody made, not a program.
+    /// The trace of a recent or in-flight request. Without `number`, the last finished one that is not a subrequest.
     pub fn story(&self, number: Option<u64>, now: Time) -> Option<Arc<Story>> {
         let Some(number) = number else {
             return self.stories.iter().rev().find(|story| !story.for_another).cloned();
