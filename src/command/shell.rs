@@ -583,6 +583,7 @@ impl Front {
                 Stop::Reached => {}
             }
         }
+        self.timeline.finish_aside(self.terminal, &session, terminal);
         self.status = Some(session.terminal(terminal).status);
     }
 }

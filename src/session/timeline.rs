@@ -3,6 +3,7 @@
 //! The past is made of checkpoints and exact re-simulation and is read-only. A dropped future is kept as a branch. It
 //! asks nobody and prints nothing; see [`Entered`] for what its owner must ask. It follows docs/architecture.md §3.
 
+mod aside;
 mod journal;
 mod travel;
 
@@ -10,7 +11,7 @@ pub use journal::Shown;
 
 use super::replay::Script;
 use super::shell::{self, Command, Dialect, List, ShellError, Verb};
-use super::{Moment, Recording, ReplayError, Session, Stop, TerminalId, is_reading};
+use super::{Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId, is_reading};
 use crate::engine::{Checkpoints, Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
@@ -42,6 +43,8 @@ pub struct Timeline {
     head: Session,
     /// The past that is looked at.
     view: Option<Session>,
+    /// See [`Self::past_shell`].
+    past_shell: Option<Terminal>,
     checkpoints: Checkpoints<Session>,
     spacing: u64,
     /// The position of the present before which no checkpoint is due.
@@ -95,7 +98,7 @@ pub enum Entered {
     /// It was about the timeline itself and is done; this is to be told.
     Told(String),
     /// The past is looked at, and the line only reads: it runs aside, in a copy to be thrown away. Let this copy's
-    /// terminal come back to its prompt and show what it printed.
+    /// terminal come back to its prompt, show what it printed, and call [`Timeline::finish_aside`].
     Aside {
         /// The copy.
         session: Box<Session>,
@@ -181,6 +184,7 @@ impl Timeline {
             is_real_file: |_| false,
             head: session,
             view: None,
+            past_shell: None,
             checkpoints,
             spacing,
             due,
@@ -235,7 +239,7 @@ impl Timeline {
     pub fn looked_at(&self, id: TerminalId) -> (&Session, HostId) {
         let session = self.session();
         // A terminal that was opened later is where it is now.
-        let terminal = session.terminals.get(id.0).unwrap_or_else(|| self.head.terminal(id));
+        let terminal = self.past_shell(id).or(session.terminals.get(id.0)).unwrap_or_else(|| self.head.terminal(id));
         (session, terminal.host)
     }
 
@@ -303,6 +307,9 @@ impl Timeline {
     /// When the text is not of the shell's grammar, or wants to go where nothing is. Nothing has happened then.
     pub fn enter(&mut self, id: TerminalId, text: &str) -> Result<Entered, TravelError> {
         let list = shell::parse(text, Dialect::Lab)?;
+        if !self.is_past() {
+            self.past_shell = None;
+        }
         if let Some(verb) = travel_verb(&list) {
             return self.travel(id, verb).map(|text| Entered::Told(text.line().render(self.locale)));
         }
@@ -326,11 +333,7 @@ impl Timeline {
             }
             _ => {}
         }
-        // A terminal of its own: the one that was typed at may be in the middle of something then, or not be there yet.
-        let mut session = Box::new(view.clone());
-        let (host, width) = (self.looked_at(id).1, self.head.terminal(id).width);
-        session.set_locale(self.locale);
-        let terminal = session.open(host, width);
+        let (mut session, terminal) = self.start_aside(id);
         session.begin(terminal, text, Arc::new(list));
         Ok(Entered::Aside { session, terminal })
     }

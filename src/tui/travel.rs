@@ -189,8 +189,10 @@ impl Lab {
             Some(host) => {
                 // What ran at the prompt just then goes on, and the next line is typed in another window: a scenario can tell
                 // that, and could not tell Ctrl-C.
+                let past_shell = self.timeline.past_shell(self.terminal).cloned();
                 let kept = self.timeline.fork();
                 self.terminal = self.timeline.open(host, Some(self.console.width()));
+                self.timeline.restore_shell(self.terminal, past_shell);
                 kept
             }
         };

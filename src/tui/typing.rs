@@ -162,6 +162,7 @@ impl Lab {
         while session.run_terminal(terminal, until) == Stop::Wants {
             session.refuse_wants(&self.words.render(&t!(ui_no_input_in_past)));
         }
+        self.timeline.finish_aside(self.terminal, &session, terminal);
         let output = session.take_output(terminal);
         output.iter().for_each(|chunk| self.console.print(&chunk.text));
     }

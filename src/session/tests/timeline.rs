@@ -25,6 +25,7 @@ impl Trip {
             Ok(Entered::Aside { mut session, terminal }) => {
                 let until = session.world().now() + Duration::from_hours(1);
                 assert_eq!(session.run_terminal(terminal, until), Stop::Idle);
+                self.timeline.finish_aside(self.terminal, &session, terminal);
                 session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect()
             }
             Ok(Entered::Asks) => "asks".into(),
@@ -166,6 +167,42 @@ fn the_past_is_read_only() {
     trip.timeline.seek(Time::ZERO + Duration::from_secs(40)).unwrap();
     assert!(trip.timeline.is_past());
     assert!(trip.run("seek now").contains("the present"));
+}
+
+#[test]
+fn the_host_folder_and_variables_set_in_the_past_last_until_the_return_to_the_present() {
+    const STATE: &str = "echo $(hostname) $(pwd) $A $B";
+    let mut trip = Trip::new();
+    trip.run("A=recorded; wait 10s");
+    trip.run("mark idle");
+    trip.run("wait 10s");
+    let present = picture(trip.timeline.present());
+    trip.run("seek idle");
+    trip.run("docker ps; on w1; cd /tmp");
+    trip.run("B=$(docker ps -q | wc -l)");
+    assert_eq!(trip.run(STATE), "w1 /tmp recorded 0\n");
+    trip.run("seek 5s");
+    assert_eq!(trip.timeline.prompt(trip.terminal).host, "w1");
+    trip.run("mark early");
+    let early = trip.timeline.session().position();
+    trip.run("seek now");
+    assert_eq!(picture(trip.timeline.present()), present);
+    assert_eq!(trip.run(STATE), "m1 /home/lab recorded\n");
+    trip.run("seek early");
+    assert_eq!(trip.timeline.session().position(), early);
+    assert_eq!(trip.run("hostname"), "m1\n");
+}
+
+#[test]
+fn a_fork_continues_with_the_shell_state_of_the_past() {
+    let mut trip = Trip::new();
+    trip.run("wait 10s");
+    trip.run("seek 5s");
+    trip.run("on w2; cd /tmp; A='two words'");
+    trip.run("fork");
+    assert!(trip.run("echo $(hostname) $(pwd) $A").ends_with("w2 /tmp two words\n"));
+    let replayed = Session::replay(&trip.timeline.recording()).unwrap().session;
+    assert_eq!(picture(&replayed), picture(trip.timeline.present()));
 }
 
 #[test]

@@ -54,7 +54,7 @@ impl Timeline {
 
     /// Goes to the present.
     pub fn seek_present(&mut self) {
-        self.view = None;
+        (self.view, self.past_shell) = (None, None);
     }
 
     /// Goes to a virtual time, where everything due by then has happened; beyond the present, to the present.
@@ -328,6 +328,7 @@ impl Timeline {
     /// The same as `fork` typed at a terminal: that one is at its prompt then. The line that was running there at the moment
     /// that was looked at is given up, as by Ctrl-C, or the next line would wait until it has ended.
     pub fn fork_at(&mut self, id: TerminalId) -> Forked {
+        let past_shell = self.past_shell(id).cloned();
         let kept = self.fork();
         let left = self.branches.last().map(|branch| &branch.head);
         // A terminal that was opened later than that is opened again.
@@ -348,6 +349,7 @@ impl Timeline {
             }
             self.head.interrupt(id);
         }
+        self.restore_shell(id, past_shell);
         Forked { kept, given_up: running }
     }
 

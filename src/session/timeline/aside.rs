@@ -1,0 +1,72 @@
+//! Runs read-only lines in a copy of the past, and keeps what they set: the host, the folder, variables and marks.
+//!
+//! The copy is discarded and its lines are not recorded, so the shell's state is kept beside the timeline. It ends with
+//! the return to the present, and carries over into a fork.
+
+use super::Timeline;
+use crate::session::{Session, Terminal, TerminalId};
+use crate::shell::quote;
+
+impl Timeline {
+    /// The state that lines entered at `id` while viewing the past have given its shell.
+    pub(crate) fn past_shell(&self, id: TerminalId) -> Option<&Terminal> {
+        self.past_shell.as_ref().filter(|shell| self.is_past() && shell.id == id)
+    }
+
+    /// The terminal `id` at the displayed moment, or a new one on its host if it could not take a line then.
+    fn recorded_shell(&self, id: TerminalId) -> Terminal {
+        match self.session().terminals.get(id.0) {
+            Some(terminal) if terminal.is_idle() && !terminal.exited => terminal.clone(),
+            terminal => Terminal::new(id, terminal.unwrap_or_else(|| self.head.terminal(id)).host, None),
+        }
+    }
+
+    /// A copy of the displayed moment, with an additional terminal that stands in for `id`.
+    pub(super) fn start_aside(&self, id: TerminalId) -> (Box<Session>, TerminalId) {
+        let mut shell = self.past_shell(id).cloned().unwrap_or_else(|| self.recorded_shell(id));
+        let mut session = Box::new(self.session().clone());
+        session.set_locale(self.locale);
+        shell.width = self.head.terminal(id).width;
+        shell.id = session.open(shell.host, shell.width);
+        shell.output.clear();
+        let terminal = shell.id;
+        session.terminals[terminal.0] = shell;
+        (session, terminal)
+    }
+
+    /// Keeps the effects of a line that was entered at `id` and has run in the copy of [`super::Entered::Aside`].
+    pub fn finish_aside(&mut self, id: TerminalId, copy: &Session, terminal: TerminalId) {
+        for mark in copy.marks.iter().skip(self.session().marks.len()) {
+            self.mark(&mark.name);
+        }
+        let mut shell = copy.terminal(terminal).clone();
+        if shell.is_idle() && !shell.exited {
+            shell.id = id;
+            let state = |it: &Terminal| (it.host, it.dir.clone(), it.shell.environment().variables());
+            // An unchanged shell keeps following the recorded one when another moment is displayed.
+            self.past_shell = (state(&shell) != state(&self.recorded_shell(id))).then_some(shell);
+        }
+    }
+
+    /// After a fork, enters the lines that give the terminal `id` the state of a [`Self::past_shell`].
+    pub(crate) fn restore_shell(&mut self, id: TerminalId, past: Option<Terminal>) {
+        let Some(past) = past else { return };
+        let mut lines = Vec::new();
+        let terminal = self.head.terminal(id);
+        if terminal.host != past.host {
+            lines.push(format!("on {}", self.head.world.env.name(past.host)));
+        }
+        if terminal.host != past.host || terminal.dir != past.dir {
+            lines.push(format!("cd {}", quote(&past.dir)));
+        }
+        for (name, value) in past.shell.environment().variables() {
+            if !["PWD", "OLDPWD"].contains(&name.as_str()) && terminal.shell.environment().get(&name) != Some(&value) {
+                lines.push(format!("{name}={}", quote(&value)));
+            }
+        }
+        for line in lines {
+            // The only failure is a value that exceeds the length limit of a line.
+            let _ = self.enter(id, &line);
+        }
+    }
+}
