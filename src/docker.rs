@@ -162,6 +162,7 @@ pub struct Client {
     invocation: Option<Arc<Invocation>>,
     started: i64,
     history: Vec<Recorded>,
+    checkpoints: VecDeque<script::Checkpoint>,
     printed: usize,
     requests: u64,
     /// ID of the pending request.
@@ -200,6 +201,7 @@ impl Client {
             invocation: None,
             started: now,
             history: Vec::new(),
+            checkpoints: VecDeque::new(),
             printed: 0,
             requests: 0,
             awaited: 0,
@@ -350,15 +352,18 @@ impl Client {
 
     fn run(&mut self) -> Vec<Effect> {
         let Some(invocation) = self.invocation.clone() else { return Vec::new() };
-        let mut context = Context::new(&self.environment, &invocation, &self.history, self.started);
+        let checkpoints = std::mem::take(&mut self.checkpoints);
+        let mut context = Context::new(&self.environment, &invocation, &self.history, self.started, checkpoints);
         let result = (invocation.command.body)(&mut context);
         let now = context.now();
         self.assumptions.append(&mut context.assumptions);
+        self.checkpoints = std::mem::take(&mut context.checkpoints);
+        let skipped = context.skipped_outputs;
         let (output, wanted, interrupt) = context.close();
         self.interrupt = interrupt;
         let mut effects = Vec::new();
-        let known = self.printed.min(output.len());
-        self.printed = output.len();
+        let known = self.printed.saturating_sub(skipped);
+        self.printed = skipped + output.len();
         output.into_iter().skip(known).for_each(|text| write(&mut effects, text));
         match (result, wanted) {
             (Err(Stop::Pending), Some(wanted)) => {

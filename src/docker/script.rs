@@ -7,6 +7,10 @@
 //!
 //! The texts for a daemon that does not answer: cli.md §3.1, §3.4.
 
+mod loops;
+
+pub use loops::Checkpoint;
+
 use super::Environment;
 use super::flags::Parsed;
 use super::invocation::Invocation;
@@ -157,6 +161,12 @@ pub struct Context<'a> {
     next: usize,
     now: i64,
     output: Vec<Output>,
+    /// The number of outputs before those in `output`. An earlier run has printed them.
+    pub(super) skipped_outputs: usize,
+    /// The previous run's checkpoints for the loops that this run has not reached.
+    resumable: VecDeque<Checkpoint>,
+    /// This run's checkpoints, in the order of its loops.
+    pub(super) checkpoints: VecDeque<Checkpoint>,
     wanted: Option<Wanted>,
     interrupt: Option<OnInterrupt>,
     pub(super) assumptions: Vec<Text>,
@@ -178,6 +188,7 @@ impl<'a> Context<'a> {
         invocation: &'a Invocation,
         history: &'a [Recorded],
         started: i64,
+        resumable: VecDeque<Checkpoint>,
     ) -> Context<'a> {
         let Invocation { command, flags } = invocation;
         Context {
@@ -188,6 +199,9 @@ impl<'a> Context<'a> {
             next: 0,
             now: started,
             output: vec![],
+            skipped_outputs: 0,
+            resumable,
+            checkpoints: VecDeque::new(),
             wanted: None,
             interrupt: None,
             assumptions: if history.is_empty() {

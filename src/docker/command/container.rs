@@ -137,14 +137,14 @@ fn each(
     request: impl Fn(String) -> Request,
     forgiven: impl Fn(&Refusal) -> bool,
 ) -> Result<Finish, Stop> {
-    let mut errors = Vec::new();
-    for name in context.arguments() {
-        match context.order(&request(name.clone()))? {
+    let (_, errors) = context.each_argument(|context, name| {
+        match context.order(&request(name.to_owned()))? {
             Ok(()) => context.out(format!("{name}\n")),
             Err(refusal) if forgiven(&refusal) => {}
-            Err(refusal) => errors.push(refusal.text),
+            Err(refusal) => return Ok(Err(refusal.text)),
         }
-    }
+        Ok(Ok(()))
+    })?;
     Finish::with(errors)
 }
 
@@ -185,16 +185,14 @@ pub fn start(context: &mut Context) -> Result<Finish, Stop> {
         };
         return if status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(status)) };
     }
-    let mut failed = Vec::new();
-    for name in context.arguments() {
-        match context.order(&Request::ContainerStart(name.clone()))? {
+    let (_, failed) = context.each_argument(|context, name| {
+        let started = context.order(&Request::ContainerStart(name.to_owned()))?;
+        match &started {
             Ok(()) => context.out(format!("{name}\n")),
-            Err(refusal) => {
-                context.err(format!("{}\n", refusal.text));
-                failed.push(name.as_str());
-            }
+            Err(refusal) => context.err(format!("{}\n", refusal.text)),
         }
-    }
+        Ok(started.map_err(|_| name.to_owned()))
+    })?;
     if failed.is_empty() {
         return Ok(Finish::default());
     }
@@ -203,13 +201,10 @@ pub fn start(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Waits for containers to exit and prints their exit codes.
 pub fn wait(context: &mut Context) -> Result<Finish, Stop> {
-    let mut errors = Vec::new();
-    for name in context.arguments() {
-        match context.ended(name, false)? {
-            Ok(status) => context.out(format!("{status}\n")),
-            Err(refusal) => errors.push(refusal.text),
-        }
-    }
+    let (_, errors) = context.each_argument(|context, name| {
+        let ended = context.ended(name, false)?;
+        Ok(ended.map(|status| context.out(format!("{status}\n"))).map_err(|refusal| refusal.text))
+    })?;
     Finish::with(errors)
 }
 

@@ -137,15 +137,9 @@ fn show(context: &mut Context, kind: FileKind) -> Result<Finish, Stop> {
             })
         });
     }
-    let mut errors = Vec::new();
-    let mut text = String::new();
-    for reference in context.arguments() {
-        match context.file_object(kind, reference)? {
-            Ok(file) => text.push_str(&(describe(kind, &file) + "\n")),
-            Err(refusal) => errors.push(refusal.text),
-        }
-    }
-    inspect::print_pretty(context, text, errors)
+    inspect::print_pretty(context, |context, reference| {
+        Ok(context.file_object(kind, reference)?.map(|file| describe(kind, &file)).map_err(|refusal| refusal.text))
+    })
 }
 
 /// Formats `inspect --pretty` output, without the trailing newline.
@@ -185,12 +179,5 @@ pub fn rm_configs(context: &mut Context) -> Result<Finish, Stop> {
 }
 
 fn rm(context: &mut Context, kind: FileKind) -> Result<Finish, Stop> {
-    let mut errors = Vec::new();
-    for name in context.arguments() {
-        match context.order(&Request::FileRemove { kind, id: name.clone() })? {
-            Ok(()) => context.out(format!("{name}\n")),
-            Err(refusal) => errors.push(refusal.text),
-        }
-    }
-    Finish::with(errors)
+    context.order_each(|id| Request::FileRemove { kind, id })
 }

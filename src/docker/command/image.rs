@@ -240,13 +240,13 @@ pub fn pull(context: &mut Context) -> Result<Finish, Stop> {
 /// Removes images from this host.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let force = context.flags.is_set("force");
-    let mut errors = Vec::new();
-    for name in context.arguments() {
-        match context.ask(&Request::ImageRemove { name: name.clone(), force })? {
+    let (_, errors) = context.each_argument(|context, name| {
+        match context.ask(&Request::ImageRemove { name: name.to_owned(), force })? {
             Ok(Response::ImageRemoved(lines)) => context.out(lines.join("\n") + "\n"),
             Ok(_) => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
-            Err(refusal) => errors.push(refusal.text),
+            Err(refusal) => return Ok(Err(refusal.text)),
         }
-    }
+        Ok(Ok(()))
+    })?;
     Finish::with(errors)
 }

@@ -9,6 +9,7 @@ use crate::swarm::api::FileKind;
 use serde_json::Value;
 
 /// An object to print, with its Go type name.
+#[derive(Clone, Debug)]
 pub struct Found {
     value: Value,
     kind: &'static str,
@@ -61,9 +62,13 @@ pub fn is_pretty(context: &Context) -> Result<bool, Stop> {
 }
 
 /// Prints `--pretty` output, or only the errors if any lookup failed.
-pub fn print_pretty(context: &mut Context, text: String, errors: Vec<String>) -> Result<Finish, Stop> {
+pub fn print_pretty(
+    context: &mut Context,
+    describe: impl FnMut(&mut Context, &str) -> Result<Result<String, String>, Stop>,
+) -> Result<Finish, Stop> {
+    let (descriptions, errors) = context.each_argument(describe)?;
     if errors.is_empty() {
-        context.out(text);
+        context.out(descriptions.join("\n") + "\n");
     }
     Finish::with(errors)
 }
@@ -92,11 +97,11 @@ pub fn print(
     let mut errors = Vec::new();
     let mut objects = Vec::new();
     let mut lines = String::new();
-    for reference in context.arguments() {
-        match find(context, reference)? {
-            Err(error) => errors.push(error),
+    for found in context.map(context.arguments(), |context, reference, _| find(context, reference))?.iter() {
+        match found {
+            Err(error) => errors.push(error.clone()),
             Ok(object) => match &template {
-                None => objects.push(object.value),
+                None => objects.push(object.value.clone()),
                 Some(template) => match template.inspect(&object.value, object.kind) {
                     Ok(text) => lines.push_str(&(text + "\n")),
                     Err(error) => errors.push(format!("template parsing error: {error}")),

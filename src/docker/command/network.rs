@@ -86,23 +86,23 @@ pub fn asks(context: &mut Context, question: &str) -> Result<bool, Stop> {
 /// Removes networks in order, printing each error as it occurs.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let force = context.flags.is_set("force");
-    let mut failed = false;
-    for name in context.arguments() {
+    let failures = context.map(context.arguments(), |context, name, _| {
         let ingress = context.network(name, "")?.is_ok_and(|network| network.ingress);
         if ingress && !confirm(context, INGRESS_WARNING)? {
-            continue;
+            return Ok(false);
         }
         match context.order(&Request::NetworkRemove(name.clone()))? {
             Ok(()) => context.out(format!("{name}\n")),
             Err(refusal) if force && refusal.is_not_found() => {}
             Err(refusal) => {
-                failed = true;
                 context.err(format!("{}\n", refusal.text));
+                return Ok(true);
             }
         }
-    }
+        Ok(false)
+    })?;
     // Docker prints this literal message after the individual errors.
-    if failed { Err(Stop::Failed("exit status 1".into())) } else { Ok(Finish::default()) }
+    if failures.contains(&true) { Err(Stop::Failed("exit status 1".into())) } else { Ok(Finish::default()) }
 }
 
 /// Connects a container to a network.

@@ -80,27 +80,23 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
 pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
     let own = ["self".to_owned()];
     let references = if context.arguments().is_empty() { &own[..] } else { context.arguments() };
-    let mut filters = task_filters(context)?;
-    let mut errors = Vec::new();
-    let mut tasks = Vec::new();
-    for reference in references {
+    let filters = task_filters(context)?;
+    // As in Docker, each request also names the nodes of the earlier arguments.
+    let results = context.map(references, |context, reference, earlier: &[(Option<String>, _)]| {
         let node = match node_reference(context, reference)? {
             Ok(id) => context.node(&id)?,
             Err(refusal) => Err(refusal),
         };
-        let node = match node {
-            Ok(node) => node,
-            Err(refusal) => {
-                errors.push(refusal.text);
-                continue;
-            }
+        let id = match node {
+            Ok(node) => node.id.clone(),
+            Err(refusal) => return Ok((None, Err(refusal))),
         };
-        filters.add("node", &node.id);
-        match context.tasks(filters.clone())? {
-            Ok(found) => tasks.push(found),
-            Err(refusal) => errors.push(refusal.text),
-        }
-    }
+        let mut filters = filters.clone();
+        earlier.iter().filter_map(|(id, _)| id.as_ref()).chain([&id]).for_each(|id| filters.add("node", id));
+        Ok((Some(id), context.tasks(filters)?))
+    })?;
+    let tasks: Vec<_> = results.iter().filter_map(|(_, tasks)| tasks.as_ref().ok()).collect();
+    let errors: Vec<_> = results.iter().filter_map(|(_, tasks)| Some(tasks.as_ref().err()?.text.clone())).collect();
     if errors.is_empty() || tasks.iter().any(|found| !found.is_empty()) {
         let whole = context.flags.is_set("no-trunc");
         service_ps::print(context, tasks.iter().flat_map(|found| found.iter()), whole)?;
@@ -118,15 +114,7 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
             })
         });
     }
-    let mut errors = Vec::new();
-    let mut text = String::new();
-    for reference in context.arguments() {
-        match find(context, reference)? {
-            Ok(node) => text.push_str(&(describe(&node) + "\n")),
-            Err(error) => errors.push(error),
-        }
-    }
-    inspect::print_pretty(context, text, errors)
+    inspect::print_pretty(context, |context, reference| Ok(find(context, reference)?.map(|node| describe(&node))))
 }
 
 fn find(context: &mut Context, reference: &str) -> Result<Result<Node, String>, Stop> {
@@ -239,28 +227,22 @@ pub fn demote(context: &mut Context) -> Result<Finish, Stop> {
 /// Changes the role of each node, stopping at the first error. The success message uses the name as typed; the
 /// "already" message uses the ID.
 fn change_role(context: &mut Context, role: &str, done: impl Fn(&str) -> String) -> Result<Finish, Stop> {
-    for name in context.arguments() {
+    context.map(context.arguments(), |context, name, _| {
         let node = context.node(name)??;
         if node.spec.role == role {
             context.out(format!("Node {} is already a {role}.\n", node.id));
-            continue;
+            return Ok(());
         }
         let spec = NodeSpec { role: role.to_owned(), ..node.spec.clone() };
         context.order(&Request::NodeUpdate { id: node.id.clone(), version: node.version.index, spec })??;
         context.out(done(name));
-    }
+        Ok(())
+    })?;
     Ok(Finish::default())
 }
 
 /// Removes nodes.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let force = context.flags.is_set("force");
-    let mut errors = Vec::new();
-    for name in context.arguments() {
-        match context.order(&Request::NodeRemove { id: name.clone(), force })? {
-            Ok(()) => context.out(format!("{name}\n")),
-            Err(refusal) => errors.push(refusal.text),
-        }
-    }
-    Finish::with(errors)
+    context.order_each(|id| Request::NodeRemove { id, force })
 }

@@ -54,12 +54,5 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
 pub fn change(context: &mut Context) -> Result<Finish, Stop> {
     let path = context.command.path;
     let (state, force) = ((path != "plugin rm").then_some(path == "plugin enable"), context.flags.is_set("force"));
-    let mut errors = Vec::new();
-    for name in context.arguments() {
-        match context.ask(&Operation::PluginChange(name.clone(), state, force).to_request())? {
-            Ok(_) => context.out(format!("{name}\n")),
-            Err(refusal) => errors.push(refusal.text),
-        }
-    }
-    Finish::with(errors)
+    context.order_each(|name| Operation::PluginChange(name, state, force).to_request())
 }

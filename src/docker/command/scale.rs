@@ -3,32 +3,26 @@
 use crate::docker::script::{Context, Finish, Stop, Wait};
 use crate::docker::value;
 use crate::swarm::api::{Request, ServiceMode};
-use std::collections::VecDeque;
 
 /// Sets the replica count of each service, then waits for each to converge.
 pub fn scale(context: &mut Context) -> Result<Finish, Stop> {
-    let mut orders = Vec::new();
-    for argument in context.arguments() {
-        match argument.split_once('=') {
-            Some((name, number)) if !name.is_empty() && !number.is_empty() => orders.push((name, number)),
-            _ => {
-                return Err(Stop::Failed(format!(
-                    "invalid scale specifier '{argument}'.\nSee 'docker service scale --help'.\n\nUsage:  {}\n\n{SUMMARY}",
-                    context.command.usage_line()
-                )));
-            }
+    let orders = context.map(context.arguments(), |context, argument, _| match argument.split_once('=') {
+        Some((name, number)) if !name.is_empty() && !number.is_empty() => Ok((name.to_owned(), number.to_owned())),
+        _ => Err(Stop::Failed(format!(
+            "invalid scale specifier '{argument}'.\nSee 'docker service scale --help'.\n\nUsage:  {}\n\n{SUMMARY}",
+            context.command.usage_line()
+        ))),
+    })?;
+    let results = context.map(orders.as_slice(), |context, (name, number), _| one(context, name, number))?;
+    let mut finish = Finish::default();
+    for ((name, _), result) in orders.iter().zip(results.iter()) {
+        match result {
+            Ok(()) if context.flags.is_set("detach") => {}
+            Ok(()) => finish.waits.push_back(Wait::Service { service: name.clone(), quiet: false, named: true }),
+            Err(error) => finish.errors.push(format!("{name}: {error}")),
         }
     }
-    let mut errors = Vec::new();
-    let mut scaled = VecDeque::new();
-    for (name, number) in orders {
-        match one(context, name, number)? {
-            Ok(()) => scaled.push_back(Wait::Service { service: name.to_owned(), quiet: false, named: true }),
-            Err(error) => errors.push(format!("{name}: {error}")),
-        }
-    }
-    let waits = if context.flags.is_set("detach") { VecDeque::new() } else { scaled };
-    Ok(Finish { errors, waits })
+    Ok(finish)
 }
 
 /// Docker's command summary, quoted in the usage error.

@@ -19,15 +19,9 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
             })
         });
     }
-    let mut errors = Vec::new();
-    let mut text = String::new();
-    for reference in context.arguments() {
-        match find(context, reference)? {
-            Ok(service) => text.push_str(&(describe(&service, context.clock()) + "\n")),
-            Err(error) => errors.push(error),
-        }
-    }
-    inspect::print_pretty(context, text, errors)
+    inspect::print_pretty(context, |context, reference| {
+        Ok(find(context, reference)?.map(|service| describe(&service, context.clock())))
+    })
 }
 
 fn find(context: &mut Context, reference: &str) -> Result<Result<Service, String>, Stop> {

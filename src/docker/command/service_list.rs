@@ -116,12 +116,5 @@ fn ports(ports: &[PortConfig]) -> String {
 
 /// Removes services.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
-    let mut errors = Vec::new();
-    for name in context.arguments() {
-        match context.order(&Request::ServiceRemove(name.clone()))? {
-            Ok(()) => context.out(format!("{name}\n")),
-            Err(refusal) => errors.push(refusal.text),
-        }
-    }
-    Finish::with(errors)
+    context.order_each(Request::ServiceRemove)
 }

@@ -7,7 +7,7 @@ use crate::docker::format;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Asked, Context, Finish, Stop, Wait};
 use crate::swarm::api::{FileKind, Filters, Network, Request, Service};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 const LISTING: Listing = Listing {
     kind: "*stack.stackContext",
@@ -96,12 +96,9 @@ pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Removes stacks: services first, networks last.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
-    let (mut errors, mut waits) = (Vec::new(), VecDeque::new());
-    for name in context.arguments() {
-        check_name(name)?;
-    }
+    context.map(context.arguments(), |_, name, _| check_name(name))?;
     let detach = context.flags.boolean("detach").unwrap_or(true);
-    for name in context.arguments() {
+    let (waits, errors) = context.each_argument(|context, name| {
         let services = services_of(context, name)??;
         let networks = networks_of(context, name)??;
         let mut files = Vec::new();
@@ -112,7 +109,7 @@ pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
         }
         if services.is_empty() && networks.is_empty() && files.is_empty() {
             context.err(format!("Nothing found in stack: {name}\n"));
-            continue;
+            return Ok(Ok(None));
         }
         let mut failed = remove_services(context, services.iter())?;
         for (kind, file) in &files {
@@ -124,12 +121,11 @@ pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
                 remove(context, "network", &network.name, &network.id, &Request::NetworkRemove(network.id.clone()))?;
         }
         if failed {
-            errors.push(format!("failed to remove some resources from stack: {name}"));
-        } else if !detach {
-            waits.push_back(Wait::Stack { name: name.clone() });
+            return Ok(Err(format!("failed to remove some resources from stack: {name}")));
         }
-    }
-    Ok(Finish { errors, waits })
+        Ok(Ok((!detach).then(|| Wait::Stack { name: name.to_owned() })))
+    })?;
+    Ok(Finish { errors, waits: waits.into_iter().flatten().collect() })
 }
 
 /// Removes services in order. Returns `true` if any removal failed.

@@ -87,14 +87,7 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
 /// Removes volumes.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let force = context.flags.is_set("force");
-    let mut errors = Vec::new();
-    for name in context.arguments() {
-        match context.order(&Request::VolumeRemove { name: name.clone(), force })? {
-            Ok(()) => context.out(format!("{name}\n")),
-            Err(refusal) => errors.push(refusal.text),
-        }
-    }
-    Finish::with(errors)
+    context.order_each(|name| Request::VolumeRemove { name, force })
 }
 
 /// Removes unused volumes.
