@@ -4,9 +4,9 @@ use std::borrow::Borrow;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-/// Results that one memo keeps, at most.
+/// Maximum number of cached results.
 const CAPACITY: usize = 256;
-/// Bytes of a text whose parse is kept, at most.
+/// Maximum length of a text whose parse result is cached, in bytes.
 pub(crate) const LONGEST_TEXT: usize = 1024;
 
 /// Recent results of a function that depends on nothing but its key, so a hit cannot change a run.
@@ -38,7 +38,7 @@ impl<K: Ord, V: Clone> Memo<K, V> {
 }
 
 impl<V: Clone> Memo<String, V> {
-    /// For the result of parsing a user's text. Long texts are not kept, which bounds the memory.
+    /// Caches the result of parsing `text`. Long texts are not cached, which bounds the memory use.
     pub(crate) fn parsed(&self, text: &str, parse: impl FnOnce() -> V) -> V {
         if text.len() <= LONGEST_TEXT { self.get(text, parse) } else { parse() }
     }

@@ -1,4 +1,5 @@
-//! `swarmlab why`: plays a scenario or a recording, and tells why something is as it is at its end, or at another moment.
+//! `swarmlab why`: runs a scenario or replays a recording, and explains an object's state at the end or at a given
+//! time.
 
 use crate::args::WhyArgs;
 use crate::command::scenarios::load_with;
@@ -8,7 +9,7 @@ use swarmlab::observe::why::{Error, Explanation};
 use swarmlab::scenario::run::Options;
 use swarmlab::session::{MAX_RECORDING_BYTES, Recording, Timeline};
 
-/// 0 when it was told, 1 when nothing is known of it, 2 when the file cannot be used.
+/// Returns 0 if the subject was explained, 1 if it is unknown, and 2 if the file is invalid.
 pub fn why(args: &WhyArgs) -> u8 {
     let recording = if super::is_scenario(&args.file) {
         let Some(plan) = load_with(&args.file, &args.overrides.set) else { return 2 };
@@ -60,7 +61,7 @@ pub fn why(args: &WhyArgs) -> u8 {
     told(&timeline.session().explain(&args.subject))
 }
 
-/// Prints what was found.
+/// Prints the explanation or the error, and returns the exit status.
 fn told(found: &Result<Explanation, Error>) -> u8 {
     let locale = super::learn::locale(None);
     match found {

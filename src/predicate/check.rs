@@ -1,6 +1,6 @@
-//! Checks the tree of a condition and makes our own of it: roots, fields, functions, kinds of values.
+//! Type-checks a CEL syntax tree and lowers it to [`Node`]s, resolving roots, fields and functions.
 //!
-//! Names of objects are data and are not checked. It holds the names against the table of `observe`. It evaluates nothing.
+//! Fields are checked against the schema in `observe`. Object names, such as a service's, are data and are not checked.
 
 use cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 use regex::RegexBuilder;
@@ -18,7 +18,7 @@ type Checked = Result<(Node, Type), ConditionError>;
 struct Checker<'a> {
     ranges: &'a BTreeMap<u64, Range>,
     source: &'a str,
-    /// The variables of the macros around, innermost last.
+    /// The variables of the enclosing macros, innermost last.
     locals: Vec<(String, Type)>,
     scope: Scope,
 }
@@ -34,12 +34,12 @@ fn parsed(source: &str, scope: Scope, locals: Vec<(String, Type)>) -> Result<(No
     })
 }
 
-/// The tree of a text whose value may be any, as far as it can be written.
+/// Parses and checks an expression of any type.
 pub(super) fn value(source: &str, scope: Scope) -> Result<Node, ConditionError> {
     Ok(parsed(source, scope, Vec::new())?.0)
 }
 
-/// The tree of a text, checked; its value is a bool or cannot be told beforehand.
+/// Parses and checks a condition. Its type must be bool or dynamic.
 pub(super) fn checked(source: &str, scope: Scope) -> Result<Node, ConditionError> {
     let (node, kind) = parsed(source, scope, Vec::new())?;
     match kind {
@@ -94,7 +94,7 @@ impl Checker<'_> {
         self.ranges.get(&node.id).copied().unwrap_or((0, self.source.len()))
     }
 
-    /// The range of the last name in a node: the field that is wrong, not all that is before it.
+    /// The span of the last occurrence of `name` in a node, so that an error points at the field only.
     fn name_span(&self, node: &IdedExpr, name: &str) -> Range {
         let (start, end) = self.span(node);
         match self.source.get(start..end).and_then(|text| text.rfind(name)) {
@@ -206,7 +206,7 @@ impl Checker<'_> {
         Err(fault(span, format!("unknown name `{name}`"), did_you_mean(name, known.iter().copied())))
     }
 
-    /// The type of a field; an error if what it is read from is known to lack it.
+    /// The type of a field. Fails if the operand's type is known not to have it.
     fn field(&self, node: &IdedExpr, field: &str, of: &Type) -> Result<Type, ConditionError> {
         match of {
             Type::Any => Ok(Type::Any),
@@ -431,7 +431,7 @@ impl Checker<'_> {
             };
             let mut at = self.name_span(node, name);
             if let Some(target) = &call.target {
-                // The name stands behind its target; an argument may repeat it.
+                // A method name follows its target. Search from there, since an argument may contain the same text.
                 let from = self.span(target).1;
                 if let Some(found) = self.source.get(from..span.1).and_then(|text| text.find(name)) {
                     at = (from + found, from + found + name.len());

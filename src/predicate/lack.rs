@@ -1,6 +1,6 @@
-//! What a condition still lacks, part by part, in a form that can be told in any language.
+//! Describes the unmet parts of a condition in a structured, localisable form.
 //!
-//! Only the parts that must all hold are told apart. It judges and prints nothing.
+//! A condition is split into its top-level `&&` operands.
 
 use super::evaluate::Machine;
 use super::syntax::{Function, Kind, Node, Operator, children};
@@ -8,67 +8,67 @@ use super::value::Value;
 use super::{Verdict, evaluate};
 use crate::observe::{Root, View};
 
-/// A part of a condition that does not hold.
+/// An unmet part of a condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Lack {
-    /// No such command was typed, or none that ended and printed so.
+    /// No matching command has run with the required result and output.
     Typed {
-        /// Its words.
+        /// The command's words.
         command: String,
-        /// What it must print.
+        /// Text that the output must contain.
         shows: Option<String>,
-        /// It must end well, or fail.
+        /// Whether it must succeed (`true`) or fail (`false`). `None` accepts both.
         well: Option<bool>,
     },
-    /// A value is another than is wanted.
+    /// A value fails a comparison.
     Value {
-        /// Whose, and which: `web running`.
+        /// The object and field, such as `web running`.
         of: String,
-        /// What it is now; none if that cannot be known.
+        /// The current value, or `None` if it is unknown.
         seen: Option<String>,
-        /// How it must compare.
+        /// The required comparison.
         relation: Relation,
-        /// To what; empty with [`Relation::Any`] and [`Relation::Nothing`].
+        /// The value to compare with. Empty for [`Relation::Any`] and [`Relation::Nothing`].
         wanted: String,
     },
-    /// Time must pass.
+    /// Not enough time has passed.
     Time {
-        /// Seconds that have.
+        /// Seconds elapsed.
         passed: u64,
-        /// Seconds that must.
+        /// Seconds required.
         wanted: u64,
     },
-    /// Anything else.
+    /// Any other expression.
     Other {
-        /// Its place among the parts of this kind, whether they hold or not.
+        /// Its index among all such expressions in the condition, met or not.
         place: usize,
-        /// Its text with the values that are seen.
+        /// Its source text, annotated with the current values.
         shown: String,
     },
 }
 
-/// How a value must compare.
+/// A required comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
     /// Equal.
     Is,
-    /// Another.
+    /// Not equal.
     Not,
-    /// Anything but empty.
+    /// Not empty.
     Any,
-    /// More.
+    /// Greater than.
     More,
-    /// As much, or more.
+    /// Greater than or equal.
     AtLeast,
-    /// As much, or less.
+    /// Less than or equal.
     AtMost,
-    /// It must hold this text.
+    /// Contains the text.
     Holds,
     /// Empty.
     Nothing,
 }
 
-/// The parts of a condition that must all hold.
+/// Collects the top-level `&&` operands.
 fn parts<'a>(node: &'a Node, out: &mut Vec<&'a Node>) {
     match &node.kind {
         Kind::And(a, b) => {
@@ -79,7 +79,7 @@ fn parts<'a>(node: &'a Node, out: &mut Vec<&'a Node>) {
     }
 }
 
-/// The texts of those parts that can only be told in words of their own.
+/// The source text of the parts that have no generated description, so that the lesson must supply one.
 pub(super) fn unspoken(tree: &Node, source: &str, riddle: bool) -> Vec<String> {
     let mut all = Vec::new();
     parts(tree, &mut all);
@@ -87,7 +87,7 @@ pub(super) fn unspoken(tree: &Node, source: &str, riddle: bool) -> Vec<String> {
     own.map(|part| super::explain::text(part, source)).collect()
 }
 
-/// Whether all parts hold but those that ask for certain commands.
+/// Whether all parts hold, ignoring those that require a command for which `left_out` is true.
 pub(super) fn holds_without(tree: &Node, view: &dyn View, left_out: &dyn Fn(&str) -> bool) -> bool {
     let mut all = Vec::new();
     parts(tree, &mut all);
@@ -98,7 +98,7 @@ pub(super) fn holds_without(tree: &Node, view: &dyn View, left_out: &dyn Fn(&str
     })
 }
 
-/// The commands that a part asks for, as far as their words are written out.
+/// Collects the literal command texts, or their literal prefixes, that a part requires.
 fn commands<'a>(node: &'a Node, out: &mut Vec<&'a str>) {
     fn first(node: &Node) -> Option<&str> {
         match &node.kind {
@@ -113,12 +113,12 @@ fn commands<'a>(node: &'a Node, out: &mut Vec<&'a str>) {
     children(node, &mut |child| commands(child, out));
 }
 
-/// How a part can be told without its author; in a riddle no command is named.
+/// The part's recognised form, if it can be described automatically. In a challenge, commands are not revealed.
 fn told(part: &Node, riddle: bool) -> Option<Form<'_>> {
     form(part).filter(|form| !(riddle && matches!(form, Form::Typed { .. })))
 }
 
-/// What is lacking now.
+/// The parts that do not hold now.
 pub(super) fn lacks(tree: &Node, source: &str, view: &dyn View, riddle: bool) -> Vec<Lack> {
     let mut all = Vec::new();
     parts(tree, &mut all);
@@ -137,7 +137,7 @@ pub(super) fn lacks(tree: &Node, source: &str, view: &dyn View, riddle: bool) ->
     lacks
 }
 
-/// A part whose meaning is known, with the expressions that it compares.
+/// A recognised form of a part, with the expressions that it compares.
 enum Form<'a> {
     Typed { command: String, shows: Option<&'a Node>, well: Option<bool> },
     Value { of: String, seen: &'a Node, relation: Relation, wanted: Option<&'a Node> },
@@ -167,7 +167,7 @@ impl Form<'_> {
 fn form(node: &Node) -> Option<Form<'_>> {
     match &node.kind {
         Kind::Call(function, args) => called(*function, args),
-        // Of several ways the first is told.
+        // For alternative commands, describe the first.
         Kind::Or(a, _) => form(a).filter(|first| matches!(first, Form::Typed { .. })),
         Kind::Binary(operator, a, b) => compared(*operator, a, b),
         Kind::Field(..) => Some(Form::Value { of: subject(node)?, seen: node, relation: Relation::Is, wanted: None }),
@@ -212,7 +212,7 @@ fn compared<'a>(operator: Operator, a: &'a Node, b: &'a Node) -> Option<Form<'a>
     Some(Form::Value { of: subject(a)?, seen: a, relation, wanted: Some(b) })
 }
 
-/// What a value is called: `web running`, `raft leader`.
+/// A display name for the value, such as `web running` or `raft leader`.
 fn subject(node: &Node) -> Option<String> {
     match &node.kind {
         Kind::Field(of, field) => match &of.kind {

@@ -1,6 +1,7 @@
-//! From text to the tree of the `cel` crate, within limits; its messages in our words; the range of each node.
+//! Parses a condition with the `cel` crate, within size limits. Rewrites its error messages and computes each node's
+//! source range.
 //!
-//! Macros are left as calls, so that they can be checked and evaluated for what they are.
+//! Macros are not expanded, so that they can be checked and evaluated directly.
 
 use cel::common::ast::{EntryExpr, Expr, IdedExpr, SourceInfo};
 use std::collections::BTreeMap;
@@ -12,7 +13,7 @@ fn error(span: Range, message: impl Into<String>, help: Option<&str>) -> Conditi
     ConditionError { span, message: message.into(), help: help.map(str::to_string) }
 }
 
-/// The tree, and the range of each of its nodes by id.
+/// Returns the syntax tree and the source range of each node, by ID.
 pub(super) fn parsed(source: &str) -> Result<(IdedExpr, BTreeMap<u64, Range>), ConditionError> {
     if source.len() > MAX_CONDITION_BYTES {
         let message = format!("the condition has {} bytes; at most {MAX_CONDITION_BYTES} are allowed", source.len());
@@ -36,7 +37,7 @@ pub(super) fn parsed(source: &str) -> Result<(IdedExpr, BTreeMap<u64, Range>), C
     Ok((tree, ranges))
 }
 
-/// The characters of a condition that are not in a string or a comment.
+/// The characters of a condition that are outside string literals.
 fn outside_strings(source: &str) -> impl Iterator<Item = (usize, char)> {
     let mut quote = None;
     let mut escaped = false;
@@ -62,7 +63,7 @@ fn outside_strings(source: &str) -> impl Iterator<Item = (usize, char)> {
     })
 }
 
-/// The first of the parser's errors, in our words.
+/// Converts the parser's first error to a user-facing one.
 fn first(source: &str, errors: &cel::ParseErrors) -> ConditionError {
     let Some(first) = errors.errors.first() else {
         return error((0, source.len()), "invalid CEL expression", None);
@@ -113,7 +114,7 @@ fn first(source: &str, errors: &cel::ParseErrors) -> ConditionError {
     error(span, format!("unexpected `{text}`"), help)
 }
 
-/// The range of a node: its own token (the crate keeps only that) and all that belongs to it.
+/// Computes a node's full source range from its own token, which is all that the crate keeps, and its children.
 fn range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTreeMap<u64, Range>) -> Range {
     let token = info.offset_for(node.id).map(|(start, stop)| {
         let start = boundary(source, start as usize);
@@ -143,7 +144,8 @@ fn range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTreeMap<u6
     }
     let (mut start, mut end) = all.unwrap_or((0, source.len()));
     if let Some((at, stop)) = token {
-        // A field's name stands behind its dot; a function's before its bracket; brackets are closed.
+        // Extend the range over a field name after the dot, a function name before the parenthesis, and closing
+        // brackets.
         match (&node.expr, source[at..stop].chars().next()) {
             (Expr::Select(select), _) => {
                 let name = source[stop..].find(select.field.as_str()).unwrap_or(0);
@@ -170,7 +172,7 @@ fn boundary(source: &str, at: usize) -> usize {
     at
 }
 
-/// The end of the bracket that opens at a byte.
+/// The offset just past the bracket that closes the one at `open`.
 fn closing(source: &str, open: usize) -> usize {
     let mut depth = 0;
     for (at, c) in outside_strings(&source[open..]) {
@@ -188,7 +190,7 @@ fn closing(source: &str, open: usize) -> usize {
     source.len()
 }
 
-/// A range that begins or ends within brackets, widened to hold them whole.
+/// Extends a range to the left until its parentheses are balanced.
 fn balanced(source: &str, (mut start, end): Range) -> Range {
     for _ in 0..60 {
         let text = &source[start..end];

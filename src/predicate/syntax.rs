@@ -1,6 +1,7 @@
-//! The tree of a condition, checked: names are resolved, macros are nodes of their own, each node knows its text.
+//! The checked syntax tree of a condition: names are resolved, macros have their own nodes, and each node has a source
+//! range.
 //!
-//! It is not the tree of the `cel` crate, from which `check` makes it, and it does not evaluate itself.
+//! `check` builds it from the `cel` crate's tree, and `evaluate` interprets it.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +24,7 @@ pub(super) enum Scope {
     Scenario,
 }
 
-/// An expression and where it stands.
+/// An expression with its source range.
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     pub(super) kind: Kind,
@@ -35,7 +36,7 @@ pub(super) struct Node {
 pub(super) enum Kind {
     Literal(Value),
     Root(Root),
-    /// A variable of a macro: its place on the stack.
+    /// A macro variable, by its index on the stack.
     Local(usize),
     Field(Box<Node>, Text),
     /// `has(x.field)`
@@ -53,18 +54,18 @@ pub(super) enum Kind {
     Macro {
         which: Macro,
         over: Box<Node>,
-        /// For `map` with three arguments: which elements are taken.
+        /// The filter of a three-argument `map`.
         filter: Option<Box<Node>>,
         body: Box<Node>,
     },
-    /// `text.matches(pattern)`, the pattern known beforehand.
+    /// `text.matches(pattern)`, with a precompiled pattern.
     Matches(Box<Node>, Regex),
     /// `before(value)`
     Before(Box<Node>),
     Call(Function, Vec<Node>),
 }
 
-/// Operators of two values that need both.
+/// Binary operators that always evaluate both operands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Operator {
     Equal,
@@ -91,7 +92,7 @@ pub(super) enum Macro {
     Map,
 }
 
-/// The functions that are known.
+/// The built-in functions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Function {
     Size,
@@ -122,14 +123,14 @@ impl Function {
     }
 }
 
-/// What the reference says of a function or macro.
+/// The reference entry of a function or macro.
 #[derive(Clone, Copy, Debug)]
 pub struct FunctionDoc {
-    /// Its name.
+    /// The name.
     pub name: &'static str,
-    /// How it is written.
+    /// The call syntax.
     pub form: &'static str,
-    /// What it gives.
+    /// A description of the result.
     pub about: &'static str,
 }
 
@@ -180,7 +181,7 @@ pub const FUNCTIONS: &[FunctionDoc] = &[
     doc("load", "load(STEP)", "`requests` for one named step; only in a scenario's expectations and measures"),
 ];
 
-/// What only the steps of a lesson may ask besides.
+/// Additional functions that are available only in lesson steps.
 pub const STEP_FUNCTIONS: &[FunctionDoc] = &[
     doc("before", "before(VALUE)", "the value at the start of the step"),
     doc(
@@ -210,7 +211,7 @@ pub fn documentation() -> String {
     out
 }
 
-/// Collects what a tree reads.
+/// Collects the roots that an expression reads.
 pub(super) fn roots(node: &Node, out: &mut BTreeSet<Root>) {
     if let Kind::Root(root) = node.kind {
         out.insert(root);
@@ -227,7 +228,7 @@ pub(super) fn roots(node: &Node, out: &mut BTreeSet<Root>) {
     children(node, &mut |child| roots(child, out));
 }
 
-/// Visits the parts of a node from left to right.
+/// Visits a node's children from left to right.
 pub(super) fn children<'a>(node: &'a Node, visit: &mut dyn FnMut(&'a Node)) {
     match &node.kind {
         Kind::Literal(_) | Kind::Root(_) | Kind::Local(_) => {}
@@ -299,7 +300,7 @@ pub(super) fn reads_requests(node: &Node) -> bool {
     found
 }
 
-/// The first part of a tree that reads the world.
+/// The range of the first subexpression that reads the simulation's state.
 pub(super) fn first_world_access(node: &Node) -> Option<Range> {
     use Function::{Answer, Requests, Resolve, Spread};
     let reads = matches!(node.kind, Kind::Root(_) | Kind::Call(Spread | Answer | Resolve | Requests, _));

@@ -1,4 +1,4 @@
-//! Conditions by example: their values, their explanations, their errors, what is unknown.
+//! Tests of conditions: values, explanations, errors and unknown results.
 
 use std::sync::Arc;
 
@@ -74,7 +74,7 @@ fn what_cannot_be_known_is_unknown() {
     assert_eq!(unknown("tasks.size() > 0 && raft.quorum", &leaderless), "there is no leader");
     assert_eq!(unknown("tasks.size() > 0 || !raft.quorum", &leaderless), "there is no leader");
     assert_eq!(unknown(r#"[1, 2].all(x, x > 0 && nodes["zz"].leader)"#, &full), r#"there is no node "zz""#);
-    // A part that decides makes an unknown one harmless, on either side.
+    // An operand that decides the result absorbs an unknown one, on either side.
     for (source, verdict) in [
         ("tasks.size() > 0 && !raft.quorum", Verdict::False),
         ("!raft.quorum && tasks.size() > 0", Verdict::False),
@@ -277,7 +277,7 @@ fn what_is_lacking_can_be_told_in_any_language() {
     };
     assert_eq!((own, six), (&of, &wanted));
     assert!(lacks.iter().any(|lack| matches!(lack, Lack::Other { place: 1, .. })), "{lacks:?}");
-    // Who is to find a command is not told it.
+    // A challenge does not reveal the required command.
     assert!(condition.unspoken(true).contains(&r#"ran("docker ps")"#.to_owned()));
     assert!(!condition.lacks(&picture(), true).iter().any(|lack| matches!(lack, Lack::Typed { .. })));
 }

@@ -2,7 +2,7 @@
 
 use crate::observe::{self, Object};
 
-/// What is known of a value before it is there.
+/// The static type of an expression.
 #[derive(Clone, Debug)]
 pub(super) enum Type {
     Any,
@@ -31,7 +31,7 @@ impl Type {
         }
     }
 
-    /// What it is called, with its article.
+    /// The type's name with an article, for error messages.
     pub(super) fn noun(&self) -> String {
         match self {
             Self::Any => "a value".into(),
@@ -46,7 +46,7 @@ impl Type {
         }
     }
 
-    /// Whether a value of one may equal a value of the other.
+    /// Whether values of the two types can be compared for equality.
     pub(super) fn comparable(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Any, _) | (_, Self::Any) | (Self::Null, _) | (_, Self::Null) => true,
@@ -57,7 +57,7 @@ impl Type {
 }
 
 pub(super) fn with_article(name: &str) -> String {
-    // There is only one.
+    // This object is a singleton, so use its root's name.
     if name == "consensus" {
         return "`raft`".into();
     }

@@ -1,7 +1,7 @@
-//! The values of conditions, how they compare and how they are written.
+//! Runtime values of conditions: comparison, arithmetic and formatting.
 //!
-//! Numbers of different kinds compare by their value, as CEL has it; overflow and division by zero give no value. Maps are
-//! ordered by their keys.
+//! As in CEL, numbers of different types compare by value, and integer overflow and division by zero are errors. Maps
+//! are ordered by key.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::syntax::Operator;
 use crate::observe::{Datum, Text, Thing, Things};
 
-/// A value while a condition is evaluated.
+/// A runtime value.
 #[derive(Clone, Debug)]
 pub(super) enum Value {
     Null,
@@ -83,7 +83,7 @@ impl From<Datum> for Value {
 }
 
 impl Value {
-    /// What kind of value it is, with its article.
+    /// The type's name with an article, for error messages.
     pub(super) fn noun(&self) -> &'static str {
         match self {
             Self::Null => "null",
@@ -97,7 +97,7 @@ impl Value {
         }
     }
 
-    /// How it is written in a sentence.
+    /// Formats the value for prose, without quotes or brackets.
     pub(super) fn plain(&self) -> String {
         match self {
             Self::Text(text) => text.to_string(),
@@ -106,7 +106,7 @@ impl Value {
         }
     }
 
-    /// How it is written in an explanation.
+    /// Formats the value for an explanation, abbreviating long ones.
     pub(super) fn shown(&self) -> String {
         match self {
             Self::Null => "null".into(),
@@ -132,7 +132,7 @@ impl Value {
         }
     }
 
-    /// Whether it equals another. Values of different kinds never do.
+    /// Whether the values are equal. Values of unrelated types never are.
     pub(super) fn equals(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Null, Self::Null) => true,
@@ -157,7 +157,7 @@ impl Value {
         }
     }
 
-    /// How it compares to another; none if they do not.
+    /// Compares two values. `None` if they are not comparable.
     pub(super) fn order(&self, other: &Self) -> Option<Ordering> {
         Some(match (self, other) {
             (Self::Bool(a), Self::Bool(b)) => a.cmp(b),
@@ -186,17 +186,17 @@ impl Value {
     }
 }
 
-/// A double against a whole number, exactly.
+/// Compares a double with an integer exactly.
 fn of_double(a: f64, b: i128) -> Option<Ordering> {
     if a.is_nan() {
         return None;
     }
-    // The whole part of any double beyond i128 saturates, which keeps the order.
+    // The cast saturates beyond the range of `i128`, which preserves the order.
     let whole = a.trunc() as i128;
     Some(whole.cmp(&b).then_with(|| a.partial_cmp(&a.trunc()).unwrap_or(Ordering::Equal)))
 }
 
-/// The beginning of a long text.
+/// Truncates a text to `most` characters and appends an ellipsis.
 pub(super) fn clipped(text: &str, most: usize) -> String {
     match text.char_indices().nth(most) {
         Some((at, _)) => format!("{}...", &text[..at]),
@@ -204,7 +204,7 @@ pub(super) fn clipped(text: &str, most: usize) -> String {
     }
 }
 
-/// `a operator b` for arithmetic; the error says why there is no value.
+/// Applies an arithmetic operator. The error explains why there is no result.
 pub(super) fn arithmetic(operator: Operator, a: &Value, b: &Value) -> Result<Value, String> {
     use Operator::{Add, Divide, Modulo, Multiply, Subtract};
     let overflow = || format!("integer overflow with operands {} and {}", a.shown(), b.shown());
@@ -233,7 +233,7 @@ pub(super) fn arithmetic(operator: Operator, a: &Value, b: &Value) -> Result<Val
             }
             .ok_or_else(overflow)?,
         ),
-        // Kinder than CEL, which wants int(time) or 5.0 here.
+        // More lenient than CEL, which requires explicit conversions for mixed arithmetic.
         (Add | Subtract | Multiply | Divide, Value::Double(_), Value::Double(_) | Value::Int(_) | Value::Uint(_))
         | (Add | Subtract | Multiply | Divide, Value::Int(_) | Value::Uint(_), Value::Double(_)) => {
             let (x, y) = (double(a), double(b));
@@ -260,7 +260,7 @@ pub(super) fn arithmetic(operator: Operator, a: &Value, b: &Value) -> Result<Val
     })
 }
 
-/// A number as a double.
+/// Converts a number to a double. Other values give NaN.
 pub(super) fn double(value: &Value) -> f64 {
     match value {
         Value::Int(n) => *n as f64,

@@ -1,39 +1,39 @@
-//! The real clock, by which a person waits. No world sees it.
+//! The real-time clock that paces the interactive shell. Simulations never read it.
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a person waits by the real clock")]
 
 use std::time::{Duration as RealDuration, Instant};
 use swarmlab::engine::Duration;
 
-/// From one look at a running command to the next.
+/// Interval between output updates of a running command.
 const FRAME: RealDuration = RealDuration::from_millis(20);
 
-/// The most that counts as one frame: whoever stops the lab with Ctrl-Z does not find that time has run on.
+/// Maximum real time counted per frame, so that virtual time does not jump after Ctrl-Z.
 const LONGEST_FRAME: RealDuration = RealDuration::from_millis(100);
 
-/// So long nobody asks what the lab is doing.
+/// Real time after which a command counts as slow.
 const WONDER: RealDuration = RealDuration::from_secs(2);
 
 /// The most virtual time that passes at one prompt, so that a shell left open overnight does not simulate the night.
 const LONGEST_PAUSE: RealDuration = RealDuration::from_secs(600);
 
-/// For how long a person has looked at a running command.
+/// Measures how long the user has been watching a running command.
 pub struct Clock {
     last: Instant,
     watched: Duration,
 }
 
 impl Clock {
-    /// It begins now.
+    /// Starts the clock.
     pub fn new() -> Self {
         Self { last: Instant::now(), watched: Duration::ZERO }
     }
 
-    /// So long.
+    /// The total real time counted so far.
     pub fn watched(&self) -> Duration {
         self.watched
     }
 
-    /// Whoever waits without seeing anything has begun to wonder.
+    /// Whether the current frame has taken long enough to count as slow.
     pub fn is_long(&self) -> bool {
         self.last.elapsed() > WONDER
     }
@@ -43,7 +43,7 @@ impl Clock {
         Duration::from_millis(self.last.elapsed().min(LONGEST_PAUSE).as_millis() as i64)
     }
 
-    /// Waits until the next look.
+    /// Sleeps until the next frame.
     pub fn next_frame(&mut self) {
         std::thread::sleep(FRAME);
         let now = Instant::now();

@@ -1,4 +1,5 @@
-//! A lesson at the prompt: it hears each line before the lab does, and speaks when a line has ended.
+//! Lessons in the line-based shell. The lesson sees each input line before the lab does, and responds after each
+//! command.
 
 use super::{Autosave, Front, Terminal};
 use std::io::IsTerminal;
@@ -6,7 +7,7 @@ use swarmlab::engine::Time;
 use swarmlab::lesson::{Heard, Teller};
 use swarmlab::session::{Entered, Stop, Timeline, TravelError};
 
-/// Tells a lesson to whoever types or is read. Its exit status, and where it was left.
+/// Runs a lesson on a terminal or on piped input. Returns the exit status and the lesson's final state.
 pub fn learn(mut timeline: Timeline, teller: Teller, autosave: Autosave) -> (u8, Teller) {
     timeline.set_locale(teller.locale());
     timeline.set_in_lesson(true);
@@ -28,7 +29,7 @@ impl Front {
         self.lesson.as_ref().is_some_and(Teller::next_requested)
     }
 
-    /// What is said first.
+    /// Prints the lesson's current step at startup.
     pub(super) fn greet(&mut self) {
         if let Some(lesson) = &mut self.lesson {
             let told = lesson.standing(&self.timeline);
@@ -36,7 +37,7 @@ impl Front {
         }
     }
 
-    /// Whether a line was for the lesson, which has answered then.
+    /// Offers a line to the lesson. Returns true if the lesson handled it and printed a response.
     pub(super) fn is_heard(&mut self, text: &str) -> bool {
         let Some(lesson) = &mut self.lesson else { return false };
         match lesson.hear(&mut self.timeline, text) {
@@ -49,7 +50,7 @@ impl Front {
         }
     }
 
-    /// What the lesson says to what has happened.
+    /// Prints the lesson's feedback on the last command.
     pub(super) fn comment(&mut self) {
         if let Some(lesson) = &mut self.lesson {
             let told = lesson.after(&mut self.timeline);
@@ -60,7 +61,7 @@ impl Front {
         }
     }
 
-    /// Types a line into the lab.
+    /// Enters a line into the lab.
     pub(super) fn type_line(&mut self, text: &str) -> Result<Entered, TravelError> {
         match &mut self.lesson {
             Some(lesson) => lesson.guide.enter(&mut self.timeline, self.terminal, text),
@@ -68,7 +69,7 @@ impl Front {
         }
     }
 
-    /// Lets time pass until the prompt is back.
+    /// Advances the simulation until the prompt returns or `until` is reached.
     pub(super) fn run(&mut self, until: Time) -> Stop {
         match &mut self.lesson {
             Some(lesson) => lesson.guide.run_terminal(&mut self.timeline, self.terminal, until),

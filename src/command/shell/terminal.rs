@@ -1,9 +1,8 @@
-//! The terminal of `swarmlab shell`: keys in, lines out, signals. The only file of the
-//! prompt that touches any of them.
+//! Terminal I/O of `swarmlab shell`: line editing and signals.
 //!
-//! It decides nothing about the lab: what may be completed, whether a line is whole, what the prompt says and how fast time
-//! passes are pure functions of `session`, which the screens call as well. The terminal is in raw mode while a line is
-//! edited and as its owner left it while commands run, so that Ctrl-C and Ctrl-Z reach them as signals.
+//! Completion, line continuation, the prompt and pacing are pure functions in `session`, shared with the terminal UI.
+//! The terminal is in raw mode only while a line is edited, so that Ctrl-C and Ctrl-Z reach running commands as
+//! signals.
 
 mod keys;
 
@@ -27,37 +26,37 @@ use swarmlab::session::path::HistoryFile;
 use swarmlab::session::shell::is_whole;
 use swarmlab::session::{Prompt, Session};
 
-/// How often someone who types unseen is looked after.
+/// Interval between checks for a termination signal while reading hidden input.
 const PATIENCE: std::time::Duration = std::time::Duration::from_millis(100);
 
-/// The names of the menu and of the key that stops the lab, between us and the editor.
+/// Identifiers of the completion menu and the suspend command in the line editor.
 const MENU: &str = "completions";
 const SUSPEND: &str = "suspend";
 
-/// What a person did at the prompt.
+/// The result of reading from the prompt.
 pub enum Typed {
-    /// A whole line, or several.
+    /// A complete input of one or more lines.
     Line(String),
-    /// Ctrl-C; `empty`: there was nothing to give up.
+    /// Ctrl-C. `empty` is true if the line was empty.
     Interrupt { empty: bool },
-    /// Ctrl-P Ctrl-Q in a container's shell: it is left running.
+    /// Ctrl-P Ctrl-Q in a container's shell, which leaves it running.
     Detach,
-    /// Ctrl-D, or nobody is there any more.
+    /// Ctrl-D, a termination signal or a closed terminal.
     End,
 }
 
-/// A person at a terminal.
+/// An interactive terminal.
 pub struct Terminal {
     editor: Reedline,
-    /// Edits the lines that a command asks for: they have a history of their own, and are not of the lab's grammar.
+    /// The editor for input that a command reads. It has its own history and no completion.
     answers: Reedline,
     history: HistoryFile,
-    /// The session that completion asks while a line is edited.
+    /// The session used for completion while a line is edited.
     asked: Arc<Mutex<Option<(Session, HostId)>>>,
-    /// Something stands on the line.
+    /// Whether the current line is non-empty.
     written: Arc<AtomicBool>,
     interrupted: Arc<AtomicBool>,
-    /// The signal that ends the lab, once it has come.
+    /// The termination signal received, or 0.
     ended: Arc<AtomicUsize>,
     colours: bool,
     /// The editor is waiting for keys.
@@ -65,8 +64,7 @@ pub struct Terminal {
 }
 
 impl Terminal {
-    /// The terminal, if there is one with keys and a screen: stdin, stdout and stderr belong to it, and it can do more than a
-    /// typewriter.
+    /// Opens the terminal. Returns `None` unless stdin, stdout and stderr are all a terminal that is not dumb.
     pub fn open() -> Option<Self> {
         let real = std::io::stdin().is_terminal() && std::io::stdout().is_terminal() && std::io::stderr().is_terminal();
         if !real || crate::command::is_dumb_terminal() {
@@ -95,7 +93,7 @@ impl Terminal {
             let hints = DefaultHinter::default().with_style(Style::new().fg(Color::DarkGray)).with_min_chars(2);
             editor.with_hinter(Box::new(Ghost { hints, shown: Arc::clone(&ghost) }))
         } else {
-            // A hint that looks like what was typed would mislead.
+            // Without colour, a hint would look like typed text.
             editor.disable_hints()
         };
         let answers = self::editor(colours, remembered(Vec::new()), &broken, &written)
@@ -104,12 +102,12 @@ impl Terminal {
         Some(Self { editor, answers, history, asked, written, interrupted, ended, colours, editing })
     }
 
-    /// Its columns.
+    /// The width in columns.
     pub fn width(&self) -> Option<u16> {
         terminal::size().ok().map(|(columns, _)| columns).filter(|columns| *columns > 0)
     }
 
-    /// Text of the lab's own, told apart from what Docker says.
+    /// Dims the lab's own text to set it apart from Docker's output.
     pub fn aside(&self, text: &str) -> String {
         if !self.colours {
             return text.to_owned();
@@ -127,7 +125,7 @@ impl Terminal {
         self.interrupted.store(false, Ordering::Relaxed);
     }
 
-    /// Lets a line be edited; `session` is what completion asks.
+    /// Reads a command line, with completion from `session`.
     pub fn line(&mut self, prompt: &Prompt, session: &Session, host: HostId) -> Typed {
         self.complete_from(Some((session.clone(), host)));
         let colour = match (self.colours, prompt.past) {
@@ -138,7 +136,7 @@ impl Terminal {
         let shown = Shown(format!("{} {colour}{}", crate::command::printable(&prompt.host), prompt.rest()));
         self.editing.store(true, Ordering::SeqCst);
         let typed = self.ended().map_or_else(|| edit(&mut self.editor, &shown, &self.written), |_| Typed::End);
-        // Nothing is kept of it: what the session shares with a copy it must copy to change it.
+        // Drop the clone, which would force the session to copy shared state on its next change.
         self.complete_from(None);
         if let Typed::Line(line) = &typed {
             self.history.add(line);
@@ -147,7 +145,7 @@ impl Terminal {
         typed
     }
 
-    /// Lets a line be typed for a command that asks for one behind `prompt`.
+    /// Reads a line for a command that prompts for input.
     pub fn answer(&mut self, prompt: &str) -> Typed {
         let prompt = &crate::command::printable(prompt);
         let shown = Shown(if self.colours { format!("\x1b[39m{prompt}") } else { prompt.to_owned() });
@@ -157,7 +155,7 @@ impl Terminal {
         typed
     }
 
-    /// The same for something that must not be shown.
+    /// Like [`Self::answer`], without echoing the input.
     pub fn secret(&mut self, prompt: &str) -> Typed {
         say!("{prompt}");
         let _ = std::io::Write::flush(&mut std::io::stdout());
@@ -201,23 +199,23 @@ impl Terminal {
         Typed::End
     }
 
-    /// Whether Ctrl-C was pressed since the last time of asking.
+    /// Whether Ctrl-C was pressed since the last call.
     pub fn interrupted(&self) -> bool {
         self.interrupted.swap(false, Ordering::Relaxed)
     }
 
-    /// The number of the signal by which the lab is to end, if one has come.
+    /// The number of the termination signal, if one was received.
     pub fn ended(&self) -> Option<u8> {
         u8::try_from(self.ended.load(Ordering::Relaxed)).ok().filter(|signal| *signal > 0)
     }
 }
 
-/// What a variable of the real environment says, if it says anything.
+/// The value of an environment variable, unless it is unset or empty.
 fn variable(name: &str) -> Option<String> {
     std::env::var_os(name).map(|value| value.to_string_lossy().into_owned()).filter(|value| !value.is_empty())
 }
 
-/// The terminal as its owner left it, whatever happens to us.
+/// Restores the terminal's original mode.
 fn restore() {
     let _ = terminal::disable_raw_mode();
     let _ = execute!(std::io::stdout(), DisableBracketedPaste, cursor::Show);
@@ -231,10 +229,11 @@ fn restore_on_panic() {
     }));
 }
 
-/// Ctrl-C is for the command that runs; what ends a program lets the lab write its recording first.
+/// Registers the signal handlers. SIGINT interrupts the running command; termination signals let the lab save its
+/// recording first.
 fn listen(interrupted: &Arc<AtomicBool>, ended: &Arc<AtomicUsize>, broken: &Arc<AtomicBool>) {
     use signal_hook::consts::{SIGINT, SIGTERM};
-    // Where a signal cannot be asked for, it does what it does everywhere.
+    // If registration fails, the signal keeps its default action.
     let _ = signal_hook::flag::register(SIGINT, Arc::clone(interrupted));
     #[cfg(unix)]
     let ending = [SIGTERM, signal_hook::consts::SIGHUP];
@@ -263,20 +262,20 @@ fn exit_on_hangup(editing: &Arc<AtomicBool>) {
     }
 }
 
-/// Stops the program as Ctrl-Z does everywhere; goes on when it is brought back.
+/// Suspends the process as Ctrl-Z normally does, and returns when it is resumed.
 fn suspend() {
     #[cfg(unix)]
     let _ = signal_hook::low_level::emulate_default_handler(signal_hook::consts::SIGTSTP);
 }
 
-/// The keys of readline.
+/// The readline key bindings.
 fn usual_keys() -> Emacs {
     let mut keys = default_emacs_keybindings();
     let tab = vec![ReedlineEvent::Menu(MENU.into()), ReedlineEvent::MenuNext];
     keys.add_binding(KeyModifiers::NONE, KeyCode::Tab, ReedlineEvent::UntilFound(tab));
     keys.add_binding(KeyModifiers::SHIFT, KeyCode::BackTab, ReedlineEvent::MenuPrevious);
     keys.add_binding(KeyModifiers::CONTROL, KeyCode::Char('z'), ReedlineEvent::ExecuteHostCommand(SUSPEND.into()));
-    // Ctrl-_, which terminals send as this.
+    // Terminals send Ctrl-_ as Ctrl-7.
     keys.add_binding(KeyModifiers::CONTROL, KeyCode::Char('7'), ReedlineEvent::Edit(vec![EditCommand::Undo]));
     Emacs::new(keys)
 }
@@ -312,15 +311,14 @@ fn menu() -> ColumnarMenu {
 }
 
 fn edit(editor: &mut Reedline, prompt: &Shown, written: &AtomicBool) -> Typed {
-    // What was typed while a command ran is read before the terminal changes its mode: only then are its line ends keys, at
-    // each of which the editor stops and leaves the rest for the next line.
-    // With a zero timeout crossterm would not read at all.
+    // Read type-ahead before switching to raw mode. Only then are its newlines parsed as Enter, so that the editor
+    // takes one line at a time. With a zero timeout, crossterm would not read at all.
     let _ = event::poll(std::time::Duration::from_micros(200));
     loop {
         return match editor.read_line(prompt) {
             Ok(Signal::Success(line)) => Typed::Line(line),
             Ok(Signal::CtrlC) => {
-                // In the middle of a search the line is left as it was.
+                // During a history search, Ctrl-C does not clear the line by itself.
                 editor.run_edit_commands(&[EditCommand::Clear]);
                 Typed::Interrupt { empty: !written.load(Ordering::Relaxed) }
             }
@@ -336,13 +334,13 @@ fn edit(editor: &mut Reedline, prompt: &Shown, written: &AtomicBool) -> Typed {
                 say_line!();
                 Typed::End
             }
-            // The end of what can be typed, or a terminal that is gone.
+            // End of input, or the terminal was closed.
             _ => Typed::End,
         };
     }
 }
 
-/// Completion, as the session knows it.
+/// Completes words from the session.
 struct Names(Arc<Mutex<Option<(Session, HostId)>>>);
 
 impl Completer for Names {
@@ -352,7 +350,7 @@ impl Completer for Names {
         let completions = session.complete(*host, text);
         let span = Span::new(completions.start, cursor);
         let suggestion = |found: swarmlab::docker::Completion| Suggestion {
-            // What wants more behind it is gone on with at once.
+            // No space after a word that needs a continuation.
             append_whitespace: !found.word.ends_with(['=', '.']),
             value: found.word,
             description: Some(found.description).filter(|text| !text.is_empty()),
@@ -360,7 +358,7 @@ impl Completer for Names {
             ..Suggestion::default()
         };
         if completions.found.is_empty() {
-            // What stands there stays, as in other shells; an empty menu would say so in capitals.
+            // Keep the word unchanged, as other shells do. An empty menu would print "NO RECORDS FOUND".
             let value = text.get(completions.start..).unwrap_or_default().to_owned();
             return vec![Suggestion { value, span, ..Suggestion::default() }];
         }
@@ -368,7 +366,7 @@ impl Completer for Names {
     }
 }
 
-/// Another line is asked for while a text is not whole.
+/// Requests a continuation line while the input is incomplete.
 struct Whole;
 
 impl Validator for Whole {
@@ -377,7 +375,7 @@ impl Validator for Whole {
     }
 }
 
-/// Shows the line as it is, and notes whether there is one: the editor does not say what Ctrl-C gave up.
+/// A highlighter that only records whether the line is empty, which the editor does not report on Ctrl-C.
 struct Plain(Arc<AtomicBool>);
 
 impl Highlighter for Plain {
@@ -389,7 +387,7 @@ impl Highlighter for Plain {
     }
 }
 
-/// A prompt as the editor wants it: all of it on the left, so that a menu does not take its place.
+/// A prompt rendered entirely as the left part, because an open menu replaces the indicator.
 struct Shown(String);
 
 impl EditorPrompt for Shown {

@@ -70,7 +70,7 @@ impl Journal {
         }
         let finished =
             BufReader::new(&file).split(b'\n').map_while(Result::ok).filter_map(|line| parse(&line)).collect();
-        // Ends the header, or a line that a kill tore.
+        // Terminate the header, or a line truncated by a kill.
         file.write_all(b"\n")?;
         Ok(Self { file: Some((path.to_owned(), file)), finished })
     }
@@ -95,7 +95,7 @@ impl Journal {
     pub fn remove(self) {
         if let Some((path, file)) = self.file {
             drop(file);
-            // A journal that stays behind only saves the next sweep some work.
+            // A leftover journal is harmless.
             let _ = std::fs::remove_file(path);
         }
     }

@@ -258,7 +258,7 @@ pub fn task(task: &Task, state: &State) -> api::Task {
                 exit_code: i64::from(status.exit_code),
             }),
             port_status: api::PortStatus {
-                // As recorded on Docker 29, the engine reports each port twice: once for IPv4 and once for IPv6.
+                // The engine reports each port twice, for IPv4 and for IPv6 (recording docker-29/05).
                 ports: if runs {
                     PortConfig::on_node(&task.ports, status.chosen_ports.as_deref())
                         .flat_map(|config| [port(&config), port(&config)])

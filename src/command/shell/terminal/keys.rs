@@ -1,7 +1,7 @@
-//! What keys mean while a line is edited, where that is not as in readline.
+//! Key handling that differs from readline.
 //!
-//! A suggestion is wiped away before Ctrl-C leaves the line. In a container's shell Ctrl-Z does nothing, and Ctrl-P Ctrl-Q
-//! leaves it running, as `docker attach` has it: a single Ctrl-P waits for the key behind it there, too.
+//! Ctrl-C erases the hint before abandoning the line. In a container's shell, Ctrl-Z is ignored and Ctrl-P Ctrl-Q
+//! detaches. As in `docker attach`, a single Ctrl-P is held until the next key.
 
 use crossterm::event::{Event, KeyCode, KeyEvent, KeyModifiers};
 use crossterm::execute;
@@ -10,18 +10,18 @@ use reedline::{DefaultHinter, EditMode, Emacs, Hinter, History, PromptEditMode, 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The name of the keys that leave a container's shell, between us and the editor.
+/// The editor command for the detach key sequence.
 pub const DETACH: &str = "detach";
 
-/// The keys of a line.
+/// The line editor's key handler.
 pub struct Keys {
-    /// All others.
+    /// The bindings for all other keys.
     pub usual: Emacs,
-    /// The line goes to a container.
+    /// Whether the input goes to a container.
     pub attached: bool,
-    /// A suggestion stands behind the cursor.
+    /// Whether a hint is displayed after the cursor.
     pub ghost: Arc<AtomicBool>,
-    /// Ctrl-P was pressed, and may be the first of two.
+    /// Ctrl-P was pressed and may start the detach sequence.
     pub held: bool,
 }
 
@@ -64,11 +64,11 @@ impl EditMode for Keys {
     }
 }
 
-/// Suggests how a line may go on, behind its end only: elsewhere it could not be wiped away alone.
+/// Shows history hints only at the end of the line, where they can be erased on their own.
 pub struct Ghost {
-    /// What is suggested.
+    /// The source of hints.
     pub hints: DefaultHinter,
-    /// Whether something is.
+    /// Whether a hint is displayed.
     pub shown: Arc<AtomicBool>,
 }
 
