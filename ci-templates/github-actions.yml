@@ -16,7 +16,7 @@ jobs:
       - run: cargo install --locked --root .swarmlab --git "$SWARMLAB_GIT" swarmlab
         env:
           SWARMLAB_GIT: ${{ vars.SWARMLAB_GIT }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: swarmlab
           path: .swarmlab/bin/swarmlab
@@ -30,20 +30,20 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           name: swarmlab
           path: .swarmlab
       # Statuses 1 (failed) and 3 (inconclusive), and the annotations, are left to the merge job.
       - run: |
           chmod +x .swarmlab/swarmlab
-          GITHUB_ACTIONS=false .swarmlab/swarmlab sweep "$SCENARIOS" --seeds "$SEEDS" --shard "$SHARD/$SHARDS" \
+          GITHUB_ACTIONS=false .swarmlab/swarmlab sweep --strict "$SCENARIOS" --seeds "$SEEDS" --shard "$SHARD/$SHARDS" \
             --json "results/shard-$SHARD.json" --shrink --out "results/failures-$SHARD" || [[ $? == [13] ]]
         env:
           SHARD: ${{ matrix.shard }}
           SHARDS: ${{ strategy.job-total }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: shard-${{ matrix.shard }}
           path: results
@@ -54,17 +54,17 @@ jobs:
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           path: .swarmlab
           merge-multiple: true
       - run: |
           chmod +x .swarmlab/swarmlab
           mkdir -p results
-          .swarmlab/swarmlab merge .swarmlab/shard-*.json \
+          .swarmlab/swarmlab merge --strict .swarmlab/shard-*.json \
             --json results/sweep.json --junit results/junit.xml --report results/report.html
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: report

@@ -22,7 +22,7 @@ sweep:
   script:
     # Statuses 1 (failed) and 3 (inconclusive) are left to the merge job.
     - >-
-      .swarmlab/bin/swarmlab sweep "$SCENARIOS" --seeds "$SEEDS" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
+      .swarmlab/bin/swarmlab sweep --strict "$SCENARIOS" --seeds "$SEEDS" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
       --json "results/shard-$CI_NODE_INDEX.json" --shrink --out "results/failures-$CI_NODE_INDEX" || [[ $? == [13] ]]
   artifacts:
     paths: [results]
@@ -31,7 +31,7 @@ merge:
   stage: merge
   script:
     - >-
-      .swarmlab/bin/swarmlab merge results/shard-*.json
+      .swarmlab/bin/swarmlab merge --strict results/shard-*.json
       --json results/sweep.json --junit results/junit.xml --report results/report.html
   artifacts:
     when: always

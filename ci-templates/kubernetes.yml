@@ -1,11 +1,7 @@
 # Needs a ReadWriteMany volume claim named swarmlab that holds a Linux `swarmlab` executable and a `scenarios` folder.
 # The image's C library must be at least as new as the one that the executable was built with.
-#
-#   kubectl apply -f kubernetes.yml -l stage=sweep
-#   kubectl wait --for=condition=complete --timeout=2h job/swarmlab-sweep
-#   kubectl apply -f kubernetes.yml -l stage=merge
-#
-# Delete both Jobs and the volume's `results` folder before the next sweep.
+# kubernetes.sh runs the two Jobs in order and exits with the verdict. The reports are in the volume's `results` folder;
+# delete it when you change the number of shards.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -17,6 +13,7 @@ spec:
   parallelism: 4
   # The replacement of an evicted pod resumes from the journal on the volume.
   backoffLimit: 4
+  activeDeadlineSeconds: 7200
   template:
     spec:
       restartPolicy: Never
@@ -32,7 +29,7 @@ spec:
             # Statuses 1 (failed) and 3 (inconclusive) are left to the merge Job.
             - |
               ((shard = JOB_COMPLETION_INDEX + 1))
-              ./swarmlab sweep scenarios --seeds "$SEEDS" --shard "$shard/$SHARDS" --jobs 2 \
+              ./swarmlab sweep --strict scenarios --seeds "$SEEDS" --shard "$shard/$SHARDS" --jobs 2 \
                 --json "results/shard-$shard.json" --shrink --out "results/failures-$shard" || [[ $? == [13] ]]
           resources:
             requests: { cpu: "2", memory: 512Mi }
@@ -48,6 +45,7 @@ metadata:
   labels: { stage: merge }
 spec:
   backoffLimit: 0
+  activeDeadlineSeconds: 1800
   template:
     spec:
       restartPolicy: Never
@@ -58,7 +56,7 @@ spec:
           command: [bash, -c]
           args:
             - |
-              ./swarmlab merge results/shard-*.json \
+              ./swarmlab merge --strict results/shard-*.json \
                 --json results/sweep.json --junit results/junit.xml --report results/report.html
           volumeMounts:
             - { name: data, mountPath: /data }

@@ -18,17 +18,19 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: ubuntu-22.04, target: x86_64-unknown-linux-gnu }
-          - { os: ubuntu-22.04-arm, target: aarch64-unknown-linux-gnu }
+          # The container's glibc is older than the runner's, so the binary also runs on older distributions.
+          - { os: ubuntu-24.04, container: "rust:1-bookworm", target: x86_64-unknown-linux-gnu }
+          - { os: ubuntu-24.04-arm, container: "rust:1-bookworm", target: aarch64-unknown-linux-gnu }
           - { os: macos-latest, target: aarch64-apple-darwin }
           - { os: macos-15-intel, target: x86_64-apple-darwin }
           - { os: windows-latest, target: x86_64-pc-windows-msvc, suffix: .exe }
     runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
     env:
       PACKAGE: swarmlab-${{ matrix.target }}
       PROGRAM: target/${{ matrix.target }}/dist/swarmlab${{ matrix.suffix }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - name: Build
         run: |
           rustup toolchain install stable --profile minimal --no-self-update
@@ -42,14 +44,14 @@ jobs:
       - name: Package
         run: |
           mkdir "$PACKAGE" dist
-          cp -r "$PROGRAM" README.md LICENSE-APACHE LICENSE-MIT docs "$PACKAGE"
+          cp -r "$PROGRAM" README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT docs "$PACKAGE"
           "$PROGRAM" man > "$PACKAGE/swarmlab.1"
           if [ "$RUNNER_OS" = Windows ]; then
             7z a "dist/$PACKAGE.zip" "$PACKAGE"
           else
             tar -czf "dist/$PACKAGE.tar.gz" "$PACKAGE"
           fi
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.target }}
           path: dist/
@@ -64,7 +66,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - name: Create the release
