@@ -53,14 +53,10 @@ fn programs_change_files_as_they_do_everywhere() {
         ),
         ("echo a | tee /tmp/t; [ -f /tmp/t ] && [ ! -d /tmp/t ] && cat /tmp/t; rm -f /tmp/*; ls /tmp", "a\na\n0"),
         ("echo echo inside > /s.sh; sh /s.sh; A=1; echo $A", "inside\n1\n0"),
-        ("cat f f > f; echo 127.0.0.9 old >> /etc/hosts; grep -c old /etc/hosts", "cat: can't open \\u{27}f\\u{27}"),
+        // The redirection creates `f` before `cat` opens it.
+        ("cat f f > f; echo 127.0.0.9 old >> /etc/hosts; grep -c old /etc/hosts", "1\n0"),
     ] {
-        let expected = expected.replace("\\u{27}", "'");
-        let said = told(&mut lab, script);
-        match script.starts_with("cat f") {
-            true => assert!(said.ends_with("1\n0") || said.contains("1\n"), "{said}"),
-            false => assert_eq!(said, expected, "{script}"),
-        }
+        assert_eq!(told(&mut lab, script), expected, "{script}");
     }
 }
 
