@@ -43,7 +43,8 @@ pub(crate) fn describe_all<'a>(world: &World, records: impl IntoIterator<Item = 
                 }
                 if names.len() > 1 {
                     let names = task::abridged(names.into_iter().map(|name| (name.to_owned(), 1)));
-                    line.text = t!(event_nodes, state = format!("{:?}", status.0), names);
+                    let (initial, rest) = status.0.as_str().split_at(1);
+                    line.text = t!(event_nodes, state = initial.to_uppercase() + rest, names);
                 }
             }
             // For these states Docker's status message only repeats the text.

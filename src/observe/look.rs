@@ -120,7 +120,7 @@ pub(crate) fn raft_text(world: &World) -> Text {
                 name_of(world, progress.id).into(),
                 progress.matched.to_text(),
                 progress.next.to_text(),
-                format!("{:?}", progress.state).to_lowercase().into(),
+                progress.state.name().into(),
                 progress.inflight().to_text(),
                 if progress.recent_active { "yes" } else { "no" }.into(),
             ]);

@@ -19,6 +19,17 @@ pub enum ProgressState {
     Snapshot,
 }
 
+impl ProgressState {
+    /// The name that users see.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Probe => "probe",
+            Self::Replicate => "replicate",
+            Self::Snapshot => "snapshot",
+        }
+    }
+}
+
 /// What the leader knows of one member (also of itself).
 #[derive(Clone, Debug)]
 pub struct Progress {

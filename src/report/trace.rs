@@ -9,6 +9,8 @@
 use crate::scenario::run::Run;
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::object::Mode;
+use crate::swarm::scheduler::Policy;
+use crate::swarm::store::{Decision, Why};
 use crate::swarm::world::World;
 use crate::swarm::world::record::What;
 use serde_json::{Value, json};
@@ -92,10 +94,10 @@ fn fields(world: &World, what: &What) -> Value {
         What::Task { service, slot, node, from, state, desired, err, why, .. } => json!({
             "service": &**service, "slot": slot, "node": node.as_deref(),
             "from": from.map(|(state, desired)| json!({"state": state.as_str(), "desired": desired.as_str()})),
-            "state": state.as_str(), "desired": desired.as_str(), "error": err.as_deref(), "why": format!("{why:?}"),
+            "state": state.as_str(), "desired": desired.as_str(), "error": err.as_deref(), "why": reason(*why),
         }),
         What::TaskRemoved { service, slot, why } => {
-            json!({"service": &**service, "slot": slot, "why": format!("{why:?}")})
+            json!({"service": &**service, "slot": slot, "why": reason(*why)})
         }
         What::ContainerStarted { host: on, name, .. } => json!({"host": host(on), "container": &**name}),
         What::ContainerEnded { host: on, name, code, oom, .. } => {
@@ -108,7 +110,55 @@ fn fields(world: &World, what: &What) -> Value {
     }
 }
 
-/// How many tasks are asked for; `None` where the nodes decide.
+/// The value of the `why` key. These strings are part of the format, whatever the Rust items are called.
+fn reason(why: Why) -> String {
+    let name = match why {
+        Why::Placed(decision) => return placement(decision),
+        Why::Restart(task) => return format!("Restart(TaskKey({}))", task.0),
+        Why::NodeInvalid(task) => return format!("NodeInvalid(TaskKey({}))", task.0),
+        Why::Setup => "Setup",
+        Why::Request => "Request",
+        Why::Allocated => "Allocated",
+        Why::Unplaceable => "Unplaceable",
+        Why::FillSlot => "FillSlot",
+        Why::FillNode => "FillNode",
+        Why::NodeUnfit => "NodeUnfit",
+        Why::Surplus => "Surplus",
+        Why::JobAgain => "JobAgain",
+        Why::NonCompliant => "NonCompliant",
+        Why::ScaleDown => "ScaleDown",
+        Why::ServiceRemoved => "ServiceRemoved",
+        Why::DelayOver => "DelayOver",
+        Why::Update => "Update",
+        Why::UpdateProgress => "UpdateProgress",
+        Why::Reported => "Reported",
+        Why::Heartbeats => "Heartbeats",
+        Why::History => "History",
+        Why::Gone => "Gone",
+        Why::Orphaned => "Orphaned",
+        Why::Joined => "Joined",
+        Why::Renewed => "Renewed",
+        Why::RootRotation => "RootRotation",
+        Why::Role => "Role",
+    };
+    name.to_owned()
+}
+
+fn placement(Decision { at, candidates, of_service, active, stopped, policy }: Decision) -> String {
+    let policy = match policy {
+        Policy::Swarm => "Swarm",
+        Policy::Spread => "Spread",
+        Policy::Binpack => "Binpack",
+        Policy::Random => "Random",
+    };
+    format!(
+        "Placed(Decision {{ at: Time({}), candidates: {candidates}, of_service: {of_service}, active: {active}, \
+         stopped: {stopped:?}, policy: {policy} }})",
+        at.nanos()
+    )
+}
+
+/// The desired number of tasks, or `None` for a global mode.
 fn replicas(mode: Mode) -> Option<u32> {
     match mode {
         Mode::Replicated { replicas } => Some(replicas),

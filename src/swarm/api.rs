@@ -507,7 +507,7 @@ impl ApiError {
     }
 }
 
-/// The gRPC codes that Swarm uses.
+/// The gRPC codes that Swarm uses. Error messages print a variant's name, which must stay gRPC's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[allow(missing_docs, reason = "gRPC's own names")]
 pub enum Code {

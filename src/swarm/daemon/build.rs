@@ -148,7 +148,7 @@ impl Builder<'_> {
         let into_folder = written.ends_with(['/', '.']) || sources.len() > 1 || stage.has_folder(&target);
         let mode = instruction.flag("chmod").map(|mode| u32::from_str_radix(mode, 8).unwrap_or(0o755));
         let mut documents = instruction.documents.iter();
-        stage.record(&format!("{instruction:?} {:?}", other.as_ref().map(|other| &other.contents.id)));
+        stage.record(&format!("{} {:?}", instruction.cache_key(), other.as_ref().map(|other| &other.contents.id)));
         for source in sources {
             let is_archive = source.contains(".tar") || source.ends_with(".tgz");
             let opaque = keyword == "ADD" && (source.contains("://") || is_archive);
@@ -260,7 +260,7 @@ impl Stage {
 
     /// Applies an instruction that needs no build context.
     fn apply(&mut self, instruction: &Instruction, now: Time, assumptions: &mut Vec<Text>) -> Result<(), String> {
-        self.record(&format!("{instruction:?}"));
+        self.record(&instruction.cache_key());
         let text = &instruction.arguments;
         let command = json_array(text).unwrap_or_else(|| self.shell.iter().chain([text]).cloned().collect());
         match instruction.keyword.as_str() {

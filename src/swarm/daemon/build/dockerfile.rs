@@ -20,6 +20,14 @@ pub(super) struct Instruction {
 }
 
 impl Instruction {
+    /// The text that is hashed into an image id. Recordings contain typed ids, so it must not change.
+    pub fn cache_key(&self) -> String {
+        format!(
+            "Instruction {{ keyword: {:?}, flags: {:?}, arguments: {:?}, documents: {:?} }}",
+            self.keyword, self.flags, self.arguments, self.documents
+        )
+    }
+
     pub fn flag(&self, name: &str) -> Option<&str> {
         self.flags.iter().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
     }
