@@ -42,6 +42,7 @@ pub use recording::{
 };
 pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
+pub(crate) use terminal::notice;
 pub use terminal::{Chunk, Terminal, TerminalId};
 pub use timeline::{Branch, Entered, Forked, Shown, Timeline, TravelError};
 
@@ -54,7 +55,7 @@ use crate::net::HostId;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::record::What;
 use crate::swarm::world::{DataCentre, Told, World};
-use shell::{Dialect, ShellError};
+use shell::ShellError;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use terminal::Process;
@@ -243,13 +244,13 @@ impl Session {
     /// # Errors
     /// When the text is not of the shell's grammar; nothing has happened then.
     pub fn type_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
-        let list = shell::parse(text, Dialect::Lab)?;
-        self.begin(id, text, Arc::new(list));
+        shell::check_syntax(text)?;
+        self.submit(id, text);
         Ok(())
     }
 
-    /// Types lines that [`shell::parse`] has accepted. It is `text` that runs, as in a replay.
-    pub fn begin(&mut self, id: TerminalId, text: &str, _parsed: Arc<shell::List>) {
+    /// Like [`Self::type_lines`], for lines whose syntax has been checked.
+    pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         let host = self.terminals[id.0].host;
         self.note(Input::Typed { terminal: id, text: text.into() });
         let (mut lines, mut end) = (Vec::new(), 0);

@@ -1,37 +1,35 @@
-//! On which host the lines of a lesson are meant to be typed. Whoever has looked around elsewhere is led back there first.
+//! The host on which the commands of a lesson step are meant to run. A learner who has moved is taken back to it.
 
 use super::{Lesson, Line};
-use crate::session::shell::{Command, Dialect, List, Verb, parse};
+use crate::session::shell::{Verb, lab_verb, parse_script};
+use crate::shell::syntax::{Command, Kind, List};
+use std::sync::Arc;
 
-/// Stands for a host that only the run knows.
-const SOMEWHERE: &str = "somewhere";
+/// Stands for a host that is known only at run time.
+const UNKNOWN_HOST: &str = "somewhere";
 
-fn list(line: &Line) -> Option<List> {
-    parse(&line.filled_with(SOMEWHERE), Dialect::Lab).ok()
+fn list(line: &Line) -> Option<Arc<List>> {
+    parse_script(&line.filled_with(UNKNOWN_HOST)).ok()
 }
 
-/// The host at which these lines begin, in this step: where a learner sits who has gone the lesson's own way. None where they run
-/// anywhere, or begin by going somewhere.
+/// The host that a learner is on at this step after following the solutions of the earlier ones.
+///
+/// Returns `None` if `lines` can run on any host, or start by choosing one.
 pub(super) fn of(lesson: &Lesson, step: usize, lines: &[Line]) -> Option<String> {
-    let lists: Vec<List> = lines.iter().filter_map(list).collect();
-    let mut commands = lists.iter().flat_map(List::commands);
-    let matters = |command: &&Command| match command {
-        Command::Verb(verb) => matches!(verb.verb, Verb::On { .. } | Verb::Put { .. }),
-        _ => true,
+    let lists: Vec<_> = lines.iter().filter_map(list).collect();
+    let uses_host = |command: &&Command| {
+        command.kind != Kind::Raw || matches!(lab_verb(command), Some(Verb::On { .. } | Verb::Put { .. }))
     };
-    match commands.find(matters)? {
-        Command::Verb(verb) if matches!(verb.verb, Verb::On { .. }) => return None,
-        _ => {}
+    if let Some(Verb::On { .. }) = lab_verb(lists.iter().flat_map(|list| list.commands()).find(uses_host)?) {
+        return None;
     }
-    let mut seat = lesson.on.clone();
+    let mut current = lesson.on.clone();
     for list in lesson.steps[..step].iter().flat_map(|step| &step.solution).filter_map(list) {
         for command in list.commands() {
-            if let Command::Verb(verb) = command
-                && let Verb::On { host } = &verb.verb
-            {
-                seat.clone_from(host);
+            if let Some(Verb::On { host }) = lab_verb(command) {
+                current = host;
             }
         }
     }
-    Some(seat).filter(|seat| seat != SOMEWHERE)
+    Some(current).filter(|host| host != UNKNOWN_HOST)
 }

@@ -12,13 +12,15 @@ use super::read::{File, Table};
 use super::text::Placed;
 use super::{Cluster, FORMAT, HostSpec, MAX_FILES, MAX_REPEATS, Repeat, Scenario, Step, Ties};
 use super::{Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, workload};
+use crate::compat::shell::released_list;
 use crate::docker;
 use crate::engine::Duration;
 use crate::engine::limits::{MAX_DURATION, MAX_REPLICAS, SCENARIO_FILE_BYTES, STEPS};
 use crate::observe::nearest;
 use crate::predicate::Condition;
 use crate::session::shell::verb::KillTarget;
-use crate::session::shell::{self, Command, Dialect, List, PieceKind, SimpleCommand, Span, Verb};
+use crate::session::shell::{self, Span, Verb};
+use crate::shell::syntax::{Command, List};
 
 /// Returns the text of a file next to the scenario, or the reason why it cannot be read.
 type ReadFile<'a> = &'a dyn Fn(&str) -> Result<String, String>;
@@ -208,9 +210,9 @@ pub(crate) fn situation(path: &str, file: &File, top: &Table) -> Scenario {
     }
 }
 
-/// Lines that are typed on such machines, understood and checked as those of a scenario are.
-pub(crate) fn lines(file: &File, cluster: &Cluster, run: &Placed) -> Option<List> {
-    Hosts { file, cluster: Some(cluster) }.lines(run)
+/// Checks the commands of a lesson like those of a scenario step.
+pub(crate) fn lines(file: &File, cluster: &Cluster, run: &Placed) {
+    Hosts { file, cluster: Some(cluster) }.lines(run);
 }
 
 fn files(file: &File, top: &Table) -> BTreeMap<String, String> {
@@ -259,7 +261,7 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             table.missing("run", "run = \"docker node ls\"");
         }
         let first = || cluster.and_then(|cluster| cluster.hosts.first()).map(|host| host.name.clone());
-        let list = run.as_ref().and_then(|run| hosts.lines(run));
+        let list = run.as_ref().and_then(|run| Some(released_list(&run.text, &*hosts.lines(run)?)));
         let jitter = jitter(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         let repeat = repeat(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         table.done();
@@ -270,7 +272,7 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             jitter,
             on: on.map(|on| on.text).or_else(first).unwrap_or_default(),
             run: run.map_or_else(|| "".into(), |run| run.text.into()),
-            list: Arc::new(list.unwrap_or_default()),
+            list: list.unwrap_or_default(),
             repeat,
         });
     }
@@ -341,9 +343,9 @@ impl Hosts<'_, '_> {
         }
     }
 
-    /// The lines of a step, understood and checked.
-    fn lines(&self, run: &Placed) -> Option<List> {
-        match shell::parse(&run.text, Dialect::Lab) {
+    /// Parses and checks the commands of a step.
+    fn lines(&self, run: &Placed) -> Option<Arc<List>> {
+        match shell::parse_script(&run.text) {
             Ok(list) => {
                 self.list(run, &list);
                 if list.items.is_empty() {
@@ -364,17 +366,11 @@ impl Hosts<'_, '_> {
     }
 
     fn list(&self, run: &Placed, list: &List) {
-        for item in &list.items {
-            for pipeline in std::iter::once(&item.first).chain(item.rest.iter().map(|(_, next)| next)) {
-                for command in &pipeline.commands {
-                    match command {
-                        Command::Verb(command) => self.verb(run, &command.verb, &command.text, command.span),
-                        Command::Simple(command) => self.simple(run, command),
-                        Command::Compound(compound) => {
-                            compound.kind.lists().into_iter().for_each(|list| self.list(run, list));
-                        }
-                    }
-                }
+        for command in list.commands() {
+            match shell::lab_verb(command) {
+                Some(verb) => self.verb(run, &verb, &command.text, command.span),
+                None if command.is_compound() => {}
+                None => self.simple(run, command),
             }
         }
     }
@@ -411,7 +407,7 @@ impl Hosts<'_, '_> {
             }
             Verb::WaitUntil { condition, at, .. } => {
                 if let Err(error) = Condition::parse(condition) {
-                    let span = run.range(at.start + error.span.0, at.start + error.span.1);
+                    let span = run.range(span.start + at.start + error.span.0, span.start + at.start + error.span.1);
                     let problem = Problem::new(span, error.message).label("in this condition");
                     self.file.problem(match error.help {
                         Some(help) => problem.help(help),
@@ -425,7 +421,7 @@ impl Hosts<'_, '_> {
 
     /// A program that no host has can never do what the author meant.
     fn program(&self, run: &Placed, name: &str, span: Span) {
-        let known = || crate::shell::commands().chain(crate::session::host_programs()).chain(["[["]);
+        let known = || crate::shell::commands().chain(crate::session::host_programs());
         if known().any(|other| other == name) || shell::may_define(&run.text, name) {
             return;
         }
@@ -441,7 +437,7 @@ impl Hosts<'_, '_> {
     }
 
     /// What the client would refuse before it asks a daemon, where every word is known beforehand.
-    fn docker(&self, run: &Placed, command: &SimpleCommand) {
+    fn docker(&self, run: &Placed, command: &Command) {
         let words: Option<Vec<String>> = command.words[1..].iter().map(|w| w.literal().map(str::to_owned)).collect();
         if let Some(complaint) = words.and_then(|words| docker::refusal(&words)) {
             let problem = Problem::new(run.range(command.span.start, command.span.end), complaint);
@@ -451,14 +447,8 @@ impl Hosts<'_, '_> {
         }
     }
 
-    fn simple(&self, run: &Placed, command: &SimpleCommand) {
-        let pieces = command.words.iter().flat_map(|word| &word.pieces);
-        let values = command.assignments.iter().flat_map(|assignment| &assignment.value.pieces);
-        for piece in pieces.chain(values) {
-            if let PieceKind::Substitution(list) = &piece.kind {
-                self.list(run, list);
-            }
-        }
+    fn simple(&self, run: &Placed, command: &Command) {
+        command.substitutions().into_iter().for_each(|list| self.list(run, list));
         match command.name() {
             Some("docker") => self.docker(run, command),
             Some(name) => return self.program(run, name, command.words[0].span),

@@ -4,7 +4,7 @@ use super::problem::Problem;
 use super::read::{File, Table};
 use super::text::Placed;
 use crate::session::scheduling::{POLICIES, check_name, score_line};
-use crate::session::shell::verb::parse_scheduling;
+use crate::session::shell::verb::parse_command;
 use crate::swarm::scheduler::Policy;
 
 /// The initial policy, and the lab commands to run at time 0.
@@ -49,7 +49,7 @@ fn custom(name: Option<Placed>, score: &Placed) -> Result<String, Problem> {
 fn rebalancer(arguments: &Placed) -> Result<String, Problem> {
     const COMMAND: &str = "rebalance ";
     let line = COMMAND.to_owned() + &arguments.text.replace(['\n', '\r'], " ");
-    parse_scheduling(&line).map(|_| line).map_err(|error| {
+    parse_command(&line).map(|_| line).map_err(|error| {
         let [start, end] = [error.span.start, error.span.end].map(|at| at.saturating_sub(COMMAND.len()));
         Problem::new(arguments.range(start, end), error.message)
             .help("use \"off\", \"on-join\" or \"every=30s budget=2\"")

@@ -6,8 +6,7 @@
 
 mod verbs;
 
-use super::shell::filter::FILTERS;
-use super::shell::{AtCursor, at_cursor, verb};
+use super::shell::{AtCursor, FILTERS, at_cursor, verb};
 use super::{HOME, Session, TerminalId, Timeline};
 use crate::docker::{self, Completion, Objects, Offer};
 use crate::engine::Duration;

@@ -9,7 +9,7 @@ pub(super) use host::login;
 use super::hint::instead;
 use super::machine::selected_machine;
 use super::shell::verb::filled_in;
-use super::shell::{ASKERS, verb_command};
+use super::shell::{ASKERS, join_lines};
 use super::terminal::Process;
 use super::{Session, TerminalId};
 use crate::engine::Duration;
@@ -165,15 +165,11 @@ impl Session {
         (terminal.host, terminal.dir) = (HostId(env.machine), env.dir.clone());
         match effect {
             Effect::Exec(exec) => self.run_program(id, *exec),
-            Effect::RawLine { text, .. } => match verb_command(&text, 0) {
-                Ok(command) => {
-                    let filled = filled_in(&command.text, |name| env.parameter(name).map(str::to_owned));
-                    // With an unset variable, the text must be parsed again so that no stand-in value takes effect.
-                    let unset = || command.text.contains('$').then(|| command.text.clone());
-                    self.run_verb(id, &command, filled.or_else(unset));
-                }
-                Err(error) => terminal.reject(2, error.to_string().into()),
-            },
+            Effect::RawLine { text, .. } => {
+                let text = join_lines(&text);
+                let expanded = filled_in(&text, |name| env.parameter(name).map(str::to_owned));
+                self.run_verb(id, &expanded.unwrap_or(text));
+            }
             _ => {}
         }
     }

@@ -3,8 +3,8 @@
 mod faults;
 
 use super::replay::Script;
-use super::shell::verb::{SchedulingCommand, parse_scheduling};
-use super::shell::{self, Command, Dialect, ShellError, Span, Verb};
+use super::shell::verb::{LabCommand, SchedulingCommand};
+use super::shell::{ShellError, Span, lab_command, parse_script};
 use super::{Input, Session, TerminalId};
 use crate::engine::Time;
 use crate::swarm::rebalancer::Rebalancing;
@@ -24,14 +24,13 @@ impl Pinned {
     pub(crate) fn parse(line: &str) -> Result<Self, ShellError> {
         let expected = |span| ShellError::new(span, "expected `policy` or `rebalance` with an argument");
         let mut pinned = Self::default();
-        for command in shell::parse(line, Dialect::Lab)?.commands() {
-            match command {
-                Command::Verb(verb) if matches!(verb.verb, Verb::Policy(_)) => match parse_scheduling(&verb.text)? {
-                    SchedulingCommand::Policy(chosen @ Some(_)) => pinned.strategy = chosen,
-                    SchedulingCommand::Rebalance(chosen @ Some(_)) => pinned.rebalancing = chosen,
-                    _ => return Err(expected(verb.span)),
-                },
-                _ => return Err(expected(command.span())),
+        for command in parse_script(line)?.commands() {
+            match lab_command(command) {
+                Some(LabCommand::Scheduling(SchedulingCommand::Policy(chosen @ Some(_)))) => pinned.strategy = chosen,
+                Some(LabCommand::Scheduling(SchedulingCommand::Rebalance(chosen @ Some(_)))) => {
+                    pinned.rebalancing = chosen;
+                }
+                _ => return Err(expected(command.span)),
             }
         }
         if pinned.strategy.is_none() && pinned.rebalancing.is_none() {

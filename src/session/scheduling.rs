@@ -1,6 +1,6 @@
 //! The `policy` and `rebalance` commands. Both settings are made by typed lines, so recordings store them.
 
-use super::shell::verb::{SchedulingCommand, parse_scheduling};
+use super::shell::verb::SchedulingCommand;
 use super::{Session, TerminalId};
 use crate::i18n::Text;
 use crate::predicate::ConditionError;
@@ -83,12 +83,12 @@ impl Session {
         self.world.set_scheduling(strategy, self.pinned.rebalancing.unwrap_or(rebalancing), line);
     }
 
-    /// Runs a `policy` or `rebalance` line and describes the resulting setting.
-    pub(super) fn run_scheduling(&mut self, id: TerminalId, line: &str) -> Result<Text, Text> {
+    /// Runs a command that was parsed from `line`, and describes the resulting setting.
+    pub(super) fn run_scheduling(&mut self, id: TerminalId, command: SchedulingCommand, line: &str) -> Text {
         let (mut strategy, mut rebalancing) = (self.world.env.strategy(), self.world.env.scheduling.rebalancing);
-        let description = match parse_scheduling(line).map_err(|error| error.to_string())? {
-            SchedulingCommand::Policy(None) => return Ok(strategy.description()),
-            SchedulingCommand::Rebalance(None) => return Ok(rebalancing.description()),
+        let description = match command {
+            SchedulingCommand::Policy(None) => return strategy.description(),
+            SchedulingCommand::Rebalance(None) => return rebalancing.description(),
             SchedulingCommand::Policy(Some(chosen)) => {
                 strategy = chosen;
                 strategy.description()
@@ -101,6 +101,6 @@ impl Session {
         self.set_scheduling(strategy, rebalancing, line);
         let (event, host) = (self.world.env.kernel.current(), self.terminals[id.0].host);
         self.world.env.remark_command(event, host, line.into());
-        Ok(description)
+        description
     }
 }

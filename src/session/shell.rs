@@ -1,40 +1,30 @@
-//! The language of the lab's prompt, of scenario steps, of lesson solutions and of recordings: words in, a tree out.
+//! The language of the prompt, scenario steps, lesson solutions and recordings.
 //!
-//! It is the shell of docs/shell.md with the lab's own commands ([`Verb`]). This module lets other code inspect a line
-//! ([`parse`]), expand a command ([`expand`](expand::expand)) or run a text [`filter`] without a session.
+//! It is the shell of docs/shell.md, extended with lab commands ([`Verb`]).
 //!
 //! ```
-//! use swarmlab::session::shell::{Command, Dialect, parse};
+//! use swarmlab::session::shell::check_syntax;
 //!
-//! let list = parse("docker service ls | grep web; kill w1", Dialect::Lab).unwrap();
-//! assert_eq!(list.items.len(), 2);
-//! assert!(matches!(list.items[1].first.commands[0], Command::Verb(_)));
-//!
-//! let error = parse("kill", Dialect::Lab).unwrap_err();
-//! assert_eq!(error.message, "`kill` needs a host or a task");
+//! assert!(check_syntax("docker service ls | grep web; kill w1").is_ok());
+//! assert_eq!(check_syntax("kill").unwrap_err().message, "`kill` needs a host or a task");
 //! ```
 
 pub mod amount;
 mod cursor;
-mod detached;
-pub mod expand;
-pub mod filter;
 mod parser;
-pub mod syntax;
 pub mod verb;
 
+pub use crate::compat::shell::{Dialect, expand, filter, parse, syntax, syntax::*};
 pub use crate::shell::{ShellError, Span, line_and_column};
 pub use cursor::{AtCursor, at_cursor};
-pub(crate) use parser::may_define;
-pub use parser::{Dialect, parse};
-pub(super) use parser::{LAB, verb_command};
-pub use syntax::*;
+pub use parser::check_syntax;
+pub(crate) use parser::{LAB, join_lines, lab_command, lab_verb, may_define, parse_script};
 pub use verb::Verb;
 
 /// Whether a text (without the end of its last line) can be taken as it stands, be it right or wrong: no quote, substitution or here-document is still open, and
 /// no backslash goes on with the next line.
 pub fn is_whole(text: &str) -> bool {
-    !crate::shell::parse(text, LAB).is_err_and(|error| error.incomplete)
+    !parse_script(text).is_err_and(|error| error.incomplete)
 }
 
 /// The parts of a text of several lines that are run one after the other, each of them whole but for perhaps the last.
@@ -60,7 +50,13 @@ pub fn steps(text: &str) -> Vec<&str> {
 /// The longest text that [`parse`] accepts, in bytes.
 pub const MAX_SHELL_BYTES: usize = crate::shell::limits::SCRIPT_BYTES;
 
-/// The most common commands of a host besides docker and the [filters](filter::FILTERS).
+/// The names of the text filters, in the order of the documentation.
+pub const FILTERS: &[&str] = &[
+    "grep", "wc", "head", "tail", "sort", "uniq", "awk", "cut", "tr", "sed", "cat", "less", "more", "echo", "printf",
+    "seq", "tee", "base64",
+];
+
+/// The most common commands of a host besides docker and the [`FILTERS`].
 pub const BUILTINS: &[&str] = &[
     "true", ":", "clear", "false", "hostname", "date", "pwd", "ls", "rm", "sleep", "export", "exit", "[", "[[", "bash",
     "break", "cd", "continue", "cp", "env", "eval", "mkdir", "mv", "printenv", "read", "set", "sh", "source", "test",

@@ -141,7 +141,7 @@ const MAX_OUTPUT: usize = 32 << 20;
 const SHELL_PID: u32 = 900;
 
 /// A line from the lab itself, prefixed so that it cannot be mistaken for Docker's output.
-pub(super) fn notice(message: Text) -> Text {
+pub(crate) fn notice(message: Text) -> Text {
     Text::Joined(vec!["swarmlab: ".into(), message.line()], "")
 }
 
@@ -233,7 +233,7 @@ impl Terminal {
             // Every run of a sweep types the same lines.
             static PARSED: Memo<String, Result<Arc<List>, ShellError>> = const { Memo::new() };
         }
-        let parsed = PARSED.with(|memo| memo.parsed(source, || crate::shell::parse(source, super::shell::LAB)));
+        let parsed = PARSED.with(|memo| memo.parsed(source, || super::shell::parse_script(source)));
         let list = parsed.unwrap_or_else(|error| {
             self.announce(error.render(source).trim_end().into());
             Arc::default()

@@ -1,8 +1,8 @@
 //! The lab's own verbs, carried out on the world.
 
 use super::interpreter::{POLL, POLL_EVERY};
-use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, RegistryState, help_text, parse};
-use super::shell::{Verb, VerbCommand};
+use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, RegistryState, help_text};
+use super::shell::verb::{LabCommand, Verb, parse_command};
 use super::terminal::Process;
 use super::timeline::NOW;
 use super::{HOME, Mark, Session, TerminalId, files};
@@ -22,15 +22,13 @@ use std::sync::Arc;
 const LONGEST_HOPE: Duration = Duration::from_hours(24);
 
 impl Session {
-    /// Runs a lab command. `filled` is its text with the variables expanded, if it has any.
-    pub(super) fn run_verb(&mut self, id: TerminalId, command: &VerbCommand, filled: Option<String>) {
-        let typed = filled.as_deref().unwrap_or(&command.text);
-        let words = typed.split_whitespace().map(str::to_owned).collect();
-        self.note_begun(id, words);
-        let done = match filled.map(|text| (parse(&text), text)) {
-            Some((Ok(verb), text)) => self.verb(id, &verb, &text),
-            Some((Err(error), text)) => Err(format!("{error}: {text}").into()),
-            None => self.verb(id, &command.verb, &command.text),
+    /// Runs a lab command whose variables have been expanded.
+    pub(super) fn run_verb(&mut self, id: TerminalId, text: &str) {
+        self.note_begun(id, text.split_whitespace().map(str::to_owned).collect());
+        let done = match parse_command(text) {
+            Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
+            Ok(LabCommand::Scheduling(command)) => Ok(Some(self.run_scheduling(id, command, text).line())),
+            Err(error) => Err(format!("{error}: {text}").into()),
         };
         match done {
             Ok(Some(text)) => {
@@ -248,7 +246,7 @@ impl Session {
             }
             Verb::Backup { host, name } => Fault::Backup { host: self.host(host)?, name: name.clone() },
             Verb::Restore { host, name } => Fault::Restore { host: self.host(host)?, name: name.clone() },
-            Verb::Policy(_) => return Ok(Some(self.run_scheduling(id, text)?.line())),
+            Verb::Policy(_) => unreachable!("the parser returns `LabCommand::Scheduling`"),
             Verb::Registry { state, hosts } => Fault::Registry {
                 change: match state {
                     RegistryState::Down => RegistryChange::Down,

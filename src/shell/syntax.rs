@@ -10,6 +10,20 @@ pub(crate) struct List {
     pub span: Span,
 }
 
+impl List {
+    /// The commands of its own pipelines, without nested ones.
+    pub(crate) fn top_level(&self) -> impl Iterator<Item = &Command> {
+        self.items.iter().flat_map(|chain| &chain.pipelines).flat_map(|pipeline| &pipeline.commands).map(|c| &**c)
+    }
+
+    /// All commands in source order, including those inside compound commands but not those in substitutions.
+    pub(crate) fn commands(&self) -> Vec<&Command> {
+        let mut all = Vec::new();
+        self.top_level().for_each(|command| command.collect(&mut all));
+        all
+    }
+}
+
 /// Pipelines joined by `&&` and `||`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Chain {
@@ -40,6 +54,42 @@ pub(crate) struct Command {
     /// The source of a simple command or a raw line, on one line.
     pub text: Arc<str>,
     pub span: Span,
+}
+
+impl Command {
+    fn collect<'a>(&'a self, all: &mut Vec<&'a Self>) {
+        all.push(self);
+        let lists: Vec<&Arc<List>> = match &self.kind {
+            Kind::Simple | Kind::Raw | Kind::Arithmetic | Kind::Conditional(_) => return,
+            Kind::Function { body, .. } => return body.collect(all),
+            Kind::Group(body) | Kind::Subshell(body) | Kind::For { body, .. } => vec![body],
+            Kind::If { arms, otherwise } => arms.iter().flat_map(|(test, body)| [test, body]).chain(otherwise).collect(),
+            Kind::Loop { test, body, step, .. } => [test, body].into_iter().chain(step).collect(),
+            Kind::Case(arms) => arms.iter().map(|(_, body)| body).collect(),
+        };
+        lists.into_iter().flat_map(|list| list.top_level()).for_each(|command| command.collect(all));
+    }
+
+    /// The words of a simple command, with `None` for each that needs expansion. Empty for other commands.
+    pub(crate) fn literal_words(&self) -> Vec<Option<&str>> {
+        self.words.iter().filter(|_| self.kind == Kind::Simple).map(Word::literal).collect()
+    }
+
+    /// The program that a simple command runs, unless its name needs expansion.
+    pub(crate) fn name(&self) -> Option<&str> {
+        self.words.first().filter(|_| self.kind == Kind::Simple)?.literal()
+    }
+
+    /// Whether it contains other commands.
+    pub(crate) fn is_compound(&self) -> bool {
+        !matches!(self.kind, Kind::Simple | Kind::Raw | Kind::Arithmetic | Kind::Conditional(_))
+    }
+
+    /// The command substitutions in its words and assignments.
+    pub(crate) fn substitutions(&self) -> Vec<&List> {
+        let values = self.assignments.iter().map(|assignment| &assignment.value);
+        self.words.iter().chain(values).flat_map(Word::substitutions).collect()
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -132,6 +182,22 @@ impl Word {
             [Piece { kind: PieceKind::Text(text), .. }] => Some(text),
             _ => None,
         }
+    }
+
+    /// The command substitutions in it, including those in `${..}` and `$((..))`.
+    pub(crate) fn substitutions(&self) -> Vec<&List> {
+        let mut lists = Vec::new();
+        for piece in &self.pieces {
+            match &piece.kind {
+                PieceKind::Text(_) | PieceKind::Parameter(_, None) => {}
+                PieceKind::Parameter(_, Some(modifier)) => {
+                    lists.extend(modifier.operands.iter().flat_map(Self::substitutions));
+                }
+                PieceKind::Substitution(list) => lists.push(&**list),
+                PieceKind::Arithmetic(word) => lists.extend(word.substitutions()),
+            }
+        }
+        lists
     }
 
     /// The word as error messages show it.

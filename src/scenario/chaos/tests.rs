@@ -4,7 +4,7 @@ use super::*;
 use crate::engine::Seed;
 use crate::net::LinkSpec;
 use crate::scenario::Scenario;
-use crate::session::shell::{Dialect, parse};
+use crate::session::shell::check_syntax;
 use std::collections::BTreeMap;
 
 const HOSTS: [&str; 5] = ["m1", "m2", "m3", "w1", "w2"];
@@ -45,7 +45,7 @@ fn every_line_is_of_the_lab_and_every_kind_comes() {
     let mut seen = BTreeMap::new();
     for seed in 0..20 {
         for typed in lines(&chaos(), seed) {
-            assert!(parse(&typed.line, Dialect::Lab).is_ok(), "{}", typed.line);
+            assert!(check_syntax(&typed.line).is_ok(), "{}", typed.line);
             let verb = typed.line.split(' ').next().unwrap_or_default().to_owned();
             // Kinds whose lines begin with the same verb are told apart by how they end or what they set.
             let kind = match (typed.line.rsplit(' ').next().unwrap_or_default(), verb.as_str()) {

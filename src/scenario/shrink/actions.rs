@@ -5,7 +5,8 @@ use crate::net::LinkSpec;
 use crate::scenario::run::{Options, data_centre};
 use crate::scenario::{Plan, Step, chaos};
 use crate::session::shell::verb::{ClockChange, DiskState, KillTarget, LinkState, RegistryState};
-use crate::session::shell::{Command, List, Verb};
+use crate::session::shell::{Verb, lab_command, lab_verb, parse_script};
+use crate::shell::syntax::{Command, Kind, List};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,13 +54,14 @@ fn covers(wide: &Scope, narrow: &Scope) -> bool {
 pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
     let (faults, healthy) = (plan.faults(seed), data_centre(plan, &Options::default()).link);
     let random = plan.steps.len()..plan.steps.len() + chaos::commands(&faults).len();
+    let lists: Vec<_> = steps.iter().map(|step| parse_script(&step.run).unwrap_or_default()).collect();
     let mut actions = Vec::new();
-    for (index, step) in steps.iter().enumerate() {
+    for (index, (step, list)) in steps.iter().zip(&lists).enumerate() {
         // The body of a here-document lies outside its command's span.
         let parts: Vec<(&str, List)> = if random.contains(&index) || step.run.contains("<<") {
-            vec![(&*step.run, (*step.list).clone())]
+            vec![(&*step.run, List::clone(list))]
         } else {
-            let items = step.list.items.iter();
+            let items = list.items.iter();
             items
                 .map(|item| {
                     (&step.run[item.span.start..item.span.end], List { items: vec![item.clone()], span: item.span })
@@ -70,7 +72,7 @@ pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
         for (text, list) in parts {
             let commands = list.commands();
             let effects: Vec<_> = commands.iter().flat_map(|command| effects(command, healthy)).collect();
-            let verb = if let [Command::Verb(only)] = commands[..] { Some(only.verb.clone()) } else { None };
+            let verb = if let [only] = commands[..] { lab_verb(only) } else { None };
             let role = match verb {
                 Some(Verb::Wait(length)) => Role::Wait(length),
                 _ if random.contains(&index) => Role::Fault,
@@ -109,9 +111,10 @@ pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
             actions[recovery].role = Role::Recovery;
         }
     }
+    let delayed: Vec<bool> = steps.iter().zip(&lists).map(|(step, list)| may_be_delayed(step, list)).collect();
     for index in 0..actions.len() {
         if actions[index].role == Role::Fault && !random.contains(&actions[index].step) {
-            link_recoveries(&mut actions, index, steps);
+            link_recoveries(&mut actions, index, steps, &delayed);
         }
     }
     link_shell_state(&mut actions, steps.len());
@@ -136,21 +139,21 @@ fn link_shell_state(actions: &mut [Action], steps: usize) {
     }
 }
 
+/// Whether a step can act later than its position says, because it repeats or waits for a slow command.
+fn may_be_delayed(step: &Step, list: &List) -> bool {
+    let is_slow = |command: &&Command| {
+        lab_command(command).is_none() || matches!(lab_verb(command), Some(Verb::WaitUntil { .. } | Verb::Load { .. }))
+    };
+    step.repeat.is_some() || (list.items.len() > 1 && list.commands().iter().any(is_slow))
+}
+
 /// Makes a fault require every later action that may help to end it, until it has certainly ended.
-fn link_recoveries(actions: &mut [Action], fault: usize, steps: &[Step]) {
+fn link_recoveries(actions: &mut [Action], fault: usize, steps: &[Step], delayed: &[bool]) {
     let mut open: Vec<Scope> = actions[fault].effects.iter().map(|(_, scope)| scope.clone()).collect();
     let repeats = steps[actions[fault].step].repeat.is_some();
     let mut requires = Vec::new();
     for (index, action) in actions.iter_mut().enumerate() {
-        // A step that repeats, or that waits for a slow command, can act later than its position says.
-        let step = &steps[action.step];
-        let is_delayed = || {
-            step.list.commands().iter().any(|command| match command {
-                Command::Verb(command) => matches!(command.verb, Verb::WaitUntil { .. } | Verb::Load { .. }),
-                _ => true,
-            })
-        };
-        if index <= fault && step.repeat.is_none() && !(step.list.items.len() > 1 && is_delayed()) {
+        if index <= fault && !delayed[action.step] {
             continue;
         }
         for (change, scope) in action.effects.iter().filter(|(change, _)| *change != Change::Breaks) {
@@ -171,10 +174,12 @@ fn link_recoveries(actions: &mut [Action], fault: usize, steps: &[Step]) {
 }
 
 fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
-    let words: Vec<&str> = match command {
-        Command::Verb(command) => return verb_effects(&command.verb, &command.text, healthy),
-        Command::Simple(command) => command.words.iter().map(|word| word.literal().unwrap_or_default()).collect(),
-        Command::Compound(_) => Vec::new(),
+    if let Some(verb) = lab_verb(command) {
+        return verb_effects(&verb, &command.text, healthy);
+    }
+    let words: Vec<&str> = match command.kind {
+        Kind::Raw => command.text.split_whitespace().collect(),
+        _ => command.literal_words().into_iter().map(Option::unwrap_or_default).collect(),
     };
     let has = |wanted: &str| words.iter().any(|word| word.rsplit('=').next() == Some(wanted));
     let change = match words[..] {

@@ -13,12 +13,21 @@ use super::{ShellError, Span};
 use crate::engine::Duration;
 use crate::swarm::scheduler::Policy;
 
+pub use crate::compat::shell::parse_verb as parse;
 pub use help::{VerbDoc, documentation, help, table};
 pub(crate) use help::{help_text, overview};
 pub use image::{ImageChange, KEYS as IMAGE_KEYS};
-pub(crate) use read::scheduling::{SchedulingCommand, parse_scheduling};
+pub(crate) use read::scheduling::SchedulingCommand;
 
-/// A line that starts with a verb of the lab, understood.
+/// A parsed lab command.
+#[derive(Clone, Debug)]
+pub(crate) enum LabCommand {
+    Verb(Verb),
+    /// `policy` or `rebalance`.
+    Scheduling(SchedulingCommand),
+}
+
+/// A parsed lab command, as far as this enum can express it.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Verb {
     /// The commands that follow run on this host.
@@ -360,13 +369,6 @@ impl Verb {
             _ => Vec::new(),
         }
     }
-
-    pub(super) fn shifted(mut self, by: usize) -> Self {
-        if let Self::WaitUntil { at, .. } = &mut self {
-            *at = at.shifted(by);
-        }
-        self
-    }
 }
 
 /// Whether a line that begins with `word` is a verb's. `cut` is also a filter: as a verb it has hosts behind it.
@@ -385,9 +387,15 @@ fn host_alone(rest: &str) -> bool {
     (rest.is_empty() || rest.starts_with(char::is_whitespace)) && words.split_whitespace().count() < 2
 }
 
-/// Reads a raw line that starts with a verb.
-pub fn parse(line: &str) -> Result<Verb, ShellError> {
-    read::Reader::new(line).verb()
+/// Parses a lab command whose variables have been expanded.
+pub(crate) fn parse_command(line: &str) -> Result<LabCommand, ShellError> {
+    read::Reader::new(line).command()
+}
+
+/// Parses a lab command before it runs. A number or a duration stands in for its variables.
+pub(crate) fn parse_unexpanded(line: &str) -> Result<Option<LabCommand>, ShellError> {
+    let with = |value: &str| parse_command(&filled_in(line, |_| Some(value.into()))?).ok();
+    parse_command(line).or_else(|error| with("1").or_else(|| with("1s")).ok_or(error)).map(Some)
 }
 
 /// The line with its `$NAME`s and `${NAME}`s written out; none if nothing has changed. One of which nothing is known stays.

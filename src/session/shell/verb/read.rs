@@ -9,7 +9,7 @@ pub(super) mod scheduling;
 use super::super::amount::{Rate, Share};
 use super::help::table;
 use super::words::{Arg, split, unquoted};
-use super::{Aspect, DiskState, KillTarget, LinkState, RegistryState, SeekTarget, ShellError, Span, Verb};
+use super::{Aspect, DiskState, KillTarget, LabCommand, LinkState, RegistryState, SeekTarget, ShellError, Span, Verb};
 use crate::engine::Duration;
 use crate::observe::nearest;
 
@@ -163,15 +163,15 @@ impl<'a> Reader<'a> {
         Some(unquoted(self.line, start, self.line.len()))
     }
 
-    pub(super) fn verb(&mut self) -> Read<Verb> {
+    pub(super) fn command(&mut self) -> Read<LabCommand> {
         let Some(head) = self.take() else {
             return Err(ShellError::new(Span::default(), "expected a lab command"));
         };
         let name = match head.text.as_str() {
-            "ssh" => return self.ssh("ssh HOST"),
+            "ssh" => return self.ssh("ssh HOST").map(LabCommand::Verb),
             "docker-machine" => {
                 self.take();
-                return self.ssh("docker-machine ssh HOST");
+                return self.ssh("docker-machine ssh HOST").map(LabCommand::Verb);
             }
             name => name,
         };
@@ -186,8 +186,11 @@ impl<'a> Reader<'a> {
         if !matches!(doc.name, "wait" | "partition" | "note" | "mark" | "why" | "policy") {
             self.no_operators()?;
         }
-        let verb = self.body()?;
-        self.done(verb)
+        let command = match doc.name {
+            "policy" | "rebalance" => LabCommand::Scheduling(self.scheduling()?),
+            _ => LabCommand::Verb(self.body()?),
+        };
+        self.done(command)
     }
 
     fn ssh(&mut self, form: &str) -> Read<Verb> {
@@ -285,7 +288,6 @@ impl<'a> Reader<'a> {
                 };
                 Verb::Registry { state, hosts: self.for_hosts(state)? }
             }
-            "policy" | "rebalance" => self.scheduling()?,
             "image" => self.image()?,
             "put" => {
                 let local = self.task("a local file")?;

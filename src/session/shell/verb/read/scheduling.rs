@@ -1,41 +1,31 @@
 //! Parses the `policy` and `rebalance` commands.
 
-use super::{Duration, Read, Reader, ShellError, Span, Verb, nearest, unquoted};
+use super::{Duration, Read, Reader, ShellError, Span, nearest, unquoted};
 use crate::session::scheduling::{POLICIES, check_name, custom};
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::Strategy;
 
 /// A command that changes a scheduling setting, or with `None` shows it.
+#[derive(Clone, Debug)]
 pub(crate) enum SchedulingCommand {
     Policy(Option<Strategy>),
     Rebalance(Option<Rebalancing>),
 }
 
-/// Parses a line that starts with `policy` or `rebalance`.
-pub(crate) fn parse_scheduling(line: &str) -> Read<SchedulingCommand> {
-    let mut reader = Reader::new(line);
-    if reader.take().is_some_and(|head| head.text == "rebalance") {
-        reader.verb = "rebalance";
-        reader.rebalancing().map(SchedulingCommand::Rebalance)
-    } else {
-        reader.verb = "policy";
-        reader.strategy().map(SchedulingCommand::Policy)
-    }
-}
-
 impl Reader<'_> {
-    pub(super) fn scheduling(&mut self) -> Read<Verb> {
-        self.next = self.args.len();
-        Ok(Verb::Policy(match parse_scheduling(self.line)? {
-            SchedulingCommand::Policy(Some(Strategy::Docker(policy))) => Some(policy),
-            _ => None,
-        }))
+    pub(super) fn scheduling(&mut self) -> Read<SchedulingCommand> {
+        if self.verb == "rebalance" {
+            self.rebalancing().map(SchedulingCommand::Rebalance)
+        } else {
+            self.strategy().map(SchedulingCommand::Policy)
+        }
     }
 
     fn strategy(&mut self) -> Read<Option<Strategy>> {
         let Some(arg) = self.take() else { return Ok(None) };
         if let Some((name, source)) = self.line[arg.span.start..].split_once('=') {
             check_name(name.trim_end()).map_err(|message| self.error(arg.span, message))?;
+            self.next = self.args.len();
             let source = unquoted(self.line, self.line.len() - source.trim_start().len(), self.line.len());
             return custom(name.trim_end(), &source.text).map(Some).map_err(|error| {
                 let span = Span::new(error.span.0, error.span.1).shifted(source.span.start);

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::detached::Detached;
-use super::{List, Piece, PieceKind, RedirectKind, SimpleCommand, Word};
+use super::syntax::{List, Piece, PieceKind, RedirectKind, SimpleCommand, Word};
 use crate::shell::expand::{Error, Expander};
 use crate::shell::syntax::{self as full, Mode};
 use crate::shell::{self, Environment, Grammar};
@@ -190,7 +190,7 @@ fn full_word(word: &Word) -> Result<full::Word, Error> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Command, Dialect, parse};
+    use super::super::{Dialect, parse, syntax::Command};
     use super::*;
 
     fn run(line: &str, outputs: &[&str]) -> Result<Expanded, ExpandError> {

@@ -14,7 +14,7 @@
 
 use std::sync::Arc;
 
-use super::{Span, Verb};
+use crate::session::shell::{Span, Verb};
 
 /// Commands one after another: what is between `;` and line ends.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -2,7 +2,8 @@
 
 use super::detached::Detached;
 use crate::i18n::t;
-use crate::session::terminal::notice;
+use crate::session::notice;
+pub use crate::session::shell::FILTERS;
 use crate::shell::{Effect, Environment, Flavor, Shell, Stream};
 
 /// What a filter leaves behind.
@@ -20,12 +21,6 @@ pub struct Outcome {
 
 /// Reads a file of the host; none if there is no such file.
 pub type ReadFile<'a> = &'a dyn Fn(&str) -> Option<String>;
-
-/// The names of the filters, in the order of the documentation.
-pub const FILTERS: &[&str] = &[
-    "grep", "wc", "head", "tail", "sort", "uniq", "awk", "cut", "tr", "sed", "cat", "less", "more", "echo", "printf",
-    "seq", "tee", "base64",
-];
 
 /// Runs a filter; none if `argv` does not name one.
 ///

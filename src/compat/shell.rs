@@ -1,0 +1,188 @@
+//! The shell's released syntax tree and the functions that work on it.
+//!
+//! The interpreter and the rest of the library use the tree of `crate::shell::syntax`.
+
+mod detached;
+pub mod expand;
+pub mod filter;
+pub mod syntax;
+
+use crate::session::shell::verb::{self, LabCommand, SchedulingCommand, Verb};
+use crate::session::shell::{LAB, join_lines, lab_command};
+use crate::session::{Session, TerminalId};
+use crate::shell::syntax::{self as full, Kind, Mode};
+use crate::shell::{self, Grammar, ShellError};
+use crate::swarm::scheduler::Strategy;
+use std::sync::Arc;
+use syntax::{
+    AndOr, Assignment, Command, Compound, CompoundKind, Connective, List, Piece, PieceKind, Pipeline, Redirect,
+    RedirectKind, SimpleCommand, VerbCommand, Word,
+};
+
+/// The set of commands that [`parse`] accepts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Dialect {
+    /// The lab's prompt and scripts: programs and lab commands.
+    #[default]
+    Lab,
+    /// A shell inside a container: programs only.
+    Container,
+}
+
+/// Parses one or more lines.
+///
+/// ```
+/// # #![allow(deprecated)]
+/// use swarmlab::session::shell::{Command, Dialect, parse};
+///
+/// let list = parse("docker service ls | grep web; kill w1", Dialect::Lab).unwrap();
+/// assert_eq!(list.items.len(), 2);
+/// assert!(matches!(list.items[1].first.commands[0], Command::Verb(_)));
+/// ```
+pub fn parse(source: &str, dialect: Dialect) -> Result<List, ShellError> {
+    let list = shell::parse(source, if dialect == Dialect::Lab { LAB } else { Grammar::default() })?;
+    Ok(Arc::unwrap_or_clone(released_list(source, &list)))
+}
+
+/// Converts `list`, which was parsed from `source`.
+pub(crate) fn released_list(source: &str, list: &full::List) -> Arc<List> {
+    Outline(source).list(list)
+}
+
+impl Session {
+    /// Types lines that [`parse`] has accepted. Only `text` is used.
+    pub fn begin(&mut self, id: TerminalId, text: &str, _parsed: Arc<List>) {
+        self.submit(id, text);
+    }
+}
+
+/// Parses one lab command.
+pub fn parse_verb(line: &str) -> Result<Verb, ShellError> {
+    verb::parse_command(line).map(released_verb)
+}
+
+/// [`Verb`] cannot gain variants, so a scheduling command that it cannot express becomes `Policy(None)`.
+fn released_verb(command: LabCommand) -> Verb {
+    match command {
+        LabCommand::Verb(verb) => verb,
+        LabCommand::Scheduling(SchedulingCommand::Policy(Some(Strategy::Docker(policy)))) => Verb::Policy(Some(policy)),
+        LabCommand::Scheduling(_) => Verb::Policy(None),
+    }
+}
+
+/// Converts the interpreter's syntax tree of this source to the released one.
+struct Outline<'a>(&'a str);
+
+impl Outline<'_> {
+    fn list(&self, list: &full::List) -> Arc<List> {
+        let chain = |chain: &Arc<full::Chain>| {
+            let rest = chain.pipelines[1..].iter().map(|next| {
+                (if next.needs_success == Some(true) { Connective::And } else { Connective::Or }, self.pipeline(next))
+            });
+            AndOr { first: self.pipeline(&chain.pipelines[0]), rest: rest.collect(), span: chain.span }
+        };
+        Arc::new(List { items: list.items.iter().map(chain).collect(), span: list.span })
+    }
+
+    fn pipeline(&self, pipeline: &full::Pipeline) -> Pipeline {
+        let commands = pipeline.commands.iter().map(|command| self.command(command)).collect();
+        Pipeline { commands, not: pipeline.negated, timed: pipeline.timed, span: pipeline.span }
+    }
+
+    fn command(&self, command: &full::Command) -> Command {
+        let span = command.span;
+        let literal = |text: &str| self.word(&full::Word::of(full::PieceKind::Text(text.into()), span));
+        let assignment = |set: &full::Assignment| {
+            let mut value = self.word(&set.value);
+            if set.append {
+                value
+                    .pieces
+                    .insert(0, Piece { kind: PieceKind::Variable(set.name.clone()), quoted: true, span: set.span });
+            }
+            Assignment { name: set.name.clone(), value, span: set.span }
+        };
+        let mut head = SimpleCommand {
+            assignments: command.assignments.iter().map(assignment).collect(),
+            words: command.words.iter().map(|word| self.word(word)).collect(),
+            redirects: command.redirects.iter().filter_map(|redirect| self.redirect(redirect)).collect(),
+            span,
+        };
+        let kind = match &command.kind {
+            Kind::Simple => return Command::Simple(head),
+            Kind::Raw => {
+                let text = join_lines(&command.text);
+                let Some(parsed) = lab_command(command) else {
+                    head.words.extend(text.split_whitespace().map(literal));
+                    return Command::Simple(head);
+                };
+                let mut verb = released_verb(parsed);
+                if let Verb::WaitUntil { at, .. } = &mut verb {
+                    *at = at.shifted(span.start);
+                }
+                return Command::Verb(VerbCommand { verb, text, span });
+            }
+            Kind::Arithmetic | Kind::Conditional(_) => {
+                head.words.insert(0, literal(if matches!(command.kind, Kind::Arithmetic) { "let" } else { "[[" }));
+                return Command::Simple(head);
+            }
+            Kind::Group(list) | Kind::Subshell(list) => CompoundKind::Group(self.list(list)),
+            Kind::If { arms, otherwise } => CompoundKind::If {
+                arms: arms.iter().map(|(test, body)| (self.list(test), self.list(body))).collect(),
+                otherwise: otherwise.as_ref().map(|list| self.list(list)),
+            },
+            Kind::Case(arms) => CompoundKind::If {
+                arms: arms.iter().map(|(_, body)| (Arc::default(), self.list(body))).collect(),
+                otherwise: None,
+            },
+            Kind::Loop { until, test, body, .. } => {
+                CompoundKind::Loop { until: *until, test: self.list(test), body: self.list(body) }
+            }
+            Kind::For { name, body } => CompoundKind::For { name: name.clone(), body: self.list(body) },
+            Kind::Function { name, body } => {
+                head.words.push(literal(name));
+                let first = Pipeline { commands: vec![self.command(body)], not: false, timed: false, span };
+                CompoundKind::Group(Arc::new(List { items: vec![AndOr { first, rest: Vec::new(), span }], span }))
+            }
+        };
+        Command::Compound(Arc::new(Compound { kind, head }))
+    }
+
+    fn redirect(&self, redirect: &full::Redirect) -> Option<Redirect> {
+        let word = self.word(&redirect.target);
+        let kind = match (redirect.mode, redirect.fd, redirect.target.literal()) {
+            (Mode::Read, ..) => RedirectKind::In(word),
+            (Mode::Here, ..) => RedirectKind::Here(word),
+            (Mode::Duplicate, 2, Some("1")) => RedirectKind::ErrToOut,
+            (Mode::Duplicate, 1, Some("2")) => RedirectKind::OutToErr,
+            (Mode::Duplicate, _, Some(target)) if target == "-" || target.parse::<u8>().is_ok() => return None,
+            (Mode::Duplicate | Mode::Write { both: true, .. }, ..) => RedirectKind::Both(word),
+            (Mode::Write { append: false, .. }, 1, _) => RedirectKind::Out(word),
+            (Mode::Write { append: true, .. }, 1, _) => RedirectKind::Append(word),
+            (Mode::Write { append: false, .. }, ..) => RedirectKind::Err(word),
+            (Mode::Write { append: true, .. }, ..) => RedirectKind::ErrAppend(word),
+        };
+        Some(Redirect { kind, span: redirect.span })
+    }
+
+    fn word(&self, word: &full::Word) -> Word {
+        let mut pieces = Vec::new();
+        for full::Piece { kind, quoted, span } in &word.pieces {
+            let (kind, operands): (_, &[full::Word]) = match kind {
+                full::PieceKind::Text(text) => (PieceKind::Text(text.clone()), &[]),
+                full::PieceKind::Parameter(name, None) if name == "?" => (PieceKind::Status, &[]),
+                full::PieceKind::Parameter(name, None) => (PieceKind::Variable(name.clone()), &[]),
+                full::PieceKind::Parameter(_, Some(modifier)) => {
+                    (PieceKind::Variable(self.0[span.start + 2..span.end - 1].to_owned()), &modifier.operands)
+                }
+                full::PieceKind::Substitution(list) => (PieceKind::Substitution(self.list(list)), &[]),
+                full::PieceKind::Arithmetic(sum) => {
+                    (PieceKind::Sum(self.0[sum.span.start..sum.span.end].to_owned()), std::slice::from_ref(&**sum))
+                }
+            };
+            pieces.push(Piece { kind, quoted: *quoted, span: *span });
+            let nested = operands.iter().flat_map(|operand| self.word(operand).pieces);
+            pieces.extend(nested.filter(|piece| matches!(piece.kind, PieceKind::Substitution(_))));
+        }
+        Word { pieces, span: word.span }
+    }
+}
