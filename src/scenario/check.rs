@@ -18,7 +18,7 @@ use crate::engine::Duration;
 use crate::engine::limits::{MAX_DURATION, MAX_REPLICAS, SCENARIO_FILE_BYTES, STEPS};
 use crate::observe::nearest;
 use crate::predicate::Condition;
-use crate::session::shell::verb::KillTarget;
+use crate::session::shell::verb::{KillTarget, variables};
 use crate::session::shell::{self, Span, Verb};
 use crate::shell::syntax::{Command, List};
 
@@ -382,31 +382,31 @@ impl Hosts<'_, '_> {
             let problem = Problem::new(whole, format!("the time-travel command `{word}` cannot be used in a scenario"));
             self.file.problem(problem.label("interactive use only"));
         }
-        // The bytes of a name in its line; the line itself if it cannot be found.
-        let place = |name: &str| {
-            let edge = |c: Option<char>| c.is_none_or(|c| !c.is_ascii_alphanumeric() && !"-_.".contains(c));
-            let at = text.match_indices(name).find(|(at, _)| {
+        let has_variables = |text: &str| variables(text).next().is_some();
+        let check_host = |name: &str| {
+            let edge = |c: Option<char>| c.is_none_or(|c| !c.is_ascii_alphanumeric() && !"-_.$".contains(c));
+            let literal = text.match_indices(name).map(|(at, _)| at).find(|at| {
                 *at > 0 && edge(text[..*at].chars().next_back()) && edge(text[at + name.len()..].chars().next())
             });
-            match at {
-                Some((at, _)) => run.range(span.start + at, span.start + at + name.len()),
-                None => whole,
+            // A name that comes from a variable is checked when the step runs.
+            match literal {
+                _ if has_variables(name) => {}
+                Some(at) => self.known(name, run.range(span.start + at, span.start + at + name.len())),
+                None if has_variables(text) => {}
+                None => self.known(name, whole),
             }
         };
-        for host in verb.hosts() {
-            self.known(host, place(host));
-        }
+        verb.hosts().into_iter().for_each(check_host);
         match verb {
-            Verb::Kill { target: KillTarget::Named(name) } if !self.is_host(name) && !is_task(name) => {
-                self.file.problem(self.unknown(name, place(name)));
-            }
+            Verb::Kill { target: KillTarget::Named(name) } if !is_task(name) => check_host(name),
             Verb::Open { host, .. } | Verb::Load { host, .. } => {
-                for name in host.split(',').filter(|name| name.parse::<std::net::IpAddr>().is_err()) {
-                    self.known(name, place(name));
-                }
+                host.split(',').filter(|name| name.parse::<std::net::IpAddr>().is_err()).for_each(check_host);
             }
             Verb::WaitUntil { condition, at, .. } => {
-                if let Err(error) = Condition::parse(condition) {
+                // An error that a value could remove is reported when the step runs.
+                if let Err(error) = Condition::parse(condition)
+                    && !variables(condition).any(|(span, _)| span.start <= error.span.1 && error.span.0 <= span.end)
+                {
                     let span = run.range(span.start + at.start + error.span.0, span.start + at.start + error.span.1);
                     let problem = Problem::new(span, error.message).label("in this condition");
                     self.file.problem(match error.help {

@@ -63,7 +63,9 @@ impl Command {
             Kind::Simple | Kind::Raw | Kind::Arithmetic | Kind::Conditional(_) => return,
             Kind::Function { body, .. } => return body.collect(all),
             Kind::Group(body) | Kind::Subshell(body) | Kind::For { body, .. } => vec![body],
-            Kind::If { arms, otherwise } => arms.iter().flat_map(|(test, body)| [test, body]).chain(otherwise).collect(),
+            Kind::If { arms, otherwise } => {
+                arms.iter().flat_map(|(test, body)| [test, body]).chain(otherwise).collect()
+            }
             Kind::Loop { test, body, step, .. } => [test, body].into_iter().chain(step).collect(),
             Kind::Case(arms) => arms.iter().map(|(_, body)| body).collect(),
         };

@@ -4,7 +4,7 @@ use crate::engine::Duration;
 use crate::net::LinkSpec;
 use crate::scenario::run::{Options, data_centre};
 use crate::scenario::{Plan, Step, chaos};
-use crate::session::shell::verb::{ClockChange, DiskState, KillTarget, LinkState, RegistryState};
+use crate::session::shell::verb::{ClockChange, DiskState, KillTarget, LinkState, RegistryState, variables};
 use crate::session::shell::{Verb, lab_command, lab_verb, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
 use std::collections::BTreeMap;
@@ -74,7 +74,7 @@ pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
             let effects: Vec<_> = commands.iter().flat_map(|command| effects(command, healthy)).collect();
             let verb = if let [only] = commands[..] { lab_verb(only) } else { None };
             let role = match verb {
-                Some(Verb::Wait(length)) => Role::Wait(length),
+                Some(Verb::Wait(length)) if !has_variables(commands[0]) => Role::Wait(length),
                 _ if random.contains(&index) => Role::Fault,
                 _ if effects.iter().any(|(change, _)| matches!(change, Change::Breaks | Change::Adjusts)) => {
                     Role::Fault
@@ -173,9 +173,21 @@ fn link_recoveries(actions: &mut [Action], fault: usize, steps: &[Step], delayed
     actions[fault].requires = requires;
 }
 
+fn has_variables(command: &Command) -> bool {
+    variables(&command.text).next().is_some()
+}
+
 fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
     if let Some(verb) = lab_verb(command) {
-        return verb_effects(&verb, &command.text, healthy);
+        let mut effects = verb_effects(&verb, &command.text, healthy);
+        if has_variables(command) {
+            // Its target and values are known only at run time.
+            for (change, scope) in &mut effects {
+                *change = if *change == Change::Repairs { Change::MayRepair } else { *change };
+                scope.truncate(1);
+            }
+        }
+        return effects;
     }
     let words: Vec<&str> = match command.kind {
         Kind::Raw => command.text.split_whitespace().collect(),

@@ -291,6 +291,7 @@ fn without_hosts(action: &Action, removed: &BTreeSet<String>) -> String {
         if left.is_empty() { hosts.join(" ") } else { left.join(" ") }
     };
     match &action.verb {
+        _ if action.text.contains('$') => action.text.clone(),
         Some(Verb::Partition { groups }) => {
             format!("partition {}", groups.iter().map(list).collect::<Vec<_>>().join(" | "))
         }

@@ -87,4 +87,3 @@ fn raw_end(source: &str, in_parentheses: bool) -> usize {
     }
     at
 }
-

@@ -6,6 +6,7 @@
 mod help;
 mod image;
 mod read;
+mod variables;
 mod words;
 
 use super::amount::{Rate, Share};
@@ -18,6 +19,8 @@ pub use help::{VerbDoc, documentation, help, table};
 pub(crate) use help::{help_text, overview};
 pub use image::{ImageChange, KEYS as IMAGE_KEYS};
 pub(crate) use read::scheduling::SchedulingCommand;
+pub use variables::filled_in;
+pub(crate) use variables::{parse_unexpanded, variables};
 
 /// A parsed lab command.
 #[derive(Clone, Debug)]
@@ -390,40 +393,6 @@ fn host_alone(rest: &str) -> bool {
 /// Parses a lab command whose variables have been expanded.
 pub(crate) fn parse_command(line: &str) -> Result<LabCommand, ShellError> {
     read::Reader::new(line).command()
-}
-
-/// Parses a lab command before it runs. A number or a duration stands in for its variables.
-pub(crate) fn parse_unexpanded(line: &str) -> Result<Option<LabCommand>, ShellError> {
-    let with = |value: &str| parse_command(&filled_in(line, |_| Some(value.into()))?).ok();
-    parse_command(line).or_else(|error| with("1").or_else(|| with("1s")).ok_or(error)).map(Some)
-}
-
-/// The line with its `$NAME`s and `${NAME}`s written out; none if nothing has changed. One of which nothing is known stays.
-pub fn filled_in(line: &str, value: impl Fn(&str) -> Option<String>) -> Option<String> {
-    let mut out = String::new();
-    let (mut rest, mut changed) = (line, false);
-    while let Some(at) = rest.find('$') {
-        out += &rest[..at];
-        let behind = &rest[at + 1..];
-        let (open, close) = if behind.starts_with('{') { (1, 1) } else { (0, 0) };
-        let named = &behind[open..];
-        let length = named.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(named.len());
-        let name = &named[..length];
-        let whole = open == 0 || named[length..].starts_with('}');
-        let known = (whole && !name.is_empty()).then(|| value(name));
-        match known.flatten() {
-            Some(text) => {
-                out += &text;
-                rest = &named[length + close..];
-                changed = true;
-            }
-            None => {
-                out.push('$');
-                rest = behind;
-            }
-        }
-    }
-    changed.then(|| out + rest)
 }
 
 /// How many bytes stand before the closing `quote` in `text`, which begins behind the opening one.
