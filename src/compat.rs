@@ -3,4 +3,10 @@
 //! Other modules refer to this one only to re-export a released path, or to convert a released type at a public entry
 //! point. The promises that it keeps are listed in docs/compatibility.md.
 
+#![allow(deprecated)]
+
+pub(crate) mod english;
+pub(crate) mod phrases;
 pub(crate) mod shell;
+mod uncalled;
+pub(crate) mod wording;

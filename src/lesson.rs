@@ -15,7 +15,6 @@ mod input;
 mod judging;
 mod line;
 mod notice;
-mod phrases;
 pub mod progress;
 mod read;
 mod replay;
@@ -33,6 +32,8 @@ use crate::scenario::Scenario;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+#[allow(deprecated)]
+pub use crate::compat::phrases::{Phrases, phrases};
 pub use crate::scenario::{Problem, ScenarioErrors as FileErrors};
 pub use attempt::Attempt;
 pub use course::{Course, Entry, Misconception, Path, Points, Term};
@@ -42,9 +43,9 @@ pub use input::other_layout;
 pub use judging::{Judging, Resolved};
 pub use line::Line;
 pub use notice::Notice;
-pub use phrases::{Phrases, phrases};
 pub use replay::{Claim, Follower};
 pub use restore::{Restored, revision};
+pub(crate) use teller::field_labels;
 pub use teller::{Heard, PATIENCE, Teller, is_complaint, letter, outcomes, wrap};
 pub use translated::TranslatedCourse;
 pub use words::{Language, OptionWords, PredictionWords, StepWords, Words};

@@ -9,7 +9,8 @@ use crate::docker;
 use crate::i18n::Locale;
 use crate::observe::nearest;
 use crate::scenario::read::{File, Table};
-use crate::session::shell::{self, Command, Dialect, List, PieceKind};
+use crate::session::shell::parse_script;
+use crate::shell::syntax::{Command, List};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -277,7 +278,7 @@ fn untaught(course: &Course, place: usize) -> Vec<Problem> {
     for step in &lesson.steps {
         let mut used = BTreeSet::new();
         for line in step.suggested.iter().chain(&step.solution) {
-            if let Ok(list) = shell::parse(&line.filled_with("m1"), Dialect::Lab) {
+            if let Ok(list) = parse_script(&line.filled_with("m1")) {
                 commands(&list, &mut used);
             }
         }
@@ -292,23 +293,17 @@ fn untaught(course: &Course, place: usize) -> Vec<Problem> {
 
 /// Collects the Docker commands used in `list`.
 fn commands(list: &List, used: &mut BTreeSet<&'static str>) {
-    let pipelines = list
-        .items
-        .iter()
-        .flat_map(|chain| std::iter::once(&chain.first).chain(chain.rest.iter().map(|(_, pipeline)| pipeline)));
-    for command in pipelines.flat_map(|pipeline| &pipeline.commands) {
-        let Command::Simple(command) = command else { continue };
-        let values = command.assignments.iter().map(|assignment| &assignment.value);
-        for piece in command.words.iter().chain(values).flat_map(|word| &word.pieces) {
-            if let PieceKind::Substitution(list) = &piece.kind {
-                commands(list, used);
-            }
-        }
-        if command.name() == Some("docker") {
-            let words: Vec<String> = command.words[1..].iter().map_while(|w| w.literal().map(str::to_owned)).collect();
-            used.extend(docker::command_named(&words).map(|(name, _)| name));
-        }
+    for command in list.top_level().filter(|command| !command.is_compound()) {
+        command.substitutions().into_iter().for_each(|list| commands(list, used));
+        used.extend(docker_command(command));
     }
+}
+
+/// The name of the docker subcommand that a command runs, such as `service ls`.
+pub(super) fn docker_command(command: &Command) -> Option<&'static str> {
+    let words: Vec<String> = command.literal_words().into_iter().map_while(|word| word.map(str::to_owned)).collect();
+    let (_, arguments) = words.split_first().filter(|(program, _)| *program == "docker")?;
+    docker::command_named(arguments).map(|(name, _)| name)
 }
 
 /// Reports words in `text` that the glossary disallows.

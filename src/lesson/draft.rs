@@ -2,11 +2,12 @@
 //!
 //! A derived step only checks that the same command was run. The author adds checks of the cluster state.
 
+use super::course::docker_command;
 use super::{Language, Lesson};
-use crate::docker;
 use crate::i18n::{Locale, Text, t};
-use crate::session::shell::{Command, Dialect, List, parse};
-use crate::session::{Input, Recording, is_reading};
+use crate::session::shell::parse_script;
+use crate::session::{Input, Recording, is_reading_line};
+use crate::shell::syntax::List;
 use crate::swarm::object::Role;
 use std::fmt::Write;
 
@@ -73,13 +74,13 @@ pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
     let mut commands: Vec<String> = Vec::new();
     for entry in recording.inputs.iter() {
         let Input::Typed { text, .. } = &entry.input else { continue };
-        let Ok(list) = parse(text, Dialect::Lab) else { continue };
+        let Ok(list) = parse_script(text) else { continue };
         let known = names(&list);
-        let fault = known.is_empty() && !is_reading(&list);
+        let fault = known.is_empty() && !is_reading_line(text);
         commands.extend(known.into_iter().filter(|name| !commands.contains(name)).collect::<Vec<_>>());
         match steps.last_mut() {
             _ if fault => steps.push((Some(text.trim()), Vec::new())),
-            Some((_, lines)) if is_reading(&list) || lines.is_empty() => lines.push(text.trim()),
+            Some((_, lines)) if is_reading_line(text) || lines.is_empty() => lines.push(text.trim()),
             _ => steps.push((None, vec![text.trim()])),
         }
     }
@@ -100,7 +101,7 @@ pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
             let _ = writeln!(out, "fault = {}", quoted(fault));
         }
         let typed = lines.iter().rev().find_map(|line| {
-            let list = parse(line, Dialect::Lab).ok()?;
+            let list = parse_script(line).ok()?;
             names(&list).pop().map(|name| format!("docker {name}"))
         });
         let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
@@ -115,16 +116,5 @@ pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
 
 /// The names of the Docker commands in `list`.
 fn names(list: &List) -> Vec<String> {
-    let pipelines = list
-        .items
-        .iter()
-        .flat_map(|chain| std::iter::once(&chain.first).chain(chain.rest.iter().map(|(_, pipeline)| pipeline)));
-    let commands = pipelines.flat_map(|pipeline| &pipeline.commands);
-    let words = commands.filter_map(|command| match command {
-        Command::Simple(command) if command.name() == Some("docker") => {
-            Some(command.words[1..].iter().map_while(|word| word.literal().map(str::to_owned)).collect::<Vec<_>>())
-        }
-        _ => None,
-    });
-    words.filter_map(|words| docker::command_named(&words).map(|(name, _)| name.to_owned())).collect()
+    list.top_level().filter_map(docker_command).map(str::to_owned).collect()
 }

@@ -4,7 +4,6 @@
 
 use super::input::{command_alias, other_layout};
 use super::judging::{Judging, StepView};
-use super::phrases::{Phrases, phrases};
 use super::{Flow, Guide, Language, Line, PAGE, Phase, PredictionWords, Resolved, StepWords, Words, seat};
 use crate::engine::Duration;
 use crate::i18n::{Locale, Text, t};
@@ -15,7 +14,7 @@ use unicode_width::UnicodeWidthStr;
 mod missing;
 mod predictions;
 
-pub(super) use missing::field_labels;
+pub(crate) use missing::field_labels;
 
 /// Default text width, in columns.
 const WIDTH: usize = 78;
@@ -207,11 +206,6 @@ impl Teller {
     /// The language of the lesson's messages.
     pub fn locale(&self) -> Locale {
         self.locale
-    }
-
-    /// The table of lesson messages; English for a locale that is not a [`Language`].
-    pub fn phrases(&self) -> &'static Phrases {
-        phrases(Language::of(self.locale.code()).unwrap_or_default())
     }
 
     /// The lesson's text.

@@ -1,6 +1,6 @@
 //! Translatable descriptions of trace records, shared by the event log, the terminal UI and `why`.
 
-pub(super) mod task;
+pub(crate) mod task;
 
 pub(crate) use task::{TaskEvent, task_reason};
 

@@ -89,7 +89,7 @@ fn subject(path: &str) -> Text {
 }
 
 /// The condition fields that have a translated label.
-pub(in crate::lesson) fn field_labels() -> Vec<(&'static str, Text)> {
+pub(crate) fn field_labels() -> Vec<(&'static str, Text)> {
     vec![
         ("availability", t!(lesson_field_availability)),
         ("commit", t!(lesson_field_commit)),

@@ -110,7 +110,7 @@ pub(crate) fn task_reason(world: &World, record: &Record<What>) -> Option<Text> 
 }
 
 /// Like [`task_reason`], with `node_problem` to look up what was wrong with a task's node.
-pub(in crate::observe) fn reason(what: &What, node_problem: impl Fn(TaskKey) -> Option<Text>) -> Option<Text> {
+pub(crate) fn reason(what: &What, node_problem: impl Fn(TaskKey) -> Option<Text>) -> Option<Text> {
     use TaskEvent as Event;
     let What::Task { task, err, why, by_node, .. } = what else { return None };
     let problem = |task: &TaskKey| node_problem(*task).unwrap_or_else(|| t!(event_node_unavailable));

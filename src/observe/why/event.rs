@@ -1,25 +1,15 @@
 //! The causes and effects of a single event, for the time-travel views.
 
+#[allow(deprecated)]
+pub use crate::compat::english::{Step, way_back};
+
 use super::History;
 use crate::engine::{EventId, Time};
 use crate::i18n::Text;
 use crate::swarm::world::World;
 use std::collections::BTreeSet;
 
-/// An event on the way back to what began something.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Step {
-    /// Which.
-    pub event: EventId,
-    /// When.
-    pub at: Time,
-    /// What happened.
-    pub text: String,
-    /// Why, where that is known.
-    pub reason: Option<String>,
-}
-
-/// A [`Step`] in no particular language.
+/// One event in a chain of causes.
 pub(crate) struct Cause {
     pub(crate) event: EventId,
     pub(crate) at: Time,
@@ -36,18 +26,7 @@ impl History<'_> {
     }
 }
 
-/// The way from an event back to what began it, itself first, in at most so many steps. Nothing where the trace has forgotten it.
-pub fn way_back(world: &World, event: EventId, most: usize) -> Vec<Step> {
-    let in_english = |Cause { event, at, text, reason }| Step {
-        event,
-        at,
-        text: text.to_string(),
-        reason: reason.map(|reason| reason.to_string()),
-    };
-    causes(world, event, most).into_iter().map(in_english).collect()
-}
-
-/// Like [`way_back`], in no particular language.
+/// The chain of causes of an event, starting with the event, in at most `most` steps. Empty if it has left the trace.
 pub(crate) fn causes(world: &World, event: EventId, most: usize) -> Vec<Cause> {
     let history = History::of(world);
     let (mut steps, mut seen): (Vec<Cause>, _) = (Vec::new(), BTreeSet::new());

@@ -1,5 +1,8 @@
 //! Traces a failed request to the command or fault behind it.
 
+#[allow(deprecated)]
+pub use crate::compat::english::{nameless, origin};
+
 use super::History;
 use super::explanation::Explanation;
 use super::faults::Part;
@@ -12,13 +15,8 @@ use crate::swarm::object::{Id, Mode, TaskState};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, World};
 
-/// The lines for it; none where nothing is known.
-pub fn origin(world: &World, trouble: Trouble, at: Time) -> String {
-    of_trouble(world, trouble, at).to_string()
-}
-
-/// Like [`origin`], in no particular language.
-pub(super) fn of_trouble(world: &World, trouble: Trouble, at: Time) -> Explanation {
+/// Explains why a request failed at time `at`. Empty if the cause is unknown.
+pub(crate) fn of_trouble(world: &World, trouble: Trouble, at: Time) -> Explanation {
     let history = History::of(world);
     let end = history.records.partition_point(|record| record.at <= at);
     let mut out = Explanation::default();
@@ -34,13 +32,8 @@ pub(super) fn of_trouble(world: &World, trouble: Trouble, at: Time) -> Explanati
     history.with_origin(place, out)
 }
 
-/// The same for a name that stands for nothing: who took the service of that name its tasks, if there was one.
-pub fn nameless(world: &World, name: &str, at: Time) -> String {
-    of_unresolved_name(world, name, at).to_string()
-}
-
-/// Like [`nameless`], in no particular language.
-pub(super) fn of_unresolved_name(world: &World, name: &str, at: Time) -> Explanation {
+/// Explains why a name did not resolve: what removed the service of that name or its tasks, if there was one.
+pub(crate) fn of_unresolved_name(world: &World, name: &str, at: Time) -> Explanation {
     let history = History::of(world);
     let end = history.records.partition_point(|record| record.at <= at);
     let name = name.strip_prefix("tasks.").unwrap_or(name);

@@ -169,11 +169,6 @@ impl State {
         self.members.iter().find(|member| member.node == node)
     }
 
-    /// The node of this id.
-    pub fn node_by_id(&self, id: Id) -> Option<&Arc<Node>> {
-        self.nodes.values().find(|node| node.id == id)
-    }
-
     /// The network that carries the routing mesh.
     pub fn ingress(&self) -> Option<&Arc<Network>> {
         self.networks.values().find(|network| network.spec.ingress)

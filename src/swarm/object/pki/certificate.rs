@@ -1,7 +1,7 @@
 //! A node's certificate: who it is, in which role, of which cluster, signed by whom, and valid when
 //! (raft-and-security.md §6.1, §6.4, §6.6).
 
-use super::root::{RootCa, RootId};
+use super::root::RootId;
 use crate::engine::{Duration, Time};
 use crate::swarm::api::time::{rfc1123, rfc3339};
 use crate::swarm::object::{Id, Role};
@@ -125,17 +125,6 @@ impl Certificate {
     /// From the first to the last moment.
     pub fn validity(&self) -> Duration {
         self.not_after - self.not_before
-    }
-
-    /// The trust root must be valid, too; twenty years are long, but a clock may be set to anything.
-    pub fn root_error(root: &RootCa, wall: Time) -> Option<TlsError> {
-        if wall < root.not_before {
-            Some(TlsError::OutOfTime { wall, bound: root.not_before, after: false })
-        } else if wall > root.not_after() {
-            Some(TlsError::OutOfTime { wall, bound: root.not_after(), after: true })
-        } else {
-            None
-        }
     }
 }
 

@@ -1,8 +1,7 @@
-//! The public table of lesson messages, filled from `locales/*/lesson.ftl`.
+//! The released table of lesson messages, filled from `locales/*/lesson.ftl`.
 
-use super::Language;
-use super::teller::field_labels;
 use crate::i18n::{Locale, Text, t};
+use crate::lesson::{Language, Teller, field_labels};
 #[cfg(doc)]
 use crate::predicate::Relation;
 use std::sync::OnceLock;
@@ -108,6 +107,7 @@ pub struct Phrases {
 }
 
 /// Returns the lesson messages in one language.
+#[deprecated(note = "`Teller` renders these messages in every locale")]
 pub fn phrases(language: Language) -> &'static Phrases {
     static TABLES: [OnceLock<Phrases>; Language::ALL.len()] = [const { OnceLock::new() }; Language::ALL.len()];
     TABLES[language as usize].get_or_init(|| render(language.into()))
@@ -183,5 +183,13 @@ fn render(locale: Locale) -> Phrases {
         .map(text),
         fields: field_labels().into_iter().map(|(field, label)| (field, text(label))).collect::<Vec<_>>().leak(),
         states: ["", text(t!(lesson_state_started)), text(t!(lesson_state_assisted)), text(t!(lesson_state_done))],
+    }
+}
+
+impl Teller {
+    /// The table of lesson messages; English for a locale that is not a [`Language`].
+    #[deprecated(note = "`Teller` renders these messages in every locale")]
+    pub fn phrases(&self) -> &'static Phrases {
+        phrases(Language::of(self.locale().code()).unwrap_or_default())
     }
 }

@@ -1,0 +1,44 @@
+//! Released functions that return English text, where the library itself passes translatable messages.
+
+use crate::engine::{EventId, Time};
+use crate::observe::why::event::{Cause, causes};
+use crate::observe::why::request::{of_trouble, of_unresolved_name};
+use crate::swarm::network::path::Trouble;
+use crate::swarm::world::World;
+
+/// One event in a chain of causes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Step {
+    /// The event.
+    pub event: EventId,
+    /// Its time.
+    pub at: Time,
+    /// Its description.
+    pub text: String,
+    /// Its reason, if one is known.
+    pub reason: Option<String>,
+}
+
+/// The chain of causes of an event, starting with the event, in at most `most` steps. Empty if it has left the trace.
+#[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
+pub fn way_back(world: &World, event: EventId, most: usize) -> Vec<Step> {
+    let in_english = |Cause { event, at, text, reason }| Step {
+        event,
+        at,
+        text: text.to_string(),
+        reason: reason.map(|reason| reason.to_string()),
+    };
+    causes(world, event, most).into_iter().map(in_english).collect()
+}
+
+/// Explains why a request failed at time `at`. Empty if the cause is unknown.
+#[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
+pub fn origin(world: &World, trouble: Trouble, at: Time) -> String {
+    of_trouble(world, trouble, at).to_string()
+}
+
+/// Explains why a name did not resolve at time `at`.
+#[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
+pub fn nameless(world: &World, name: &str, at: Time) -> String {
+    of_unresolved_name(world, name, at).to_string()
+}

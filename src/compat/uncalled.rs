@@ -1,0 +1,30 @@
+//! Released methods that the library no longer calls.
+
+use crate::engine::Time;
+use crate::swarm::object::pki::certificate::{Certificate, TlsError};
+use crate::swarm::object::pki::root::RootCa;
+use crate::swarm::object::{Id, Node};
+use crate::swarm::store::State;
+use std::sync::Arc;
+
+impl Certificate {
+    /// The error for a root certificate that is not valid at wall-clock time `wall`.
+    #[deprecated(note = "the simulator does not use it")]
+    pub fn root_error(root: &RootCa, wall: Time) -> Option<TlsError> {
+        if wall < root.not_before {
+            Some(TlsError::OutOfTime { wall, bound: root.not_before, after: false })
+        } else if wall > root.not_after() {
+            Some(TlsError::OutOfTime { wall, bound: root.not_after(), after: true })
+        } else {
+            None
+        }
+    }
+}
+
+impl State {
+    /// The node with this id.
+    #[deprecated(note = "the simulator does not use it")]
+    pub fn node_by_id(&self, id: Id) -> Option<&Arc<Node>> {
+        self.nodes.values().find(|node| node.id == id)
+    }
+}

@@ -1,0 +1,38 @@
+//! Event descriptions in the wording of release 0.1.0, which is kept in `locales/en-legacy`.
+
+use crate::engine::Record;
+use crate::i18n::Locale;
+use crate::observe::events::{self, TaskEvent};
+use crate::observe::words::mention;
+use crate::swarm::object::Mode;
+use crate::swarm::world::World;
+use crate::swarm::world::record::What;
+
+/// Describes a task transition as a verb, the task's name and a reason.
+#[deprecated(note = "the wording is that of release 0.1.0; use `report::story`")]
+pub fn task_words(what: &What) -> Option<(&'static str, String, Option<String>)> {
+    let What::Task { service, slot, by_node, node, from, .. } = what else { return None };
+    let event = TaskEvent::of(what)?;
+    let mut name = mention(service, *slot, *by_node, node.as_deref());
+    if let Some(node) = node.as_ref().filter(|_| from.is_some() && event != TaskEvent::Pending) {
+        name += &format!(" ({node})");
+    }
+    let reason = events::task::reason(what, |_| None).map(|reason| reason.render(Locale::LEGACY));
+    Some((event.label().interned(Locale::LEGACY), name, reason))
+}
+
+/// A service's desired state in brief: `3 x nginx`.
+#[deprecated(note = "the wording is that of release 0.1.0; use `report::story`")]
+pub fn wanted(mode: Mode, image: &str) -> String {
+    events::service_spec(mode, image).render(Locale::LEGACY)
+}
+
+/// Describes a record and its reason. Minor records and task transitions give `None`.
+#[deprecated(note = "the wording is that of release 0.1.0; use `report::story`")]
+pub fn words(world: &World, record: &Record<What>) -> Option<(String, Option<String>)> {
+    if matches!(record.what, What::Task { .. } | What::Left { .. }) {
+        return None;
+    }
+    let line = events::describe(world, record)?;
+    Some((line.text.render(Locale::LEGACY), line.reason.map(|reason| reason.render(Locale::LEGACY))))
+}
