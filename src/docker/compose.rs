@@ -305,18 +305,7 @@ fn ordered(mut map: Map<String, Value>, keys: &keys::Keys) -> Map<String, Value>
 
 /// Resolves `path` against `directory` and normalises it. An absolute path is returned unchanged.
 pub fn absolute(directory: &str, path: &str) -> String {
-    if path.starts_with('/') {
-        return path.to_owned();
-    }
-    let mut parts: Vec<&str> = Vec::new();
-    for part in directory.split('/').chain(path.split('/')) {
-        match part {
-            "" | "." => {}
-            ".." => drop(parts.pop()),
-            part => parts.push(part),
-        }
-    }
-    format!("/{}", parts.join("/"))
+    if path.starts_with('/') { path.to_owned() } else { crate::shell::absolute(directory, path) }
 }
 
 /// Keys that `stack deploy` rejects, each with Docker's advice.

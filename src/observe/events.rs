@@ -19,6 +19,20 @@ pub(crate) struct Description {
     pub reason: Option<Text>,
 }
 
+/// Whether a record is about Raft leadership or membership.
+pub(crate) fn is_raft_event(what: &What) -> bool {
+    matches!(
+        what,
+        What::Candidate { .. }
+            | What::Elected { .. }
+            | What::Leads { .. }
+            | What::SteppedDown { .. }
+            | What::MemberAdded { .. }
+            | What::MemberRemoved { .. }
+            | What::NewCluster { .. }
+    )
+}
+
 /// Describes the records of one event. Tasks of a service that share a transition and a reason get one line, after the
 /// other records. Consecutive nodes with the same new status also get one line.
 pub(crate) fn describe_all<'a>(world: &World, records: impl IntoIterator<Item = &'a Record<What>>) -> Vec<Description> {

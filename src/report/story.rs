@@ -2,7 +2,7 @@
 
 use super::StoryLine;
 use crate::engine::{Record, Time};
-use crate::observe::events::{TaskEvent, describe_all};
+use crate::observe::events::{TaskEvent, describe_all, is_raft_event};
 use crate::scenario::run::Run;
 use crate::swarm::object::{NodeState, UpdateState};
 use crate::swarm::world::record::What;
@@ -46,13 +46,7 @@ impl Tone {
                 update: Some((UpdateState::Paused | UpdateState::RollbackStarted | UpdateState::RollbackPaused, _)),
                 ..
             } => Self::Warning,
-            What::Candidate { .. }
-            | What::Elected { .. }
-            | What::Leads { .. }
-            | What::SteppedDown { .. }
-            | What::MemberAdded { .. }
-            | What::MemberRemoved { .. }
-            | What::NewCluster { .. } => Self::Raft,
+            what if is_raft_event(what) => Self::Raft,
             _ => Self::Plain,
         }
     }

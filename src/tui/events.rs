@@ -6,7 +6,7 @@ use crate::engine::{EventId, Record};
 use crate::i18n::{Text, ToText, t};
 use crate::lesson::MARK;
 use crate::net::HostId;
-use crate::observe::events::{Description, TaskEvent, describe, describe_all};
+use crate::observe::events::{Description, TaskEvent, describe, describe_all, is_raft_event};
 use crate::swarm::object::{NodeState, TaskState};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, World};
@@ -65,15 +65,8 @@ pub fn kind_of(what: &What) -> Option<Kind> {
         What::Fault { fault, .. } if is_repair(fault) => Kind::Repair,
         What::Fault { .. } => Kind::Fault,
         What::Typed { .. } | What::Note { .. } => Kind::Typed,
-        What::Candidate { .. }
-        | What::Elected { .. }
-        | What::Leads { .. }
-        | What::SteppedDown { .. }
-        | What::MemberAdded { .. }
-        | What::MemberRemoved { .. }
-        | What::LeftRaft { .. }
-        | What::NewCluster { .. }
-        | What::Reachable { .. } => Kind::Election,
+        what if is_raft_event(what) => Kind::Election,
+        What::LeftRaft { .. } | What::Reachable { .. } => Kind::Election,
         What::Node { .. } | What::NodeRemoved { .. } | What::DaemonUp { .. } | What::Certified { .. } => Kind::Node,
         What::Service { created, spec_changed, update, .. } if *created || *spec_changed || update.is_some() => {
             Kind::Service

@@ -3,96 +3,71 @@
 //! cli.md §4.3, §14.
 
 use super::go::go_float;
+use serde::Serialize;
 use serde_json::Value;
+use serde_json::ser::{CompactFormatter, Formatter, PrettyFormatter, Serializer};
+use std::io::{Result, Write};
 
-/// On one line, with `<`, `>` and `&` escaped or not.
+/// Formats a value on one line. With `escape`, `<`, `>` and `&` are escaped.
 pub fn compact(value: &Value, escape: bool) -> String {
-    let mut out = String::new();
-    write(&mut out, value, None, escape);
-    out
+    format(value, CompactFormatter, escape)
 }
 
-/// Indented by four spaces, HTML characters escaped; no newline at the end.
+/// Formats a value with an indent of four spaces and HTML characters escaped, without a final newline.
 pub fn indented(value: &Value) -> String {
-    let mut out = String::new();
-    write(&mut out, value, Some(0), true);
-    out
+    format(value, PrettyFormatter::with_indent(b"    "), true)
 }
 
-fn write(out: &mut String, value: &Value, depth: Option<usize>, escape: bool) {
-    let inner = depth.map(|depth| depth + 1);
-    let line = |out: &mut String, depth: Option<usize>| {
-        if let Some(depth) = depth {
-            out.push('\n');
-            out.extend(std::iter::repeat_n("    ", depth));
+fn format(value: &Value, layout: impl Formatter, escape_html: bool) -> String {
+    let mut serializer = Serializer::with_formatter(Vec::new(), GoFormatter { layout, escape_html });
+    value.serialize(&mut serializer).expect("writing to a vector cannot fail");
+    String::from_utf8(serializer.into_inner()).expect("JSON is UTF-8")
+}
+
+/// Writes floats and strings as Go does, and leaves the white space to `layout`.
+struct GoFormatter<F> {
+    layout: F,
+    escape_html: bool,
+}
+
+macro_rules! delegate_to_layout {
+    ($($method:ident($($first:ident)?)),*) => {$(
+        fn $method<W: ?Sized + Write>(&mut self, writer: &mut W $(, $first: bool)?) -> Result<()> {
+            self.layout.$method(writer $(, $first)?)
         }
-    };
-    match value {
-        Value::Null => out.push_str("null"),
-        Value::Bool(value) => out.push_str(if *value { "true" } else { "false" }),
-        Value::Number(number) => out.push_str(&self::number(number)),
-        Value::String(text) => string(out, text, escape),
-        Value::Array(items) if items.is_empty() => out.push_str("[]"),
-        Value::Array(items) => {
-            out.push('[');
-            for (index, item) in items.iter().enumerate() {
-                if index > 0 {
-                    out.push(',');
-                }
-                line(out, inner);
-                write(out, item, inner, escape);
-            }
-            line(out, depth);
-            out.push(']');
-        }
-        Value::Object(fields) if fields.is_empty() => out.push_str("{}"),
-        Value::Object(fields) => {
-            out.push('{');
-            for (index, (key, item)) in fields.iter().enumerate() {
-                if index > 0 {
-                    out.push(',');
-                }
-                line(out, inner);
-                string(out, key, escape);
-                out.push_str(if depth.is_some() { ": " } else { ":" });
-                write(out, item, inner, escape);
-            }
-            line(out, depth);
-            out.push('}');
-        }
+    )*};
+}
+
+impl<F: Formatter> Formatter for GoFormatter<F> {
+    delegate_to_layout!(begin_array(), begin_array_value(first), end_array_value(), end_array());
+    delegate_to_layout!(
+        begin_object(),
+        begin_object_key(first),
+        begin_object_value(),
+        end_object_value(),
+        end_object()
+    );
+
+    fn write_f64<W: ?Sized + Write>(&mut self, writer: &mut W, value: f64) -> Result<()> {
+        writer.write_all(float(value).as_bytes())
+    }
+
+    fn write_string_fragment<W: ?Sized + Write>(&mut self, writer: &mut W, fragment: &str) -> Result<()> {
+        fragment.chars().try_for_each(|c| match c {
+            '<' | '>' | '&' if self.escape_html => write!(writer, "\\u{:04x}", u32::from(c)),
+            '\u{2028}' | '\u{2029}' => write!(writer, "\\u{:04x}", u32::from(c)),
+            _ => writer.write_all(c.encode_utf8(&mut [0; 4]).as_bytes()),
+        })
     }
 }
 
 /// A number as Go prints it. All floats of the API are of 32 bits; they print in the shortest form of those.
 pub fn number(number: &serde_json::Number) -> String {
-    match number.as_f64() {
-        Some(float) if !number.is_i64() && !number.is_u64() => {
-            let short = (float as f32).to_string().parse().unwrap_or(float);
-            go_float(short)
-        }
-        _ => number.to_string(),
-    }
+    number.as_f64().filter(|_| number.is_f64()).map_or_else(|| number.to_string(), float)
 }
 
-fn string(out: &mut String, text: &str, escape: bool) {
-    out.push('"');
-    for c in text.chars() {
-        match c {
-            '"' => out.push_str("\\\""),
-            '\\' => out.push_str("\\\\"),
-            '\n' => out.push_str("\\n"),
-            '\r' => out.push_str("\\r"),
-            '\t' => out.push_str("\\t"),
-            '\u{8}' => out.push_str("\\b"),
-            '\u{c}' => out.push_str("\\f"),
-            '<' | '>' | '&' if escape => out.push_str(&format!("\\u{:04x}", u32::from(c))),
-            c if u32::from(c) < 0x20 || matches!(c, '\u{2028}' | '\u{2029}') => {
-                out.push_str(&format!("\\u{:04x}", u32::from(c)));
-            }
-            c => out.push(c),
-        }
-    }
-    out.push('"');
+fn float(value: f64) -> String {
+    go_float((value as f32).to_string().parse().unwrap_or(value))
 }
 
 #[cfg(test)]
@@ -105,6 +80,7 @@ mod tests {
         let value = json!({"A": "a>b", "B": [], "C": {"D": [1, 0.25_f32, 0.1_f32, 0.0_f32]}});
         assert_eq!(compact(&value, true), r#"{"A":"a\u003eb","B":[],"C":{"D":[1,0.25,0.1,0]}}"#);
         assert_eq!(compact(&value, false), r#"{"A":"a>b","B":[],"C":{"D":[1,0.25,0.1,0]}}"#);
+        assert_eq!(compact(&json!("\"\u{8}\u{1f}\u{2028}é"), false), r#""\"\b\u001f\u2028é""#);
         assert_eq!(indented(&json!([{"A": {}}])), "[\n    {\n        \"A\": {}\n    }\n]");
     }
 }
