@@ -1,4 +1,4 @@
-//! Lessons on the real machine: where a course lies, reading its files, and `swarmlab check` of it.
+//! Finds and reads courses on disk, and validates them for `swarmlab check`.
 
 use super::read_text;
 use include_dir::{Dir, include_dir};
@@ -10,7 +10,7 @@ use swarmlab::lesson::{Course, FileErrors, Sources};
 /// The file that makes a folder a course.
 pub const COURSE: &str = "course.toml";
 
-/// The course to which a file or a folder belongs: its folder, and the lesson that is meant if it is one.
+/// The folder of the course that a path belongs to, and the lesson's folder name if the path is in a lesson.
 pub fn course_of(path: &Path) -> Option<(PathBuf, Option<String>)> {
     let path =
         if path.is_file() && path.file_name().is_some_and(|name| name == COURSE) { path.parent()? } else { path };
@@ -18,14 +18,14 @@ pub fn course_of(path: &Path) -> Option<(PathBuf, Option<String>)> {
         return Some((path.to_owned(), None));
     }
     let folder = if path.is_file() { path.parent()? } else { path };
-    // `lessons/06-node-failure`, also where somebody stands in it and says `.`
+    // Resolve `.`, so that this also works from inside a lesson's folder.
     let folder = if folder.file_name().is_some() { folder.to_owned() } else { std::fs::canonicalize(folder).ok()? };
     let course = folder.parent().map(|parent| if parent.as_os_str().is_empty() { Path::new(".") } else { parent })?;
     let name = folder.file_name()?.to_str()?.to_owned();
     (folder.join("lesson.toml").is_file() && course.join(COURSE).is_file()).then(|| (course.to_owned(), Some(name)))
 }
 
-/// The lessons that came with the program.
+/// The built-in lessons.
 static SHIPPED: Dir = include_dir!("$CARGO_MANIFEST_DIR/lessons");
 
 /// Whether the working directory has a course in `lessons`.
@@ -66,7 +66,7 @@ pub fn built_in() -> Sources {
     texts
 }
 
-/// The texts of a course. Files that are no texts are left out, and missed where they are needed.
+/// Reads a course's files. Those that are not text are skipped, and reported as missing if they are needed.
 pub fn sources(folder: &Path) -> Sources {
     let mut sources = Sources::new();
     collect(folder, folder, "", &mut sources, &mut Vec::new());
@@ -94,7 +94,7 @@ fn collect(course: &Path, folder: &Path, prefix: &str, sources: &mut Sources, un
     }
 }
 
-/// Reads a course and plays its lessons, or one of them; 2 if a file cannot be used, 1 if a lesson is not fit to be given.
+/// Validates a course, or one lesson, by playing it. Returns 2 if a file is invalid and 1 if a lesson fails.
 pub fn check(folder: &Path, only: Option<&str>) -> u8 {
     let (shown, mut sources, mut unreadable) = (folder.display().to_string(), Sources::new(), Vec::new());
     collect(folder, folder, "", &mut sources, &mut unreadable);
@@ -149,7 +149,7 @@ pub fn check(folder: &Path, only: Option<&str>) -> u8 {
     status
 }
 
-/// Whether a file of the course belongs to a lesson that is not asked about.
+/// Whether a course file belongs to a lesson other than `only`.
 fn is_of_other_lesson(path: &str, course: &str, only: &str) -> bool {
     let inside = path.strip_prefix(course).map_or(path, |rest| rest.trim_start_matches('/'));
     inside.split_once('/').is_some_and(|(folder, _)| folder != only)

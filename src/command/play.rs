@@ -1,4 +1,4 @@
-//! `swarmlab` on a terminal, and `swarmlab play`: the screens.
+//! The entry points of the terminal UI: `swarmlab`, `swarmlab play` and `swarmlab shot`.
 
 use super::autosave::Autosave;
 use super::input::{read_recording, read_wanted};
@@ -24,18 +24,18 @@ use swarmlab::tui::terminal::{Screen, theme};
 use swarmlab::tui::theme::Theme;
 use swarmlab::tui::{Choice, Lab, Sandbox, Shelf, Welcome, export};
 
-/// The largest file of settings.
+/// Maximum size of the settings file.
 const CONFIG_BYTES: u64 = 64 << 10;
 
-/// Where scenarios are looked for.
+/// The folder of local scenarios.
 const SCENARIOS: &str = "scenarios";
 
-/// Whether somebody sits at a terminal that can show the screens.
+/// Whether stdin and stdout are a terminal that can show the UI.
 pub fn is_possible() -> bool {
     std::io::stdin().is_terminal() && std::io::stdout().is_terminal() && !super::is_dumb_terminal()
 }
 
-/// This person's settings; says what is wrong with them.
+/// Loads the user's settings, printing any errors.
 fn config(theme: Theme) -> Option<Config> {
     let words = Messages::for_locale(learn::locale(None));
     let Some(path) = config_file().filter(|path| path.exists()) else {
@@ -51,7 +51,7 @@ fn config(theme: Theme) -> Option<Config> {
     }
 }
 
-/// The welcome, and the lab that is chosen there.
+/// Shows the start menu and runs the chosen lab.
 pub fn welcome() -> u8 {
     let Some(config) = config(theme()) else { return 2 };
     let mut screen = match Screen::open() {
@@ -72,7 +72,7 @@ pub fn welcome() -> u8 {
         }
         Choice::File(_) if choice == Choice::policy_lab() => return policy_lab(screen, config),
         Choice::File(path) => {
-            // What is wrong with a file is said where it stays to be read.
+            // Leave the alternate screen, so that any errors in the file stay visible.
             drop(screen);
             let timeline = open(path, None, &[], learn::locale(None));
             match Screen::open() {
@@ -94,7 +94,7 @@ fn policy_lab(screen: Screen, config: Config) -> u8 {
     interact(screen, &mut lab, &history, Autosave::default().with_last_lab(), None)
 }
 
-/// What the welcome offers beside new labs.
+/// The start menu's entries other than new labs.
 fn shelf() -> Shelf {
     let about = |path: PathBuf| {
         let about = Source::find(&path).map(|source| source.about()).unwrap_or_default();
@@ -111,12 +111,12 @@ fn shelf() -> Shelf {
     }
 }
 
-/// A sandbox, line by line.
+/// Runs a sandbox in line mode.
 pub fn plain() -> u8 {
     super::shell::plain(Sandbox::Swarm.start())
 }
 
-/// The screens on a file.
+/// Opens a scenario or recording in the terminal UI.
 pub fn play(args: &PlayArgs) -> u8 {
     let Some((mut timeline, teller)) = open(&args.file, args.seed, &args.overrides.set, learn::locale(None)) else {
         return 2;
@@ -140,7 +140,7 @@ pub fn play(args: &PlayArgs) -> u8 {
     }
 }
 
-/// The same screens, drawn once.
+/// Renders the terminal UI to a file or to stdout.
 pub fn shot(args: &ShotArgs) -> u8 {
     let form = args.out.as_ref().and_then(|path| path.extension()).map(|form| form.to_string_lossy().into_owned());
     if let Some(form) = form.filter(|form| !["svg", "ans", "cast", "txt"].contains(&form.as_str())) {
@@ -196,7 +196,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
     picture(args, &buffer)
 }
 
-/// Writes what was drawn, in the form that its name asks for.
+/// Writes a screenshot in the format of the output file's extension.
 fn picture(args: &ShotArgs, buffer: &Buffer) -> u8 {
     let Some(path) = &args.out else {
         say!("{}", export::text(buffer));
@@ -210,7 +210,7 @@ fn picture(args: &ShotArgs, buffer: &Buffer) -> u8 {
     if write(path, &drawn) { 0 } else { 2 }
 }
 
-/// Goes to the moment that was asked for, or says why not.
+/// Seeks to `--at`, if given. On failure, prints an error and returns false.
 fn go_to(timeline: &mut Timeline, at: Option<Duration>) -> bool {
     let Some(at) = at else { return true };
     let (at, end) = (Time::ZERO + at, timeline.present().world().now());
@@ -230,7 +230,7 @@ fn no_screen(error: &std::io::Error) -> u8 {
     2
 }
 
-/// The files of a folder that end so, in the order of their names.
+/// The sorted paths of a folder's files with this extension.
 fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
     let mut files: Vec<PathBuf> = entries.filter(|path| path.extension().is_some_and(|own| own == extension)).collect();
@@ -238,7 +238,7 @@ fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     files
 }
 
-/// The timeline of a scenario or a recording, and the lesson that was recorded; says what is wrong if there is none.
+/// Loads a scenario or recording, with its lesson if it has one. On failure, prints an error and returns `None`.
 fn open(path: &Path, seed: Option<u64>, overrides: &[Override], locale: Locale) -> Option<(Timeline, Option<Teller>)> {
     let scenario = super::is_scenario(path);
     let recording = if scenario {
@@ -267,7 +267,7 @@ fn open(path: &Path, seed: Option<u64>, overrides: &[Override], locale: Locale) 
                 complain_line!("swarmlab: {warning}");
             }
             if scenario {
-                // A scenario is watched from its beginning.
+                // Start a scenario's playback at the beginning.
                 timeline.seek(Time::ZERO).ok()?;
             }
             Some((timeline, None))
@@ -346,7 +346,7 @@ fn interact(
     }
 }
 
-/// Reads and writes the real files that the lab asks for.
+/// Performs the file I/O that the lab has requested.
 fn serve(lab: &mut Lab) {
     if let Some(text) = lab.take_copied()
         && let Some(path) = last_copy()
