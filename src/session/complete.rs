@@ -1,8 +1,8 @@
-//! Completion at the lab's prompt: what may stand where the cursor is, each way on with a sentence.
+//! Tab completion at the lab's prompt, with a description of each candidate.
 //!
-//! Commands and flags are read off the tables. Names that a daemon must tell are asked of the daemon of the terminal's host,
-//! by the docker command that lists them, in a copy of the session that is thrown away: so a worker knows no services, and
-//! without a quorum nobody does. The session itself is not touched, and the screens call the same function.
+//! Commands and flags come from the command tables. Object names come from running the matching docker list command on
+//! the terminal's host, in a throwaway copy of the session. A worker therefore completes no services, and neither does
+//! a manager without quorum. The session itself is not modified.
 
 mod verbs;
 
@@ -12,23 +12,23 @@ use crate::docker::{self, Completion, Objects, Offer};
 use crate::engine::Duration;
 use crate::net::HostId;
 
-/// So long of virtual time a daemon is waited for: one that has not answered then has nothing to offer.
+/// Virtual-time limit for the daemon's reply; after it, no names are offered.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// More names than that are no help; whoever types on gets those that are left.
+/// Maximum number of candidates.
 const MOST: usize = 200;
 
-/// The ways to go on from the cursor.
+/// The completion candidates at the cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Completions {
-    /// The byte at which the word at the cursor begins: each of the words found takes its place, up to the cursor.
+    /// Byte offset of the word at the cursor. A candidate replaces the text from here to the cursor.
     pub start: usize,
-    /// What may stand there.
+    /// The candidates.
     pub found: Vec<Completion>,
 }
 
 impl Timeline {
-    /// What may follow a text that is typed at a terminal, up to the cursor, at the moment that is looked at.
+    /// Completes `text`, a terminal's input up to the cursor, as of the viewed moment.
     pub fn complete(&self, id: TerminalId, text: &str) -> Completions {
         let (session, host) = self.looked_at(id);
         session.complete(host, text)
@@ -36,7 +36,7 @@ impl Timeline {
 }
 
 impl Session {
-    /// What may follow a text that is typed on a host, up to the cursor.
+    /// Completes `text`, the input up to the cursor, on `host`.
     pub fn complete(&self, host: HostId, text: &str) -> Completions {
         let Some(at) = at_cursor(text) else { return Completions { start: text.len(), found: Vec::new() } };
         let mut found = self.ways_on(host, &at);
@@ -70,7 +70,7 @@ impl Session {
         }
     }
 
-    /// The words of an offer, and the names that it leaves to the daemon.
+    /// Expands an offer into its object names, followed by its fixed words.
     fn offered(&self, host: HostId, offer: Offer) -> Vec<Completion> {
         let mut found: Vec<Completion> = Vec::new();
         for objects in offer.objects {
@@ -85,7 +85,7 @@ impl Session {
         found
     }
 
-    /// The names of objects as the daemon of a host tells them.
+    /// Lists object names by querying the daemon on `host`.
     pub(super) fn names(&self, host: HostId, objects: Objects) -> Vec<Completion> {
         let Some(listing) = objects.listing() else { return self.file_names(host) };
         let mut aside = self.clone();
@@ -103,7 +103,7 @@ impl Session {
         named.filter(|completion| !completion.word.is_empty()).collect()
     }
 
-    /// The files on the disk of a host.
+    /// Lists the files on the host's disk.
     fn file_names(&self, host: HostId) -> Vec<Completion> {
         let written = self.world.host(host).engine.paths.written();
         let files = written.within("/").filter_map(|(path, _)| Some((path, written.file(path)?)));
@@ -114,7 +114,7 @@ impl Session {
     }
 }
 
-/// What a line may begin with; behind a pipe only what reads one.
+/// The commands that can start a line, or with `piped` those that read stdin.
 fn programs(piped: bool) -> Vec<Completion> {
     const BEHIND_PIPES: &[(&str, &str)] = &[
         ("awk", "Select columns: awk '{print $1}'"),
@@ -162,7 +162,7 @@ fn programs(piped: bool) -> Vec<Completion> {
     all
 }
 
-/// A word as it must be typed: what would mean something to the shell behind a backslash.
+/// Escapes shell metacharacters with backslashes.
 fn as_typed(word: &str) -> String {
     let special = |letter: char| letter.is_whitespace() || "'\"\\$`;&|<>()#".contains(letter);
     let mut typed = String::new();

@@ -1,26 +1,24 @@
-//! Which lines only look and which change something: whether a line may be run aside in the past, and what `undo` takes
-//! back.
+//! Classifies lines as read-only or mutating, which decides what may run in the past and what `undo` reverts.
 //!
-//! It judges words, not what a command then does, and where it cannot tell it says that the line changes something.
-//! Letting time pass changes nothing by itself.
+//! The check is syntactic and conservative: an unrecognised command is mutating. Waiting is read-only.
 
 use super::shell::expand::substitutions;
 use super::shell::filter::FILTERS;
 use super::shell::{ASKERS, Command, Dialect, List, RedirectKind, SimpleCommand, Verb, parse};
 
-/// Built-in commands of the shell that touch no world.
+/// Shell built-ins that do not modify the world.
 const BUILTINS: &[&str] = &[
     "true", "false", ":", "clear", "hostname", "date", "pwd", "ls", "sleep", "exit", "test", "[", "[[", "read",
     "break", "continue", "cd", "env", "printenv", "whoami",
 ];
 
-/// Commands of docker that read whatever follows them.
+/// Top-level docker commands that count as read-only with any arguments.
 const TOP: &[&str] = &[
     "ps", "logs", "info", "version", "inspect", "images", "search", "top", "port", "stats", "events", "history",
     "diff", "exec", "wait",
 ];
 
-/// Management commands of docker, and those of their commands that read.
+/// Docker's management commands. Their read-only subcommands are in `READERS`.
 const GROUPS: &[&str] =
     &["service", "node", "stack", "container", "network", "volume", "config", "secret", "image", "context", "system"];
 const READERS: &[&str] = &[
@@ -28,22 +26,22 @@ const READERS: &[&str] = &[
     "events", "exec", "wait",
 ];
 
-/// Whether nothing in these lines changes a world, but for letting its time pass.
+/// Whether these lines leave the world unchanged, apart from advancing time.
 pub fn is_reading(list: &List) -> bool {
     list.commands().into_iter().all(|command| match command {
         Command::Simple(command) => simple(command),
-        // What is inside stands in the list as well.
+        // `commands` also yields the nested commands, so only the head is checked here.
         Command::Compound(compound) => simple(&SimpleCommand { words: Vec::new(), ..compound.head.clone() }),
         Command::Verb(command) => verb(&command.verb),
     })
 }
 
-/// The same of a line as it is typed; one that cannot be read does nothing.
+/// Like [`is_reading`], for source text. A line with a syntax error does not run, so it is read-only.
 pub fn is_reading_line(text: &str) -> bool {
     parse(text, Dialect::Lab).map_or(true, |list| is_reading(&list))
 }
 
-/// Whether a line can be read and begins with something that is there: a verb of the lab, docker, or a program that only looks.
+/// Whether a line parses and starts with a known command: a lab command, docker or a read-only program.
 pub fn is_known_line(text: &str) -> bool {
     let known = |command: &Command| match command {
         Command::Simple(command) => match command.words.first().and_then(|word| word.literal()) {
@@ -57,8 +55,8 @@ pub fn is_known_line(text: &str) -> bool {
     list.is_some_and(|list| list.commands().first().is_some_and(|first| known(first)))
 }
 
-/// Whether these lines are done at once and print nothing: faults, and what is done to the lab itself. They need not wait until a
-/// command is over that was typed before.
+/// Whether these lines contain only faults and timeline commands. Those complete at once, so they need not wait for a
+/// running command.
 pub fn is_sudden(text: &str) -> bool {
     let sudden = |command: &Command| match command {
         Command::Verb(command) => {

@@ -1,7 +1,7 @@
-//! A recording: how a session began, and its inputs with their time and event number. It rebuilds every event.
+//! A recording: a session's initial configuration and its inputs, each with a time and an event number.
 //!
-//! It holds no world and runs nothing: replaying is [`replay`](super::replay)'s business, and the file's shape is
-//! [`file`]'s. It follows docs/architecture.md §1.
+//! [`replay`](super::replay) rebuilds every event from it, and [`file`] defines its format. See
+//! docs/architecture.md §1.
 
 mod file;
 
@@ -17,107 +17,108 @@ pub use file::{HEAD as RECORDING_HEAD, MAX_BYTES as MAX_RECORDING_BYTES, Recordi
 /// events: recordings of this version must replay exactly. See docs/compatibility.md.
 pub const MODEL: &str = "1.1";
 
-/// A moment of a run: virtual time, and how many events had been handled.
+/// A point in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moment {
-    /// When.
+    /// The virtual time.
     pub at: Time,
-    /// After how many events.
+    /// The number of events handled so far.
     pub event: u64,
 }
 
-/// An input and the moment of it.
+/// A recorded input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// When.
+    /// When the input was applied.
     pub at: Moment,
-    /// What.
+    /// The input.
     pub input: Input,
 }
 
-/// An input: the only thing that changes a session.
+/// An external input. Sessions are deterministic, so the inputs decide the whole run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
-    /// A terminal is opened; they are numbered in order.
+    /// Opens a terminal. Terminals are numbered in opening order.
     Open {
-        /// On this host.
+        /// The host that it starts on.
         host: HostId,
-        /// Its columns, if it is one.
+        /// The width in columns, or `None` if it is not a TTY.
         width: Option<u16>,
     },
-    /// A terminal has another width.
+    /// Changes a terminal's width.
     Resize {
-        /// Which.
+        /// The terminal to resize.
         terminal: TerminalId,
-        /// Its columns, if it is one.
+        /// The width in columns, or `None` if it is not a TTY.
         width: Option<u16>,
     },
     /// Lines typed at a terminal.
     Typed {
-        /// Which.
+        /// The terminal that runs them.
         terminal: TerminalId,
-        /// The lines.
+        /// The source text.
         text: String,
     },
     /// Ctrl-C at a terminal.
     Interrupt {
-        /// Which.
+        /// The terminal to interrupt.
         terminal: TerminalId,
     },
-    /// A file is put on the disk of every host.
+    /// Writes a file to the disk of every host.
     Put {
-        /// Where.
+        /// The path on each host.
         path: String,
-        /// What.
+        /// The file's content.
         content: Arc<[u8]>,
     },
-    /// The content of a real file that a terminal waits for, or why there is none.
+    /// Supplies a local file that a terminal is waiting for.
     HandIn {
-        /// Which.
+        /// The waiting terminal.
         terminal: TerminalId,
-        /// What.
+        /// The file's content, or the error from reading it.
         content: Result<Arc<[u8]>, String>,
     },
 }
 
-/// A moment that was given a name.
+/// A named moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mark {
     /// The name.
     pub name: String,
-    /// When.
+    /// The moment that it marks.
     pub at: Moment,
     /// The [position](super::Session::position).
     pub position: u64,
 }
 
-/// Everything that rebuilds a session.
+/// Everything needed to rebuild a session.
 #[derive(Clone, Debug)]
 pub struct Recording {
-    /// The version of the model that it was made with.
+    /// The model version that produced the recording.
     pub model: String,
-    /// How it began, the seed included.
+    /// The initial configuration, including the seed.
     pub start: Arc<DataCentre>,
-    /// The inputs in their order.
+    /// The inputs, in order.
     pub inputs: Arc<Vec<Entry>>,
     /// Named moments.
     pub marks: Arc<Vec<Mark>>,
-    /// Where it ends.
+    /// The last moment of the run.
     pub end: Moment,
-    /// The fingerprint at the end, by which a replay knows that it has rebuilt the same run.
+    /// The final fingerprint, which a replay checks to verify that it rebuilt the same run.
     pub fingerprint: Option<Fingerprint>,
 }
 
 impl Recording {
-    /// The recording as a text file.
+    /// Serialises the recording.
     pub fn to_text(&self) -> String {
         file::write(self)
     }
 
-    /// Reads a recording.
+    /// Parses a recording.
     ///
     /// # Errors
-    /// When the text is not a recording, or not one that can be replayed: the error says what was expected.
+    ///
+    /// The text is not a recording, or cannot be replayed. The error says what was expected.
     pub fn parse(text: &str) -> Result<Self, RecordingError> {
         file::read(text)
     }

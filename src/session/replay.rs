@@ -1,4 +1,4 @@
-//! Replaying: rebuilding a session from its recording, input by input and event by event.
+//! Rebuilds a session from its recording.
 //!
 //! A recording of the current model must replay exactly. One of another model is converted first: see [`pacer`].
 
@@ -10,34 +10,34 @@ use super::{Entry, Input, Moment, Recording, Session, TerminalId};
 use crate::engine::Time;
 use std::sync::Arc;
 
-/// A session that was rebuilt.
+/// The result of a replay.
 #[derive(Clone, Debug)]
 pub struct Replayed {
     /// The session at the end of the recording.
     pub session: Session,
-    /// What its user should know: the model has changed since.
+    /// Set if the recording was made with another model version.
     pub warning: Option<String>,
 }
 
-/// A recording that does not rebuild what it recorded.
+/// A replay that diverges from its recording.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReplayError {
-    /// An input cannot be given at its moment.
+    /// An input cannot be applied at its recorded moment.
     #[error("the recording is damaged: input {number}, at {at}, {problem}")]
     Input {
-        /// Which, from 1.
+        /// The input's number, starting at 1.
         number: usize,
-        /// When it was recorded.
+        /// Its recorded time.
         at: Time,
-        /// What is wrong.
+        /// The reason.
         problem: String,
     },
-    /// The end is not where the recording says.
+    /// The replay ends in another state than the recording.
     #[error("the recording is damaged: {0}")]
     End(String),
 }
 
-/// The inputs of a run and where it ends: what leads a session along a way that is known.
+/// The inputs and end of a recorded run, which drive a session through it.
 #[derive(Clone, Debug)]
 pub(super) struct Script {
     pub inputs: Arc<Vec<Entry>>,
@@ -45,13 +45,13 @@ pub(super) struct Script {
 }
 
 impl Script {
-    /// The next input, if it comes before the next event.
+    /// The next input, if it is due before the next event.
     pub fn due(&self, session: &mut Session) -> Option<&Entry> {
         let entry = self.inputs.get(session.inputs.len())?;
         (session.moment().event >= entry.at.event).then_some(entry)
     }
 
-    /// When the next thing happens; none at the end.
+    /// The time of the next input or event, or `None` at the end.
     pub fn next_at(&self, session: &mut Session) -> Option<Time> {
         if let Some(entry) = self.due(session) {
             return Some(entry.at.at);
@@ -61,7 +61,7 @@ impl Script {
         (!over).then_some(next)
     }
 
-    /// Gives the next input or handles the next event; false at the end.
+    /// Applies the next input or handles the next event. Returns false at the end.
     pub fn step(&self, session: &mut Session) -> Result<bool, ReplayError> {
         if let Some(entry) = self.due(session) {
             let number = session.inputs.len() + 1;
@@ -74,7 +74,7 @@ impl Script {
         Ok(session.step())
     }
 
-    /// Lets the clock show the end, where nothing is left to happen before it.
+    /// Advances the clock to the recorded end. Fails if the event count or time does not match.
     pub fn rest(&self, session: &mut Session) -> Result<(), ReplayError> {
         let lost = |what: &str| Err(ReplayError::End(format!("{what} (expected end: {})", self.end.at)));
         if session.moment().event != self.end.event {
@@ -92,7 +92,8 @@ impl Session {
     /// Rebuilds a session from its recording.
     ///
     /// # Errors
-    /// When the recording does not lead where it says: it is damaged.
+    ///
+    /// The replay diverges from the recording, which means that the file is damaged.
     pub fn replay(recording: &Recording) -> Result<Replayed, ReplayError> {
         Self::replay_and(recording, |_| {})
     }

@@ -21,13 +21,13 @@ pub use parser::check_syntax;
 pub(crate) use parser::{LAB, join_lines, lab_command, lab_verb, may_define, parse_script};
 pub use verb::Verb;
 
-/// Whether a text (without the end of its last line) can be taken as it stands, be it right or wrong: no quote, substitution or here-document is still open, and
-/// no backslash goes on with the next line.
+/// Whether a text (without its final newline) is complete, valid or not: it has no open quote, substitution or
+/// here-document, and no trailing line continuation.
 pub fn is_whole(text: &str) -> bool {
     !parse_script(text).is_err_and(|error| error.incomplete)
 }
 
-/// The parts of a text of several lines that are run one after the other, each of them whole but for perhaps the last.
+/// Splits a multi-line text into steps that run in sequence. Every step but the last is complete.
 ///
 /// ```
 /// use swarmlab::session::shell::steps;
@@ -63,10 +63,10 @@ pub const BUILTINS: &[&str] = &[
     "touch", "unset", "watch", "whoami", "xargs",
 ];
 
-/// Programs of every host that ask others: for names, echoes and pages.
+/// The network client programs on every host.
 pub const ASKERS: &[&str] = &["curl", "wget", "ping", "nslookup", "getent", "nc"];
 
-/// How deeply substitutions may stand inside each other.
+/// The maximum nesting depth of substitutions.
 pub const MAX_SHELL_DEPTH: usize = crate::shell::limits::SYNTAX_DEPTH;
 
 #[cfg(test)]

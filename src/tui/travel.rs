@@ -1,5 +1,4 @@
-//! The keys of time: event by event, from turning point to turning point, back to now, undo, fork, marks, and to the cause
-//! of things.
+//! Key actions on the timeline: stepping, seeking, undo, fork, marks and jumping to an event's cause.
 
 use super::canvas::Subject;
 use super::events::{concerns, is_turning_point, told};
@@ -12,7 +11,7 @@ use crate::session::TravelError;
 use crate::swarm::world::record::What;
 
 impl Lab {
-    /// In another world there may be no such terminal: then one is opened.
+    /// Selects or opens another terminal if the current one does not exist on this branch.
     pub(super) fn sit_down(&mut self) {
         let terminals = self.timeline.present().terminals();
         if terminals.get(self.terminal.0).is_none() {
@@ -22,7 +21,7 @@ impl Lab {
         }
     }
 
-    /// After another moment has come into sight: what stands there is read anew, and time stands still.
+    /// Pauses and refreshes the views after a seek, and shows its error if it failed.
     pub(super) fn arrive(&mut self, gone: Result<(), TravelError>) {
         (self.running, self.lent) = (false, false);
         self.console.ahead.clear();
@@ -33,7 +32,7 @@ impl Lab {
         self.rewind();
     }
 
-    /// What happened last, at the bottom.
+    /// Shows the latest event in the status line, if it happened at the current time.
     fn tell_last(&mut self) {
         let world = self.timeline.session().world();
         if let Some(record) = world.env.trace.iter().next_back().filter(|record| record.at == world.now()) {
@@ -50,7 +49,7 @@ impl Lab {
         }
     }
 
-    /// To a moment, or to the present where that is not known yet.
+    /// Seeks to `to`, or to the present if `to` is later.
     pub(super) fn seek(&mut self, to: Time) {
         if to >= self.timeline.present().world().now() {
             return self.now();
@@ -59,12 +58,12 @@ impl Lab {
         self.arrive(gone);
     }
 
-    /// So many seconds on, or back.
+    /// Seeks by `seconds`; a negative value goes back.
     pub(super) fn shift(&mut self, seconds: i64) {
         self.seek(self.timeline.now() + Duration::from_secs(seconds));
     }
 
-    /// To the moment of the selected event, or to the last one that was about the selected thing.
+    /// Seeks to the selected event, or to the latest event about the selected object.
     pub(super) fn go_to_selected(&mut self) {
         let found = self.event_of_selected().and_then(|event| {
             let record = self.timeline.present().world().env.trace.get(event)?;
@@ -80,7 +79,7 @@ impl Lab {
         }
     }
 
-    /// The selected event, or the last one by now that was about the selected thing.
+    /// The selected event, or the latest event about the selected object as of the viewed moment.
     fn event_of_selected(&self) -> Option<EventId> {
         let world = self.timeline.session().world();
         match self.selected[self.view].as_ref()? {
@@ -92,7 +91,7 @@ impl Lab {
         }
     }
 
-    /// To the next or the previous turning point.
+    /// Seeks to the next or the previous key event.
     pub(super) fn turn(&mut self, back: bool) {
         let (here, present) = (self.timeline.session().world(), self.timeline.present().world());
         let trace = &present.env.trace;
@@ -108,7 +107,7 @@ impl Lab {
             return;
         }
         let before = trace.iter().rev().skip(after.count()).filter(turns);
-        // What happens in one instant, as a line and its fault do, is one place: where one stands already, one goes on.
+        // Events of one instant, such as a command and its fault, can share a position. Try each until one moves back.
         let now = here.now();
         let mut near = Vec::new();
         for record in before {
@@ -127,7 +126,7 @@ impl Lab {
         self.flash = Some(self.words.nothing_before.to_owned());
     }
 
-    /// To where something has just happened, which is said.
+    /// Seeks to just after an event and shows its description.
     fn go_to(&mut self, (event, at, text): (EventId, Time, String)) {
         let gone = self.timeline.seek_after(event, at);
         self.arrive(gone);
@@ -135,17 +134,17 @@ impl Lab {
         self.flash.get_or_insert(text);
     }
 
-    /// Back to the present.
+    /// Returns to the present.
     pub(super) fn now(&mut self) {
         self.timeline.seek_present();
         self.arrive(Ok(()));
         self.flash = Some(self.words.the_present.to_owned());
     }
 
-    /// To the cause of what was gone to last, or of what is selected.
+    /// Seeks to the cause of the last visited event, or else of the selection.
     pub(super) fn cause(&mut self) {
         let from: Option<EventId> = self.followed.or_else(|| self.event_of_selected());
-        // What is selected may lie ahead of the moment that is looked at.
+        // The selected event may be later than the viewed moment.
         let world = self.timeline.present().world();
         let trace = &world.env.trace;
         let cause = from.and_then(|from| {
@@ -187,8 +186,8 @@ impl Lab {
         let kept = match host.filter(|_| !waits && self.lesson.is_none()) {
             None => self.timeline.fork_at(self.terminal).kept,
             Some(host) => {
-                // What ran at the prompt just then goes on, and the next line is typed in another window: a scenario can tell
-                // that, and could not tell Ctrl-C.
+                // Leave the running command alone and open a new terminal: an exported scenario can express that, but
+                // not Ctrl-C.
                 let past_shell = self.timeline.past_shell(self.terminal).cloned();
                 let kept = self.timeline.fork();
                 self.terminal = self.timeline.open(host, Some(self.console.width()));

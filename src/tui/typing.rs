@@ -1,4 +1,4 @@
-//! What becomes of a line that is typed at the prompt, and what is printed there.
+//! Runs the lines typed at the prompt and prints their output.
 
 use super::console::Menu;
 use super::lab::{Focus, Lab, Wish};
@@ -9,27 +9,28 @@ use crate::i18n::t;
 use crate::lesson::{MARK, Teller, is_complaint};
 use crate::session::{Entered, Session, Shown, Stop, TerminalId, TravelError, is_sudden};
 
-/// So long of virtual time a line that only reads the past is waited for.
+/// Virtual-time limit for a read-only command that runs in the past.
 const PATIENCE: Duration = Duration::from_minutes(30);
 
-/// So much of the journal is printed anew at most.
+/// Maximum number of journal entries that are reprinted after a seek.
 const MOST_TOLD: usize = 400;
 
 impl Lab {
-    /// Prints what has come to the journal. What stood at another terminal waits until the command here is over: that one may
-    /// write its progress over its own last lines.
+    /// Prints new journal entries. Output of other terminals is held until the running command ends, because that
+    /// command may redraw its last lines to show progress.
     pub(super) fn tell(&mut self) {
         self.timeline.take_output(self.terminal);
         let mut text = String::new();
         let teacher = self.lesson().map(|teller| teller.guide.teacher);
-        // Of a load that the lesson has begun it is told how many were answered.
+        // The lesson's terminal prints the summary of a load that the lesson started.
         if let Some(teacher) = teacher {
             self.timeline.take_output(teacher);
         }
         for (terminal, shown) in self.timeline.journal().skip(self.told) {
             self.told += 1;
             let line = match shown {
-                // What a lesson says to itself is for a replay, and what it does may be the riddle.
+                // Hide lesson markers, which only serve replay, and the lesson's commands, which could reveal the
+                // answer.
                 Shown::Typed(_, line) if line.starts_with(MARK) || Some(terminal) == teacher => continue,
                 Shown::Printed(chunk) if Some(terminal) == teacher && is_complaint(&chunk.text) => continue,
                 Shown::Typed(prompt, line) => format!("{prompt}{}\n", line.trim_end()),
@@ -49,7 +50,7 @@ impl Lab {
         }
     }
 
-    /// Prints anew what had been printed by the moment that is looked at.
+    /// Reprints the output up to the viewed moment.
     pub(super) fn rewind(&mut self) {
         self.console.clear();
         self.held.clear();
@@ -58,7 +59,7 @@ impl Lab {
         self.tell();
     }
 
-    /// Text was pasted.
+    /// Inserts pasted text.
     pub fn paste(&mut self, text: &str) {
         self.changed = true;
         if let Some(Over::Policy(picker)) = &mut self.over {
@@ -72,7 +73,7 @@ impl Lab {
     pub fn enter(&mut self, text: &str) -> Wish {
         self.tell();
         if self.wants_line() {
-            // The command that runs has asked for it.
+            // The running command is reading from the terminal.
             self.timeline.hand_in(self.terminal, Ok(format!("{text}\n").into_bytes().into()));
             self.tell();
             return Wish::Nothing;
@@ -92,9 +93,9 @@ impl Lab {
         if text.trim().is_empty() {
             return Wish::Nothing;
         }
-        // Behind lines that wait it waits as well: they were typed in this order.
+        // A fault runs at once, unless earlier lines are queued: input order is preserved.
         if self.lesson.is_none() && self.console.ahead.is_empty() && is_sudden(text) {
-            // As in a second window: a host can lose its power while a command waits.
+            // Use a second terminal, so that a host can lose power while a command is waiting.
             let host = self.timeline.present().terminal(self.terminal).host;
             let beside = self.timeline.open(host, None);
             return self.begin(beside, text);
@@ -104,13 +105,13 @@ impl Lab {
         Wish::Nothing
     }
 
-    /// Whether what runs at the prompt waits for a line, as a shell in a container does.
+    /// Whether the running command is waiting for a line of input, as a shell in a container does.
     pub(super) fn wants_line(&self) -> bool {
         let wants = self.timeline.present().wants();
         wants.iter().any(|want| want.terminal == self.terminal && want.local == TERMINAL)
     }
 
-    /// Runs the lines that were typed while a command ran, once it is over.
+    /// Runs the type-ahead lines once the running command has ended.
     pub(super) fn go_on_typing(&mut self) {
         while !self.console.ahead.is_empty() && !self.timeline.is_past() && !self.command_runs() {
             let line = self.console.ahead.remove(0);
@@ -120,12 +121,12 @@ impl Lab {
         }
     }
 
-    /// Whether the shell has been left.
+    /// Whether the shell has exited.
     pub fn is_over(&self) -> bool {
         self.timeline.present().terminal(self.terminal).exited
     }
 
-    /// Runs a line at a terminal that waits for one.
+    /// Runs a line at an idle terminal.
     fn begin(&mut self, terminal: TerminalId, text: &str) -> Wish {
         let echo = format!("{}{text}\n", self.timeline.prompt(terminal));
         match self.type_line(terminal, text) {
@@ -137,7 +138,7 @@ impl Lab {
                 }
             }
             Ok(Entered::Told(told)) => {
-                // It may have led to another world.
+                // The command may have moved to another moment or branch.
                 self.look_back();
                 self.arrive(Ok(()));
                 self.console.print(&(echo + &told));
@@ -156,7 +157,7 @@ impl Lab {
         Wish::Nothing
     }
 
-    /// Runs a line that only reads in a copy of the past.
+    /// Runs a read-only line in a copy of the past.
     fn aside(&mut self, mut session: Session, terminal: TerminalId) {
         let until = session.world().now() + PATIENCE;
         while session.run_terminal(terminal, until) == Stop::Wants {
@@ -167,7 +168,7 @@ impl Lab {
         output.iter().for_each(|chunk| self.console.print(&chunk.text));
     }
 
-    /// Tab: puts in what there is only one of, or as far as all agree; otherwise offers what there is.
+    /// Completes the word at the cursor to the longest common prefix, and opens a menu if there are several candidates.
     pub(super) fn complete(&mut self) {
         if self.take_offer() {
             return;

@@ -1,7 +1,7 @@
-//! The lab's own verbs: what a person at the controls does to a simulated data centre, beside docker's commands.
+//! Lab commands (verbs): fault injection, observation and timeline control, alongside docker's commands.
 //!
-//! One table ([`table`]) names them all: from it come the help, the errors and the completions. Nothing here acts. It
-//! follows docs/architecture.md §4.
+//! This module only parses them. Help, error messages and completion all derive from [`table`]. See
+//! docs/architecture.md §4.
 
 mod help;
 mod image;
@@ -38,169 +38,169 @@ pub enum Verb {
         /// The host's name.
         host: String,
     },
-    /// Let this much time pass.
+    /// Advances time by this duration.
     Wait(Duration),
-    /// Let time pass until a condition holds.
+    /// Advances time until a condition holds.
     WaitUntil {
         /// The condition, in CEL.
         condition: String,
-        /// Where the condition stands in the text that was parsed.
+        /// The condition's position in the source text.
         at: Span,
-        /// How long at most.
+        /// The timeout.
         limit: Option<Duration>,
     },
-    /// A power cut, a killed daemon, or a killed container.
+    /// Cuts a host's power, or kills a daemon or a container.
     Kill {
-        /// Whom it hits.
+        /// What to kill.
         target: KillTarget,
     },
-    /// Power on, or a daemon that is started again.
+    /// Powers a host on, or starts its daemon.
     Boot {
         /// The host's name.
         host: String,
-        /// Only the daemon: the host has its power.
+        /// Start only the daemon, on a host that is already up.
         daemon: bool,
     },
-    /// A clean stop of a host, or of its daemon alone.
+    /// Cleanly stops a host or its daemon.
     Stop {
         /// The host's name.
         host: String,
-        /// Only the daemon: the host stays up.
+        /// Stop only the daemon; the host stays up.
         daemon: bool,
     },
-    /// Freeze the daemon's process.
+    /// Freezes the daemon's process.
     Pause {
         /// The host's name.
         host: String,
     },
-    /// Let a frozen daemon go on.
+    /// Resumes a frozen daemon.
     Resume {
         /// The host's name.
         host: String,
     },
-    /// A task's program ends by itself.
+    /// Makes a task's process exit.
     Crash {
-        /// The task's name, id or its container's.
+        /// The task's name or id, or its container's.
         task: String,
-        /// Its exit status; without one, the image decides.
+        /// The exit status; by default the image's.
         exit: Option<u8>,
     },
-    /// A task's health check begins to fail.
+    /// Makes a task's health check fail.
     Unhealthy {
-        /// The task's name, id or its container's.
+        /// The task's name or id, or its container's.
         task: String,
     },
-    /// Hosts of different groups no longer hear each other.
+    /// Drops all traffic between hosts of different groups.
     Partition {
-        /// At least two groups, no host in two of them.
+        /// At least two disjoint groups of hosts.
         groups: Vec<Vec<String>>,
     },
-    /// Mend the wires: all of them, or those of the hosts named.
+    /// Restores all links, or those of the given hosts.
     Heal {
         /// The hosts; empty for all.
         hosts: Vec<String>,
     },
-    /// Nothing reaches `to` from `from`; the other way stays open.
+    /// Drops traffic from `from` to `to`; the reverse direction is unaffected.
     Cut {
-        /// Who is no longer heard.
+        /// The sending host.
         from: String,
-        /// Who no longer hears.
+        /// The receiving host.
         to: String,
     },
-    /// A firewall: no packets in to this port of the host, or none out of it to that port of others.
+    /// Adds a firewall rule that drops a host's inbound or outbound packets to a port.
     Block {
         /// The host's name.
         host: String,
-        /// The port.
+        /// The destination port.
         port: u16,
-        /// What leaves the host is meant.
+        /// Block outbound instead of inbound packets.
         out: bool,
     },
-    /// Take firewall rules away: all, a host's, or one.
+    /// Removes firewall rules: all of them, a host's, or a single one.
     Unblock {
         /// The host; none for every host.
         host: Option<String>,
         /// The port; none for every port.
         port: Option<u16>,
     },
-    /// Set how the wire between two hosts behaves; what is not named stays.
+    /// Changes the link between two hosts. Omitted settings keep their values.
     Link {
         /// One end.
         a: String,
         /// The other end.
         b: String,
-        /// How long a packet travels.
+        /// The one-way delay.
         latency: Option<Duration>,
-        /// How much that varies.
+        /// The variation of the delay.
         jitter: Option<Duration>,
         /// The share of packets lost.
         loss: Option<Share>,
         /// The share of packets that arrive twice.
         duplicate: Option<Share>,
-        /// The bytes that fit into a packet.
+        /// The maximum packet size, in bytes.
         mtu: Option<u16>,
     },
-    /// Take the wire between two hosts down, or up, or let it do both by itself.
+    /// Takes the link between two hosts down or up, or makes it flap.
     LinkState {
         /// One end.
         a: String,
         /// The other end.
         b: String,
-        /// How it is from now on.
+        /// The new state.
         state: LinkState,
     },
-    /// Set a host's clock.
+    /// Changes a host's clock.
     Clock {
         /// The host's name.
         host: String,
-        /// What is done to it.
+        /// The jump or drift to apply.
         change: ClockChange,
     },
-    /// Change how a host's disk behaves.
+    /// Changes the state of a host's disk.
     Disk {
         /// The host's name.
         host: String,
-        /// How it behaves from now on.
+        /// The new state.
         state: DiskState,
     },
-    /// Copy the swarm directory of a host whose daemon is stopped.
+    /// Backs up the swarm directory of a host whose daemon is stopped.
     Backup {
         /// The host's name.
         host: String,
-        /// What the copy is called.
+        /// The backup's name.
         name: String,
     },
-    /// Put such a copy in its place.
+    /// Restores a host's swarm directory from a backup.
     Restore {
         /// The host's name.
         host: String,
-        /// Which copy.
+        /// The backup's name.
         name: String,
     },
     /// A `policy` or `rebalance` command. It is `None` unless it selects a [`Policy`]; the text of the line has the rest.
     Policy(Option<Policy>),
-    /// Change how the image registry behaves.
+    /// Changes the state of the image registry.
     Registry {
-        /// How it behaves from now on.
+        /// The new state.
         state: RegistryState,
-        /// For these hosts; empty for all.
+        /// The affected hosts; empty for all.
         hosts: Vec<String>,
     },
-    /// Change how containers of an image behave that are made from now on.
+    /// Changes the behaviour of an image's future containers.
     Image {
         /// The image's name.
         image: String,
-        /// In which ways, in the order of the line.
+        /// The changes, in command-line order.
         changes: Vec<ImageChange>,
     },
-    /// Put a file of the real machine on the current host's disk (its contents go into the recording).
+    /// Copies a local file to the current host's disk. Its content is stored in the recording.
     Put {
-        /// The real file.
+        /// The path on the real machine.
         local: String,
         /// Its path on the host.
         path: String,
     },
-    /// Open an address in a browser outside the cluster.
+    /// Sends an HTTP request from a client outside the cluster.
     Open {
         /// The address as written.
         url: String,
@@ -208,12 +208,12 @@ pub enum Verb {
         host: String,
         /// The port (80 if none is written).
         port: u16,
-        /// What is behind the port; begins with a slash.
+        /// The URL path, with its leading slash.
         path: String,
-        /// How often, one after another.
+        /// The number of sequential requests.
         times: u32,
     },
-    /// Clients that keep coming at a rate, whatever the answers.
+    /// Generates open-loop HTTP load: requests arrive at a fixed rate, regardless of responses.
     Load {
         /// The address as written.
         url: String,
@@ -221,102 +221,102 @@ pub enum Verb {
         host: String,
         /// The port.
         port: u16,
-        /// What is behind the port.
+        /// The URL path.
         path: String,
-        /// How many come in which time.
+        /// The request rate.
         rate: Rate,
-        /// For how long.
+        /// The duration of the load.
         length: Duration,
     },
-    /// List the hosts.
+    /// Lists the hosts.
     Hosts,
-    /// Show the world from outside.
+    /// Shows the simulator's internal state.
     Look {
-        /// Which part; none for all of it in short.
+        /// The view to show; `None` for a summary.
         what: Option<Aspect>,
     },
-    /// Explain why something is as it is.
+    /// Explains the causes of an object's state.
     Why {
-        /// A task, a node, a service, an event.
+        /// A task, node, service or event.
         subject: String,
     },
-    /// Name this moment.
+    /// Names the current moment.
     Mark {
         /// The name.
         name: String,
     },
-    /// Write a remark into the story.
+    /// Adds a note to the trace.
     Note {
-        /// The remark.
+        /// The note's text.
         text: String,
     },
-    /// Save the recording of this session.
+    /// Saves the session's recording.
     Save {
-        /// The real file.
+        /// The path on the real machine.
         file: String,
     },
-    /// Take back the last input.
+    /// Reverts the last input.
     Undo,
-    /// Go on in a second world from here.
+    /// Starts a new branch at this moment.
     Fork,
-    /// Go to another time of this world.
+    /// Moves to another moment of this branch.
     Seek {
-        /// Since the start; or a mark's name.
+        /// The destination.
         to: SeekTarget,
     },
-    /// List the verbs, or explain one.
+    /// Lists the lab commands, or explains one.
     Help {
-        /// The verb; none for the list.
+        /// The command to explain; `None` for the list.
         topic: Option<String>,
     },
 }
 
-/// Whom `kill` hits.
+/// The target of `kill`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KillTarget {
-    /// A host (power cut) or a task: the world knows which of them bears the name.
+    /// A host (power cut) or a task. The name is resolved when the command runs.
     Named(String),
-    /// The docker daemon of a host; its containers live on.
+    /// A host's Docker daemon; its containers keep running.
     Daemon(String),
 }
 
-/// Whether a wire carries.
+/// The state of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinkState {
-    /// Everything.
+    /// Delivers packets.
     Up,
-    /// Nothing.
+    /// Drops all packets.
     Down,
-    /// So long nothing, then so long everything; without a time: no more of that.
+    /// Alternates between down and up at this interval; `None` stops flapping.
     Flaps(Option<Duration>),
 }
 
-/// What is done to a clock.
+/// A change to a host's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClockChange {
-    /// It jumps by this much.
+    /// Steps the clock by this offset.
     Jump(Duration),
-    /// From now on it is fast by this many parts in 10⁹ (slow if negative).
+    /// Sets the drift in parts per billion; a negative drift runs slow.
     Drift(i64),
 }
 
-/// How a disk behaves.
+/// The state of a disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DiskState {
-    /// Nothing more can be written.
+    /// Writes fail for lack of space.
     Full,
     /// Each write to stable storage takes this long.
     Slow(Duration),
-    /// As new.
+    /// Healthy.
     Ok,
 }
 
-/// How the registry behaves.
+/// The state of the registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RegistryState {
-    /// It does not answer.
+    /// Unreachable.
     Down,
-    /// It answers.
+    /// Healthy.
     Up,
     /// Every pull takes this much longer.
     Slow(Duration),
@@ -325,30 +325,30 @@ pub enum RegistryState {
 /// What `look` shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Aspect {
-    /// The members of the consensus.
+    /// The Raft members.
     Raft,
-    /// Wires and packets.
+    /// Links and packets.
     Net,
     /// Clocks and timers.
     Time,
 }
 
-/// Where `seek` goes.
+/// The destination of `seek`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SeekTarget {
-    /// This long after the start.
+    /// An offset from the start.
     Time(Duration),
-    /// Where a mark was set.
+    /// The name of a mark.
     Mark(String),
 }
 
 impl Verb {
-    /// Whether a scenario may contain it: travelling in time belongs to people.
+    /// Whether a scenario may contain the command. Timeline navigation is interactive only.
     pub fn in_scenarios(&self) -> bool {
         !matches!(self, Self::Undo | Self::Fork | Self::Seek { .. })
     }
 
-    /// The hosts that it must find. (A `kill` may mean a task instead, see [`KillTarget::Named`].)
+    /// The hosts that must exist for the command to run. Excludes [`KillTarget::Named`], which may be a task.
     pub fn hosts(&self) -> Vec<&str> {
         match self {
             Self::On { host }
@@ -374,7 +374,8 @@ impl Verb {
     }
 }
 
-/// Whether a line that begins with `word` is a verb's. `cut` is also a filter: as a verb it has hosts behind it.
+/// Whether a line that starts with `word` is a lab command. `cut` is the text filter if it has no argument, or starts
+/// with an option or a quote.
 pub(super) fn begins(line: &str, word: &str) -> bool {
     match word {
         "cut" => !line[3..].trim_start().starts_with(['-', '\'', '"']) && !line[3..].trim_start().is_empty(),
@@ -384,7 +385,7 @@ pub(super) fn begins(line: &str, word: &str) -> bool {
     }
 }
 
-/// No command stands behind the host.
+/// Whether `rest` has at most a host name, with no remote command after it.
 fn host_alone(rest: &str) -> bool {
     let words = rest.split(['\n', ';', '|', '&']).next().unwrap_or_default();
     (rest.is_empty() || rest.starts_with(char::is_whitespace)) && words.split_whitespace().count() < 2
@@ -395,7 +396,7 @@ pub(crate) fn parse_command(line: &str) -> Result<LabCommand, ShellError> {
     read::Reader::new(line).command()
 }
 
-/// How many bytes stand before the closing `quote` in `text`, which begins behind the opening one.
+/// The byte offset of the closing `quote` in `text`, which starts after the opening quote.
 pub(super) fn quoted_length(text: &str, quote: u8) -> Option<usize> {
     let bytes = text.as_bytes();
     let mut at = 0;

@@ -1,7 +1,7 @@
-//! Reads one raw line that starts with a verb.
+//! Parses one lab command.
 //!
-//! Words are split at blanks; quotes keep blanks together; nothing is expanded. Each error points at the word that is
-//! wrong and repeats the verb's own usage. It follows docs/architecture.md §4.
+//! Arguments are split at unquoted whitespace and are not expanded. Each error points at the offending argument and
+//! includes the command's usage. See docs/architecture.md §4.
 
 mod clock;
 pub(super) mod scheduling;
@@ -13,11 +13,11 @@ use super::{Aspect, DiskState, KillTarget, LabCommand, LinkState, RegistryState,
 use crate::engine::Duration;
 use crate::observe::nearest;
 
-/// The line and how much of it has been read.
+/// A cursor over the arguments of a line.
 pub(super) struct Reader<'a> {
     line: &'a str,
     args: Vec<Arg>,
-    /// The argument that is read next.
+    /// The index of the next argument.
     pub(super) next: usize,
     verb: &'static str,
 }
@@ -37,7 +37,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The range of the verb itself, for what is missing altogether.
+    /// The span of the command name, for errors about missing arguments.
     pub(super) fn head(&self) -> Span {
         self.args.first().map_or(Span::new(0, self.line.len()), |arg| arg.span)
     }
@@ -76,7 +76,7 @@ impl<'a> Reader<'a> {
         Err(self.error(span, format!("`{word}` is not a valid host name")))
     }
 
-    /// The other end of a wire.
+    /// Parses the second host of a link, which must differ from the first.
     fn other_host(&self, one: &str, arg: &Arg) -> Read<String> {
         let other = self.host_name(arg)?;
         if other == one {
@@ -85,7 +85,7 @@ impl<'a> Reader<'a> {
         Ok(other)
     }
 
-    /// The word that is read next.
+    /// The next argument, without consuming it.
     pub(super) fn peek(&self) -> Option<&str> {
         self.args.get(self.next).map(|arg| arg.text.as_str())
     }
@@ -98,7 +98,7 @@ impl<'a> Reader<'a> {
         Ok(arg.text)
     }
 
-    /// `as NAME`, or whatever the word is.
+    /// Parses `word NAME`, as in `as NAME`, and returns the name.
     fn named(&mut self, word: &str) -> Read<String> {
         let arg = self.need(&format!("`{word} NAME`"))?;
         if arg.text != word {
@@ -133,7 +133,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// What joins commands elsewhere has no meaning behind most verbs.
+    /// Rejects pipes, redirections and other shell operators, which most lab commands do not support.
     fn no_operators(&self) -> Read<()> {
         match self.args.iter().find(|arg| matches!(arg.text.as_str(), "|" | "||" | "&" | "&&" | ">" | ">>")) {
             None => Ok(()),
@@ -145,7 +145,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Nothing may follow.
+    /// Returns `parsed`, or an error if arguments remain.
     fn done<T>(&self, parsed: T) -> Read<T> {
         match self.args.get(self.next) {
             None => Ok(parsed),
@@ -156,7 +156,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The rest of the line as it is, without the quotes around the whole of it.
+    /// Consumes the rest of the line verbatim, without its enclosing quotes.
     fn rest(&mut self) -> Option<Arg> {
         let start = self.args.get(self.next)?.span.start;
         self.next = self.args.len();
@@ -348,7 +348,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// `for HOST..` behind `registry down` and `registry up`.
+    /// Parses the optional `for HOST..` after `registry down` and `registry up`.
     fn for_hosts(&mut self, state: RegistryState) -> Read<Vec<String>> {
         let Some(arg) = self.take() else { return Ok(Vec::new()) };
         if arg.text != "for" || matches!(state, RegistryState::Slow(_)) {
@@ -379,7 +379,7 @@ impl<'a> Reader<'a> {
         if arg.text != "until" {
             return Ok(Verb::Wait(self.duration(&arg.text, arg.span, true)?));
         }
-        // `for up to DURATION` is looked for from the end, outside quotes.
+        // Search backwards for an unquoted `for up to DURATION`.
         let words: Vec<&str> = self.args.iter().map(|arg| arg.text.as_str()).collect();
         let count = words.len();
         let (mut stop, mut limit) = (self.line.len(), None);
@@ -473,7 +473,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The next argument as `key=value`.
+    /// Parses the next argument as `key=value`.
     pub(super) fn setting(&mut self, keys: &[&str]) -> Read<Option<(String, String, Span)>> {
         let Some(arg) = self.take() else { return Ok(None) };
         let (key, value) = arg.text.split_once('=').unwrap_or((arg.text.as_str(), ""));
@@ -488,7 +488,7 @@ impl<'a> Reader<'a> {
         Ok(Some((key.to_string(), value.to_string(), arg.span)))
     }
 
-    /// `up`, `down`, `flap=2s` or `flap=off`, if one of them comes next.
+    /// Parses `up`, `down`, `flap=2s` or `flap=off`, if one of them is next.
     fn link_state(&mut self) -> Read<Option<LinkState>> {
         let Some(arg) = self.args.get(self.next).cloned() else { return Ok(None) };
         let state = match (arg.text.as_str(), arg.text.strip_prefix("flap=")) {
@@ -560,7 +560,7 @@ impl<'a> Reader<'a> {
 
     fn url(&mut self, max_hosts: usize) -> Read<Url> {
         let arg = self.need("a URL such as http://w1:8080/")?;
-        // As browsers and curl take it.
+        // The scheme is optional, as in browsers and curl.
         let rest = arg.text.strip_prefix("http://").unwrap_or(&arg.text);
         if rest.contains("://") {
             return Err(self.error(arg.span, format!("`{}` does not begin with http://", arg.text)));
