@@ -28,7 +28,7 @@ pub fn shell(args: &ShellArgs) -> u8 {
     let script = match (&args.commands, &args.script) {
         (Some(commands), _) => Some(commands.clone()),
         (None, Some(path)) => match read_text(path, MAX_SHELL_BYTES as u64) {
-            // Some editors put a mark before a text in UTF-8, which is no part of it.
+            // Some editors start UTF-8 files with a byte order mark.
             Ok(text) => Some(text.trim_start_matches(BYTE_ORDER_MARK).to_owned()),
             Err(problem) => {
                 complain_line!("{}: {problem}", path.display());
@@ -57,7 +57,7 @@ pub fn shell(args: &ShellArgs) -> u8 {
     front.finish(status)
 }
 
-/// The screens line by line, for screen readers and pipes: the same prompt on a lab that is there already.
+/// Runs the line-based shell on an existing lab, as the alternative to the terminal UI for screen readers and pipes.
 pub fn plain(timeline: Timeline) -> u8 {
     let replayed = !timeline.present().inputs().is_empty();
     let mut front = Front::new(timeline, HostId(0), std::io::stdin().is_terminal());
@@ -70,52 +70,51 @@ pub fn plain(timeline: Timeline) -> u8 {
     front.finish(status)
 }
 
-/// An attached command that can never be satisfied would run for ever, as it does in life: someone presses Ctrl-C then.
+/// Virtual time after which an unwatched command that never finishes is interrupted with Ctrl-C.
 const COMMAND_LIMIT: Duration = Duration::from_minutes(30);
 
 /// Beyond this many inputs a script is saved only when it has grown by a tenth, which keeps the total cost linear.
 const LONG_SCRIPT: usize = 500;
 
-/// What stands before a text that some editors and shells write.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// The person or the script in front of a lab.
+/// The shell's front end: connects a user or a script to a lab.
 struct Front {
     timeline: Timeline,
     terminal: TerminalId,
-    /// Somebody types.
+    /// Whether a user is typing.
     interactive: bool,
-    /// Their terminal, if it can do more than take and show lines.
+    /// The line-editing terminal, if there is one.
     person: Option<Terminal>,
-    /// How fast time passes while they watch.
+    /// How fast virtual time passes while the user watches a command.
     pace: Pace,
     autosave: Autosave,
     /// Escape control sequences in command output. Scripts get their own bytes unchanged.
     filters_output: bool,
     echo: bool,
-    /// Behind Docker's own errors, say what may have been meant.
+    /// Print suggestions after Docker's errors.
     hints: bool,
-    /// Commands are read from stdin: so are the lines that they ask for.
+    /// Commands come from stdin, and so does the input that they read.
     from_stdin: bool,
-    /// Lines that have been read from stdin.
+    /// Number of lines read from stdin.
     read: usize,
-    /// Of the last line, where that did not run in the present.
+    /// The last line's exit status, if it did not run on the present timeline's terminal.
     status: Option<i32>,
-    /// Ctrl-C was pressed: what was typed with this line is given up as well.
+    /// Ctrl-C was pressed, which also discards the rest of a multi-line input.
     given_up: bool,
-    /// Somebody leads through a lesson.
+    /// The lesson in progress, if any.
     lesson: Option<Teller>,
 }
 
 impl Front {
-    /// In front of a lab, at a host.
+    /// Opens a new terminal on `host`.
     fn new(mut timeline: Timeline, host: HostId, interactive: bool) -> Self {
         let person = if interactive { Terminal::open() } else { None };
         let terminal = timeline.open(host, person.as_ref().and_then(Terminal::width));
         Self { interactive, hints: interactive, ..Self::at(timeline, terminal, person) }
     }
 
-    /// In front of a lab, at a terminal that is open.
+    /// Uses a terminal that is already open.
     fn at(timeline: Timeline, terminal: TerminalId, person: Option<Terminal>) -> Self {
         Self {
             timeline,
@@ -135,13 +134,13 @@ impl Front {
         }
     }
 
-    /// Runs what is typed or piped in, to its end.
+    /// Runs typed or piped commands until the input ends.
     fn converse(&mut self) -> u8 {
         self.autosave();
         if self.person.is_some() { self.at_terminal() } else { self.prompt() }
     }
 
-    /// Runs a text of commands. Each line is read and run in turn, so that what came before an error has happened.
+    /// Runs a script. Its syntax is checked first, and then its commands run one at a time.
     fn lines(&mut self, text: &str) -> u8 {
         if let Err(error) = parse(text, Dialect::Lab) {
             complain!("swarmlab: {}", error.render(text));
@@ -156,7 +155,7 @@ impl Front {
         self.end_of_input()
     }
 
-    /// Lets a person type until they leave.
+    /// Runs the interactive prompt until the user exits.
     fn at_terminal(&mut self) -> u8 {
         match self.lesson {
             Some(_) => self.greet(),
@@ -222,7 +221,7 @@ impl Front {
         if self.autosave.finish(self.timeline.present(), flow) { status } else { 2 }
     }
 
-    /// Runs what was typed or pasted, one step after the other. False when the session is over.
+    /// Runs typed or pasted commands in order. Returns false if the session has ended.
     fn typed(&mut self, text: &str) -> bool {
         let width = self.person.as_ref().and_then(Terminal::width);
         self.timeline.resize(self.terminal, width);
@@ -236,7 +235,7 @@ impl Front {
         }
         let steps = steps(text);
         for step in &steps {
-            // Of several, one wants to know whose output this is.
+            // Echo each of several commands, so that its output can be identified.
             if steps.len() > 1 {
                 self.remark(&format!("$ {step}\n"));
             }
@@ -250,7 +249,7 @@ impl Front {
         true
     }
 
-    /// Reads lines from a prompt or a pipe until its end.
+    /// Reads commands from a plain prompt or a pipe until the input ends.
     fn prompt(&mut self) -> u8 {
         let mut pending = String::new();
         self.greet();
@@ -307,7 +306,7 @@ impl Front {
         self.end_of_input()
     }
 
-    /// The next line of stdin; nothing at its end.
+    /// Reads a line from stdin. Returns `None` at the end of input.
     fn read_line(&mut self) -> Result<Option<String>, String> {
         let mut line = Vec::new();
         let number = self.read + 1;
@@ -344,7 +343,7 @@ impl Front {
         self.status.unwrap_or_else(own).rem_euclid(256) as u8
     }
 
-    /// One command line: runs until the prompt is back. False when the session is over.
+    /// Runs one command line to completion. Returns false if the session has ended.
     fn enter(&mut self, text: &str) -> bool {
         self.timeline.suggest_put(|path| Path::new(path).exists());
         if self.echo && !text.trim().is_empty() {
@@ -362,7 +361,7 @@ impl Front {
                 return goes_on;
             }
             Ok(Entered::Told(text)) => {
-                // What a command that was given up by it had to say.
+                // Show the remaining output of any command that this line interrupted.
                 self.show_output();
                 say!("{text}");
                 self.status = Some(0);
@@ -390,8 +389,7 @@ impl Front {
         true
     }
 
-    /// What may have been meant by a docker command that failed: the lab's own line, in grey, and never in a script that has
-    /// not asked for it.
+    /// Prints a suggestion for a failed docker command, if hints are enabled.
     fn hint(&self) {
         if !self.hints {
             return;
@@ -401,7 +399,7 @@ impl Front {
         }
     }
 
-    /// Asks whether to go on from the past; a script must say `fork` itself.
+    /// Asks the user whether to branch from the past. A script must use `fork` explicitly.
     fn agrees(&mut self) -> bool {
         if !self.interactive {
             return false;
@@ -422,7 +420,7 @@ impl Front {
         matches!(answer.trim(), "y" | "Y" | "yes")
     }
 
-    /// Lets time pass until the prompt is back. False when the session is over.
+    /// Advances the simulation until the command finishes. Returns false if the session has ended.
     fn wait(&mut self) -> bool {
         let limit = Time::ZERO + limits::MAX_DURATION;
         let (mut running, mut clock) = ((None, self.timeline.now()), Clock::new());
@@ -441,7 +439,7 @@ impl Front {
             if client != running.0 {
                 (running, clock) = ((client, now), Clock::new());
             }
-            // Who watches a command sees it move; where nobody does, and while the lab only waits, time just passes.
+            // Pace a docker command that a user is watching. Otherwise run at full speed.
             let watched = client.is_some() && self.person.is_some();
             let passed = if watched { self.pace.passed(clock.watched(), !follows) } else { None };
             if client.is_some() && passed.is_none() && now - running.1 >= COMMAND_LIMIT {
@@ -455,7 +453,7 @@ impl Front {
                 wonders = false;
                 self.remark(&format!("(Still simulating, now at {now}. Press Ctrl-C to stop waiting.)\n"));
             }
-            // A wait is looked after less often than a command.
+            // Use larger steps when no docker command is running.
             let step = Duration::from_secs(if client.is_some() { 1 } else { 60 });
             let until = passed.map_or(now + step, |passed| running.1 + passed);
             let stop = self.run(until.max(now).min(limit));
@@ -464,7 +462,7 @@ impl Front {
             let question = if asked.is_some() { display::last_line(&mut output) } else { String::new() };
             self.show(&output);
             if self.serve(asked, &question) {
-                // Nobody has watched while they typed.
+                // Time spent typing does not count as watching.
                 (running, clock) = ((client, self.timeline.now()), Clock::new());
             }
             if self.person.as_ref().is_some_and(|person| person.ended().is_some()) {
@@ -492,15 +490,15 @@ impl Front {
         }
     }
 
-    /// Whether a person has pressed Ctrl-C.
+    /// Whether the user has pressed Ctrl-C.
     fn interrupted(&mut self) -> bool {
         let pressed = self.person.as_ref().is_some_and(Terminal::interrupted);
         self.given_up |= pressed;
         pressed
     }
 
-    /// Reads and writes the real files that the session asks for, and lets lines be typed that a command asks for behind
-    /// `question`. True if one was.
+    /// Serves the session's requests to read or write real files and to read input, prompting with `question`. Returns
+    /// true if input was read.
     fn serve(&mut self, asked: Option<Asked>, question: &str) -> bool {
         for file in self.timeline.take_saves() {
             if !self.save(Path::new(&file)) {
@@ -532,7 +530,7 @@ impl Front {
         typed
     }
 
-    /// A line for a command that asks its terminal: the next one typed, or the next of the pipe; none after Ctrl-C.
+    /// Reads a line of input for a command, from the terminal or the pipe. Returns `None` after Ctrl-C.
     fn line(&mut self, asked: Option<Asked>, question: &str) -> Option<Result<Vec<u8>, String>> {
         if !self.from_stdin {
             return Some(Err("no input is available in a script".into()));
@@ -545,7 +543,7 @@ impl Front {
             let typed = if asked == Some(Asked::Secret) { person.secret(question) } else { person.answer(question) };
             return match typed {
                 Typed::Line(line) => Some(Ok((line + "\n").into_bytes())),
-                // The shell in a container takes it, and asks for another line.
+                // A container's shell handles Ctrl-C by prompting again.
                 Typed::Interrupt { .. } if asked == Some(Asked::Command) => continue,
                 Typed::Interrupt { .. } => None,
                 Typed::Detach => Some(Ok(DETACH_KEYS.into())),
@@ -554,12 +552,12 @@ impl Front {
         }
     }
 
-    /// Writes this session as a recording or as a scenario, or says why not.
+    /// Saves the session as a recording or a scenario. Prints the error and returns false on failure.
     fn save(&self, path: &Path) -> bool {
         output::announce(path, output::save(path, &self.timeline.recording()))
     }
 
-    /// Runs a line that only reads in a copy of the past.
+    /// Runs a read-only command in a copy of the past session.
     fn aside(&mut self, mut session: Session, terminal: TerminalId) {
         let mut patience = session.world().now() + COMMAND_LIMIT;
         loop {

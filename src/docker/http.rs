@@ -68,7 +68,7 @@ impl Exchange {
             Ok(routed) => routed,
             Err(error) => return (None, error_response(&error)),
         };
-        // A stream may stay silent, so a request that is answered at once decides its status.
+        // A stream may stay silent, so first send a request that returns immediately to determine the status.
         let first = match request.clone() {
             Request::ServiceLogs { id, task: true, .. } => Request::TaskInspect(id),
             Request::ServiceLogs { id, .. } => Request::ServiceInspect { id, insert_defaults: false },

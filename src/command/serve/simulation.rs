@@ -13,11 +13,11 @@ use swarmlab::swarm::api::{Reference, Request, ServiceSpec};
 use swarmlab::swarm::daemon::registry;
 use tokio::sync::mpsc::Sender;
 
-/// The longest that the simulation runs, or sleeps, before it attends to clients again.
+/// Maximum real time that the simulation runs or sleeps before serving clients again.
 const SLICE: RealDuration = RealDuration::from_millis(20);
 /// The sleep while a client waits for its response.
 const BUSY_SLEEP: RealDuration = RealDuration::from_millis(1);
-/// Real time beyond this is not made up for, such as after Ctrl-Z.
+/// Maximum real time to catch up on, for example after Ctrl-Z.
 const MAX_LAG: RealDuration = RealDuration::from_secs(1);
 const SAVE_INTERVAL: RealDuration = RealDuration::from_secs(1);
 /// The limit for an API call other than an open-ended stream.
@@ -93,7 +93,7 @@ impl Simulation {
         }
     }
 
-    /// Waits briefly for jobs, advances the clock and delivers output. Fails if the simulation cannot go on.
+    /// Waits briefly for jobs, advances the clock and delivers output. Fails if the simulation cannot continue.
     pub fn turn(&mut self, inbox: &Receiver<Job>) -> Result<(), String> {
         let sleep = self.running.iter().map(|job| match (job.drives_clock, job.responded) {
             (true, _) => RealDuration::ZERO,
@@ -116,7 +116,8 @@ impl Simulation {
 
     fn refuse_real_files(&mut self) {
         let saves = self.session.take_saves();
-        // The session does not say which terminal asked, but the file name is part of its commands.
+        // The session does not record which terminal requested a save, so match the file name against each job's
+        // commands.
         for job in self.running.iter_mut().filter(|job| job.is_control) {
             job.tried_to_save |= saves.iter().any(|file| job.line.contains("save") && job.line.contains(file));
         }

@@ -18,7 +18,7 @@ pub(crate) struct Cause {
 }
 
 impl History<'_> {
-    /// The record of an event that something led to; its first one where nothing did.
+    /// The index of the event's first record that has a cause, or else of its first record.
     fn of_event(&self, event: EventId) -> Option<usize> {
         let first = self.records.iter().position(|record| record.event == event)?;
         let own = (first..self.records.len()).take_while(|at| self.records[*at].event == event);
@@ -33,7 +33,7 @@ pub(crate) fn causes(world: &World, event: EventId, most: usize) -> Vec<Cause> {
     let mut next = history.of_event(event);
     while let Some(at) = next.filter(|at| steps.len() < most && seen.insert(*at)) {
         let record = history.records[at];
-        // Several records of one event are one step.
+        // Records of the same event form one step.
         if steps.last().is_none_or(|last| last.event != record.event) {
             let (text, reason) = history.sentence(at);
             let reason = reason.or_else(|| history.typed_at(at));
@@ -44,7 +44,7 @@ pub(crate) fn causes(world: &World, event: EventId, most: usize) -> Vec<Cause> {
     steps
 }
 
-/// Those of some events that an event has led to.
+/// The events in `among` that `event` directly caused.
 pub fn led_to(world: &World, event: EventId, among: impl IntoIterator<Item = EventId>) -> Vec<EventId> {
     let history = History::of(world);
     let comes_of = |other: &EventId| {

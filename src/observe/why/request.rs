@@ -56,18 +56,18 @@ pub(crate) fn of_unresolved_name(world: &World, name: &str, at: Time) -> Explana
     history.with_origin(place, out)
 }
 
-/// Why a service has no tasks that run.
+/// Why a service has no running tasks.
 enum Absent {
-    /// It was removed.
+    /// The service was removed by this record.
     Removed(usize),
-    /// None are wanted, since this record.
+    /// The service was scaled to zero by this record.
     Unwanted(Option<usize>),
-    /// Those that are wanted do not run.
+    /// The service has replicas, but none is running.
     Down,
 }
 
 impl History<'_> {
-    /// Why nobody is behind a port of a host: whoever took the port or its tasks away, after what that is in words.
+    /// Notes why nothing serves a host's port, and returns the record that caused it.
     fn unserved(&self, end: usize, host: HostId, port: u16, out: &mut Explanation) -> Option<usize> {
         let publishes = |what: &What| match what {
             What::Service { ports, .. } => ports.iter().find(|own| own.published == port).cloned(),
@@ -105,7 +105,7 @@ impl History<'_> {
         None
     }
 
-    /// The change of a service, or its creation, since which it has published a port as it does at a place.
+    /// The earliest service record since which the port has been published as it is in record `at`.
     fn published_since(&self, at: usize, service: &str, port: u16) -> Option<usize> {
         let config = |place: usize| match self.what(place) {
             What::Service { ports, .. } => ports.iter().find(|own| own.published == port),
@@ -115,7 +115,7 @@ impl History<'_> {
         wishes.take_while(|place| config(*place) == config(at)).last()
     }
 
-    /// Why no task of a service runs, if there is such a service, or was, and none does.
+    /// Why the service has no running task. `None` if it has one or never existed.
     fn absent(&self, end: usize, name: &str) -> Option<Absent> {
         let newest = self.before(end, |what| match what {
             What::Service { name: own, .. } | What::ServiceRemoved { name: own } => **own == *name,
@@ -132,7 +132,7 @@ impl History<'_> {
         (!runs).then_some(Absent::Down)
     }
 
-    /// The record by which a task was told to stop, before a place.
+    /// The last record before `end` that requested the task's shutdown.
     fn told_to_stop(&self, end: usize, own: Id) -> Option<usize> {
         self.before(end, |what| {
             matches!(what, What::Task { id, from: Some((_, wanted)), desired, .. }
@@ -140,7 +140,7 @@ impl History<'_> {
         })
     }
 
-    /// What was said, and the chain that leads to a place.
+    /// Appends the causal chain of record `place` to `out`.
     fn with_origin(&self, place: Option<usize>, mut out: Explanation) -> Explanation {
         if let Some(place) = place {
             if out.lines.is_empty() {
@@ -151,8 +151,8 @@ impl History<'_> {
         out
     }
 
-    /// What was done to the way from one host to a port of another, in the order in which packets notice it: what only stops a
-    /// daemon loses none.
+    /// The fault that drops packets from one host to a port of another, checked in order: power, link, firewall. A
+    /// stopped daemon drops none.
     fn lost_between(&self, end: usize, from: HostId, to: HostId, port: u16) -> Option<usize> {
         let mut parts = [Part::Power(to), Part::Power(from), Part::Wire(from, to)].into_iter();
         parts.find_map(|part| self.broken(end, Time::MAX, &[part])).or_else(|| {
