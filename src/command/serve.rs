@@ -24,7 +24,7 @@ use std::time::{Duration, Instant};
 use swarmlab::report::shell_word;
 use swarmlab::session::Session;
 
-/// How long the command may go on using the server after Ctrl-C, for example to clean up.
+/// How long the command may keep using the server after Ctrl-C, for example to clean up.
 const GRACE_PERIOD: Duration = Duration::from_secs(5);
 
 /// The variables through which `ctl` finds the server. It never uses `DOCKER_HOST`, which may name a real daemon.

@@ -50,7 +50,7 @@ pub(crate) fn released_list(source: &str, list: &full::List) -> Arc<List> {
 }
 
 impl Session {
-    /// Types lines that [`parse`] has accepted. Only `text` is used.
+    /// Submits lines that [`parse`] has accepted. Only `text` is used.
     pub fn begin(&mut self, id: TerminalId, text: &str, _parsed: Arc<List>) {
         self.submit(id, text);
     }

@@ -13,79 +13,79 @@ pub(super) use crate::swarm::daemon::image::schema::bytes;
 use crate::swarm::network::gossip::plane::Fidelity;
 use crate::swarm::object::{Generic, LOG_PLUGINS};
 
-/// Machines, wires and timers.
+/// The `[cluster]` table: hosts, network and daemon settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Cluster {
-    /// The machines: managers m1.., workers w1.., machines without a swarm h1.., then those described one by one.
+    /// The hosts: managers (m1...), workers (w1...), standalone hosts (h1...), then the `[[cluster.host]]` entries.
     pub hosts: Vec<HostSpec>,
-    /// How every wire behaves unless a step changes it.
+    /// The default link settings.
     pub network: Network,
-    /// Timers and limits of Swarm, where they differ from Docker's.
+    /// Overrides of Docker's timers and limits.
     pub daemon: DaemonSettings,
 }
 
-/// A machine.
+/// The specification of one host.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct HostSpec {
-    /// Its name.
+    /// The hostname.
     pub name: String,
-    /// Its part in the swarm at the start.
+    /// The host's initial role in the swarm.
     pub role: HostRole,
-    /// Labels of its node.
+    /// Node labels.
     pub labels: BTreeMap<String, String>,
-    /// Labels of its engine.
+    /// Engine labels.
     pub engine_labels: BTreeMap<String, String>,
-    /// What its daemon was told of generic resources (`dockerd --node-generic-resource`).
+    /// Generic resources, as with `dockerd --node-generic-resource`.
     pub generic: Vec<Generic>,
-    /// Its processors in thousand-millionths; none for the default.
+    /// CPU capacity in nano-CPUs. `None` uses the default.
     pub nano_cpus: Option<i64>,
-    /// Its memory in bytes; none for the default.
+    /// Memory in bytes. `None` uses the default.
     pub memory: Option<i64>,
-    /// Its operating system; none for `linux`.
+    /// The operating system. Defaults to `linux`.
     pub os: Option<String>,
-    /// Its architecture; none for `x86_64`.
+    /// The architecture. Defaults to `x86_64`.
     pub arch: Option<String>,
-    /// Its address; none for the next free one.
+    /// The IP address. Defaults to the next free one.
     pub address: Option<String>,
-    /// `active`, `pause` or `drain`; none for active.
+    /// `active`, `pause` or `drain`. Defaults to `active`.
     pub availability: Option<String>,
 }
 
-/// A machine's part in the swarm.
+/// A host's initial role in the swarm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum HostRole {
-    /// It has joined as a manager.
+    /// A manager node.
     Manager,
-    /// It has joined as a worker.
+    /// A worker node.
     #[default]
     Worker,
-    /// It is in no swarm.
+    /// A standalone host.
     Alone,
 }
 
-/// How wires behave; what is not set is the network's own default.
+/// The default link settings. Unset fields use the simulator's defaults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Network {
-    /// How long a packet travels.
+    /// The one-way latency.
     pub latency: Option<Duration>,
-    /// How much that varies.
+    /// The variation in latency.
     pub jitter: Option<Duration>,
-    /// The share of packets lost.
+    /// The packet loss rate.
     pub loss: Option<Share>,
 }
 
-/// Timers and limits of Swarm; what is not set is Docker's own default.
+/// Swarm's timers and limits. Unset fields use Docker's defaults, shown in parentheses.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DaemonSettings {
     /// The period of the nodes' heartbeats (5s).
     pub heartbeat_period: Option<Duration>,
-    /// Ticks of a second without a leader before an election (10).
+    /// One-second ticks without a leader before an election (10).
     pub election_tick: Option<u32>,
-    /// Ticks of a second between a leader's heartbeats (1).
+    /// One-second ticks between a leader's heartbeats (1).
     pub heartbeat_tick: Option<u32>,
-    /// Tasks kept for each slot, the live one included (5); below 0 all of them.
+    /// Tasks kept per slot, including the live one (5). Negative means unlimited.
     pub task_history_limit: Option<i64>,
-    /// The logging driver of tasks whose service names none: SwarmKit's `task_defaults`, which Docker cannot set.
+    /// The default logging driver for tasks: SwarmKit's `task_defaults`, which Docker cannot set.
     pub task_log_driver: Option<String>,
     /// Log entries between snapshots (10000).
     pub snapshot_interval: Option<u64>,
@@ -93,13 +93,13 @@ pub struct DaemonSettings {
     pub keep_old_snapshots: Option<u64>,
     /// Log entries kept for slow followers (500).
     pub log_entries_for_slow_followers: Option<u64>,
-    /// How long a node's certificate is good for (90 days).
+    /// The validity period of node certificates (90 days).
     pub node_cert_expiry: Option<Duration>,
-    /// Nodes gossip by its protocol, at this fidelity, and not in the times that were measured.
+    /// Simulates the gossip protocol at this fidelity instead of using measured propagation delays.
     pub gossip: Option<Fidelity>,
-    /// The hosts' kernels have no IPVS: nothing is balanced there.
+    /// The kernels lack IPVS, so there is no load balancing.
     pub without_ipvs: bool,
-    /// Each of the two steps in which a published port closes behind its service's last task (100ms).
+    /// Duration of each of the two steps that close a published port after its service's last task stops (100ms).
     pub port_teardown: Option<Duration>,
 }
 
@@ -141,7 +141,7 @@ impl Cluster {
         notes
     }
 
-    /// The host of that name.
+    /// Looks up a host by name.
     pub fn host(&self, name: &str) -> Option<&HostSpec> {
         self.hosts.iter().find(|host| host.name == name)
     }
@@ -150,7 +150,7 @@ impl Cluster {
 /// Reads `[cluster]`.
 pub(super) fn read(file: &File, table: Table) -> Cluster {
     let mut cluster = Cluster::default();
-    // A number that could not be read is told once, not again as a host too few.
+    // An invalid count is reported once, and not again as a missing host.
     let mut unread = false;
     for (key, prefix, role) in
         [("managers", 'm', HostRole::Manager), ("workers", 'w', HostRole::Worker), ("hosts", 'h', HostRole::Alone)]
@@ -180,7 +180,7 @@ pub(super) fn read(file: &File, table: Table) -> Cluster {
         file.problem(Problem::new(table.span, message).label("too many managers"));
     }
     if unread {
-        // What is missing now may have been meant by it.
+        // The invalid count may have been meant to supply the missing hosts.
     } else if cluster.hosts.is_empty() {
         let problem = Problem::new(table.span, "the cluster has no hosts").label("empty");
         file.problem(problem.help("use managers = 3 and workers = 3, or hosts = 3 for machines without a swarm"));
@@ -245,7 +245,7 @@ fn settings(file: &File, table: Table) -> DaemonSettings {
     settings
 }
 
-/// A driver that every engine has: one that none has would be found out only on the nodes.
+/// Reads `task_log_driver`. It must be built in, because an unknown driver would fail only later, on the nodes.
 fn log_driver(file: &File, table: &Table) -> Option<String> {
     let driver = table.text("task_log_driver")?;
     let known: Vec<&str> = LOG_PLUGINS.into_iter().chain(["none"]).collect();
@@ -257,7 +257,7 @@ fn log_driver(file: &File, table: &Table) -> Option<String> {
     Some(driver.text)
 }
 
-/// Terms as `dockerd --node-generic-resource` takes them, one a value: `"gpu=2"`, or `"fpga=a"`, `"fpga=b"`.
+/// Reads `generic_resources` in the syntax of `dockerd --node-generic-resource`, one resource per string.
 fn generic(file: &File, table: &Table) -> Vec<Generic> {
     let terms = table.list_of_texts("generic_resources");
     let help = "use KIND=NUMBER, or one KIND=NAME per named resource: [\"gpu=2\", \"fpga=a\", \"fpga=b\"]";

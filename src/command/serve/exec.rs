@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 use std::pin::Pin;
 use std::time::Duration;
 
-/// Older instances are forgotten.
+/// Maximum number of exec instances to keep. Older ones are dropped.
 const MAX_INSTANCES: usize = 512;
 
 /// The Python SDK loses output that arrives together with the response headers.

@@ -30,7 +30,7 @@ impl Server {
     }
 }
 
-/// The server as one connection sees it.
+/// One connection's handle to the server.
 #[derive(Clone)]
 pub struct Peer {
     pub server: Arc<Server>,
@@ -49,7 +49,7 @@ impl Peer {
         if path.first().is_some_and(|first| first.starts_with("v1.")) {
             path.remove(0);
         }
-        // No supported endpoint takes an archive, and "not modelled" says more than a complaint about the body.
+        // No supported endpoint takes an archive. Skip the body, so that the error is "not modelled".
         let is_upload = matches!(path[..], ["build"] | ["images", "load" | "create"] | ["containers", _, "archive"]);
         // Credentials must not reach the recording.
         let body = if is_upload || path == ["auth"] { String::new() } else { read_body(body).await? };

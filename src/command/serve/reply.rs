@@ -62,7 +62,7 @@ impl Part {
 pub struct Reply {
     pub status: u16,
     pub content_type: &'static str,
-    /// What has been received and not yet sent.
+    /// Output that has been received but not yet sent.
     pub pending: Part,
     rest: Receiver<Part>,
 }

@@ -12,18 +12,18 @@ use crate::shell::expand::{Error, Expander};
 use crate::shell::syntax::{self as full, Mode};
 use crate::shell::{self, Environment, Grammar};
 
-/// A command with nothing left to expand.
+/// A fully expanded command.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Expanded {
-    /// Variables to set: of the session if `argv` is empty, else for this command alone.
+    /// Variables to set: for the session if `argv` is empty, otherwise for this command only.
     pub assignments: Vec<(String, String)>,
     /// The program and its arguments; empty if every word expanded to nothing.
     pub argv: Vec<String>,
-    /// Where input and output go.
+    /// The redirections.
     pub redirects: Vec<ExpandedRedirect>,
 }
 
-/// A redirect whose file name or text is known.
+/// A redirection with its file name or text expanded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExpandedRedirect {
     /// `> FILE`
@@ -46,28 +46,28 @@ pub enum ExpandedRedirect {
     Both(String),
 }
 
-/// The most that a command may come to with its variables and substitutions written out, in bytes: what Linux hands to a
-/// program at most. Without a limit `X=$X$X`, written forty times, would fill any machine.
+/// Maximum size of an expanded command in bytes, equal to Linux's limit on program arguments. It stops repeated
+/// `X=$X$X` from exhausting memory.
 pub const MAX_EXPANDED: usize = shell::limits::EXPANDED_BYTES;
 
 /// Why a command cannot be expanded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ExpandError {
-    /// A file name that became no word or several.
+    /// A file name expanded to zero or several words.
     #[error("bash: {word}: ambiguous redirect")]
     AmbiguousRedirect {
-        /// The word as it was written, without its quotes.
+        /// The word as written, without its quotes.
         word: String,
     },
     /// An invalid `$((..))` or `${..}`, or a brace expansion that exceeds its limit.
     #[error("bash: {text}: {why}")]
     Sum {
-        /// What stands in the parentheses.
+        /// The invalid expression.
         text: String,
-        /// What is wrong with it.
+        /// The error message.
         why: String,
     },
-    /// More than [`MAX_EXPANDED`].
+    /// The result exceeds [`MAX_EXPANDED`].
     #[error(
         "bash: Argument list too long (more than {MAX_EXPANDED} bytes with variables and substitutions written out)"
     )]
@@ -89,7 +89,7 @@ fn expanded_words(command: &SimpleCommand) -> impl Iterator<Item = &Word> {
     command.words.iter().chain(redirects).chain(command.assignments.iter().map(|assignment| &assignment.value))
 }
 
-/// The lists whose outputs a command needs, in the order in which to run them.
+/// The command substitutions in a command, in the order in which they must run.
 ///
 /// ```
 /// use swarmlab::session::shell::{Command, Dialect, expand, parse};
@@ -112,7 +112,7 @@ pub fn substitutions(command: &SimpleCommand) -> Vec<Arc<List>> {
         .collect()
 }
 
-/// Expands a command; `outputs` are those of its [`substitutions`], in their order (a missing one counts as empty).
+/// Expands a command. `outputs` holds the outputs of its [`substitutions`] in order; a missing one counts as empty.
 pub fn expand(
     command: &SimpleCommand,
     variables: &BTreeMap<String, String>,

@@ -6,23 +6,23 @@ use crate::session::notice;
 pub use crate::session::shell::FILTERS;
 use crate::shell::{Effect, Environment, Flavor, Shell, Stream};
 
-/// What a filter leaves behind.
+/// The result of running a filter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Outcome {
-    /// What it writes to its output.
+    /// Standard output.
     pub stdout: String,
-    /// What it writes to the errors.
+    /// Standard error.
     pub stderr: String,
-    /// Its exit status.
+    /// The exit status.
     pub status: i32,
-    /// Files that it writes: their names, whether that is added to them, and what.
+    /// The files written, as (name, append, content).
     pub files: Vec<(String, bool, String)>,
 }
 
-/// Reads a file of the host; none if there is no such file.
+/// Reads a file on the host. Returns `None` if it does not exist.
 pub type ReadFile<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// Runs a filter; none if `argv` does not name one.
+/// Runs a filter. Returns `None` if `argv` does not name one.
 ///
 /// ```
 /// use swarmlab::session::shell::filter;

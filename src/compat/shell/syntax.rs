@@ -1,4 +1,4 @@
-//! The tree of a text of the lab's shell: plain data, each node with the bytes it was read from.
+//! The public syntax tree of the lab's shell. Each node has the byte span of its source.
 //!
 //! It is for inspection; the interpreter has a tree of its own. Constructs without a node here appear as the nearest
 //! one, so that every command inside them can be found:
@@ -16,17 +16,17 @@ use std::sync::Arc;
 
 use crate::session::shell::{Span, Verb};
 
-/// Commands one after another: what is between `;` and line ends.
+/// A sequence of commands separated by `;` or newlines.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct List {
-    /// The chains in their order.
+    /// The and-or lists, in order.
     pub items: Vec<AndOr>,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
 impl List {
-    /// All programs and verbs in it, those inside of loops and the like included; not those of substitutions.
+    /// All commands, including those nested in compound commands but not those in substitutions.
     pub fn commands(&self) -> Vec<&Command> {
         let mut all = Vec::new();
         self.collect(&mut all);
@@ -47,52 +47,52 @@ impl List {
     }
 }
 
-/// Pipelines joined by `&&` and `||`, which bind equally and to the left.
+/// Pipelines joined by `&&` and `||`, which have equal precedence and associate to the left.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AndOr {
     /// The pipeline that runs first.
     pub first: Pipeline,
-    /// The others, each with what must have happened before.
+    /// The remaining pipelines, each with its preceding operator.
     pub rest: Vec<(Connective, Pipeline)>,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
-/// What joins two pipelines.
+/// The operator between two pipelines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Connective {
-    /// `&&`: go on if the last status was 0.
+    /// `&&`: run the next pipeline if the last status was 0.
     And,
-    /// `||`: go on if the last status was not 0.
+    /// `||`: run the next pipeline if the last status was not 0.
     Or,
 }
 
-/// Commands whose outputs feed each other; its status is that of the last.
+/// Commands connected by pipes. The exit status is that of the last.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Pipeline {
-    /// At least one command; a verb stands alone.
+    /// At least one command. A lab command is always the only one.
     pub commands: Vec<Command>,
-    /// `!` before it: its status means the opposite.
+    /// Whether `!` negates the exit status.
     pub not: bool,
-    /// `time` before it: how long it took is told.
+    /// Whether `time` reports the duration.
     pub timed: bool,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
 /// One command.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
-    /// A program with its words, as in any shell.
+    /// A program and its arguments.
     Simple(SimpleCommand),
-    /// One of the lab's own verbs, already understood.
+    /// A parsed lab command.
     Verb(VerbCommand),
-    /// A loop, a choice or a group.
+    /// A loop, conditional or group.
     Compound(Arc<Compound>),
 }
 
 impl Command {
-    /// Where it stands.
+    /// The source span.
     pub fn span(&self) -> Span {
         match self {
             Self::Simple(command) => command.span,
@@ -102,12 +102,12 @@ impl Command {
     }
 }
 
-/// A command that is made of others.
+/// A compound command.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Compound {
-    /// What of.
+    /// The kind of command and its contents.
     pub kind: CompoundKind,
-    /// The words that a `for` goes through, the redirects behind the whole, and where it stands.
+    /// The word list of a `for`, the trailing redirections and the source span.
     pub head: SimpleCommand,
 }
 
@@ -118,36 +118,36 @@ pub enum CompoundKind {
     Group(Arc<List>),
     /// `if A; then B; elif C; then D; else E; fi`
     If {
-        /// Conditions, each with what follows if it holds.
+        /// Pairs of condition and body.
         arms: Vec<(Arc<List>, Arc<List>)>,
-        /// What follows if none does.
+        /// The `else` branch.
         otherwise: Option<Arc<List>>,
     },
     /// `while A; do B; done`, `until A; do B; done`
     Loop {
-        /// It ends when the condition holds, rather than when it does not.
+        /// True for `until`, false for `while`.
         until: bool,
         /// The condition.
         test: Arc<List>,
-        /// What is repeated.
+        /// The loop body.
         body: Arc<List>,
     },
     /// `for NAME in WORDS; do A; done`
     For {
         /// The variable.
         name: String,
-        /// What is repeated.
+        /// The loop body.
         body: Arc<List>,
     },
 }
 
 impl CompoundKind {
-    /// `break` ends it.
+    /// Whether this is a `while`, `until` or `for` loop.
     pub fn is_loop(&self) -> bool {
         matches!(self, Self::Loop { .. } | Self::For { .. })
     }
 
-    /// Everything inside.
+    /// The nested command lists.
     pub fn lists(&self) -> Vec<&List> {
         match self {
             Self::Group(list) => vec![list],
@@ -161,32 +161,32 @@ impl CompoundKind {
     }
 }
 
-/// A line that started with a verb of the lab.
+/// A lab command, such as `kill w1`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct VerbCommand {
-    /// What it says.
+    /// The parsed command.
     pub verb: Verb,
-    /// The line as it was written.
+    /// The source text.
     pub text: String,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
-/// Assignments, words and redirects; without words it sets variables of the session.
+/// Assignments, words and redirections. Without words, the assignments set session variables.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct SimpleCommand {
     /// `NAME=word` before the first word.
     pub assignments: Vec<Assignment>,
     /// The program and its arguments, not yet expanded.
     pub words: Vec<Word>,
-    /// Redirects in their order.
+    /// The redirections, in order.
     pub redirects: Vec<Redirect>,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
 impl SimpleCommand {
-    /// The program's name, if it is written plainly.
+    /// The program's name, if it is a literal.
     pub fn name(&self) -> Option<&str> {
         self.words.first().and_then(Word::literal)
     }
@@ -197,22 +197,22 @@ impl SimpleCommand {
 pub struct Assignment {
     /// The variable.
     pub name: String,
-    /// Its value; never split.
+    /// The value, which is not subject to word splitting.
     pub value: Word,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
-/// A redirect of a command's input or output.
+/// A redirection of a command's input or output.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Redirect {
-    /// What goes where.
+    /// The operator and its target.
     pub kind: RedirectKind,
-    /// Where it stands (for a here-document: its operator and delimiter).
+    /// The source span. For a here-document, it covers the operator and delimiter.
     pub span: Span,
 }
 
-/// The kinds of redirect.
+/// The kinds of redirection.
 #[derive(Clone, Debug, PartialEq)]
 pub enum RedirectKind {
     /// `> word`
@@ -221,7 +221,7 @@ pub enum RedirectKind {
     Append(Word),
     /// `< word`
     In(Word),
-    /// `<< DELIMITER`: its body, with the pieces that are expanded in it.
+    /// `<< DELIMITER`, with the here-document's body.
     Here(Word),
     /// `2>&1`
     ErrToOut,
@@ -231,21 +231,21 @@ pub enum RedirectKind {
     Err(Word),
     /// `2>> word`
     ErrAppend(Word),
-    /// `&> word`: both.
+    /// `&> word`: both stdout and stderr.
     Both(Word),
 }
 
-/// A word: pieces written without a space between them.
+/// A shell word: adjacent pieces without whitespace between them.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Word {
-    /// Its pieces; none only for the empty value of an assignment.
+    /// The pieces. Empty only for an assignment's empty value.
     pub pieces: Vec<Piece>,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
 impl Word {
-    /// The word's text if nothing in it is expanded.
+    /// The word's text, if it contains no expansions.
     pub fn literal(&self) -> Option<&str> {
         match self.pieces.as_slice() {
             [Piece { kind: PieceKind::Text(text), .. }] => Some(text),
@@ -257,25 +257,25 @@ impl Word {
 /// A part of a word.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Piece {
-    /// What it is.
+    /// The kind of piece and its content.
     pub kind: PieceKind,
-    /// Whether it stands in quotes, which keeps it from being split.
+    /// Whether it is quoted, which prevents word splitting.
     pub quoted: bool,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
 /// The kinds of piece.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PieceKind {
-    /// Text, with its quotes and backslashes already taken off.
+    /// Literal text, after quote removal.
     Text(String),
     /// `$NAME` or `${NAME}`
     Variable(String),
     /// `$?`
     Status,
-    /// `$(list)` or `` `list` ``: what the commands print.
+    /// A command substitution: `$(list)` or `` `list` ``.
     Substitution(Arc<List>),
-    /// `$((..))`
+    /// An arithmetic expansion: `$((..))`.
     Sum(String),
 }

@@ -1,11 +1,11 @@
-//! Examples of every filter, checked against what GNU's programs print.
+//! Examples of every filter, checked against the output of the GNU tools.
 
 use super::*;
 use crate::session::shell::{Command, Dialect, expand, parse};
 
 const TASKS: &str = "NAME   NODE  STATE\nweb.1  w1    Running\nweb.2  w2    Shutdown\nWEB.3  w1    Running\n";
 
-/// Runs one command line written as at the prompt.
+/// Parses and runs one command line. Returns its combined output and exit status.
 fn sh(line: &str, stdin: &str) -> (String, i32) {
     let list = parse(line, Dialect::Container).expect("the line parses");
     let Command::Simple(command) = &list.items[0].first.commands[0] else { panic!("not a simple command") };
