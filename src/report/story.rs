@@ -88,7 +88,7 @@ fn event_log(run: &Run) -> Vec<(StoryLine, Tone)> {
     for printed in run.printed.iter().filter(|printed| !printed.again) {
         let text = printed.chunk.text.trim_end_matches('\n');
         if text.is_empty() || last_printed.get(&printed.step).is_some_and(|last| *last == text) {
-            // A progress line that says again what it said 200 ms ago tells nothing new.
+            // Skip a progress line that repeats the previous one.
             continue;
         }
         last_printed.insert(printed.step, text);
@@ -101,12 +101,12 @@ fn event_log(run: &Run) -> Vec<(StoryLine, Tone)> {
     merge_prints(lines)
 }
 
-/// The lines of what is typed, as the trace has them.
+/// The non-empty command lines of a step, as the trace records them.
 fn lines_of(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }
 
-/// Tabs as a terminal shows them.
+/// Expands tabs to 8-column tab stops.
 fn tabs(line: &str) -> String {
     let mut out = String::new();
     let mut column = 0;
@@ -122,7 +122,7 @@ fn tabs(line: &str) -> String {
     out
 }
 
-/// What one command printed piece by piece at one moment is one line of the story.
+/// Merges consecutive output chunks with the same timestamp into one entry.
 fn merge_prints(lines: Vec<(StoryLine, Tone)>) -> Vec<(StoryLine, Tone)> {
     let mut merged: Vec<(StoryLine, Tone)> = Vec::new();
     for (line, tone) in lines {

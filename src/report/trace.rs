@@ -1,10 +1,11 @@
-//! The trace as JSON lines: one object a record, in order.
+//! Exports the trace as JSON Lines, with one object per record, in order.
 //!
-//! Schema (`format` 1): every object has `event` (number of the event during which it happened), `cause` (number of the
-//! event that caused that event; 0: the beginning), `at` (virtual nanoseconds since the start; the data centre boots at a
-//! negative time) and `kind`; the other keys are the kind's own, with names of hosts, services and states as Docker and
-//! SwarmKit write them. Events are numbered when they are planned, so `event` does not grow from line to line; `at` does.
-//! The first line is a header: `{"format":1,"seed":N,"fingerprint":"..."}`.
+//! Schema (`format` 1): the first line is a header, `{"format":1,"seed":N,"fingerprint":"..."}`. Every other object has
+//! `event` (the number of the event that produced the record), `cause` (the event that scheduled that event, or 0 for
+//! startup), `at` (virtual nanoseconds since the start, negative while the cluster boots) and `kind`. The remaining
+//! keys depend on the kind, and spell hosts, services and states as Docker and SwarmKit do.
+//!
+//! Events are numbered when they are scheduled, so lines are ordered by `at` but not by `event`.
 
 use crate::scenario::run::Run;
 use crate::swarm::api::time::rfc3339;
@@ -16,7 +17,7 @@ use crate::swarm::world::record::What;
 use serde_json::{Value, json};
 use std::fmt::Write;
 
-/// The whole trace of a run.
+/// Returns the complete trace of a run.
 pub fn trace_lines(run: &Run) -> String {
     let world = run.session.world();
     let header = json!({

@@ -20,22 +20,22 @@ pub use kinds::{KINDS, Kind};
 pub use plan::{Injection, Typed, plan};
 pub(super) use plan::{commands, draw};
 
-/// The section, read.
+/// The parsed `[chaos]` section.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Chaos {
-    /// No fault before this.
+    /// No fault is injected before this time.
     pub from: Duration,
-    /// At this moment whatever is still broken is mended.
+    /// All remaining faults are undone at this time.
     pub until: Duration,
-    /// Between two faults: half of it to one and a half times it, evenly.
+    /// Mean interval between faults. Intervals are uniform between 0.5 and 1.5 times this.
     pub every: Duration,
-    /// Until a fault is mended: half of it to one and a half times it, evenly.
+    /// Mean duration of a fault. Durations are uniform between 0.5 and 1.5 times this.
     pub lasts: Duration,
-    /// Which kinds, by their names in the file.
+    /// The enabled fault kinds, by name.
     pub faults: Vec<&'static str>,
-    /// Which hosts may be hurt, by name, in the cluster's order.
+    /// Names of the hosts that faults may target, in cluster order.
     pub targets: Vec<String>,
-    /// How many hosts may be hurt at once.
+    /// Maximum number of hosts affected at once.
     pub at_most: usize,
 }
 
@@ -83,7 +83,7 @@ pub(super) fn read(
     }
     let targets = targets(file, &table, cluster);
     let at_most = table.number("at_most", 1, 1_000).and_then(|most| usize::try_from(most).ok()).unwrap_or(1);
-    // Without targets there is something else to say.
+    // An empty target list has already been reported.
     if at_most > targets.len() && !targets.is_empty() {
         let hosts = if targets.len() == 1 { "only 1 host" } else { &format!("{} hosts", targets.len()) };
         let message = format!("`at_most` is {at_most}, but `targets` selects {hosts}");
@@ -181,7 +181,7 @@ fn targets(file: &File, table: &Table, cluster: Option<&Cluster>) -> Vec<String>
     if !table.has("targets") {
         targets = of(&|_| true);
     }
-    // In the cluster's order, each once: what is written in another order is the same chaos.
+    // Deduplicate and use cluster order, so that the order in the file does not affect the faults.
     hosts.iter().map(|host| host.name.clone()).filter(|name| targets.contains(name)).collect()
 }
 

@@ -1,6 +1,6 @@
-//! Reads a scenario file and checks all that can be checked before anything runs.
+//! Parses a scenario file and validates it statically.
 //!
-//! It stops at nothing: every problem is collected. It follows docs/architecture.md §7 and §8, rule 8.
+//! Validation collects every problem instead of stopping at the first. See docs/architecture.md §7 and §8, rule 8.
 
 use crate::swarm::scheduler::Policy;
 use serde::Deserialize;
@@ -103,7 +103,7 @@ fn whole(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
             if !top.has("duration") {
                 top.missing("duration", "duration = \"5m\"");
             }
-            // So that nothing else is called too late.
+            // Avoids follow-up errors about times after the end.
             Duration::MAX
         }
     };
@@ -185,7 +185,7 @@ fn source_lines(top: &Table) -> SourceLines {
     }
 }
 
-/// What a lesson begins with, written as in a scenario: the machines, how images behave, files on the hosts' disks.
+/// Reads the initial state of a lesson, in scenario syntax: the hosts, image behaviour and files.
 pub(crate) fn situation(path: &str, file: &File, top: &Table) -> Scenario {
     let cluster = top.table("cluster").map(|table| cluster::read(file, table));
     if cluster.is_none() && !top.has("cluster") {
@@ -265,7 +265,7 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
         let jitter = jitter(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         let repeat = repeat(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         table.done();
-        // A step that is wrong still holds its place, so that `step = 3` means the third.
+        // An invalid step keeps its position, so that `step = 3` still means the third.
         steps.push(Step {
             name: name.map(|name| name.text),
             at: at.map_or(Duration::ZERO, |(at, _)| at),
@@ -279,7 +279,7 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
     steps
 }
 
-/// How much later a step may be typed.
+/// Reads the maximum random delay of a step.
 fn jitter(file: &File, table: &Table, at: Duration, duration: Duration) -> Duration {
     let Some((jitter, span)) = table.duration("jitter") else { return Duration::ZERO };
     if at + jitter > duration {
@@ -290,7 +290,7 @@ fn jitter(file: &File, table: &Table, at: Duration, duration: Duration) -> Durat
     jitter
 }
 
-/// How often a step is typed again, if it is.
+/// Reads the repetition of a step, if it has one.
 fn repeat(file: &File, table: &Table, at: Duration, duration: Duration) -> Option<Repeat> {
     let until = expect::moment(file, table, "until", duration);
     let every = table.duration("every");
@@ -321,7 +321,7 @@ fn repeat(file: &File, table: &Table, at: Duration, duration: Duration) -> Optio
     Some(Repeat { every, until })
 }
 
-/// The hosts that lines may name.
+/// Validates commands against the hosts of a cluster.
 struct Hosts<'f, 'a> {
     file: &'f File<'a>,
     cluster: Option<&'f Cluster>,
@@ -329,7 +329,7 @@ struct Hosts<'f, 'a> {
 
 impl Hosts<'_, '_> {
     fn is_host(&self, name: &str) -> bool {
-        // Without a cluster, that is what is reported.
+        // A missing cluster is reported elsewhere.
         self.cluster.is_none_or(|cluster| cluster.host(name).is_some())
     }
 
@@ -419,7 +419,7 @@ impl Hosts<'_, '_> {
         }
     }
 
-    /// A program that no host has can never do what the author meant.
+    /// Reports a command that no host provides.
     fn program(&self, run: &Placed, name: &str, span: Span) {
         let known = || crate::shell::commands().chain(crate::session::host_programs());
         if known().any(|other| other == name) || shell::may_define(&run.text, name) {
@@ -480,7 +480,7 @@ impl Hosts<'_, '_> {
     }
 }
 
-/// What is said of a host that is none of these.
+/// Builds the diagnostic for a host name that is not in `hosts`.
 pub(crate) fn unknown_host(hosts: &[HostSpec], name: &str, span: (usize, usize)) -> Problem {
     let names = hosts.iter().map(|host| host.name.as_str());
     let problem = Problem::new(span, format!("there is no host `{name}`")).label("not recognised");
@@ -491,7 +491,7 @@ pub(crate) fn unknown_host(hosts: &[HostSpec], name: &str, span: (usize, usize))
     }
 }
 
-/// Whether a name can be a task's or a container's: `web.1`, `web.1.ID`, or the beginning of an id.
+/// Whether a name could refer to a task or container: `web.1`, `web.1.ID` or an id prefix.
 fn is_task(name: &str) -> bool {
     name.contains('.') || (name.len() >= 8 && name.bytes().all(|byte| byte.is_ascii_alphanumeric()))
 }

@@ -1,10 +1,10 @@
-//! The Engine API: what a docker client may ask of the daemon of its host, and what comes back.
+//! The Engine API: requests from a Docker client to its host's daemon, and the responses.
 //!
-//! The shapes are moby's own (names, nesting, order of the fields), so that `inspect` prints what Docker prints and a
-//! real HTTP face can be put here later. This is not the store's view: the daemon converts (`swarm::daemon`).
+//! The types mirror moby's names, nesting and field order, so that `inspect` prints what Docker prints and they can be
+//! served over HTTP. The daemon converts them from and to the store's objects (`swarm::daemon`).
 //!
-//! Our own types rather than a crate's: the generated ones keep labels in maps with a random order and their fields in
-//! the order of the API's documentation, which is not the order that `docker inspect` shows.
+//! Generated API crates do not fit: they keep labels in unordered maps, and order fields as the API documentation does,
+//! which differs from `docker inspect`.
 //!
 //! Source: moby `api/types`, version 1.55 (engine 29.7.2); cli.md §3.4, §5, control-plane.md §1.
 
@@ -54,10 +54,10 @@ pub use task::*;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Labels and the like: fixed order.
+/// A string map with a deterministic order, for labels and options.
 pub type Labels = BTreeMap<String, String>;
 
-/// A request to the daemon of one host. One variant an endpoint.
+/// A request to a host's daemon. Each variant is one endpoint.
 #[derive(Clone, Debug, PartialEq, Hash)]
 pub enum Request {
     /// `GET /info`
@@ -70,25 +70,25 @@ pub enum Request {
     SwarmJoin(SwarmJoinRequest),
     /// `POST /swarm/leave`
     SwarmLeave {
-        /// Leave even where that costs the quorum or the state.
+        /// Leave even if the swarm loses its quorum or its state.
         force: bool,
     },
     /// `GET /swarm`
     SwarmInspect,
     /// `POST /swarm/update`
     SwarmUpdate {
-        /// The version that was read.
+        /// The object version that the client read.
         version: u64,
-        /// The whole new spec.
+        /// The complete new spec.
         spec: Box<ClusterSpec>,
-        /// Secrets to replace.
+        /// The tokens and keys to rotate.
         rotate: RotateFlags,
     },
     /// `GET /swarm/unlockkey`
     SwarmUnlockKey,
     /// `POST /swarm/unlock`
     SwarmUnlock {
-        /// As typed.
+        /// The unlock key as typed.
         key: String,
     },
     /// `GET /nodes`
@@ -99,61 +99,61 @@ pub enum Request {
     NodeUpdate {
         /// The node's id.
         id: String,
-        /// The version that was read.
+        /// The object version that the client read.
         version: u64,
-        /// The whole new spec.
+        /// The complete new spec.
         spec: NodeSpec,
     },
     /// `DELETE /nodes/{id}`
     NodeRemove {
         /// Id, name or prefix, as typed.
         id: String,
-        /// Remove a worker that is not down, too.
+        /// Remove the worker even if it is not down.
         force: bool,
     },
-    /// `GET /services`: `status` asks for the numbers of running and desired tasks, too.
+    /// `GET /services`
     ServiceList {
-        /// What to list.
+        /// The list filters.
         filters: Filters,
-        /// Fill [`Service::service_status`].
+        /// Include the running and desired task counts in [`Service::service_status`].
         status: bool,
     },
     /// `GET /services/{id}`
     ServiceInspect {
         /// Id, name or unique prefix of an id.
         id: String,
-        /// Fill in what the spec leaves to SwarmKit's defaults.
+        /// Fill unset fields with SwarmKit's defaults.
         insert_defaults: bool,
     },
     /// `POST /services/create`
     ServiceCreate {
-        /// What to run.
+        /// The service spec.
         spec: Box<ServiceSpec>,
-        /// Ask the registry for the image's digest and pin it.
+        /// Resolve the image's digest in the registry and pin it.
         query_registry: bool,
     },
     /// `POST /services/{id}/update`
     ServiceUpdate {
         /// The service's id.
         id: String,
-        /// The version that was read.
+        /// The object version that the client read.
         version: u64,
-        /// The whole new spec (ignored for a rollback but for its presence, as in the real API).
+        /// The complete new spec. As in Docker, a rollback requires one but ignores it.
         spec: Box<ServiceSpec>,
-        /// Swap with the previous spec on the manager instead.
+        /// Roll back to the previous spec on the manager.
         rollback: bool,
-        /// Ask the registry for the image's digest and pin it.
+        /// Resolve the image's digest in the registry and pin it.
         query_registry: bool,
     },
     /// `DELETE /services/{id}`
     ServiceRemove(String),
     /// `GET /services/{id}/logs` or `GET /tasks/{id}/logs`
     ServiceLogs {
-        /// A service's or a task's id.
+        /// The id of a service or task.
         id: String,
-        /// The id is a task's.
+        /// Whether `id` names a task.
         task: bool,
-        /// Which part.
+        /// Selects the log lines.
         options: LogOptions,
     },
     /// `GET /tasks`
@@ -162,11 +162,11 @@ pub enum Request {
     TaskInspect(String),
     /// `GET /containers/json`
     ContainerList {
-        /// Those that do not run, too.
+        /// Include containers that are not running.
         all: bool,
-        /// Only the newest so many, of any state.
+        /// List only this many of the newest containers, in any state.
         limit: Option<usize>,
-        /// What to list.
+        /// The list filters.
         filters: Filters,
     },
     /// `GET /containers/{id}/json`
@@ -175,9 +175,9 @@ pub enum Request {
     ContainerRemove {
         /// Id, name or unique prefix of an id.
         id: String,
-        /// Kill it first if it runs.
+        /// Kill the container first if it is running.
         force: bool,
-        /// Its volumes without names go with it.
+        /// Also remove its anonymous volumes.
         volumes: bool,
     },
     /// `POST /containers/{id}/stop`
@@ -186,7 +186,7 @@ pub enum Request {
         id: String,
         /// Seconds between the stop signal and SIGKILL.
         timeout: Option<i64>,
-        /// Another stop signal than its own.
+        /// Overrides the container's stop signal.
         signal: Option<String>,
     },
     /// `POST /containers/{id}/restart`
@@ -195,7 +195,7 @@ pub enum Request {
         id: String,
         /// Seconds between the stop signal and SIGKILL.
         timeout: Option<i64>,
-        /// Another stop signal than its own.
+        /// Overrides the container's stop signal.
         signal: Option<String>,
     },
     /// `POST /containers/{id}/start`
@@ -208,7 +208,7 @@ pub enum Request {
     ContainerRename {
         /// Id, name or unique prefix of an id.
         id: String,
-        /// Its name from now on.
+        /// The new name.
         name: String,
     },
     /// `POST /containers/{id}/kill`
@@ -222,7 +222,7 @@ pub enum Request {
     ContainerLogs {
         /// Id, name or unique prefix of an id.
         id: String,
-        /// Which part.
+        /// Selects the log lines.
         options: LogOptions,
     },
     /// `GET /images/json`
@@ -231,9 +231,9 @@ pub enum Request {
     ImagePull(String),
     /// `DELETE /images/{name}`
     ImageRemove {
-        /// As typed.
+        /// The image reference or id as typed.
         name: String,
-        /// Remove it from under containers, too.
+        /// Remove the image even if containers use it.
         force: bool,
     },
     /// `GET /networks`
@@ -242,9 +242,9 @@ pub enum Request {
     NetworkInspect {
         /// Id, name or unique prefix of an id.
         id: String,
-        /// Only networks of this scope; empty: of both.
+        /// Match only networks of this scope. Empty matches any scope.
         scope: String,
-        /// With what is known of the services on it.
+        /// Include the services on the network.
         verbose: bool,
     },
     /// `POST /networks/create`
@@ -255,39 +255,39 @@ pub enum Request {
     NetworkPrune(Filters),
     /// `POST /secrets/create`, `POST /configs/create`
     FileCreate {
-        /// Which of the two.
+        /// Secret or config.
         kind: FileKind,
-        /// What.
+        /// The name, labels and data.
         spec: FileSpec,
     },
     /// `GET /secrets`, `GET /configs`
     FileList {
-        /// Which of the two.
+        /// Secret or config.
         kind: FileKind,
-        /// What to list.
+        /// The list filters.
         filters: Filters,
     },
     /// `GET /secrets/{id}`, `GET /configs/{id}`
     FileInspect {
-        /// Which of the two.
+        /// Secret or config.
         kind: FileKind,
         /// Id, name or unique prefix of an id.
         id: String,
     },
     /// `POST /secrets/{id}/update`, `POST /configs/{id}/update`
     FileUpdate {
-        /// Which of the two.
+        /// Secret or config.
         kind: FileKind,
         /// Id, name or unique prefix of an id.
         id: String,
-        /// The version that was read.
+        /// The object version that the client read.
         version: u64,
-        /// The whole new spec.
+        /// The complete new spec.
         spec: FileSpec,
     },
     /// `DELETE /secrets/{id}`, `DELETE /configs/{id}`
     FileRemove {
-        /// Which of the two.
+        /// Secret or config.
         kind: FileKind,
         /// Id, name or unique prefix of an id.
         id: String,
@@ -298,16 +298,16 @@ pub enum Request {
     ContainerWait {
         /// Id, name or unique prefix of an id.
         id: String,
-        /// Until it is gone, rather than until it has ended.
+        /// Wait until the container is removed, not only until it exits.
         removed: bool,
     },
-    /// `POST /containers/{id}/attach`: what it writes, when there is something, or when it has ended.
+    /// `POST /containers/{id}/attach`: responds when the container has new output or has exited.
     ContainerAttach {
         /// Id, name or unique prefix of an id.
         id: String,
-        /// So many lines are known already.
+        /// Number of lines that the client has already received.
         seen: u64,
-        /// It is started for it.
+        /// Also start the container.
         start: bool,
     },
     /// `GET /containers/{id}/top`
@@ -327,7 +327,7 @@ pub enum Request {
     NetworkConnect {
         /// The container.
         container: String,
-        /// The network, and the place there.
+        /// The network and the endpoint settings.
         endpoint: EndpointRequest,
     },
     /// `POST /networks/{id}/disconnect`
@@ -336,7 +336,7 @@ pub enum Request {
         network: String,
         /// The container.
         container: String,
-        /// Even if it is not known any more.
+        /// Disconnect even if the container no longer exists.
         force: bool,
     },
     /// `POST /volumes/create`
@@ -347,124 +347,124 @@ pub enum Request {
     VolumeInspect(String),
     /// `DELETE /volumes/{name}`
     VolumeRemove {
-        /// As typed.
+        /// The volume's name.
         name: String,
-        /// What is not there is no error.
+        /// Ignore a missing volume.
         force: bool,
     },
     /// `POST /volumes/prune`
     VolumePrune(Filters),
     /// `GET /events`
     Events(EventsRequest),
-    /// The next part of a service's log, as a client reads on.
+    /// Reads the next chunk of a service log stream.
     ServiceLogsNext(u64),
-    /// The client of that reads on no more.
+    /// Closes a service log stream.
     ServiceLogsLeave(u64),
 }
 
-/// What the daemon answers to a [`Request`] that it could carry out. Shared, since clients keep what they were told.
+/// The response to a successful [`Request`]. Payloads are shared, because clients keep their responses.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Response {
-    /// Done, nothing to say (204 or an empty 200).
+    /// Success without a body (204 or an empty 200).
     Done,
-    /// Of `Info`.
+    /// Response to `Info`.
     Info(Arc<Info>),
-    /// Of `SwarmInit`: the new node's id. Of `SwarmJoin`: nothing.
+    /// Response to `SwarmInit`: the new node's id.
     SwarmInit(String),
-    /// Of `SwarmInspect`.
+    /// Response to `SwarmInspect`.
     Swarm(Arc<Swarm>),
-    /// Of `SwarmUnlockKey`: empty when managers do not lock.
+    /// Response to `SwarmUnlockKey`. Empty if autolock is off.
     UnlockKey(String),
-    /// Of `NodeList`.
+    /// Response to `NodeList`.
     Nodes(Arc<Vec<Node>>),
-    /// Of `NodeInspect`.
+    /// Response to `NodeInspect`.
     Node(Arc<Node>),
-    /// Of `ServiceList`.
+    /// Response to `ServiceList`.
     Services(Arc<Vec<Service>>),
-    /// Of `ServiceInspect`.
+    /// Response to `ServiceInspect`.
     Service(Arc<Service>),
-    /// Of `ServiceCreate`.
+    /// Response to `ServiceCreate`.
     ServiceCreated {
         /// The new service's id.
         id: String,
-        /// To be shown to the user.
+        /// Warnings for the user.
         warnings: Vec<String>,
     },
-    /// Of `ServiceUpdate`.
+    /// Response to `ServiceUpdate`.
     ServiceUpdated {
-        /// To be shown to the user.
+        /// Warnings for the user.
         warnings: Vec<String>,
     },
-    /// Of `TaskList`.
+    /// Response to `TaskList`.
     Tasks(Arc<Vec<Task>>),
-    /// Of `TaskInspect`.
+    /// Response to `TaskInspect`.
     Task(Arc<Task>),
-    /// Of `ContainerList`.
+    /// Response to `ContainerList`.
     Containers(Arc<Vec<ContainerSummary>>),
-    /// Of `ContainerInspect`.
+    /// Response to `ContainerInspect`.
     Container(Arc<ContainerInspect>),
-    /// Of `ContainerCreate`.
+    /// Response to `ContainerCreate`.
     ContainerCreated {
         /// The new container's id.
         id: String,
-        /// To be shown to the user.
+        /// Warnings for the user.
         warnings: Vec<String>,
     },
-    /// Of `ContainerWait`: the exit status.
+    /// Response to `ContainerWait`: the exit status.
     ContainerEnded(i32),
-    /// Of `ContainerAttach`.
+    /// Response to `ContainerAttach`.
     Attached(Attached),
-    /// Of `ContainerTop`.
+    /// Response to `ContainerTop`.
     Top(Arc<Top>),
-    /// Of `ContainerExec`.
+    /// Response to `ContainerExec`.
     Executed(Arc<Executed>),
-    /// Of the other `prune`s.
+    /// Response to `ContainerPrune` and `VolumePrune`.
     Pruned(Pruned),
-    /// Of `ImageInspect`.
+    /// Response to `ImageInspect`.
     Image(Arc<ImageInspect>),
-    /// Of `VolumeCreate` and `VolumeInspect`.
+    /// Response to `VolumeCreate` and `VolumeInspect`.
     Volume(Arc<Volume>),
-    /// Of `VolumeList`.
+    /// Response to `VolumeList`.
     Volumes(Arc<Vec<Volume>>),
-    /// Of `Events`.
+    /// Response to `Events`.
     Events(Arc<Events>),
-    /// Of `ImageList`.
+    /// Response to `ImageList`.
     Images(Arc<Vec<ImageSummary>>),
-    /// Of `ImagePull`.
+    /// Response to `ImagePull`.
     ImagePulled {
         /// `sha256:` and 64 hex digits.
         digest: String,
-        /// The short IDs of what was fetched; none: it was here already.
+        /// Short IDs of the downloaded layers. Empty if the image was already present.
         layers: Vec<String>,
-        /// By this name it was not here.
+        /// Whether the host lacked this image under this name.
         newer: bool,
-        /// In full: `docker.io/library/nginx:1.25`.
+        /// The full reference, such as `docker.io/library/nginx:1.25`.
         reference: String,
     },
-    /// Of `ImageRemove`: lines as the client prints them.
+    /// Response to `ImageRemove`: the lines that the client prints.
     ImageRemoved(Vec<String>),
-    /// Of `ContainerLogs`.
+    /// Response to `ContainerLogs`.
     Logs(Arc<Vec<LogLine>>),
-    /// Of `ServiceLogs` and `ServiceLogsNext`.
+    /// Response to `ServiceLogs` and `ServiceLogsNext`.
     LogPart(LogPart),
-    /// Of `NetworkList`.
+    /// Response to `NetworkList`.
     Networks(Arc<Vec<Network>>),
-    /// Of `NetworkInspect`.
+    /// Response to `NetworkInspect`.
     Network(Arc<Network>),
-    /// Of `NetworkCreate` and `FileCreate`: the new object's id.
+    /// Response to `NetworkCreate` and `FileCreate`: the new object's id.
     Created(String),
-    /// Of `NetworkPrune`: names.
+    /// Response to `NetworkPrune`: the names of the deleted networks.
     Deleted(Vec<String>),
-    /// Of `FileList`.
+    /// Response to `FileList`.
     Files(Arc<Vec<File>>),
-    /// Of `FileInspect`.
+    /// Response to `FileInspect`.
     File(Arc<File>),
-    /// Of `Version`: the engine's version.
+    /// Response to `Version`.
     Version(Arc<Version>),
 }
 
 impl Response {
-    /// Whether it says that something was done, and not how something is.
+    /// Whether this response confirms an action rather than answering a query.
     pub fn is_change(&self) -> bool {
         matches!(
             self,
@@ -482,13 +482,13 @@ impl Response {
     }
 }
 
-/// An error of the daemon: what the client prints after `Error response from daemon: `.
+/// A daemon error, which the client prints after `Error response from daemon: `.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[error("{message}")]
 pub struct ApiError {
     /// The HTTP status.
     pub status: u16,
-    /// The text, with its gRPC wrapping where Docker shows one.
+    /// The message, including the gRPC prefix where Docker shows one.
     pub message: String,
 }
 
@@ -541,26 +541,26 @@ impl Code {
     }
 }
 
-/// Why a request got no answer at all.
+/// Why a request got no response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum NoAnswer {
-    /// No daemon, and no socket file: the host is up, dockerd was stopped in order.
+    /// The socket file is missing: dockerd was shut down cleanly.
     NoSocket,
-    /// The socket file is there, nobody listens: dockerd was killed.
+    /// The socket file exists but refuses connections: dockerd was killed.
     Refused,
-    /// The daemon died while the request was under way.
+    /// The daemon died while handling the request.
     Died,
 }
 
-/// What a client gets for a request.
+/// The result of a request.
 pub type Answer = Result<Response, Failure>;
 
 /// Why there is no [`Response`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Failure {
-    /// The daemon refused or failed.
+    /// The daemon returned an error.
     Api(ApiError),
-    /// There was no daemon to ask.
+    /// The daemon did not respond.
     NoAnswer(NoAnswer),
 }
 

@@ -1,7 +1,7 @@
-//! The kinds of faults that chaos may bring: one row each, with how its lines are drawn.
+//! The table of fault kinds, each with a function that generates its commands.
 //!
-//! A row knows the lab's verbs and nothing of worlds. Its draws come from the fault's own stream, so that a row more moves
-//! no other fault.
+//! A kind produces lab commands and never inspects the world. Each fault has its own random stream, so adding a kind
+//! does not disturb the draws of other faults.
 
 use crate::engine::{Duration, Stream};
 use crate::net::LinkSpec;
@@ -9,17 +9,17 @@ use crate::session::shell::amount::Share;
 
 /// A kind of fault.
 pub struct Kind {
-    /// Its word in `faults = [..]`.
+    /// The name in `faults = [..]`.
     pub word: &'static str,
-    /// What it does.
+    /// A description for the documentation.
     pub about: &'static str,
-    /// Draws one against `context.victim`; none where it cannot be.
+    /// Generates a fault against `context.victim`, or `None` if the kind does not apply.
     pub(super) draw: fn(&Context, &mut Stream) -> Option<Drawn>,
 }
 
-/// What a fault is drawn from.
+/// The inputs for generating a fault.
 pub(super) struct Context<'a> {
-    /// Whom it hits.
+    /// The target host.
     pub(super) victim: &'a str,
     /// Other targets that are available, which may be affected with it.
     pub(super) spare: Vec<&'a str>,
@@ -29,7 +29,7 @@ pub(super) struct Context<'a> {
     pub(super) hosts: Vec<&'a str>,
     /// How many hosts may be affected, the victim included.
     pub(super) room: usize,
-    /// How a wire is when it is well.
+    /// The settings of a healthy link.
     pub(super) link: LinkSpec,
 }
 
@@ -41,7 +41,7 @@ pub(super) struct Drawn {
 }
 
 impl Drawn {
-    /// One that hurts the victim alone.
+    /// A fault that affects only the victim.
     fn of(context: &Context, line: String, recovery: String) -> Option<Self> {
         Some(Self { line, recovery: Some(recovery), affected: vec![context.victim.to_owned()] })
     }
@@ -190,7 +190,7 @@ fn partition(context: &Context, draw: &mut Stream) -> Option<Drawn> {
     })
 }
 
-/// Any other host.
+/// Picks a random host other than the victim.
 fn other<'a>(context: &Context<'a>, draw: &mut Stream) -> Option<&'a str> {
     let others: Vec<&str> = context.hosts.iter().copied().filter(|host| *host != context.victim).collect();
     (!others.is_empty()).then(|| others[draw.below(others.len() as u64) as usize])

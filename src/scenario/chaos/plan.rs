@@ -5,12 +5,12 @@ use super::{Chaos, Options};
 use crate::engine::{Duration, Seed, Stream};
 use crate::net::LinkSpec;
 
-/// A line and when it is typed.
+/// A command line and its scheduled time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Typed {
-    /// When.
+    /// When the command runs.
     pub at: Duration,
-    /// What.
+    /// The command line.
     pub line: String,
 }
 
@@ -58,12 +58,12 @@ pub(in crate::scenario) fn draw(
         kinds.truncate(1 + draw.below(kinds.len() as u64) as usize);
     }
     let mut faults = Vec::new();
-    // Who is affected, and until when.
+    // The affected hosts, each with its recovery time.
     let mut affected: Vec<(Duration, String)> = Vec::new();
     let mut at = chaos.from;
     for number in 0u64.. {
         let mut draw = seed.stream("chaos", &number);
-        // The times come first: which kinds there are does not move them.
+        // Draw the times first, so that they do not depend on the set of kinds.
         at += about(chaos.every, &mut draw);
         let lasts = about(chaos.lasts, &mut draw);
         if at >= chaos.until {
@@ -93,7 +93,7 @@ pub(in crate::scenario) fn draw(
     faults
 }
 
-/// Half to one and a half times a length, evenly, in available milliseconds where that is not nothing.
+/// Draws a duration uniformly between 0.5 and 1.5 times `mean`, in whole milliseconds unless that would be zero.
 fn about(mean: Duration, draw: &mut Stream) -> Duration {
     let length = draw.between(mean / 2, mean + mean / 2);
     let millis = Duration::from_millis(length.as_millis());

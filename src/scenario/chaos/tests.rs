@@ -1,4 +1,4 @@
-//! What chaos draws: within its bounds, mended in the end, and the same for the same seed.
+//! Tests that generated faults stay within their bounds, are undone by the end, and depend only on the seed.
 
 use super::*;
 use crate::engine::Seed;
@@ -29,7 +29,7 @@ fn lines(chaos: &Chaos, seed: u64) -> Vec<Typed> {
     plan(chaos, Seed(seed), &HOSTS, link())
 }
 
-/// A fault and its mending, by the beginning of the lines.
+/// The verb of each fault and of its recovery.
 const MENDS: &[(&str, &str)] = &[
     ("kill", "boot"),
     ("stop daemon", "boot"),
@@ -47,7 +47,7 @@ fn every_line_is_of_the_lab_and_every_kind_comes() {
         for typed in lines(&chaos(), seed) {
             assert!(check_syntax(&typed.line).is_ok(), "{}", typed.line);
             let verb = typed.line.split(' ').next().unwrap_or_default().to_owned();
-            // Kinds whose lines begin with the same verb are told apart by how they end or what they set.
+            // Kinds that share a verb are distinguished by their last word.
             let kind = match (typed.line.rsplit(' ').next().unwrap_or_default(), verb.as_str()) {
                 ("daemon" | "full", _) => format!("{verb} {}", typed.line.rsplit(' ').next().unwrap_or_default()),
                 (last, _) if last.starts_with("flap=") => "flap".to_owned(),
@@ -103,7 +103,7 @@ fn the_times_are_about_what_was_asked_for() {
 fn the_same_seed_draws_the_same_and_a_row_more_moves_no_time() {
     assert_eq!(lines(&chaos(), 7), lines(&chaos(), 7));
     assert_ne!(lines(&chaos(), 7), lines(&chaos(), 8));
-    // With every host free at every fault, the kinds decide what is typed, and never when.
+    // When no host is ever busy, the kinds affect the commands but not their times.
     let brief = |faults: &[&'static str]| {
         let chaos = Chaos { faults: faults.to_vec(), lasts: Duration::from_secs(1), ..chaos() };
         lines(&chaos, 7).into_iter().map(|typed| typed.at).collect::<Vec<_>>()

@@ -1,6 +1,6 @@
-//! JSON as Go writes it: the order of the fields kept, four spaces of indent for `inspect`, HTML characters escaped.
+//! Writes JSON as Go does: fields in order, HTML characters escaped, and four-space indentation for `inspect`.
 //!
-//! cli.md §4.3, §14.
+//! Source: cli.md §4.3, §14.
 
 use super::go::go_float;
 use serde::Serialize;
@@ -61,7 +61,7 @@ impl<F: Formatter> Formatter for GoFormatter<F> {
     }
 }
 
-/// A number as Go prints it. All floats of the API are of 32 bits; they print in the shortest form of those.
+/// Formats a number as Go does. The API's floats are all 32-bit, so they use the shortest `f32` form.
 pub fn number(number: &serde_json::Number) -> String {
     number.as_f64().filter(|_| number.is_f64()).map_or_else(|| number.to_string(), float)
 }

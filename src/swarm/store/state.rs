@@ -1,4 +1,4 @@
-//! The store's contents at one Raft index, with the two indexes that the loops need, and how changes are applied.
+//! The store's contents at one Raft index, with indexes of tasks by service and by node.
 
 use super::index::{ServiceTasks, TaskCounts};
 use super::table::Table;
@@ -10,34 +10,34 @@ use crate::swarm::object::{
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The objects, as of one applied index.
+/// All objects as of one applied index.
 #[derive(Clone, Debug, Default)]
 pub struct State {
     /// The last Raft index that was applied.
     pub index: u64,
-    /// Made by the first leader.
+    /// The cluster object, which the first leader creates.
     pub cluster: Option<Arc<Cluster>>,
-    /// By key, which is the order of joining.
+    /// Nodes, in order of joining.
     pub nodes: Table<NodeKey, Arc<Node>>,
-    /// By key, which is the order of creation.
+    /// Services, in order of creation.
     pub services: Table<ServiceKey, Arc<Service>>,
-    /// By key, which is the order of creation.
+    /// Tasks, in order of creation.
     pub tasks: Table<TaskKey, Arc<Task>>,
-    /// By key, which is the order of creation.
+    /// Networks, in order of creation.
     pub networks: Table<NetworkKey, Arc<Network>>,
-    /// Secrets and configs, by key, which is the order of creation.
+    /// Secrets and configs, in order of creation.
     pub files: Table<FileKey, Arc<StoredFile>>,
     /// Raft members, by Raft id.
     pub members: Arc<Vec<Member>>,
-    /// Raft ids that were members once: they never are again.
+    /// Raft ids of removed members, which can never rejoin.
     pub removed_members: Arc<BTreeSet<MemberId>>,
-    /// Ids of nodes that were removed: rows of their tasks still show them.
+    /// Ids of removed nodes, which task listings still show.
     pub gone_nodes: Arc<Vec<(NodeKey, Id)>>,
     tasks_of_service: Table<ServiceKey, Arc<ServiceTasks>>,
     tasks_of_node: Table<NodeKey, Arc<Vec<TaskKey>>>,
 }
 
-/// One change of one object. New objects carry the key that [`Table::next_key`] gave.
+/// A change to one object. A new object takes its key from [`Table::next_key`].
 #[derive(Clone, Debug)]
 pub enum Change {
     /// Creates or replaces the cluster object.
@@ -64,47 +64,47 @@ pub enum Change {
     RemoveFile(FileKey),
 }
 
-/// What a watcher is told after a commit: the old object and the new one.
+/// A watch event, emitted after a commit. `old` is `None` for a creation, and `new` is `None` for a deletion.
 #[derive(Clone, Debug)]
 pub enum Event {
     /// The cluster object was written.
     Cluster(Arc<Cluster>),
-    /// A node was created (no old), updated, or deleted (no new).
+    /// A node was created, updated or deleted.
     Node {
-        /// Before.
+        /// The node before the change.
         old: Option<Arc<Node>>,
-        /// After.
+        /// The node after the change.
         new: Option<Arc<Node>>,
     },
-    /// A service was created (no old), updated, or deleted (no new).
+    /// A service was created, updated or deleted.
     Service {
-        /// Before.
+        /// The service before the change.
         old: Option<Arc<Service>>,
-        /// After.
+        /// The service after the change.
         new: Option<Arc<Service>>,
     },
-    /// A task was created (no old), updated, or deleted (no new).
+    /// A task was created, updated or deleted.
     Task {
-        /// Before.
+        /// The task before the change.
         old: Option<Arc<Task>>,
-        /// After.
+        /// The task after the change.
         new: Option<Arc<Task>>,
     },
-    /// A network was created (no old), updated, or deleted (no new).
+    /// A network was created, updated or deleted.
     Network {
-        /// Before.
+        /// The network before the change.
         old: Option<Arc<Network>>,
-        /// After.
+        /// The network after the change.
         new: Option<Arc<Network>>,
     },
-    /// A secret or a config was created (no old), updated, or deleted (no new).
+    /// A secret or config was created, updated or deleted.
     File {
-        /// Before.
+        /// The object before the change.
         old: Option<Arc<StoredFile>>,
-        /// After.
+        /// The object after the change.
         new: Option<Arc<StoredFile>>,
     },
-    /// All events of one transaction have been told.
+    /// Marks the end of a transaction's events.
     Commit,
 }
 
@@ -158,13 +158,13 @@ impl State {
         self.tasks_of_node.get(node).into_iter().flat_map(|keys| keys.iter()).filter_map(|&key| self.tasks.get(key))
     }
 
-    /// A node's id, also when the node is gone.
+    /// Returns a node's id, even if the node has been removed.
     pub fn node_id(&self, node: NodeKey) -> Option<Id> {
         let there = self.nodes.get(node).map(|node| node.id);
         there.or_else(|| self.gone_nodes.iter().find(|(key, _)| *key == node).map(|(_, id)| *id))
     }
 
-    /// The member that a node is.
+    /// Returns a node's Raft member.
     pub fn member_of_node(&self, node: NodeKey) -> Option<&Member> {
         self.members.iter().find(|member| member.node == node)
     }
@@ -174,17 +174,17 @@ impl State {
         self.networks.values().find(|network| network.spec.ingress)
     }
 
-    /// The network of this id.
+    /// Finds a network by id.
     pub fn network_by_id(&self, id: &str) -> Option<&Arc<Network>> {
         self.networks.values().find(|network| network.id.text() == id)
     }
 
-    /// Secrets or configs.
+    /// All secrets or all configs.
     pub fn files_of(&self, kind: FileKind) -> impl Iterator<Item = &Arc<StoredFile>> {
         self.files.values().filter(move |file| file.kind == kind)
     }
 
-    /// Applies a committed change of the set of Raft members.
+    /// Applies a committed Raft membership change.
     pub fn apply_member(&mut self, kind: ConfChangeKind, member: Member) {
         let members = Arc::make_mut(&mut self.members);
         members.retain(|known| known.raft != member.raft);
@@ -196,7 +196,7 @@ impl State {
         }
     }
 
-    /// Applies one change and says what happened.
+    /// Applies one change and returns its watch event.
     pub fn apply(&mut self, change: &Change) -> Event {
         match change {
             Change::Cluster(cluster) => {
@@ -261,7 +261,7 @@ impl State {
 fn index_insert(index: &mut Table<NodeKey, Arc<Vec<TaskKey>>>, owner: NodeKey, task: TaskKey) {
     let inserted = index.update(owner, |keys| {
         let keys = Arc::make_mut(keys);
-        // Almost always the newest: at the end.
+        // The task is almost always the newest, so this usually appends.
         let place = keys.partition_point(|&key| key < task);
         keys.insert(place, task);
     });

@@ -1,5 +1,4 @@
-//! A node's certificate: who it is, in which role, of which cluster, signed by whom, and valid when
-//! (raft-and-security.md §6.1, §6.4, §6.6).
+//! Node certificates: identity, role, cluster, issuer and validity period (raft-and-security.md §6.1, §6.4, §6.6).
 
 use super::root::RootId;
 use crate::engine::{Duration, Time};
@@ -9,11 +8,11 @@ use std::fmt;
 
 /// A new certificate is valid from this long before it was signed.
 pub const BACKDATE: Duration = Duration::from_hours(1);
-/// How long a certificate is valid where the cluster does not say otherwise: ninety days.
+/// Default validity of a node certificate: 90 days.
 pub const DEFAULT_EXPIRY: Duration = Duration::from_hours(2160);
-/// A cluster may not ask for less.
+/// Minimum validity that a cluster can configure.
 pub const MIN_EXPIRY: Duration = Duration::from_hours(1);
-/// Where every node keeps its certificate.
+/// Path of the certificate on every node.
 pub const PATH: &str = "/var/lib/docker/swarm/certificates/swarm-node.crt";
 
 /// The organizational unit of a role.
@@ -24,7 +23,7 @@ pub fn unit(role: Role) -> &'static str {
     }
 }
 
-/// A node's certificate and key. A record, not cryptography.
+/// A node's certificate and key, modelled as plain data without cryptography.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Certificate {
     /// Common name: the node.
@@ -35,45 +34,45 @@ pub struct Certificate {
     pub organization: Id,
     /// The root whose key signed it.
     pub issuer: RootId,
-    /// While a root is being replaced, an intermediate certificate goes along in which this older root vouches for the
-    /// issuer: who trusts either accepts it.
+    /// During a root rotation, the old root that cross-signed the issuer in an intermediate certificate. Peers that
+    /// trust either root accept the certificate.
     pub cross_signed_by: Option<RootId>,
-    /// Valid from.
+    /// Start of the validity period.
     pub not_before: Time,
-    /// Valid until.
+    /// End of the validity period.
     pub not_after: Time,
-    /// Tells certificates of one node apart.
+    /// Distinguishes the certificates of one node.
     pub serial: u64,
 }
 
-/// How a certificate stands to a clock.
+/// A certificate's validity at a given time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CertStatus {
-    /// The clock is before it.
+    /// The validity period has not started.
     NotYetValid,
-    /// It is valid.
+    /// The time is within the validity period.
     Valid,
-    /// The clock is past it.
+    /// The validity period has ended.
     Expired,
 }
 
 /// Why a handshake fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum TlsError {
-    /// The other end's certificate is out of its time, by the clock of whoever looks at it.
+    /// The peer's certificate is expired or not yet valid by the verifier's clock.
     OutOfTime {
-        /// By that clock.
+        /// The verifier's wall-clock time.
         wall: Time,
-        /// The end of validity that was missed.
+        /// The violated bound of the validity period.
         bound: Time,
-        /// The clock is past it, rather than before.
+        /// Whether the certificate is expired rather than not yet valid.
         after: bool,
     },
-    /// Signed by nobody who is trusted.
+    /// The certificate was not signed by a trusted root.
     UnknownAuthority,
 }
 
-/// Why a daemon does not start with the certificate on its disk.
+/// Why a daemon cannot load its stored certificate at startup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoadError {
     node: Id,
@@ -83,7 +82,7 @@ pub struct LoadError {
 }
 
 impl Certificate {
-    /// How it stands to a clock. Valid at both ends, as Go has it.
+    /// Returns the validity at time `wall`. Both bounds are inclusive, as in Go.
     pub fn status(&self, wall: Time) -> CertStatus {
         if wall < self.not_before {
             CertStatus::NotYetValid
@@ -94,13 +93,13 @@ impl Certificate {
         }
     }
 
-    /// Whether somebody who trusts this root accepts its signature.
+    /// Whether the certificate chains to the root `trust`.
     pub fn is_signed_for(&self, trust: RootId) -> bool {
         self.issuer == trust || self.cross_signed_by == Some(trust)
     }
 
-    /// What the other end of a new connection, which trusts `trust`, makes of it at its own time. Go looks at the time
-    /// of the leaf first, then for a chain.
+    /// Verifies the certificate as a peer does that trusts `trust` and whose clock reads `wall`. Like Go, it checks the
+    /// leaf's validity period before the chain.
     pub fn verify(&self, trust: RootId, wall: Time) -> Result<(), TlsError> {
         match self.status(wall) {
             CertStatus::NotYetValid => Err(TlsError::OutOfTime { wall, bound: self.not_before, after: false }),
@@ -110,8 +109,8 @@ impl Certificate {
         }
     }
 
-    /// Whether a daemon starts with it. One that is expired is let pass by force-new-cluster (it is renewed at once);
-    /// one that is not yet valid never is.
+    /// Checks the certificate at daemon startup. `--force-new-cluster` accepts an expired certificate, which is renewed
+    /// immediately, but never one that is not yet valid.
     pub fn load(&self, wall: Time, force_new_cluster: bool) -> Result<(), LoadError> {
         match self.status(wall) {
             CertStatus::NotYetValid => Err(LoadError { node: self.node, wall, bound: self.not_before, after: false }),
@@ -122,14 +121,14 @@ impl Certificate {
         }
     }
 
-    /// From the first to the last moment.
+    /// The length of the validity period.
     pub fn validity(&self) -> Duration {
         self.not_after - self.not_before
     }
 }
 
 impl fmt::Display for TlsError {
-    /// What the dialling side reports after `rpc error: code = Unavailable desc = `.
+    /// Formats the error as the client reports it after `rpc error: code = Unavailable desc = `.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("transport: authentication handshake failed: x509: ")?;
         match self {
@@ -158,7 +157,7 @@ impl fmt::Display for LoadError {
     }
 }
 
-/// RFC 3339 without a fraction.
+/// Formats a time as RFC 3339 without fractional seconds.
 fn seconds(time: Time) -> String {
     let second = Duration::from_secs(1).as_nanos();
     rfc3339(time.nanos().div_euclid(second) * second)
@@ -227,7 +226,7 @@ mod tests {
     }
 
     proptest! {
-        /// Loading and verifying agree about time; force-new-cluster forgives the past only.
+        /// Loading and verification agree on the validity period, and force-new-cluster only ignores expiry.
         #[test]
         fn one_clock_one_verdict(hours in -50i64..100) {
             let certificate = certificate();
