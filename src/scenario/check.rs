@@ -436,7 +436,7 @@ impl Hosts<'_, '_> {
         });
     }
 
-    /// What the client would refuse before it asks a daemon, where every word is known beforehand.
+    /// Reports errors that the Docker CLI would raise before contacting the daemon, if all arguments are literals.
     fn docker(&self, run: &Placed, command: &Command) {
         let words: Option<Vec<String>> = command.words[1..].iter().map(|w| w.literal().map(str::to_owned)).collect();
         if let Some(complaint) = words.and_then(|words| docker::refusal(&words)) {

@@ -11,7 +11,7 @@ use std::str::FromStr;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-/// The most parts in a key. The format itself needs four.
+/// Maximum number of parts in a key. The format itself needs four.
 const MAX_DEPTH: usize = 16;
 
 /// A new value for one key, such as `cluster.workers=5` or `step.deploy.at=30s`.

@@ -1,6 +1,6 @@
-//! What is wrong with a file, and how it is shown: the file, the line, the column, the text, what was expected.
+//! Diagnostics for input files, with the file, line, column and source text.
 //!
-//! It is the only place that renders errors of files. It finds none itself.
+//! All file errors are rendered here. Other modules detect them.
 
 use std::fmt;
 
@@ -9,16 +9,16 @@ use miette::{Diagnostic, GraphicalReportHandler, GraphicalTheme, LabeledSpan, Na
 use super::MAX_PROBLEMS_SHOWN;
 use crate::session::shell;
 
-/// One thing that is wrong.
+/// A single diagnostic.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// The offending bytes of the file.
+    /// The byte range in the file.
     pub span: (usize, usize),
-    /// What is wrong, in one sentence without a full stop.
+    /// The error message: one sentence without a full stop.
     pub message: String,
-    /// What stands under the offending text.
+    /// The label below the highlighted text.
     pub label: String,
-    /// How to mend it.
+    /// A suggested fix.
     pub help: Option<String>,
 }
 
@@ -37,25 +37,25 @@ impl Problem {
         self
     }
 
-    /// Where it begins: line and column, both from 1, columns in characters.
+    /// The 1-based line and column at which the span starts. Columns count characters.
     pub fn line_and_column(&self, source: &str) -> (usize, usize) {
         shell::line_and_column(source, self.span.0)
     }
 }
 
-/// Everything that is wrong with one file.
+/// All diagnostics for one file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScenarioErrors {
-    /// The file as it was named.
+    /// The file's path as given.
     pub path: String,
-    /// Its text.
+    /// The file's content.
     pub source: String,
-    /// At least one problem, in the order of the file.
+    /// At least one problem, in file order.
     pub problems: Vec<Problem>,
 }
 
 impl ScenarioErrors {
-    /// The errors of a file that was read elsewhere.
+    /// Collects the problems that another reader found in a file.
     pub fn of(path: &str, source: &str, problems: Vec<Problem>) -> Self {
         Self::new(path, source, problems)
     }
@@ -71,12 +71,12 @@ impl ScenarioErrors {
         Self { path: path.to_string(), source: source.to_string(), problems }
     }
 
-    /// The report for a terminal, without colours.
+    /// Renders the diagnostics for a terminal, without colours.
     pub fn render(&self) -> String {
         self.rendered(GraphicalTheme::unicode_nocolor())
     }
 
-    /// The report for a terminal, with colours.
+    /// Renders the diagnostics for a terminal, with colours.
     pub fn render_coloured(&self) -> String {
         self.rendered(GraphicalTheme::unicode())
     }
@@ -107,7 +107,7 @@ fn boundary(source: &str, at: usize) -> usize {
     at
 }
 
-/// One line a problem: `file:line:column: message`.
+/// Formats one line per problem: `file:line:column: message`.
 impl fmt::Display for ScenarioErrors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, problem) in self.problems.iter().enumerate() {
@@ -121,7 +121,7 @@ impl fmt::Display for ScenarioErrors {
 
 impl std::error::Error for ScenarioErrors {}
 
-/// One problem with its file, as miette wants it.
+/// Adapts a problem and its source to miette's `Diagnostic`.
 #[derive(Debug)]
 struct Shown<'a> {
     problem: &'a Problem,

@@ -1,4 +1,4 @@
-//! A scenario that is right, and every kind of wrong one with the report that a person sees.
+//! Tests of a valid scenario, and of the diagnostics for each kind of invalid one.
 
 use super::*;
 use crate::observe::tests::settings;
@@ -103,7 +103,7 @@ fn a_full_scenario_is_parsed() {
     assert_eq!(scenario.outputs[1].faults("a\n7\n", 0), Vec::<String>::new());
 }
 
-/// A scenario that is right but for what is put in.
+/// A valid scenario with `head` inserted before `[cluster]` and `tail` after it.
 fn with(head: &str, tail: &str) -> String {
     format!("format = 1\nname = \"x\"\nduration = \"5m\"\n{head}[cluster]\nmanagers = 3\nworkers = 2\n{tail}")
 }
@@ -243,7 +243,7 @@ proptest::proptest! {
         }
     }
 
-    /// The example with a piece cut out, or a letter put in, is read or refused.
+    /// Deleting a range from the example or inserting a character never causes a panic.
     #[test]
     fn a_damaged_example_never_panics(at in 0usize..1900, length in 0usize..40, letter in "[\"'\\[\\]=\n\\\\é$`|0]?") {
         let mut at = at.min(EXAMPLE.len());

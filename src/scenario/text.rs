@@ -1,31 +1,31 @@
-//! Where each character of a TOML string stands in its file, so that an error inside a string points at the file.
+//! Maps positions in a decoded TOML string to offsets in its file, so that errors can point inside the string.
 //!
-//! It decodes nothing itself: it walks along the written string and the decoded one.
+//! It does no decoding, but aligns the raw string with the decoded one.
 
-/// A string and the place of each of its bytes.
+/// A decoded string with the file offset of each byte.
 #[derive(Clone, Debug)]
 pub(crate) struct Placed {
     /// The decoded text.
     pub(crate) text: String,
-    /// The string as written, its quotes included.
+    /// The span of the raw string, including its quotes.
     pub(crate) span: (usize, usize),
-    /// For each byte of the text, and for its end, its place in the file; empty if they could not be matched.
+    /// The file offset of each byte of the text, and of its end. Empty if the alignment failed.
     places: Vec<usize>,
 }
 
 impl Placed {
-    /// A decoded string that was written at `span` of `source`.
+    /// Aligns the decoded `text` with the raw string at `span` of `source`.
     pub(crate) fn new(source: &str, span: (usize, usize), text: &str) -> Self {
         let places = places(source, span, text).unwrap_or_default();
         Self { text: text.to_string(), span, places }
     }
 
-    /// Another text for the same place, as a whole.
+    /// Replaces the text. Every range of the result maps to the whole span.
     pub(crate) fn with(&self, text: String) -> Self {
         Self { text, span: self.span, places: Vec::new() }
     }
 
-    /// The bytes of the file that hold a range of the text.
+    /// Converts a range of the text to a byte range of the file.
     pub(crate) fn range(&self, start: usize, end: usize) -> (usize, usize) {
         match (self.places.get(start), self.places.get(end)) {
             (Some(&start), Some(&end)) => (start, end.max(start)),
@@ -49,7 +49,7 @@ fn places(source: &str, (start, end): (usize, usize), text: &str) -> Option<Vec<
     let mut places = Vec::with_capacity(text.len() + 1);
     for c in text.chars() {
         if quote == '"' {
-            // A backslash at the end of a line swallows the blanks up to the next letter.
+            // A line-ending backslash removes all white space up to the next character.
             while let Some(rest) = source.get(at..stop).and_then(|rest| rest.strip_prefix('\\')) {
                 if !rest.trim_start_matches([' ', '\t', '\r']).starts_with('\n') {
                     break;

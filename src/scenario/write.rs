@@ -1,7 +1,7 @@
-//! A lab as a scenario: what a person did by hand, each line at its time, to be run again by itself.
+//! Exports an interactive session as a scenario, with each command as a timed step.
 //!
-//! Only what a scenario can say is written, and it is played before it is given away: it leads to the same fingerprint, or there
-//! is none. The recording remains for everything else.
+//! The scenario is run before it is returned, and must reproduce the session's fingerprint. Sessions that a scenario
+//! cannot express need a recording instead.
 
 use super::run::{Options, run};
 use super::{Scenario, built_in_images};
@@ -11,13 +11,14 @@ use crate::swarm::object::Role;
 use crate::swarm::world::{DataCentre, HostSpec};
 use std::fmt::Write;
 
-/// The line by which a scenario that was made of a lab is known.
+/// The line that identifies a scenario exported from a session.
 pub const ABOUT: &str = "about = \"Saved from an interactive session\"";
 
-/// The scenario of a lab that began as a sandbox.
+/// Converts the recording of a sandbox session to a scenario.
 ///
 /// # Errors
-/// What a scenario cannot say of it.
+///
+/// Fails if a scenario cannot express the session.
 pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
     let start = &recording.start;
     let seed =
@@ -35,7 +36,7 @@ pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
             let _ = writeln!(out, "{key} = {}", hosts(role));
         }
     }
-    // Only a replay knows on which host each line was typed.
+    // Only a replay reveals the host on which each command was typed.
     let (timeline, _) = Timeline::replay(recording).map_err(|error| error.to_string())?;
     let head = out;
     let whole = steps(recording, &timeline, &head, false)?;
@@ -47,7 +48,7 @@ pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
                 .into())
         }
         Err(_) => {
-            // Typing a line is an event, even one that does nothing: the end is the same, its fingerprint is not.
+            // Even an invalid command is an event, so omitting it changes the fingerprint but not the final state.
             let tidy = steps(recording, &timeline, &head, true)?;
             Scenario::parse(name, &tidy).map_err(|errors| errors.render())?;
             Ok(format!(
@@ -57,15 +58,15 @@ pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
     }
 }
 
-/// Whether a scenario comes to the same end.
+/// Whether running the scenario reproduces the recording's fingerprint.
 fn leads_there(recording: &Recording, text: &str, name: &str) -> Result<bool, String> {
     let scenario = Scenario::parse(name, text).map_err(|errors| errors.render())?;
     let fingerprint = run(&scenario, &Options::default()).session.fingerprint();
     Ok(recording.fingerprint.is_none_or(|own| own == fingerprint))
 }
 
-/// The steps behind the head of a scenario; a tidy one is without those lines that no scenario may have, since they do nothing: slips
-/// of the fingers, and empty ones.
+/// Appends the steps to the scenario's header. With `tidy`, omits commands that are invalid in a scenario, such as
+/// typos and empty lines.
 fn steps(recording: &Recording, timeline: &Timeline, head: &str, tidy: bool) -> Result<String, String> {
     let mut typed = timeline.journal().filter_map(|(_, shown)| match shown {
         Shown::Typed(prompt, _) => Some(&prompt.host),
@@ -98,7 +99,7 @@ fn steps(recording: &Recording, timeline: &Timeline, head: &str, tidy: bool) -> 
     Ok(out)
 }
 
-/// A moment as a duration, to the nanosecond.
+/// Formats a time as a duration in seconds, with nanosecond precision.
 fn since(at: Time) -> String {
     const SECOND: i64 = 1_000_000_000;
     let nanos = (at - Time::ZERO).as_nanos();
@@ -108,13 +109,13 @@ fn since(at: Time) -> String {
     }
 }
 
-/// Whether a scenario's `managers`, `workers` and `hosts` say all of it.
+/// Whether the `managers`, `workers` and `hosts` counts fully describe the configuration.
 fn is_plain(start: &DataCentre) -> bool {
     let like = |host: &HostSpec| format!("{host:?}") == format!("{:?}", HostSpec::new(host.name.clone(), host.role));
     let usual = DataCentre::of(start.seed.0, start.hosts.clone());
     let mut images = built_in_images();
     if start.catalogue.is_closed() {
-        // As long as nobody misses an image it makes no difference.
+        // A closed catalogue only matters if an image is missing from it.
         images.close();
     }
     start.hosts.iter().all(like)

@@ -12,9 +12,9 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
     Fault,
-    /// Stays exactly as long as one of the faults that it ends.
+    /// Kept only while one of the faults that it ends is kept.
     Recovery,
-    /// Stays as long as a later command of its step, which keeps that command's time.
+    /// Kept while a later command of its step is kept, to preserve that command's time.
     Wait(Duration),
     Other,
 }
@@ -28,7 +28,7 @@ pub(super) struct Action {
     pub(super) role: Role,
     /// The lab command, if the action is nothing else.
     pub(super) verb: Option<Verb>,
-    /// The actions that must stay if this one does.
+    /// The actions that must be kept if this one is.
     pub(super) requires: Vec<usize>,
     effects: Vec<(Change, Scope)>,
 }

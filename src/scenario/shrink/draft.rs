@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use toml::{Table, Value};
 
-/// Keys that are dropped or written anew. All others are copied.
+/// Keys that are dropped or regenerated. All others are copied.
 const REPLACED: [&str; 14] = [
     "format",
     "name",

@@ -169,7 +169,7 @@ impl State {
         self.members.iter().find(|member| member.node == node)
     }
 
-    /// The network that carries the routing mesh.
+    /// The ingress network of the routing mesh.
     pub fn ingress(&self) -> Option<&Arc<Network>> {
         self.networks.values().find(|network| network.spec.ingress)
     }
