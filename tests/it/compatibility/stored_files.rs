@@ -1,5 +1,7 @@
 //! Files and flags of released versions keep working, also after the model or a lesson changes.
 
+mod release_993ca13;
+
 use crate::support::sandbox::Sandbox;
 use crate::support::{root, shipped};
 use serde_json::Value;
@@ -7,29 +9,38 @@ use swarmlab::scenario::run::Options;
 use swarmlab::session::MODEL;
 
 /// Keys whose values must not change. Of all others only the presence is checked.
-const STABLE: &str = "format scenario seed outcome verdict name runs held failed student lesson state points of id done \
-                      assisted hints option sure right misconception";
+#[rustfmt::skip]
+const STABLE: &[&str] = &[
+    "format", "scenario", "seed", "outcome", "verdict", "name", "runs", "held", "failed", "student", "lesson",
+    "state", "points", "of", "id", "done", "assisted", "hints", "option", "sure", "right", "misconception",
+];
 
-fn assert_compatible(old: &Value, new: &Value, key: &str) {
+fn assert_compatible(old: &Value, new: &Value, key: &str, is_stable: &dyn Fn(&str) -> bool) {
     match old {
         Value::Object(fields) => {
             for (key, old) in fields {
-                assert_compatible(old, new.get(key).unwrap_or_else(|| panic!("{key} is missing in {new}")), key);
+                assert_compatible(
+                    old,
+                    new.get(key).unwrap_or_else(|| panic!("{key} is missing in {new}")),
+                    key,
+                    is_stable,
+                );
             }
         }
-        Value::Array(items) if key == "story" => assert_compatible(&items[0], &new[0], key),
+        Value::Array(items) if key == "story" => assert_compatible(&items[0], &new[0], key, is_stable),
         Value::Array(items) => {
             assert_eq!(items.len(), new.as_array().unwrap().len(), "{key}");
-            items.iter().enumerate().for_each(|(index, old)| assert_compatible(old, &new[index], key));
+            items.iter().enumerate().for_each(|(index, old)| assert_compatible(old, &new[index], key, is_stable));
         }
-        _ if STABLE.split(' ').any(|stable| stable == key) => assert_eq!(old, new, "{key}"),
+        _ if is_stable(key) => assert_eq!(old, new, "{key}"),
         _ => {}
     }
 }
 
 fn assert_json(sandbox: &Sandbox, command: &str, expected: &str) {
     let old = serde_json::from_str(&sandbox.read(&format!("expected/{expected}.json"))).unwrap();
-    assert_compatible(&old, &serde_json::from_str(&sandbox.ok(&format!("{command} --json -"), "")).unwrap(), "");
+    let new = serde_json::from_str(&sandbox.ok(&format!("{command} --json -"), "")).unwrap();
+    assert_compatible(&old, &new, "", &|key| STABLE.contains(&key));
 }
 
 #[test]
@@ -91,6 +102,11 @@ fn recordings_keep_their_grades() {
     assert_json(&sandbox, "grade class --personal --out grades.csv --junit grades.xml", "grades");
     sandbox.ok("check custom/lessons", "");
     sandbox.ok("grade custom/student-3.rec --personal --course custom/lessons --out grades-custom.csv", "");
+    assert_grade_files(&sandbox, &["grades.csv", "grades-custom.csv"]);
+}
+
+/// Compares CSV files and grades.xml with those in `expected/`, apart from virtual times and new columns.
+fn assert_grade_files(sandbox: &Sandbox, csv_files: &[&str]) {
     let columns = |file: &str| -> Vec<String> {
         let stable = |line: &str| {
             line.split(',')
@@ -102,7 +118,7 @@ fn recordings_keep_their_grades() {
         };
         sandbox.read(file).lines().map(stable).collect()
     };
-    for file in ["grades.csv", "grades-custom.csv"] {
+    for file in csv_files {
         assert_eq!(columns(file), columns(&format!("expected/{file}")));
     }
     let cases = |file: &str| {
@@ -165,7 +181,10 @@ fn scenarios_keep_their_verdicts_and_json_keys() {
 
 #[test]
 fn every_released_flag_exists() {
-    let sandbox = Sandbox::with_fixtures("compat-flags");
+    assert_flags(&Sandbox::with_fixtures("compat-flags"));
+}
+
+fn assert_flags(sandbox: &Sandbox) {
     for line in sandbox.read("expected/flags.txt").lines() {
         let (command, flags) = line.split_once(':').unwrap();
         let help = sandbox.ok(&format!("{command} --help"), "");

@@ -1,0 +1,145 @@
+//! One test for each row of tests/compat/993ca13/README.md. The `web/` row is in web/tests/compatibility.spec.ts.
+
+use super::{STABLE, assert_compatible, assert_flags, assert_grade_files, assert_json};
+use crate::support::root;
+use crate::support::sandbox::Sandbox;
+use serde_json::Value;
+
+fn fixtures(name: &str) -> Sandbox {
+    let sandbox = Sandbox::empty(&format!("compat-993ca13-{name}"));
+    sandbox.copy_in(&root().join("tests/compat/993ca13"), ".");
+    sandbox
+}
+
+/// Compares a JSON report with its namesake in `expected/`.
+fn assert_report(sandbox: &Sandbox, file: &str, is_stable: &dyn Fn(&str) -> bool) {
+    let read = |file: &str| sandbox.read(file).parse::<Value>().unwrap();
+    assert_compatible(&read(&format!("expected/{file}")), &read(file), "", is_stable);
+}
+
+/// Checks that a JUnit report has the expected test cases, each with its outcome.
+fn assert_test_cases(sandbox: &Sandbox, file: &str) {
+    let case = crate::support::compiled(r#"<testcase name="([^"]*)"[^>]*>(?:<(failure|error|skipped))?"#);
+    let cases = |file: &str| -> Vec<String> {
+        let text = sandbox.read(file);
+        case.captures_iter(&text).map(|it| format!("{}: {}", &it[1], it.get(2).map_or("", |it| it.as_str()))).collect()
+    };
+    let (expected, actual) = (cases(&format!("expected/{file}")), cases(file));
+    assert!(!expected.is_empty() && expected.iter().all(|case| actual.contains(case)), "{expected:#?}\n{actual:#?}");
+}
+
+/// Checks the first rows of compare.csv, allowing for new trailing columns.
+fn assert_csv_rows(sandbox: &Sandbox, count: usize) {
+    let (expected, actual) = (sandbox.read("expected/compare.csv"), sandbox.read("compare.csv"));
+    assert_eq!(actual.lines().count(), expected.lines().count());
+    for (expected, actual) in expected.lines().zip(actual.lines()).take(count) {
+        assert!(format!("{actual},").starts_with(&format!("{expected},")), "{expected}\n{actual}");
+    }
+}
+
+fn assert_state(sandbox: &Sandbox, recording: &str, name: &str) {
+    sandbox.write("lab.rec", recording);
+    let ended = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
+    assert_eq!(ended.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", ended.stderr);
+}
+
+#[test]
+fn labs_open_with_the_same_state() {
+    let sandbox = fixtures("labs");
+    for name in ["build-push", "policy", "serve"] {
+        let original = sandbox.read(&format!("shell/{name}.rec"));
+        assert_state(&sandbox, &original, name);
+        // Different latencies stand in for a changed model: no recorded event number matches any more.
+        let slower = original.replace("model = \"1.1\"", "model = \"1.0\"").replace("500µs", "9ms");
+        assert_state(&sandbox, &slower, name);
+    }
+}
+
+#[test]
+fn api_updates_survive_a_model_with_other_raft_indexes() {
+    let sandbox = fixtures("versions");
+    sandbox.edit("shell/serve.rec", "model = \"1.1\"", "model = \"1.0\"");
+    sandbox.edit("shell/serve.rec", "version=9'", "version=8'");
+    sandbox.edit("shell/serve.rec", "version=14'", "version=13'");
+    assert_state(&sandbox, &sandbox.read("shell/serve.rec"), "serve");
+}
+
+#[test]
+fn recordings_keep_their_grades() {
+    let sandbox = fixtures("grades");
+    assert_json(&sandbox, "grade class --personal --out grades.csv --junit grades.xml", "grades");
+    assert_grade_files(&sandbox, &["grades.csv"]);
+}
+
+#[test]
+fn scenarios_keep_their_verdicts_and_json_keys() {
+    let sandbox = fixtures("scenarios");
+    for name in ["every-key", "traffic", "workload"] {
+        assert_json(&sandbox, &format!("run scenarios/{name}.toml"), &format!("run-{name}"));
+    }
+}
+
+#[test]
+fn a_comparison_with_a_policy_file_keeps_its_keys_and_columns() {
+    let sandbox = fixtures("compare");
+    let policies =
+        "--policy swarm --policy scenario --policy scenarios/emptiest.cel+off --policy binpack+on-join+budget=2";
+    sandbox.ok(
+        &format!("compare scenarios/workload.toml {policies} --seeds 1..4 --json compare.json --csv compare.csv"),
+        "",
+    );
+    assert_report(&sandbox, "compare.json", &|key| ["format", "name", "policy", "seed", "runs"].contains(&key));
+    assert_csv_rows(&sandbox, 1);
+}
+
+#[test]
+fn shards_merge_into_the_same_values() {
+    let sandbox = fixtures("shards");
+    let is_not_prose = |key: &str| key != "detail";
+    sandbox.ok("merge shards/sweep-1.json shards/sweep-2.json --json sweep.json --junit sweep.xml", "");
+    assert_report(&sandbox, "sweep.json", &is_not_prose);
+    assert_test_cases(&sandbox, "sweep.xml");
+    sandbox.ok("merge shards/compare-1.json shards/compare-2.json --json compare.json --csv compare.csv", "");
+    assert_report(&sandbox, "compare.json", &is_not_prose);
+    assert_csv_rows(&sandbox, usize::MAX);
+}
+
+#[test]
+fn a_killed_sweep_finishes_with_the_results_of_a_fresh_one() {
+    let sandbox = fixtures("resume");
+    for report in ["resume/sweep.json", "fresh.json"] {
+        sandbox.ok(&format!("sweep scenarios/traffic.toml --seeds 1..24 --json {report}"), "");
+    }
+    assert_eq!(sandbox.read("resume/sweep.json"), sandbox.read("fresh.json"));
+    assert!(!sandbox.0.join("resume/sweep.json.partial").exists());
+}
+
+#[test]
+fn a_shrunk_scenario_fails_the_same_check() {
+    let sandbox = fixtures("shrunk");
+    let ended = sandbox.run("run shrunk/storm.min.toml --json run-storm.min.json", "");
+    assert_eq!(ended.status, Some(1), "{}", ended.stderr);
+    assert_report(&sandbox, "run-storm.min.json", &|key| STABLE.contains(&key));
+}
+
+#[test]
+fn a_drill_keeps_its_findings_and_its_scenario_passes() {
+    let sandbox = fixtures("drill");
+    let ended =
+        sandbox.run("drill drill/stack.yml --seeds 1..2 --max-outage 5s --json drill.json --junit drill.xml", "");
+    assert_eq!(ended.status, Some(1), "{}", ended.stderr);
+    let stable = ["stack", "passed", "runs", "nodes", "id", "level", "service", "line", "key"];
+    assert_report(&sandbox, "drill.json", &|key| stable.contains(&key));
+    assert_test_cases(&sandbox, "drill.xml");
+    assert_json(&sandbox, "run drill/out/update.toml", "run-update");
+}
+
+#[test]
+fn every_released_flag_and_condition_field_exists() {
+    let sandbox = fixtures("flags");
+    assert_flags(&sandbox);
+    let reference = sandbox.ok("docs conditions", "");
+    for field in sandbox.read("expected/fields.txt").lines() {
+        assert!(reference.contains(&format!("| `{field}` |")), "{field}");
+    }
+}
