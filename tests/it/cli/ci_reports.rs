@@ -1,5 +1,7 @@
 //! `run`, `sweep` and `merge` in CI: folders, report files, GitHub Actions, shards and resuming.
 
+mod templates;
+
 use crate::support::sandbox::Sandbox;
 use crate::support::{Ended, program};
 use serde_json::{Value, json};

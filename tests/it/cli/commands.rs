@@ -492,3 +492,9 @@ fn the_reference_pages_are_there_and_the_scenario_among_them_runs() {
     let _ = std::fs::remove_file(&file);
     assert_eq!(ran.status, Some(0), "{}{}", ran.stdout, ran.stderr);
 }
+
+#[test]
+fn on_changes_the_host_in_the_past() {
+    let sandbox = crate::support::sandbox::Sandbox::empty("on-in-the-past");
+    assert_eq!(sandbox.ok("play --plain lose-quorum --at 5s", "on m3\nhostname\n"), "m3\n");
+}

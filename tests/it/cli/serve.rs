@@ -98,6 +98,34 @@ fn api_calls_and_faults_drive_the_swarm_and_replay_exactly() {
 }
 
 #[test]
+fn updates_keep_their_outcomes_in_a_replay_by_time() {
+    let mut server = Server::start();
+    let version = || server.get("/nodes/w1")["Version"]["Index"].as_u64().unwrap();
+    let id = server.get("/nodes/w1")["ID"].as_str().unwrap().to_owned();
+    let update = |version: u64, availability: &str| {
+        let spec = json!({ "Role": "worker", "Availability": availability });
+        server.call(&format!("POST /nodes/{id}/update?version={version}"), &spec.to_string()).0
+    };
+    let first = version();
+    assert_eq!(update(first, "drain"), 200);
+    let stale = version();
+    assert_eq!(server.ctl("docker node update --label-add a=b w1").status, Some(0));
+    let current = version();
+    assert_eq!(update(stale, "pause"), 500);
+    server.process.wait().unwrap();
+
+    // In this other model, the accepted number is wrong and the rejected one happens to be current.
+    let recording = std::fs::read_to_string(server.path("lab.rec"))
+        .unwrap()
+        .replace("model = \"", "model = \"other ")
+        .replace(&format!("version={first}'"), "version=1'")
+        .replace(&format!("version={stale}'"), &format!("version={current}'"));
+    let sandbox = crate::support::sandbox::Sandbox::empty("serve-versions");
+    sandbox.write("lab.rec", &recording);
+    assert_eq!(sandbox.ok("play lab.rec --plain", "docker node inspect w1 -f {{.Spec.Availability}}\n"), "drain\n");
+}
+
+#[test]
 fn a_spec_survives_a_round_trip() {
     let server = Server::start();
     let created = server.ctl(

@@ -299,6 +299,7 @@ fn typed(home: &Path, args: &[&str], lines: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs the XDG folders")]
 fn one_leaves_and_comes_back() {
     let home = folder("lesson");
     let first = typed(&home, &["learn", "6", "--lang", "en"], "\ndocker service ps web\n\n");

@@ -12,6 +12,7 @@ use std::time::Duration;
 use swarmlab::session::{Recording, Session};
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn an_interrupted_create_goes_on_and_the_recording_tells_it_again() {
     let home = folder("interrupt");
     let file = home.join("lab.rec");
@@ -40,6 +41,7 @@ fn an_interrupted_create_goes_on_and_the_recording_tells_it_again() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn lines_come_back_in_the_next_session_but_for_private_ones() {
     let home = folder("history");
     let person = Person::new(&home, &["--hosts", "1"]);
@@ -60,6 +62,7 @@ fn lines_come_back_in_the_next_session_but_for_private_ones() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn a_shell_in_a_container_has_a_prompt_of_its_own() {
     let home = folder("exec");
     let person = Person::new(&home, &["--hosts", "1"]);
@@ -84,6 +87,7 @@ fn a_shell_in_a_container_has_a_prompt_of_its_own() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn a_containers_shell_is_left_running_by_two_keys() {
     let home = folder("detach");
     let person = Person::new(&home, &["--hosts", "1"]);
@@ -104,6 +108,7 @@ fn a_containers_shell_is_left_running_by_two_keys() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn virtual_time_runs_while_the_user_types_and_is_recorded() {
     let home = folder("clock");
     let person = Person::before(true, &home, &home, &["shell", "--record", "r.rec"]);

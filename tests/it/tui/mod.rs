@@ -342,6 +342,21 @@ fn one_goes_back_past_what_was_typed() {
 }
 
 #[test]
+fn on_changes_the_host_in_the_past_and_a_fork_stays_there() {
+    let mut lab = lab(SIZES[0]);
+    lab.enter("wait 5s");
+    lab.pass(Duration::from_secs(6));
+    for line in ["seek 2s", "on w1", "echo past-$(hostname)"] {
+        lab.enter(line);
+    }
+    assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("past-w1"));
+    for line in ["fork", "echo fork-$(hostname)"] {
+        lab.enter(line);
+    }
+    assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("fork-w1"));
+}
+
+#[test]
 fn a_frame_is_a_pure_function_of_what_is_looked_at() {
     let (mut one, mut other) = (lab(SIZES[0]), lab(SIZES[1]));
     for view in 0..VIEWS.len() {
@@ -397,6 +412,7 @@ fn what_was_done_by_hand_is_a_scenario() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn a_newcomer_at_a_real_terminal() {
     let home = folder("screens");
     let person = Person::at(&home, root(), &[]);
@@ -419,6 +435,7 @@ fn a_newcomer_at_a_real_terminal() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn a_panic_leaves_the_terminal_as_it_was() {
     let home = folder("screens-panic");
     let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml", "--panic"]);
@@ -427,6 +444,7 @@ fn a_panic_leaves_the_terminal_as_it_was() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn ctrl_z_gives_the_terminal_back_for_a_while() {
     let home = folder("screens-stop");
     let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml"]);
@@ -440,6 +458,7 @@ fn ctrl_z_gives_the_terminal_back_for_a_while() {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs the XDG folders")]
 fn settings_that_contradict_each_other_are_told() {
     let home = folder("screens-settings");
     std::fs::create_dir_all(home.join("swarmlab")).expect("there is room");
@@ -449,6 +468,7 @@ fn settings_that_contradict_each_other_are_told() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn a_signal_leaves_the_terminal_as_it_was() {
     let home = folder("screens-signal");
     let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml"]);

@@ -127,6 +127,7 @@ fn a_line_that_is_typed_ahead_has_its_turn() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn at_a_real_terminal_of_any_size() {
     let home = folder("newcomer");
     let person = Person::at(&home, &home, &[]);
