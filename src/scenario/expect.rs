@@ -1,6 +1,6 @@
-//! What a scenario expects: conditions over a span of time, and what commands print.
+//! Parses and validates a scenario's `[[expect]]` and `[[output]]` tables.
 //!
-//! It reads and checks them; `judge` decides. It follows docs/architecture.md §7.
+//! `judge` evaluates the expectations. See docs/architecture.md §7.
 
 use crate::session::Transcript;
 use regex::{Regex, RegexBuilder};
@@ -19,27 +19,27 @@ const KINDS: [&str; 4] = ["always", "eventually", "check", "sometimes"];
 /// A condition that must hold.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Expectation {
-    /// What is expected, in words.
+    /// The name shown in reports.
     pub name: String,
-    /// When.
+    /// When the condition must hold.
     pub when: When,
-    /// What.
+    /// The condition.
     pub condition: Condition,
 }
 
 /// When a condition must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum When {
-    /// At every instant from the first to the second, both included.
+    /// At every instant of the closed interval.
     Always(Duration, Duration),
-    /// At some instant between.
+    /// At some instant of the closed interval.
     Eventually(Duration, Duration),
     /// At this instant.
     At(Duration),
 }
 
 impl When {
-    /// The first and the last instant that matter.
+    /// The first and last instants of the evaluation window.
     pub fn span(self) -> (Duration, Duration) {
         match self {
             Self::Always(from, until) | Self::Eventually(from, until) => (from, until),
@@ -51,31 +51,31 @@ impl When {
 /// What a step must print.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OutputCheck {
-    /// Which step.
+    /// The step to check.
     pub step: StepRef,
-    /// What its output must be like; all of them.
+    /// The rules that its output must all satisfy.
     pub rules: Vec<OutputRule>,
-    /// The status its last command must have.
+    /// The expected exit status of its last command.
     pub status: Option<i32>,
 }
 
-/// A step by its place in the file (from 0), and as it was written.
+/// A reference to a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StepRef {
-    /// Its place among the steps.
+    /// The step's zero-based index.
     pub index: usize,
-    /// Its name, or its number from 1.
+    /// The reference as written: a name, or a one-based number.
     pub shown: String,
 }
 
-/// What an output must be like.
+/// A rule for a step's output.
 #[derive(Clone, Debug)]
 pub enum OutputRule {
-    /// A text stands in it.
+    /// The output contains this text.
     Contains(String),
-    /// A regular expression is found in it.
+    /// The output contains a match of this regular expression.
     Matches(Regex),
-    /// It is this text, but for line ends at its end.
+    /// The output equals this text, ignoring trailing newlines.
     Equals(String),
 }
 
@@ -90,7 +90,7 @@ impl PartialEq for OutputRule {
 }
 
 impl OutputRule {
-    /// Whether an output is like this.
+    /// Whether `output` satisfies the rule.
     pub fn fits(&self, output: &str) -> bool {
         match self {
             Self::Contains(text) => output.contains(text.as_str()),
@@ -99,7 +99,7 @@ impl OutputRule {
         }
     }
 
-    /// What is expected, in words.
+    /// Describes the rule for error messages.
     pub fn expected(&self) -> String {
         match self {
             Self::Contains(text) => format!("contains {text:?}"),
@@ -110,7 +110,7 @@ impl OutputRule {
 }
 
 impl OutputCheck {
-    /// What is wrong with the output and the status of its step; nothing if both are as expected.
+    /// Describes each way in which the output and exit status fail the check.
     pub fn faults(&self, output: &str, status: i32) -> Vec<String> {
         self.mismatches(&output.to_owned().into(), status)
     }
@@ -145,7 +145,7 @@ pub(super) fn expectations(file: &File, top: &Table, duration: Duration) -> (Vec
     (each_run, sometimes)
 }
 
-/// A moment of the scenario; a later one is refused.
+/// Reads a time and rejects it if it is after the end of the scenario.
 pub(super) fn moment(file: &File, table: &Table, key: &'static str, duration: Duration) -> Option<(Duration, Range)> {
     let (at, span) = table.duration(key)?;
     if at > duration {
@@ -237,7 +237,7 @@ fn expectation(file: &File, table: Table, duration: Duration) -> Option<Expectat
     Some(Expectation { name, when, condition })
 }
 
-/// Reads a condition, or reports why it is none.
+/// Parses a condition, or reports its error.
 pub(super) fn condition(file: &File, text: &Placed) -> Option<Condition> {
     reported(file, text, Condition::of_scenario(&text.text))
 }
@@ -273,7 +273,7 @@ pub(super) fn outputs(file: &File, top: &Table, steps: &[Step]) -> Vec<OutputChe
     out
 }
 
-/// What an output must be like, and the status behind it: keys that `[[output]]` and `[[measure]]` share.
+/// Reads the output rules and `status`, which `[[output]]` and `[[measure]]` share.
 pub(super) fn rules(file: &File, table: &Table) -> (Vec<OutputRule>, Option<i32>) {
     let mut rules = Vec::new();
     rules.extend(table.list_of_texts("contains").into_iter().map(|text| OutputRule::Contains(text.text)));
@@ -304,7 +304,7 @@ fn output(file: &File, table: Table, steps: &[Step]) -> Option<OutputCheck> {
     Some(OutputCheck { step: step?, rules, status })
 }
 
-/// The step that `step` names.
+/// Resolves the table's `step` key.
 pub(super) fn step_of(file: &File, table: &Table, steps: &[Step]) -> Option<StepRef> {
     if table.is_number("step") {
         let number = table.number("step", 1, i64::try_from(steps.len()).unwrap_or(i64::MAX).max(1))?;

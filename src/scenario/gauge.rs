@@ -1,33 +1,34 @@
-//! Takes the time of one measure while a scenario runs: a machine that is told verdicts and runs of steps, and when.
+//! A state machine that times one measure from timestamped verdicts and step runs.
 //!
-//! It asks nothing and knows no world, as [`Judge`](super::Judge) does. It begins at the first moment at which its
-//! beginning holds and ends at the first, that one included, at which its end does; what is unknown does not hold.
+//! Like [`Judge`](super::Judge), it has no access to the world. The measure starts when its start condition first
+//! holds, and ends when its end condition first holds, which may be the same instant. An unknown verdict counts as
+//! false.
 
 use super::{Finish, Measure, Of};
 use crate::engine::{Duration, Time};
 use crate::predicate::Verdict;
 
-/// What came of a measure.
+/// The result of a measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Measured {
-    /// It took so long.
+    /// The measure completed.
     Took {
-        /// When it began.
+        /// The start time.
         from: Time,
-        /// How long it took.
+        /// The measured duration.
         took: Duration,
     },
-    /// It began, and its end was not seen in time.
+    /// The measure started, but did not end in time.
     NotReached {
-        /// When it began.
+        /// The start time.
         from: Time,
     },
-    /// It never began.
+    /// The measure never started.
     NotBegun,
 }
 
 impl Measured {
-    /// How long it took, if it came to its end.
+    /// The measured duration, if the measure completed.
     pub fn took(self) -> Option<Duration> {
         match self {
             Self::Took { took, .. } => Some(took),
@@ -36,53 +37,53 @@ impl Measured {
     }
 }
 
-/// Which of a measure's two conditions.
+/// One of a measure's two conditions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Side {
-    /// The one that begins it.
+    /// The start condition.
     Begin,
-    /// The one that ends it.
+    /// The end condition.
     End,
 }
 
-/// One run of a step, ended.
+/// A completed run of a step.
 #[derive(Clone, Copy, Debug)]
 pub struct StepRun<'a> {
-    /// Which step, from 0.
+    /// The step's zero-based index.
     pub step: usize,
-    /// When its line was typed.
+    /// When the step started.
     pub begun: Time,
-    /// When the prompt was back.
+    /// When the step finished.
     pub ended: Time,
-    /// What it printed.
+    /// The step's output.
     pub output: &'a str,
     /// The status of its last command.
     pub status: i32,
 }
 
-/// One measure and what has been seen of it.
+/// The progress of one measure.
 #[derive(Clone, Debug)]
 pub struct Gauge {
     measure: Measure,
     began: Option<Time>,
     took: Option<Duration>,
-    /// Nothing more is looked for.
+    /// The measure has completed or timed out.
     over: bool,
 }
 
 impl Gauge {
-    /// Nothing has been seen yet.
+    /// Creates a gauge with no observations.
     pub fn new(measure: Measure) -> Self {
         let began = measure.from_when.is_none().then_some(Time::ZERO + measure.from);
         Self { measure, began, took: None, over: false }
     }
 
-    /// The first moment that matters; what it looks for must be looked at then, too.
+    /// The earliest start time. The caller must also evaluate the awaited condition at this time.
     pub fn first(&self) -> Time {
         Time::ZERO + self.measure.from
     }
 
-    /// Which condition it waits for at this moment, if for any.
+    /// The condition that the gauge is waiting for at `now`, if any.
     pub fn wants(&self, now: Time) -> Option<Side> {
         let early = now < self.first();
         match self.began {
@@ -92,7 +93,8 @@ impl Gauge {
         }
     }
 
-    /// The condition that it [waits for](Self::wants) was judged. True when it waits for something else now.
+    /// Records a verdict for the [awaited](Self::wants) condition. Returns true if the measure has just started, so
+    /// that the end condition must be evaluated next.
     pub fn observe(&mut self, now: Time, verdict: &Verdict) -> bool {
         if self.late(now) || *verdict != Verdict::True {
             return false;
@@ -115,7 +117,7 @@ impl Gauge {
         !self.over && matches!(&self.measure.until, Finish::Ran(rule) if rule.step.index == step)
     }
 
-    /// A step has run.
+    /// Records a completed run of a step.
     pub fn ran(&mut self, run: &StepRun) {
         let (Finish::Ran(rule), Some(began)) = (&self.measure.until, self.began) else { return };
         let took = run.ended.since(run.begun);
@@ -133,14 +135,14 @@ impl Gauge {
         }
     }
 
-    /// The expectation that it follows has held since then, as far as it matters.
+    /// Records that the tracked expectation first held at `at`.
     pub fn held(&mut self, at: Time) {
         if !self.over {
             self.end(at);
         }
     }
 
-    /// How it ended: nothing more happens.
+    /// The result at the end of the run.
     pub fn finish(&self) -> Measured {
         match (self.began, self.took) {
             (Some(from), Some(took)) => Measured::Took { from, took },
@@ -154,7 +156,7 @@ impl Gauge {
         self.over = true;
     }
 
-    /// Whether the time is over in which the end is looked for.
+    /// Finishes the measure if `within` has elapsed, and returns whether it is finished.
     fn late(&mut self, now: Time) -> bool {
         if let (Some(began), Some(within)) = (self.began, self.measure.within) {
             self.over |= now.since(began) > within;

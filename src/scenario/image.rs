@@ -1,4 +1,4 @@
-//! How containers of an image behave: the catalogue that is built in, and the images of a scenario.
+//! Image behaviour: the built-in catalogue and a scenario's `[images]` tables.
 //!
 //! An image without a definition behaves like a healthy web server. No real image is ever read. See
 //! docs/architecture.md §7.
@@ -14,7 +14,7 @@ use crate::swarm::daemon::image::schema::{DEFAULT_TEST, Definition, Field, HUB_K
 use crate::swarm::daemon::image::{Catalogue, Contents, Hosts, ImageBehaviour, ImageExit, built_in};
 use std::collections::BTreeMap;
 
-/// The catalogue that is built in.
+/// The built-in image catalogue.
 ///
 /// ```
 /// use swarmlab::scenario::built_in_images;
@@ -157,7 +157,7 @@ fn code(number: Option<i64>) -> Option<i32> {
     number.and_then(|number| i32::try_from(number).ok())
 }
 
-/// `exits = { code = 1, after = "3s" }`, or the same as two keys of their own.
+/// Reads `exits = { code = 1, after = "3s" }`, or the equivalent keys `exit_code` and `crash_after`.
 fn exit(table: &Table) -> Option<ImageExit> {
     let (mut status, mut after) = (None, None);
     if let Some(exits) = table.table("exits") {
@@ -174,7 +174,8 @@ fn exit(table: &Table) -> Option<ImageExit> {
         .then(|| ImageExit { code: code(status).unwrap_or(1), after: after.map_or(Duration::ZERO, |(after, _)| after) })
 }
 
-/// `healthcheck = { test = "curl -f http://localhost/", interval = "10s", .. }`: what is left out is the engine's default.
+/// Reads `healthcheck = { test = "curl -f http://localhost/", interval = "10s", .. }`. Omitted keys use Docker's
+/// defaults.
 fn healthcheck(file: &File, table: Table) -> HealthConfig {
     let span = |key| {
         let Some((span, at)) = table.duration(key) else { return 0 };
@@ -194,7 +195,7 @@ fn healthcheck(file: &File, table: Table) -> HealthConfig {
     config
 }
 
-/// `"64MiB"`
+/// Reads a size such as `"64MiB"`.
 fn size(file: &File, table: &Table, key: &'static str) -> i64 {
     let Some(text) = table.text(key) else { return 0 };
     bytes(&text.text).unwrap_or_else(|| {
@@ -204,7 +205,7 @@ fn size(file: &File, table: &Table, key: &'static str) -> i64 {
     })
 }
 
-/// `["m1", "w1"]`, `"all"` or `"none"`.
+/// Resolves `["m1", "w1"]`, `"all"` or `"none"`.
 fn named_hosts(file: &File, names: Vec<Placed>, cluster: Option<&Cluster>) -> Hosts {
     match names.as_slice() {
         [one] if one.text == "all" => return Hosts::All,

@@ -1,36 +1,36 @@
-//! Judges one expectation while a scenario runs: a machine that is told each verdict and when it was made.
+//! A state machine that decides one expectation from timestamped verdicts.
 //!
-//! It asks nothing and knows no world. A verdict holds from the moment it was made until the next one, so that a condition needs
-//! to be judged only when what it reads has changed; verdicts of the same instant replace each other, the last one counts.
+//! It has no access to the world. A verdict stays in force until the next one, so a condition need only be evaluated
+//! when its inputs change. Among verdicts of the same instant, the last one counts.
 
 use super::When;
 use crate::engine::Time;
 use crate::predicate::Verdict;
 
-/// How an expectation ended.
+/// The outcome of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Judgement {
-    /// It held.
+    /// The expectation held.
     Held,
-    /// It did not.
+    /// The expectation failed.
     Failed {
-        /// When that was certain.
+        /// When the failure became certain.
         at: Time,
-        /// The values that were seen.
+        /// The observed values.
         explanation: String,
     },
-    /// It could not be decided.
+    /// The expectation could not be decided.
     Unknown {
-        /// Why not.
+        /// The reason.
         reason: String,
     },
 }
 
-/// One expectation and what has been seen of it.
+/// The progress of one expectation.
 #[derive(Clone, Debug)]
 pub struct Judge {
     when: When,
-    /// The last verdict, when it was made, and its explanation if it may be needed.
+    /// The latest verdict, with its time and, if it may be reported, its explanation.
     last: Option<(Time, Verdict, String)>,
     seen_true: bool,
     seen_false: bool,
@@ -40,24 +40,24 @@ pub struct Judge {
 }
 
 impl Judge {
-    /// Nothing has been seen yet.
+    /// Creates a judge with no observations.
     pub fn new(when: When) -> Self {
         Self { when, last: None, seen_true: false, seen_false: false, unknown: None, settled: None, held_at: None }
     }
 
-    /// The first and the last moment that matter. A verdict made before the first counts from the first on; the judge should be
-    /// told one at the first, and be [finished](Self::finish) when all of the last has happened.
+    /// The evaluation window. An earlier verdict carries over into it. The caller should supply a verdict at its start,
+    /// and call [`Self::finish`] after all events at its end.
     pub fn span(&self) -> (Time, Time) {
         let (from, until) = self.when.span();
         (Time::ZERO + from, Time::ZERO + until)
     }
 
-    /// How it ended, if that is certain already: nothing more need be told.
+    /// The outcome, if it is already certain. No further verdicts are needed then.
     pub fn settled(&self) -> Option<&Judgement> {
         self.settled.as_ref()
     }
 
-    /// The condition was judged. The explanation is asked for only where it may be shown.
+    /// Records a verdict. `explanation` is called only if its result may be reported.
     pub fn observe(&mut self, now: Time, verdict: &Verdict, explanation: impl FnOnce() -> String) {
         if self.settled.is_some() || now > self.span().1 {
             self.count_until(now);
@@ -71,7 +71,7 @@ impl Judge {
             _ => String::new(),
         };
         self.last = Some((now, verdict.clone(), shown));
-        // What some instant must be is settled as soon as it is.
+        // An `eventually` is settled by the first true verdict in its window.
         if matches!(self.when, When::Eventually(..)) && *verdict == Verdict::True && now >= self.span().0 {
             self.settled = Some(Judgement::Held);
             self.held_at = Some(now);
@@ -88,7 +88,7 @@ impl Judge {
         self.held_at
     }
 
-    /// Counts the last verdict for the time from when it was made until just before `end`.
+    /// Counts the latest verdict if it was in force in the window at some time before `end`.
     fn count_until(&mut self, end: Time) {
         if let Some((since, ..)) = self.last
             && end > since
@@ -98,7 +98,7 @@ impl Judge {
         }
     }
 
-    /// Counts the last verdict, which held at some moment that matters.
+    /// Counts the latest verdict as having been in force during the window.
     fn count(&mut self) {
         let (from, until) = self.span();
         let Some((since, verdict, explanation)) = &self.last else { return };
@@ -125,7 +125,7 @@ impl Judge {
         }
     }
 
-    /// Nothing more happens at or before `end`: how did it end? The explanation is that of the moment.
+    /// Returns the outcome once all events up to `end` have been handled. `explanation` describes the final state.
     pub fn finish(mut self, end: Time, explanation: impl FnOnce() -> String) -> Judgement {
         let (from, until) = self.span();
         let cut_off = |until: Time| Judgement::Unknown { reason: format!("the run ended at {end}, before {until}") };
@@ -176,7 +176,7 @@ mod tests {
         Time::ZERO + Duration::from_secs(seconds)
     }
 
-    /// Tells verdicts at seconds and finishes.
+    /// Feeds the judge (second, verdict) pairs and finishes at `end`.
     fn run(when: When, told: &[(i64, Verdict)], end: i64) -> Judgement {
         let mut judge = Judge::new(when);
         for (seconds, verdict) in told {
@@ -198,7 +198,7 @@ mod tests {
         assert_eq!(run(when, &[(0, F), (11, T)], 30), failed(10, "seen at 0"));
         assert_eq!(run(when, &[(0, T), (15, F), (16, T)], 30), failed(15, "seen at 15"));
         assert_eq!(run(when, &[(0, T), (20, F)], 30), failed(20, "seen at 20"));
-        // Of one instant only the last verdict counts.
+        // Only the last verdict of an instant counts.
         assert_eq!(run(when, &[(0, T), (15, F), (15, T)], 30), Judgement::Held);
         assert_eq!(run(when, &[(0, T), (12, unknown()), (13, T)], 30), Judgement::Held);
         assert_eq!(run(when, &[(0, unknown())], 30), Judgement::Unknown { reason: "there is no leader".into() });
@@ -247,7 +247,7 @@ mod tests {
     }
 
     proptest::proptest! {
-        /// The machine agrees with looking at every second.
+        /// The judge agrees with evaluating the condition every second.
         #[test]
         fn it_agrees_with_looking_everywhere(verdicts in proptest::collection::vec(0u8..3, 1..20), from in 0i64..10, length in 0i64..10) {
             let value = |second: i64| match verdicts[(second as usize).min(verdicts.len() - 1)] {

@@ -1,7 +1,7 @@
-//! Named durations, `[[measure]]`: from a moment, or the first at which a condition holds, to the first at which
-//! another does, or at which a step's command ends in a certain way.
+//! Parses and validates `[[measure]]` tables: named durations from a time or condition to another condition or a
+//! matching run of a step.
 //!
-//! It reads and checks them; `gauge` takes the time. A measure affects the result only through a threshold.
+//! `gauge` does the timing. A measure affects the result only through a threshold.
 
 use super::expect::{condition, moment, rules, step_of};
 use super::problem::Problem;
@@ -10,63 +10,63 @@ use super::{Expectation, MAX_MEASURES, OutputRule, Step, StepRef, ValueMeasure, 
 use crate::engine::Duration;
 use crate::predicate::Condition;
 
-/// A duration that has a name.
+/// A named duration to measure.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Measure {
-    /// What is measured, in words.
+    /// The name shown in reports.
     pub name: String,
-    /// The time begins here at the earliest.
+    /// The earliest start time.
     pub from: Duration,
-    /// It begins when this first holds; without it, at `from`.
+    /// The start condition; without one, the measure starts at `from`.
     pub from_when: Option<Condition>,
-    /// What ends it.
+    /// What ends the measure.
     pub until: Finish,
-    /// How long it is looked for at most; without it, until the run ends.
+    /// The timeout, counted from the start; without one, the measure lasts until the run ends.
     pub within: Option<Duration>,
 }
 
 /// What ends a measure.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Finish {
-    /// The first moment at which this holds.
+    /// The first moment at which this condition holds.
     Holds(Condition),
-    /// The first run of a step that is like this.
+    /// The first run of a step that matches this rule.
     Ran(RunRule),
-    /// The moment at which this expectation (from 0), an `eventually`, held.
+    /// The moment at which the `eventually` expectation with this index first holds.
     Expectation(usize),
 }
 
-/// Which run of a step, and what is taken of it.
+/// Selects a run of a step, and the interval to measure.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RunRule {
-    /// Whose runs.
+    /// The step to watch.
     pub step: StepRef,
-    /// What it printed; all of them.
+    /// The rules that its output must all satisfy.
     pub rules: Vec<OutputRule>,
-    /// The status of its last command.
+    /// The required exit status of its last command.
     pub status: Option<i32>,
-    /// It took less than this.
+    /// The run must take less than this.
     pub faster_than: Option<Duration>,
-    /// It took at least this.
+    /// The run must take at least this.
     pub slower_than: Option<Duration>,
-    /// What is measured.
+    /// The interval to measure.
     pub of: Of,
 }
 
-/// What is measured of a step's run.
+/// The interval that is measured for a step's run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Of {
-    /// From the measure's beginning until the run's end: when whoever typed it knew.
+    /// From the start of the measure to the end of the run.
     #[default]
     End,
-    /// From the measure's beginning until the run's beginning.
+    /// From the start of the measure to the start of the run.
     Begin,
-    /// The run itself.
+    /// The duration of the run itself.
     Duration,
 }
 
 impl RunRule {
-    /// Whether a run is the one.
+    /// Whether a run matches the rule.
     pub fn fits(&self, output: &str, status: i32, took: Duration) -> bool {
         self.rules.iter().all(|rule| rule.fits(output))
             && self.status.is_none_or(|expected| expected == status)
@@ -75,7 +75,7 @@ impl RunRule {
     }
 }
 
-/// Reads `[[measure]]`, and takes every `eventually` that begins at a time of its own as a measure too.
+/// Reads `[[measure]]`, and adds an implicit measure for each `eventually` with a non-zero `from`.
 pub(super) fn measures(
     file: &File,
     top: &Table,
@@ -146,7 +146,7 @@ pub(super) fn period(file: &File, table: &Table, duration: Duration) -> (Duratio
     (from, within.map(|(within, _)| within))
 }
 
-/// One `[[measure]]`, but for its name.
+/// Reads one `[[measure]]`, except for its name.
 fn measure(file: &File, table: Table, duration: Duration, steps: &[Step]) -> Option<Measure> {
     let refuse = |span: Range, message: &str, help: &str| {
         file.problem(Problem::new(span, message).label("not allowed here").help(help));
@@ -169,7 +169,7 @@ fn measure(file: &File, table: Table, duration: Duration, steps: &[Step]) -> Opt
         }
     });
     let step = if table.has("step") { Some(step_of(file, &table, steps)) } else { None };
-    // So that they are known keys whatever else is wrong.
+    // Mark the key as known, so that it is not also reported as unknown.
     let _ = table.value("step");
     if step.is_none()
         && let Some(key) = of_step.into_iter().find(|key| table.has(key))

@@ -1,4 +1,4 @@
-//! The lab's own verbs, carried out on the world.
+//! Executes lab commands against the world.
 
 use super::interpreter::{POLL, POLL_EVERY};
 use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, RegistryState, help_text};
@@ -18,7 +18,7 @@ use crate::swarm::world::record::What;
 use crate::swarm::world::{DaemonState, Fault, SWARM_PORT};
 use std::sync::Arc;
 
-/// How long a `wait until` waits that nobody has given a time.
+/// The timeout of a `wait until` without `for up to`.
 const LONGEST_HOPE: Duration = Duration::from_hours(24);
 
 impl Session {
@@ -41,7 +41,7 @@ impl Session {
         }
     }
 
-    /// `why` with subjects that a variable or another command gave: each is told of.
+    /// Runs `why` for each subject that came from a variable or a command substitution.
     pub(super) fn answer_why(&mut self, id: TerminalId, subjects: &[String]) {
         let subjects = match subjects {
             [first, ..] if first == "request" => vec![subjects.join(" ")],
@@ -78,7 +78,7 @@ impl Session {
         names.iter().map(|name| self.host(name.as_ref())).collect()
     }
 
-    /// The running container of a task: by `web.1`, by the task's id, or by the container's.
+    /// Finds a running container by its name, its task's name (`web.1`), or a prefix of either id.
     fn container(&self, name: &str) -> Result<(HostId, ContainerId), Text> {
         let mut found = self.world.hosts().iter().flat_map(|host| {
             host.engine
@@ -99,7 +99,7 @@ impl Session {
         }
     }
 
-    /// Whether `seek` will find this moment by that name.
+    /// Rejects a mark name that is taken or that `seek` would read as a time.
     fn check_mark(&self, name: &str) -> Result<(), Text> {
         if let Some(mark) = self.marks.iter().find(|mark| mark.name == name) {
             return Err(t!(verb_mark_exists, at = mark.at.at, name));
@@ -116,7 +116,7 @@ impl Session {
         }
         self.world.check_unblock(&fault)?;
         self.world.fault(fault, text).map_err(|error| error.text())?;
-        // The trace knows where it was typed.
+        // Record the host on which the command was typed.
         let (event, host) = (self.world.env.kernel.current(), self.terminals[id.0].host);
         self.world.env.remark_command(event, host, text.into());
         Ok(None)
@@ -149,7 +149,7 @@ impl Session {
                 }
                 let client = self.new_client(id);
                 let deadline = self.world.now().saturating_add(limit);
-                // Something must happen at the deadline, so that it is noticed.
+                // Schedule an event at the deadline, so that the timeout is detected.
                 self.world.client_timer(client, 0, limit);
                 if condition.roots().contains(&Root::Time) {
                     self.world.client_timer(client, POLL, POLL_EVERY);
@@ -201,7 +201,7 @@ impl Session {
             }
             Verb::Cut { from, to } => Fault::Cut { from: self.host(from)?, to: self.host(to)? },
             Verb::Block { host, port: SWARM_PORT, out: false } if !self.world.host(self.host(host)?).manages() => {
-                // Nobody dials a worker there.
+                // Workers do not listen on this port, so the rule has no effect.
                 let told = t!(verb_block_worker, port = SWARM_PORT, host);
                 self.terminals[id.0].warn(told);
                 Fault::Block { host: self.host(host)?, port: SWARM_PORT }
@@ -273,7 +273,7 @@ impl Session {
                 }
                 let catalogue = &self.world.env.catalogue;
                 let before = catalogue.behaviour(image);
-                // Whoever says how it behaves says that it is there.
+                // Defining an image's behaviour also makes the image exist.
                 let mut behaviour = if catalogue.has(image) { before.clone() } else { Arc::default() };
                 for change in changes {
                     change.apply(Arc::make_mut(&mut behaviour));
@@ -336,7 +336,7 @@ impl Session {
         self.inject(id, fault, text)
     }
 
-    /// What was asked for is there, or it is said why not.
+    /// Passes a local file or terminal input, or the error from reading it, to the waiting command.
     pub(super) fn handed_in(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         let now = self.world.now().nanos();
         if let Some(Process::Docker { client, machine, .. }) = self.terminals[id.0].process.as_mut()

@@ -1,4 +1,4 @@
-//! The time that a measure takes, told verdict by verdict.
+//! Tests of the gauge, driven by scripted verdicts.
 
 use super::*;
 use crate::predicate::Condition;
@@ -33,7 +33,7 @@ fn measure(from: i64, from_when: bool, within: Option<i64>) -> Measure {
     }
 }
 
-/// Tells both conditions at seconds: (second, beginning, end).
+/// Feeds the gauge (second, start verdict, end verdict) triples and returns its result.
 fn taken(measure: Measure, told: &[(i64, Verdict, Verdict)]) -> Measured {
     let mut gauge = Gauge::new(measure);
     for (second, begin, end) in told {

@@ -1,4 +1,4 @@
-//! Time travel: every moment equals that of a fresh run, the past stays as it was, dropped futures are kept.
+//! Timeline tests: every moment matches a fresh run, the past is immutable, and abandoned branches are kept.
 
 use super::*;
 
@@ -43,7 +43,7 @@ impl Trip {
     }
 }
 
-/// What can be compared of a moment.
+/// The comparable state of a session.
 fn picture(session: &Session) -> (Moment, Fingerprint, usize, String) {
     let terminals =
         format!("{:?}", session.terminals.iter().map(|t| (t.host, t.status, t.is_idle())).collect::<Vec<_>>());
@@ -70,7 +70,7 @@ fn every_event_equals_a_fresh_run() {
             assert_eq!(picture(trip.timeline.session()), picture(there), "event {number}");
         }
     }
-    // And each time shows everything that was due by then.
+    // Seeking to a time includes every event up to that time.
     for millis in (0..60_000).step_by(7_131) {
         let time = Time::ZERO + Duration::from_millis(millis);
         trip.timeline.seek(time).unwrap();
@@ -105,7 +105,7 @@ fn undo_passes_over_what_was_refused() {
     assert!(trip.run("docker service create -d --name web nginx").contains("AlreadyExists"));
     assert!(trip.run("docker service scael web=2; kill w9").contains("no running task named w9"));
     assert!(trip.run("undo").contains("undid `wait 20s; kill w1`"));
-    // One of two services goes: that is a change, although the command fails.
+    // One of the two services is removed, so the command is a change although it fails.
     assert!(trip.run("docker service rm web api").contains("api not found"));
     assert!(trip.run("undo").contains("undid `docker service rm web api`"));
 }
@@ -133,7 +133,7 @@ fn undo_takes_the_last_change_back_and_keeps_its_future() {
     assert_eq!(picture(trip.timeline.present()), before);
     assert!(trip.run("undo").contains("`docker service create"));
     assert!(trip.run("undo").contains("nothing to undo"));
-    // Everything that was dropped can be gone back to, and goes on.
+    // The abandoned branch can be restored and continued.
     assert!(trip.run("seek branch-1").contains("the present"));
     assert_eq!(picture(trip.timeline.present()), future);
     trip.run("wait 10s");
@@ -247,7 +247,7 @@ fn a_fork_goes_on_from_the_moment_that_is_looked_at() {
     let mut trip = Trip::new();
     trip.story();
     let seconds = |seconds| Time::ZERO + Duration::from_secs(seconds);
-    // In the middle of `wait 20s`: that line is given up, and the next one begins at once.
+    // Forking during `wait 20s` interrupts it, and the next line starts at once.
     assert!(trip.run("seek 12s").starts_with("12.000s: viewing the past"));
     let told = trip.run("fork");
     assert!(told.contains("interrupted `wait 20s`") && told.contains("branch-1"), "{told}");
@@ -257,9 +257,9 @@ fn a_fork_goes_on_from_the_moment_that_is_looked_at() {
     assert_eq!(trip.timeline.now(), seconds(15));
     let recording = trip.timeline.recording();
     assert_eq!(Session::replay(&recording).unwrap().session.fingerprint(), trip.timeline.present().fingerprint());
-    // Nothing runs at the present: nothing is given up.
+    // No command is running at the present, so nothing is interrupted.
     assert!(trip.run("fork").contains("started a new branch; the previous timeline is saved as branch-2"));
-    // In the middle of an attached command, with more lines behind it.
+    // Fork during an attached command that has more commands after it.
     trip.run("docker service create --name two redis; wait 1h; docker node ls");
     let begun = trip.timeline.present().inputs().last().unwrap().at.at;
     trip.timeline.seek(begun + Duration::from_secs(1)).unwrap();
@@ -273,7 +273,7 @@ fn a_fork_goes_on_from_the_moment_that_is_looked_at() {
     assert_eq!(trip.timeline.now(), there);
     trip.run("wait 1s");
     assert_eq!(trip.timeline.now(), there + Duration::from_secs(1));
-    // A terminal that was opened after the moment that is gone back to.
+    // Fork at a terminal that was opened after the viewed moment.
     let later = trip.timeline.open(HostId(1), None);
     trip.timeline.seek(seconds(5)).unwrap();
     assert_eq!(trip.timeline.fork_at(later).given_up, None);
@@ -296,6 +296,6 @@ fn what_leads_nowhere_is_said() {
     );
     assert!(trip.run("wait until raft.quorum").contains("cannot wait while viewing the past"));
     assert_eq!(trip.timeline.now(), Time::ZERO + Duration::from_secs(10));
-    // Seen from the past, too, the present is as far as it goes.
+    // Seeking beyond the present also fails from the past.
     assert!(trip.run("seek 31s").contains("has only reached 30.000s"));
 }

@@ -1,8 +1,8 @@
-//! What containers write: into themselves, into volumes and into folders of their host; and who finds it there afterwards.
+//! Tests of files that containers write to their own layer, to volumes and to bind mounts.
 
 use super::*;
 
-/// A host with a container that has a volume and a folder of the host.
+/// Starts the container `box` with a volume and a bind mount, then runs `lines`.
 fn with_box(lines: &str) -> Lab {
     let mut lab = Lab::new();
     lab.out("docker pull -q alpine");
@@ -60,7 +60,7 @@ fn programs_change_files_as_they_do_everywhere() {
     }
 }
 
-/// What a line does after a pause finds what others have written meanwhile.
+/// A script sees the files that other processes wrote while it slept.
 #[test]
 fn time_passes_between_two_looks_at_a_file() {
     let mut lab = with_box("docker exec -d box sh -c 'sleep 2; echo late > /notes/l; sleep 9; echo never > /notes/n'");
@@ -101,12 +101,12 @@ fn a_web_server_shows_what_is_written_into_its_folder() {
         lab.out("curl -s -o /dev/null -w '%{http_code}' localhost:8081/none; cat page"),
         "404<html><body>403 Forbidden</body></html>\n"
     );
-    // A volume that is new gets what the image has at its place.
+    // A new volume is populated from the image's directory at the mount point.
     lab.out("docker run -d --name first -v pages:/usr/share/nginx/html nginx");
     assert_eq!(lab.out("docker run --rm -v pages:/p alpine ls /p"), "50x.html\nindex.html\n");
 }
 
-/// Images of databases want a volume, whether anybody has asked for one or not.
+/// Database images declare a `VOLUME`, so they get an anonymous volume unless one is mounted there.
 #[test]
 fn a_database_has_a_volume_without_a_name() {
     let mut lab = Lab::new();
