@@ -253,9 +253,25 @@ pub struct TestArgs {
     /// Reduce the first failure to a small scenario, written to DIR/NAME.min.toml.
     #[arg(long, requires = "out")]
     pub shrink: bool,
-    /// Print only failures.
+    /// Fail if part of a scenario did not happen, such as a step whose command was refused.
+    #[arg(long)]
+    pub strict: bool,
+    /// Print only failures and warnings.
     #[arg(long, short)]
     pub quiet: bool,
+}
+
+impl TestArgs {
+    /// The `--set` arguments, with the one that `--strict` stands for.
+    pub fn settings(&self) -> Vec<Override> {
+        self.overrides.with_strict(self.strict)
+    }
+}
+
+impl OverrideArgs {
+    pub fn with_strict(&self, strict: bool) -> Vec<Override> {
+        self.set.iter().cloned().chain("strict=true".parse().ok().filter(|_| strict)).collect()
+    }
 }
 
 /// Arguments of `run`.
@@ -309,7 +325,10 @@ pub struct MergeArgs {
     /// Write the results as CSV (shards of `compare` only).
     #[arg(long, value_name = "F.csv")]
     pub csv: Option<PathBuf>,
-    /// Print only failures.
+    /// Fail if part of a scenario did not happen, such as a step whose command was refused.
+    #[arg(long)]
+    pub strict: bool,
+    /// Print only failures and warnings.
     #[arg(long, short)]
     pub quiet: bool,
 }

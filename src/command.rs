@@ -2,7 +2,10 @@
 
 /// Prints text that contains our own terminal escape sequences. Unlike `print!`, it tolerates a closed pipe (`| head`).
 macro_rules! say_styled {
-    ($($text:tt)*) => {{ use std::io::Write as _; $crate::command::said(write!(std::io::stdout(), $($text)*)); }};
+    ($($text:tt)*) => {{
+        use std::io::Write as _;
+        $crate::command::said(std::io::stdout().write_all($crate::command::github::inert(&format!($($text)*)).as_bytes()));
+    }};
 }
 /// Prints with control characters escaped, because names and labels may come from someone else's file.
 macro_rules! say {
@@ -17,7 +20,8 @@ macro_rules! say_line {
 macro_rules! complain {
     ($($text:tt)*) => {{
         use std::io::Write as _;
-        let _ = std::io::stderr().write_all($crate::command::printable(&format!($($text)*)).as_bytes());
+        let text = $crate::command::printable(&format!($($text)*));
+        let _ = std::io::stderr().write_all($crate::command::github::inert(&text).as_bytes());
     }};
 }
 /// Like `say_line!`, to stderr.
@@ -48,6 +52,7 @@ pub mod check;
 pub mod compare;
 pub mod docs;
 pub mod drill;
+mod github;
 pub mod grade;
 mod input;
 pub mod learn;

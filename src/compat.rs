@@ -5,6 +5,7 @@
 
 #![allow(deprecated)]
 
+pub(crate) mod batch;
 pub(crate) mod english;
 pub(crate) mod phrases;
 pub(crate) mod shell;

@@ -38,22 +38,14 @@ fn render(templates: &[(&str, &str)], context: minijinja::Value) -> String {
     rendered.expect("built-in templates match their contexts")
 }
 
-/// Escapes text for an element or a double-quoted attribute, and drops the characters that XML forbids.
+/// Drops the characters that XML forbids.
+fn xml_characters(text: &str) -> String {
+    text.replace(|c: char| matches!(c, '\u{fffe}' | '\u{ffff}') || (c.is_control() && !matches!(c, '\n' | '\t')), "")
+}
+
+/// Escapes text for an element or a double-quoted attribute.
 fn escape(text: &str) -> String {
-    let mut out = String::new();
-    for c in text.chars() {
-        match c {
-            '&' => out += "&amp;",
-            '<' => out += "&lt;",
-            '>' => out += "&gt;",
-            '"' => out += "&quot;",
-            '\n' | '\t' => out.push(c),
-            '\u{fffe}' | '\u{ffff}' => {}
-            c if c.is_control() => {}
-            c => out.push(c),
-        }
-    }
-    out
+    xml_characters(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 #[cfg(test)]

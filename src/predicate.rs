@@ -26,9 +26,11 @@ mod groups;
 mod lack;
 mod parse;
 pub(crate) mod score;
+mod subjects;
 mod syntax;
 mod traffic;
 mod types;
+mod vacuity;
 mod value;
 mod watch;
 
@@ -40,6 +42,7 @@ use crate::observe::{Root, View};
 use syntax::Scope;
 
 pub use lack::{Lack, Relation};
+pub(crate) use subjects::Subject;
 pub use syntax::{FUNCTIONS, FunctionDoc, STEP_FUNCTIONS, documentation};
 pub(crate) use watch::Quantity;
 pub use watch::Watcher;
@@ -170,6 +173,11 @@ impl Condition {
     /// What each part of it is now, with the values it saw: `services["web"].running == 6: false (5)`.
     pub fn explain(&self, view: &dyn View) -> String {
         explain::explain(&self.tree, &self.source, view)
+    }
+
+    /// The objects that the false parts of the condition are about, without repeats.
+    pub(crate) fn subjects(&self, view: &dyn View) -> Vec<Subject> {
+        subjects::subjects(&self.tree, view)
     }
 
     /// Those of its parts that must hold and do not, for whoever tells them in words. `riddle`: the commands are to be found, so

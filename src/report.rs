@@ -12,6 +12,7 @@ mod summary;
 pub mod sweep;
 mod text;
 mod trace;
+mod warnings;
 
 use crate::engine::Time;
 use crate::scenario::run::Run;

@@ -43,6 +43,7 @@ pub mod sweep;
 pub(crate) mod text;
 mod threshold;
 mod value;
+mod warning;
 mod workload;
 pub mod write;
 
@@ -68,6 +69,7 @@ pub use problem::{Problem, ScenarioErrors};
 pub use run::{Observations, Outcome};
 pub use threshold::{SweepCheck, SweepRule, Threshold};
 pub use value::ValueMeasure;
+pub(crate) use warning::Warning;
 
 /// Every key of a scenario file with its meaning, in one that runs.
 pub const REFERENCE: &str = include_str!("scenario/reference.toml");

@@ -8,6 +8,7 @@ mod asking;
 mod complete;
 mod decision;
 mod done;
+mod failures;
 mod files;
 mod hint;
 pub mod history;
@@ -33,6 +34,7 @@ mod waiting;
 pub(crate) use crate::shell::Transcript;
 pub use complete::Completions;
 pub use done::Done;
+pub(crate) use failures::FailedCommand;
 pub(crate) use interpreter::host_programs;
 pub use pace::Pace;
 pub use prompt::{Prompt, greeting, localized_greeting};
@@ -79,6 +81,8 @@ pub struct Session {
     near: Option<Arc<Session>>,
     /// The commands that have ended.
     done: done::Log,
+    /// `None` unless the owner [keeps them](Self::keep_failures).
+    failures: Option<Vec<FailedCommand>>,
     /// The language of displayed output.
     locale: Locale,
     /// Scheduling settings that commands cannot change. Set only in a rerun.
@@ -114,15 +118,13 @@ pub struct Want {
 impl Session {
     /// A session on a new data centre.
     pub fn new(spec: &DataCentre) -> Self {
-        let mut session = Self::booting(spec, true);
-        session.start_up(u64::MAX);
-        session
+        Self::with_trace(spec, true)
     }
 
-    /// A session whose world has yet to [boot](Self::start_up), with or without a trace.
-    pub(crate) fn booting(spec: &DataCentre, trace: bool) -> Self {
+    /// Like [`Self::new`], but keeps a trace only if `trace` is set.
+    pub(crate) fn with_trace(spec: &DataCentre, trace: bool) -> Self {
         Self {
-            world: World::booting(spec, trace),
+            world: World::with_trace(spec, trace),
             terminals: Vec::new(),
             busy: Vec::new(),
             clients: BTreeMap::new(),
@@ -133,15 +135,11 @@ impl Session {
             saves: Vec::new(),
             near: None,
             done: done::Log::default(),
+            failures: None,
             locale: Locale::ENGLISH,
             pinned: rerun::Pinned::default(),
             announced: Vec::new(),
         }
-    }
-
-    /// See [`World::start_up`].
-    pub(crate) fn start_up(&mut self, pause: u64) -> bool {
-        self.world.start_up(pause)
     }
 
     /// The world, to be looked at.

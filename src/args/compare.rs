@@ -34,6 +34,9 @@ pub struct CompareArgs {
     /// Write a self-contained HTML report.
     #[arg(long, value_name = "F.html")]
     pub report: Option<PathBuf>,
+    /// Fail if part of a scenario did not happen, such as a step whose command was refused.
+    #[arg(long)]
+    pub strict: bool,
     /// Do not print the progress bar or the charts.
     #[arg(long, short)]
     pub quiet: bool,

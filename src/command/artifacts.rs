@@ -29,6 +29,51 @@ pub fn has_seed(folder: &Path, plan: &Plan, seed: u64) -> bool {
     ["trace.jsonl", "panic.txt"].iter().any(|extension| seed_file(folder, plan, seed, extension).exists())
 }
 
+/// Moves the files of an earlier failure to `earlier/` if its seed is `covered` by this command and does not fail now.
+pub fn set_aside(folder: &Path, plan: &Plan, summary: &Summary, covered: &dyn Fn(u64) -> bool) -> Option<()> {
+    let failing: BTreeSet<u64> = summary.failing().map(|trial| trial.seed).collect();
+    let is_stale = |name: &String| {
+        let parts = name.strip_prefix(&format!("{}-seed-", plan.name)).and_then(|rest| rest.split_once('.'));
+        parts.is_some_and(|(seed, extension)| {
+            ["json", "trace.jsonl", "panic.txt"].contains(&extension)
+                && seed.parse().is_ok_and(|seed| covered(seed) && !failing.contains(&seed))
+        })
+    };
+    let names =
+        std::fs::read_dir(folder).into_iter().flatten().flatten().flat_map(|entry| entry.file_name().into_string());
+    move_to_earlier(folder, &names.filter(is_stale).collect::<Vec<_>>())
+}
+
+/// Moves the shrunk scenario of an earlier sweep to `earlier/`, unless it is the scenario that is being swept.
+pub fn set_aside_shrunk(folder: &Path, plan: &Plan) -> Option<()> {
+    let names = ["toml", "files"].map(|extension| format!("{}.min.{extension}", plan.name));
+    let shrunk = folder.join(&names[0]).canonicalize().ok();
+    if shrunk.is_none() || shrunk == Path::new(&plan.path).canonicalize().ok() {
+        return Some(());
+    }
+    move_to_earlier(folder, &names.into_iter().filter(|name| folder.join(name).exists()).collect::<Vec<_>>())
+}
+
+fn move_to_earlier(folder: &Path, names: &[String]) -> Option<()> {
+    let earlier = folder.join("earlier");
+    for name in names {
+        let target = earlier.join(name);
+        let free = output::backups(&target).find(|backup| !backup.exists()).filter(|_| target.exists());
+        let moved = std::fs::create_dir_all(&earlier)
+            .and_then(|()| free.map_or(Ok(()), |free| std::fs::rename(&target, free)))
+            .and_then(|()| std::fs::rename(folder.join(name), &target));
+        // Another shard may have moved it first.
+        if let Some(error) = moved.err().filter(|error| error.kind() != std::io::ErrorKind::NotFound) {
+            complain_line!("{}: cannot move an earlier result here: {error}", target.display());
+            return None;
+        }
+    }
+    if !names.is_empty() {
+        complain_line!("swarmlab: moved the results of earlier failures to {}", earlier.display());
+    }
+    Some(())
+}
+
 /// Runs a failing seed again with tracing, and writes its report and its trace.
 pub fn write_seed(folder: &Path, plan: &Plan, overrides: &[Override], seed: u64) -> Result<(), String> {
     let files = catch_panic(|| {

@@ -1,6 +1,7 @@
 //! `swarmlab compare`: runs a scenario under several scheduling policies and reports the differences.
 
-use super::merge::Part;
+use super::github;
+use super::merge::{Part, TOO_OLD_FOR_STRICT};
 use super::workers::{INTERRUPTED, Next, Workers};
 use crate::args::{CompareArgs, MergeArgs};
 use std::path::{Path, PathBuf};
@@ -15,9 +16,11 @@ use swarmlab::session::shell::{Command, Verb};
 /// The `--policy` that keeps the scenario's `[policy]` table.
 const OWN_POLICY: &str = "scenario";
 
-/// Exits with 1 only if a run stopped early. Failed expectations are a metric.
+/// Exits with 1 only if a run stopped early, or on a warning in strict mode. Failed expectations are a metric.
 pub fn compare(args: &CompareArgs) -> u8 {
-    let Some(plan) = super::scenarios::load_with(&args.file, &args.overrides.set) else { return 2 };
+    let Some(plan) = super::scenarios::load_with(&args.file, &args.overrides.with_strict(args.strict)) else {
+        return 2;
+    };
     run(args, &plan).unwrap_or_else(|problem| {
         complain_line!("{}", problem.trim_end());
         2
@@ -26,7 +29,7 @@ pub fn compare(args: &CompareArgs) -> u8 {
 
 fn run(args: &CompareArgs, plan: &Plan) -> Result<u8, String> {
     let mut inputs = input_files(&args.file, plan);
-    let policies = args.policies.iter().map(|policy| candidate(policy, &mut inputs)).collect::<Result<Vec<_>, _>>()?;
+    let policies = candidates(&args.policies, &mut inputs)?;
     if policies.len() < 2 {
         return Err("a comparison needs at least two policies, as in --policy swarm --policy binpack".into());
     }
@@ -73,6 +76,10 @@ pub fn merge(shards: &[Part], args: &MergeArgs) -> u8 {
             }
         }
     }
+    if args.strict && merged.as_mut().is_some_and(|merged| !merged.make_strict()) {
+        complain_line!("{TOO_OLD_FOR_STRICT}");
+        return 2;
+    }
     merged.map_or(2, |comparison| publish(&comparison, [&args.json, &args.csv, &args.report], args.quiet))
 }
 
@@ -83,8 +90,26 @@ fn input_files(scenario: &Path, plan: &Plan) -> Vec<PathBuf> {
     traces.map(|trace| scenario.with_file_name(trace)).chain([scenario.to_owned()]).collect()
 }
 
-/// Parses `POLICY[+OPTION...]`, where the options are those of `rebalance`. A score file is added to `inputs`.
-fn candidate(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<Candidate, String> {
+/// Parses the `--policy` arguments. Score files with the same name are told apart by their paths.
+fn candidates(arguments: &[String], inputs: &mut Vec<PathBuf>) -> Result<Vec<Candidate>, String> {
+    let parsed = arguments.iter().map(|argument| parse_policy(argument, inputs)).collect::<Result<Vec<_>, _>>()?;
+    let named = || arguments.iter().zip(&parsed);
+    let candidate = |(argument, (name, commands)): (&String, &(String, Vec<String>))| {
+        let ambiguous = named().any(|(other, (other_name, _))| other_name == name && other != argument);
+        let name = if ambiguous { format!("{name} ({argument})") } else { name.clone() };
+        Candidate::new(&name, commands.clone()).map_err(|error| invalid_policy(argument, &error.message))
+    };
+    named().map(candidate).collect()
+}
+
+fn invalid_policy(argument: &str, problem: &str) -> String {
+    let policy = argument.split('+').next().unwrap_or(argument);
+    format!("--policy {argument}: {problem}; use {policy}+on-join or {policy}+every=30s+budget=2")
+}
+
+/// Parses `POLICY[+OPTION...]` into a name and lab commands. The options are those of `rebalance`. A score file is
+/// added to `inputs`.
+fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Vec<String>), String> {
     // A path may contain `+` too.
     let ends = || argument.match_indices('+').map(|(at, _)| at).chain([argument.len()]);
     let end = ends().find(|end| POLICIES.contains(&&argument[..*end]) || Path::new(&argument[..*end]).is_file());
@@ -108,15 +133,13 @@ fn candidate(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<Candidate, Str
             });
         }
     };
-    let invalid =
-        |problem: &str| format!("--policy {argument}: {problem}; use {policy}+on-join or {policy}+every=30s+budget=2");
     if options.ends_with('+') || !options.chars().all(|c| c.is_alphanumeric() || "+-=.".contains(c)) {
-        return Err(invalid("invalid rebalancer"));
+        return Err(invalid_policy(argument, "invalid rebalancer"));
     }
     if !options.is_empty() {
         commands.push(format!("rebalance{}", options.replace('+', " ")));
     }
-    Candidate::new(&format!("{name}{options}"), commands).map_err(|error| invalid(&error.message))
+    Ok((format!("{name}{options}"), commands))
 }
 
 /// Reads a CEL score and returns the lab command that selects it.
@@ -149,13 +172,16 @@ fn is_stdout(path: &Path) -> bool {
 
 /// Prints the charts, writes the JSON, CSV and HTML `outputs`, and returns the exit status.
 fn publish(comparison: &Comparison, outputs: [&Option<PathBuf>; 3], quiet: bool) -> u8 {
-    if !quiet && !outputs.into_iter().flatten().any(|path| is_stdout(path)) {
+    let stdout_is_taken = outputs.into_iter().flatten().any(|path| is_stdout(path));
+    github::annotate(&|| report::github_annotations(comparison), stdout_is_taken);
+    if quiet || stdout_is_taken {
+        complain!("{}", report::warnings_text(comparison).trim_start());
+    } else {
         say!("{}", report::text(comparison));
     }
-    let mut status = 0;
+    let mut status = comparison.exit_status();
     for (seed, error) in comparison.errors().take(MAX_PROBLEMS_SHOWN) {
         complain_line!("seed {seed} is left out: {error}");
-        status = 1;
     }
     let formats: [fn(&Comparison) -> String; 3] =
         [|comparison| format!("{}\n", report::json(comparison)), report::csv, report::html];

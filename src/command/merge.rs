@@ -12,6 +12,8 @@ use swarmlab::scenario::sweep::{Seeds, Shard};
 use swarmlab::scenario::{Override, Plan};
 
 const MAX_SHARD_BYTES: u64 = 512 << 20;
+pub const TOO_OLD_FOR_STRICT: &str =
+    "--strict: these shards are from a version that did not record warnings; run them again, or omit --strict";
 
 /// One shard's results for one scenario.
 pub struct Part {
@@ -54,6 +56,9 @@ fn try_merge(args: &MergeArgs, destinations: &Destinations) -> Result<u8, String
     let mut summaries = Vec::new();
     for parts in scenarios {
         summaries.extend(Summary::merge(parts.iter().map(Part::summary).collect::<Result<_, _>>()?));
+    }
+    if args.strict && !summaries.iter_mut().all(Summary::make_strict) {
+        return Err(TOO_OLD_FOR_STRICT.into());
     }
     for (index, summary) in summaries.iter().enumerate() {
         destinations.print(summary, index == 0, &|| summary.to_text());

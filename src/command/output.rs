@@ -73,14 +73,18 @@ fn continues(recording: &Recording, path: &Path) -> bool {
     })
 }
 
-/// Checks report paths before any work is done, and prints the problem if there is one.
+/// Checks report paths and creates their folders before any work is done. Prints the problem if there is one.
 pub fn check_reports(outputs: &[&Option<PathBuf>], inputs: &[PathBuf]) -> bool {
     let resolve = |path: &Path| path.canonicalize().or_else(|_| std::path::absolute(path)).ok();
     let mut used: Vec<_> = inputs.iter().filter(|path| path.exists()).map(|path| resolve(path)).collect();
-    for path in outputs.iter().copied().flatten().filter(|path| path.as_os_str() != "-" && !is_stream(path)) {
+    let files =
+        outputs.iter().copied().flatten().filter(|path| path.as_os_str() != "-" && (path.is_dir() || !is_stream(path)));
+    for path in files.clone() {
         let is_work = |head: String| head.starts_with(RECORDING_HEAD) || is_toml(path);
         let problem = if used.contains(&resolve(path)) {
             "is already an input or another output of this command"
+        } else if path.is_dir() || path.to_string_lossy().ends_with(std::path::is_separator) {
+            "is a folder"
         } else if head(path).is_some_and(is_work) {
             "is a recording or a scenario and will not be overwritten"
         } else {
@@ -90,7 +94,14 @@ pub fn check_reports(outputs: &[&Option<PathBuf>], inputs: &[PathBuf]) -> bool {
         complain_line!("swarmlab: {}: {problem}; choose another output file", path.display());
         return false;
     }
-    true
+    files.into_iter().all(|path| announce(path, prepare_folder(path).map(|()| None)))
+}
+
+/// Creates the folder of a file, and checks that files can be created in it.
+fn prepare_folder(path: &Path) -> Result<(), String> {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let probe = std::fs::create_dir_all(folder).and_then(|()| tempfile::tempfile_in(folder));
+    probe.map(drop).map_err(|error| format!("cannot write to its folder: {error}; choose another output file"))
 }
 
 /// Identifies the kind of a report by how it starts: the first JSON key, or the first letters of any other format.

@@ -1,5 +1,6 @@
 //! The output that `run`, `sweep` and `merge` share: text, report files, GitHub Actions and the exit status.
 
+use super::github;
 use super::output::{self, write_error};
 use crate::args::TestArgs;
 use std::io::Write as _;
@@ -25,10 +26,6 @@ pub fn is_stdout(path: &Path) -> bool {
     path.as_os_str() == "-"
 }
 
-fn on_github() -> bool {
-    std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| value == "true")
-}
-
 impl Destinations<'_> {
     pub fn paths(&self) -> impl Iterator<Item = &Path> {
         [self.json, self.junit, self.report].into_iter().flatten().map(PathBuf::as_path)
@@ -45,13 +42,18 @@ impl Destinations<'_> {
 
     /// Prints one scenario's results. `text` makes the full report, with its control characters already escaped.
     pub fn print(&self, summary: &Summary, is_first: bool, text: &dyn Fn() -> String) {
-        let annotations = if on_github() { ci::github_annotations(summary) } else { String::new() };
-        if self.paths().any(is_stdout) {
-            complain!("{annotations}");
-        } else if self.quiet {
-            say!("{annotations}{}", summary.to_quiet_text());
+        let stdout_is_taken = self.paths().any(is_stdout);
+        if !is_first && !stdout_is_taken && !self.quiet {
+            say_line!();
+        }
+        github::annotate(&|| ci::github_annotations(summary), stdout_is_taken);
+        if stdout_is_taken {
+            return;
+        }
+        if self.quiet {
+            say!("{}", summary.to_quiet_text());
         } else {
-            say_styled!("{}{annotations}{}", if is_first { "" } else { "\n" }, text());
+            say_styled!("{}", text());
         }
     }
 
@@ -65,7 +67,8 @@ impl Destinations<'_> {
             summaries.iter().filter(|summary| summary.exit_status() == status).map(Summary::name).collect::<Vec<_>>()
         };
         say_line!("\nScenarios passed: {} of {}", names(0).len(), summaries.len());
-        for (label, names) in [("Failed", names(1)), ("Inconclusive", names(3))] {
+        let warned = summaries.iter().filter(|summary| summary.has_warnings()).map(Summary::name).collect();
+        for (label, names) in [("Failed", names(1)), ("Inconclusive", names(3)), ("With warnings", warned)] {
             if !names.is_empty() {
                 say_line!("{label}: {}", names.join(", "));
             }
@@ -88,7 +91,9 @@ impl Destinations<'_> {
     /// Writes the reports. Returns the worst exit status of the scenarios, or `None` if a report cannot be written.
     pub fn finish(&self, summaries: &[Summary], plans: &[Plan], json: &dyn Fn() -> String) -> Option<u8> {
         let written = self.write(json, &|| ci::junit(summaries), &|| html(summaries, plans));
-        if let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY").filter(|path| on_github() && !path.is_empty()) {
+        if let Some(path) =
+            std::env::var_os("GITHUB_STEP_SUMMARY").filter(|path| github::is_active() && !path.is_empty())
+        {
             let file = std::fs::File::options().create(true).append(true).open(&path);
             if let Err(error) = file.and_then(|mut file| file.write_all(ci::github_summary(summaries).as_bytes())) {
                 complain_line!("warning: the step summary {} {}", path.display(), write_error(error));

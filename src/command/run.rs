@@ -13,20 +13,22 @@ pub fn run(args: &RunArgs) -> u8 {
 }
 
 fn try_run(args: &RunArgs) -> Option<u8> {
-    let TestArgs { overrides, out, shrink, .. } = &args.test;
+    let (TestArgs { out, shrink, .. }, overrides) = (&args.test, args.test.settings());
     let destinations = Destinations::from(&args.test);
     let plans = scenarios::load_tests(&args.test, &args.trace)?;
     let (mut summaries, mut json) = (Vec::new(), Vec::new());
     for plan in &plans {
         let outcome = plan.run(&Options { seed: args.seed, ..Options::default() });
-        let mut report = RunReport::new(plan, &overrides.set, &outcome);
+        let mut report = RunReport::new(plan, &overrides, &outcome);
+        report.summary.explain(plan);
         destinations.print(&report.summary, summaries.is_empty(), &|| report.to_text(use_colour()));
         if let Some(path) = &args.trace {
             write(path, &trace_lines(&outcome)).then_some(())?;
         }
         if let Some(folder) = out {
+            artifacts::set_aside(folder, plan, &report.summary, &|seed| seed == outcome.seed)?;
             if report.summary.failing().next().is_some() {
-                let written = artifacts::write_seed(folder, plan, &overrides.set, outcome.seed);
+                let written = artifacts::write_seed(folder, plan, &overrides, outcome.seed);
                 written.map_err(|problem| complain_line!("{problem}")).ok()?;
             }
             if *shrink {

@@ -158,7 +158,7 @@ pub fn load_tests(args: &TestArgs, trace: &Option<PathBuf>) -> Option<Vec<Plan>>
         }
         files.extend(found);
     }
-    let plans: Vec<Plan> = files.iter().map(|file| load_with(file, &args.overrides.set)).collect::<Option<_>>()?;
+    let plans: Vec<Plan> = files.iter().map(|file| load_with(file, &args.settings())).collect::<Option<_>>()?;
     Destinations::from(args).check(trace, &files)?;
     super::artifacts::prepare(args.out.as_deref(), &plans)?;
     Some(plans)

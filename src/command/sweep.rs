@@ -10,7 +10,7 @@ use journal::Journal;
 use swarmlab::report::Summary;
 use swarmlab::report::sweep::Asked;
 use swarmlab::scenario::Plan;
-use swarmlab::scenario::sweep::{BatchRunner, Trial};
+use swarmlab::scenario::sweep::Trial;
 
 /// Sweeps the scenarios in order. The worst outcome is the exit status.
 pub fn sweep(args: &SweepArgs) -> u8 {
@@ -26,9 +26,21 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
     for plan in &plans {
         let mut summary =
             run_seeds(plan, args, &workers, &mut journal).map_err(|problem| complain_line!("{problem}")).ok()?;
+        // A panic here loses only the explanation.
+        let _ = catch_panic(|| summary.explain(plan));
+        if let Some(folder) = &args.test.out {
+            let (all, own) = (args.seeds.first..=args.seeds.last, args.seeds.of_shard(args.shard));
+            // The other shards of this sweep may write to the same folder.
+            artifacts::set_aside(folder, plan, &summary, &|seed| {
+                !all.contains(&seed) || own.binary_search(&seed).is_ok()
+            })?;
+        }
         destinations.print(&summary, summaries.is_empty(), &|| summary.to_text());
         if let Some(folder) = args.test.out.as_ref().filter(|_| args.test.shrink && !workers.interrupted()) {
             artifacts::write_shrunk(folder, plan, &mut summary, &|| workers.interrupted())?;
+        }
+        if let Some(folder) = args.test.out.as_ref().filter(|_| args.shard.is_none() && summary.shrunk.is_none()) {
+            artifacts::set_aside_shrunk(folder, plan)?;
         }
         let stop = workers.interrupted() || args.fail_fast && summary.exit_status() == 1;
         summaries.push(summary);
@@ -48,7 +60,7 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
 }
 
 fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Journal) -> Result<Summary, String> {
-    let overrides = &args.test.overrides.set;
+    let overrides = &args.test.settings();
     let mut summary = Summary::of_sweep(plan, overrides, Asked { seeds: args.seeds, shard: args.shard });
     let folder_for = |trial: &Trial| args.test.out.as_ref().filter(|_| trial.ending.is_failure());
     let add = |summary: &mut Summary, trial: Trial| {
@@ -73,22 +85,12 @@ fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Jou
     if resumed > 0 && !args.test.quiet {
         complain_line!("{}: resuming after {resumed} of {} seeds", plan.name, seeds.len());
     }
-    let runner = BatchRunner::new(plan);
-    let alone =
-        |&seed: &u64| catch_panic(|| Trial::run(plan, seed)).unwrap_or_else(|panic| Trial::panicked(plan, seed, panic));
-    let save = |trial: Trial| match folder_for(&trial) {
-        Some(folder) => {
-            catch_panic(|| artifacts::write_seed(folder, plan, overrides, trial.seed)).flatten().map(|()| trial)
-        }
-        None => Ok(trial),
-    };
-    let work = |batch: &[u64]| {
-        // After a panic the seeds run again one by one, to find those that cause it.
-        let trials = catch_panic(|| runner.run(batch)).unwrap_or_else(|_| batch.iter().map(alone).collect());
-        trials.into_iter().map(save).collect()
+    let work = |seed| {
+        let trial = catch_panic(|| Trial::run(plan, seed)).unwrap_or_else(|panic| Trial::panicked(plan, seed, panic));
+        folder_for(&trial).map_or(Ok(()), |folder| artifacts::write_seed(folder, plan, overrides, seed)).map(|()| trial)
     };
     let mut error = None;
-    let mut collect = |_, result: Result<Trial, String>| match result {
+    let mut collect = |_, result: Result<Result<Trial, String>, String>| match result.flatten() {
         Ok(trial) => {
             journal.append(summary.digest(), &trial);
             add(&mut summary, trial)
@@ -98,6 +100,6 @@ fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Jou
             Next::Stop
         }
     };
-    workers.run_batches(&plan.name, &seeds[resumed..], &|| runner.batch_size(), &work, &mut collect)?;
+    workers.run(&plan.name, &seeds[resumed..], &work, &mut collect)?;
     error.map_or(Ok(summary), Err)
 }

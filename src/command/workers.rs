@@ -55,29 +55,15 @@ impl Workers {
         work: &(dyn Fn(u64) -> T + Sync),
         collect: &mut dyn FnMut(u64, Result<T, String>) -> Next,
     ) -> Result<(), String> {
-        let each = |seeds: &[u64]| seeds.iter().map(|&seed| catch_panic(|| work(seed))).collect();
-        self.run_batches(label, seeds, &|| 1, &each, collect)
-    }
-
-    /// Like [`Self::run`], but `work` gets up to `batch_size()` consecutive seeds and returns a result for each.
-    pub fn run_batches<T: Send>(
-        &self,
-        label: &str,
-        seeds: &[u64],
-        batch_size: &(dyn Fn() -> usize + Sync),
-        work: &(dyn Fn(&[u64]) -> Vec<T> + Sync),
-        collect: &mut dyn FnMut(u64, T) -> Next,
-    ) -> Result<(), String> {
         let started = &AtomicUsize::new(0);
         std::thread::scope(|scope| {
             let (sender, receiver) = mpsc::channel();
             for sender in std::iter::repeat_n(sender, self.threads.min(seeds.len())) {
                 let worker = move || {
                     while !self.interrupted() {
-                        let size = batch_size();
-                        let first = started.fetch_add(size, Ordering::Relaxed);
-                        let batch = seeds.get(first..seeds.len().min(first + size)).unwrap_or_default();
-                        if batch.is_empty() || sender.send((first, work(batch))).is_err() {
+                        let index = started.fetch_add(1, Ordering::Relaxed);
+                        let Some(&seed) = seeds.get(index) else { break };
+                        if sender.send((index, catch_panic(|| work(seed)))).is_err() {
                             break;
                         }
                     }
@@ -87,8 +73,8 @@ impl Workers {
             }
             let mut progress = Progress::new(label, seeds.len(), self.quiet);
             let (mut waiting, mut delivered) = (BTreeMap::new(), 0);
-            for (first, results) in receiver {
-                waiting.extend((first..).zip(results));
+            for (index, result) in receiver {
+                waiting.insert(index, result);
                 while let Some(result) = waiting.remove(&delivered) {
                     match collect(seeds[delivered], result) {
                         Next::Stop => return Ok(()),

@@ -1,6 +1,7 @@
 //! JUnit XML, the test report format that CI servers read.
 
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// The result of a test case.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -29,7 +30,7 @@ impl Case {
         Self { name: name.into(), status, message: message.into(), ..Self::default() }
     }
 
-    fn context(&self) -> Value {
+    fn context(&self, name: String) -> Value {
         let tag = match self.status {
             Status::Passed => None,
             Status::Failure => Some("failure"),
@@ -38,21 +39,34 @@ impl Case {
         };
         let (file, line) = self.location.clone().unzip();
         json!({
-            "name": self.name, "tag": tag, "message": self.message, "details": self.details,
+            "name": name, "tag": tag, "message": self.message, "details": self.details,
             "file": file, "line": line, "seconds": self.seconds,
         })
     }
 }
 
+/// Numbers the repeats of a name. CI servers identify a case by its suite and its name, and some keep only the first.
+fn unique<'a>(names: impl Iterator<Item = &'a String>) -> impl Iterator<Item = String> {
+    let mut used = BTreeSet::new();
+    names.map(move |name| {
+        // A parser sees line breaks in an attribute as spaces.
+        let name = super::xml_characters(name).split_whitespace().collect::<Vec<_>>().join(" ");
+        let mut candidates = [name.clone()].into_iter().chain((2..).map(|number: u64| format!("{name} ({number})")));
+        candidates.find(|candidate| used.insert(candidate.clone())).expect("the candidates are endless")
+    })
+}
+
 /// Renders named suites of test cases.
 pub(crate) fn document(name: &str, suites: &[(String, Vec<Case>)]) -> String {
-    let suite = |(name, cases): &(String, Vec<Case>)| {
+    let suite = |(name, (_, cases)): (String, &(String, Vec<Case>))| {
+        let names = unique(cases.iter().map(|case| &case.name));
         let count = |status| cases.iter().filter(|case| case.status == status).count();
         json!({
             "name": name, "failures": count(Status::Failure), "errors": count(Status::Error),
-            "cases": cases.iter().map(Case::context).collect::<Value>(),
+            "cases": cases.iter().zip(names).map(|(case, name)| case.context(name)).collect::<Value>(),
         })
     };
-    let context = json!({"name": name, "suites": suites.iter().map(suite).collect::<Value>()});
+    let suites = unique(suites.iter().map(|(name, _)| name)).zip(suites);
+    let context = json!({"name": name, "suites": suites.map(suite).collect::<Value>()});
     super::render(&[("junit", include_str!("junit.xml"))], minijinja::Value::from_serialize(&context))
 }

@@ -34,7 +34,7 @@ pub(super) struct Machine<'a> {
     view: Option<&'a dyn View>,
     index: Option<&'a Index>,
     read: BTreeMap<Root, Result<Value>>,
-    locals: Vec<Value>,
+    pub(super) locals: Vec<Value>,
     steps: u64,
     /// The same for the moment at which the step of a lesson began.
     past: Option<Box<Machine<'a>>>,
@@ -151,6 +151,29 @@ impl<'a> Machine<'a> {
             Some(_) => Value::Bool(hits == 1),
             None => Value::Int(i64::try_from(hits).ok()?),
         })
+    }
+
+    /// Whether the list that a count or a quantifier ranges over is known to be empty.
+    pub(super) fn ranges_over_nothing(&mut self, node: &Node) -> bool {
+        let Some(list) = operand(node) else { return false };
+        let Some((_, groups)) = self.index.and_then(|index| index.at(node).next()) else {
+            return self.value(list).is_ok_and(|list| length(&list) == Some(0));
+        };
+        groups.iter().all(|(example, _)| {
+            self.locals.push(Value::Thing(example.clone()));
+            let passes = self.passes_filters(list);
+            self.locals.pop();
+            passes == Ok(false)
+        })
+    }
+
+    /// The elements of a list; none if it is unknown or not a list.
+    pub(super) fn elements(&mut self, list: &Node) -> Vec<Value> {
+        match self.value(list) {
+            Ok(Value::List(list)) => list.to_vec(),
+            Ok(Value::Things(things)) => objects(&things).collect(),
+            _ => Vec::new(),
+        }
     }
 
     /// Whether the innermost variable passes a chain of filters.
@@ -440,7 +463,7 @@ impl<'a> Machine<'a> {
         })
     }
 
-    fn requests(&self, step: Option<&Value>) -> Result<&'a RequestStats> {
+    pub(super) fn requests(&self, step: Option<&Value>) -> Result<&'a RequestStats> {
         let step = step.map(Value::plain);
         self.view()?.requests(step.as_deref()).ok_or_else(|| match step {
             Some(step) => format!("no step named {step:?} has completed a request"),

@@ -47,7 +47,7 @@ fn scoped_children(node: &Node, depth: usize, visit: &mut dyn FnMut(&Node, usize
     });
 }
 
-fn contains(node: &Node, test: &dyn Fn(&Kind) -> bool) -> bool {
+pub(super) fn contains(node: &Node, test: &dyn Fn(&Kind) -> bool) -> bool {
     let mut found = test(&node.kind);
     children(node, &mut |child| found = found || contains(child, test));
     found

@@ -4,6 +4,7 @@
 
 use super::evaluate::Machine;
 use super::groups::Index;
+use super::vacuity::Vacuity;
 use super::{Condition, ConditionError, Verdict, check, value};
 use crate::observe::{Root, View};
 
@@ -40,6 +41,15 @@ impl Watcher {
         (self.last.get_or_insert_with(|| Machine::indexed(view, &mut self.index).verdict(&self.condition.tree)), again)
     }
 
+    /// If the condition, which is true now, holds only for lack of data: which data is missing.
+    ///
+    /// With `absence`, a claim that nothing in the cluster matches also counts when the cluster has nothing to match.
+    pub(crate) fn missing_data(&mut self, view: &dyn View, absence: bool) -> Option<String> {
+        let Condition { tree, source, .. } = &self.condition;
+        let machine = Machine::indexed(view, &mut self.index);
+        Vacuity { machine, source, absence }.of(tree, true)
+    }
+
     fn changed(&mut self, view: &dyn View) -> bool {
         let requests = self.condition.reads_requests.then(|| view.requests(None).map_or(0, |stats| stats.total));
         let requests = requests.unwrap_or(0);
@@ -59,6 +69,10 @@ pub(crate) struct Quantity(Watcher);
 impl Quantity {
     pub(crate) fn parse(source: &str) -> Result<Self, ConditionError> {
         Ok(Self(Watcher::new(Condition::new(source, check::quantity(source)?))))
+    }
+
+    pub(crate) fn reads_requests(&self) -> bool {
+        self.0.condition.reads_requests
     }
 
     /// Whether the value may have changed since the last call. True on the first call.

@@ -12,29 +12,37 @@ pub fn junit(summaries: &[Summary]) -> String {
     let suite = |summary: &Summary| {
         let case = |check: CheckResult| Case {
             location: check.line.map(|line| (summary.subject.file.clone(), line)),
-            details: check.details,
-            ..Case::new(&check.name, check.status, &check.message)
+            details: check.details.clone(),
+            ..Case::new(
+                &if check.is_warning { format!("warning: {}", check.name) } else { check.name },
+                check.status,
+                &check.message,
+            )
         };
         (summary.name().to_owned(), summary.checks().into_iter().map(case).collect())
     };
     junit::document("swarmlab", &summaries.iter().map(suite).collect::<Vec<_>>())
 }
 
-/// One workflow command per failed or inconclusive check.
+/// One workflow command per warning, and per failed or inconclusive check.
 pub fn github_annotations(summary: &Summary) -> String {
+    annotations(summary.name(), &summary.subject.file, summary.checks())
+}
+
+pub(super) fn annotations(scenario: &str, file: &str, checks: Vec<CheckResult>) -> String {
     let data = |text: &str| escaped(text).replace('%', "%25").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     let annotation = |check: CheckResult| {
         let level = if check.status == Status::Failure { "error" } else { "warning" };
-        let file = property(summary.subject.file.trim_start_matches("./"));
-        let title = property(&format!("{}: {}", summary.name(), check.name));
+        let file = property(file.trim_start_matches("./"));
+        let title = property(&format!("{scenario}: {}", check.name));
         let message = data(&format!("{}\n{}", check.message, check.details));
         format!("::{level} file={file},line={},title={title}::{message}\n", check.line.unwrap_or(1))
     };
-    summary.checks().into_iter().filter(CheckResult::is_problem).map(annotation).collect()
+    checks.into_iter().filter(CheckResult::is_problem).map(annotation).collect()
 }
 
-/// A Markdown table of the scenarios, followed by their failures.
+/// A Markdown table of the scenarios, followed by their failures and warnings.
 pub fn github_summary(summaries: &[Summary]) -> String {
     let mut out = String::from("\n## swarmlab\n\n| Scenario | Result | Seeds | Runs |\n| --- | --- | --- | --- |\n");
     let mut problems = Vec::new();

@@ -4,6 +4,7 @@ mod data;
 
 pub use data::{csv, from_json, json};
 
+use super::warnings::WarningReport;
 use crate::i18n::{Locale, aligned};
 use crate::markup;
 use crate::scenario::compare::{Comparison, Estimate, Metric, Summary, Verdict};
@@ -95,6 +96,22 @@ fn baseline(comparison: &Comparison) -> &str {
     comparison.policies.first().map_or("", |policy| &policy.name)
 }
 
+fn warnings(comparison: &Comparison) -> WarningReport<'_> {
+    let warnings = comparison.warnings().map(|(seed, policy, warning)| (seed, Some(policy), warning));
+    let runs = comparison.samples().count() * comparison.policies.len();
+    WarningReport::new(warnings, &comparison.file, runs, comparison.strict)
+}
+
+/// The warnings alone, as the text report ends with them; empty if there are none.
+pub fn warnings_text(comparison: &Comparison) -> String {
+    warnings(comparison).to_text()
+}
+
+/// One GitHub Actions workflow command per warning.
+pub fn github_annotations(comparison: &Comparison) -> String {
+    super::ci::annotations(&comparison.scenario, &comparison.file, warnings(comparison).checks())
+}
+
 /// How to read the charts, and how far to trust them.
 fn notes(comparison: &Comparison) -> Vec<String> {
     let mut notes = vec![
@@ -104,6 +121,9 @@ fn notes(comparison: &Comparison) -> Vec<String> {
     let (counted, wanted) = (comparison.samples().count(), comparison.seeds.of_shard(comparison.shard).len());
     if counted < wanted {
         notes.push(format!("Only {counted} of {wanted} seeds ran to the end; the others are left out."));
+    }
+    if comparison.warnings().next().is_some() {
+        notes.push("Part of the scenario did not happen. Read the warnings before you use these results.".into());
     }
     if counted < ADVISED_SEEDS {
         notes.push(format!("Use at least {ADVISED_SEEDS} seeds for reliable intervals."));
@@ -140,7 +160,7 @@ pub fn text(comparison: &Comparison) -> String {
     if !rest.is_empty() {
         out += &format!("\nThe same for every policy\n{}", aligned(&rest));
     }
-    out
+    out + &warnings_text(comparison)
 }
 
 /// The far end of an estimate's interval from zero.
@@ -177,6 +197,7 @@ pub fn html(comparison: &Comparison) -> String {
         comparison.policies.iter().map(|policy| Value::from([policy.name.clone(), policy.commands.join("; ")]));
     let context = serde_json::json!({
         "notes": notes(comparison),
+        "warnings": warnings(comparison).checks().iter().map(super::html::problem).collect::<Value>(),
         "baseline": baseline(comparison),
         "charts": Chart::all(comparison).iter().map(chart_context).collect::<Value>(),
         "policies": markup::table(vec!["Policy".into(), "Lab commands".into()], policies.collect()),

@@ -10,6 +10,7 @@ use super::text::{rounded, under};
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
 use crate::markup::{self, junit::Status};
+use crate::observe::Root;
 use crate::scenario::Plan;
 use crate::scenario::run::Run;
 use crate::scenario::sweep::{Ending, Trial};
@@ -43,6 +44,17 @@ fn verdict(status: Status) -> Value {
     json!({"class": class, "text": label(status)})
 }
 
+fn check_verdict(check: &CheckResult) -> Value {
+    match check.status {
+        Status::Skipped if check.is_warning => json!({"class": "warn", "text": check.label()}),
+        status => verdict(status),
+    }
+}
+
+pub(super) fn problem(check: &CheckResult) -> Value {
+    json!({"name": check.name, "class": check_verdict(check)["class"], "message": check.message, "details": check.details})
+}
+
 fn table(head: &[&str], rows: Vec<Value>) -> Value {
     markup::table(head.iter().map(|cell| (*cell).to_owned()).collect(), rows)
 }
@@ -51,11 +63,9 @@ fn section(summary: &Summary, plan: Option<&Plan>) -> Value {
     let checks = summary.checks();
     let row = |check: &CheckResult| {
         let separator = if check.message.is_empty() { "" } else { ": " };
-        json!([verdict(check.status), format!("{}{separator}{}", check.name, check.message)])
+        json!([check_verdict(check), format!("{}{separator}{}", check.name, check.message)])
     };
-    let problems = checks.iter().filter(|check| check.is_problem());
-    let problems =
-        problems.map(|check| json!({"name": check.name, "message": check.message, "details": check.details}));
+    let problems = checks.iter().filter(|check| check.is_problem()).map(problem);
     let measures = summary.measure_rows().into_iter();
     let measures = match summary.is_sweep {
         true => table(&MEASURE_COLUMNS, measures.map(Value::from).collect()),
@@ -93,10 +103,16 @@ fn histograms(summary: &Summary) -> Value {
 
 fn replay(plan: &Plan, trial: &Trial) -> Value {
     let failure = trial.main_failure().and_then(|finding| finding.moment);
+    // Raft's messages help only with a broken invariant or a condition on Raft.
+    let concerns_raft = trial.main_failure().is_some_and(|finding| match plan.expectations.get(finding.check) {
+        Some(expectation) => expectation.condition.roots().contains(&Root::Raft),
+        None => trial.ending == Ending::Broken,
+    });
     let (outcome, timeline) = timeline::record(plan, trial.seed, failure);
     json!({
         "seed": trial.seed,
         "failure": failure.map(|at| at.to_string()),
+        "concerns_raft": concerns_raft,
         "timeline": [timeline],
         "sequence": sequence::diagram(plan, &outcome, failure),
         "log": event_log(&outcome, failure),

@@ -39,6 +39,11 @@ impl<'a> RunReport<'a> {
             sometimes.map(|(expected, reached)| json!({"name": expected.name, "reached": reached})).collect();
         report["random_faults"] = json!(outcome.observations.faults);
         report["assumptions"] = summary.assumptions().into();
+        report["strict"] = plan.strict.into();
+        report["warnings"] = summary.warnings().to_json();
+        if summary.exit_status() == 1 {
+            report["outcome"] = "failed".into();
+        }
         report["failures"] = failures
             .map(|finding| {
                 let mut failure = summary.finding_json(outcome.seed, finding);

@@ -3,9 +3,11 @@
 //! A summary does not refer to the scenario, so that shards can be merged on a machine that lacks the file.
 
 use super::sweep::Asked;
+use super::text::under;
+use super::warnings::WarningReport;
 use crate::engine::Time;
 use crate::markup::junit::Status;
-use crate::scenario::sweep::{Distribution, Ending, Finding, Seeds, Trial, check_names, digest_of};
+use crate::scenario::sweep::{Distribution, Ending, Finding, Seeds, Trial, check_names, diagnose, digest_of};
 use crate::scenario::{Override, Plan, SweepRule};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,6 +28,8 @@ pub(super) struct Subject {
     pub(super) measures: Vec<String>,
     pub(super) values: Vec<String>,
     pub(super) rules: Vec<SweepRule>,
+    #[serde(default)]
+    pub(super) strict: bool,
 }
 
 /// The results of `run` or `sweep` for one scenario.
@@ -47,6 +51,8 @@ pub(super) struct CheckResult {
     pub(super) name: String,
     pub(super) line: Option<usize>,
     pub(super) status: Status,
+    /// It reports something that did not happen. Its status is `Skipped`, or `Failure` in strict mode.
+    pub(super) is_warning: bool,
     /// One line.
     pub(super) message: String,
     /// The values seen, the location and the commands that reproduce a failure.
@@ -54,8 +60,22 @@ pub(super) struct CheckResult {
 }
 
 impl CheckResult {
+    fn new(name: String, line: Option<usize>, status: Status, message: String, details: String) -> Self {
+        Self { name, line, status, is_warning: false, message, details }
+    }
+
+    /// Whether reports show it in detail.
     pub(super) fn is_problem(&self) -> bool {
-        matches!(self.status, Status::Failure | Status::Error)
+        self.is_warning || matches!(self.status, Status::Failure | Status::Error)
+    }
+
+    pub(super) fn label(&self) -> &'static str {
+        if self.is_warning && self.status != Status::Failure { "warning" } else { label(self.status) }
+    }
+
+    pub(super) fn to_text(&self) -> String {
+        let details = if self.is_problem() { self.details.as_str() } else { "" };
+        under(&format!("  {:<9}", self.label()), &format!("{}: {}\n{details}", self.name, self.message))
     }
 }
 
@@ -93,6 +113,7 @@ impl Summary {
             measures: plan.measures.iter().map(|measure| measure.name.clone()).collect(),
             values: plan.values.iter().map(|value| value.name.clone()).collect(),
             rules: plan.sweep_rules(),
+            strict: plan.strict,
         };
         Self { subject, asked, is_sweep: true, trials: Vec::new(), shrunk: None }
     }
@@ -106,6 +127,35 @@ impl Summary {
     /// Adds the result of a seed.
     pub fn add(&mut self, trial: Trial) {
         self.trials.insert(self.trials.partition_point(|other| other.seed < trial.seed), trial);
+    }
+
+    /// Makes warnings failures, as `strict = true` does. Returns false if the results are too old to record any.
+    pub fn make_strict(&mut self) -> bool {
+        self.subject.strict = true;
+        self.trials.iter_mut().for_each(Trial::fail_on_warnings);
+        self.trials.iter().all(|trial| trial.observations.warnings.is_some() || trial.ending == Ending::Panicked)
+    }
+
+    /// Adds what `why` says to the first failure of each expectation. This runs those seeds of `plan` again.
+    pub fn explain(&mut self, plan: &Plan) {
+        let mut explained = BTreeSet::new();
+        for trial in &mut self.trials {
+            let first = trial.findings.iter_mut().filter(|finding| finding.failed && explained.insert(finding.check));
+            diagnose(plan, trial.seed, first.collect());
+        }
+    }
+
+    /// Whether part of the scenario did not happen in some run.
+    pub fn has_warnings(&self) -> bool {
+        self.warnings().len() > 0
+    }
+
+    pub(super) fn warnings(&self) -> WarningReport<'_> {
+        let warnings = self
+            .trials
+            .iter()
+            .flat_map(|trial| trial.observations.warnings.iter().flatten().map(|warning| (trial.seed, None, warning)));
+        WarningReport::new(warnings, &self.subject.file, self.trials.len(), self.subject.strict)
     }
 
     /// The scenario's name.
@@ -192,7 +242,7 @@ impl Summary {
     }
 
     pub(super) fn line_of(&self, finding: &Finding) -> Option<usize> {
-        self.subject.checks.get(finding.check)?.1
+        self.subject.checks.get(finding.check).map_or(finding.line, |(_, line)| *line)
     }
 
     pub(super) fn location(&self, line: Option<usize>) -> String {
@@ -210,10 +260,10 @@ impl Summary {
         command("play", &self.subject.file, seed, &self.subject.set) + &at.unwrap_or_default()
     }
 
-    /// Where a finding's check is written and how to reproduce it.
+    /// The causes of a finding, where its check is written, and how to reproduce it.
     pub(super) fn directions(&self, seed: u64, finding: &Finding) -> String {
         let (source, replay) = (self.location(self.line_of(finding)), self.replay_command(seed));
-        format!("source:  {source}\nreplay:  {replay}\nopen UI: {}", self.ui_command(seed, finding))
+        format!("{}source:  {source}\nreplay:  {replay}\nopen UI: {}", finding.why, self.ui_command(seed, finding))
     }
 
     /// The values seen, followed by the directions.
@@ -226,7 +276,7 @@ impl Summary {
         text + &self.directions(seed, finding)
     }
 
-    /// The verdict on every check.
+    /// The verdict on every check, followed by the warnings.
     pub(super) fn checks(&self) -> Vec<CheckResult> {
         let mut checks: Vec<_> = (0..self.subject.checks.len()).map(|index| self.check(index)).collect();
         checks.extend(self.sweep_checks());
@@ -234,8 +284,9 @@ impl Summary {
         if done < wanted {
             let status = if self.failing().next().is_some() { Status::Skipped } else { Status::Error };
             let (name, message) = ("remaining seeds".to_owned(), format!("stopped after {done} of {wanted} seeds"));
-            checks.push(CheckResult { name, line: None, status, message, details: String::new() });
+            checks.push(CheckResult::new(name, None, status, message, String::new()));
         }
+        checks.extend(self.warnings().checks());
         checks
     }
 
@@ -253,9 +304,9 @@ impl Summary {
                 true => format!("{verdict} in {count} of {total} seeds, first with seed {seed}{at}"),
                 false => format!("{verdict} with seed {seed}{at}"),
             };
-            return CheckResult { name, line, status, message, details: self.details(seed, finding) };
+            return CheckResult::new(name, line, status, message, self.details(seed, finding));
         }
-        CheckResult { name, line, status: Status::Passed, message: String::new(), details: String::new() }
+        CheckResult::new(name, line, Status::Passed, String::new(), String::new())
     }
 
     /// Thresholds and `sometimes` expectations. They are skipped unless every seed of the sweep is present.
@@ -276,7 +327,7 @@ impl Summary {
                 (None, None) => (Status::Error, check.detail),
             };
             let details = format!("source:  {}", self.location(check.line));
-            CheckResult { name: check.name, line: check.line, status, message, details }
+            CheckResult::new(check.name, check.line, status, message, details)
         };
         self.subject.rules.iter().map(judge).collect()
     }

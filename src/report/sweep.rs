@@ -1,13 +1,11 @@
 //! The text report of a sweep: verdicts, distributions, and how to reproduce the first failure.
-//!
-//! Quantiles of durations have three significant digits; the minimum and the maximum are exact.
 
 mod json;
 
-use super::summary::{CheckResult, Summary, command, label};
+use super::summary::{CheckResult, Summary, command};
 use super::text::{assumptions, escaped, rounded, under};
 use crate::scenario::Scenario;
-use crate::scenario::sweep::{Ending, Seeds, Shard, Sweep, Trial};
+use crate::scenario::sweep::{Ending, Seeds, Shard, Sweep, Trial, percentile};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -48,11 +46,6 @@ fn summarise(scenario: &Scenario, asked: Asked, sweep: &Sweep) -> Summary {
     Summary { trials, ..Summary::of_sweep(&scenario.clone().into(), &[], asked) }
 }
 
-/// The nearest-rank percentile of sorted values.
-fn percentile(sorted: &[f64], percent: u32) -> Option<f64> {
-    sorted.get((sorted.len() * percent as usize).div_ceil(100).saturating_sub(1)).copied()
-}
-
 /// A number with at most six decimals.
 pub(super) fn number(value: f64) -> String {
     format!("{value:.6}").trim_end_matches('0').trim_end_matches('.').to_owned()
@@ -66,7 +59,7 @@ impl Summary {
         out += &table(&FAULT_COLUMNS, self.fault_rows());
         if !self.subject.rules.is_empty() {
             out.push('\n');
-            out.extend(self.sweep_checks().iter().map(check_text));
+            out.extend(self.sweep_checks().iter().map(CheckResult::to_text));
         }
         let failing: Vec<&Trial> = self.failing().collect();
         out += &match failing.is_empty() {
@@ -79,12 +72,13 @@ impl Summary {
                 out += &under("  ", &format!("failed in {count} of the runs (first seed {first}): {name}"));
             }
         }
-        out + &assumptions(&self.assumptions())
+        out + &self.warnings().to_text() + &assumptions(&self.assumptions())
     }
 
-    /// Only the checks that failed or were inconclusive; empty if there are none.
+    /// Only the warnings, and the checks that failed or were inconclusive; empty if there are none.
     pub fn to_quiet_text(&self) -> String {
-        let problems: String = self.checks().iter().filter(|check| check.is_problem()).map(check_text).collect();
+        let problems: String =
+            self.checks().iter().filter(|check| check.is_problem()).map(CheckResult::to_text).collect();
         if problems.is_empty() { problems } else { format!("{}, {}\n{problems}", escaped(self.name()), self.scope()) }
     }
 
@@ -96,7 +90,12 @@ impl Summary {
             _ => None,
         });
         let noun = if self.trials.len() == 1 { "seed" } else { "seeds" };
-        format!("{} {noun}: {}", self.trials.len(), counts.collect::<Vec<_>>().join(", "))
+        let warned = self.trials.iter().filter(|trial| trial.observations.warnings.iter().flatten().next().is_some());
+        let warned = match warned.count() {
+            0 => String::new(),
+            count => format!("; {count} with warnings"),
+        };
+        format!("{} {noun}: {}{warned}", self.trials.len(), counts.collect::<Vec<_>>().join(", "))
     }
 
     /// One row per duration, then one per numeric measure.
@@ -126,7 +125,8 @@ impl Summary {
     fn seeds_text(&self, adjective: &str, trials: &[&Trial]) -> String {
         let Some((first, others)) = trials.split_first() else { return String::new() };
         let mut out = format!("\n  first {adjective} seed: {}\n", first.seed);
-        for finding in first.decisive() {
+        // Warnings have a section of their own.
+        for finding in first.decisive().filter(|finding| !finding.is_warning()) {
             let at = finding.detail.at.map(|at| format!(" (at {at})")).unwrap_or_default();
             let head = if finding.failed { "    FAILED   " } else { "    unknown  " };
             out += &under(head, &format!("{}{at}\n{}", finding.detail.name, self.details(first.seed, finding)));
@@ -144,17 +144,12 @@ impl Summary {
     fn failure_counts(&self) -> BTreeMap<&str, (u64, u64)> {
         let mut counts: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
         for trial in self.failing() {
-            for finding in trial.decisive() {
+            for finding in trial.decisive().filter(|finding| !finding.is_warning()) {
                 counts.entry(&finding.detail.name).or_insert((0, trial.seed)).0 += 1;
             }
         }
         counts
     }
-}
-
-pub(super) fn check_text(check: &CheckResult) -> String {
-    let details = if check.is_problem() { check.details.as_str() } else { "" };
-    under(&format!("  {:<9}", label(check.status)), &format!("{}: {}\n{details}", check.name, check.message))
 }
 
 /// A blank line and a table whose first column is left-aligned; nothing if there are no rows.

@@ -3,8 +3,8 @@
 //! Control characters, and those that turn the direction of writing, are written out. It follows docs/architecture.md §6.
 
 use super::story::Tone;
-use super::summary::Summary;
-use super::sweep::{check_text, number};
+use super::summary::{CheckResult, Summary};
+use super::sweep::number;
 use super::{Outcome, Report, StoryLine};
 use crate::engine::Duration;
 use crate::scenario::{Judgement, Measured};
@@ -90,7 +90,7 @@ fn event_log(lines: &[StoryLine], tones: &[Tone], painter: Painter) -> String {
 }
 
 /// The outcome of the run on one line.
-fn verdict(report: &Report, painter: Painter) -> String {
+fn verdict(report: &Report, plan_summary: Option<&Summary>, painter: Painter) -> String {
     let judgements = || report.expectations.iter().map(|expectation| &expectation.judgement);
     let total = report.expectations.len() + report.outputs.len();
     let passed = judgements().filter(|judgement| **judgement == Judgement::Held).count()
@@ -109,7 +109,13 @@ fn verdict(report: &Report, painter: Painter) -> String {
     if !report.violations.is_empty() {
         summary.insert_str(0, "run stopped early; ");
     }
+    summary += &match plan_summary.map_or(0, |summary| summary.warnings().len()) {
+        0 => String::new(),
+        1 => ", 1 warning".to_owned(),
+        count => format!(", {count} warnings"),
+    };
     let (tone, label) = match report.outcome() {
+        _ if plan_summary.is_some_and(|summary| summary.exit_status() == 1) => (Tone::Bad, "FAILED"),
         Outcome::Held => (Tone::Good, "PASSED"),
         Outcome::Unknown => (Tone::Warning, "INCONCLUSIVE"),
         Outcome::Failed => (Tone::Bad, "FAILED"),
@@ -180,12 +186,12 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
         out += &event_log(&report.violations, &[Tone::Bad], painter);
         out.extend(directions(report.expectations.len() + report.outputs.len()));
     }
-    out += &format!("\n{}\n", verdict(report, painter));
+    out += &format!("\n{}\n", verdict(report, summary, painter));
     out += &format!("fingerprint {}\n", report.fingerprint);
     out
 }
 
-/// The numeric measures, random faults and sweep checks of a single run.
+/// The numeric measures, random faults, sweep checks and warnings of a single run.
 fn observations(summary: &Summary) -> String {
     let mut out = String::new();
     for (index, name) in summary.subject.values.iter().enumerate() {
@@ -198,9 +204,9 @@ fn observations(summary: &Summary) -> String {
     }
     if !summary.subject.rules.is_empty() {
         out += "\nSweep checks:\n";
-        out.extend(summary.sweep_checks().iter().map(check_text));
+        out.extend(summary.sweep_checks().iter().map(CheckResult::to_text));
     }
-    out + &assumptions(&summary.assumptions())
+    out + &summary.warnings().to_text() + &assumptions(&summary.assumptions())
 }
 
 /// The section that lists assumptions; empty if there are none.

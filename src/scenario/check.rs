@@ -49,6 +49,7 @@ pub(super) fn plan(
     }
     let top = Table::new(&file, parsed.get_ref(), (0, text.find('\n').unwrap_or(text.len())), "the file");
     let mut plan = whole(path, &file, &top, read);
+    plan.lines = SourceLines::read(&file, &top, text.len());
     top.done();
     let plan_only = file.plan_only.take();
     let mut problems = file.into_problems();
@@ -119,6 +120,10 @@ fn whole(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
             }
         },
     };
+    let strict = top.bool("strict").unwrap_or_default();
+    if strict {
+        top.plan_only("strict");
+    }
     let (policy, setup) = policy::read(file, top);
     if !setup.is_empty() {
         top.plan_only("policy");
@@ -161,28 +166,7 @@ fn whole(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
         cluster: cluster.unwrap_or_default(),
     };
     let chaos_options = chaos_options.unwrap_or_default();
-    Plan {
-        chaos_options,
-        image_contents,
-        workload,
-        setup,
-        values,
-        sometimes,
-        thresholds,
-        lines: source_lines(top),
-        ..scenario.into()
-    }
-}
-
-fn source_lines(top: &Table) -> SourceLines {
-    let lines = |tables: Vec<Table>| tables.iter().map(Table::line).collect();
-    let (sometimes, expectations) = top.tables("expect").into_iter().partition(|table| table.has("sometimes"));
-    SourceLines {
-        steps: lines(top.tables("step")),
-        expectations: lines(expectations),
-        outputs: lines(top.tables("output")),
-        sometimes: lines(sometimes),
-    }
+    Plan { chaos_options, image_contents, workload, setup, values, sometimes, thresholds, strict, ..scenario.into() }
 }
 
 /// Reads the initial state of a lesson, in scenario syntax: the hosts, image behaviour and files.

@@ -15,7 +15,7 @@ pub(crate) use statistics::{Estimate, Verdict};
 
 use super::run::Options;
 use super::sweep::{Seeds, Shard, digest, digest_of};
-use super::{Judgement, Plan};
+use super::{Judgement, Plan, Ties, Warning};
 use crate::session::shell::{self, Dialect, ShellError};
 use std::collections::BTreeMap;
 
@@ -41,25 +41,31 @@ impl Candidate {
 
     /// Runs one seed of a scenario under this policy.
     ///
+    /// Ties are shuffled unless the file sets `ties`. In a fixed order they would favour the same hosts in every seed,
+    /// and more seeds would only narrow the interval around a biased value.
+    ///
     /// # Errors
     /// The run stopped early because it reached a limit or broke an invariant.
     pub fn measure(&self, plan: &Plan, seed: u64) -> Result<Sample, String> {
         let mut plan = plan.clone();
         plan.setup.extend(self.commands.iter().cloned());
+        if !plan.document().contains_key("ties") {
+            plan.ties = Ties::Shuffled;
+        }
         let mut meter = Meter::default();
         let options = Options { seed: Some(seed), trace: false, ..Options::default() };
         let run = plan.run_observed(&options, &mut |session| meter.observe(session.world()));
         if let Some(reason) = &run.broken {
             return Err(format!("{}: {reason}", self.name));
         }
-        let mut sample = Sample::default();
+        let mut sample = Sample { warnings: run.observations.warnings.clone(), ..Sample::default() };
         for (metric, value) in meter.values(run.session.world()) {
-            sample.0[metric as usize] = value.map(rounded);
+            sample.values[metric as usize] = value.map(rounded);
         }
         let failed = run.judgements.iter().filter(|judgement| matches!(judgement, Judgement::Failed { .. })).count()
             + run.outputs.iter().filter(|mismatches| !mismatches.is_empty()).count();
         let checks = run.judgements.len() + run.outputs.len();
-        sample.0[Metric::FailedExpectations as usize] = (checks > 0).then_some(failed as f64);
+        sample.values[Metric::FailedExpectations as usize] = (checks > 0).then_some(failed as f64);
         Ok(sample)
     }
 }
@@ -72,12 +78,16 @@ pub(crate) fn rounded(value: f64) -> f64 {
 /// The metrics of one run.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
-pub struct Sample(pub(crate) [Option<f64>; Metric::ALL.len()]);
+pub struct Sample {
+    pub(crate) values: [Option<f64>; Metric::ALL.len()],
+    /// `None` in results from release 993ca13.
+    pub(crate) warnings: Option<Vec<Warning>>,
+}
 
 impl Sample {
     /// The metric with this JSON key, such as `nodes_used`, if it applies to the run.
     pub fn get(&self, key: &str) -> Option<f64> {
-        self.0[Metric::ALL.iter().position(|metric| metric.key() == key)?]
+        self.values[Metric::ALL.iter().position(|metric| metric.key() == key)?]
     }
 }
 
@@ -86,7 +96,9 @@ impl Sample {
 #[non_exhaustive]
 pub struct Comparison {
     pub(crate) scenario: String,
+    pub(crate) file: String,
     pub(crate) digest: String,
+    pub(crate) strict: bool,
     pub(crate) seeds: Seeds,
     pub(crate) shard: Option<Shard>,
     pub(crate) policies: Vec<Candidate>,
@@ -110,7 +122,9 @@ impl Comparison {
         let digest = digest(&inputs.iter().map(String::as_str).collect::<Vec<_>>());
         Self {
             scenario: plan.name.clone(),
+            file: plan.path.clone(),
             digest,
+            strict: plan.strict,
             seeds,
             shard,
             policies: policies.to_vec(),
@@ -134,6 +148,26 @@ impl Comparison {
         self.results.iter().filter_map(|(seed, result)| Some((*seed, result.as_ref().err()?.as_str())))
     }
 
+    /// Makes warnings fail the comparison. Returns false if the results are too old to record any.
+    pub fn make_strict(&mut self) -> bool {
+        self.strict = true;
+        self.samples().flat_map(|(_, samples)| samples).all(|sample| sample.warnings.is_some())
+    }
+
+    /// 1 if a seed is left out, or if there is a warning in strict mode; otherwise 0.
+    pub fn exit_status(&self) -> u8 {
+        u8::from(self.errors().next().is_some() || (self.strict && self.warnings().next().is_some()))
+    }
+
+    /// Every warning with its seed and policy.
+    pub(crate) fn warnings(&self) -> impl Iterator<Item = (u64, &str, &Warning)> {
+        self.samples().flat_map(|(seed, samples)| {
+            self.policies.iter().zip(samples).flat_map(move |(policy, sample)| {
+                sample.warnings.iter().flatten().map(move |warning| (seed, policy.name.as_str(), warning))
+            })
+        })
+    }
+
     pub(crate) fn samples(&self) -> impl Iterator<Item = (u64, &[Sample])> {
         self.results.iter().filter_map(|(seed, result)| Some((*seed, result.as_deref().ok()?)))
     }
@@ -143,7 +177,7 @@ impl Comparison {
         for (index, policy) in self.policies.iter().enumerate() {
             let (mut values, mut differences) = (Vec::new(), Vec::new());
             for (_, samples) in self.samples() {
-                let value = |index: usize| samples.get(index)?.0[metric as usize];
+                let value = |index: usize| samples.get(index)?.values[metric as usize];
                 values.extend(value(index));
                 differences.extend(value(index).zip(value(0)).map(|(value, baseline)| value - baseline));
             }

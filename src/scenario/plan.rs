@@ -1,6 +1,7 @@
 //! Everything in a scenario file: the [`Scenario`] and the sections that its fixed set of fields cannot hold.
 
 use super::chaos::{self, Injection};
+use super::read::{File, Table};
 use super::run::{self, Options, Outcome};
 use super::workload::Workload;
 use super::{Expectation, Override, Scenario, ScenarioErrors, Step, Threshold, ValueMeasure, check};
@@ -30,6 +31,17 @@ pub struct Plan {
     pub thresholds: Vec<Threshold>,
     /// Where each entry is in the file.
     pub lines: SourceLines,
+    /// Whether a run fails if part of the scenario did not happen, such as a step whose command was refused.
+    pub strict: bool,
+}
+
+/// The part of a scenario that a step of a run comes from.
+#[derive(Clone, Copy)]
+pub(super) enum Origin {
+    File,
+    Chaos,
+    Workload { line: usize },
+    Setup,
 }
 
 /// Line numbers, from 1, in the order of the lists with the same names. Empty if the plan was not read from a file.
@@ -44,6 +56,40 @@ pub struct SourceLines {
     pub outputs: Vec<usize>,
     /// Of each `[[expect]]` with `sometimes`.
     pub sometimes: Vec<usize>,
+    /// By step: the line in the file of each line of its `run`.
+    commands: Vec<Vec<usize>>,
+    /// Of `[policy]`, if it has a score.
+    pub(super) policy: Option<usize>,
+}
+
+impl SourceLines {
+    /// `end` is the length of the file without its overrides.
+    pub(super) fn read(file: &File, top: &Table, end: usize) -> Self {
+        let lines = |tables: Vec<Table>| tables.iter().map(Table::line).collect();
+        let (sometimes, expectations) = top.tables("expect").into_iter().partition(|table| table.has("sometimes"));
+        let commands = |step: &Table| {
+            let Some(run) = step.text("run").filter(|run| run.span.0 < end) else { return Vec::new() };
+            let starts = [0].into_iter().chain(run.text.match_indices('\n').map(|(at, _)| at + 1));
+            starts.map(|start| file.line_at(run.range(start, start).0)).collect()
+        };
+        Self {
+            steps: lines(top.tables("step")),
+            expectations: lines(expectations),
+            outputs: lines(top.tables("output")),
+            sometimes: lines(sometimes),
+            commands: top.tables("step").iter().map(commands).collect(),
+            policy: top
+                .table("policy")
+                .filter(|table| table.has("score") && table.span.0 < end)
+                .map(|table| table.line()),
+        }
+    }
+
+    /// The line of the command at `offset` in the `run` of a step.
+    pub(super) fn of_command(&self, step: usize, run: &str, offset: usize) -> Option<usize> {
+        let index = run.bytes().take(offset).filter(|byte| *byte == b'\n').count();
+        self.commands.get(step)?.get(index).or(self.steps.get(step)).copied()
+    }
 }
 
 impl Plan {
@@ -77,7 +123,7 @@ impl Plan {
     /// Every step of a run with this seed: the file's own, then those of chaos, the workload and [`Self::setup`].
     pub fn schedule(&self, seed: u64) -> Vec<Step> {
         let centre = self.data_centre(seed);
-        self.schedule_in(&centre, &self.faults_in(&centre))
+        self.schedule_in(&centre, &self.faults_in(&centre)).into_iter().map(|(_, step)| step).collect()
     }
 
     /// Runs the scenario to its end.
@@ -100,7 +146,7 @@ impl Plan {
         chaos::draw(chaos, &self.chaos_options, centre.seed, &hosts, centre.link)
     }
 
-    pub(super) fn schedule_in(&self, centre: &DataCentre, faults: &[Injection]) -> Vec<Step> {
+    pub(super) fn schedule_in(&self, centre: &DataCentre, faults: &[Injection]) -> Vec<(Origin, Step)> {
         let mut steps = self.steps.clone();
         for (number, step) in steps.iter_mut().enumerate().filter(|(_, step)| step.jitter != Duration::ZERO) {
             let delay = centre.seed.stream("step", &number).between(Duration::ZERO, step.jitter);
@@ -108,9 +154,12 @@ impl Plan {
             step.jitter = Duration::ZERO;
         }
         let host = self.cluster.hosts.first().map_or("", |host| &host.name);
-        steps.extend(chaos::commands(faults).iter().map(|(typed, _)| Step::generated(typed.at, host, &typed.line)));
-        steps.extend(self.workload.steps(self, centre.seed));
-        steps.extend(self.setup.iter().map(|line| Step::generated(Duration::ZERO, host, line)));
+        let mut steps: Vec<_> = steps.into_iter().map(|step| (Origin::File, step)).collect();
+        let faults = chaos::commands(faults);
+        steps.extend(faults.iter().map(|(typed, _)| (Origin::Chaos, Step::generated(typed.at, host, &typed.line))));
+        let arrivals = self.workload.steps(self, centre.seed);
+        steps.extend(arrivals.into_iter().map(|(line, step)| (Origin::Workload { line }, step)));
+        steps.extend(self.setup.iter().map(|line| (Origin::Setup, Step::generated(Duration::ZERO, host, line))));
         steps
     }
 }
@@ -128,6 +177,7 @@ impl From<Scenario> for Plan {
             sometimes: Vec::new(),
             thresholds: Vec::new(),
             lines: SourceLines::default(),
+            strict: false,
         }
     }
 }

@@ -52,6 +52,12 @@ impl<'a> File<'a> {
         self.problems.borrow_mut().push(problem);
     }
 
+    /// The line of a position, from 1.
+    pub(super) fn line_at(&self, position: usize) -> usize {
+        let find = || self.source.match_indices('\n').map(|(at, _)| at).collect();
+        1 + self.newlines.get_or_init(find).partition_point(|at| *at < position)
+    }
+
     pub(crate) fn into_problems(self) -> Vec<Problem> {
         self.problems.into_inner()
     }
@@ -167,8 +173,7 @@ impl<'t, 'a> Table<'t, 'a> {
 
     /// The line on which the table starts, from 1.
     pub(super) fn line(&self) -> usize {
-        let find = || self.file.source.match_indices('\n').map(|(at, _)| at).collect();
-        1 + self.file.newlines.get_or_init(find).partition_point(|at| *at < self.span.0)
+        self.file.line_at(self.span.0)
     }
 
     /// Whether a key is written as a whole number.

@@ -2,12 +2,13 @@
 //!
 //! It tells nothing and prints nothing: what happened is in the world's trace, what came of it is in [`Run`].
 
+mod audit;
 mod execution;
 mod runner;
 
 pub(super) use execution::Execution;
 
-use super::{HostRole, Judgement, Measured, Plan, Scenario, Step, Ties, chaos};
+use super::{HostRole, Judgement, Measured, Plan, Scenario, Step, Ties, Warning, chaos};
 use crate::engine::{QueueKind, Time};
 use crate::net::LinkSpec;
 use crate::session::{Chunk, Session};
@@ -109,6 +110,9 @@ pub struct Observations {
     /// Where the run relied on a guess or on something that is not modelled.
     #[serde(default)]
     pub assumptions: Vec<String>,
+    /// What did not happen. `None` in results from release 993ca13, which did not look for that.
+    #[serde(default)]
+    pub(crate) warnings: Option<Vec<Warning>>,
 }
 
 /// Something that a step printed.
@@ -196,7 +200,7 @@ pub use super::built_in_images;
 /// Everything that is typed in a run with this seed, and when: the steps of the file, then the lines that chaos draws.
 pub fn typed(scenario: &Scenario, centre: &DataCentre) -> Vec<Step> {
     let plan = Plan::from(scenario.clone());
-    plan.schedule_in(centre, &plan.faults_in(centre))
+    plan.schedule_in(centre, &plan.faults_in(centre)).into_iter().map(|(_, step)| step).collect()
 }
 
 /// Runs a scenario to its end. For a [`Plan`], call [`Plan::run`]: this function sees only its [`Scenario`].

@@ -74,6 +74,9 @@ pub fn shrink(plan: &Plan, options: &Options, cancelled: &dyn Fn() -> bool) -> R
         return Err("the run exceeded a limit of the simulator".into());
     }
     let finding = trial.main_failure().ok_or("the run does not fail")?;
+    if finding.is_warning() {
+        return Err("no check fails, only a warning in strict mode".into());
+    }
     let check = outcome.session.world().violation().map_or(&*finding.detail.name, |violation| violation.invariant);
     let original = Original::new(plan, trial.seed, finding.check);
     let mut oracle = Oracle::new(&original, options);

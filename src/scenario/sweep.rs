@@ -2,10 +2,12 @@
 //!
 //! This module starts no threads. Results may be added in any order.
 
-mod batch;
+mod diagnosis;
 mod trial;
 
-pub use batch::BatchRunner;
+#[allow(deprecated)]
+pub use crate::compat::batch::BatchRunner;
+pub(crate) use diagnosis::diagnose;
 pub use trial::Trial;
 pub(crate) use trial::{Finding, check_names};
 
@@ -13,7 +15,6 @@ use super::run::{Options, Run, run};
 use super::{MAX_SEEDS, Measured, Plan, Scenario};
 use crate::engine::{Duration, Time};
 use crate::session::MODEL;
-use hdrhistogram::Histogram;
 use sha2::{Digest, Sha256};
 
 /// Seeds from the first to the last, both included.
@@ -237,23 +238,20 @@ impl Sweep {
     }
 }
 
-/// How a duration is distributed over seeds, to three digits.
-#[derive(Clone, Debug)]
+/// The distribution of a duration over seeds.
+#[derive(Clone, Debug, Default)]
 pub struct Distribution {
-    histogram: Histogram<u64>,
-    least: Duration,
-    most: Duration,
-    /// Seeds in which it began and did not come to its end.
+    /// In ascending order.
+    durations: Vec<Duration>,
+    /// Seeds in which it started but did not finish.
     pub not_reached: u64,
-    /// Seeds in which it never began.
+    /// Seeds in which it never started.
     pub not_begun: u64,
 }
 
-impl Default for Distribution {
-    fn default() -> Self {
-        let histogram = Histogram::new(3).expect("three digits can be kept");
-        Self { histogram, least: Duration::MAX, most: Duration::ZERO, not_reached: 0, not_begun: 0 }
-    }
+/// The nearest-rank percentile of sorted values.
+pub(crate) fn percentile<T: Copy>(sorted: &[T], percent: u32) -> Option<T> {
+    sorted.get((sorted.len() * percent.min(100) as usize).div_ceil(100).saturating_sub(1)).copied()
 }
 
 impl Distribution {
@@ -261,35 +259,28 @@ impl Distribution {
         let mut distribution = Self::default();
         for measured in measured {
             match measured {
-                Measured::Took { took, .. } => distribution.add(*took),
+                Measured::Took { took, .. } => distribution.durations.push(*took),
                 Measured::NotReached { .. } => distribution.not_reached += 1,
                 Measured::NotBegun => distribution.not_begun += 1,
             }
         }
+        distribution.durations.sort_unstable();
         distribution
     }
 
-    fn add(&mut self, took: Duration) {
-        self.histogram.record(took.as_nanos().max(0) as u64).expect("a histogram grows with what it is given");
-        self.least = self.least.min(took);
-        self.most = self.most.max(took);
-    }
-
-    /// How many there are.
+    /// The number of seeds in which it finished.
     pub fn count(&self) -> u64 {
-        self.histogram.len()
+        self.durations.len() as u64
     }
 
-    /// The shortest and the longest, exactly; none of nothing.
+    /// The shortest and the longest duration, if there are any.
     pub fn range(&self) -> Option<(Duration, Duration)> {
-        (self.count() > 0).then_some((self.least, self.most))
+        Some((*self.durations.first()?, *self.durations.last()?))
     }
 
-    /// The duration that so many hundredths of all do not exceed; none of nothing.
+    /// The nearest-rank percentile, if there are any durations.
     pub fn percentile(&self, hundredths: u32) -> Option<Duration> {
-        let value = || self.histogram.value_at_percentile(f64::from(hundredths));
-        let within = |value: u64| Duration::from_nanos(value as i64).clamp(self.least, self.most);
-        (self.count() > 0).then(|| within(value()))
+        percentile(&self.durations, hundredths)
     }
 }
 

@@ -21,8 +21,8 @@ pub struct Threshold {
     /// Its line in the file.
     pub line: usize,
     /// An index into [`Plan::values`] if `numeric` is set, otherwise into the durations.
-    measure: usize,
-    numeric: bool,
+    pub(super) measure: usize,
+    pub(super) numeric: bool,
     statistic: String,
     /// Durations are in seconds.
     at_least: Option<f64>,

@@ -58,6 +58,8 @@ pub(super) struct Sampler {
     /// The lowest and highest value before the current one.
     range: (f64, f64),
     integral: f64,
+    /// Whether it reads `requests`, and no request had completed by its last instant.
+    pub(super) lacks_requests: bool,
     known_for: Duration,
 }
 
@@ -71,6 +73,7 @@ impl Sampler {
             current: None,
             range: (f64::INFINITY, f64::NEG_INFINITY),
             integral: 0.0,
+            lacks_requests: false,
             known_for: Duration::ZERO,
         }
     }
@@ -83,6 +86,8 @@ impl Sampler {
                 self.count_until(now);
             }
             self.current = self.quantity.value(view).map(|value| (value, now));
+            self.lacks_requests =
+                self.quantity.reads_requests() && view.requests(None).is_none_or(|stats| stats.total == 0);
         }
     }
 

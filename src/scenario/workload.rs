@@ -118,6 +118,7 @@ impl Source {
 /// One `[[workload]]` table.
 #[derive(Clone, Debug)]
 struct Section {
+    line: usize,
     from: Duration,
     /// The length of the period in which services arrive and scale.
     window: i64,
@@ -133,8 +134,8 @@ pub(crate) struct Workload {
 }
 
 impl Workload {
-    /// The commands for one seed, in order of time. They run on the first manager.
-    pub(crate) fn steps(&self, scenario: &Scenario, seed: Seed) -> Vec<Step> {
+    /// The commands for one seed, in order of time, each with the line of its table. They run on the first manager.
+    pub(crate) fn steps(&self, scenario: &Scenario, seed: Seed) -> Vec<(usize, Step)> {
         let hosts = &scenario.cluster.hosts;
         let Some(host) = hosts.iter().find(|host| host.role == HostRole::Manager).or(hosts.first()) else {
             return Vec::new();
@@ -148,11 +149,11 @@ impl Workload {
             for (at, line) in arrivals.iter().flat_map(|arrival| arrival.commands(section)) {
                 let at = section.from + Duration::from_millis(at);
                 if at < scenario.duration {
-                    steps.push(Step::generated(at, &host.name, &line));
+                    steps.push((section.line, Step::generated(at, &host.name, &line)));
                 }
             }
         }
-        steps.sort_by_key(|step| step.at);
+        steps.sort_by_key(|(_, step)| step.at);
         steps
     }
 }
@@ -206,7 +207,7 @@ fn section(file: &File, table: &Table, duration: Duration, read: ReadFile) -> Op
         }
         None => Source::Generated(Box::new(Generator::read(file, table)?)),
     };
-    Some(Section { from, window, image, flags, source })
+    Some(Section { line: table.line(), from, window, image, flags, source })
 }
 
 fn trace_text(file: &File, path: &Placed, read: ReadFile) -> Option<String> {

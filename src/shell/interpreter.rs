@@ -5,6 +5,7 @@
 
 mod builtins;
 mod control;
+mod failure;
 mod io;
 mod jobs;
 mod programs;
@@ -65,6 +66,8 @@ struct Process {
     jobs: Vec<usize>,
     /// Forked inside a condition, where `set -e` does not apply.
     in_condition: bool,
+    /// Forked by a command whose failure the script handles.
+    failure_is_handled: bool,
     /// Forked inside a function, so `return` ends it.
     in_function: bool,
     /// Its last command replaces it instead of being forked.
@@ -379,6 +382,10 @@ impl Machine<'_> {
     /// Reports an error, then abandons the line or exits, as bash does.
     fn raise(&mut self, error: &Error) {
         self.report(error);
+        self.abandon_after(error);
+    }
+
+    fn abandon_after(&mut self, error: &Error) {
         let fatal = matches!(error, Error::Unset(..)) || self.env().options.errexit;
         if fatal && !(self.interactive && self.current == MAIN) {
             self.exit(self.status());

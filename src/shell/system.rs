@@ -97,6 +97,20 @@ pub(crate) trait System {
 
     /// Reports a built-in or tool that has finished, with its output on both streams.
     fn command_finished(&mut self, _argv: &[String], _status: i32, _output: &Transcript) {}
+
+    /// Reports a command that has failed without the script testing its status with `if`, `while`, `!` or `||`.
+    fn command_failed(&mut self, _failure: Failure<'_>) {}
+}
+
+/// A command that has failed.
+pub(crate) struct Failure<'a> {
+    /// The command as it was written. Empty for `[[..]]` and `((..))`.
+    pub text: &'a str,
+    /// Its position in the source that it came from, which may be a script that another command runs.
+    pub offset: usize,
+    pub status: i32,
+    /// A diagnostic of the shell that the owner has not received yet.
+    pub diagnostic: Option<&'a str>,
 }
 
 /// A program for the owner to run.

@@ -49,6 +49,7 @@ use mirror::Mirror;
 use natural::natural;
 use placement::Placement;
 use ranking::Ranking;
+pub(crate) use ranking::ScoreErrors;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -69,6 +70,8 @@ const ALIVE: RangeInclusive<TaskState> = TaskState::Pending..=TaskState::Running
 pub struct Scheduler {
     ties: Ties,
     strategy: Strategy,
+    /// The errors since the last [`Self::take_score_errors`].
+    score_errors: Option<ScoreErrors>,
     /// The node that the rebalancer chose for each of its replacement tasks.
     nominated: BTreeMap<TaskKey, NodeKey>,
     draws: Option<Stream>,
@@ -119,6 +122,7 @@ impl Scheduler {
         let mut scheduler = Self {
             ties,
             strategy: Strategy::Docker(Policy::default()),
+            score_errors: None,
             nominated: BTreeMap::new(),
             draws: None,
             mirror: Mirror::default(),
@@ -156,6 +160,10 @@ impl Scheduler {
 
     pub(crate) fn set_strategy(&mut self, strategy: Strategy) {
         self.strategy = strategy;
+    }
+
+    pub(crate) fn take_score_errors(&mut self) -> Option<ScoreErrors> {
+        self.score_errors.take()
     }
 
     /// Breaks ties in this way from now on.
@@ -380,6 +388,7 @@ impl Scheduler {
         Placement {
             pipeline: self.load(first.clone()),
             ranking: Ranking::new(&self.strategy, first, &self.mirror, tx.now()),
+            score_errors: &mut self.score_errors,
             mirror: &mut self.mirror,
             tx,
             ties: &mut self.ties,

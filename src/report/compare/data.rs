@@ -2,6 +2,7 @@
 
 use crate::scenario::compare::{Candidate, Comparison, Estimate, Metric, Sample, Summary, rounded};
 use crate::scenario::sweep::{Seeds, Shard};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 fn by_metric(value: &dyn Fn(Metric) -> Value) -> Value {
@@ -25,9 +26,12 @@ fn summary(summary: &Summary) -> Value {
 /// The estimates, and the values of every run.
 pub fn json(comparison: &Comparison) -> Value {
     let policies = comparison.policies.iter().map(|policy| json!({"name": policy.name, "commands": policy.commands}));
-    let sample = |sample: &Sample| by_metric(&|metric| sample.0[metric as usize].into());
+    let sample = |sample: &Sample| by_metric(&|metric| sample.values[metric as usize].into());
     let results = comparison.results.iter().map(|(seed, result)| match result {
-        Ok(samples) => json!({"seed": seed, "values": samples.iter().map(sample).collect::<Value>()}),
+        Ok(samples) => {
+            let warnings: Vec<_> = samples.iter().map(|sample| &sample.warnings).collect();
+            json!({"seed": seed, "values": samples.iter().map(sample).collect::<Value>(), "warnings": warnings})
+        }
         Err(error) => json!({"seed": seed, "error": error}),
     });
     json!({
@@ -41,6 +45,9 @@ pub fn json(comparison: &Comparison) -> Value {
         "policies": policies.collect::<Value>(),
         "metrics": by_metric(&|metric| comparison.summarise(metric).iter().map(summary).collect()),
         "results": results.collect::<Value>(),
+        "file": comparison.file,
+        "strict": comparison.strict,
+        "warnings": super::warnings(comparison).to_json(),
     })
 }
 
@@ -53,7 +60,9 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
     };
     let mut comparison = Comparison {
         scenario: text(&json["scenario"])?,
+        file: text(&json["file"]).unwrap_or_default(),
         digest: text(&json["digest"])?,
+        strict: json["strict"] == true,
         seeds: Seeds::parse(&format!("{}..{}", json["first_seed"], json["last_seed"])).ok()?,
         shard: json["shard"].as_str().map(Shard::parse).transpose().ok()?,
         policies: json["policies"].as_array()?.iter().map(policy).collect::<Option<_>>()?,
@@ -63,7 +72,10 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
         let values = result["values"].as_array().filter(|values| values.len() == comparison.policies.len());
         let samples = match text(&result["error"]) {
             Some(error) => Err(error),
-            None => Ok(values?.iter().map(read_sample).collect::<Option<_>>()?),
+            None => {
+                let sample = |(index, values): (usize, &Value)| read_sample(values, &result["warnings"][index]);
+                Ok(values?.iter().enumerate().map(sample).collect::<Option<_>>()?)
+            }
         };
         comparison.add(result["seed"].as_u64()?, samples);
     }
@@ -71,10 +83,10 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
     finished.eq(comparison.results.keys().copied()).then_some(comparison)
 }
 
-fn read_sample(values: &Value) -> Option<Sample> {
-    let mut sample = Sample::default();
+fn read_sample(values: &Value, warnings: &Value) -> Option<Sample> {
+    let mut sample = Sample { warnings: Deserialize::deserialize(warnings).ok()?, ..Sample::default() };
     for metric in Metric::ALL {
-        sample.0[metric as usize] = match values.get(metric.key())? {
+        sample.values[metric as usize] = match values.get(metric.key())? {
             Value::Null => None,
             value => Some(value.as_f64()?),
         };
@@ -89,7 +101,7 @@ pub fn csv(comparison: &Comparison) -> String {
     writer.write_record(["seed", "policy"].into_iter().chain(Metric::ALL.map(Metric::key))).expect(IN_MEMORY);
     for (seed, samples) in comparison.samples() {
         for (policy, sample) in comparison.policies.iter().zip(samples) {
-            let values = sample.0.map(|value| value.map_or_else(String::new, |value| value.to_string()));
+            let values = sample.values.map(|value| value.map_or_else(String::new, |value| value.to_string()));
             writer.write_record([seed.to_string(), policy.name.clone()].into_iter().chain(values)).expect(IN_MEMORY);
         }
     }

@@ -1,10 +1,11 @@
-//! The timeline of one run: faults, hosts, leaders, running tasks and requests.
+//! The timeline of one run: faults, hosts, leaders, updates, running tasks and requests.
 
 use super::chart::{bar, lane, percent, tick};
 use crate::engine::{Duration, Time};
 use crate::observe::{Observed, Root, View};
 use crate::scenario::run::Options;
 use crate::scenario::{Outcome, Plan};
+use crate::swarm::object::UpdateState;
 use crate::swarm::world::World;
 use crate::swarm::world::fault::Fault;
 use crate::swarm::world::record::What;
@@ -152,6 +153,37 @@ fn fault_lane(world: &World, axis: Axis) -> Value {
     lane("Faults (red), recoveries (green), and link, disk, clock or registry changes (amber)", 28, bars.collect())
 }
 
+/// One lane for each service that was updated, with a bar for each state of its updates.
+fn update_lanes(world: &World, axis: Axis) -> Vec<Value> {
+    let mut services: BTreeMap<&str, Vec<(Time, UpdateState, &str)>> = BTreeMap::new();
+    for record in world.env.trace.iter() {
+        if let What::Service { name, update: Some((state, message)), .. } = &record.what {
+            services.entry(name).or_default().push((record.at, *state, message));
+        }
+    }
+    let bars = |changes: &[(Time, UpdateState, &str)]| {
+        let ends = changes.iter().skip(1).map(|next| next.0).chain([axis.0]);
+        let bars = changes.iter().zip(ends).map(|(&(from, state, message), next)| {
+            let (to, class) = match state {
+                UpdateState::Updating => (next, "accent"),
+                UpdateState::RollbackStarted => (next, "warn"),
+                UpdateState::Paused | UpdateState::RollbackPaused => (next, "bad"),
+                UpdateState::Completed => (from, "good"),
+                UpdateState::RollbackCompleted => (from, "bad"),
+            };
+            let mut bar = bar((axis.at(from), axis.at(to)), 1.0, class, &format!("{from}: {message}"));
+            bar["text"] = (to > from).then_some(state.as_str()).into();
+            bar
+        });
+        bars.collect()
+    };
+    let lanes = services.iter().take(SERVICE_LANES).filter_map(|(name, changes)| {
+        let label = format!("Updates of {name} (last state: {})", changes.last()?.1.as_str());
+        Some(lane(&label, 22, bars(changes)))
+    });
+    lanes.collect()
+}
+
 /// Runs a seed and charts it, with a marker at the failure.
 pub(super) fn record(plan: &Plan, seed: u64, failure: Option<Time>) -> (Outcome, Value) {
     let mut recorder = Recorder::default();
@@ -166,6 +198,7 @@ pub(super) fn record(plan: &Plan, seed: u64, failure: Option<Time>) -> (Outcome,
         lanes.push(lane(&label, 20 * peak.min(3) as u32, recorder.stopped.bars(axis, "bad", peak <= 3)));
     }
     lanes.push(lane("Raft leader (a gap means no leader)", 22, recorder.leader.bars(axis, "accent", true)));
+    lanes.extend(update_lanes(world, axis));
     for (name, series) in &recorder.tasks {
         let label = format!("Tasks of {name} actually running (peak {})", series.peak());
         lanes.push(lane(&label, 40, series.bars(axis, "muted", false)));

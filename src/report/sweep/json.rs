@@ -1,10 +1,10 @@
 //! The JSON of a sweep, and merging the JSON of its shards. Keys are only ever added.
 
-use super::{Asked, percentile};
+use super::Asked;
 use crate::engine::{Duration, Time};
 use crate::markup::junit::Status;
 use crate::report::summary::{Subject, Summary};
-use crate::scenario::sweep::{Ending, Finding, Seeds, Shard, Trial};
+use crate::scenario::sweep::{Ending, Finding, Seeds, Shard, Trial, percentile};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -41,6 +41,7 @@ impl Summary {
         if self.asked.shard.is_some() {
             json["merge"] = json!({"subject": self.subject});
             json["merge"]["trials"] = self.trials.iter().map(Trial::encode).collect();
+            json["merge"]["shrunk"] = self.shrunk.clone().into();
         }
         json
     }
@@ -51,19 +52,32 @@ impl Summary {
         let trials: Vec<Trial> =
             json["merge"]["trials"].as_array()?.iter().map(Trial::decode).collect::<Option<_>>()?;
         let complete = trials.iter().map(|trial| trial.seed).eq(asked.seeds.of_shard(asked.shard));
-        let summary = Self { subject, asked, is_sweep: true, trials, shrunk: None };
+        let shrunk = json["merge"]["shrunk"].as_str().map(str::to_owned);
+        let summary = Self { subject, asked, is_sweep: true, trials, shrunk };
         // The readable keys are derived from the raw results, so an edit to either shows up here.
-        let derived = summary.results_json();
-        let consistent = ["seeds", "verdicts", "measures", "outcome"].iter().all(|key| derived[key] == json[key]);
+        let (mut derived, mut json) = (summary.results_json(), json.clone());
+        if json["warnings"].is_null() {
+            // Release 993ca13 had no warnings, and took quantiles from a histogram.
+            for report in [&mut derived, &mut json] {
+                report["warnings"].take();
+                let measures = report["measures"].as_array_mut()?.iter_mut().filter_map(Value::as_object_mut);
+                measures.for_each(|measure| drop(measure.remove("quantiles")));
+            }
+        }
+        let consistent =
+            ["seeds", "verdicts", "measures", "outcome", "warnings"].iter().all(|key| derived[key] == json[key]);
         (complete && consistent).then_some(summary)
     }
 
     /// Combines all the shards of one sweep; `None` if there are none.
     pub fn merge(mut shards: Vec<Self>) -> Option<Self> {
+        // An unsharded sweep shrinks its lowest failing seed.
+        let failing = shards.iter().filter_map(|shard| Some((shard.failing().next()?.seed, &shard.shrunk)));
+        let shrunk = failing.min().and_then(|(_, shrunk)| shrunk.clone());
         let mut trials: Vec<Trial> = shards.iter_mut().flat_map(|shard| std::mem::take(&mut shard.trials)).collect();
         trials.sort_by_key(|trial| trial.seed);
         let first = shards.into_iter().min_by_key(|summary| summary.asked.shard.map(|shard| shard.index))?;
-        Some(Self { trials, asked: Asked { shard: None, ..first.asked }, ..first })
+        Some(Self { trials, shrunk, asked: Asked { shard: None, ..first.asked }, ..first })
     }
 
     pub(super) fn results_json(&self) -> Value {
@@ -107,6 +121,8 @@ impl Summary {
         json["assumptions"] = self.assumptions().into();
         json["set"] = self.subject.set.clone().into();
         json["outcome"] = verdict(self.status()).into();
+        json["strict"] = self.subject.strict.into();
+        json["warnings"] = self.warnings().to_json();
         json
     }
 
@@ -114,7 +130,7 @@ impl Summary {
         let detail = &finding.detail;
         json!({
             "name": detail.name, "at": detail.at.map(Time::nanos), "explanation": detail.explanation,
-            "line": self.line_of(finding), "open": self.ui_command(seed, finding),
+            "line": self.line_of(finding), "open": self.ui_command(seed, finding), "why": finding.why,
         })
     }
 

@@ -1,6 +1,6 @@
-//! One run of a plan from boot to outcome. It can be paused after any event, which does not change the result.
+//! One run of a plan from boot to outcome.
 
-use super::runner::{Played, Runner};
+use super::runner::Runner;
 use super::{Observations, Options, Outcome, Run, data_centre};
 use crate::engine::Time;
 use crate::scenario::{Judgement, Plan, chaos};
@@ -11,15 +11,9 @@ pub(crate) struct Execution<'a> {
     plan: &'a Plan,
     session: Session,
     faults: Vec<chaos::Injection>,
-    runner: Runner,
-    phase: Phase,
-}
-
-enum Phase {
-    Booting,
-    Playing,
-    /// With the broken invariant or the limit that stopped it early.
-    Ended(Option<String>),
+    runner: Runner<'a>,
+    /// The broken invariant or the limit that stopped the run early.
+    broken: Option<String>,
 }
 
 impl<'a> Execution<'a> {
@@ -29,47 +23,33 @@ impl<'a> Execution<'a> {
             centre.catalogue.add_contents(name, contents.clone());
         }
         let faults = plan.faults_in(&centre);
-        let runner = Runner::new(plan, plan.schedule_in(&centre, &faults));
-        Self { plan, session: Session::booting(&centre, options.trace), faults, runner, phase: Phase::Booting }
+        let mut runner = Runner::new(plan, plan.schedule_in(&centre, &faults));
+        let mut session = Session::with_trace(&centre, options.trace);
+        session.keep_failures();
+        for (path, content) in &plan.files {
+            session.put_file(path, content.as_bytes());
+        }
+        runner.set_up(&mut session, plan.setup.len());
+        Self { plan, session, faults, runner, broken: None }
     }
 
-    /// The virtual time, unless the run has ended.
-    pub(crate) fn position(&self) -> Option<Time> {
-        (!matches!(self.phase, Phase::Ended(_))).then(|| self.session.world().now())
-    }
-
-    /// Handles about `events` more events. `observer` sees every event and input after the boot.
-    pub(crate) fn advance(&mut self, events: u64, observer: &mut dyn FnMut(&Session)) {
-        let Self { plan, session, runner, phase, .. } = self;
-        let pause = session.moment().event.saturating_add(events);
-        if matches!(phase, Phase::Booting) && session.start_up(pause) {
-            for (path, content) in &plan.files {
-                session.put_file(path, content.as_bytes());
-            }
-            runner.set_up(session, plan.setup.len());
-            *phase = Phase::Playing;
+    /// Runs until everything at `time` has happened. `observer` sees every event and input.
+    pub(crate) fn run_until(&mut self, time: Time, observer: &mut dyn FnMut(&Session)) -> &Session {
+        if self.broken.is_none() {
+            self.broken = self.runner.play(&mut self.session, time, observer).err();
         }
-        if matches!(phase, Phase::Playing) {
-            match runner.play(session, Time::ZERO + plan.duration, pause, observer) {
-                Played::Paused => {}
-                Played::Ended => *phase = Phase::Ended(None),
-                Played::Broken(reason) => *phase = Phase::Ended(Some(reason)),
-            }
-        }
+        &self.session
     }
 
     /// Runs to the end.
     pub(crate) fn finish(mut self, observer: &mut dyn FnMut(&Session)) -> Outcome {
-        let broken = loop {
-            match &mut self.phase {
-                Phase::Ended(broken) => break broken.take(),
-                _ => self.advance(u64::MAX, observer),
-            }
-        };
-        let Self { plan, session, faults, mut runner, .. } = self;
+        self.run_until(Time::ZERO + self.plan.duration, observer);
+        let Self { plan, session, faults, mut runner, broken } = self;
         let measured = runner.measured();
         let mut judgements = runner.judged(&session);
+        let warnings = runner.warnings(&session, &judgements, broken.is_none());
         let mut observations = Observations {
+            warnings: Some(warnings),
             assumptions: [plan.cluster.assumptions(), session.world().assumptions()].concat(),
             values: runner.values(&session),
             reached: judgements

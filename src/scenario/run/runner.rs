@@ -3,18 +3,23 @@
 //! It decides when to look and when to type; what a look means is `judge`'s and `gauge`'s business.
 
 use super::Printed;
+use super::audit::{Audit, StepAudit};
 use crate::engine::Time;
 use crate::observe::{Observed, Root};
-use crate::predicate::Watcher;
+use crate::predicate::{Verdict, Watcher};
+use crate::scenario::plan::Origin;
 use crate::scenario::value::Sampler;
-use crate::scenario::{Finish, Gauge, Judge, Judgement, Measured, OutputCheck, Plan, Side, Step, StepRun};
+use crate::scenario::{
+    Expectation, Finish, Gauge, Judge, Judgement, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
+};
 use crate::session::{Session, Stop, TerminalId, Transcript};
 use crate::swarm::world::Changes;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A scenario in play.
-pub(super) struct Runner {
+pub(super) struct Runner<'a> {
+    audit: Audit<'a>,
     steps: Vec<Step>,
     /// What is to be typed, and when: steps of one instant in their order.
     agenda: BTreeSet<(Time, usize)>,
@@ -24,6 +29,8 @@ pub(super) struct Runner {
     added: bool,
     watchers: Vec<Watcher>,
     judges: Vec<Judge>,
+    /// By expectation.
+    evidence: Vec<Evidence>,
     /// The sum of the world's change counters when the expectations were last judged.
     revision: u64,
     /// Whether an expectation reads `time`, and so can change with any event.
@@ -46,12 +53,14 @@ pub(super) struct Runner {
     pub(super) quiet: Vec<(Time, Arc<str>)>,
 }
 
-/// Why [`Runner::play`] has returned.
-pub(super) enum Played {
-    Paused,
-    Ended,
-    /// An invariant is broken or a limit is reached.
-    Broken(String),
+/// Whether an expectation has been true of actual data.
+#[derive(Default)]
+struct Evidence {
+    /// For `always`, one moment with data is enough. Otherwise the last true verdict decides.
+    always: bool,
+    has_data: bool,
+    /// When it was last true for lack of data, and which data was missing.
+    missing: Option<(Time, String)>,
 }
 
 /// A measure with what it looks at.
@@ -65,17 +74,17 @@ struct Measuring {
 
 /// Lines that have been typed and not ended.
 struct Active {
-    step: usize,
-    terminal: TerminalId,
+    audit: StepAudit,
     begun: Time,
     /// Where in what is printed it may begin.
     first: usize,
     output: Transcript,
 }
 
-impl Runner {
+impl<'a> Runner<'a> {
     /// The scenario with these steps, before its beginning.
-    pub(super) fn new(plan: &Plan, steps: Vec<Step>) -> Self {
+    pub(super) fn new(plan: &'a Plan, steps: Vec<(Origin, Step)>) -> Self {
+        let (origins, steps): (Vec<_>, Vec<_>) = steps.into_iter().unzip();
         let expectations = plan.expectations.iter().chain(&plan.sometimes);
         let samplers: Vec<Sampler> = plan.values.iter().map(|measure| Sampler::new(measure, plan.duration)).collect();
         let judges: Vec<Judge> = expectations.clone().map(|e| Judge::new(e.when)).collect();
@@ -94,7 +103,10 @@ impl Runner {
         let gauges: Vec<Measuring> = plan.measures.iter().map(measuring).collect();
         let firsts = gauges.iter().map(|measuring| measuring.gauge.first());
         let periods = samplers.iter().flat_map(|sampler| sampler.period);
+        let evidence = |e: &Expectation| Evidence { always: matches!(e.when, When::Always(..)), ..Evidence::default() };
         Self {
+            audit: Audit::new(plan, origins),
+            evidence: expectations.clone().map(evidence).collect(),
             agenda: steps.iter().enumerate().map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
             moments: judges
                 .iter()
@@ -130,33 +142,27 @@ impl Runner {
         }
     }
 
-    /// Plays until `end`, or until the world has handled `pause` events in all. Another call continues from there.
+    /// Plays until `end`; another call continues from there. The error is a broken invariant or a limit.
     pub(super) fn play(
         &mut self,
         session: &mut Session,
         end: Time,
-        pause: u64,
         observer: &mut dyn FnMut(&Session),
-    ) -> Played {
+    ) -> Result<(), String> {
         loop {
             let due = self.agenda.first().map_or(end, |(at, _)| *at);
             let moment = due.min(self.moments.first().copied().unwrap_or(end)).min(end);
             self.added = false;
-            let mut paused = false;
             let stop = session.run(moment, |session| {
                 self.look(session, moment);
-                if self.active.iter().any(|active| session.has_news(active.terminal)) || session.asks_owner() {
+                if self.active.iter().any(|active| session.has_news(active.audit.terminal)) || session.asks_owner() {
                     self.collect(session);
                 }
                 observer(session);
-                paused = session.moment().event >= pause;
-                !self.added && !paused
+                !self.added
             });
             if let Stop::Broken(text) = stop {
-                return Played::Broken(text);
-            }
-            if paused {
-                return Played::Paused;
+                return Err(text);
             }
             if self.added {
                 // Something may be due before that moment now.
@@ -174,12 +180,11 @@ impl Runner {
             self.collect(session);
             observer(session);
             if moment >= end {
-                return Played::Ended;
+                return Ok(());
             }
         }
     }
 
-    #[inline(never)]
     fn begin(&mut self, session: &mut Session, step: usize) {
         let wanted = &self.steps[step];
         let terminal = match self.terminals[step] {
@@ -196,15 +201,14 @@ impl Runner {
         }
         session.begin(terminal, &wanted.run, wanted.list.clone());
         let (begun, first) = (session.world().now(), self.printed.len());
-        self.active.push(Active { step, terminal, begun, first, output: Transcript::default() });
+        self.active.push(Active { audit: StepAudit::new(step, terminal), begun, first, output: Transcript::default() });
     }
 
     /// Judges every expectation that may have changed. The last verdict of an instant counts.
-    #[inline(never)]
     fn judge(&mut self, session: &Session) {
         let view = Observed(session.world());
         let now = session.world().now();
-        for (watcher, judge) in self.watchers.iter_mut().zip(&mut self.judges) {
+        for ((watcher, judge), evidence) in self.watchers.iter_mut().zip(&mut self.judges).zip(&mut self.evidence) {
             if judge.settled().is_some() || now > judge.span().1 {
                 continue;
             }
@@ -215,12 +219,15 @@ impl Runner {
             // A verdict holds until the next one: where nothing has changed there is none.
             let (verdict, true) = watcher.judge(&view) else { continue };
             let verdict = verdict.clone();
+            if verdict == Verdict::True && !(evidence.always && evidence.has_data) {
+                evidence.missing = watcher.missing_data(&view, evidence.always).map(|reason| (now, reason));
+                evidence.has_data = evidence.missing.is_none();
+            }
             judge.observe(now, &verdict, || watcher.condition().explain(&view));
         }
     }
 
     /// Updates expectations and measures. No expectation's window opens before `moment`.
-    #[inline]
     fn look(&mut self, session: &Session, moment: Time) {
         let world = session.world();
         let now = world.now();
@@ -234,7 +241,6 @@ impl Runner {
         }
     }
 
-    #[inline(never)]
     fn measure(&mut self, session: &Session) {
         let (view, now) = (Observed(session.world()), session.world().now());
         for sampler in &mut self.samplers {
@@ -252,7 +258,6 @@ impl Runner {
     }
 
     /// Keeps what expectations look like whose last moment this is.
-    #[inline(never)]
     fn close(&mut self, session: &Session) {
         let now = session.world().now();
         for ((judge, watcher), closing) in self.judges.iter().zip(&self.watchers).zip(&mut self.closing) {
@@ -275,33 +280,35 @@ impl Runner {
     }
 
     /// Takes what was printed, and sees which lines have ended.
-    #[inline(never)]
     fn collect(&mut self, session: &mut Session) {
         // Real files come into a run by the scenario's own table alone.
         if session.asks_owner() {
             session.refuse_wants("a scenario puts files on the hosts' disks with [files]");
         }
         let now = session.world().now();
-        let mut ended = Vec::new();
-        self.active.retain_mut(|active| {
-            for output in session.take_messages(active.terminal) {
+        for failure in session.take_failures() {
+            if let Some(active) = self.active.iter_mut().find(|active| active.audit.terminal == failure.terminal) {
+                self.audit.command_failed(&mut active.audit, now, failure);
+            }
+        }
+        let ended = self.active.extract_if(.., |active| {
+            let StepAudit { step, terminal, .. } = active.audit;
+            for output in session.take_messages(terminal) {
                 let chunk = output.chunk;
-                if let Some(transcript) = self.checked.get_mut(&active.step) {
+                if let Some(transcript) = self.checked.get_mut(&step) {
                     transcript.push(&chunk.text, output.message.clone());
                 }
                 active.output.push(&chunk.text, output.message);
                 if !chunk.text.is_empty() {
-                    self.printed.push(Printed { at: now, step: active.step, chunk, again: false });
+                    self.printed.push(Printed { at: now, step, chunk, again: false });
                 }
             }
-            let idle = session.is_idle(active.terminal);
-            if idle {
-                let status = session.terminal(active.terminal).status;
-                ended.push((active.step, active.begun, active.first, std::mem::take(&mut active.output), status));
-            }
-            !idle
+            session.is_idle(terminal)
         });
-        for (step, begun, first, output, status) in ended {
+        for Active { audit, begun, first, output } in ended.collect::<Vec<_>>() {
+            let StepAudit { step, terminal, .. } = audit;
+            let status = session.terminal(terminal).status;
+            self.audit.step_ended(audit, &self.steps[step], session, &output.text);
             let run = StepRun { step, begun, ended: now, output: &output.text, status };
             for Measuring { gauge, .. } in &mut self.gauges {
                 gauge.ran(&run);
@@ -313,7 +320,7 @@ impl Runner {
             }
             let Some(repeat) = self.steps[step].repeat else { continue };
             let next = (begun + repeat.every).max(now);
-            if next <= Time::ZERO + repeat.until && !session.terminal(run_terminal(&self.terminals, step)).exited {
+            if next <= Time::ZERO + repeat.until && !session.terminal(terminal).exited {
                 self.agenda.insert((next, step));
                 self.added = true;
             }
@@ -325,6 +332,22 @@ impl Runner {
             }
             self.before[step] = Some(seen);
         }
+    }
+
+    /// What did not happen. Steps that are still running count only if the run is `complete`.
+    pub(super) fn warnings(&mut self, session: &Session, judgements: &[Judgement], complete: bool) -> Vec<Warning> {
+        for active in self.active.iter().filter(|_| complete) {
+            self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], session);
+        }
+        for (index, (evidence, judgement)) in self.evidence.iter().zip(judgements).enumerate() {
+            if let (Some((at, reason)), Judgement::Held) = (&evidence.missing, judgement) {
+                self.audit.vacuous(index, *at, reason);
+            }
+        }
+        for (index, sampler) in self.samplers.iter().enumerate().filter(|(_, sampler)| sampler.lacks_requests) {
+            self.audit.measured_no_requests(index, sampler.period[1]);
+        }
+        self.audit.finish(session)
     }
 
     /// What came of each measure.
@@ -353,9 +376,4 @@ impl Runner {
         let status = self.terminals[step].map_or(0, |terminal| session.terminal(terminal).status);
         check.mismatches(&self.checked[&step], status)
     }
-}
-
-/// The terminal of a step that has begun.
-fn run_terminal(terminals: &[Option<TerminalId>], step: usize) -> TerminalId {
-    terminals[step].expect("a step that has ended has begun")
 }

@@ -11,11 +11,12 @@ use std::ops::Range;
 use toml::{Table, Value};
 
 /// Keys that are dropped or regenerated. All others are copied.
-const REPLACED: [&str; 14] = [
+const REPLACED: [&str; 15] = [
     "format",
     "name",
     "about",
     "seed",
+    "strict",
     "duration",
     "cluster",
     "files",

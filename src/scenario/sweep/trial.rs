@@ -34,6 +34,23 @@ pub(crate) struct Finding {
     /// Where to open the UI. Unlike `detail.at`, output checks and inconclusive checks have one too.
     pub(crate) moment: Option<Time>,
     pub(crate) detail: Fault,
+    /// What `why` says about the objects in the condition. Empty unless a report shows this finding.
+    pub(crate) why: String,
+    /// For a warning that strict mode has made a failure: its line. `check` is then out of range.
+    pub(crate) line: Option<usize>,
+}
+
+/// The [`Finding::check`] of a warning.
+const WARNING: usize = u32::MAX as usize;
+
+impl Finding {
+    fn new(check: usize, failed: bool, moment: Option<Time>, detail: Fault) -> Self {
+        Self { check, failed, moment, detail, why: String::new(), line: None }
+    }
+
+    pub(crate) fn is_warning(&self) -> bool {
+        self.check == WARNING
+    }
 }
 
 /// The result of one seed.
@@ -58,7 +75,24 @@ impl Trial {
 
     /// Summarises a finished run.
     pub fn of(plan: &Plan, outcome: &Outcome) -> Self {
-        Self { observations: outcome.observations.clone(), ..Self::of_run(plan, outcome) }
+        let mut trial = Self { observations: outcome.observations.clone(), ..Self::of_run(plan, outcome) };
+        if plan.strict {
+            trial.fail_on_warnings();
+        }
+        trial
+    }
+
+    /// Applies strict mode: every warning becomes a failure.
+    pub(crate) fn fail_on_warnings(&mut self) {
+        self.findings.retain(|finding| !finding.is_warning());
+        for warning in self.observations.warnings.iter().flatten() {
+            let at = Some(Time::from_nanos(warning.at));
+            let detail = Fault { name: warning.kind.title().into(), at, explanation: warning.error.clone() };
+            self.findings.push(Finding { line: warning.line, ..Finding::new(WARNING, true, at, detail) });
+            if !self.ending.is_failure() {
+                self.ending = Ending::Failed;
+            }
+        }
     }
 
     /// A run in which the model panicked.
@@ -78,7 +112,7 @@ impl Trial {
         for (check, (found, name)) in expectations.chain(outputs).zip(&names).enumerate() {
             if let Some((failed, at, explanation)) = found {
                 let moment = at.or_else(|| moment_of(scenario, run, check)).map(|at| at.min(world.now()));
-                findings.push(Finding { check, failed, moment, detail: Fault { name: name.clone(), at, explanation } });
+                findings.push(Finding::new(check, failed, moment, Fault { name: name.clone(), at, explanation }));
             }
         }
         let ending = match &run.broken {
@@ -90,7 +124,7 @@ impl Trial {
         };
         if let Some(explanation) = run.broken.clone() {
             let detail = Fault { name: ending.words().into(), at: Some(world.now()), explanation };
-            findings.insert(0, Finding { check: names.len() - 1, failed: true, moment: detail.at, detail });
+            findings.insert(0, Finding::new(names.len() - 1, true, detail.at, detail));
         }
         let (fingerprint, measured) = (Some(run.session.fingerprint().to_string()), run.measured.clone());
         Self { seed: run.seed, ending, fingerprint, findings, measured, observations: Observations::default() }
@@ -99,11 +133,9 @@ impl Trial {
     pub(crate) fn from_result(scenario: &Scenario, result: SeedResult) -> Self {
         let SeedResult { seed, ending, faults, measured, fingerprint } = result;
         let names = check_names(scenario);
-        let finding = |detail: Fault| Finding {
-            check: names.iter().position(|name| *name == detail.name).unwrap_or(names.len() - 1),
-            failed: ending.is_failure(),
-            moment: detail.at,
-            detail,
+        let finding = |detail: Fault| {
+            let check = names.iter().position(|name| *name == detail.name).unwrap_or(names.len() - 1);
+            Finding::new(check, ending.is_failure(), detail.at, detail)
         };
         let findings = faults.into_iter().map(finding).collect();
         Self { seed, ending, fingerprint, findings, measured, observations: Observations::default() }
@@ -120,19 +152,22 @@ impl Trial {
         self.findings.iter().filter(|finding| finding.failed == self.ending.is_failure())
     }
 
-    /// The failure to investigate: whatever stopped the run, or else the earliest.
+    /// The failure to investigate: whatever stopped the run, or else the earliest check, or else a warning.
     pub(crate) fn main_failure(&self) -> Option<&Finding> {
         let mut failures = self.findings.iter().filter(|finding| finding.failed);
         match self.ending {
-            Ending::Failed => failures.min_by_key(|finding| (finding.detail.at.is_none(), finding.detail.at)),
+            Ending::Failed => {
+                failures.min_by_key(|finding| (finding.is_warning(), finding.detail.at.is_none(), finding.detail.at))
+            }
             _ => failures.next(),
         }
     }
 
     /// A compact, lossless encoding.
     pub fn encode(&self) -> Value {
-        let findings = self.findings.iter().map(|Finding { check, failed, moment, detail }| {
-            json!([check, failed, detail.name, detail.at.map(Time::nanos), detail.explanation, moment.map(Time::nanos)])
+        let findings = self.findings.iter().map(|Finding { check, failed, moment, detail, why, line }| {
+            let (at, moment) = (detail.at.map(Time::nanos), moment.map(Time::nanos));
+            json!([check, failed, detail.name, at, detail.explanation, moment, why, line])
         });
         let measured = self.measured.iter().map(|measured| match measured {
             Measured::Took { from, took } => json!([from.nanos(), took.as_nanos()]),
@@ -154,6 +189,8 @@ impl Trial {
                 failed: value[1].as_bool()?,
                 moment: time(&value[5]),
                 detail,
+                why: text(&value[6]).unwrap_or_default(),
+                line: value[7].as_u64().and_then(|line| line.try_into().ok()),
             })
         };
         let measured = |value: &Value| match value.as_array()?.as_slice() {

@@ -171,4 +171,8 @@ impl System for HostSystem<'_> {
     fn command_finished(&mut self, argv: &[String], status: i32, output: &Transcript) {
         self.session.log_command(self.terminal, self.host, argv, status, output);
     }
+
+    fn command_failed(&mut self, failure: shell::Failure<'_>) {
+        self.session.log_failure(self.terminal, &failure);
+    }
 }

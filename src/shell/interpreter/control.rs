@@ -1,5 +1,6 @@
 //! Control flow: the frames of lists, pipelines, conditionals, loops and calls.
 
+use super::failure::Role;
 use super::io::{Descriptor, Pipe};
 use super::programs::{Invocation, Reading, Search};
 use super::{MAIN, Machine, Shell, State, jobs};
@@ -128,7 +129,7 @@ impl Frame {
     }
 
     /// Whether `set -e` is suspended above this frame.
-    fn is_condition(&self) -> bool {
+    pub(super) fn is_condition(&self) -> bool {
         match self {
             Self::Chain { chain, next } => *next < chain.pipelines.len(),
             Self::Pipeline { pipeline, .. } => pipeline.negated,
@@ -159,6 +160,18 @@ impl Shell {
             Frame::Reading(_, reading) => !self.has_input_beyond(reading.seen),
             _ => false,
         }
+    }
+
+    /// The source offset of the next top-level command that has yet to start.
+    pub(crate) fn next_command(&self) -> Option<usize> {
+        self.processes[MAIN].frames.iter().take(2).rev().find_map(|frame| match frame {
+            Frame::List { list, next, .. } => list.items.get(*next).map(|chain| chain.span.start),
+            Frame::Chain { chain, next } => {
+                let next = chain.pipelines.get(*next).filter(|next| next.needs_success == Some(true));
+                next.map(|pipeline| pipeline.span.start)
+            }
+            _ => None,
+        })
     }
 
     pub(super) fn in_condition(&self) -> bool {
@@ -330,8 +343,11 @@ impl Machine<'_> {
 
     fn end_pipeline(&mut self, pipeline: &Pipeline, stages: &[usize], started: Option<i64>) {
         let mut failure = 0;
-        for stage in stages {
+        for (index, (stage, command)) in stages.iter().zip(&pipeline.commands).enumerate() {
             self.reap(*stage);
+            if self.status() != 0 && !pipeline.negated && index + 1 < stages.len() {
+                self.report_failure(command, Role::Input);
+            }
             if self.status() != 0 || !self.env().options.pipefail {
                 failure = self.status();
             }
@@ -344,7 +360,16 @@ impl Machine<'_> {
         }
         if pipeline.negated {
             self.shell.set_status((self.status() == 0).into());
-        } else if !stages.is_empty() || !is_transparent(&pipeline.commands[0]) {
+        }
+        if let Some(last) = pipeline.commands.last().filter(|_| self.status() != 0) {
+            let role = match pipeline.negated {
+                _ if self.in_condition() => Role::Input,
+                true => Role::Negated,
+                false => Role::Assertion,
+            };
+            self.report_failure(last, role);
+        }
+        if !pipeline.negated && (!stages.is_empty() || !is_transparent(&pipeline.commands[0])) {
             self.check_status();
         }
     }
@@ -386,7 +411,11 @@ impl Machine<'_> {
                 match (&error, &command.kind) {
                     (Error::AmbiguousRedirect(_), _)
                     | (Error::Invalid(..), Kind::Arithmetic | Kind::Conditional(_)) => self.report(&error),
-                    _ => self.raise(&error),
+                    _ => {
+                        self.report(&error);
+                        self.report_failure(&command, Role::Assertion);
+                        self.abandon_after(&error);
+                    }
                 }
             }
         }

@@ -96,6 +96,7 @@ impl Shell {
             descriptors: parent.descriptors.clone(),
             traps: parent.traps.iter().filter(inherited).cloned().collect(),
             in_condition: self.in_condition(),
+            failure_is_handled: self.failure_is_handled(),
             in_function: parent.in_function || self.innermost_call().is_some(),
             execs_last: true,
             ..Process::default()

@@ -13,7 +13,7 @@ use crate::swarm::dispatcher::{Refusal, Route, ToAgent};
 use crate::swarm::object::{Cluster, Id, Role};
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::rpc::{Body, JoinRequest, Packet, PacketPool};
-use crate::swarm::scheduler::{Policy, Strategy};
+use crate::swarm::scheduler::{Policy, ScoreErrors, Strategy};
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{Event, Lineage, LineageId, Proposal, State};
 use std::collections::VecDeque;
@@ -99,6 +99,7 @@ pub(crate) enum Trace {
     SnapshotSent { peer: HostId, index: Index },
     SnapshotRestored { index: Index },
     SchedulerTurn,
+    ScoreErrors(ScoreErrors),
     Migrations(u64),
 }
 

@@ -406,6 +406,9 @@ impl Manager {
                 cx.trace(Trace::SchedulerTurn);
                 loops.scheduler.set_strategy(cx.strategy());
                 loops.scheduler.write(&mut tx);
+                if let Some(errors) = loops.scheduler.take_score_errors() {
+                    cx.trace(Trace::ScoreErrors(errors));
+                }
             }
             (Writer::Reaper, Some(loops)) => loops.reaper.write(&mut tx),
             (rebalancer::WRITER, Some(Loops { scheduler, orchestrators, rebalancer, .. })) => {

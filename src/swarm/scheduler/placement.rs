@@ -9,7 +9,7 @@ use super::filter::Pipeline;
 use super::mirror::Mirror;
 use super::policy::{Load, Policy, Rank};
 use super::preference::{Candidate, Leaf, Tree};
-use super::ranking::{Ranking, zone};
+use super::ranking::{Ranking, ScoreErrors, zone};
 use super::{ASSIGNED, Strategy, Ties};
 use crate::engine::Stream;
 use crate::swarm::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
@@ -25,6 +25,7 @@ pub(super) struct Placement<'a, 'b, 's> {
     pub(super) tx: &'a mut Transaction<'s>,
     pub(super) ties: &'a mut Ties,
     pub(super) ranking: Ranking,
+    pub(super) score_errors: &'a mut Option<ScoreErrors>,
     /// For a policy that draws.
     pub(super) draws: &'a mut Option<Stream>,
     /// Loaded with one task that stands for all.
@@ -69,6 +70,13 @@ impl Placement<'_, '_, '_> {
             let Some(info) = self.mirror.nodes.get(key) else { continue };
             let leaf = tree.descend(preferences, &info.node, of_service);
             let rank = self.ranking.rank(info, load);
+            // An error does not matter for a node that the filters reject.
+            if rank == Rank::LAST
+                && let Some(first) = self.ranking.error(info, load)
+                && self.pipeline.clone().process(info, of_service)
+            {
+                self.score_errors.get_or_insert(ScoreErrors { count: 0, first, at: self.tx.now() }).count += 1;
+            }
             let candidate = Candidate::new(rank, if natural { place } else { 0 }, key);
             if leaf.len() < kept {
                 if self.pipeline.process(info, of_service) {

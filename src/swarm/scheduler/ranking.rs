@@ -20,6 +20,15 @@ pub(super) fn zone(node: &Node) -> &str {
     node.spec.labels.get("zone").or_else(|| node.description.engine_labels.get("zone")).map_or("", String::as_str)
 }
 
+/// Failed evaluations of a user-defined score.
+#[derive(Clone, Debug)]
+pub(crate) struct ScoreErrors {
+    pub(crate) count: u64,
+    /// The first error.
+    pub(crate) first: String,
+    pub(crate) at: Time,
+}
+
 /// A policy applied to one task.
 pub(super) struct Ranking {
     pub(super) strategy: Strategy,
@@ -81,6 +90,13 @@ impl Ranking {
                 self.custom_score(&**scorer, info, load)?.iter().map(rounded).collect::<Vec<_>>().join("/")
             }
         })
+    }
+
+    /// The error of a user-defined score for this node, if it has one.
+    pub(super) fn error(&self, info: &NodeInfo, load: Load) -> Option<String> {
+        let Strategy::Custom { scorer, name } = &self.strategy else { return None };
+        let (error, node) = (self.custom_score(&**scorer, info, load).err()?, &info.node.description.hostname);
+        Some(format!("{name} for service {} on node {node}: {error}", self.task.service_name))
     }
 
     fn failures(&self, info: &NodeInfo) -> u32 {

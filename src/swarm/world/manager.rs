@@ -260,6 +260,7 @@ fn trace(source: &Host, event: Trace, env: &mut Env) {
         Trace::SnapshotSent { peer, index } => What::SnapshotSent { host, peer, index },
         Trace::SnapshotRestored { index } => What::SnapshotRestored { host, index },
         Trace::SchedulerTurn => return env.record_scheduler_turn(),
+        Trace::ScoreErrors(errors) => return env.scheduling.add_score_errors(errors),
         Trace::Migrations(count) => {
             env.scheduling.migrations += count;
             return;

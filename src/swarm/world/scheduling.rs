@@ -5,7 +5,7 @@ use super::{Env, Fault, World};
 use crate::engine::Time;
 use crate::swarm::manager::Manager;
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::scheduler::{ScoreErrors, Strategy};
 use crate::swarm::store::Why;
 use std::sync::Arc;
 
@@ -19,9 +19,17 @@ pub(crate) struct Scheduling {
     pub(crate) rebalancing: Rebalancing,
     /// Committed moves by the rebalancer.
     pub(crate) migrations: u64,
+    pub(crate) score_errors: Option<ScoreErrors>,
 }
 
 impl Scheduling {
+    pub(super) fn add_score_errors(&mut self, errors: ScoreErrors) {
+        match &mut self.score_errors {
+            Some(total) => total.count += errors.count,
+            None => self.score_errors = Some(errors),
+        }
+    }
+
     /// The policy behind an assignment that was committed at `time`. It may have been replaced since the decision.
     pub(crate) fn decided_by(&self, time: Time) -> Option<&Strategy> {
         self.history.iter().rev().find(|(since, _)| *since < time).map(|(_, strategy)| strategy)

@@ -128,31 +128,21 @@ const BOOT: Duration = Duration::from_secs(30);
 impl World {
     /// Switches a data centre on and lets it come to rest; the clock then shows zero.
     pub fn new(spec: &DataCentre) -> Self {
-        let mut world = Self::booting(spec, true);
-        world.start_up(u64::MAX);
-        world
+        Self::with_trace(spec, true)
     }
 
-    /// A world whose first event has yet to happen, with or without a trace. [`Self::start_up`] takes it to time zero.
-    pub(crate) fn booting(spec: &DataCentre, trace: bool) -> Self {
+    /// Like [`Self::new`], but keeps a trace only if `trace` is set.
+    pub(crate) fn with_trace(spec: &DataCentre, trace: bool) -> Self {
         let mut world = Self::at_boot(spec);
         world.env.trace.switch(trace);
-        world
-    }
-
-    /// Continues the boot until it is over, or until `pause` events have been handled in all. Returns whether it is over.
-    pub(crate) fn start_up(&mut self, pause: u64) -> bool {
-        while self.next_time().is_some_and(|next| next <= Time::ZERO) {
-            if self.env.kernel.handled() >= pause {
-                return false;
-            }
-            self.step();
-            if self.is_broken() {
-                return true;
+        while world.next_time().is_some_and(|next| next <= Time::ZERO) {
+            world.step();
+            if world.is_broken() {
+                return world;
             }
         }
-        self.env.kernel.advance_to(Time::ZERO);
-        true
+        world.env.kernel.advance_to(Time::ZERO);
+        world
     }
 
     /// A data centre at the moment when it is switched on.

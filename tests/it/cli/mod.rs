@@ -7,3 +7,4 @@ mod fuzz_readers;
 mod install;
 mod serve;
 mod storage;
+mod verdicts;

@@ -7,3 +7,4 @@ mod mutants;
 mod run_output;
 mod shrinking;
 mod sweep;
+mod warnings;

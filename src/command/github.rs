@@ -1,0 +1,41 @@
+//! Output on GitHub Actions, whose runner executes the workflow commands that it finds in a job's log.
+//!
+//! It accepts `::` at the start of a line, after any spaces, and `##[` anywhere. See `TryParseV2` and `TryParse` in
+//! `src/Runner.Common/ActionCommand.cs` of <https://github.com/actions/runner>.
+
+use std::borrow::Cow;
+use std::io::Write as _;
+use swarmlab::scenario::sweep::digest;
+
+pub fn is_active() -> bool {
+    std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| value == "true")
+}
+
+/// Prints our own workflow commands, if there is a runner to read them.
+pub fn annotate(commands: &dyn Fn() -> String, on_stderr: bool) {
+    match (is_active(), on_stderr) {
+        (false, _) => {}
+        (true, false) => super::said(std::io::stdout().write_all(commands().as_bytes())),
+        (true, true) => drop(std::io::stderr().write_all(commands().as_bytes())),
+    }
+}
+
+/// Keeps the runner from executing anything in `text`, which may quote a user's file.
+pub fn inert(text: &str) -> Cow<'_, str> {
+    let starts_command = |line: &str| line.trim_start().starts_with("::");
+    if !(text.contains("##[") || text.lines().any(starts_command)) || !is_active() {
+        return text.into();
+    }
+    // A report for machines may be redirected to a file, so it must stay valid.
+    if serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok() {
+        return text.replace("##[", "#\\u0023[").into();
+    }
+    if text.starts_with("<?xml") || text.get(..9).is_some_and(|start| start.eq_ignore_ascii_case("<!doctype")) {
+        let line =
+            |line: &str| line.replacen(':', "&#58;", usize::from(starts_command(line))).replace("##[", "##&#91;");
+        return text.split_inclusive('\n').map(line).collect::<String>().into();
+    }
+    // A text cannot contain its own hash, so it cannot resume the commands.
+    let (token, newline) = (digest(&[text]) + &digest(&[text, text]), if text.ends_with('\n') { "" } else { "\n" });
+    format!("::stop-commands::{token}\n{text}{newline}::{token}::\n").into()
+}

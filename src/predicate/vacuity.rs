@@ -1,0 +1,101 @@
+//! Detects a condition that is vacuously true: it holds only because there is nothing to check.
+
+use super::evaluate::Machine;
+use super::explain::text;
+use super::groups::contains;
+use super::syntax::{Function, Kind, Macro, Node, children};
+
+pub(super) struct Vacuity<'a> {
+    pub(super) machine: Machine<'a>,
+    pub(super) source: &'a str,
+    /// Whether a search of an empty list of the cluster's objects counts, as in `!tasks.exists(..)`. At a single moment
+    /// that is an ordinary way to check a removal.
+    pub(super) absence: bool,
+}
+
+impl Vacuity<'_> {
+    /// Why `node`, which evaluates to `value`, does so only for lack of data.
+    pub(super) fn of(&mut self, node: &Node, value: bool) -> Option<String> {
+        match &node.kind {
+            Kind::Not(inner) => self.of(inner, !value),
+            // Both sides were needed, so both must rest on data.
+            Kind::And(a, b) | Kind::Or(a, b) if value == matches!(node.kind, Kind::And(..)) => {
+                self.of(a, value).or_else(|| self.of(b, value))
+            }
+            // One side is enough.
+            Kind::And(a, b) | Kind::Or(a, b) => {
+                let mut reason = None;
+                for side in [a, b] {
+                    if self.machine.bool(side) == Ok(value) {
+                        reason = Some(self.of(side, value)?);
+                    }
+                }
+                reason
+            }
+            Kind::Choice(condition, then, otherwise) => {
+                let chosen = if self.machine.bool(condition).ok()? { then } else { otherwise };
+                self.of(chosen, value)
+            }
+            Kind::Macro { which: which @ (Macro::All | Macro::Exists), over, body, .. } => {
+                if self.machine.ranges_over_nothing(node) {
+                    // `!all` and `exists` cannot hold for an empty list, so this is `all` or `!exists`.
+                    let counts = *which == Macro::All || self.absence || !matches!(over.kind, Kind::Root(_));
+                    return counts.then(|| self.is_empty(over));
+                }
+                self.of_each(over, body, value)
+            }
+            _ => self.of_operands(node),
+        }
+    }
+
+    /// A quantifier is vacuous if its body is for every element that supports its value.
+    fn of_each(&mut self, list: &Node, body: &Node, value: bool) -> Option<String> {
+        if !contains(body, &|kind| matches!(kind, Kind::Macro { .. } | Kind::Call(Function::Requests, _))) {
+            return None;
+        }
+        let mut reason = None;
+        for element in self.machine.elements(list) {
+            self.machine.locals.push(element);
+            let found = (self.machine.bool(body) == Ok(value)).then(|| self.of(body, value));
+            self.machine.locals.pop();
+            if let Some(found) = found {
+                reason = Some(found?);
+            }
+        }
+        reason
+    }
+
+    /// Looks for a statistic of no requests, or a count of nothing, among the operands of a comparison.
+    fn of_operands(&mut self, node: &Node) -> Option<String> {
+        match &node.kind {
+            Kind::Field(of, field) if matches!(of.kind, Kind::Call(Function::Requests, _)) => {
+                let idle = &**field != "total" && self.machine.requests(None).is_ok_and(|stats| stats.total == 0);
+                idle.then(|| "no request had completed".to_owned())
+            }
+            Kind::Call(Function::Size, args) if self.absence => {
+                let mut list = args.first()?;
+                while let Kind::Macro { over, .. } = &list.kind {
+                    list = over;
+                }
+                let searches = matches!(list.kind, Kind::Root(_)) && !std::ptr::eq(list, &args[0]);
+                // The first test is indexed, and spares a scan of a list that has matches.
+                let empty =
+                    searches && self.machine.ranges_over_nothing(node) && self.machine.elements(list).is_empty();
+                empty.then(|| self.is_empty(list))
+            }
+            Kind::Macro { which: Macro::All, over, .. } => {
+                self.machine.ranges_over_nothing(node).then(|| self.is_empty(over))
+            }
+            Kind::Macro { .. } => None,
+            _ => {
+                let mut reason = None;
+                children(node, &mut |child| reason = reason.take().or_else(|| self.of_operands(child)));
+                reason
+            }
+        }
+    }
+
+    fn is_empty(&self, list: &Node) -> String {
+        format!("{} was empty", text(list, self.source))
+    }
+}

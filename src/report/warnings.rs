@@ -1,0 +1,109 @@
+//! The warnings of many runs, grouped by kind and line, as every report shows them.
+
+use super::summary::CheckResult;
+use super::text::under;
+use crate::engine::Time;
+use crate::markup::junit::Status;
+use crate::scenario::Warning;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// Maximum number of groups in a text report.
+const LISTED: usize = 20;
+
+/// The warnings of a sweep, a comparison or a single run.
+pub(super) struct WarningReport<'a> {
+    groups: Vec<Group<'a>>,
+    file: &'a str,
+    /// The number of runs, with or without warnings.
+    runs: usize,
+    strict: bool,
+}
+
+/// One kind of warning at one line.
+struct Group<'a> {
+    first: &'a Warning,
+    seed: u64,
+    count: u64,
+    runs: usize,
+    /// In a comparison, the policies that it affects.
+    policies: Vec<&'a str>,
+}
+
+impl<'a> WarningReport<'a> {
+    /// `warnings` are in the order of their seeds, each with its policy in a comparison.
+    pub(super) fn new(
+        warnings: impl Iterator<Item = (u64, Option<&'a str>, &'a Warning)>,
+        file: &'a str,
+        runs: usize,
+        strict: bool,
+    ) -> Self {
+        let mut groups = BTreeMap::new();
+        for (seed, policy, first) in warnings {
+            let group = groups.entry((first.line, first.kind));
+            let group = group.or_insert(Group { first, seed, count: 0, runs: 0, policies: Vec::new() });
+            group.count = group.count.saturating_add(first.count);
+            group.runs += 1;
+            group.policies.extend(policy.filter(|policy| !group.policies.contains(policy)));
+        }
+        Self { groups: groups.into_values().collect(), file, runs, strict }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.groups.len()
+    }
+
+    /// One result per group: skipped, or failed in strict mode.
+    pub(super) fn checks(&self) -> Vec<CheckResult> {
+        let check = |Group { first, seed, count, runs, policies }: &Group| {
+            let mut message = if *count == 1 { "once".to_owned() } else { format!("{count} times") };
+            if self.runs > 1 {
+                message += &format!(" in {runs} of {} runs", self.runs);
+            }
+            if !policies.is_empty() {
+                message += &format!(" ({})", policies.join(", "));
+            }
+            let first_of = if *count == 1 { "" } else { "first " };
+            message += &format!(", {first_of}with seed {seed} at {}", Time::from_nanos(first.at));
+            let line = first.line.map(|line| format!(":{line}")).unwrap_or_default();
+            CheckResult {
+                name: first.kind.title().to_owned()
+                    + &first.line.map(|line| format!(" (line {line})")).unwrap_or_default(),
+                line: first.line,
+                status: if self.strict { Status::Failure } else { Status::Skipped },
+                is_warning: true,
+                message,
+                details: format!("{}\nsource:  {}{line}\nhelp:    {}", first.error, self.file, first.kind.help()),
+            }
+        };
+        self.groups.iter().map(check).collect()
+    }
+
+    /// A section of a text report; empty if there are no warnings.
+    pub(super) fn to_text(&self) -> String {
+        if self.groups.is_empty() {
+            return String::new();
+        }
+        let effect = if self.strict { "failures in strict mode" } else { "--strict makes them failures" };
+        let mut out = format!("\nWarnings ({effect}):\n");
+        out.extend(self.checks().iter().take(LISTED).map(CheckResult::to_text));
+        if self.len() > LISTED {
+            out += &under("  ", &format!("... and {} more; --json lists them all", self.len() - LISTED));
+        }
+        out
+    }
+
+    pub(super) fn to_json(&self) -> Value {
+        let group = |Group { first, seed, count, runs, policies }: &Group| {
+            let mut json = json!({
+                "kind": first.kind, "line": first.line, "count": count, "runs": runs,
+                "seed": seed, "at": first.at, "error": first.error,
+            });
+            if !policies.is_empty() {
+                json["policies"] = policies.clone().into();
+            }
+            json
+        };
+        self.groups.iter().map(group).collect()
+    }
+}

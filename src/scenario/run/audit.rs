@@ -1,0 +1,194 @@
+//! Watches a run for things that did not happen, and turns them into warnings.
+
+use crate::engine::Time;
+use crate::scenario::plan::Origin;
+use crate::scenario::warning::{Warning, WarningKind, Warnings};
+use crate::scenario::{Finish, OutputRule, Plan, Step};
+use crate::session::{FailedCommand, Session, TerminalId};
+
+/// Maximum number of distinct failures that are kept for one run of a step.
+const MAX_FAILURES: usize = 64;
+/// Lines that are quoted from the end of a failed command's output.
+const QUOTED_LINES: usize = 3;
+/// Maximum number of characters in a quoted line.
+const QUOTED_CHARS: usize = 400;
+
+/// One run of a step.
+pub(super) struct StepAudit {
+    pub(super) step: usize,
+    pub(super) terminal: TerminalId,
+    /// The failures that no output rule accounts for.
+    failures: Vec<(Time, FailedCommand)>,
+    /// Whether any command has failed.
+    has_failed: bool,
+}
+
+impl StepAudit {
+    pub(super) fn new(step: usize, terminal: TerminalId) -> Self {
+        Self { step, terminal, failures: Vec::new(), has_failed: false }
+    }
+}
+
+pub(super) struct Audit<'a> {
+    plan: &'a Plan,
+    /// By step.
+    origins: Vec<Origin>,
+    /// By step: whether it has run to its end.
+    finished: Vec<bool>,
+    warnings: Warnings,
+}
+
+impl<'a> Audit<'a> {
+    pub(super) fn new(plan: &'a Plan, origins: Vec<Origin>) -> Self {
+        Self { plan, finished: vec![false; origins.len()], origins, warnings: Warnings::default() }
+    }
+
+    /// The output rules and exit status of each `[[output]]` and `[[measure]]` of a step.
+    fn expectations(&self, step: usize) -> impl Iterator<Item = (&'a [OutputRule], Option<i32>)> {
+        let outputs = self.plan.outputs.iter().map(|check| (check.step.index, &check.rules[..], check.status));
+        let measures = self.plan.measures.iter().filter_map(|measure| match &measure.until {
+            Finish::Ran(rule) => Some((rule.step.index, &rule.rules[..], rule.status)),
+            _ => None,
+        });
+        outputs.chain(measures).filter(move |(index, ..)| *index == step).map(|(_, rules, status)| (rules, status))
+    }
+
+    /// Whether a measure repeats this step until it gives some result, so that failures on the way are normal.
+    fn is_poll(&self, step: usize) -> bool {
+        let polls = |until: &Finish| matches!(until, Finish::Ran(rule) if rule.step.index == step);
+        self.plan.steps.get(step).is_some_and(|step| step.repeat.is_some())
+            && self.plan.measures.iter().any(|measure| polls(&measure.until))
+    }
+
+    pub(super) fn command_failed(&self, run: &mut StepAudit, now: Time, failure: FailedCommand) {
+        run.has_failed = true;
+        // An error often repeats the arguments, and a rule that only looks for those does not expect an error.
+        let expects = |rule: &OutputRule| match rule {
+            OutputRule::Equals(text) => !failure.output.trim().is_empty() && text.contains(failure.output.trim()),
+            _ => rule.fits(&failure.output) && !rule.fits(&failure.command),
+        };
+        let expected = self.expectations(run.step).any(|(rules, _)| rules.iter().any(expects));
+        if !expected && run.failures.len() < MAX_FAILURES && run.failures.iter().all(|(_, other)| *other != failure) {
+            run.failures.push((now, failure));
+        }
+    }
+
+    /// `output` is everything that this run of the step printed.
+    pub(super) fn step_ended(&mut self, mut run: StepAudit, step: &Step, session: &Session, output: &str) {
+        self.finished[run.step] = true;
+        let (terminal, status) = (run.terminal, session.terminal(run.terminal).status);
+        // `exit` and the shell's limits end a step without any command failing.
+        if status != 0 && !run.has_failed && !session.ended_with_load(terminal) {
+            let failure = FailedCommand { terminal, command: String::new(), offset: 0, status, output: output.into() };
+            self.command_failed(&mut run, session.world().now(), failure);
+        }
+        // An expected exit status covers the last command, and the commands that only passed its failure on.
+        if self.expectations(run.step).any(|(_, expected)| expected == Some(status))
+            && let Some((at, last)) = run.failures.last().filter(|(_, last)| last.status == status).cloned()
+        {
+            run.failures
+                .retain(|(when, failure)| (*when, failure.status, &failure.output) != (at, status, &last.output));
+        }
+        self.report_failures(&run, step);
+    }
+
+    /// The scenario has ended while this step was running.
+    pub(super) fn step_cut_off(&mut self, run: &StepAudit, step: &Step, session: &Session) {
+        self.report_failures(run, step);
+        let (now, line) = (session.world().now(), |offset| self.plan.lines.of_command(run.step, &step.run, offset));
+        match self.origins[run.step] {
+            // The last run of a repeating step is often cut off.
+            Origin::File if !self.finished[run.step] => {}
+            _ => return,
+        }
+        if session.runs_idle_load(run.terminal) {
+            let error = format!("the run ended before the first response: {}", first_line(&step.run, "load"));
+            self.warnings.add(WarningKind::IdleLoad, line(step.run.find("load").unwrap_or(0)), now, 1, error);
+        }
+        if let Some(offset) = session.next_command(run.terminal) {
+            let error = format!("never started: {}", first_line(step.run.get(offset..).unwrap_or_default(), ""));
+            self.warnings.add(WarningKind::UnfinishedStep, line(offset), now, 1, error);
+        }
+        for (index, check) in self.plan.outputs.iter().enumerate() {
+            if check.step.index == run.step && check.status == Some(0) {
+                let error = format!("step {} was still running, so it had no exit status", check.step.shown);
+                self.warnings.add(WarningKind::NoData, self.plan.lines.outputs.get(index).copied(), now, 1, error);
+            }
+        }
+    }
+
+    fn report_failures(&mut self, run: &StepAudit, step: &Step) {
+        let Some((at, failure)) = run.failures.first() else { return };
+        let (kind, line) = match self.origins[run.step] {
+            Origin::File if self.is_poll(run.step) => return,
+            Origin::File => (
+                WarningKind::FailedStep,
+                self.plan.lines.of_command(run.step, &step.run, offset_in(&step.run, failure)),
+            ),
+            Origin::Workload { line } => (WarningKind::RefusedArrival, Some(line)),
+            Origin::Setup => (WarningKind::FailedStep, None),
+            // Reports count the faults that fired.
+            Origin::Chaos => return,
+        };
+        let command =
+            if failure.command.is_empty() { "the step".to_owned() } else { format!("`{}`", clipped(&failure.command)) };
+        let mut error = format!("{command} exited with status {}", failure.status);
+        let lines: Vec<&str> = failure.output.lines().filter(|line| !line.trim().is_empty()).collect();
+        for line in &lines[lines.len().saturating_sub(QUOTED_LINES)..] {
+            error += &format!("\n{}", clipped(line));
+        }
+        self.warnings.add(kind, line, *at, 1, error);
+    }
+
+    /// An expectation has passed for lack of data. `index` counts those with `sometimes` last.
+    pub(super) fn vacuous(&mut self, index: usize, at: Time, reason: &str) {
+        let Plan { lines, sometimes, .. } = self.plan;
+        let line = lines.expectations.iter().chain(&lines.sometimes).nth(index).copied();
+        let Some(expectation) = self.plan.expectations.iter().chain(sometimes).nth(index) else { return };
+        self.warnings.add(WarningKind::NoData, line, at, 1, format!("{}: {reason}", expectation.name));
+    }
+
+    /// A numeric measure has read the statistics of no requests.
+    pub(super) fn measured_no_requests(&mut self, measure: usize, at: Time) {
+        for threshold in
+            self.plan.thresholds.iter().filter(|threshold| threshold.numeric && threshold.measure == measure)
+        {
+            let error = format!("{}: no request had completed", threshold.name);
+            self.warnings.add(WarningKind::NoData, Some(threshold.line), at, 1, error);
+        }
+    }
+
+    pub(super) fn finish(&mut self, session: &Session) -> Vec<Warning> {
+        if let Some(errors) = &session.world().env.scheduling.score_errors {
+            // `compare` replaces the scenario's score.
+            let line = self
+                .plan
+                .lines
+                .policy
+                .filter(|_| self.plan.setup.iter().filter(|line| line.starts_with("policy")).count() == 1);
+            self.warnings.add(WarningKind::FailedScore, line, errors.at, errors.count, errors.first.clone());
+        }
+        std::mem::take(&mut self.warnings.0)
+    }
+}
+
+/// The position of a failed command in its step. Its own offset is wrong if `eval`, `ssh` or a script ran it.
+fn offset_in(source: &str, failure: &FailedCommand) -> usize {
+    let program = failure.command.split_whitespace().next().unwrap_or_default();
+    match source.get(failure.offset..) {
+        Some(rest) if rest.starts_with(program) && !(failure.offset == 0 && source.contains(&failure.command)) => {
+            failure.offset
+        }
+        _ => source.find(&failure.command).unwrap_or(0),
+    }
+}
+
+/// The first line that contains `word`.
+fn first_line(text: &str, word: &str) -> String {
+    clipped(text.lines().find(|line| line.contains(word)).unwrap_or_default().trim())
+}
+
+fn clipped(line: &str) -> String {
+    let end = line.char_indices().nth(QUOTED_CHARS);
+    end.map_or_else(|| line.to_owned(), |(end, _)| format!("{}...", &line[..end]))
+}

@@ -1,0 +1,86 @@
+//! Commands that failed or did not get to run, for the warnings of a scenario.
+
+use super::terminal::Process;
+use super::{Done, Session, TerminalId};
+use crate::shell;
+
+/// Maximum number of failures that wait to be taken.
+const MAX_PENDING: usize = 1_000;
+/// How far back the command log is searched for the output of a failed command.
+const SEARCH_DEPTH: usize = 64;
+
+/// A command whose failure its script did not handle.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct FailedCommand {
+    pub(crate) terminal: TerminalId,
+    pub(crate) command: String,
+    /// See [`shell::Failure::offset`].
+    pub(crate) offset: usize,
+    pub(crate) status: i32,
+    /// What it printed, as far as that is known.
+    pub(crate) output: String,
+}
+
+impl Session {
+    /// Starts to keep failures for [`Self::take_failures`].
+    pub(crate) fn keep_failures(&mut self) {
+        self.failures.get_or_insert_default();
+    }
+
+    /// The failures since the last call.
+    pub(crate) fn take_failures(&mut self) -> Vec<FailedCommand> {
+        self.failures.as_mut().map(std::mem::take).unwrap_or_default()
+    }
+
+    pub(super) fn log_failure(&mut self, terminal: TerminalId, failure: &shell::Failure<'_>) {
+        if self.failures.as_ref().is_none_or(|failures| failures.len() >= MAX_PENDING) {
+            return;
+        }
+        let logged = self.recent_commands(terminal).find(|done| done.status == failure.status);
+        let logged = logged.filter(|_| !failure.text.is_empty());
+        if logged.is_some_and(|done| is_completed_load(done) && failure.text.starts_with("load")) {
+            return;
+        }
+        let printed = self.terminals[terminal.0].output.last().filter(|output| output.chunk.stderr);
+        let output = (failure.diagnostic)
+            .or(logged.map(|done| done.text.as_str()).filter(|text| !text.is_empty()))
+            .or(printed.map(|output| output.chunk.text.as_str()));
+        let failure = FailedCommand {
+            terminal,
+            command: failure.text.to_owned(),
+            offset: failure.offset,
+            status: failure.status,
+            output: output.unwrap_or_default().to_owned(),
+        };
+        if let Some(failures) = self.failures.as_mut().filter(|failures| !failures.contains(&failure)) {
+            failures.push(failure);
+        }
+    }
+
+    /// The latest commands of a terminal, newest first.
+    fn recent_commands(&self, terminal: TerminalId) -> impl Iterator<Item = &Done> {
+        let recent = self.done_since(self.done().saturating_sub(SEARCH_DEPTH));
+        recent.iter().rev().map(|done| &**done).filter(move |done| done.terminal == terminal)
+    }
+
+    /// Whether a terminal's last command was a `load` that sent its requests.
+    pub(crate) fn ended_with_load(&self, terminal: TerminalId) -> bool {
+        self.recent_commands(terminal).next().is_some_and(is_completed_load)
+    }
+
+    /// Whether a terminal runs a `load` of which no request has completed.
+    pub(crate) fn runs_idle_load(&self, terminal: TerminalId) -> bool {
+        let Some(Process::Load { load, .. }) = &self.terminals[terminal.0].process else { return false };
+        self.world.env.asking.loads.get(load).is_some_and(|load| load.served() + load.failed() == 0)
+    }
+
+    /// The source offset of the next command that a busy terminal has yet to start.
+    pub(crate) fn next_command(&self, terminal: TerminalId) -> Option<usize> {
+        self.terminals[terminal.0].shell.next_command()
+    }
+}
+
+/// `load` exits with 1 if a request failed. That is its result, not a failure to run.
+fn is_completed_load(done: &Done) -> bool {
+    done.words.first().is_some_and(|word| word == "load") && done.status <= 1 && !done.text.starts_with("swarmlab: ")
+}
