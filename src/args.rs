@@ -395,13 +395,13 @@ pub struct ShotArgs {
     pub lang: Option<Locale>,
 }
 
-/// A theme by its name.
+/// Parses a theme name.
 fn palette(text: &str) -> Result<Palette, String> {
     let found = PALETTES.iter().find(|(name, _)| *name == text).map(|(_, palette)| *palette);
     found.ok_or_else(|| format!("expected one of: {}", PALETTES.map(|(name, _)| name).join(", ")))
 }
 
-/// `120x40`
+/// Parses a terminal size, such as `120x40`.
 fn size(text: &str) -> Result<(u16, u16), String> {
     let parts = text.split_once('x').and_then(|(w, h)| Some((w.parse().ok()?, h.parse().ok()?)));
     let fits = |(w, h): &(u16, u16)| (1..=1_000).contains(w) && (1..=1_000).contains(h);
@@ -425,12 +425,12 @@ pub struct WhyArgs {
     pub seed: Option<u64>,
 }
 
-/// A moment as it is typed: `45s`.
+/// Parses a simulated time, such as `45s`.
 fn moment(text: &str) -> Result<Duration, String> {
     Duration::parse(text).map_err(|_| "expected a time, such as 45s or 2m10s".to_owned())
 }
 
-/// How many worlds may run at the same time.
+/// Parses the number of parallel jobs.
 fn jobs(text: &str) -> Result<NonZeroU16, String> {
     text.parse().map_err(|_| format!("expected a whole number from 1 to {}", u16::MAX))
 }

@@ -1,4 +1,4 @@
-//! One file a subcommand: reads files, calls the library, prints, and says with which status to exit.
+//! The subcommands, one per module. Each reads its input, calls the library, prints and returns an exit status.
 
 /// Prints text that contains our own terminal escape sequences. Unlike `print!`, it tolerates a closed pipe (`| head`).
 macro_rules! say_styled {
@@ -34,7 +34,7 @@ fn printable(text: &str) -> String {
     text.split('\t').map(swarmlab::report::escaped).collect::<Vec<_>>().join("\t")
 }
 
-/// Ends the program where what it says cannot be written, as on a full disk. Whoever reads no further, as `head` does, has enough.
+/// Exits if output could not be written, for example on a full disk. A closed pipe (`| head`) is not an error.
 fn said(written: std::io::Result<()>) {
     match written {
         Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {

@@ -1,14 +1,14 @@
-//! The scheduler: gives pending tasks their nodes.
+//! The scheduler, which assigns pending tasks to nodes.
 //!
-//! It watches the store, keeps its own picture of the nodes (`mirror`) and two sets of tasks: those without a node, and
-//! those that came with one (of global services) and must be confirmed. When commits have paused for 50 ms it asks for its
-//! turn and decides on all of them: in groups of one service and spec, filters first (`filter`), then preferences
-//! (`preference`), then the comparison of nodes (`ranking`). The scheduler never moves an assigned task.
+//! It watches the store and keeps a cache of the nodes (`mirror`) and two sets of tasks: unassigned ones, and
+//! preassigned ones (of global services), which only need confirming. After 50 ms without a commit it requests a write
+//! turn and schedules all of them, grouped by service and spec version. It applies filters (`filter`), then placement
+//! preferences (`preference`), then node ranking (`ranking`). It never moves an assigned task.
 //!
-//! Not here: creating, restarting and stopping tasks (`orchestrator`), and running them (`agent`). Volumes are not modelled.
+//! Tasks are created, restarted and stopped by the `orchestrator`, and run by the `agent`. Volumes are not modelled.
 //!
-//! One difference from the real code, which decides on its copy and may find, when it writes, that a task has changed; it then
-//! undoes the decision and tries again. Here it decides while it holds the turn, so no decision fails.
+//! SwarmKit decides on its cache and rolls a decision back if the task has changed by the time it writes. Here
+//! decisions are made during the write turn, so they cannot conflict.
 //!
 //! Source: control-plane.md §3; SwarmKit's `manager/scheduler/`.
 
@@ -54,18 +54,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-/// How long commits must have paused before it decides...
+/// How long the scheduler waits after the latest commit.
 const DEBOUNCE: Duration = Duration::from_millis(50);
-/// ... unless they have gone on for so long.
+/// The longest that a stream of commits can delay scheduling.
 const MAX_LATENCY: Duration = Duration::from_secs(1);
 
 const ASSIGNED: &str = "scheduler assigned task to node";
 const CONFIRMED: &str = "scheduler confirmed task can run on preassigned node";
 
-/// States in which a task takes up resources or waits to.
+/// States in which a task holds resources or is waiting for them.
 const ALIVE: RangeInclusive<TaskState> = TaskState::Pending..=TaskState::Running;
 
-/// The scheduler of one leader.
+/// The scheduler's state for one leadership term.
 #[derive(Clone, Debug)]
 pub struct Scheduler {
     ties: Ties,
@@ -76,31 +76,31 @@ pub struct Scheduler {
     nominated: BTreeMap<TaskKey, NodeKey>,
     draws: Option<Stream>,
     mirror: Mirror,
-    /// Tasks without a node, as they came and perhaps twice: a tick sorts them and drops what has changed.
+    /// Tasks without a node, in arrival order. Each tick drops duplicates and stale entries.
     unassigned: Vec<TaskKey>,
-    /// The real one's map of them has held so many that it is ordered by hash, for good.
+    /// Whether SwarmKit's map of unassigned tasks has outgrown one Go map group, after which it iterates in hash order.
     crowded: bool,
-    /// Tasks that came with their node and are not confirmed.
+    /// Preassigned tasks awaiting confirmation.
     preassigned: BTreeSet<TaskKey>,
-    /// Something has happened that may let a task be placed.
+    /// Whether an event since the last tick may have made a task schedulable.
     tick_required: bool,
-    /// The turn that was asked for is to place tasks, not only to confirm some.
+    /// Whether the requested write turn also schedules unassigned tasks, besides confirming preassigned ones.
     tick_granted: bool,
     debounce: Option<Debounce>,
-    /// An alarm is set. It rings at or before the end of the debounce, which only moves away.
+    /// Whether a timer is pending. It fires no later than the debounce deadline, which only moves forward.
     armed: bool,
     #[cfg(any(test, feature = "mutants"))]
     mutant: Option<Mutant>,
 }
 
-/// Commits are coming in.
+/// The debounce window of a burst of commits.
 #[derive(Clone, Copy, Debug)]
 struct Debounce {
     started_at: Time,
     due: Time,
 }
 
-/// Tasks of one service and spec.
+/// Tasks with the same service and spec version.
 struct Group {
     service: ServiceKey,
     spec_version: u64,
@@ -109,7 +109,7 @@ struct Group {
 }
 
 impl Group {
-    /// That of a task, without any.
+    /// Creates an empty group for the task's service and spec version.
     fn of(task: &Task) -> Self {
         let name = task.service_name.clone();
         Self { service: task.service, spec_version: task.spec_version, name, tasks: Vec::new() }
@@ -117,7 +117,7 @@ impl Group {
 }
 
 impl Scheduler {
-    /// Starts on a new leader: loads what is stored and asks for its turn if there is something to decide.
+    /// Loads the store on a new leader, and requests a write turn if any task needs scheduling.
     pub fn start(ties: Ties, state: &State, _now: Time, out: &mut Outbox) -> Self {
         let mut scheduler = Self {
             ties,
@@ -137,13 +137,14 @@ impl Scheduler {
             mutant: None,
         };
         let mut nodes: Vec<_> = state.nodes.values().collect();
-        // As they come from the store.
+        // SwarmKit's store lists nodes by ID.
         nodes.sort_by_key(|node| node.id);
         for node in nodes {
             scheduler.mirror.put_node(node);
         }
         for task in state.tasks.values() {
-            // One that was told to stop before it had a node is left to the reaper. (While running, such are not left out.)
+            // Skip pending tasks that are already marked for shutdown; the reaper handles them. The watch path does not
+            // skip them.
             let abandoned = task.status.state == TaskState::Pending && task.desired > TaskState::Complete;
             if ALIVE.contains(&task.status.state) && !abandoned {
                 scheduler.accept(task);
@@ -153,7 +154,7 @@ impl Scheduler {
         scheduler
     }
 
-    /// Ranks nodes by another rule from now on.
+    /// Sets the policy used to rank nodes.
     pub fn set_policy(&mut self, policy: Policy) {
         self.set_strategy(Strategy::Docker(policy));
     }
@@ -166,18 +167,18 @@ impl Scheduler {
         self.score_errors.take()
     }
 
-    /// Breaks ties in this way from now on.
+    /// Replaces the tie-breaking order.
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw(&mut self, ties: Ties) {
         self.ties = ties;
     }
 
-    /// What a policy that draws draws from; without it the first node is taken.
+    /// Sets the random stream for randomised policies. Without one, they pick the first node.
     pub fn set_draws(&mut self, draws: Stream) {
         self.draws = Some(draws);
     }
 
-    /// The store has changed.
+    /// Handles a store event.
     pub fn watch(&mut self, event: &Event, _state: &State, now: Time, out: &mut Outbox) {
         match event {
             Event::Task { new: Some(task), .. } => self.task_written(task, now),
@@ -191,7 +192,8 @@ impl Scheduler {
                 self.mirror.put_node(node);
                 self.tick_required = true;
             }
-            // No tick: a node less lets no task be placed. Pending messages that counted it stay as they are.
+            // Deleting a node cannot make a task schedulable, so there is no tick. Pending tasks keep their old error
+            // messages.
             Event::Node { old: Some(node), new: None } => self.mirror.remove_node(node.key),
             Event::Commit => self.committed(now, out),
             _ => {}
@@ -217,7 +219,7 @@ impl Scheduler {
         }
     }
 
-    /// Takes in a task that is alive; says whether it wants a node.
+    /// Tracks a live task. Returns true if it needs a node.
     fn accept(&mut self, task: &Task) -> bool {
         match (task.node, task.status.state) {
             (None, _) => {
@@ -259,7 +261,7 @@ impl Scheduler {
         }
     }
 
-    /// Its alarm has rung.
+    /// Handles the debounce timer.
     pub fn alarm(&mut self, _state: &State, now: Time, out: &mut Outbox) {
         self.armed = false;
         match self.debounce {
@@ -272,7 +274,7 @@ impl Scheduler {
         }
     }
 
-    /// Asks for the turn if there is something to decide.
+    /// Requests a write turn if there is work to do.
     fn schedule(&mut self, out: &mut Outbox) {
         if std::mem::take(&mut self.tick_required) && !self.unassigned.is_empty() {
             self.tick_granted = true;
@@ -282,7 +284,7 @@ impl Scheduler {
         }
     }
 
-    /// It is the scheduler's turn to write: one tick, tasks that came with their node first.
+    /// Runs one tick during the scheduler's write turn, starting with the preassigned tasks.
     pub fn write(&mut self, tx: &mut Transaction) {
         self.confirm(tx);
         if std::mem::take(&mut self.tick_granted) {
@@ -298,7 +300,7 @@ impl Scheduler {
         }
     }
 
-    /// A task's filters.
+    /// Builds the filter pipeline for a task.
     fn load(&self, task: Arc<Task>) -> Pipeline {
         #[cfg_attr(not(any(test, feature = "mutants")), allow(unused_mut))]
         let mut pipeline = Pipeline::new(task);
@@ -309,13 +311,13 @@ impl Scheduler {
         pipeline
     }
 
-    /// Confirms the tasks that came with their node where that passes the filters.
+    /// Assigns each preassigned task whose node passes the filters.
     fn confirm(&mut self, tx: &mut Transaction) {
         let mut tasks: Vec<_> = self.preassigned.iter().copied().collect();
         self.ties.walk(&mut tasks, false);
         for key in tasks {
             let Some(task) = tx.state().tasks.get(key).cloned() else { continue };
-            // A node that is not known gets no verdict.
+            // A task on an unknown node stays pending, without an error.
             let Some((node, info)) = task.node.and_then(|node| Some((node, self.mirror.nodes.get(node)?))) else {
                 continue;
             };
@@ -342,8 +344,8 @@ impl Scheduler {
         }
     }
 
-    /// Takes all tasks without a node, by service and spec: services by name, tasks by slot, then oldest first; or as the real
-    /// one ranges over its maps of tasks, of groups, and of a group's tasks.
+    /// Drains the unassigned tasks into groups. With natural ties, groups are ordered by service name, and tasks by
+    /// slot and then age. Otherwise the order mimics SwarmKit's iteration over Go maps.
     fn groups(&mut self, state: &State) -> Vec<Group> {
         let mut waiting: Vec<_> = std::mem::take(&mut self.unassigned)
             .into_iter()
@@ -413,18 +415,18 @@ impl Scheduler {
         passes
     }
 
-    /// Places one group, and says of the rest why there is no node for it.
+    /// Schedules one group, and records an error on each task that has no suitable node.
     fn place(&mut self, group: &Group, tx: &mut Transaction) {
-        // Any task of the group: SwarmKit takes them to be equal in all that filters look at. (Their ports are not always.)
+        // Like SwarmKit, filter on one task for the whole group, even though the tasks' ports may differ.
         let Some(first) = group.tasks.first().and_then(|&key| tx.state().tasks.get(key)).cloned() else { return };
         let mut placement = self.placement(&first, &group.tasks, tx);
         placement.run(&first);
         let (placed, pipeline) = (placement.placed, placement.pipeline);
         let rest = &group.tasks[placed..];
-        // Without its service a task is forgotten.
+        // Tasks of a deleted service are not requeued.
         let Some(service) = tx.state().services.get(group.service).filter(|_| !rest.is_empty()) else { return };
         if service.spec_version > group.spec_version {
-            // Of an older spec: nobody waits for them any more, and those that were told to stop have now stopped.
+            // Tasks of an outdated spec are not requeued. Those marked for shutdown go straight to `Shutdown`.
             for &key in rest {
                 let Some(task) = tx.state().tasks.get(key) else { continue };
                 if task.status.state == TaskState::Pending && task.desired >= TaskState::Shutdown {
@@ -448,7 +450,7 @@ impl Scheduler {
     }
 }
 
-/// Writes why a task has no node, unless that is what it says already.
+/// Sets a task's scheduling error, unless it is unchanged.
 fn put_unplaceable(task: &Task, err: &Arc<str>, tx: &mut Transaction) {
     if task.status.err.as_ref() != Some(err) {
         let mut unplaceable = task.clone();

@@ -1,4 +1,4 @@
-//! A manager's interface to its host: what it is lent for one step, and the outputs that it returns.
+//! A manager's interface to its host: the context that it borrows for one step, and the outputs that it returns.
 
 use super::RaftDisk;
 use crate::engine::{Duration, EventId, Seed, Time};
@@ -19,7 +19,7 @@ use crate::swarm::store::{Event, Lineage, LineageId, Proposal, State};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Everything outside a manager that one of its steps can use.
+/// The host resources available to a manager during one step.
 pub(crate) struct Context<'a> {
     pub(crate) host: HostId,
     pub(crate) boot: Boot,
@@ -31,7 +31,7 @@ pub(crate) struct Context<'a> {
     /// The exact choice within the policy's family, if one was made.
     pub(crate) strategy: Option<&'a Strategy>,
     pub(crate) rebalancing: &'a Rebalancing,
-    /// For the state of its own connections. Messages are outputs.
+    /// Read-only, for checking the manager's own connections. Messages are sent as outputs.
     pub(crate) net: &'a Net,
     pub(crate) names: &'a [Arc<str>],
     /// The first objects of a cluster that this host has created.
@@ -59,11 +59,11 @@ pub(crate) struct Storage<'a> {
     pub(crate) full: bool,
 }
 
-/// What a manager asks of its host, to be carried out in order.
+/// An effect for the host to perform, in order.
 #[derive(Clone, Debug)]
 pub(crate) enum Output {
     Send(Arc<Packet>),
-    /// Set an alarm for the leader of a term, by the host's monotonic clock.
+    /// Set a timer for the leader of a term, on the host's monotonic clock.
     Alarm(Term, Alarm, Time),
     /// Flush the pending Raft write, and report when that is done.
     Flush,

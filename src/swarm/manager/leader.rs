@@ -1,8 +1,8 @@
-//! What only the leader runs: its loops, and the one turn to write that they share.
+//! The leader's control loops and the write turn that serialises their store updates.
 //!
-//! A loop that wants to write asks for the turn and is re-entered with the store as it is when its turn comes; what it
-//! writes becomes proposals, one after the other, and the turn is held until they are committed or leadership is lost.
-//! All of this is memory: a leader that stops takes it along.
+//! A loop requests the turn and, once it is granted, runs against the current store. Its changes are proposed in
+//! sequential batches, and it holds the turn until they commit or leadership is lost. All of this state is in memory
+//! and is dropped when the leader steps down.
 //!
 //! Source: control-plane.md §0, §11; raft-and-security.md §1.4, §7.
 
@@ -36,34 +36,31 @@ use crate::swarm::scheduler::{Scheduler, Ties};
 use crate::swarm::store::{Change, Event as StoreEvent, Proposal, ProposalKind, State, Transaction, Why};
 use std::sync::Arc;
 
-/// Changes in one proposal of a batch writer, at most.
+/// The maximum number of changes per proposal for batching writers.
 const BATCH: usize = 200;
 
-/// The leader's loops.
+/// The state of a manager while it is the leader.
 #[derive(Clone, Debug)]
 pub struct Leader {
-    /// In which term it leads: alarms of another term are void.
+    /// The Raft term. Timers from other terms are ignored.
     pub term: Term,
-    /// Since when.
+    /// When leadership began, on the host's monotonic clock.
     pub since: Time,
     waiting: VecDeque<Writer>,
     queued: BTreeSet<Writer>,
     turn: Option<Turn>,
-    /// Every agent's other end.
+    /// The dispatcher, which serves the agents' sessions.
     pub dispatcher: Dispatcher,
-    /// Who passes on what tasks have written.
     broker: LogBroker,
-    /// Who signs certificates.
     ca: CaServer,
-    /// The loops that SwarmKit starts with the leader.
+    /// `None` until the setup write has finished.
     loops: Option<Loops>,
     calls: BTreeMap<u64, LeaderCall>,
     next_call: u64,
-    /// Changes of the set of Raft members.
+    /// Raft membership changes in progress.
     pub(super) members: Members,
-    /// What it must keep to.
     checks: LeaderChecks,
-    /// When it last handed its leadership on because a writer was stuck.
+    /// When leadership was last transferred because a writer was stuck.
     pub(super) unwedged: Option<Time>,
 }
 
@@ -80,27 +77,27 @@ struct Loops {
 #[derive(Clone, Debug)]
 struct Turn {
     writer: Writer,
-    /// The proposal that is being committed.
+    /// The ID of the proposal in flight.
     proposal: u64,
     since: Time,
-    /// For a request: the notable event that led to it.
+    /// For an API request, the trace event that caused it.
     asked_by: Option<EventId>,
-    /// What is to be proposed after it.
+    /// The batches still to be proposed.
     rest: VecDeque<Vec<(Change, Why)>>,
 }
 
 impl Leader {
-    /// Since when somebody has held the turn.
+    /// When the current write turn began, if there is one.
     pub(super) fn turn_since(&self) -> Option<Time> {
         self.turn.as_ref().map(|turn| turn.since)
     }
 
-    /// Of a request's proposal: the notable event that led to it.
+    /// The trace event that caused a proposal, if it came from an API request.
     pub(super) fn asked_by(&self, proposal: u64) -> Option<EventId> {
         self.turn.as_ref().filter(|turn| turn.proposal == proposal).and_then(|turn| turn.asked_by)
     }
 
-    /// What it breaks if it is at rest.
+    /// Checks the quiescent-state invariants if no write is running or queued, and returns the first violation.
     pub fn broken_at_rest(&self, state: &State, ids: &Ids, now: Time) -> Option<(&'static str, String)> {
         let loops = self.loops.as_ref().filter(|_| self.turn.is_none() && self.waiting.is_empty())?;
         broken_at_rest(state, &loops.orchestrators, ids, self.checks.changed(), now)
@@ -139,45 +136,45 @@ impl Leader {
 }
 
 impl Leader {
-    /// The scheduler, while its loops run.
+    /// The scheduler, if the control loops have started.
     pub fn scheduler(&self) -> Option<&Scheduler> {
         self.loops.as_ref().map(|loops| &loops.scheduler)
     }
 
-    /// What a task's delayed start waits for, while its loops run.
+    /// The conditions that a task's delayed start is waiting for.
     pub fn waits(&self, task: TaskKey) -> Option<Waits> {
         self.loops.as_ref()?.orchestrators.waits(task)
     }
 
-    /// The new tasks that a service's rolling update waits for, while its loops run.
+    /// The new tasks that a service's rolling update is waiting for.
     pub fn update_awaits(&self, service: ServiceKey) -> Vec<TaskKey> {
         self.loops.as_ref().map_or_else(Vec::new, |loops| loops.orchestrators.update_awaits(service))
     }
 
-    /// The time that a service's rolling update lets pass, while its loops run.
+    /// The delay that a service's rolling update is currently waiting out.
     pub fn update_pause(&self, service: ServiceKey) -> Option<UpdatePause> {
         self.loops.as_ref()?.orchestrators.update_pause(service)
     }
 
-    /// Whether its loops run, and none of them works on an update of a service.
+    /// Whether the control loops are running, no write is in flight, and the service has no active updater.
     pub fn updates_nothing(&self, service: ServiceKey) -> bool {
         self.loops.as_ref().is_some_and(|loops| !loops.orchestrators.is_updating(service)) && self.turn.is_none()
     }
 
-    /// Whether the scheduler's turn to write began at that moment and is not over.
+    /// Whether the scheduler still holds the write turn that began at `since`.
     pub fn scheduler_writes(&self, since: Time) -> bool {
         self.turn.as_ref().is_some_and(|turn| turn.writer == Writer::Scheduler && turn.since == since)
     }
 }
 
 impl Manager {
-    /// The member has been elected and has applied its log: the leader's work begins.
+    /// Starts the leader's components once the newly elected member has applied its log.
     #[inline(never)]
     pub(super) fn leader_start(&mut self, cx: &mut Context<'_>) {
         let now = cx.monotonic();
         let term = self.raft.term();
         cx.trace(Trace::Leads { term });
-        // The dispatcher of a leader whose cluster is not yet made has nothing to do until it is.
+        // The dispatcher can start before the cluster object exists; it is idle until then.
         let dispatcher = Dispatcher::start(cx.seed, term, &self.state, now, cx.loops);
         let mut leader = Leader {
             term,
@@ -248,7 +245,7 @@ impl Manager {
         self.leader_drain(cx);
     }
 
-    /// Leadership is lost: the loops stop, and what they had in memory is gone.
+    /// Stops the control loops and fails pending calls after leadership is lost.
     #[inline(never)]
     pub(crate) fn leader_stop(&mut self, cx: &mut Context<'_>) {
         let Some(mut leader) = self.leader.take() else { return };
@@ -266,7 +263,7 @@ impl Manager {
         leader.members.stop(cx);
     }
 
-    /// Raft did not even take a proposal.
+    /// Handles a proposal that Raft dropped.
     pub(super) fn leader_proposal_lost(&mut self, proposal: u64, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         let Some(turn) = leader.turn.take_if(|turn| turn.proposal == proposal) else { return };
@@ -277,7 +274,7 @@ impl Manager {
         }
     }
 
-    /// Turns what the loops have asked for into outputs.
+    /// Queues the loops' turn requests, and emits their timers and messages.
     pub(super) fn leader_drain(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         if !cx.loops.turns.is_empty() {
@@ -296,10 +293,10 @@ impl Manager {
         self.leader_log_drain(cx);
     }
 
-    /// An alarm of the leader's loops.
+    /// Handles a control loop's timer.
     pub(crate) fn leader_alarm(&mut self, term: Term, alarm: Alarm, at: Time, cx: &mut Context<'_>) {
         if cx.monotonic() < at {
-            // The clock has been slowed since it was set.
+            // The host's clock was slowed after the timer was set.
             return cx.emit(Output::Alarm(term, alarm, at));
         }
         let (state, now) = (&*self.state, cx.monotonic());
@@ -320,7 +317,7 @@ impl Manager {
         match (alarm, &mut leader.loops) {
             (Alarm::DispatcherFlush | Alarm::Heartbeat(_) | Alarm::Assignments(_) | Alarm::Orphan(_), _) => {
                 leader.dispatcher.alarm(alarm, state, now, cx.loops);
-                // The end of its session is said to a node that may not be there to hear it.
+                // The session close is sent to a node that may be unreachable.
                 if let Alarm::Heartbeat(node) = alarm
                     && !leader.dispatcher.hears_from(node)
                 {
@@ -342,7 +339,7 @@ impl Manager {
         self.leader_grant(cx);
     }
 
-    /// A message from an agent reached the leader.
+    /// Handles a message from an agent.
     pub(crate) fn leader_from_agent(&mut self, route: Route, message: &ToDispatcher, cx: &mut Context<'_>) {
         if !self.admit(route, message, cx) {
             return;
@@ -357,7 +354,7 @@ impl Manager {
         self.leader_grant(cx);
     }
 
-    /// A node asks for another certificate.
+    /// Handles a certificate renewal request.
     pub(crate) fn leader_renew(&mut self, call: RenewCall, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         leader.ca.receive(call, cx.loops);
@@ -365,7 +362,7 @@ impl Manager {
         self.leader_grant(cx);
     }
 
-    /// Gives the turn to the next who waits for it, again and again until somebody really writes.
+    /// Grants the write turn to queued writers in order, until one of them proposes changes.
     #[inline]
     pub(super) fn leader_grant(&mut self, cx: &mut Context<'_>) {
         while self.leader.as_ref().is_some_and(|leader| leader.turn.is_none() && !leader.waiting.is_empty()) {
@@ -376,7 +373,7 @@ impl Manager {
     #[inline(never)]
     fn grant_next(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &self.leader else { return };
-        // Only requests look at it.
+        // Only API requests need the membership view.
         let asks = matches!(leader.waiting.front(), Some(Writer::Api(_)));
         let view = if asks { self.members_view() } else { MembersView::default() };
         let Some(leader) = &mut self.leader else { return };
@@ -440,7 +437,7 @@ impl Manager {
         self.leader_propose(turn, first, cx);
     }
 
-    /// The notable event that led to a request.
+    /// The trace event that caused a writer's API request.
     fn asked_by(&self, writer: Writer) -> Option<EventId> {
         let (Writer::Api(call) | Writer::Join(call)) = writer else { return None };
         let leader = self.leader.as_ref()?;
@@ -457,7 +454,7 @@ impl Manager {
         self.input(Input::Propose(proposal), cx);
     }
 
-    /// A proposal was committed and applied: the loops are told, and its writer goes on.
+    /// Publishes a committed proposal's events to the loops, then proposes the writer's next batch or ends its turn.
     pub(super) fn leader_committed(&mut self, proposal: u64, events: &[StoreEvent], cx: &mut Context<'_>) {
         let (state, now) = (&*self.state, cx.monotonic());
         let Some(leader) = &mut self.leader else { return };

@@ -1,7 +1,7 @@
-//! Placement of one group: tasks of the same spec, spread over branches and then over nodes.
+//! Placement of one task group: spreads its tasks over the preference tree, then over the nodes of each leaf.
 //!
-//! A group is placed in one go: the nodes are looked at once, and the cost of a task does not grow with their number.
-//! The decisions are written at once and taken on the mirror, where the next group sees them.
+//! Nodes are scanned once per group, so the cost per task does not grow with the cluster. Each assignment is written to
+//! the transaction and the node cache immediately, so later groups see it.
 //!
 //! Source: control-plane.md §3.5, §3.7; SwarmKit's `scheduleTaskGroup` and what it calls.
 
@@ -19,47 +19,48 @@ use std::collections::binary_heap::PeekMut;
 use std::collections::{BTreeSet, BinaryHeap};
 use std::sync::Arc;
 
-/// The placement of one group.
+/// The state of scheduling one task group.
 pub(super) struct Placement<'a, 'b, 's> {
     pub(super) mirror: &'a mut Mirror,
     pub(super) tx: &'a mut Transaction<'s>,
     pub(super) ties: &'a mut Ties,
     pub(super) ranking: Ranking,
     pub(super) score_errors: &'a mut Option<ScoreErrors>,
-    /// For a policy that draws.
+    /// The random stream for randomised policies.
     pub(super) draws: &'a mut Option<Stream>,
-    /// Loaded with one task that stands for all.
+    /// The filters for one representative task of the group.
     pub(super) pipeline: Pipeline,
-    /// The group: all of one service and one version of its spec.
+    /// The tasks to place, which share a service and spec version.
     pub(super) tasks: &'b [TaskKey],
-    /// How many of them have their node.
+    /// How many of `tasks` have been assigned.
     pub(super) placed: usize,
     pub(super) service: ServiceKey,
-    /// Nodes that passed the filters when they were looked at.
+    /// How many nodes passed the filters during the scan.
     pub(super) candidates: u32,
-    /// Nodes that each filter stopped then.
+    /// How many nodes each filter rejected during the scan.
     pub(super) stopped: [u16; 7],
 }
 
 impl Placement<'_, '_, '_> {
-    /// Places what can be placed; `task` is one of the group.
+    /// Places as many tasks as possible. `task` is a representative of the group.
     pub(super) fn run(&mut self, task: &Task) {
         let mut tree = self.collect(&task.spec.preferences);
         self.stopped = self.pipeline.seen();
         self.spread(&mut tree, 0, self.tasks.len() as i64);
     }
 
-    /// Looks at every node once and keeps as many of the best in each leaf as there are tasks.
+    /// Builds the decision tree in one scan, keeping the best N nodes per leaf for a group of N tasks.
     fn collect(&mut self, preferences: &[Arc<str>]) -> Tree {
         let policy = self.ranking.strategy.family();
         let mut tree = Tree::new();
         let order = self.ties.nodes(&self.mirror.order, &self.mirror.slots);
         let natural = self.ties.are_natural() || policy != Policy::Swarm;
         let counts = self.mirror.of_service(self.service);
-        // The best few nodes are not enough for a policy that draws, or whose placements change the ranks of other nodes.
+        // Keep every node if the policy is random, or if an assignment changes the ranks of other nodes.
         let needs_all = policy == Policy::Random || self.ranking.strategy.reads_zone_replicas();
         let kept = if needs_all { usize::MAX } else { self.tasks.len() };
-        // The worst that a tree of one leaf keeps when it is full: most nodes are no better, which their load alone tells.
+        // Fast path without preferences: once the only leaf is full, skip nodes whose load alone shows that they cannot
+        // beat its worst node.
         let mut bar = None;
         for (place, &key) in order.iter().enumerate() {
             let of_service = counts.get(key.index()).copied().unwrap_or(0);
@@ -96,17 +97,18 @@ impl Placement<'_, '_, '_> {
         tree
     }
 
-    /// Places about `wanted` tasks below a branch and says how many.
+    /// Places about `wanted` tasks under a branch, and returns the number placed.
     ///
-    /// Two quirks are kept, both where a branch has more than its share already: the others are then asked to level up to a
-    /// height that the tasks do not reach, so the first of them takes too many; and an inner branch may place more than it was asked.
+    /// Two SwarmKit quirks are preserved for the case where a branch already exceeds its share. The target level is
+    /// then too high for the other branches, so the first of them gets too many tasks; and an inner branch may place
+    /// more than `wanted`.
     fn spread(&mut self, tree: &mut Tree, branch: usize, wanted: i64) -> i64 {
         if tree.branches[branch].children.is_empty() {
             return self.fill(&mut tree.branches[branch].leaf, wanted);
         }
         let mut children = tree.branches[branch].children.clone();
         if !self.ties.are_natural() {
-            // In the order in which they were met.
+            // Start from insertion order.
             children.sort_unstable();
         }
         let mut full = BTreeSet::new();
@@ -115,7 +117,7 @@ impl Placement<'_, '_, '_> {
         let mut progress = true;
         while placed != wanted && full.len() != children.len() && progress {
             let open = (children.len() - full.len()) as i64;
-            // Both may be negative, as in Go, once more was placed than wanted.
+            // As in SwarmKit, both can be negative once `placed` exceeds `wanted`.
             let (level, mut odd) = ((usable + wanted - placed) / open, (usable + wanted - placed) % open);
             progress = false;
             let mut round = children.clone();
@@ -140,7 +142,7 @@ impl Placement<'_, '_, '_> {
         placed
     }
 
-    /// Fills the nodes of a leaf with up to `wanted` tasks and says with how many.
+    /// Places up to `wanted` tasks on the nodes of a leaf, and returns the number placed.
     fn fill(&mut self, leaf: &mut Leaf, wanted: i64) -> i64 {
         if self.ranking.strategy.reads_zone_replicas() {
             // Other branches may have placed tasks in the same zones.
@@ -167,7 +169,8 @@ impl Placement<'_, '_, '_> {
             if placed == wanted {
                 break;
             }
-            // The first pass levels the nodes from the emptiest up: it stays until the next one is better. Then in turn.
+            // The first pass stays on a node until the next one ranks better, which levels the load. Later passes are
+            // round-robin.
             if at + 1 >= count || nodes[at + 1].rank < nodes[at].rank {
                 at += 1;
             }
@@ -203,7 +206,7 @@ impl Placement<'_, '_, '_> {
         placed
     }
 
-    /// Draws a node that passes the filters, and drops those found not to.
+    /// Picks a random node that passes the filters, removing any that fail from `open`.
     fn draw(&mut self, open: &mut Vec<NodeKey>) -> Option<NodeKey> {
         while !open.is_empty() {
             let drawn = self.draws.as_mut().map_or(0, |draws| draws.below(open.len() as u64) as usize);
@@ -215,7 +218,7 @@ impl Placement<'_, '_, '_> {
         None
     }
 
-    /// The same as the first Swarm did, which knew no groups: each task on the node that is best now.
+    /// Places each task on the currently best node, like Swarm Classic, which had no task groups.
     fn fill_one_by_one(&mut self, nodes: &[Candidate], wanted: i64) -> i64 {
         let mut open: BinaryHeap<_> = nodes.iter().cloned().map(Reverse).collect();
         let mut placed = 0;

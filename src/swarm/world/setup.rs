@@ -1,4 +1,4 @@
-//! How a world begins: hosts, wires, and perhaps a swarm that is there from the first.
+//! World construction: the hosts, the network and an optional pre-formed swarm.
 
 use super::check::Checks;
 use super::disk::{Disk, NodeIdentity};
@@ -20,35 +20,35 @@ use crate::swarm::store::{Lineage, LineageId};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// One host to be.
+/// The configuration of one host.
 #[derive(Clone, Debug)]
 pub struct HostSpec {
-    /// Its name.
+    /// The hostname.
     pub name: String,
-    /// What it is in the swarm that is there from the first; `None`: not in it.
+    /// The host's role in the initial swarm, or `None` if it is not a member.
     pub role: Option<Role>,
     /// Node labels.
     pub labels: Labels,
     /// Engine labels.
     pub engine_labels: Labels,
-    /// What its daemon was told of generic resources.
+    /// Generic resources from the daemon's configuration.
     pub generic: Vec<Generic>,
-    /// Billionths of a CPU.
+    /// CPU capacity, in billionths of a CPU.
     pub nano_cpus: i64,
-    /// Bytes.
+    /// Memory capacity, in bytes.
     pub memory_bytes: i64,
-    /// `linux`
+    /// The operating system, such as `linux`.
     pub os: String,
-    /// `x86_64`
+    /// The CPU architecture, such as `x86_64`.
     pub arch: String,
-    /// Its address; `None`: the next of 10.90.0.0/24's hosts for its role.
+    /// The IP address. `None` takes the next free address in the role's range of 10.90.0.0/24.
     pub address: Option<Ipv4Addr>,
-    /// Whether it may have tasks.
+    /// The node's initial availability.
     pub availability: Availability,
 }
 
 impl HostSpec {
-    /// A usual machine: 4 CPUs, 8 GB.
+    /// Creates a Linux x86-64 host with 4 CPUs and 8 GB of memory.
     pub fn new(name: impl Into<String>, role: Option<Role>) -> Self {
         Self {
             name: name.into(),
@@ -66,29 +66,29 @@ impl HostSpec {
     }
 }
 
-/// Everything that a world begins with.
+/// The initial configuration of a world.
 #[derive(Clone, Debug)]
 pub struct DataCentre {
-    /// Seed of all chance.
+    /// The seed for all randomness.
     pub seed: Seed,
-    /// Hosts, in order.
+    /// The hosts, indexed by `HostId`.
     pub hosts: Vec<HostSpec>,
-    /// Between any two of them.
+    /// The default link between any two hosts.
     pub link: LinkSpec,
-    /// Timers and switches.
+    /// Timeouts and feature switches.
     pub settings: Settings,
-    /// How images behave.
+    /// The images and their simulated behaviour.
     pub catalogue: Catalogue,
-    /// Which event queue; the run is the same with either.
+    /// The event queue implementation, which does not affect results.
     pub queue: QueueKind,
-    /// Records that the trace keeps whole.
+    /// How many of the latest records the trace keeps in full.
     pub trace_window: usize,
-    /// Where the run has to stop.
+    /// The limits at which the run is stopped.
     pub limits: Limits,
 }
 
 impl DataCentre {
-    /// Managers m1, m2, .. and workers w1, w2, .. of one swarm.
+    /// A swarm with managers m1, m2, ... and workers w1, w2, ...
     pub fn swarm(seed: u64, managers: usize, workers: usize) -> Self {
         let named = |letter: char, count: usize, role: Role| {
             (1..=count).map(move |number| HostSpec::new(format!("{letter}{number}"), Some(role)))
@@ -96,12 +96,12 @@ impl DataCentre {
         Self::of(seed, named('m', managers, Role::Manager).chain(named('w', workers, Role::Worker)).collect())
     }
 
-    /// Machines h1, h2, .. with no swarm yet.
+    /// Standalone hosts h1, h2, ... with no swarm.
     pub fn machines(seed: u64, hosts: usize) -> Self {
         Self::of(seed, (1..=hosts).map(|number| HostSpec::new(format!("h{number}"), None)).collect())
     }
 
-    /// These hosts, with the usual wires.
+    /// The given hosts, with default links and settings.
     pub fn of(seed: u64, hosts: Vec<HostSpec>) -> Self {
         Self {
             seed: Seed(seed),
@@ -122,11 +122,11 @@ impl DataCentre {
     }
 }
 
-/// The data centre is switched on so long before the story begins, so that a swarm stands when it does.
+/// How long before time zero the hosts boot, so that the swarm is ready when the scenario starts.
 const BOOT: Duration = Duration::from_secs(30);
 
 impl World {
-    /// Switches a data centre on and lets it come to rest; the clock then shows zero.
+    /// Boots the hosts and runs the simulation up to time zero.
     pub fn new(spec: &DataCentre) -> Self {
         Self::with_trace(spec, true)
     }
@@ -145,7 +145,7 @@ impl World {
         world
     }
 
-    /// A data centre at the moment when it is switched on.
+    /// Builds the world as it is at boot time.
     fn at_boot(spec: &DataCentre) -> Self {
         let mut net = Net::new(spec.seed, spec.hosts.len(), spec.link);
         let names: Arc<[Arc<str>]> = spec.hosts.iter().map(|host| Arc::from(host.name.as_str())).collect();
@@ -230,7 +230,7 @@ impl World {
         world
     }
 
-    /// Writes onto the disks what the members of a swarm that has stood for a while have there.
+    /// Writes the on-disk state of an established swarm to each member: identity, certificate and Raft log.
     fn found_swarm(&mut self, spec: &DataCentre, hosts: &mut [Arc<Host>]) {
         let env = &mut self.env;
         let members: Vec<_> = spec.hosts.iter().zip(hosts.iter()).filter(|(spec, _)| spec.role.is_some()).collect();
@@ -290,7 +290,7 @@ impl World {
             let (host, env) = self.host_mut(id);
             host.start_swarm(env);
             if host.manager.is_some() && std::mem::take(&mut first) {
-                // The swarm has stood for a while: its first manager leads.
+                // Make the first manager the initial leader.
                 host.manager_input(Input::Campaign, env);
             }
         }
@@ -299,7 +299,7 @@ impl World {
 
 fn next_address(number: &mut u8, host: usize) -> Ipv4Addr {
     let taken = *number;
-    // Beyond a hundred of a kind the third byte counts on.
+    // Once a role's range is used up, addresses come from 10.90.1.0 onwards, by host index.
     *number = number.wrapping_add(1);
     if taken < 201 && host < 200 {
         Ipv4Addr::new(10, 90, 0, taken)
