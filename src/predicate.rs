@@ -1,13 +1,12 @@
-//! Conditions over the picture of a world, written in CEL.
+//! Conditions on the observed state of a world, written in CEL.
 //!
-//! The text is parsed by the `cel` crate; the rest is ours: names are checked against the table of
-//! [`observe`](crate::observe::roots) when the text is read, and the tree is evaluated by a small machine of our own, which has a
-//! budget of steps, a fixed order, three values (true, false, unknown), and can say what it saw. It reads a
-//! [`View`] and changes nothing. It follows docs/architecture.md §5.
+//! The `cel` crate parses the text, and names are then checked against the schema in
+//! [`observe`](crate::observe::roots). A custom evaluator provides a step budget, a deterministic order, three-valued
+//! logic (true, false, unknown) and explanations. It only reads a [`View`]. See docs/architecture.md §5.
 //!
-//! Two things differ from CEL, on purpose: `services`, `nodes`, `truth.hosts` and `raft.members` are lists of objects that can
-//! also be indexed by name, so that a macro over them is given the objects (CEL's own maps give their keys); and what cannot be
-//! known makes the verdict unknown where CEL has an error. As in CEL, `false && unknown` is false and `true || unknown` is true.
+//! There are two deliberate differences from CEL. `services`, `nodes`, `truth.hosts` and `raft.members` are lists that
+//! can also be indexed by name, so macros iterate over their objects, whereas CEL maps yield keys. Missing data makes
+//! the verdict unknown where CEL raises an error. As in CEL, `false && unknown` is false and `true || unknown` is true.
 //!
 //! ```
 //! use swarmlab::predicate::Condition;
@@ -47,23 +46,23 @@ pub use syntax::{FUNCTIONS, FunctionDoc, STEP_FUNCTIONS, documentation};
 pub(crate) use watch::Quantity;
 pub use watch::Watcher;
 
-/// The longest condition, in bytes.
+/// Maximum length of a condition, in bytes.
 pub const MAX_CONDITION_BYTES: usize = 4096;
 
-/// The most operators, dots and brackets in one condition.
+/// Maximum number of operators, dots and brackets in a condition.
 pub const MAX_CONDITION_OPERATORS: usize = 400;
 
-/// The most steps that judging a condition once may take; beyond them it is unknown.
+/// Maximum number of steps per evaluation. Exceeding it makes the verdict unknown.
 pub const MAX_CONDITION_STEPS: u64 = 2_000_000;
 
-/// A text that is not a condition: where, why, and how to mend it.
+/// A syntax or type error in a condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConditionError {
-    /// The offending bytes.
+    /// The byte range in the source.
     pub span: (usize, usize),
-    /// What is wrong, in one sentence without a full stop.
+    /// The error message: one sentence without a full stop.
     pub message: String,
-    /// What was expected, or the nearest name.
+    /// What was expected, or the closest valid name.
     pub help: Option<String>,
 }
 
@@ -79,16 +78,16 @@ impl fmt::Display for ConditionError {
 
 impl std::error::Error for ConditionError {}
 
-/// What a condition is at a moment.
+/// The result of evaluating a condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It holds.
+    /// The condition holds.
     True,
-    /// It does not hold.
+    /// The condition does not hold.
     False,
-    /// It cannot be known.
+    /// The condition cannot be evaluated.
     Unknown {
-        /// Why not.
+        /// Why evaluation failed.
         reason: String,
     },
 }
@@ -103,7 +102,7 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// A condition that has been read and checked; cheap to clone.
+/// A parsed and checked condition. It is cheap to clone.
 #[derive(Clone)]
 pub struct Condition {
     source: Arc<str>,
@@ -126,18 +125,18 @@ impl PartialEq for Condition {
 }
 
 impl Condition {
-    /// Reads a condition and checks every name in it that is not an object's.
+    /// Parses a condition and checks its variables, fields and functions. Object names are resolved at evaluation.
     pub fn parse(source: &str) -> Result<Self, ConditionError> {
         Self::read(source, Scope::Prompt)
     }
 
-    /// The same for a step of a lesson, which may also ask for what was before it and what was typed in it
-    /// ([`STEP_FUNCTIONS`]).
+    /// Parses the condition of a lesson step, which may also query the state at the step's start and the commands typed
+    /// since ([`STEP_FUNCTIONS`]).
     pub fn of_step(source: &str) -> Result<Self, ConditionError> {
         Self::read(source, Scope::Lesson)
     }
 
-    /// The same for an expectation or measure of a scenario, which may also call `load(STEP)`.
+    /// Parses the condition of a scenario's expectation or measure, which may also call `load(STEP)`.
     pub(crate) fn of_scenario(source: &str) -> Result<Self, ConditionError> {
         Self::read(source, Scope::Scenario)
     }
@@ -155,22 +154,22 @@ impl Condition {
         Self { source: source.into(), reads_requests, tree, roots, aggregates: aggregates.into() }
     }
 
-    /// The text it was read from.
+    /// The source text.
     pub fn source(&self) -> &str {
         &self.source
     }
 
-    /// The parts of the picture that it reads.
+    /// The parts of the observed state that the condition reads.
     pub fn roots(&self) -> &BTreeSet<Root> {
         &self.roots
     }
 
-    /// What it is now.
+    /// Evaluates the condition.
     pub fn judge(&self, view: &dyn View) -> Verdict {
         evaluate::verdict(&self.tree, view)
     }
 
-    /// What each part of it is now, with the values it saw: `services["web"].running == 6: false (5)`.
+    /// Explains the result of each clause with the observed values: `services["web"].running == 6: false (5)`.
     pub fn explain(&self, view: &dyn View) -> String {
         explain::explain(&self.tree, &self.source, view)
     }
@@ -180,37 +179,38 @@ impl Condition {
         subjects::subjects(&self.tree, view)
     }
 
-    /// Those of its parts that must hold and do not, for whoever tells them in words. `riddle`: the commands are to be found, so
-    /// they are not named.
+    /// Returns the required clauses that do not hold, for building hints. With `riddle`, the expected commands are not
+    /// revealed.
     pub fn lacks(&self, view: &dyn View, riddle: bool) -> Vec<Lack> {
         lack::lacks(&self.tree, &self.source, view, riddle)
     }
 
-    /// The texts of its parts for which there are no words but an author's ([`Lack::Other`]), in their order.
+    /// Returns the source of the clauses that have no built-in description ([`Lack::Other`]), in order.
     pub fn unspoken(&self, riddle: bool) -> Vec<String> {
         lack::unspoken(&self.tree, &self.source, riddle)
     }
 
-    /// Whether all parts that must hold do so now, those left out that ask for a command of which `left_out` says so.
+    /// Whether all required clauses hold, ignoring those that require a command for which `left_out` returns true.
     pub fn holds_without(&self, view: &dyn View, left_out: &dyn Fn(&str) -> bool) -> bool {
         lack::holds_without(&self.tree, view, left_out)
     }
 }
 
-/// A value that is written into a text, such as the leader's name into the sentence of a lesson.
+/// An expression that is interpolated into text, such as the leader's name in a lesson.
 #[derive(Clone, Debug)]
 pub struct Expression(Arc<syntax::Node>);
 
 impl Expression {
-    /// Reads it as the steps of a lesson do.
+    /// Parses an expression in the scope of a lesson step.
     pub fn of_step(source: &str) -> Result<Self, ConditionError> {
         Ok(Self(Arc::new(check::value(source, Scope::Lesson)?)))
     }
 
-    /// How it is written now: a string without its quotes.
+    /// Evaluates the expression and formats the result. Strings are not quoted.
     ///
     /// # Errors
-    /// Why it cannot be known.
+    ///
+    /// Returns the reason if the value is unknown.
     pub fn text(&self, view: &dyn View) -> Result<String, String> {
         evaluate::Machine::new(view).value(&self.0).map(|value| value.plain())
     }

@@ -25,26 +25,26 @@ pub use summary::{Summary, shell_word};
 pub use text::escaped;
 pub use trace::trace_lines;
 
-/// A run, told.
+/// The results of one run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Report {
     /// The scenario's name.
     pub scenario: String,
-    /// What it shows.
+    /// The scenario's description.
     pub about: String,
     /// The seed of this run.
     pub seed: u64,
-    /// What happened, in order.
+    /// The event log.
     pub story: Vec<StoryLine>,
-    /// What was expected.
+    /// The results of the expectations.
     pub expectations: Vec<ExpectationResult>,
-    /// What steps had to print.
+    /// The results of the output checks.
     pub outputs: Vec<OutputResult>,
-    /// What was measured.
+    /// The results of the measures.
     pub measures: Vec<MeasureResult>,
-    /// What ended the run before its time: an invariant that was broken, or a limit.
+    /// The invariant violation or exceeded limit that ended the run early.
     pub violations: Vec<StoryLine>,
-    /// Where the cause of that lies.
+    /// The cause of the early end.
     pub blame: Blame,
     /// The fingerprint, in hex.
     pub fingerprint: String,
@@ -54,15 +54,15 @@ pub struct Report {
     pub ended_at: Time,
 }
 
-/// Where the cause lies of a run that ended before its time.
+/// Why a run ended early.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Blame {
-    /// In the model: nothing that is done to a cluster may break an invariant.
+    /// A simulator bug: no fault or command may violate an invariant.
     #[default]
     Model,
-    /// In what was done to the cluster: a disk was replaced by an older copy, and no promise holds for its owner.
+    /// A disk was restored from a backup, which voids the guarantees for that host.
     Restore,
-    /// In the limits: the run would have gone on.
+    /// A limit was exceeded.
     Limit,
 }
 
@@ -75,7 +75,7 @@ impl Blame {
         }
     }
 
-    /// The line above what is told of it.
+    /// The heading of the violations in the text report.
     pub fn heading(self) -> &'static str {
         match self {
             Self::Model => "Invariant violated (this is a bug in swarmlab; please report it):",
@@ -88,23 +88,23 @@ impl Blame {
     }
 }
 
-/// One thing that happened.
+/// An entry of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoryLine {
-    /// When.
+    /// The time of the event.
     pub at: Time,
-    /// What, in one sentence or several lines.
+    /// The description: one sentence, or several lines of output.
     pub text: String,
-    /// Why, if it is worth telling.
+    /// The cause, if it is notable.
     pub cause: Option<String>,
 }
 
-/// An expectation and how it ended.
+/// The result of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExpectationResult {
-    /// Its name.
+    /// The expectation's name.
     pub name: String,
-    /// How it ended.
+    /// The verdict.
     pub judgement: Judgement,
 }
 
@@ -113,32 +113,32 @@ pub struct ExpectationResult {
 pub struct OutputResult {
     /// The step's name or number.
     pub step: String,
-    /// What is wrong with it; nothing if it is as expected.
+    /// The mismatches. Empty if the output is as expected.
     pub faults: Vec<String>,
 }
 
-/// A named duration and what came of it.
+/// The result of a duration measure.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MeasureResult {
-    /// Its name.
+    /// The measure's name.
     pub name: String,
-    /// How long it took, if it came to its end.
+    /// The measured duration, if the end was reached.
     pub measured: Measured,
 }
 
-/// How a run ended as a whole.
+/// The overall result of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outcome {
-    /// All held.
+    /// All checks passed.
     Held,
-    /// Something could not be decided, and nothing failed.
+    /// No check failed, but at least one was inconclusive.
     Unknown,
-    /// Something failed.
+    /// At least one check failed.
     Failed,
 }
 
 impl Outcome {
-    /// The exit status that says so.
+    /// The corresponding exit status.
     pub fn exit_status(self) -> i32 {
         match self {
             Self::Held => 0,
@@ -187,7 +187,7 @@ impl Report {
         }
     }
 
-    /// How the run ended as a whole: the worst of its parts.
+    /// The overall result, which is the worst result of any check.
     pub fn outcome(&self) -> Outcome {
         let expectations = self.expectations.iter().map(|expectation| match expectation.judgement {
             Judgement::Held => Outcome::Held,
@@ -199,7 +199,7 @@ impl Report {
         expectations.chain(outputs).chain([failed(!self.violations.is_empty())]).max().unwrap_or(Outcome::Held)
     }
 
-    /// The report for people; its last line is the fingerprint.
+    /// The text report. Its last line is the fingerprint.
     pub fn to_text(&self) -> String {
         text::text(self, None, None)
     }
@@ -209,7 +209,7 @@ impl Report {
         text::text(self, Some(&story::tones(run)), None)
     }
 
-    /// The report for machines: one JSON object, its keys in a fixed order.
+    /// The JSON report: one object with keys in a fixed order.
     pub fn to_json(&self) -> String {
         format!("{:#}\n", json::json(self))
     }

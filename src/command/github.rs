@@ -26,7 +26,7 @@ pub fn inert(text: &str) -> Cow<'_, str> {
     if !(text.contains("##[") || text.lines().any(starts_command)) || !is_active() {
         return text.into();
     }
-    // A report for machines may be redirected to a file, so it must stay valid.
+    // A machine-readable report may be redirected to a file, so it must stay valid.
     if serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok() {
         return text.replace("##[", "#\\u0023[").into();
     }

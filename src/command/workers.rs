@@ -15,7 +15,7 @@ use std::sync::{Arc, Once, mpsc};
 
 /// The exit status after Ctrl-C.
 pub const INTERRUPTED: u8 = 130;
-/// The same as the main thread's.
+/// Stack size of a worker, equal to the main thread's.
 const STACK_BYTES: usize = 8 << 20;
 
 /// How the progress bar counts a result, or that no more results are wanted.

@@ -1,7 +1,8 @@
-//! Evaluates a checked condition over a view: a value, or the reason why there is none.
+//! Evaluates a checked condition against a view, yielding a value or the reason that it is unknown.
 //!
-//! Each part of the picture is built at most once, when it is first read. Order is fixed, steps are counted. It follows the
-//! docs/architecture.md §5 and CEL's own rules for `&&`, `||`, `all` and `exists`: a part that decides makes an unknown one harmless.
+//! Each root of the observed state is built lazily and at most once. Evaluation order is fixed, and steps are counted.
+//! As in CEL, an operand that decides `&&`, `||`, `all` or `exists` overrides an unknown one. See
+//! docs/architecture.md §5.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,12 +14,12 @@ use super::{MAX_CONDITION_STEPS, Verdict, traffic};
 use crate::observe::{Observed, Root, Thing, Things, View};
 use crate::swarm::world::load::RequestStats;
 
-/// Why there is no value.
+/// The reason that a value is unknown.
 pub(super) type Unknown = String;
 
 pub(super) type Result<T> = std::result::Result<T, Unknown>;
 
-/// What a condition is now.
+/// Evaluates a condition.
 pub(super) fn verdict(tree: &Node, view: &dyn View) -> Verdict {
     Machine::new(view).verdict(tree)
 }
@@ -28,7 +29,7 @@ pub(super) fn with_variables(tree: &Node, variables: Vec<Value>) -> Result<Value
     Machine { locals: variables, ..Machine::default() }.value(tree)
 }
 
-/// One evaluation.
+/// The state of one evaluation.
 #[derive(Default)]
 pub(super) struct Machine<'a> {
     view: Option<&'a dyn View>,
@@ -36,7 +37,7 @@ pub(super) struct Machine<'a> {
     read: BTreeMap<Root, Result<Value>>,
     pub(super) locals: Vec<Value>,
     steps: u64,
-    /// The same for the moment at which the step of a lesson began.
+    /// The evaluator for the state at the start of the lesson step.
     past: Option<Box<Machine<'a>>>,
 }
 
@@ -285,7 +286,7 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// `&&` (decided by false) or `||` (decided by true).
+    /// Evaluates `&&` (short-circuits on false) or `||` (short-circuits on true).
     fn either(&mut self, a: &Node, b: &Node, decides: bool) -> Result<Value> {
         let left = self.bool(a);
         if left == Ok(decides) {
@@ -359,7 +360,8 @@ impl<'a> Machine<'a> {
                 (Macro::All, Ok(One::Bool(false))) => return Ok(Value::Bool(false)),
                 (Macro::Exists, Ok(One::Bool(true))) => return Ok(Value::Bool(true)),
                 (Macro::All | Macro::Exists, Err(reason)) => {
-                    // Too many steps end it at once; any other unknown may yet be made harmless.
+                    // An exhausted step budget aborts immediately. Any other unknown may be overridden by a later
+                    // element.
                     self.step(0)?;
                     unknown.get_or_insert(reason);
                 }
@@ -510,7 +512,7 @@ impl<'a> Machine<'a> {
     }
 }
 
-/// What a macro's body gave for one element.
+/// The result of a macro's body for one element.
 enum One {
     Bool(bool),
     Value(Value),

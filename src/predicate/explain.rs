@@ -1,13 +1,13 @@
-//! Says what each part of a condition is, with the values it saw.
+//! Explains the result of each clause of a condition, with the observed values.
 //!
-//! It descends through `&&`, `||`, `!` and `?:` and shows what they join, each by its own text. It judges nothing.
+//! It descends through `&&`, `||`, `!` and `?:`, and shows each operand by its source text.
 
 use super::evaluate::Machine;
 use super::syntax::{Kind, Macro, Node};
 use super::value::{Value, clipped};
 use crate::observe::View;
 
-/// One part after another: `raft.quorum: true; services["web"].running == 6: false (5)`.
+/// Lists the clauses in order: `raft.quorum: true; services["web"].running == 6: false (5)`.
 pub(super) fn explain(tree: &Node, source: &str, view: &dyn View) -> String {
     let mut parts = Vec::new();
     walk(tree, source, view, &mut parts);
@@ -70,7 +70,7 @@ fn leaf(node: &Node, source: &str, view: &dyn View) -> String {
     }
 }
 
-/// Whether a node is written out, so that its text says its value.
+/// Whether a node is a literal, whose source text already shows its value.
 fn constant(node: &Node) -> bool {
     match &node.kind {
         Kind::Literal(_) => true,
@@ -80,7 +80,7 @@ fn constant(node: &Node) -> bool {
     }
 }
 
-/// The elements that decided a macro: those that broke an `all`, those that fulfilled an `exists`.
+/// Describes the elements that decided a macro: counterexamples of `all`, or witnesses of `exists`.
 fn elements(which: Macro, over: &Node, body: &Node, view: &dyn View) -> Option<String> {
     let wanted = match which {
         Macro::All => false,

@@ -1,4 +1,4 @@
-//! Judges a condition again only when something that it reads may have changed.
+//! Re-evaluates a condition only when its inputs may have changed.
 //!
 //! It relies on the view's stamps, so a watcher must follow one run forwards.
 
@@ -8,7 +8,7 @@ use super::vacuity::Vacuity;
 use super::{Condition, ConditionError, Verdict, check, value};
 use crate::observe::{Root, View};
 
-/// A condition and what it was when last judged.
+/// A condition with its cached verdict.
 #[derive(Clone, Debug)]
 pub struct Watcher {
     condition: Condition,
@@ -20,7 +20,7 @@ pub struct Watcher {
 }
 
 impl Watcher {
-    /// Watches a condition; nothing has been judged yet.
+    /// Creates a watcher without evaluating the condition.
     pub fn new(condition: Condition) -> Self {
         let stamps = condition.roots.iter().map(|&root| (root, 0)).collect();
         let index = Index::new(&condition.tree, &condition.aggregates);
@@ -32,7 +32,7 @@ impl Watcher {
         &self.condition
     }
 
-    /// What the condition is now, and whether it had to be judged again.
+    /// Returns the current verdict, and whether the condition was re-evaluated.
     pub fn judge(&mut self, view: &dyn View) -> (&Verdict, bool) {
         let again = self.changed(view);
         if again {
@@ -41,7 +41,7 @@ impl Watcher {
         (self.last.get_or_insert_with(|| Machine::indexed(view, &mut self.index).verdict(&self.condition.tree)), again)
     }
 
-    /// If the condition, which is true now, holds only for lack of data: which data is missing.
+    /// Describes the missing data if the condition, which must currently be true, holds only vacuously.
     ///
     /// With `absence`, a claim that nothing in the cluster matches also counts when the cluster has nothing to match.
     pub(crate) fn missing_data(&mut self, view: &dyn View, absence: bool) -> Option<String> {

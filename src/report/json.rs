@@ -1,13 +1,13 @@
-//! The report for machines, as JSON.
+//! The JSON report of a run.
 //!
-//! Times are whole nanoseconds since the start. Keys are only ever added. It follows docs/architecture.md §6.
+//! Times are integer nanoseconds since the start. Keys may be added, but never removed. See docs/architecture.md §6.
 
 use serde_json::{Value, json};
 
 use super::{Outcome, Report, StoryLine};
 use crate::scenario::{Judgement, Measured};
 
-/// The version of this form.
+/// The version of the JSON format.
 const FORMAT: u32 = 1;
 
 fn story(lines: &[StoryLine]) -> Vec<Value> {

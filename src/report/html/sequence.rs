@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-/// The diagram reaches this far to each side, which covers an election timeout.
+/// The time shown on each side of the focus, which covers an election timeout.
 const REACH: Duration = Duration::from_secs(30);
 const ROWS_BEFORE: usize = 28;
 const ROWS_AFTER: usize = 14;
