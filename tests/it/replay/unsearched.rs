@@ -1,23 +1,46 @@
-//! Measures conformance with seeds that were not chosen to fit the recordings. The result is in docs/fidelity.md.
+//! Measures conformance with seeds that were not chosen to fit the recordings, and checks the figures in README.md.
+//!
+//! With `--nocapture`, the test prints the table of docs/fidelity.md.
 
 use super::play::Player;
 use super::tally::{Tally, Verdict};
 use super::{TOPICS, recording};
+use crate::support::{compiled, root};
 
 /// Fixed in advance, and different from every seed in `TOPICS` and `draws.txt`.
 const SEEDS: [u64; 3] = [1001, 1002, 1003];
 
-fn print_row<'a>(name: &str, tallies: impl Iterator<Item = &'a Tally> + Clone) {
+/// The shares of exact, loose, late and different outputs, in tenths of a percent.
+type Shares = [usize; 4];
+
+/// Prints one row of the table and returns its shares.
+fn print_row<'a>(name: &str, tallies: impl Iterator<Item = &'a Tally> + Clone) -> Shares {
     let total: usize = tallies.clone().map(Tally::asked).sum();
     let shares = [Verdict::Equal, Verdict::ButForChance, Verdict::Later, Verdict::Differs].map(|verdict| {
         let count: usize = tallies.clone().map(|tally| tally.count(verdict)).sum();
-        format!("{:.1} %", 100.0 * count as f64 / total as f64)
+        (1000 * count + total / 2) / total
     });
-    println!("| {name} | {total} | {} |", shares.join(" | "));
+    let cells = shares.map(|share| format!("{}.{} %", share / 10, share % 10));
+    println!("| {name} | {total} | {} |", cells.join(" | "));
+    shares
+}
+
+/// Reads the first table row of README.md that holds four percentages.
+fn published_shares() -> Shares {
+    let readme = std::fs::read_to_string(root().join("README.md")).unwrap();
+    let row = compiled(&r"\| (\d+\.\d) % ".repeat(4)).captures(&readme).expect("README.md quotes four percentages");
+    row.extract().1.map(|percent| percent.replace('.', "").parse().unwrap())
 }
 
 #[test]
-#[ignore = "a measurement: prints the table in docs/fidelity.md"]
+fn the_published_shares_add_up() {
+    let shares = published_shares();
+    // Rounding moves each share by at most 0.05 %.
+    assert!((998..=1002).contains(&shares.iter().sum::<usize>()), "{shares:?}");
+}
+
+#[test]
+#[ignore = "takes minutes; .ci/run runs it"]
 fn conformance_with_unsearched_seeds() {
     println!("| Recording | Outputs | Exact | Loose | Late | Different |\n| --- | --- | --- | --- | --- | --- |");
     let mut results = Vec::new();
@@ -36,5 +59,8 @@ fn conformance_with_unsearched_seeds() {
     for (index, seed) in SEEDS.iter().enumerate() {
         print_row(&format!("All, seed {seed}"), results.iter().map(|tallies| &tallies[index]));
     }
-    print_row("All", results.iter().flatten());
+    let [exact, _, _, different] = print_row("All", results.iter().flatten());
+    let [min_exact, _, _, max_different] = published_shares();
+    assert!(exact >= min_exact, "{exact} per 1000 outputs match exactly, but README.md claims {min_exact}");
+    assert!(different <= max_different, "{different} per 1000 outputs differ, but README.md claims {max_different}");
 }
