@@ -4,6 +4,7 @@
 //! Expected texts are those of the recordings docker-29/01, 03, 05, 07, 12 and 14 and of the command line reference, with what
 //! differs from run to run (ids, times) taken out.
 
+use crate::support::TIMECHECK;
 use crate::support::lab::{Lab, Ran};
 use swarmlab::engine::Duration;
 use swarmlab::swarm::object::Role;
@@ -633,4 +634,12 @@ fn what_a_container_writes_is_followed_until_it_ends() {
     let top = lab.run("solo", "docker top tt");
     assert_eq!((top.status, top.err.starts_with("Error response from daemon: container ")), (1, true));
     assert_eq!(good(&lab.run("solo", "docker container prune -f")).lines().next(), Some("Deleted Containers:"));
+}
+
+#[test]
+fn a_renamed_task_container_survives_the_removal_of_its_service() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok("m1", &format!("docker service create -q --name web {TIMECHECK}"));
+    lab.ok("m1", "docker rename $(docker ps -q) foo; docker service rm web; wait 30s");
+    assert_eq!(lab.ok("m1", "docker ps --format '{{.Names}}'"), "foo\n");
 }

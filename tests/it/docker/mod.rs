@@ -3,6 +3,7 @@
 mod events;
 mod local_objects;
 mod service_flags;
+mod services;
 mod stack;
 mod tutorials;
 mod usage;

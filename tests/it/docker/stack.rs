@@ -2,11 +2,12 @@
 //!
 //! Follows cli.md §10; the transcripts are to be read beside recordings of a real swarm.
 
-use crate::shell::transcripts::Lab;
-use crate::support::root;
+use crate::support::lab::Lab;
+use crate::support::transcript::Transcript;
+use crate::support::{TIMECHECK, root};
 
 /// Writes a file beside the shipped scenarios onto the host's disk.
-fn put(lab: &mut Lab, name: &str) {
+fn put(lab: &mut Transcript, name: &str) {
     let text = std::fs::read_to_string(root().join("scenarios/compose").join(name)).expect("readable");
     let (status, _, printed) = lab.line(&format!("cat > {name} <<'EOF'\n{text}EOF"));
     assert_eq!((status, printed.as_str()), (0, ""));
@@ -14,7 +15,7 @@ fn put(lab: &mut Lab, name: &str) {
 
 #[test]
 fn a_stack_from_its_deployment_to_its_end() {
-    let mut lab = Lab::swarm(1, 2);
+    let mut lab = Transcript::swarm(1, 2);
     for file in ["shop.yml", "shop.more.yml", "password.txt", "site.conf"] {
         put(&mut lab, file);
     }
@@ -56,7 +57,7 @@ fn a_stack_from_its_deployment_to_its_end() {
 
 #[test]
 fn variables_come_from_the_shell() {
-    let mut lab = Lab::swarm(1, 0);
+    let mut lab = Transcript::swarm(1, 0);
     let (_, _, printed) = lab.line("export TAG=1.26; REPLICAS=2 docker stack config -c - <<'EOF'\nservices:\n  web:\n    image: nginx:${TAG}\n    deploy: {replicas: \"${REPLICAS}\"}\n    volumes: [\"~/site:/site:ro\", \"./x:/y\"]\nEOF");
     assert_eq!(
         printed,
@@ -74,7 +75,7 @@ fn variables_come_from_the_shell() {
 
 #[test]
 fn a_worker_deploys_nothing() {
-    let mut lab = Lab::swarm(1, 1);
+    let mut lab = Transcript::swarm(1, 1);
     lab.line("on w1");
     let (status, _, printed) = lab.line("docker stack deploy -c nosuch.yml shop");
     assert_eq!((status, printed.as_str()), (1, "2> open nosuch.yml: no such file or directory\n"));
@@ -87,7 +88,7 @@ fn a_worker_deploys_nothing() {
 
 #[test]
 fn mounts_are_carried_and_checked() {
-    let mut lab = Lab::swarm(1, 0);
+    let mut lab = Transcript::swarm(1, 0);
     let mount = "type=bind,source=/nosuch,target=/data";
     lab.line(&format!("docker service create -d --name web --mount {mount} --mount src=v,dst=/v nginx"));
     lab.line("wait 5s");
@@ -105,4 +106,25 @@ fn mounts_are_carried_and_checked() {
     let (status, _, printed) = lab.line("docker service create -d --mount dst=/a --mount dst=/a nginx");
     let text = "2> Error response from daemon: rpc error: code = InvalidArgument desc = ContainerSpec: duplicate mount point: /a\n";
     assert_eq!((status, printed.as_str()), (1, text));
+}
+
+#[test]
+fn tasks_and_networks_outlive_stack_rm_briefly() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    let file = format!(
+        "services:\n  web:\n    image: {TIMECHECK}\n    deploy:\n      update_config: {{delay: 2s, failure_action: rollback}}\n"
+    );
+    lab.ok("m1", &format!("cat > shop.yml <<'EOF'\n{file}EOF"));
+    lab.run("m1", "docker stack deploy -d=false -c shop.yml shop");
+    // Update settings that the file omits are shown with the engine's defaults.
+    let shown = lab.ok("m1", "docker service inspect --pretty shop_web");
+    let settings = "UpdateConfig:\n Parallelism:\t1\n Delay:\t\t2s\n On failure:\trollback\n Monitoring Period: 5s\n Max failure ratio: 0\n Update order:      stop-first\n";
+    assert!(shown.contains(settings), "{shown}");
+    let id = lab.ok("m1", "docker service inspect --format '{{.ID}}' shop_web");
+    lab.ok("m1", "docker stack rm shop");
+    assert_eq!(lab.ok("m1", "docker stack ps --format '{{.Name}}' shop"), format!("{}.1\n", id.trim()));
+    assert_eq!(lab.ok("m1", "docker network ls --format '{{.Name}}' | grep shop"), "shop_default\n");
+    lab.ok("m1", "wait 30s");
+    assert_eq!(lab.stderr_of_failure("m1", "docker stack ps shop"), "nothing found in stack: shop\n");
+    assert_eq!(lab.run("m1", "docker stack rm shop").status, 0);
 }

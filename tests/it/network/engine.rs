@@ -4,6 +4,7 @@
 //! Source: networking.md §3 to §7; recordings dataplane/00, 01 and 03, docker-29/01 and 12; moby `daemon/container_operations.go`,
 //! `daemon/server/router/network`, `daemon/libnetwork`.
 
+use crate::support::TIMECHECK;
 use crate::support::lab::Lab;
 use swarmlab::engine::Duration;
 
@@ -402,4 +403,20 @@ fn a_network_tells_its_services_when_it_is_asked_to() {
     let host = "{{range .Services}}{{range .Tasks}}{{index .Info \"Host IP\"}} {{end}}{{end}}";
     let hosts = lab.ok("m1", &format!("docker network inspect -v -f '{host}' app"));
     assert!(hosts.contains("10.90.0.11 ") && hosts.contains("10.90.0.101 "), "{hosts}");
+}
+
+/// A new network gets the subnet of a removed one whose containers are still stopping. Observed on Docker 29.7.2.
+#[test]
+fn a_reallocated_subnet_is_rejected_while_the_node_still_uses_it() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    lab.ok(
+        "m1",
+        &format!("docker network create -d overlay n1; docker service create -q --name old --network n1 {TIMECHECK}"),
+    );
+    lab.ok("m1", "docker service rm old; docker network rm n1; docker network create -d overlay n2");
+    let ran = lab.run("m1", &format!("docker service create -q --name new --network n2 {TIMECHECK}"));
+    assert!(ran.status == 0 && ran.took > Duration::from_secs(12), "{ran:?}");
+    let errors = lab.ok("m1", "docker service ps --no-trunc --format '{{.CurrentState}} {{.Error}}' new");
+    let text = "\"invalid pool request: Pool overlaps with other one on this address space\"";
+    assert!(errors.lines().any(|line| line.starts_with("Rejected ") && line.ends_with(text)), "{errors}");
 }

@@ -9,12 +9,12 @@ use swarmlab::swarm::object::Role;
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
 /// A lab whose hosts are named as in the recordings.
-struct Lab {
+struct RecordedCluster {
     session: Session,
     terminal: TerminalId,
 }
 
-impl Lab {
+impl RecordedCluster {
     fn of_hosts(seed: u64, managers: &[&str], workers: &[&str]) -> Self {
         let hosts =
             |names: &[&str], role| names.iter().map(move |name| HostSpec::new(*name, Some(role))).collect::<Vec<_>>();
@@ -102,14 +102,14 @@ fn meaning(lines: &[String]) -> Vec<String> {
 fn a_killed_worker_is_told_as_it_was_recorded() {
     let tables = recorded(WORKER_KILLED);
     for seed in 0..20 {
-        let mut lab = Lab::of_hosts(seed, &["manager1", "manager2", "manager3"], &["worker1", "worker2"]);
+        let mut lab = RecordedCluster::of_hosts(seed, &["manager1", "manager2", "manager3"], &["worker1", "worker2"]);
         lab.run("docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0; wait 20s");
         lab.run("kill worker1 daemon");
         let killed = lab.seconds();
         lab.run("wait until nodes['worker1'].status == 'down' for up to 20s");
         let down = lab.seconds() - killed;
         assert!((8.0..=16.6).contains(&down), "seed {seed}: down after {down} s");
-        let compare = |lab: &mut Lab, table: &Recorded| {
+        let compare = |lab: &mut RecordedCluster, table: &Recorded| {
             let printed: Vec<String> = lab.run(&table.command).lines().map(str::to_owned).collect();
             let (ours, theirs) = (meaning(&printed), meaning(&table.lines));
             assert_eq!(ours, theirs, "seed {seed}: {} {} s after the kill", table.command, table.at);

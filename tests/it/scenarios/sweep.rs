@@ -149,9 +149,9 @@ fn measures_of_a_run() {
     let report: serde_json::Value = serde_json::from_str(&json).expect("one JSON value");
     let took = |number: usize| report["measures"][number]["took"].as_i64();
     assert!(took(0).is_some_and(|took| (5_000_000_000..40_000_000_000).contains(&took)), "{json}");
-    // The expectation is a measure by its own name, and sees the same moment unless it came too late.
+    // The expectation is also reported as a measurement. With this seed, the election ends within its limit.
     assert_eq!(report["measures"][2]["name"], "a new leader soon");
-    assert!(took(2).is_none() || took(2) == took(0), "{json}");
+    assert_eq!(took(2), took(0), "{json}");
     // They change nothing.
     let scenario = parsed(TINY);
     let bare = Scenario { measures: Vec::new(), ..scenario.clone() };

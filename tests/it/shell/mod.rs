@@ -4,4 +4,4 @@ mod bash;
 mod output;
 mod prompt;
 mod random_lines;
-pub(crate) mod transcripts;
+mod transcripts;

@@ -1,86 +1,11 @@
-//! Transcripts of the lab's shell, to be read beside the recordings of a real swarm.
-//!
-//! Each line is shown as the recordings show it: `[when +how long rc=status] host$ command`, its output, and behind `2> `
-//! what went to stderr. Ids, times and places are the seed's. Follows cli.md and tests/recordings/docker-29.
+//! Snapshots of shell sessions, for comparison with tests/recordings/docker-29 and cli.md.
 
-use crate::support::settings;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::DataCentre;
-
-/// A lab and what was typed in it.
-pub(crate) struct Lab {
-    session: Session,
-    terminal: TerminalId,
-    text: String,
-}
-
-impl Lab {
-    fn new(mut centre: DataCentre, host: &str) -> Self {
-        centre.catalogue = built_in_images();
-        let mut session = Session::new(&centre);
-        let host = session.world().host_named(host).expect("there is such a host");
-        let terminal = session.open(host, None);
-        Self { session, terminal, text: String::new() }
-    }
-
-    pub(crate) fn swarm(managers: usize, workers: usize) -> Self {
-        Self::seeded(0, managers, workers)
-    }
-
-    fn seeded(seed: u64, managers: usize, workers: usize) -> Self {
-        Self::new(DataCentre::swarm(seed, managers, workers), "m1")
-    }
-
-    fn seconds(time: Time) -> String {
-        format!("{:.3}s", time.nanos() as f64 / 1e9)
-    }
-
-    /// Types lines one after the other and notes what comes of each. Lines of the lab itself are noted without a status.
-    pub(crate) fn lines(&mut self, lines: &str) -> &mut Self {
-        for line in lines.lines().map(str::trim).filter(|line| !line.is_empty()) {
-            self.line(line);
-        }
-        self
-    }
-
-    pub(crate) fn line(&mut self, line: &str) -> (i32, Duration, String) {
-        let begun = self.session.world().now();
-        let host = self.session.world().env.name(self.session.terminal(self.terminal).host).to_string();
-        self.session.type_lines(self.terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
-        let stop = self.session.run_terminal(self.terminal, begun + Duration::from_minutes(30));
-        assert_eq!(stop, Stop::Idle, "{line}\n{}", self.text);
-        let took = self.session.world().now() - begun;
-        let status = self.session.terminal(self.terminal).status;
-        let mut printed = String::new();
-        let mut fresh = true;
-        for chunk in self.session.take_output(self.terminal) {
-            for piece in chunk.text.split_inclusive('\n') {
-                if fresh && chunk.stderr {
-                    printed += "2> ";
-                }
-                printed += piece;
-                fresh = piece.ends_with('\n');
-            }
-        }
-        if !printed.is_empty() && !fresh {
-            printed.push('\n');
-        }
-        let millis = took.as_millis();
-        self.text += &format!("[{} +{millis}ms rc={status}] {host}$ {line}\n{printed}\n", Self::seconds(begun));
-        (status, took, printed)
-    }
-
-    pub(crate) fn keep(&self, name: &str) {
-        // Blanks at the ends of lines are Docker's own; editors would eat them.
-        settings().bind(|| insta::assert_snapshot!(name, self.text));
-    }
-}
+use crate::support::transcript::Transcript;
+use swarmlab::engine::Duration;
 
 #[test]
 fn a_service_from_its_birth_to_its_end() {
-    let mut lab = Lab::swarm(1, 2);
+    let mut lab = Transcript::swarm(1, 2);
     lab.lines(
         "docker node ls
          docker service create --name timecheck --replicas 1 diamol/ch12-timecheck:1.0
@@ -110,7 +35,7 @@ fn a_service_from_its_birth_to_its_end() {
 /// Recording 01: `docker rm -f` of a task's container.
 #[test]
 fn a_crash_and_its_replacement() {
-    let mut lab = Lab::swarm(1, 0);
+    let mut lab = Transcript::swarm(1, 0);
     lab.lines(
         "docker service create --name timecheck --replicas 1 diamol/ch12-timecheck:1.0
          docker ps
@@ -137,7 +62,7 @@ fn a_crash_and_its_replacement() {
 /// Recording 02: ten replicas, a worker's daemon is killed and comes back.
 #[test]
 fn a_worker_dies_and_comes_back() {
-    let mut lab = Lab::swarm(3, 2);
+    let mut lab = Transcript::swarm(3, 2);
     lab.lines(
         "docker service create --name timecheck --replicas 10 diamol/ch12-timecheck:1.0
          docker service ls
@@ -175,7 +100,7 @@ fn a_worker_dies_and_comes_back() {
 /// Recording 02: drain and active.
 #[test]
 fn drain_and_active() {
-    let mut lab = Lab::swarm(1, 2);
+    let mut lab = Transcript::swarm(1, 2);
     lab.lines(
         "docker service create --name timecheck --replicas 6 --detach diamol/ch12-timecheck:1.0
          wait 15s
@@ -204,7 +129,7 @@ fn drain_and_active() {
 /// Seed 1: with seed 0 a worker draws the dead manager five times running and is believed down itself, which may be.
 #[test]
 fn quorum_lost_and_regained() {
-    let mut lab = Lab::seeded(1, 3, 2);
+    let mut lab = Transcript::seeded(1, 3, 2);
     lab.lines(
         "docker service create --name timecheck --replicas 5 --detach diamol/ch12-timecheck:1.0
          wait 15s
@@ -275,7 +200,7 @@ fn quorum_lost_and_regained() {
 /// Recording 03, the first half: the leader is killed, two managers elect another.
 #[test]
 fn a_leader_is_replaced() {
-    let mut lab = Lab::swarm(3, 2);
+    let mut lab = Transcript::swarm(3, 2);
     lab.lines(
         "docker service create --name timecheck --replicas 10 --detach diamol/ch12-timecheck:1.0
          wait 15s
@@ -304,7 +229,7 @@ fn a_leader_is_replaced() {
 /// Recording 04: updates, pauses, rollbacks.
 #[test]
 fn updates_and_rollbacks() {
-    let mut lab = Lab::swarm(1, 2);
+    let mut lab = Transcript::swarm(1, 2);
     lab.lines(
         "docker service create --name timecheck --replicas 4 --detach diamol/ch12-timecheck:1.0
          wait 15s
@@ -337,7 +262,7 @@ fn updates_and_rollbacks() {
 /// What the shell itself does: pipes, substitution, lists, files, statuses.
 #[test]
 fn the_shell_around_docker() {
-    let mut lab = Lab::swarm(1, 1);
+    let mut lab = Transcript::swarm(1, 1);
     lab.lines(
         "docker service create --name web --replicas 2 nginx | tail -1
          docker service ps web --format '{{.Name}} {{.Node}}' | sort
@@ -362,7 +287,7 @@ fn the_shell_around_docker() {
 /// An end-to-end session, typed as a user would type it.
 #[test]
 fn the_command_of_the_issue() {
-    let mut lab = Lab::swarm(3, 3);
+    let mut lab = Transcript::swarm(3, 3);
     lab.lines(
         "docker service create --name web --replicas 10 --detach nginx
          wait 30s

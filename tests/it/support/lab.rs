@@ -123,6 +123,13 @@ impl Lab {
         assert!(ran.status != 0 && ran.err.contains(complaint), "on {host}: {line}\n{ran:?}");
     }
 
+    /// Runs a line that must fail, and returns its stderr.
+    pub fn stderr_of_failure(&mut self, host: &str, line: &str) -> String {
+        let result = self.run(host, line);
+        assert_ne!(result.status, 0, "on {host}: {line}\n{}", result.out);
+        result.err
+    }
+
     /// Lets time pass until this holds, but no longer than so many seconds.
     pub fn until(&mut self, condition: &str, seconds: u32) {
         let ran = self.direct(&format!("wait until {condition} for up to {seconds}s"));

@@ -4,6 +4,7 @@ pub mod keys;
 pub mod lab;
 pub mod sandbox;
 pub mod terminal;
+pub mod transcript;
 
 use regex::Regex;
 use std::collections::BTreeMap;
@@ -13,6 +14,9 @@ use std::sync::{Arc, Mutex};
 use swarmlab::scenario::run::Run;
 use swarmlab::scenario::{Plan, Scenario};
 use swarmlab::swarm::world::World;
+
+/// The image of the recorded sessions. Its process ignores SIGTERM, so stopping it takes the whole grace period.
+pub const TIMECHECK: &str = "diamol/ch12-timecheck:1.0";
 
 /// The project's folder.
 pub fn root() -> &'static Path {

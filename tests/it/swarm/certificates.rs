@@ -2,10 +2,12 @@
 //!
 //! Follows raft-and-security.md §11 (39, 47, 51) and §6.6; what the shipped scenarios show is not shown again here.
 
+use crate::support::lab::Lab;
 use crate::support::{complaints, parsed};
 use swarmlab::observe::Observed;
 use swarmlab::scenario::run::{Options, Run, run};
 use swarmlab::swarm::object::Role;
+use swarmlab::swarm::world::DataCentre;
 use swarmlab::swarm::world::record::What;
 
 fn played(steps: &str) -> Run {
@@ -140,4 +142,20 @@ run = "docker node rm --force w1"
             && refusals[0].ends_with(" was removed from swarm"),
         "{refusals:?}"
     );
+}
+
+#[test]
+fn an_init_with_an_invalid_cert_expiry_fails_but_creates_the_swarm() {
+    let mut lab = Lab::of(DataCentre::swarm(1, 1, 0));
+    lab.ok("m1", "docker swarm leave --force");
+    let text = "error updating cluster settings: rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s";
+    assert_eq!(
+        lab.stderr_of_failure("m1", "docker swarm init --cert-expiry 5m"),
+        format!("Error response from daemon: {text}\n")
+    );
+    assert_eq!(lab.ok("m1", "docker info --format '{{.Swarm.LocalNodeState}}'"), "active\n");
+    for flags in ["--task-history-limit -1", "--advertise-addr 1.2.3.4"] {
+        lab.ok("m1", &format!("docker swarm leave --force; docker swarm init {flags}"));
+    }
+    lab.ok("m1", "docker swarm init --force-new-cluster");
 }

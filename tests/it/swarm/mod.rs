@@ -1,10 +1,8 @@
 //! Cluster behaviour: Raft, membership, security, orchestration and recovery from faults.
 
 mod certificates;
-mod findings;
 mod leader_failover;
-mod promises;
-mod quirks;
+mod node_status;
 mod raft;
 mod recovery;
 mod service_modes;

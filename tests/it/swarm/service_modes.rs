@@ -3,6 +3,7 @@
 //!
 //! The rules are control-plane.md §2.6, §4.2-§4.4, §8.1; the words are cli.md §5.3, §8, §9.
 
+use crate::support::TIMECHECK;
 use crate::support::lab::{Lab, cells};
 use swarmlab::engine::Duration;
 use swarmlab::swarm::world::DataCentre;
@@ -81,11 +82,11 @@ fn a_global_service_is_updated_node_by_node() {
     let mut lab = Lab::swarm(3, 1, 2);
     ok(&mut lab, "docker service create --quiet --name agent --mode global nginx:1.25");
     let out = ok(&mut lab, "docker service update --image nginx:1.26 agent");
-    assert!(out.contains("Service agent converged") || out.contains("converged"), "{out}");
+    assert!(out.ends_with("verify: Service agent converged\n"), "{out}");
     assert_eq!(listed(&mut lab)[3..5], ["3/3", "nginx:1.26"]);
     let state = ok(&mut lab, "docker service inspect agent --format '{{.UpdateStatus.State}}'");
     lab.pass(Duration::from_secs(10));
-    assert!(matches!(state.trim(), "updating" | "completed"), "{state}");
+    assert_eq!(state, "completed\n");
     ok(&mut lab, "docker service rollback --quiet agent");
     assert_eq!(listed(&mut lab)[3..5], ["3/3", "nginx:1.25"]);
     check(&lab);
@@ -184,4 +185,30 @@ fn a_new_leader_goes_on_with_every_mode() {
         assert!(counts.contains("job 0/3 (30/30 completed)"), "{counts}");
         check(&lab);
     }
+}
+
+#[test]
+fn job_slots_start_at_zero_and_scaling_reruns_the_job() {
+    let mut lab = Lab::swarm(1, 1, 0);
+    let job = "docker service create -q --name job --mode replicated-job --replicas 5 --max-concurrent 2";
+    lab.ok("m1", &format!("{job} {TIMECHECK} sh -c 'echo hi; sleep 1'"));
+    assert_eq!(lab.ok("m1", "docker service ls --format '{{.Replicas}}'"), "0/2 (5/5 completed)\n");
+    let node = lab.ok("m1", "docker node inspect --format '{{.ID}}' self");
+    let names = lab.ok("m1", "docker service ps --format '{{.Name}}' job | sort");
+    assert!(names.lines().any(|name| name == format!("job.{}", node.trim())), "{names}");
+    let logs = lab.ok("m1", "docker service logs job");
+    assert!(logs.lines().any(|line| line.starts_with("job.0.") && line.ends_with("| hi")), "{logs}");
+    assert!(lab.ok("m1", "docker service inspect --pretty job").contains("\nService Mode:\n"));
+    lab.ok("m1", "docker service scale -d job=5; wait 20s");
+    assert_eq!(lab.ok("m1", "docker service ps -q job").lines().count(), 10, "the job ran twice");
+}
+
+#[test]
+fn a_pending_global_task_reserves_no_resources() {
+    let mut lab = Lab::swarm(0, 3, 3);
+    lab.run("m1", "docker service create -d --name g --mode global --reserve-cpu 3 nginx; wait 20s");
+    lab.run("m1", "docker service create -d --name h --mode global --reserve-cpu 2 nginx; wait 10s");
+    let ran = lab
+        .run("m1", "docker service update -d --reserve-cpu 1 g; wait 1m; docker service ls --format '{{.Replicas}}'");
+    assert!(ran.out.ends_with("6/6\n6/6\n"), "{}", ran.out);
 }

@@ -213,3 +213,12 @@ fn a_change_of_what_has_changed_meanwhile_is_refused() {
     let labels = lab.ok("m1", "docker node inspect w1 --format '{{len .Spec.Labels}}'");
     assert_eq!(labels, "1\n");
 }
+
+#[test]
+fn demoting_a_manager_loses_quorum_if_a_remaining_one_is_unreachable() {
+    let mut lab = Lab::swarm(0, 3, 0);
+    lab.run("m1", "block m2 2377 out; wait 20s; docker node demote m3; wait 30s");
+    // Two voters remain and m2 cannot send, so there is no quorum.
+    let ran = lab.run("m1", "docker node ls");
+    assert!(ran.err.contains("does not have a leader"), "{}{}", ran.out, ran.err);
+}

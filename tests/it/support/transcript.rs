@@ -1,0 +1,78 @@
+//! Runs shell lines and records them in the format of tests/recordings/docker-29.
+//!
+//! Each entry is `[start +duration rc=status] host$ command`, followed by the output. Lines of stderr start with `2> `.
+
+use super::settings;
+use swarmlab::engine::{Duration, Time};
+use swarmlab::scenario::run::built_in_images;
+use swarmlab::session::{Session, Stop, TerminalId};
+use swarmlab::swarm::world::DataCentre;
+
+/// A lab and what was typed in it.
+pub struct Transcript {
+    pub session: Session,
+    terminal: TerminalId,
+    pub text: String,
+}
+
+impl Transcript {
+    pub fn new(mut centre: DataCentre, host: &str) -> Self {
+        centre.catalogue = built_in_images();
+        let mut session = Session::new(&centre);
+        let host = session.world().host_named(host).expect("there is such a host");
+        let terminal = session.open(host, None);
+        Self { session, terminal, text: String::new() }
+    }
+
+    pub fn swarm(managers: usize, workers: usize) -> Self {
+        Self::seeded(0, managers, workers)
+    }
+
+    pub fn seeded(seed: u64, managers: usize, workers: usize) -> Self {
+        Self::new(DataCentre::swarm(seed, managers, workers), "m1")
+    }
+
+    fn seconds(time: Time) -> String {
+        format!("{:.3}s", time.nanos() as f64 / 1e9)
+    }
+
+    /// Types lines one after the other and notes what comes of each. Lines of the lab itself are noted without a status.
+    pub fn lines(&mut self, lines: &str) -> &mut Self {
+        for line in lines.lines().map(str::trim).filter(|line| !line.is_empty()) {
+            self.line(line);
+        }
+        self
+    }
+
+    pub fn line(&mut self, line: &str) -> (i32, Duration, String) {
+        let begun = self.session.world().now();
+        let host = self.session.world().env.name(self.session.terminal(self.terminal).host).to_string();
+        self.session.type_lines(self.terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
+        let stop = self.session.run_terminal(self.terminal, begun + Duration::from_minutes(30));
+        assert_eq!(stop, Stop::Idle, "{line}\n{}", self.text);
+        let took = self.session.world().now() - begun;
+        let status = self.session.terminal(self.terminal).status;
+        let mut printed = String::new();
+        let mut fresh = true;
+        for chunk in self.session.take_output(self.terminal) {
+            for piece in chunk.text.split_inclusive('\n') {
+                if fresh && chunk.stderr {
+                    printed += "2> ";
+                }
+                printed += piece;
+                fresh = piece.ends_with('\n');
+            }
+        }
+        if !printed.is_empty() && !fresh {
+            printed.push('\n');
+        }
+        let millis = took.as_millis();
+        self.text += &format!("[{} +{millis}ms rc={status}] {host}$ {line}\n{printed}\n", Self::seconds(begun));
+        (status, took, printed)
+    }
+
+    pub fn keep(&self, name: &str) {
+        // Blanks at the ends of lines are Docker's own; editors would eat them.
+        settings().bind(|| insta::assert_snapshot!(name, self.text));
+    }
+}
