@@ -1,5 +1,5 @@
-//! The architecture rules that a test can enforce: layering, file heads and sizes, no dead files, no nondeterminism in
-//! the model, and citations that resolve.
+//! Enforces the architecture rules: layering, module docs, file sizes, no unused files, a deterministic model and valid
+//! citations.
 //!
 //! Follows docs/architecture.md §2 and §8.
 
@@ -10,7 +10,7 @@ use crate::support::root;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-/// The floors. A room uses rooms of lower floors only, but for those named in [`ALLOWED`].
+/// The layer of each top-level module. A module may use only lower layers, except as listed in [`ALLOWED`].
 const FLOORS: &[(&str, i32)] = &[
     ("memo", -1),
     ("i18n", -1),
@@ -36,7 +36,7 @@ const FLOORS: &[(&str, i32)] = &[
     ("lib", 7),
 ];
 
-/// Arrows between rooms of one floor.
+/// Permitted dependencies within a layer.
 const ALLOWED: &[(&str, &str)] = &[
     ("net", "engine"),
     ("shell", "engine"),
@@ -50,13 +50,12 @@ const ALLOWED: &[(&str, &str)] = &[
 const LONG_FILES: &[(&str, &str)] = &[];
 const LONG: usize = 600;
 
-/// Where the real machine may be touched: the front door, and later the session's paths and the screens' terminal.
+/// The files that may use the operating system.
 const EDGES: &[&str] = &["main.rs", "args.rs", "command.rs", "command/", "session/path.rs", "tui/terminal.rs"];
 
 struct Source {
-    /// From `src/`.
+    /// Path relative to `src/`.
     path: String,
-    /// The whole text.
     text: String,
 }
 
@@ -65,12 +64,12 @@ impl Source {
         self.path.split(['/', '.']).next().expect("a path has a first part")
     }
 
-    /// Compiled only with the tests of its room.
+    /// Whether the file is compiled only for tests.
     fn is_test(&self) -> bool {
         self.path.split(['/', '.']).any(|part| matches!(part, "tests" | "testing"))
     }
 
-    /// Lines with their numbers, without comments and text in quotes, and without the tests at the file's end.
+    /// Numbered lines without comments, string literals and the inline test module.
     fn code(&self) -> impl Iterator<Item = (usize, String)> {
         let is_inline = |at: &usize| self.text[*at..].lines().nth(2).is_some_and(|line| line.ends_with('{'));
         let end = self.text.match_indices("\n#[cfg(test)]\nmod ").map(|(at, _)| at).find(is_inline);
@@ -79,7 +78,7 @@ impl Source {
     }
 }
 
-/// A line without its comment and without what stands between quotes.
+/// Removes comments and string literals from a line.
 fn bare(line: &str) -> String {
     let (mut out, mut quoted, mut escaped) = (String::new(), false, false);
     let mut chars = line.chars().peekable();
@@ -103,7 +102,7 @@ fn collect(folder: &Path, from: &Path, sources: &mut Vec<Source>) {
             collect(&path, from, sources);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             let text = std::fs::read_to_string(&path).expect("readable");
-            let path = path.strip_prefix(from).expect("it is in there").display().to_string();
+            let path = path.strip_prefix(from).expect("a path under the folder").display().to_string();
             sources.push(Source { path, text });
         }
     }
@@ -114,7 +113,7 @@ fn sources() -> Vec<Source> {
     let src = root().join("src");
     collect(&src, &src, &mut sources);
     sources.sort_by(|a, b| a.path.cmp(&b.path));
-    assert!(sources.len() > 100, "the house has rooms");
+    assert!(sources.len() > 100, "too few source files found");
     sources
 }
 
@@ -123,7 +122,7 @@ fn hold(rule: &str, faults: Vec<String>) {
 }
 
 #[test]
-fn every_file_says_what_it_is() {
+fn every_file_has_a_module_comment() {
     let mut faults: Vec<String> =
         sources().iter().filter(|s| !s.text.starts_with("//!")).map(|s| format!("src/{}", s.path)).collect();
     for folder in ["tests", "benches"] {
@@ -131,11 +130,11 @@ fn every_file_says_what_it_is() {
         collect(&root().join(folder), root(), &mut more);
         faults.extend(more.iter().filter(|s| !s.text.starts_with("//!")).map(|s| s.path.clone()));
     }
-    hold("every file begins with a `//!` head", faults);
+    hold("every file begins with a `//!` comment", faults);
 }
 
 #[test]
-fn files_fit_the_mind() {
+fn source_files_stay_within_the_line_limit() {
     let mut faults: Vec<String> = Vec::new();
     for source in sources() {
         let lines = source.text.lines().count();
@@ -150,7 +149,7 @@ fn files_fit_the_mind() {
     hold("a file has 600 lines at most", faults);
 }
 
-/// Rooms that a line of code names by `crate::`.
+/// The top-level modules that a line refers to through `crate::`.
 fn rooms_named(line: &str) -> Vec<String> {
     let mut rooms: Vec<String> = Vec::new();
     for (at, _) in line.match_indices("crate::") {
@@ -177,7 +176,7 @@ fn rooms_named(line: &str) -> Vec<String> {
 }
 
 #[test]
-fn rooms_named_in_every_form() {
+fn module_references_are_found_in_every_import_form() {
     assert_eq!(rooms_named("use crate::engine::Time;"), ["engine"]);
     assert_eq!(rooms_named("pub(in crate::swarm) fn x(a: crate::raft::Term)"), ["swarm", "raft"]);
     assert_eq!(rooms_named("use crate::{engine::{Time, Seed}, net};"), ["engine", "net"]);
@@ -185,17 +184,17 @@ fn rooms_named_in_every_form() {
 }
 
 #[test]
-fn arrows_point_down() {
+fn modules_depend_only_on_lower_layers() {
     let floors: BTreeMap<&str, i32> = FLOORS.iter().copied().collect();
     let mut faults = Vec::new();
     for source in sources() {
         let room = source.room().to_owned();
         let Some(&floor) = floors.get(room.as_str()) else {
-            faults.push(format!("src/{}: the room {room} is on no floor", source.path));
+            faults.push(format!("src/{}: module {room} has no layer", source.path));
             continue;
         };
         for (number, line) in source.code() {
-            // The front door is a crate of its own and uses the library by name.
+            // The binary is a separate crate and imports the library by name.
             let line = line.replace("swarmlab::", "crate::");
             for used in rooms_named(&line) {
                 let Some(&below) = floors.get(used.as_str()) else { continue };
@@ -205,11 +204,11 @@ fn arrows_point_down() {
                     faults.push(format!("src/{}:{number}: {room} uses {used}", source.path));
                 }
                 if room == "raft" && !same {
-                    faults.push(format!("src/{}:{number}: raft uses nothing, not even {used}", source.path));
+                    faults.push(format!("src/{}:{number}: raft must not use {used}", source.path));
                 }
                 if room == "docker" && used == "swarm" && !source.is_test() && !line.contains("swarm::api") {
                     faults.push(format!(
-                        "src/{}:{number}: of swarm, docker uses the API only: {}",
+                        "src/{}:{number}: docker may use only swarm::api: {}",
                         source.path,
                         line.trim()
                     ));
@@ -217,11 +216,11 @@ fn arrows_point_down() {
             }
         }
     }
-    hold("arrows point down", faults);
+    hold("modules depend only on lower layers", faults);
 }
 
 #[test]
-fn the_consensus_needs_no_other_crate_but_errors() {
+fn raft_depends_only_on_std_and_thiserror() {
     let allowed = ["std", "core", "super", "self", "crate", "thiserror", "Self"];
     let mut faults = Vec::new();
     for source in sources().iter().filter(|source| source.room() == "raft" && !source.is_test()) {
@@ -235,11 +234,11 @@ fn the_consensus_needs_no_other_crate_but_errors() {
             }
         }
     }
-    hold("raft can be read alone", faults);
+    hold("raft is self-contained", faults);
 }
 
 #[test]
-fn only_the_edges_touch_the_machine() {
+fn only_io_modules_use_the_operating_system() {
     let words = [
         "std::fs",
         "std::env::",
@@ -264,11 +263,11 @@ fn only_the_edges_touch_the_machine() {
             }
         }
     }
-    hold("only the edges touch files, the environment, the clock or the terminal", faults);
+    hold("only the I/O modules use files, the environment, the clock or the terminal", faults);
 }
 
 #[test]
-fn nothing_random_in_the_model() {
+fn the_model_uses_no_hash_order_clock_or_os_randomness() {
     let words = ["HashMap", "HashSet", "RandomState", "DefaultHasher", "Instant", "SystemTime", "thread_rng", "OsRng"];
     let mut faults = Vec::new();
     for source in sources().iter().filter(|source| !source.is_test()) {
@@ -282,11 +281,11 @@ fn nothing_random_in_the_model() {
             }
         }
     }
-    hold("no order by chance and no real time in the model", faults);
+    hold("the model uses no hash order, clock or OS randomness", faults);
 }
 
 #[test]
-fn every_file_is_reached() {
+fn every_file_is_declared_as_a_module() {
     let sources = sources();
     let by_path: BTreeMap<&str, &Source> = sources.iter().map(|source| (source.path.as_str(), source)).collect();
     let mut reached = BTreeSet::new();
@@ -313,7 +312,7 @@ fn every_file_is_reached() {
     hold("a `mod` line reaches every file", dead.collect());
 }
 
-/// Quirks that a line names: by a test's name (`fn quirk_07_..`) or in its comment (`Quirk 7 (control-plane.md §14)`).
+/// The quirks that a line cites, in a test name (`fn quirk_07_..`) or a comment (`Quirk 7 (control-plane.md §14)`).
 fn quirks_named(line: &str) -> Vec<usize> {
     let line = line.trim();
     let number = |text: &str| {
@@ -343,9 +342,8 @@ fn every_quirk_has_a_test_that_names_it() {
     hold("each fact of control-plane.md §14 has a test that names it", without.collect());
 }
 
-/// The rule bites: each reader sees a breach that is put before it.
 #[test]
-fn the_readers_see() {
+fn the_scanner_skips_comments_strings_and_test_modules() {
     assert_eq!(bare("let a = \"std::fs\"; // std::env"), "let a = ; ");
     assert_eq!(bare(r#"let a = "a\"b"; std::fs"#), "let a = ; std::fs");
     let source = Source {

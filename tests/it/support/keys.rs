@@ -1,11 +1,10 @@
-//! Somebody who presses any key, types any line and clicks anywhere: the same each time. Tests look whether the screens stand it, and
-//! the bench how long their slowest frame takes.
+//! Seeded random keys, commands and mouse clicks for the terminal UI, shared by its fuzz test and its benchmark.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use swarmlab::engine::{Duration, Seed, Stream};
 use swarmlab::tui::{Lab, keymap};
 
-/// Keys that are no letters.
+/// Keys that are not printable characters.
 const NAMED: [&str; 21] = [
     "enter",
     "esc",
@@ -30,7 +29,7 @@ const NAMED: [&str; 21] = [
     "space",
 ];
 
-/// Whole lines, for letters alone seldom make one.
+/// Complete commands, which random characters would rarely form.
 const LINES: [&str; 14] = [
     "docker ps",
     "kill w1",
@@ -48,32 +47,32 @@ const LINES: [&str; 14] = [
     "wait 3s",
 ];
 
-/// The one who presses them.
+/// A source of random input.
 pub struct Child {
     chance: Stream,
 }
 
 impl Child {
-    /// The same number presses the same keys.
+    /// The same seed produces the same input.
     pub fn new(seed: u64) -> Self {
         Self { chance: Seed(seed).stream("keys", &0) }
     }
 
-    /// One of so many.
+    /// Returns a random number below `of`.
     pub fn any(&mut self, of: usize) -> usize {
-        usize::try_from(self.chance.below(of as u64)).expect("it is small")
+        usize::try_from(self.chance.below(of as u64)).expect("the value fits")
     }
 
-    /// Presses one key, or types a line; then some time passes, if it does.
+    /// Sends one key or command, then advances time unless the simulation is paused.
     pub fn plays(&mut self, lab: &mut Lab) {
         let key = match self.any(8) {
-            0..=3 => keymap::key(NAMED[self.any(NAMED.len())]).expect("it is one"),
+            0..=3 => keymap::key(NAMED[self.any(NAMED.len())]).expect("a valid key name"),
             7 if self.any(4) == 0 => {
                 lab.enter(LINES[self.any(LINES.len())]);
                 return;
             }
             _ => {
-                let letter = char::from(b' ' + u8::try_from(self.any(95)).expect("it is a letter"));
+                let letter = char::from(b' ' + u8::try_from(self.any(95)).expect("an ASCII offset"));
                 KeyEvent::new(KeyCode::Char(letter), KeyModifiers::NONE)
             }
         };

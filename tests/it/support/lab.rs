@@ -1,4 +1,4 @@
-//! A data centre and people who type in it: one terminal a host, and one at the controls of the lab.
+//! A simulated cluster with a terminal on each host and a separate one for fault injection.
 
 use std::collections::BTreeMap;
 use swarmlab::engine::Duration;
@@ -6,30 +6,30 @@ use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
 use swarmlab::swarm::world::DataCentre;
 
-/// What became of a line.
+/// The result of a shell line.
 #[derive(Clone, Debug)]
 pub struct Ran {
-    /// How long it took.
+    /// Elapsed virtual time.
     pub took: Duration,
-    /// Its exit status.
+    /// Exit status.
     pub status: i32,
-    /// What it printed.
+    /// Standard output.
     pub out: String,
-    /// What it complained.
+    /// Standard error.
     pub err: String,
 }
 
 /// A session with a terminal on every host.
 #[derive(Clone)]
 pub struct Lab {
-    /// The session.
+    /// The underlying session, for inspecting the world.
     pub session: Session,
     terminals: BTreeMap<String, TerminalId>,
     controls: TerminalId,
 }
 
 impl Lab {
-    /// A lab in this data centre, with the images that come with the program.
+    /// Creates the cluster with the built-in image catalogue.
     pub fn of(mut centre: DataCentre) -> Self {
         centre.catalogue = built_in_images();
         let mut session = Session::new(&centre);
@@ -39,7 +39,7 @@ impl Lab {
         Self { session, terminals, controls }
     }
 
-    /// Managers m1, m2, .. and workers w1, w2, .. of one swarm.
+    /// A swarm of managers m1, m2, ... and workers w1, w2, ...
     pub fn swarm(seed: u64, managers: usize, workers: usize) -> Self {
         Self::of(DataCentre::swarm(seed, managers, workers))
     }
@@ -49,20 +49,19 @@ impl Lab {
         *self.terminals.get(host).unwrap_or_else(|| panic!("there is no host {host}"))
     }
 
-    /// Types a line at a host's terminal and lets nothing happen yet.
+    /// Enters a line on a host without advancing time.
     pub fn begin(&mut self, host: &str, line: &str) {
         let terminal = self.terminal(host);
         self.session.type_lines(terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
     }
 
-    /// Lets time pass.
+    /// Advances virtual time.
     pub fn pass(&mut self, span: Duration) {
         let until = self.session.world().now() + span;
         assert_eq!(self.session.run(until, |_| true), Stop::Reached);
     }
 
-    /// Lets a host's terminal come to its prompt, but not longer than this; what was printed since its line began, or
-    /// nothing if the line goes on.
+    /// Waits for a host's current line to finish. Returns `None` if it is still running after `limit`.
     pub fn end(&mut self, host: &str, limit: Duration) -> Option<Ran> {
         let terminal = self.terminal(host);
         self.finish(terminal, limit)
@@ -74,7 +73,7 @@ impl Lab {
             match self.session.run_terminal(terminal, begun + limit) {
                 Stop::Idle => break,
                 Stop::Reached => return None,
-                // What is asked for at the terminal nobody types: the input is at its end.
+                // A command that reads from the terminal gets no input.
                 Stop::Wants => self.session.refuse_wants("nobody types here"),
                 stop => panic!("{stop:?}"),
             }
@@ -89,35 +88,35 @@ impl Lab {
         Some(ran)
     }
 
-    /// Answers what is asked at a host's terminal.
+    /// Waits until a command on `host` prompts for input, and enters `line`.
     pub fn answer(&mut self, host: &str, line: &str) {
         let terminal = self.terminal(host);
         let until = self.session.world().now() + Duration::from_secs(60);
-        assert_eq!(self.session.run_terminal(terminal, until), Stop::Wants, "nothing is asked");
+        assert_eq!(self.session.run_terminal(terminal, until), Stop::Wants, "expected a prompt for input");
         self.session.hand_in(terminal, Ok(format!("{line}\n").into_bytes().into()));
     }
 
-    /// Ctrl-C at a host's terminal.
+    /// Presses Ctrl-C on a host and discards the pending output.
     pub fn interrupt(&mut self, host: &str) {
         let terminal = self.terminal(host);
         self.session.interrupt(terminal);
         self.session.take_output(terminal);
     }
 
-    /// Runs a line on a host to its end.
+    /// Runs a line on a host and waits for it to finish.
     pub fn run(&mut self, host: &str, line: &str) -> Ran {
         self.begin(host, line);
-        self.end(host, Duration::from_minutes(30)).unwrap_or_else(|| panic!("on {host}: {line}: no end"))
+        self.end(host, Duration::from_minutes(30)).unwrap_or_else(|| panic!("on {host}: {line}: timed out"))
     }
 
-    /// Runs a line that must work; what it prints.
+    /// Runs a line that must succeed with empty stderr, and returns its stdout.
     pub fn ok(&mut self, host: &str, line: &str) -> String {
         let ran = self.run(host, line);
         assert_eq!((ran.err.as_str(), ran.status), ("", 0), "on {host}: {line}\n{}", ran.out);
         ran.out
     }
 
-    /// Runs a line that must fail, with this in its complaint.
+    /// Runs a line that must fail with `complaint` in its stderr.
     pub fn no(&mut self, host: &str, line: &str, complaint: &str) {
         let ran = self.run(host, line);
         assert!(ran.status != 0 && ran.err.contains(complaint), "on {host}: {line}\n{ran:?}");
@@ -130,20 +129,20 @@ impl Lab {
         result.err
     }
 
-    /// Lets time pass until this holds, but no longer than so many seconds.
+    /// Advances time until a condition holds, and fails after `seconds`.
     pub fn until(&mut self, condition: &str, seconds: u32) {
         let ran = self.direct(&format!("wait until {condition} for up to {seconds}s"));
         assert_eq!(ran.status, 0, "{}", ran.err);
     }
 
-    /// Runs a line at the controls to its end.
+    /// Runs a line in the fault injection terminal and waits for it to finish.
     pub fn direct(&mut self, line: &str) -> Ran {
         self.session.type_lines(self.controls, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
-        self.finish(self.controls, Duration::from_hours(24)).unwrap_or_else(|| panic!("{line}: no end"))
+        self.finish(self.controls, Duration::from_hours(24)).unwrap_or_else(|| panic!("{line}: timed out"))
     }
 }
 
-/// A table's cells by the places of its header's words (they are two spaces or more apart).
+/// Splits a table into cells. Columns start at the header's titles, which are at least two spaces apart.
 pub fn cells<Line: AsRef<str>>(lines: &[Line]) -> Vec<Vec<String>> {
     let header = lines[0].as_ref();
     let mut starts = vec![0];

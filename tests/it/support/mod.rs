@@ -1,4 +1,4 @@
-//! What several modules need: the shipped scenarios, the binary, where snapshots go, how many cases to run.
+//! Shared helpers: bundled scenarios, the executable, snapshot settings and test sizes.
 
 pub mod keys;
 pub mod lab;
@@ -18,23 +18,23 @@ use swarmlab::swarm::world::World;
 /// The image of the recorded sessions. Its process ignores SIGTERM, so stopping it takes the whole grace period.
 pub const TIMECHECK: &str = "diamol/ch12-timecheck:1.0";
 
-/// The project's folder.
+/// The repository root.
 pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// A folder of its own for a test.
+/// Creates an empty scratch folder. `name` must be unique among the tests.
 pub fn folder(name: &str) -> PathBuf {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("prompt-{name}"));
     let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("there is room for a folder");
+    std::fs::create_dir_all(&folder).expect("the folder is created");
     folder
 }
 
-/// The scenarios that the project ships, by path.
+/// The bundled scenarios, sorted by path.
 pub fn shipped() -> Vec<(PathBuf, Plan)> {
     let mut paths: Vec<PathBuf> = std::fs::read_dir(root().join("scenarios"))
-        .expect("there is a folder of scenarios")
+        .expect("scenarios/ exists")
         .map(|entry| entry.expect("readable").path())
         .filter(|path| path.extension().is_some_and(|extension| extension == "toml"))
         .collect();
@@ -43,14 +43,14 @@ pub fn shipped() -> Vec<(PathBuf, Plan)> {
     paths.into_iter().map(|path| (path.clone(), scenario_at(&path))).collect()
 }
 
-/// A shipped scenario.
+/// Loads a bundled scenario by file name.
 pub fn scenario(name: &str) -> Scenario {
     Scenario::clone(&scenario_at(&root().join("scenarios").join(name)))
 }
 
 fn scenario_at(path: &Path) -> Plan {
     let text = std::fs::read_to_string(path).expect("readable");
-    let folder = path.parent().expect("it lies in a folder");
+    let folder = path.parent().expect("a parent folder");
     let beside = |name: &str| std::fs::read_to_string(folder.join(name)).map_err(|error| error.to_string());
     let read = Plan::parse_with(&path.display().to_string(), &text, &[], &beside);
     let mut scenario = read.unwrap_or_else(|errors| panic!("{}", errors.render()));
@@ -60,7 +60,7 @@ fn scenario_at(path: &Path) -> Plan {
     scenario
 }
 
-/// A scenario written in a test.
+/// Parses an inline scenario.
 pub fn parsed(text: &str) -> Scenario {
     Scenario::parse("test.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()))
 }
@@ -70,7 +70,7 @@ pub fn fingerprint(world: &World) -> String {
     world.env.kernel.fingerprint().to_string()
 }
 
-/// Everything that a run says is wrong: its failed and undecided expectations, its outputs, its broken invariants.
+/// Lists a run's failed and undecided expectations, output mismatches and invariant violations.
 pub fn complaints(scenario: &Scenario, run: &Run) -> Vec<String> {
     use swarmlab::scenario::Judgement;
     let expected =
@@ -87,20 +87,20 @@ pub fn complaints(scenario: &Scenario, run: &Run) -> Vec<String> {
     expected.chain(printed).chain(run.broken.clone()).collect()
 }
 
-/// The program, to be run in the project's folder.
+/// A command that runs the executable in the repository root.
 pub fn program(args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_swarmlab"));
     command.args(args).current_dir(root()).stdin(Stdio::null()).env_remove("GITHUB_ACTIONS");
     command
 }
 
-/// What a run of the program left.
+/// The result of running the executable.
 pub struct Ended {
-    /// Its exit status; a signal has none.
+    /// Exit status, or `None` if a signal killed the process.
     pub status: Option<i32>,
-    /// What it printed.
+    /// Standard output.
     pub stdout: String,
-    /// What it complained.
+    /// Standard error.
     pub stderr: String,
 }
 
@@ -114,12 +114,12 @@ impl From<Output> for Ended {
     }
 }
 
-/// Runs the program to its end.
+/// Runs the executable and waits for it to exit.
 pub fn ended(args: &[&str]) -> Ended {
     program(args).output().expect("the program starts").into()
 }
 
-/// Snapshots go to the top of the project.
+/// Stores snapshots in `snapshots/`, without a module prefix.
 pub fn settings() -> insta::Settings {
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path(root().join("snapshots"));
@@ -128,8 +128,8 @@ pub fn settings() -> insta::Settings {
     settings
 }
 
-/// How many cases of a property: the few that are asked for here, or what `PROPTEST_CASES` says.
-#[allow(clippy::disallowed_methods, reason = "tests are an edge: CI raises the number of cases by the environment")]
+/// The number of property test cases: `PROPTEST_CASES`, or `few` if it is unset.
+#[allow(clippy::disallowed_methods, reason = "CI raises the number of cases through the environment")]
 pub fn cases(few: u32) -> u32 {
     std::env::var("PROPTEST_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(few)
 }

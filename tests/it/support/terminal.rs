@@ -10,12 +10,12 @@ use std::sync::{Arc, Mutex};
 use std::thread::sleep;
 use std::time::Duration;
 
-/// What a terminal is asked by the program: where its cursor is.
+/// The escape sequence that queries the cursor position.
 const WHERE: &[u8] = b"\x1b[6n";
 
 type Writer = Arc<Mutex<Box<dyn Write + Send>>>;
 
-/// Somebody at a terminal.
+/// A running program and the terminal that it is attached to.
 pub struct Person {
     screen: Arc<Mutex<vt100::Parser>>,
     keys: Writer,
@@ -30,7 +30,7 @@ impl Drop for Person {
 }
 
 fn lines(count: u16) -> NonZeroU16 {
-    NonZeroU16::new(count).expect("there are some")
+    NonZeroU16::new(count).expect("a non-zero size")
 }
 
 impl Person {
@@ -40,16 +40,15 @@ impl Person {
         Self::before(true, home, root(), &all)
     }
 
-    /// Somebody who starts the program in a folder. Their terminal never says where its cursor is, as one far away may not in
-    /// time: the screens do without.
+    /// Starts the program in `folder`. The terminal ignores cursor queries, which the terminal UI must tolerate.
     pub fn at(home: &Path, folder: &Path, args: &[&str]) -> Self {
         Self::before(false, home, folder, args)
     }
 
-    /// Somebody before a terminal that says where its cursor is, or does not.
+    /// Starts the program. `answers` sets whether the terminal replies to cursor queries.
     pub fn before(answers: bool, home: &Path, folder: &Path, args: &[&str]) -> Self {
         let size = PtySize { rows: 30, cols: 100, pixel_width: 0, pixel_height: 0 };
-        let pair = native_pty_system().openpty(size).expect("there is a terminal");
+        let pair = native_pty_system().openpty(size).expect("a pseudo-terminal");
         let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_swarmlab"));
         command.args(args);
         command.cwd(folder);
@@ -60,24 +59,24 @@ impl Person {
         command.env("XDG_CONFIG_HOME", home);
         command.env_remove("NO_COLOR");
         let child = pair.slave.spawn_command(command).expect("the program starts");
-        let keys: Writer = Arc::new(Mutex::new(pair.master.take_writer().expect("it has keys")));
+        let keys: Writer = Arc::new(Mutex::new(pair.master.take_writer().expect("a writer")));
         let screen = Arc::new(Mutex::new(vt100::Parser::new(lines(30), lines(100), 0)));
-        let reader = pair.master.try_clone_reader().expect("it has a screen");
+        let reader = pair.master.try_clone_reader().expect("a reader");
         let (to_screen, answers) = (Arc::clone(&screen), answers.then(|| Arc::clone(&keys)));
         std::thread::spawn(move || show(reader, &to_screen, answers.as_ref()));
         Self { screen, keys, terminal: pair.master, child }
     }
 
     pub fn types(&self, keys: &str) {
-        let mut writer = self.keys.lock().expect("nobody panicked");
-        writer.write_all(keys.as_bytes()).and_then(|()| writer.flush()).expect("the terminal is there");
+        let mut writer = self.keys.lock().expect("the lock is not poisoned");
+        writer.write_all(keys.as_bytes()).and_then(|()| writer.flush()).expect("the terminal is open");
     }
 
     pub fn text(&self) -> String {
-        self.screen.lock().expect("nobody panicked").screen().contents()
+        self.screen.lock().expect("the lock is not poisoned").screen().contents()
     }
 
-    /// Waits until the screen shows something. The patience only ends a test that would hang.
+    /// Waits until the screen contains `what`. The timeout only stops a test that would otherwise hang.
     pub fn sees(&self, what: &str) {
         for _ in 0..12_000 {
             if self.text().contains(what) {
@@ -85,35 +84,35 @@ impl Person {
             }
             sleep(Duration::from_millis(10));
         }
-        panic!("never seen: {what}\n{}", self.text());
+        panic!("timed out waiting for: {what}\n{}", self.text());
     }
 
-    /// The terminal has another size now.
+    /// Resizes the terminal.
     pub fn resizes(&self, rows: u16, cols: u16) {
-        self.screen.lock().expect("nobody panicked").screen_mut().set_size(lines(rows), lines(cols));
+        self.screen.lock().expect("the lock is not poisoned").screen_mut().set_size(lines(rows), lines(cols));
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
-        self.terminal.resize(size).expect("a terminal can have another size");
+        self.terminal.resize(size).expect("the terminal resizes");
     }
 
-    /// Whether the program draws on a screen beside the usual one.
+    /// Whether the alternate screen is active.
     pub fn is_aside(&self) -> bool {
-        self.screen.lock().expect("nobody panicked").screen().alternate_screen()
+        self.screen.lock().expect("the lock is not poisoned").screen().alternate_screen()
     }
 
-    /// The program gets a signal.
+    /// Sends a signal to the program.
     pub fn is_told(&self, signal: &str) {
-        let id = self.child.process_id().expect("it runs").to_string();
+        let id = self.child.process_id().expect("a process ID").to_string();
         let told = std::process::Command::new("kill").args(["-s", signal, &id]).status();
-        assert!(told.expect("there is kill").success());
+        assert!(told.expect("kill runs").success());
     }
 
-    /// Waits until the program has given the usual screen back, and ended.
+    /// Waits until the program has exited and left the alternate screen.
     pub fn comes_back(mut self) {
         self.ends();
         self.is_back();
     }
 
-    /// Waits until the program has given the usual screen back.
+    /// Waits until the program has left the alternate screen.
     pub fn is_back(&self) {
         for _ in 0..12_000 {
             if !self.is_aside() {
@@ -121,7 +120,7 @@ impl Person {
             }
             sleep(Duration::from_millis(10));
         }
-        panic!("the screen is still beside\n{}", self.text());
+        panic!("the alternate screen is still active\n{}", self.text());
     }
 
     /// Waits for a prompt.
@@ -132,7 +131,7 @@ impl Person {
             }
             sleep(Duration::from_millis(10));
         }
-        panic!("never asked by: {prompt}\n{}", self.text());
+        panic!("timed out waiting for the prompt: {prompt}\n{}", self.text());
     }
 
     /// Presses Ctrl-C until the terminal shows that it has reached a running command.
@@ -144,7 +143,7 @@ impl Person {
                 return;
             }
         }
-        panic!("nothing is interrupted\n{}", self.text());
+        panic!("Ctrl-C had no effect\n{}", self.text());
     }
 
     pub fn leaves(mut self, keys: &str) -> u32 {
@@ -156,37 +155,37 @@ impl Person {
         self.ends()
     }
 
-    /// Waits for the end of the program; its status. Whoever waits in vain sees what it shows.
+    /// Waits for the program to exit and returns its status. A timeout panics with the screen's contents.
     fn ends(&mut self) -> u32 {
         for _ in 0..12_000 {
-            if let Some(status) = self.child.try_wait().expect("it can be asked") {
+            if let Some(status) = self.child.try_wait().expect("the child's status") {
                 return status.exit_code();
             }
             sleep(Duration::from_millis(10));
         }
-        panic!("it does not end\n{}", self.text());
+        panic!("the program did not exit\n{}", self.text());
     }
 }
 
-/// Draws what comes, and tells where the cursor is when asked, if there are keys to tell it with.
+/// Feeds the program's output to the screen, and replies to cursor queries if `keys` is given.
 fn show(mut reader: Box<dyn Read + Send>, screen: &Mutex<vt100::Parser>, keys: Option<&Writer>) {
     let (mut buffer, mut pending) = ([0; 4096], Vec::new());
     while let Ok(count @ 1..) = reader.read(&mut buffer) {
         pending.extend_from_slice(&buffer[..count]);
         while let Some(at) = pending.windows(WHERE.len()).position(|bytes| bytes == WHERE) {
-            let mut screen = screen.lock().expect("nobody panicked");
+            let mut screen = screen.lock().expect("the lock is not poisoned");
             screen.process(&pending[..at]);
             let (row, column) = screen.screen().cursor_position();
             pending.drain(..at + WHERE.len());
             let answer = format!("\x1b[{};{}R", row + 1, column + 1);
             if let Some(keys) = keys {
-                let _ = keys.lock().expect("nobody panicked").write_all(answer.as_bytes());
+                let _ = keys.lock().expect("the lock is not poisoned").write_all(answer.as_bytes());
             }
         }
-        // A question may come in two parts.
+        // A query may be split across two reads.
         let half = (1..WHERE.len()).rev().find(|length| pending.ends_with(&WHERE[..*length])).unwrap_or(0);
         let rest = pending.split_off(pending.len() - half);
-        screen.lock().expect("nobody panicked").process(&pending);
+        screen.lock().expect("the lock is not poisoned").process(&pending);
         pending = rest;
     }
 }

@@ -8,7 +8,7 @@ use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
 use swarmlab::swarm::world::DataCentre;
 
-/// A lab and what was typed in it.
+/// A session with one terminal, and the record of its commands.
 pub struct Transcript {
     pub session: Session,
     terminal: TerminalId,
@@ -36,7 +36,7 @@ impl Transcript {
         format!("{:.3}s", time.nanos() as f64 / 1e9)
     }
 
-    /// Types lines one after the other and notes what comes of each. Lines of the lab itself are noted without a status.
+    /// Runs and records each non-empty line.
     pub fn lines(&mut self, lines: &str) -> &mut Self {
         for line in lines.lines().map(str::trim).filter(|line| !line.is_empty()) {
             self.line(line);
@@ -72,7 +72,7 @@ impl Transcript {
     }
 
     pub fn keep(&self, name: &str) {
-        // Blanks at the ends of lines are Docker's own; editors would eat them.
+        // Trailing spaces in the snapshot are part of Docker's output.
         settings().bind(|| insta::assert_snapshot!(name, self.text));
     }
 }

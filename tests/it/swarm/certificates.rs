@@ -1,6 +1,6 @@
-//! Locks, certificates and roots in whole worlds.
+//! Autolock, node certificates and root CA rotation in a running swarm.
 //!
-//! Follows raft-and-security.md §11 (39, 47, 51) and §6.6; what the shipped scenarios show is not shown again here.
+//! Follows raft-and-security.md §6.6 and §11. Behaviour that a bundled scenario checks is not repeated here.
 
 use crate::support::lab::Lab;
 use crate::support::{complaints, parsed};
@@ -18,9 +18,9 @@ fn played(steps: &str) -> Run {
     run
 }
 
-/// A promoted worker is locked from then on, a demoted manager never again.
+/// After a restart, a promoted worker is locked and a demoted manager is not.
 #[test]
-fn the_lock_goes_with_the_role() {
+fn autolock_follows_promotion_and_demotion() {
     let run = played(
         r#"
 [cluster]
@@ -66,9 +66,9 @@ contains = ["m3 active", "w1 locked"]
     assert_eq!([role("w1"), role("m3"), role("m1")], [Role::Manager, Role::Worker, Role::Manager]);
 }
 
-/// The leader dies while the root is being replaced: the next one goes on, and waits for the dead one.
+/// The new leader continues the rotation, which cannot finish until the offline nodes return.
 #[test]
-fn a_new_leader_completes_the_replacement_of_the_root() {
+fn a_new_leader_completes_a_root_rotation() {
     let run = played(
         r#"
 [cluster]
@@ -110,9 +110,9 @@ contains = ["false\nm1 Ready\nm2 Ready\nm3 Ready\nw1 Ready\nw2 Ready\nw3 Ready"]
     }
 }
 
-/// Who was removed by force shows a certificate that is not let in any more, and is told so once.
+/// The certificate of a force-removed node is rejected, and the node does not retry.
 #[test]
-fn a_removed_node_is_refused_in_swarms_words() {
+fn a_removed_node_gets_permission_denied() {
     let run = played(
         r#"
 [cluster]

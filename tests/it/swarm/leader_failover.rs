@@ -1,5 +1,5 @@
-//! The leader loses its power in the middle of a rolling update, in two hundred worlds: no slot loses its task, none
-//! keeps two, the update goes on and ends.
+//! The leader loses power during a rolling update. Across many seeds, each slot keeps one task and the update
+//! completes.
 //!
 //! Follows control-plane.md §4.6 (the start-up pass of a new leader) and §12 (8, 27).
 
@@ -29,20 +29,20 @@ fn enter(session: &mut Session, terminal: TerminalId, line: &str) {
     session.run_terminal(terminal, session.world().now() + Duration::from_minutes(5));
 }
 
-/// What was seen of one world.
+/// The observations of one run.
 #[derive(Debug, Default)]
 struct Seen {
     faults: Vec<String>,
-    /// From the kill to the completed update.
+    /// Time from the kill to the end of the update.
     took: Option<Duration>,
-    /// The update had begun and was not over when the leader died.
+    /// Whether the update was in progress when the leader was killed.
     in_the_middle: bool,
-    /// The most containers of one slot that ran at a time on hosts with power.
+    /// Maximum number of containers that ran at once for one slot.
     twins: usize,
 }
 
-/// A swarm in which the leader dies at a moment that the seed says. Odd seeds: the managers run no tasks. Every third:
-/// the dead manager comes back.
+/// Kills the leader at a random time during an update. With an odd seed the managers are drained, and with a multiple
+/// of three the killed manager reboots.
 fn world_of(seed: u64) -> Seen {
     let mut centre = DataCentre::swarm(seed, 3, 3);
     centre.catalogue = built_in_images();
@@ -66,7 +66,7 @@ fn world_of(seed: u64) -> Seen {
     let mut seen = Seen::default();
     let mut looked = None;
     watch(&mut session, kill, &mut seen, &mut looked);
-    let (host, state) = leader(session.world()).expect("a leader leads");
+    let (host, state) = leader(session.world()).expect("a leader");
     seen.in_the_middle = update_state(state) == "updating";
     let name = session.world().env.name(host).to_string();
     let faults = session.open(worker, None);
@@ -95,7 +95,7 @@ fn world_of(seed: u64) -> Seen {
             break;
         }
     }
-    // A minute later it is still so, and nothing happens any more.
+    // The final state must still hold a minute later.
     let later = session.world().now() + Duration::from_minutes(1);
     watch(&mut session, later, &mut seen, &mut looked);
     settled(&session, &mut seen);
@@ -107,7 +107,7 @@ fn update_state(state: &State) -> &str {
     service.update_status.as_ref().map_or("", |status| status.state.as_str())
 }
 
-/// Lets time pass and looks after every change of the leader's store.
+/// Runs until `until`, checking the invariants after each change to the leader's store.
 fn watch(session: &mut Session, until: Time, seen: &mut Seen, looked: &mut Option<(HostId, u64)>) {
     let stop = session.run(until, |session| {
         if let Some((host, state)) = leader(session.world())
@@ -123,7 +123,7 @@ fn watch(session: &mut Session, until: Time, seen: &mut Seen, looked: &mut Optio
     }
 }
 
-/// What holds after every commit, whoever leads.
+/// Checks the invariants that hold after every commit.
 fn look(world: &World, state: &State, seen: &mut Seen) {
     let now = world.now();
     let service = state.services.values().next().expect("there is one service").key;
@@ -140,7 +140,7 @@ fn look(world: &World, state: &State, seen: &mut Seen) {
         seen.faults.push(format!("at {now}: the slots are {:?}", live.keys().collect::<Vec<_>>()));
     }
     for (slot, (wanted, running)) in live {
-        // A task that has just ended is replaced in a later commit of the same instant or so: it is looked for at rest.
+        // A task that just ended is replaced in a later commit, so empty slots are checked only at the end.
         if running > 1 || wanted > 2 {
             seen.faults.push(format!("at {now}: slot {slot} has {wanted} live tasks, {running} of them are to run"));
         }
@@ -160,7 +160,7 @@ fn is_settled(world: &World) -> bool {
     tasks.iter().filter(|task| &*task.desired == "running" && &*task.state == "running").count() == REPLICAS as usize
 }
 
-/// What holds once it is over.
+/// Checks the state after the update.
 fn settled(session: &Session, seen: &mut Seen) {
     let view = Observed(session.world());
     let (Some(tasks), Some(services)) = (view.tasks(), view.services()) else {
@@ -190,7 +190,7 @@ fn settled(session: &Session, seen: &mut Seen) {
 }
 
 #[test]
-#[allow(clippy::disallowed_methods, reason = "a sweep over seeds: one world a thread")]
+#[allow(clippy::disallowed_methods, reason = "a sweep over seeds: seeds run in parallel")]
 fn the_update_goes_on() {
     let seeds: u64 = if crate::support::full_run() { 200 } else { 30 };
     let worlds: Vec<(u64, Seen)> = std::thread::scope(|scope| {
@@ -204,17 +204,17 @@ fn the_update_goes_on() {
         .filter(|(_, seen)| !seen.faults.is_empty() || seen.took.is_none())
         .map(|(seed, seen)| format!("seed {seed}: took {:?}, {:?}", seen.took, seen.faults))
         .collect();
-    assert!(faults.is_empty(), "{} of {seeds} worlds\n{}", faults.len(), faults.join("\n"));
+    assert!(faults.is_empty(), "{} of {seeds} runs failed\n{}", faults.len(), faults.join("\n"));
     let middle = worlds.iter().filter(|(_, seen)| seen.in_the_middle).count();
-    assert!(middle > seeds as usize * 3 / 4, "the leader died in the middle of the update in {middle} worlds only");
-    // A new leader does not wait for the old task of a slot (§4.6): two at a time may be seen, three never.
+    assert!(middle > seeds as usize * 3 / 4, "the leader died in the middle of the update in only {middle} runs");
+    // A new leader does not wait for a slot's old task to stop (§4.6), so two containers may overlap, but never three.
     let twins = worlds.iter().map(|(_, seen)| seen.twins).max().unwrap_or(0);
     assert!(twins <= 2, "{twins} containers of one slot ran at a time");
     println!("in the middle: {middle}; most containers of a slot at a time: {twins}");
 }
 
-/// A replacement waits in desired state READY for its restart delay. The leader dies; the new one counts the delay from
-/// the moment when the task became READY, not from its own beginning (§4.6).
+/// A replacement task waits in desired state READY for its restart delay. A new leader counts the delay from when the
+/// task became READY, not from its own election (§4.6).
 #[test]
 fn a_delayed_start_survives_its_leader() {
     for seed in 0..10 {

@@ -1,7 +1,6 @@
-//! Services of every mode in a whole swarm, as users see them: global services that follow the nodes, jobs that run to
-//! completion, tasks that move when their node no longer meets their constraints.
+//! Global services, jobs and constraint enforcement in a running swarm.
 //!
-//! The rules are control-plane.md §2.6, §4.2-§4.4, §8.1; the words are cli.md §5.3, §8, §9.
+//! Follows control-plane.md §2.6, §4.2-§4.4 and §8.1. The output is specified in cli.md §5.3, §8 and §9.
 
 use crate::support::TIMECHECK;
 use crate::support::lab::{Lab, cells};
@@ -12,7 +11,7 @@ fn lines(text: &str) -> Vec<&str> {
     text.lines().collect()
 }
 
-/// The cells of the one service in `service ls`.
+/// The cells of the only row of `service ls`.
 fn listed(lab: &mut Lab) -> Vec<String> {
     let ran = lab.run("m1", "docker service ls");
     cells(&lines(&ran.out)).swap_remove(1)
@@ -29,7 +28,7 @@ fn no(lab: &mut Lab, line: &str, complaint: &str) {
     assert_eq!((ran.err.trim_end(), ran.status), (complaint, 1), "{line}");
 }
 
-/// The invariants of control-plane.md §12 hold, also those of the whole.
+/// Checks the local and cluster-wide invariants of control-plane.md §12.
 fn check(lab: &Lab) {
     assert_eq!(lab.session.world().violation(), None);
     assert_eq!(lab.session.world().broken_whole(), None);
@@ -41,11 +40,11 @@ fn a_global_service_follows_the_nodes() {
     ok(&mut lab, "docker service create -d --name agent --mode global nginx:1.25");
     lab.pass(Duration::from_secs(10));
     assert_eq!(listed(&mut lab)[2..4], ["global", "4/4"]);
-    // A task's name has its node's id.
+    // A global task is named after its node's ID.
     let id = ok(&mut lab, "docker node inspect w1 --format '{{.ID}}'");
     let name = ok(&mut lab, "docker service ps agent -f node=w1 --format '{{.Name}}'");
     assert_eq!(name.trim(), format!("agent.{}", id.trim()));
-    // A drained node's task stops and is made nowhere else; while it stops it still counts as running.
+    // A drained node's task is not replaced, and counts as running until it has stopped.
     ok(&mut lab, "docker node update --availability drain w1");
     assert_eq!(listed(&mut lab)[3], "4/3");
     lab.pass(Duration::from_secs(15));
@@ -53,7 +52,7 @@ fn a_global_service_follows_the_nodes() {
     ok(&mut lab, "docker node update --availability active w1");
     lab.pass(Duration::from_secs(10));
     assert_eq!(listed(&mut lab)[3], "4/4");
-    // A node that is lost keeps its row, and gets a new task when it returns.
+    // A lost node's task still counts as running, and the node gets a new task when it returns.
     lab.direct("kill w2 daemon; wait 30s");
     assert_eq!(listed(&mut lab)[3], "4/3");
     lab.direct("boot w2; wait 60s");
@@ -62,7 +61,7 @@ fn a_global_service_follows_the_nodes() {
 }
 
 #[test]
-fn what_asks_for_replicas_of_a_global_service_is_refused() {
+fn a_global_service_rejects_a_replica_count() {
     let mut lab = Lab::swarm(1, 1, 1);
     ok(&mut lab, "docker service create -d --name agent --mode global nginx:1.25");
     no(
@@ -106,7 +105,7 @@ fn a_replicated_job_runs_to_completion_and_again_when_it_is_updated() {
     ok(&mut lab, "docker service update -d --force job");
     lab.pass(Duration::from_secs(60));
     assert_eq!(ok(&mut lab, iteration).trim(), "1");
-    assert_eq!(listed(&mut lab)[3], "0/2 (5/5 completed)", "of this execution");
+    assert_eq!(listed(&mut lab)[3], "0/2 (5/5 completed)", "only the current iteration counts");
     // Scaling a job changes how many are to complete, not how many run at once.
     ok(&mut lab, "docker service scale -d job=7");
     lab.pass(Duration::from_secs(60));
@@ -119,8 +118,8 @@ fn a_replicated_job_runs_to_completion_and_again_when_it_is_updated() {
     check(&lab);
 }
 
-/// cli.md §6.2: after a rollback the tasks that completed before the update have the present spec again, but they are of
-/// another execution: an attached client waits for the new ones.
+/// After a rollback, the tasks that completed before the update match the current spec again. They belong to an earlier
+/// iteration, so an attached client waits for the new tasks (cli.md §6.2).
 #[test]
 fn a_rolled_back_job_is_complete_when_its_new_tasks_are() {
     let mut lab = Lab::swarm(4, 1, 3);
@@ -145,9 +144,9 @@ fn a_global_job_runs_once_on_each_node() {
     check(&lab);
 }
 
-/// §4.4: what loses its label loses its tasks; nobody waits for their containers.
+/// Tasks are rejected at once, without waiting for their containers to stop (control-plane.md §4.4).
 #[test]
-fn a_node_without_its_label_loses_its_tasks() {
+fn removing_a_node_label_evicts_constrained_tasks() {
     let mut lab = Lab::swarm(5, 1, 2);
     ok(&mut lab, "docker node update --label-add disk=ssd w1");
     ok(&mut lab, "docker service create -d --name web --constraint node.labels.disk==ssd --replicas 2 nginx:1.25");
@@ -166,9 +165,8 @@ fn a_node_without_its_label_loses_its_tasks() {
     check(&lab);
 }
 
-/// A new leader finds global services, jobs and what is under way, and goes on.
 #[test]
-fn a_new_leader_goes_on_with_every_mode() {
+fn a_new_leader_continues_global_services_and_jobs() {
     for seed in 0..4 {
         let mut lab = Lab::of(DataCentre::swarm(seed, 3, 3));
         ok(&mut lab, "docker service create -d --name agent --mode global nginx:1.25");
@@ -180,7 +178,7 @@ fn a_new_leader_goes_on_with_every_mode() {
         lab.pass(Duration::from_secs(10));
         lab.direct("kill m1 daemon; wait 90s");
         let counts = lab.run("m2", "docker service ls --format '{{.Name}} {{.Replicas}}' | sort").out;
-        // The dead manager's container counts as running; its global task is not wanted any more.
+        // The dead manager's global task still counts as running, but no longer as desired.
         assert!(counts.contains("agent 6/5"), "{counts}");
         assert!(counts.contains("job 0/3 (30/30 completed)"), "{counts}");
         check(&lab);

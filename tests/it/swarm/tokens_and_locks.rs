@@ -1,4 +1,4 @@
-//! Locks, keys and certificates.
+//! Unlock keys and certificate expiry (raft-and-security.md §11).
 
 use crate::support::lab::Lab;
 use swarmlab::engine::Duration;
@@ -6,7 +6,7 @@ use swarmlab::swarm::world::DataCentre;
 
 const RESTART: &str = "kill h1 daemon; boot h1; wait 15s";
 
-/// A swarm of one that is locked after a restart, and its key.
+/// Returns a single-node swarm that is locked after a restart, and its unlock key.
 fn locked(seed: u64) -> (Lab, String) {
     let mut lab = Lab::of(DataCentre::machines(seed, 1));
     lab.ok("h1", "docker swarm init --autolock");
@@ -24,9 +24,8 @@ fn unlock(key: &str) -> String {
     format!("echo {key} | docker swarm unlock")
 }
 
-/// Case 36.
 #[test]
-fn a_locked_manager_takes_only_its_key() {
+fn unlocking_requires_the_correct_key() {
     let (mut lab, key) = locked(1);
     let other = format!("SWMKEY-1-{}", "A".repeat(43));
     lab.no("h1", &unlock(&other), "swarm could not be unlocked: invalid key provided");
@@ -36,9 +35,8 @@ fn a_locked_manager_takes_only_its_key() {
     lab.ok("h1", "docker node ls");
 }
 
-/// Case 37.
 #[test]
-fn a_locked_swarm_is_left_by_force_only() {
+fn leaving_a_locked_swarm_requires_force() {
     let (mut lab, _) = locked(2);
     lab.no("h1", "docker swarm leave", "Swarm is encrypted and locked.");
     lab.ok("h1", "docker swarm leave --force");
@@ -47,9 +45,8 @@ fn a_locked_swarm_is_left_by_force_only() {
     assert_eq!(state(&mut lab), "active\n");
 }
 
-/// Case 40.
 #[test]
-fn a_key_that_was_rotated_opens_nothing() {
+fn a_rotated_unlock_key_is_rejected() {
     let (mut lab, mut key) = locked(3);
     lab.ok("h1", &unlock(&key));
     lab.pass(Duration::from_secs(5));
@@ -66,9 +63,8 @@ fn a_key_that_was_rotated_opens_nothing() {
     }
 }
 
-/// Case 42.
 #[test]
-fn certificates_of_a_quarter_of_an_hour_are_refused() {
+fn a_cert_expiry_below_one_hour_is_rejected() {
     let mut lab = Lab::swarm(4, 1, 0);
     let expiry = "docker info --format '{{.Swarm.Cluster.Spec.CAConfig.NodeCertExpiry}}'";
     let before = lab.ok("m1", expiry);
@@ -78,10 +74,10 @@ fn certificates_of_a_quarter_of_an_hour_are_refused() {
     assert_ne!(lab.ok("m1", expiry), before);
 }
 
-/// Case 45: the last of three finds nobody to renew its certificate. Once that has expired, a restart of its daemon does not
-/// start its swarm; a new cluster is begun all the same, and renews it.
+/// Without quorum, the last manager cannot renew its certificate, so its swarm fails to start after a daemon restart.
+/// Forcing a new cluster before the restart renews the certificate.
 #[test]
-fn an_expired_manager_starts_for_a_new_cluster_only() {
+fn an_expired_manager_restarts_only_after_forcing_a_new_cluster() {
     for forced in [false, true] {
         let mut centre = DataCentre::swarm(5, 3, 0);
         centre.settings.node_cert_expiry = Duration::from_hours(1);
@@ -102,7 +98,7 @@ fn an_expired_manager_starts_for_a_new_cluster_only() {
                 state.starts_with("error ") && state.contains("certificate has expired or is not yet valid"),
                 "{state}"
             );
-            // A swarm that does not start has no manager to begin anew with.
+            // No manager is running, so it is too late to force a new cluster.
             lab.no("m1", "docker swarm init --force-new-cluster", "This node is not a swarm manager.");
         }
     }

@@ -3,7 +3,7 @@
 //!
 //! | Quirk | Where |
 //! |---|---|
-//! | 1, 15, 16, 21 | `tests/it/swarm/quirks.rs`, in a whole swarm |
+//! | 1, 15, 16, 21 | `tests/it/swarm/node_status.rs` and `tests/it/docker/services.rs` |
 //! | 2, 6-11, 13, 17-20, 23 | here |
 //! | 3 | `scheduler/tests/filters.rs` |
 //! | 4, 5 | `scheduler/tests/debounce.rs` |

@@ -1,4 +1,4 @@
-//! Who is a member: forced new clusters, removals that are refused, demotions, joins and leaves.
+//! Membership changes: joining, leaving, demotion, removal and `--force-new-cluster` (raft-and-security.md §11).
 
 use super::{LOSS, known};
 use crate::support::lab::Lab;
@@ -6,7 +6,7 @@ use swarmlab::engine::Duration;
 use swarmlab::observe::{Observed, View};
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-/// Managers and workers, and machines x1, x2 that are in no swarm.
+/// A swarm plus two hosts, x1 and x2, that have not joined it.
 fn with_machines(seed: u64, managers: usize, workers: usize) -> Lab {
     let mut centre = DataCentre::swarm(seed, managers, workers);
     centre.hosts.extend(["x1", "x2"].map(|name| HostSpec::new(name, None)));
@@ -18,9 +18,8 @@ fn join(lab: &mut Lab, role: &str) -> String {
     format!("docker swarm join --token {} 10.90.0.11:2377", token.trim())
 }
 
-/// Case 16.
 #[test]
-fn a_survivor_goes_on_alone_and_two_new_ones_join() {
+fn a_forced_new_cluster_keeps_its_services_and_accepts_new_managers() {
     let mut lab = with_machines(1, 3, 0);
     lab.create("m1", "web");
     lab.direct("kill m2; kill m3; wait 45s");
@@ -34,9 +33,8 @@ fn a_survivor_goes_on_alone_and_two_new_ones_join() {
     assert_eq!(lab.services("x2"), "web");
 }
 
-/// Case 17.
 #[test]
-fn nobody_is_taken_out_while_two_of_three_are_silent() {
+fn no_manager_can_be_demoted_while_two_of_three_are_unreachable() {
     let mut lab = Lab::swarm(2, 3, 0);
     lab.direct("kill m2 daemon; kill m3 daemon");
     lab.until("nodes['m2'].reachability == 'unreachable' && nodes['m3'].reachability == 'unreachable'", 3);
@@ -46,9 +44,8 @@ fn nobody_is_taken_out_while_two_of_three_are_silent() {
     assert_eq!(known(&lab, "m1").0, 3);
 }
 
-/// Case 18, and the first part of 20.
 #[test]
-fn with_one_of_three_down_only_that_one_may_go() {
+fn with_one_of_three_down_only_that_manager_can_be_demoted() {
     let mut lab = Lab::swarm(3, 3, 0);
     lab.direct("kill m3 daemon");
     lab.until("nodes['m3'].reachability == 'unreachable'", 3);
@@ -60,9 +57,8 @@ fn with_one_of_three_down_only_that_one_may_go() {
     assert_eq!([known(&lab, "m1").0, known(&lab, "m2").0], [2, 2]);
 }
 
-/// Cases 19 and 32, and the rest of 20.
 #[test]
-fn two_of_three_may_go_one_after_the_other_and_the_last_may_not() {
+fn managers_can_be_demoted_one_by_one_except_the_last() {
     let mut lab = Lab::swarm(4, 3, 0);
     lab.direct("kill m3 daemon");
     lab.until("nodes['m3'].reachability == 'unreachable'", 3);
@@ -81,9 +77,9 @@ fn two_of_three_may_go_one_after_the_other_and_the_last_may_not() {
     lab.until("raft.leader == 'm1'", 1);
 }
 
-/// Case 22, for a killed daemon and for one that was frozen.
+/// Covers both a killed daemon and a paused host.
 #[test]
-fn a_manager_that_was_demoted_while_it_was_away_becomes_a_worker() {
+fn a_manager_demoted_while_offline_returns_as_a_worker() {
     for (away, back) in [("kill m3 daemon; wait 2s", "boot m3"), ("pause m3; wait 15s", "resume m3")] {
         let mut lab = Lab::swarm(5, 3, 0);
         lab.direct(away);
@@ -97,9 +93,8 @@ fn a_manager_that_was_demoted_while_it_was_away_becomes_a_worker() {
     }
 }
 
-/// Case 23.
 #[test]
-fn while_a_leader_is_frozen_nobody_else_is_believed_down() {
+fn a_paused_leader_does_not_get_other_nodes_marked_down() {
     for seed in 0..10 {
         let mut lab = Lab::swarm(seed, 3, 5);
         lab.direct("pause m1");
@@ -114,18 +109,16 @@ fn while_a_leader_is_frozen_nobody_else_is_believed_down() {
     }
 }
 
-/// Case 25.
 #[test]
-fn a_worker_that_was_removed_by_force_does_not_come_back() {
+fn a_force_removed_worker_does_not_rejoin_after_a_restart() {
     let mut lab = Lab::swarm(6, 1, 2);
     lab.ok("m1", "docker node rm --force w1");
     lab.direct("stop w1 daemon; wait 5s; boot w1; wait 1m");
     assert_eq!(lab.ok("m1", "docker node ls --format '{{.Hostname}}'"), "m1\nw2\n");
 }
 
-/// Case 26.
 #[test]
-fn only_a_token_that_is_good_lets_a_host_in() {
+fn joining_requires_a_current_token() {
     let mut lab = with_machines(7, 1, 0);
     let old = join(&mut lab, "worker");
     lab.ok("m1", "docker swarm join-token --rotate worker");
@@ -143,7 +136,6 @@ fn only_a_token_that_is_good_lets_a_host_in() {
     assert_eq!(lab.ok("x1", "docker info --format '{{.Swarm.LocalNodeState}}'"), "active\n");
 }
 
-/// Case 27.
 #[test]
 fn a_token_of_another_swarm_is_refused() {
     let mut lab = with_machines(8, 1, 0);
@@ -153,9 +145,8 @@ fn a_token_of_another_swarm_is_refused() {
     lab.no("x1", &line, "remote CA does not match fingerprint. Expected: ");
 }
 
-/// Case 33.
 #[test]
-fn a_join_to_an_address_that_nobody_has_goes_on_until_it_is_given_up() {
+fn a_join_to_an_unreachable_address_stays_pending_until_leave_or_restart() {
     let mut lab = with_machines(9, 1, 0);
     let line = join(&mut lab, "worker").replace("10.90.0.11", "10.9.9.9");
     for end in ["docker swarm leave", ""] {
@@ -170,9 +161,8 @@ fn a_join_to_an_address_that_nobody_has_goes_on_until_it_is_given_up() {
     }
 }
 
-/// Case 34.
 #[test]
-fn the_first_of_two_goes_on_alone_with_what_it_ran() {
+fn a_forced_new_cluster_keeps_its_running_containers() {
     let mut lab = with_machines(10, 2, 0);
     lab.ok("m1", "docker service create --name web --replicas 3 nginx:1.25");
     lab.ok("m1", "docker node update --availability drain m2");
@@ -188,9 +178,9 @@ fn the_first_of_two_goes_on_alone_with_what_it_ran() {
     lab.until("services['web'].running == 6 && tasks.exists(t, t.node == 'x1' && t.state == 'running')", 30);
 }
 
-/// Case 51; that its certificate opens no session any more: `crate::swarm::certificates`.
+/// `certificates` checks that the removed node's certificate is rejected.
 #[test]
-fn a_node_that_is_ready_is_removed_by_force_only() {
+fn removing_a_ready_node_requires_force() {
     let mut lab = Lab::swarm(11, 1, 2);
     lab.no("m1", "docker node rm w1", " is not down and can't be removed");
     lab.ok("m1", "docker node rm --force w1");
@@ -200,9 +190,9 @@ fn a_node_that_is_ready_is_removed_by_force_only() {
     assert_eq!(lab.ok("m1", "docker node ls --format '{{.Hostname}}'"), "m1\n");
 }
 
-/// Case 52: two people change the same node at the same time; the one who read it before the other wrote is refused.
+/// Two clients update one node concurrently. The one with the stale version is rejected.
 #[test]
-fn a_change_of_what_has_changed_meanwhile_is_refused() {
+fn a_concurrent_update_fails_as_out_of_sequence() {
     let mut lab = Lab::swarm(12, 2, 1);
     lab.begin("m1", "docker node update --label-add a=1 w1");
     lab.begin("m2", "docker node update --label-add b=2 w1");
