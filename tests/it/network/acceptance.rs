@@ -1,38 +1,6 @@
-//! The acceptance cases of networking.md §11, as someone at a terminal meets them.
+//! End-to-end checks of networking.md §11: address allocation, published ports, DNS, load balancing and blocked ports.
 //!
-//! | case | by |
-//! | --- | --- |
-//! | 1 | `subnets_are_cut_from_the_swarms_own_pool` |
-//! | 2, 4 | `swarm::allocator` (`subnets_and_vxlan_ids`, `a_new_leader_gives_nothing_twice`), `what_is_given_outlives_its_leader` |
-//! | 3 | `gateways_lie_in_their_subnet` |
-//! | 5 | `swarm::allocator::network::tests` |
-//! | 6, 7 | `virtual_addresses_follow_the_service`; `swarm::allocator` (`virtual_addresses_follow_the_spec`) |
-//! | 8 | `what_is_given_outlives_its_leader` |
-//! | 9 | `a_node_is_where_its_tasks_are` |
-//! | 10, 11, 13 | `published_ports_are_counted_from_30000` |
-//! | 12 | `scenarios/port-conflict.toml` (`stories`), `a_port_has_one_service_for_each_protocol` |
-//! | 14, 15 | `there_is_one_ingress_network_or_none` |
-//! | 16, 17, 22 | `names_of_networks` |
-//! | 18 | `a_place_has_one_holder` |
-//! | 19, 20, 21 | `containers_of_ones_own_visit_networks_of_the_swarm` |
-//! | 23, 24, 25 | `swarm::network::tests` |
-//! | 26, 27, 28 | `swarm::networkdb::gossip::tests::rules` |
-//! | 29 | `what_nobody_knows_is_asked_outside` |
-//! | 31 | `a_port_that_a_host_has_is_taken_from_it` |
-//! | 32 | `who_is_not_well_yet_is_not_found` |
-//! | 33, 34, 35 | `servers_see_the_balancer_and_turns_are_taken`; `network::every_entry_node_has_a_round_of_its_own` |
-//! | 36, 37 | `a_blocked_data_port_loses_the_others_share`, `network::what_is_cut_off_from_what` |
-//! | 38 | `a_node_that_nobody_hears_is_forgotten_and_remembers` |
-//! | 39 | `a_node_that_managers_miss_goes_on_answering` |
-//! | 40 | `without_a_quorum_pages_go_on_and_orders_do_not` |
-//! | 41 | `a_service_without_tasks_is_refused_and_then_unknown` |
-//! | 42 | `a_drained_node_still_lets_in` |
-//! | 43 | `network_requests::a_connection_is_forgotten_after_a_quarter_of_an_hour` |
-//! | 44 | `ports_of_containers_are_not_those_that_are_published` |
-//! | 45 | `network::what_is_cut_off_from_what` |
-//! | 46 | `a_small_subnet_is_used_up` |
-//!
-//! Not to be played: 30 (there is one resolver outside, not a list of them).
+//! Allocation and gossip rules also have unit tests in `swarm::allocator`, `swarm::network` and `swarm::networkdb`.
 
 use crate::support::lab::Lab;
 use swarmlab::engine::Duration;
@@ -50,7 +18,7 @@ fn show(places: &[Attachment]) -> Vec<String> {
     places.iter().map(place).collect()
 }
 
-/// The places of a node's load balancers, as its manager has stored them.
+/// A node's load balancer attachments, as stored by manager m1.
 fn balancers(lab: &Lab, node: &str) -> Vec<String> {
     let id = host(lab, node).disk.node.as_ref().expect("it is a node").id;
     let state = &host(lab, "m1").manager.as_ref().expect("it is a manager").state;
@@ -74,7 +42,7 @@ fn vips(lab: &mut Lab, service: &str) -> Vec<String> {
     out.split_whitespace().map(str::to_owned).collect()
 }
 
-/// What became of so many pages that are opened one after the other: the container's name, or how it failed.
+/// Sends `times` requests in sequence. Returns the task that served each one, or the error.
 fn opened(lab: &mut Lab, url: &str, times: u32) -> Vec<String> {
     let ran = lab.direct(&format!("open {url} --times {times}"));
     let whose = |line: &str| match line.rsplit_once('(').filter(|_| line.contains(" from ")) {
@@ -88,9 +56,8 @@ fn seconds(seconds: i64) -> Duration {
     Duration::from_secs(seconds)
 }
 
-/// Case 1.
 #[test]
-fn subnets_are_cut_from_the_swarms_own_pool() {
+fn subnets_come_from_the_default_address_pool() {
     let mut lab = Lab::of(DataCentre::machines(1, 1));
     lab.ok("h1", "docker swarm init --default-addr-pool 20.20.0.0/16 --default-addr-pool-mask-length 24");
     lab.ok("h1", "docker network create -d overlay first");
@@ -98,9 +65,9 @@ fn subnets_are_cut_from_the_swarms_own_pool() {
     assert_eq!(subnet(&mut lab, "h1", "first"), "20.20.1.0/24 20.20.1.1");
 }
 
-/// Case 3. A block of one address has no room for a service, and is a network all the same.
+/// A /32 subnet has no address left for a service, but is still a valid network.
 #[test]
-fn gateways_lie_in_their_subnet() {
+fn a_gateway_must_be_in_its_subnet() {
     let mut lab = Lab::swarm(2, 1, 0);
     let order = "docker network create -d overlay --subnet 10.77.0.0/24 --gateway 10.78.0.1 outside";
     lab.no("m1", order, "no matching subnet for gateway 10.78.0.1");
@@ -108,9 +75,8 @@ fn gateways_lie_in_their_subnet() {
     assert_eq!(subnet(&mut lab, "m1", "one"), "10.77.0.9/32 10.77.0.9");
 }
 
-/// Cases 6 and 7.
 #[test]
-fn virtual_addresses_follow_the_service() {
+fn vips_follow_the_service_spec() {
     let mut lab = Lab::swarm(3, 1, 0);
     lab.ok("m1", "docker network create -d overlay a; docker network create -d overlay b");
     lab.ok("m1", "docker service create -d --name web --network a nginx");
@@ -127,10 +93,9 @@ fn virtual_addresses_follow_the_service() {
     assert!(vips(&mut lab, "web").is_empty());
 }
 
-/// Cases 2 and 8: a new leader takes note of all that is given. What the swarm promises of its addresses is looked at by the
-/// world itself after every event, here as everywhere.
+/// A new leader restores all existing allocations. The world also checks its address invariants after every event.
 #[test]
-fn what_is_given_outlives_its_leader() {
+fn allocations_survive_a_leader_change() {
     let mut lab = Lab::swarm(4, 3, 1);
     lab.ok("m1", "docker network create -d overlay a; docker network create -d overlay b");
     lab.ok("m1", "docker service create -d --name web --replicas 3 --network a nginx");
@@ -149,9 +114,8 @@ fn what_is_given_outlives_its_leader() {
     assert_eq!(lab.session.world().violation(), None);
 }
 
-/// Case 9.
 #[test]
-fn a_node_is_where_its_tasks_are() {
+fn a_node_joins_an_overlay_only_while_it_runs_a_task_there() {
     let mut lab = Lab::swarm(5, 1, 1);
     lab.ok("m1", "docker network create -d overlay net1");
     assert_eq!(balancers(&lab, "w1"), ["ingress 10.0.0.3/24"]);
@@ -167,9 +131,8 @@ fn a_node_is_where_its_tasks_are() {
     assert!(!lab.ok("w1", "docker network ls").contains("net1"));
 }
 
-/// Cases 10, 11 and 13.
 #[test]
-fn published_ports_are_counted_from_30000() {
+fn automatic_published_ports_start_at_30000() {
     let mut lab = Lab::swarm(6, 1, 0);
     lab.ok("m1", "docker service create -d --name web -p 5005:80 -p 5006:80 -p 80 -p 80 nginx");
     lab.pass(seconds(1));
@@ -177,7 +140,7 @@ fn published_ports_are_counted_from_30000() {
     lab.ok("m1", "docker service create -d --name auto -p 80 nginx");
     lab.pass(seconds(1));
     assert_eq!(ports(&mut lab, "auto"), ["30002:80"]);
-    // What does not concern its ports leaves them; one that is made anew gets the next.
+    // An unrelated update keeps the port, but a recreated service gets the next one.
     lab.ok("m1", "docker service update -d --env-add A=b auto");
     lab.pass(seconds(1));
     assert_eq!(ports(&mut lab, "auto"), ["30002:80"]);
@@ -185,7 +148,7 @@ fn published_ports_are_counted_from_30000() {
     lab.ok("m1", "docker service create -d --name auto -p 80 nginx");
     lab.pass(seconds(1));
     assert_eq!(ports(&mut lab, "auto"), ["30003:80"]);
-    // The same port again is no news; one port for two targets is refused.
+    // Adding the same port twice has no effect. Publishing one port for two targets is rejected.
     lab.ok("m1", "docker service create -d --name plain nginx");
     for _ in 0..2 {
         lab.ok("m1", "docker service update -d --publish-add 80:80 plain");
@@ -196,9 +159,8 @@ fn published_ports_are_counted_from_30000() {
     lab.no("m1", order, "published");
 }
 
-/// Case 12.
 #[test]
-fn a_port_has_one_service_for_each_protocol() {
+fn a_published_port_is_unique_per_protocol() {
     let mut lab = Lab::swarm(7, 1, 0);
     lab.ok("m1", "docker service create -d --name a -p 8080:80 nginx");
     lab.no(
@@ -209,9 +171,8 @@ fn a_port_has_one_service_for_each_protocol() {
     lab.ok("m1", "docker service create -d --name b -p 8080:80/udp nginx");
 }
 
-/// Cases 14 and 15.
 #[test]
-fn there_is_one_ingress_network_or_none() {
+fn at_most_one_ingress_network_exists() {
     let mut lab = Lab::swarm(8, 1, 0);
     lab.no("m1", "docker network create -d overlay --ingress other", "is already present");
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx");
@@ -237,16 +198,15 @@ fn there_is_one_ingress_network_or_none() {
     let missing = "service needs ingress network, but no ingress network is present";
     lab.no("m1", "docker service create -d --name web -p 8080:80 nginx", missing);
     lab.ok("m1", "docker service create -d --name plain --endpoint-mode dnsrr nginx");
-    // Another one takes its place, whatever it is called.
+    // A new ingress network can have any name.
     lab.ok("m1", "docker network create -d overlay --ingress mesh");
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx");
     lab.pass(seconds(15));
     assert_eq!(opened(&mut lab, "http://m1:8080/", 1), ["web.1 on m1"]);
 }
 
-/// Cases 16, 17 and 22.
 #[test]
-fn names_of_networks() {
+fn network_names_and_options_are_validated() {
     let mut lab = Lab::swarm(9, 1, 0);
     let id = lab.ok("m1", "docker network create -d overlay a");
     for driver in ["overlay", "bridge"] {
@@ -264,9 +224,8 @@ fn names_of_networks() {
     );
 }
 
-/// Cases 19, 20 and 21.
 #[test]
-fn containers_of_ones_own_visit_networks_of_the_swarm() {
+fn standalone_containers_join_only_attachable_overlays() {
     let mut lab = Lab::swarm(22, 1, 1);
     lab.ok("m1", "docker network create -d overlay closed; docker network create -d overlay --attachable open");
     lab.ok("m1", "docker service create -d --name web --network open --constraint node.hostname==m1 nginx:alpine");
@@ -276,7 +235,7 @@ fn containers_of_ones_own_visit_networks_of_the_swarm() {
     let ran = lab.run("w1", "docker run -d --name tool --network open --network-alias hammer nginx:alpine");
     assert_eq!(ran.status, 0, "{ran:?}");
     lab.pass(Duration::from_millis(250));
-    // Names on both sides, on another host too, and pages.
+    // Names resolve and requests succeed in both directions, across hosts.
     for name in ["tool", "hammer"] {
         assert!(lab.ok("m1", &format!("docker exec $(docker ps -q) wget -qO- {name}")).contains("nginx from "));
     }
@@ -286,7 +245,7 @@ fn containers_of_ones_own_visit_networks_of_the_swarm() {
     lab.ok("m1", "docker service rm web");
     lab.pass(seconds(15));
     lab.no("m1", "docker network rm open", "is in use by task ");
-    // Another one comes later, and goes.
+    // Connect and disconnect a running container.
     assert_eq!(lab.run("w1", "docker run -d --name late nginx:alpine").status, 0);
     lab.no("w1", "docker network connect closed late", "network closed not manually attachable");
     lab.ok("w1", "docker network connect --alias nail open late");
@@ -298,9 +257,8 @@ fn containers_of_ones_own_visit_networks_of_the_swarm() {
     assert_eq!(lab.ok("w1", "docker inspect -f '{{json .NetworkSettings.Networks}}' tool"), "{}\n");
 }
 
-/// Case 18.
 #[test]
-fn a_place_has_one_holder() {
+fn a_static_address_cannot_be_used_twice() {
     let mut lab = Lab::swarm(23, 1, 0);
     lab.ok("m1", "docker network create -d overlay --attachable --subnet 10.10.9.0/24 open");
     assert_eq!(lab.run("m1", "docker run -d --name first --network open --ip 10.10.9.33 nginx").status, 0);
@@ -309,7 +267,7 @@ fn a_place_has_one_holder() {
     let ran = lab.run("m1", "docker run -d --name second --network open --ip 10.10.9.33 nginx");
     assert!(ran.err.contains("attaching to network failed, make sure your network options are correct"), "{ran:?}");
     assert!((20..22).contains(&ran.took.as_secs()), "{:?}", ran.took);
-    // Nobody else has it when it starts again, or cannot start.
+    // A restart keeps the address, and a container that fails to start releases its own.
     lab.ok("m1", "docker restart -t 1 first");
     assert_eq!(lab.ok("m1", address), "10.10.9.33\n");
     let ran = lab.run("m1", "docker run --network open nginx /no/such");
@@ -319,9 +277,9 @@ fn a_place_has_one_holder() {
     lab.ok("m1", "docker network rm open");
 }
 
-/// Case 29. On an internal network nobody outside is asked.
+/// On an internal network, queries are not forwarded.
 #[test]
-fn what_nobody_knows_is_asked_outside() {
+fn unknown_names_are_forwarded_upstream() {
     let mut lab = Lab::swarm(10, 1, 0);
     lab.ok("m1", "docker network create -d overlay open; docker network create -d overlay --internal closed");
     lab.ok("m1", "docker service create -d --name a --network open nginx");
@@ -333,9 +291,9 @@ fn what_nobody_knows_is_asked_outside() {
     assert_eq!(resolve(world, "b.1", "b").as_deref(), Ok("10.0.2.2"));
 }
 
-/// Case 31: the routing mesh's rule comes before the host's own listener.
+/// The routing mesh's NAT rule takes precedence over a listener on the host.
 #[test]
-fn a_port_that_a_host_has_is_taken_from_it() {
+fn an_ingress_port_shadows_a_host_port() {
     let mut lab = Lab::swarm(11, 1, 1);
     assert_eq!(lab.run("w1", "docker run -d --name own -p 8080:80 httpd").status, 0);
     assert!(lab.direct("open http://w1:8080/").out.starts_with("httpd from "));
@@ -348,9 +306,8 @@ fn a_port_that_a_host_has_is_taken_from_it() {
     assert!(lab.direct("open http://w1:8080/").out.starts_with("httpd from "));
 }
 
-/// Case 32.
 #[test]
-fn who_is_not_well_yet_is_not_found() {
+fn a_task_is_not_discoverable_until_it_is_healthy() {
     let mut lab = Lab::swarm(12, 1, 1);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name cli --mode global --network app nginx");
@@ -368,7 +325,7 @@ fn who_is_not_well_yet_is_not_found() {
     assert!(lab.ok("m1", "docker service ps web").contains("Starting"));
     assert!(opened(&mut lab, "http://w1:8010/", 1)[0].contains("refused"));
     lab.until("services['web'].running == 1", 40);
-    // A tick of gossip later everybody knows.
+    // One gossip interval later, every node resolves the name.
     lab.pass(Duration::from_millis(250));
     let vip = vips(&mut lab, "web")[1].replace("/24", "");
     assert_eq!(known(&lab), [vip.as_str(), vip.as_str()]);
@@ -380,9 +337,9 @@ fn request_path(lab: &mut Lab) -> String {
     lab.direct("why request").out.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Cases 33, 34 and 35: three tasks on three nodes, and who asks them from a fourth container.
+/// A client container calls a service that has one task on each of three nodes.
 #[test]
-fn servers_see_the_balancer_and_turns_are_taken() {
+fn vips_balance_round_robin_with_snat() {
     let mut lab = Lab::swarm(13, 1, 2);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --mode global --network app -p 8010:80 nginx:alpine");
@@ -394,7 +351,7 @@ fn servers_see_the_balancer_and_turns_are_taken() {
         let pages: Vec<String> = (0..6).map(|_| lab.ok(client, &format!("{inside} wget -qO- web"))).collect();
         assert_eq!(pages[..3], pages[3..], "{pages:?}");
         assert!(pages[0] != pages[1] && pages[1] != pages[2] && pages[2] != pages[0], "{pages:?}");
-        // It sees the balancer of the client's node, and a client that comes by a task's own address as it is.
+        // Through the VIP, the source is the load balancer of the client's node. A direct connection keeps its source.
         let place = balancers(&lab, client).into_iter().find(|place| place.starts_with("app ")).expect("it is there");
         let balancer = place.trim_start_matches("app ").trim_end_matches("/24").to_owned();
         let path = request_path(&mut lab);
@@ -405,14 +362,14 @@ fn servers_see_the_balancer_and_turns_are_taken() {
     let own = lab.ok("m1", &format!("docker inspect -f '{format}' $(docker ps -q --filter name=cli)"));
     let told = request_path(&mut lab);
     assert!(told.ends_with(&format!("source IP is {}", own.trim())), "{told}");
-    // From outside it is that of the node where it came in.
+    // For an external client, the source is the ingress address of the entry node.
     lab.direct("open http://w2:8010/");
     assert!(request_path(&mut lab).contains("source IP is 10.0.0.4 (SNAT)"));
 }
 
-/// Case 36: the first half of the classic "it answers only where it runs".
+/// With port 4789 blocked, a service answers only on the node where it runs.
 #[test]
-fn a_blocked_data_port_loses_the_others_share() {
+fn blocking_vxlan_drops_traffic_to_remote_tasks() {
     let mut lab = Lab::swarm(14, 1, 1);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --network app --constraint node.hostname==w1 -p 8080:80 nginx");
@@ -430,9 +387,8 @@ fn a_blocked_data_port_loses_the_others_share() {
     assert_eq!(resolve(lab.session.world(), "cli.1", "web").as_deref(), Ok("10.0.1.2"));
 }
 
-/// Case 38.
 #[test]
-fn a_node_that_nobody_hears_is_forgotten_and_remembers() {
+fn a_node_cut_off_from_gossip_is_dropped_but_keeps_its_stale_view() {
     let mut lab = Lab::swarm(15, 1, 3);
     lab.ok("m1", "docker service create -d --name web --mode global -p 8080:80 nginx");
     lab.pass(seconds(15));
@@ -448,15 +404,14 @@ fn a_node_that_nobody_hears_is_forgotten_and_remembers() {
     assert!(!opened(&mut lab, "http://m1:8080/", 6).iter().any(|who| who.ends_with("on w1")));
     assert!(!lab.ok("m1", "docker node ls").contains("Down"));
     lab.pass(seconds(12));
-    assert_eq!(answered(&mut lab, "w1"), 4, "it goes on by what it knew, and that is still true");
+    assert_eq!(answered(&mut lab, "w1"), 4, "w1's stale view is still correct");
     lab.direct("unblock w1 7946");
     lab.pass(seconds(12));
     assert_eq!(answered(&mut lab, "m1"), 4);
 }
 
-/// Case 39.
 #[test]
-fn a_node_that_managers_miss_goes_on_answering() {
+fn a_node_cut_off_from_the_managers_keeps_serving() {
     let mut lab = Lab::swarm(16, 1, 2);
     let rule = "--constraint node.role==worker";
     lab.ok("m1", &format!("docker service create -d --name web --replicas 2 {rule} -p 8080:80 nginx"));
@@ -469,7 +424,7 @@ fn a_node_that_managers_miss_goes_on_answering() {
     lab.pass(seconds(20));
     let mut answers = opened(&mut lab, "http://m1:8080/", 3);
     answers.sort();
-    // Two tasks as the manager wants it, and one that it does not know to run.
+    // Three containers respond: the two desired tasks, and the old one on the node that is Down.
     assert!(
         answers[0].ends_with("on w1") ^ answers[1].ends_with("on w1") ^ answers[2].ends_with("on w1"),
         "{answers:?}"
@@ -483,9 +438,8 @@ fn a_node_that_managers_miss_goes_on_answering() {
     assert!(opened(&mut lab, "http://m1:8080/", 4).iter().all(|who| who.ends_with("on w2")));
 }
 
-/// Case 40.
 #[test]
-fn without_a_quorum_pages_go_on_and_orders_do_not() {
+fn without_quorum_requests_succeed_and_updates_fail() {
     let mut lab = Lab::swarm(17, 3, 0);
     lab.ok("m1", "docker service create -d --name web --constraint node.hostname==m3 -p 8080:80 nginx");
     lab.pass(seconds(15));
@@ -500,9 +454,8 @@ fn without_a_quorum_pages_go_on_and_orders_do_not() {
     assert_eq!(opened(&mut lab, "http://m3:8080/", 2), ["web.1 on m3", "web.1 on m3"]);
 }
 
-/// Case 41.
 #[test]
-fn a_service_without_tasks_is_refused_and_then_unknown() {
+fn a_service_scaled_to_zero_refuses_connections_and_leaves_dns() {
     let mut lab = Lab::swarm(18, 1, 2);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --replicas 3 --network app --stop-signal USR1 -p 8080:80 nginx");
@@ -510,16 +463,16 @@ fn a_service_without_tasks_is_refused_and_then_unknown() {
     lab.pass(seconds(15));
     lab.ok("m1", "docker service scale -d web=0");
     lab.pass(seconds(2));
-    assert_eq!(resolve(lab.session.world(), "cli.1", "web").as_deref(), Ok("10.0.1.2"), "its name outlives the order");
+    assert_eq!(resolve(lab.session.world(), "cli.1", "web").as_deref(), Ok("10.0.1.2"), "the name resolves while tasks stop");
     assert!(opened(&mut lab, "http://m1:8080/", 1)[0].contains("refused"));
     lab.pass(seconds(30));
     assert_eq!(resolve(lab.session.world(), "cli.1", "web").as_deref(), Ok("NXDOMAIN"));
     assert!(opened(&mut lab, "http://m1:8080/", 1)[0].contains("refused"));
 }
 
-/// Case 30: on a host of the lab no name server listens, so the second one is asked.
+/// No DNS server listens on the simulated hosts, so the resolver falls back to the second server.
 #[test]
-fn a_name_server_that_fails_is_followed_by_the_next() {
+fn dns_falls_back_to_the_next_server() {
     let mut lab = Lab::swarm(22, 1, 0);
     lab.ok("m1", "docker network create -d overlay --attachable app");
     let mut ask =
@@ -528,9 +481,8 @@ fn a_name_server_that_fails_is_followed_by_the_next() {
     assert!(ask("--dns 10.90.0.11").contains("can't find nobody: SERVFAIL"));
 }
 
-/// Case 42.
 #[test]
-fn a_drained_node_still_lets_in() {
+fn a_drained_node_still_accepts_ingress_traffic() {
     let mut lab = Lab::swarm(19, 1, 2);
     lab.ok("m1", "docker service create -d --name web --replicas 3 -p 8080:80 nginx");
     lab.pass(seconds(15));
@@ -540,9 +492,8 @@ fn a_drained_node_still_lets_in() {
     assert!(pages.iter().all(|who| who.starts_with("web.") && !who.ends_with("on w1")), "{pages:?}");
 }
 
-/// Case 44.
 #[test]
-fn ports_of_containers_are_not_those_that_are_published() {
+fn overlay_clients_use_the_target_port() {
     let mut lab = Lab::swarm(20, 1, 0);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --network app -p 8080:80 nginx:alpine");
@@ -554,9 +505,9 @@ fn ports_of_containers_are_not_those_that_are_published() {
     assert!(refused.err.contains("Connection refused"), "{refused:?}");
 }
 
-/// Case 46: 8 addresses, of which 5 are to be had: one for the service, four for tasks, and none for the nodes themselves.
+/// A /29 has five usable addresses. The VIP and four tasks take them, leaving none for the nodes' load balancers.
 #[test]
-fn a_small_subnet_is_used_up() {
+fn a_small_subnet_runs_out_of_addresses() {
     let mut lab = Lab::swarm(21, 1, 1);
     lab.ok("m1", "docker network create -d overlay --subnet 10.66.0.0/29 tiny");
     lab.ok("m1", "docker service create -d --name web --replicas 5 --network tiny nginx");
@@ -569,7 +520,7 @@ fn a_small_subnet_is_used_up() {
     let told = lab.ok("m1", "docker service ps --no-trunc web");
     assert!(told.contains("node is missing network attachments, ip addresses may be exhausted"), "{told}");
     lab.until("services['web'].running == 0", 1);
-    // With two tasks on two nodes it just fits, and nobody waits for five minutes.
+    // Two tasks on two nodes fit exactly, and start without waiting for the five-minute retry.
     lab.ok("m1", "docker service scale -d web=2");
     lab.until("services['web'].running == 2", 60);
 }

@@ -1,8 +1,7 @@
-//! What the engine itself makes of networks: what `inspect` tells, which addresses and names it accepts, what a host reaches on its
-//! own bridges, what a container finds in its files, and what a web server writes down.
+//! Networking on one engine: `inspect` output, address validation, bridge reachability, resolver files and access logs.
 //!
-//! Source: networking.md §3 to §7; recordings dataplane/00, 01 and 03, docker-29/01 and 12; moby `daemon/container_operations.go`,
-//! `daemon/server/router/network`, `daemon/libnetwork`.
+//! Sources: networking.md §3 to §7; recordings docker-29/01 and 12; moby `daemon/container_operations.go`,
+//! `daemon/server/router/network` and `daemon/libnetwork`.
 
 use crate::support::TIMECHECK;
 use crate::support::lab::Lab;
@@ -12,7 +11,7 @@ fn seconds(seconds: i64) -> Duration {
     Duration::from_secs(seconds)
 }
 
-/// What a line prints on a host, its complaints behind it.
+/// Runs a line and returns its stdout followed by its stderr.
 fn told(lab: &mut Lab, host: &str, line: &str) -> String {
     let ran = lab.run(host, line);
     ran.out + &ran.err
@@ -29,14 +28,14 @@ fn has(lab: &mut Lab, host: &str, line: &str, wanted: &[&str]) {
 const PEERS: &str = "--format '{{range .Peers}}{{.IP}} {{end}}'";
 
 #[test]
-fn every_node_names_all_that_gossip_about_a_network() {
+fn inspect_lists_the_gossip_peers() {
     let mut lab = Lab::swarm(1, 3, 1);
     lab.pass(seconds(5));
     let all = "10.90.0.11 10.90.0.12 10.90.0.13 10.90.0.101 \n";
     for host in ["m1", "w1"] {
         assert_eq!(told(&mut lab, host, &format!("docker network inspect ingress {PEERS}")), all);
     }
-    // One that dies is missed after six seconds, one that leaves at once.
+    // A dead peer is dropped after about six seconds, and one that leaves is dropped at once.
     lab.direct("kill m2");
     lab.pass(seconds(2));
     assert_eq!(told(&mut lab, "m1", &format!("docker network inspect ingress {PEERS}")), all);
@@ -64,7 +63,7 @@ fn inspect_shows_what_is_on_a_bridge() {
         &["\"Options\": null,\n            \"Config\"", "\"IPsInUse\": 3"],
     );
     has(&mut lab, "m1", "docker network inspect none", &["\"Status\": {\n            \"IPAM\": {}"]);
-    // A place has one hardware address, wherever it is told.
+    // Every command reports the same MAC address for an endpoint.
     lab.run("m1", "docker run -d --name c1 alpine sleep 1d");
     let shown = lab.ok("m1", "docker network inspect bridge --format '{{range .Containers}}{{.MacAddress}}{{end}}'");
     has(&mut lab, "m1", "docker exec c1 ip addr", &[shown.trim()]);
@@ -72,7 +71,7 @@ fn inspect_shows_what_is_on_a_bridge() {
 }
 
 #[test]
-fn the_default_bridge_is_made_anew_with_its_daemon() {
+fn a_daemon_restart_recreates_the_default_bridge() {
     let mut lab = Lab::swarm(1, 1, 1);
     lab.ok("w1", "docker network create br1");
     let ids = |lab: &mut Lab| {
@@ -87,7 +86,7 @@ fn the_default_bridge_is_made_anew_with_its_daemon() {
 }
 
 #[test]
-fn a_host_reaches_what_is_on_its_bridges() {
+fn a_host_reaches_containers_on_its_bridges() {
     let mut lab = Lab::swarm(1, 1, 1);
     lab.ok("m1", "docker network create -d overlay --attachable app");
     let place = "--constraint node.hostname==m1";
@@ -95,7 +94,8 @@ fn a_host_reaches_what_is_on_its_bridges() {
     lab.run("m1", "docker run -d --name cc nginx:alpine");
     lab.run("m1", "docker run -d --name c1 --network app alpine sleep 1d");
     lab.pass(seconds(20));
-    // The task, the mesh's entry, the mesh by each of the host's own addresses, a container on the default bridge.
+    // In order: the task, the ingress sandbox, the mesh through both bridge addresses, and a container on the default
+    // bridge.
     for url in ["172.18.0.3", "172.18.0.2:8080", "172.18.0.1:8080", "172.17.0.1:8080", "172.17.0.2"] {
         has(&mut lab, "m1", &format!("curl -m 5 http://{url}/"), &["nginx from "]);
     }
@@ -103,20 +103,20 @@ fn a_host_reaches_what_is_on_its_bridges() {
         has(&mut lab, "m1", &format!("ping -c 1 {address}"), &[" 0% packet loss"]);
     }
     assert_eq!(lab.run("m1", "curl -m 5 http://172.18.0.2:81/").status, 7);
-    assert!(lab.run("m1", "curl http://172.17.0.99/").took < seconds(4), "nobody has that address");
-    // Containers get into the mesh by every address of their host, too, and not at each other.
+    assert!(lab.run("m1", "curl http://172.17.0.99/").took < seconds(4), "an unused address fails quickly");
+    // Containers also reach the mesh through their host's addresses, but cannot reach each other across bridges.
     for url in ["172.18.0.2:8080", "172.17.0.1:8080"] {
         has(&mut lab, "m1", &format!("docker exec c1 wget -T 5 -qO- http://{url}/"), &["nginx from "]);
     }
     for url in ["172.18.0.3", "172.17.0.2"] {
         has(&mut lab, "m1", &format!("docker exec c1 wget -T 5 -qO- http://{url}/"), &["timed out"]);
     }
-    // They are nobody else's.
+    // Other hosts cannot reach bridge addresses.
     has(&mut lab, "w1", "curl -m 5 http://172.17.0.2/", &["curl: (7)"]);
 }
 
 #[test]
-fn a_host_asks_its_own_port_from_the_bridge() {
+fn a_local_request_to_a_host_port_comes_from_the_bridge_gateway() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --network app --publish mode=host,target=80,published=8081 nginx:alpine");
@@ -126,7 +126,7 @@ fn a_host_asks_its_own_port_from_the_bridge() {
 }
 
 #[test]
-fn an_address_must_be_of_a_subnet_that_somebody_chose() {
+fn a_static_address_requires_a_user_defined_subnet() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.ok("m1", "docker network create br1; docker network create --subnet 10.5.0.0/24 br2");
     let invalid = |network: &str, why: &str| {
@@ -144,7 +144,7 @@ fn an_address_must_be_of_a_subnet_that_somebody_chose() {
     let builtin = "user specified IP address is supported on user defined networks only";
     assert!(run(&mut lab, "--ip 172.17.0.9").err.contains(&invalid("bridge", builtin)));
     assert_eq!(run(&mut lab, "--network br2 --ip 10.5.0.9").status, 0);
-    // What is refused leaves nothing behind.
+    // A rejected connection leaves no endpoint behind.
     lab.run(
         "m1",
         "docker run -d --name aa --network br2 --ip 10.5.0.9 alpine sleep 1d; docker run -d --name bb alpine sleep 1d",
@@ -155,7 +155,7 @@ fn an_address_must_be_of_a_subnet_that_somebody_chose() {
 }
 
 #[test]
-fn whoever_cannot_be_connected_is_told_why() {
+fn network_connect_reports_why_it_failed() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.ok("m1", "docker network create -d overlay --attachable app");
     lab.run("m1", "docker run -d --name bb alpine sleep 1d; docker run -d --name cc --network app alpine sleep 1d");
@@ -193,13 +193,13 @@ fn an_interface_keeps_its_number() {
     lab.ok("m1", "docker network connect app s1; docker network disconnect br1 s1");
     assert_eq!(wires(&mut lab)[0], "eth0 172.17.0.2/16");
     assert!(wires(&mut lab)[1].starts_with("eth1 10.0.1."), "the lowest free number: {:?}", wires(&mut lab));
-    // On the swarm's networks alone it needs another way out.
+    // With only overlay networks left, the container gets an interface on docker_gwbridge.
     lab.ok("m1", "docker network disconnect bridge s1");
     assert_eq!(wires(&mut lab)[0], "eth0 172.18.0.3/16");
 }
 
 #[test]
-fn a_network_can_be_made_again_under_its_name_at_once() {
+fn a_network_name_can_be_reused_immediately() {
     let mut lab = Lab::swarm(1, 1, 0);
     let create = "docker service create -d --name w2 --replicas 3 --network app nginx:alpine";
     lab.ok("m1", &format!("docker network create -d overlay app; {create}; sleep 10"));
@@ -216,7 +216,7 @@ fn a_network_can_be_made_again_under_its_name_at_once() {
 }
 
 #[test]
-fn templates_are_filled_in_on_the_node() {
+fn templates_are_expanded_on_the_node() {
     let mut lab = Lab::swarm(1, 1, 1);
     lab.ok("m1", "docker network create -d overlay app");
     let options = "--hostname '{{.Node.Hostname}}-{{ .Service.Name }}' --env 'SLOT={{.Task.Slot}}'";
@@ -236,7 +236,7 @@ fn templates_are_filled_in_on_the_node() {
 }
 
 #[test]
-fn a_container_asks_for_names_as_it_was_told() {
+fn dns_options_and_extra_hosts_reach_the_container() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.ok("m1", "docker network create -d overlay --attachable app");
     let options = "--dns 9.9.9.9 --dns-search example.com --dns-option timeout:3 --host extra:1.2.3.4";
@@ -250,14 +250,14 @@ fn a_container_asks_for_names_as_it_was_told() {
     assert!(resolver.ends_with(comments), "{resolver}");
     has(&mut lab, "m1", "docker exec $(docker ps -q) cat /etc/hosts", &["1.2.3.4\textra\n"]);
     has(&mut lab, "m1", "docker exec $(docker ps -q) ping -c 1 extra", &["PING extra (1.2.3.4): 56 data bytes"]);
-    // The file is for programs: a server for names knows nothing of it.
+    // `ping` reads /etc/hosts, but the DNS server does not.
     lab.run("m1", "docker run -d --name r1 --network app --add-host extra:1.2.3.4 alpine sleep 1d");
     has(&mut lab, "m1", "docker exec r1 ping -c 1 extra", &["PING extra (1.2.3.4)"]);
     has(&mut lab, "m1", "docker exec r1 nslookup extra", &["can't find extra: NXDOMAIN"]);
 }
 
 #[test]
-fn nslookup_asks_what_it_is_told_to_ask() {
+fn nslookup_honours_the_query_type_and_server() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.ok(
         "m1",
@@ -268,7 +268,7 @@ fn nslookup_asks_what_it_is_told_to_ask() {
     let mut ask = |what: &str| told(&mut lab, "m1", &format!("docker exec c1 nslookup {what}"));
     let own = "Server:\t\t127.0.0.11\nAddress:\t127.0.0.11:53\n\n";
     assert_eq!(ask("-type=a db"), format!("{own}Non-authoritative answer:\nName:\tdb\nAddress: 10.0.1.2\n\n"));
-    // A name that is known and has no such record: an empty answer.
+    // A known name without a record of this type gets an empty answer.
     for kind in ["mx", "aaaa"] {
         assert_eq!(ask(&format!("-type={kind} db")), format!("{own}Non-authoritative answer:\n\n"));
     }
@@ -282,7 +282,7 @@ fn nslookup_asks_what_it_is_told_to_ask() {
 }
 
 #[test]
-fn the_spec_of_an_endpoint_outlives_its_virtual_address() {
+fn the_endpoint_spec_remains_after_the_vip_is_released() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.ok("m1", "docker network create -d overlay app");
     for (name, mode) in [("solo", "vip"), ("born", "dnsrr")] {
@@ -295,9 +295,9 @@ fn the_spec_of_an_endpoint_outlives_its_virtual_address() {
     assert_eq!(endpoint("born"), "{\"Spec\":{}}\n");
 }
 
-/// The addresses go first, and the signal comes when that has got round.
+/// The task is removed from the load balancers first, and gets its stop signal two seconds later.
 #[test]
-fn the_stop_signal_is_told_when_it_is_sent() {
+fn the_kill_event_follows_the_drain_delay() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.ok(
         "m1",
@@ -323,13 +323,13 @@ fn the_stop_signal_is_told_when_it_is_sent() {
 }
 
 #[test]
-fn a_daemon_that_was_killed_leaves_a_gap_in_the_mesh_when_it_returns() {
+fn a_killed_daemon_interrupts_the_mesh_only_when_it_restarts() {
     let mut lab = Lab::swarm(1, 1, 2);
     lab.ok("m1", "docker service create -d --name web --replicas 3 -p 8080:80 nginx:alpine");
     lab.pass(seconds(20));
     lab.direct("kill w2 daemon");
     let dead = lab.direct("load http://w2:8080/ rate=50/s for=20s").out;
-    assert!(dead.contains("1000 requests, 1000 succeeded"), "its kernel goes on by itself: {dead}");
+    assert!(dead.contains("1000 requests, 1000 succeeded"), "the kernel keeps forwarding: {dead}");
     lab.direct("boot w2 daemon");
     let told = lab.direct("load http://w2:8080/ rate=50/s for=5s").out;
     assert!(told.contains(" refused"), "{told}");
@@ -337,7 +337,7 @@ fn a_daemon_that_was_killed_leaves_a_gap_in_the_mesh_when_it_returns() {
 }
 
 #[test]
-fn a_task_that_somebody_restarts_is_found_by_nobody() {
+fn a_manually_restarted_task_container_gets_no_traffic() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.ok("m1", "docker network create -d overlay --attachable app");
     lab.ok("m1", "docker service create -d --name web --replicas 2 --network app -p 8080:80 nginx:alpine");
@@ -345,16 +345,16 @@ fn a_task_that_somebody_restarts_is_found_by_nobody() {
     lab.pass(seconds(15));
     lab.ok("m1", "docker restart $(docker ps -q -f name=web.1)");
     lab.pass(seconds(15));
-    assert_eq!(lab.ok("m1", "docker ps -q -f name=web").lines().count(), 3, "it runs on beside its replacement");
+    assert_eq!(lab.ok("m1", "docker ps -q -f name=web").lines().count(), 3, "the container runs beside its replacement");
     let found = lab.ok("m1", "docker exec c1 nslookup -type=a tasks.web");
     assert_eq!(found.matches("Address: 10.0.1.").count(), 2, "{found}");
     let answered = lab.direct("load http://m1:8080/ rate=10/s for=4s").out;
     assert_eq!(answered.matches(" on m1: ").count(), 2, "{answered}");
 }
 
-/// All connections of one machine wait for one question for the address, and are given up together.
+/// Connections from one client share an ARP request, and fail together when it times out.
 #[test]
-fn clients_of_a_dead_host_are_told_that_there_is_no_route() {
+fn clients_of_a_dead_host_get_no_route_to_host() {
     let mut lab = Lab::swarm(1, 1, 1);
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx:alpine");
     lab.pass(seconds(15));
@@ -368,7 +368,7 @@ fn clients_of_a_dead_host_are_told_that_there_is_no_route() {
 }
 
 #[test]
-fn a_web_server_writes_down_who_asks() {
+fn a_web_server_writes_an_access_log() {
     let mut lab = Lab::swarm(1, 1, 1);
     lab.ok("m1", "docker service create -d --name web -p 8080:80 --constraint node.hostname==w1 nginx:alpine");
     lab.pass(seconds(15));
@@ -377,19 +377,19 @@ fn a_web_server_writes_down_who_asks() {
     let log = lab.ok("m1", "docker service logs --raw web");
     let lines: Vec<&str> = log.lines().filter(|line| line.contains("HTTP/1.1")).collect();
     assert_eq!(lines.len(), 3, "{log}");
-    // By the routing mesh everybody comes from the node where it was entered.
+    // Through the routing mesh, the client address is that of the entry node.
     assert!(lines[0].starts_with("10.0.0.2 - - [") && lines[0].contains("] \"GET / HTTP/1.1\" 200 "), "{log}");
     assert!(lines[2].starts_with("10.0.0.3 - - [") && lines[2].ends_with(" \"-\" \"curl/8.14.1\" \"-\""), "{log}");
     assert!(lines[2].contains("\"GET /shop HTTP/1.1\""), "{log}");
-    // The last thousand are kept.
+    // Only the last 1,000 entries are kept.
     lab.direct("load http://m1:8080/ rate=500/s for=5s");
     let log = lab.ok("w1", "docker logs $(docker ps -q)");
     assert_eq!(log.lines().filter(|line| line.contains("HTTP/1.1")).count(), 1_000);
 }
 
-/// Recordings docker-29/01 and dataplane/02.
+/// Recording docker-29/01.
 #[test]
-fn a_network_tells_its_services_when_it_is_asked_to() {
+fn verbose_inspect_lists_the_services() {
     let mut lab = Lab::swarm(31, 1, 1);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --replicas 2 --network app -p 8080:80 nginx; wait 15s");

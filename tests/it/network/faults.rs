@@ -1,20 +1,11 @@
-//! What clients notice of faults, and who notices what else: the failure matrix of networking.md §8, and the faults of the
-//! recordings dataplane/03 and 06 under the same load at the same times.
+//! The effect of faults on traffic: the failure matrix of networking.md §8, and the measurements of §8.1 repeated with
+//! the same load and timing.
 //!
-//! Four clients each time: MESH from outside to m1, MESHF from outside to w3 (the host that the faults are about), VIP from a
-//! container on w2 to the service's virtual address, VIPF the same from a container on w3.
+//! Faults target w3, and four probes send requests. MESH and MESHF are external clients of m1 and w3. VIP and VIPF are
+//! containers on w2 and w3 that call the service's VIP.
 //!
-//! | fault of §8 | row of the matrix, or elsewhere |
-//! | --- | --- |
-//! | node killed, daemon stopped, killed, standing still | the rows of that name |
-//! | 4789, 7946, 2377 blocked | the rows of that name; `recorded_faults_cost_what_was_measured` |
-//! | partition | `w3 alone`, `two and two` |
-//! | quorum lost, leader changes | the rows of that name |
-//! | addresses used up | `acceptance::network::a_small_subnet_is_used_up` |
-//! | a published port that a host's own program has | `acceptance::network::a_port_that_a_host_has_is_taken_from_it` |
-//! | only UDP or only TCP 7946, loss, latency on gossip | `swarm::networkdb::gossip::tests::recorded` (a world's stand-in knows none of it) |
-//!
-//! Not modelled: a subnet that overlaps the hosts' own network, flushed firewall chains.
+//! `acceptance` covers address exhaustion and port conflicts, and `swarm::networkdb` covers partial gossip faults.
+//! Flushed firewall chains are not modelled.
 
 use crate::support::lab::Lab;
 use crate::support::settings;
@@ -41,7 +32,7 @@ fn host(world: &World, name: &str) -> HostId {
     world.host_named(name).expect("it is there")
 }
 
-/// From where to where each of the four goes.
+/// The source and destination of each probe.
 fn probes(world: &World) -> [(Place, (Ipv4Addr, u16)); 4] {
     let at = |name: &str| world.host(host(world, name));
     let client = |name: &str| {
@@ -60,7 +51,8 @@ fn probes(world: &World) -> [(Place, (Ipv4Addr, u16)); 4] {
     ]
 }
 
-/// Four tasks, and clients on every node; one of the four on each of m1, w1, w2 and w3, or none on w3.
+/// Starts four server tasks and a client on every node. The servers run on m1 and the workers, excluding w3 unless
+/// `everywhere` is set.
 fn prepared(managers: usize, everywhere: bool) -> World {
     let mut lab = Lab::swarm(3, managers, 3);
     lab.run("m1", "docker network create -d overlay app");
@@ -91,7 +83,7 @@ fn loads(world: &World) -> Vec<Load> {
     world.env.asking.loads.values().cloned().collect()
 }
 
-/// `59/90 timeout +0.0..+29.0`
+/// Summarises failures relative to the fault, for example `59/90 timeout +0.0..+29.0`.
 fn told(load: &Load, fault: Time) -> String {
     let mut text = format!("{}/{}", load.failed(), load.failed() + load.served());
     for gap in load.gaps() {
@@ -102,29 +94,29 @@ fn told(load: &Load, fault: Time) -> String {
     text
 }
 
-/// When something was first so; none: never.
+/// When a condition first held, or `None` if it never did.
 type When = Option<Duration>;
 
-/// What was seen of one fault.
+/// The observations of one fault.
 #[derive(Default)]
 struct Seen {
     probes: Vec<String>,
-    /// What a container on w3 learns of the service's name, a second after the fault.
+    /// The result of resolving the service on w3, one second after the fault.
     name: String,
-    /// m1 sends nothing to w3 any more.
+    /// m1 has removed w3's backends.
     forgotten: When,
-    /// w3 has lost somebody else's tasks.
+    /// w3 has removed another node's backends.
     forgets: When,
-    /// Its manager says that w3 is down.
+    /// The leader has marked w3 Down.
     down: When,
-    /// Four tasks run beside that on w3.
+    /// Four tasks run on nodes other than w3.
     replaced: When,
-    /// Since it was mended: w3 is ready, and m1 sends it requests or would.
+    /// Measured from the repair: w3 is Ready, and m1 has its backends again.
     ready: When,
     known: When,
 }
 
-/// How many nodes' containers a node sends requests for the service to, itself left out.
+/// The number of other hosts on which a node knows endpoints of the network `app`.
 fn others(world: &World, name: &str) -> usize {
     let own = world.host(host(world, name));
     let Some(known) = own.network.networks().find(|known| &**known.network.name() == "app") else { return 0 };
@@ -139,7 +131,7 @@ fn knows(world: &World, name: &str, other: &str) -> bool {
     networks.any(|known| known.served().any(|(end, _)| end.host == other))
 }
 
-/// A fault that holds for 60 s, and half a minute more.
+/// Applies `faults` for 60 s, then `mend`, and observes the recovery for 30 s.
 fn lived(mut world: World, faults: Vec<Fault>, mend: Vec<Fault>) -> Seen {
     const HOLDS: i64 = 60;
     let begun = world.now();
@@ -176,7 +168,7 @@ fn lived(mut world: World, faults: Vec<Fault>, mend: Vec<Fault>) -> Seen {
     let mended = world.now();
     let any = !mend.is_empty();
     for fault in mend {
-        world.fault(fault, "it is mended").expect("there is something to mend");
+        world.fault(fault, "it is mended").expect("the fault is active");
     }
     for step in 1..=300 {
         pass(&mut world, mended + millis(step * 100));
@@ -191,10 +183,10 @@ fn lived(mut world: World, faults: Vec<Fault>, mend: Vec<Fault>) -> Seen {
     seen
 }
 
-/// What a row is called, where it happens, the faults, and how they are mended.
+/// A row of the matrix: its name, initial world, faults and repairs.
 type Row<'a> = (&'static str, &'a World, (Vec<Fault>, Vec<Fault>));
 
-/// Each fault times each observation. Beside the picture stands what protocols promise, with the times that were measured.
+/// Snapshots every observation of every fault, and checks detection times against the measured ranges.
 #[test]
 fn the_failure_matrix() {
     let (one, three) = (prepared(1, true), prepared(3, true));
@@ -206,7 +198,7 @@ fn the_failure_matrix() {
         ("w3 without power", &one, (vec![Fault::PowerCut(w3)], vec![Fault::Boot(w3)])),
         ("its daemon stopped", &one, (vec![Fault::StopDaemon(w3)], vec![Fault::Boot(w3)])),
         ("its daemon killed", &one, (vec![Fault::KillDaemon(w3)], vec![Fault::Boot(w3)])),
-        ("its daemon stands still", &one, (vec![Fault::Pause(w3)], vec![Fault::Resume(w3)])),
+        ("its daemon paused", &one, (vec![Fault::Pause(w3)], vec![Fault::Resume(w3)])),
         ("4789 blocked", &one, block(4789)),
         ("7946 blocked", &one, block(7946)),
         ("2377 blocked", &one, (vec![Fault::BlockOut { host: w3, port: 2377 }], vec![Fault::Unblock(Some(w3))])),
@@ -229,13 +221,13 @@ fn the_failure_matrix() {
         }
         let when =
             |when: When| when.map_or_else(|| "never".into(), |when| format!("{:+.1}", when.as_millis() as f64 / 1e3));
-        let _ = writeln!(told, "  a name asked on w3: {}", seen.name);
+        let _ = writeln!(told, "  DNS lookup on w3: {}", seen.name);
         let (gone, goes) = (when(seen.forgotten), when(seen.forgets));
-        let _ = writeln!(told, "  m1 has forgotten w3: {gone}; w3 has forgotten somebody: {goes}");
+        let _ = writeln!(told, "  m1 drops w3: {gone}; w3 drops a peer: {goes}");
         let (down, new) = (when(seen.down), when(seen.replaced));
         let _ = writeln!(told, "  w3 is down: {down}; four tasks run elsewhere: {new}");
         let (ready, back) = (when(seen.ready), when(seen.known));
-        let _ = writeln!(told, "  after the mending it is ready: {ready}; known to m1: {back}\n");
+        let _ = writeln!(told, "  after the repair it is ready: {ready}; known to m1: {back}\n");
         all.push((name, seen));
     }
     settings().bind(|| insta::assert_snapshot!("network_failure_matrix", told));
@@ -243,12 +235,12 @@ fn the_failure_matrix() {
     let between = |when: When, least: i64, most: i64| {
         assert!(when.is_some_and(|when| (millis(least)..=millis(most)).contains(&when)), "{when:?} in {least}..{most}");
     };
-    // Whoever says nothing any more is missed by gossip after 6 s or so, and by managers 10 to 16 s after the fault.
-    for row in ["w3 without power", "its daemon killed", "its daemon stands still", "w3 alone"] {
+    // Gossip detects a silent node after about 6 s, and the managers after 10 to 16 s.
+    for row in ["w3 without power", "its daemon killed", "its daemon paused", "w3 alone"] {
         between(of(row).forgotten, 5_000, 7_100);
         between(of(row).down, 10_000, 16_500);
     }
-    // A farewell is heard at once by the one and not by the other.
+    // A clean shutdown is announced to gossip peers, but the managers still wait for the heartbeat timeout.
     between(of("its daemon stopped").forgotten, 0, 10_700);
     between(of("its daemon stopped").down, 10_000, 16_500);
     between(of("7946 blocked").forgotten, 5_000, 7_100);
@@ -256,7 +248,7 @@ fn the_failure_matrix() {
     between(of("7946 blocked").forgets, 20_000, 30_000);
     between(of("2377 blocked").down, 10_000, 16_500);
     between(of("2377 blocked").ready, 0, 9_000);
-    // Nothing but packets knows of this one.
+    // A blocked VXLAN port affects only the data plane.
     let data = of("4789 blocked");
     assert_eq!((data.forgotten, data.forgets, data.down), (None, None, None));
     for quiet in ["7946 blocked", "2377 blocked", "its daemon killed"] {
@@ -266,8 +258,8 @@ fn the_failure_matrix() {
     }
 }
 
-/// Lets a recorded fault happen anew: when each of the four probes began, how often and how many times it asked, and the faults,
-/// all in milliseconds of the recording.
+/// Repeats a measured experiment. `probes` holds the start times, `every` the request interval and `count` the number
+/// of requests. Times are in milliseconds. Returns each probe's results and the time of the first fault.
 fn replayed(
     mut world: World,
     probes: [i64; 4],
@@ -296,35 +288,35 @@ fn replayed(
     loads(&world).into_iter().map(|load| (load, hit.expect("there was a fault"))).collect()
 }
 
-/// Recordings dataplane/03 and 06: failed requests of how many, as counted there.
+/// The expected counts of failed and total requests were measured on a real swarm (networking.md §8.1).
 #[test]
-fn recorded_faults_cost_what_was_measured() {
+fn failed_request_counts_match_a_real_swarm() {
     let (without, with) = (prepared(1, false), prepared(1, true));
     let w3 = host(&with, "w3");
     let unblock = || Fault::Unblock(Some(w3));
     let counts = |met: &[(Load, Time)]| -> Vec<(u64, u64)> {
         met.iter().map(|(load, _)| (load.failed(), load.failed() + load.served())).collect()
     };
-    // 2377 at worker3, from 72.242 to 117.266: nobody notices, until its own client is replaced after the mending.
+    // Port 2377 blocked on w3: no request fails until w3's client is replaced after the repair.
     let faults = vec![(72_242, Fault::BlockOut { host: w3, port: 2377 }), (117_266, unblock())];
     let met = replayed(with.clone(), [67_246, 67_249, 68_516, 70_403], 500, 164, faults);
     assert_eq!(counts(&met)[..3], [(0, 164), (0, 164), (0, 164)]);
     let (load, hit) = &met[3];
     assert_eq!(load.gaps().len(), 1, "{:?}", load.gaps());
     assert!(load.gaps()[0].first > *hit + millis(45_000), "{:?}", load.gaps());
-    // 4789 there, where no task was: all that was sent during the cut, but for the last attempt's second packet. (The rule was taken
-    // away at 198.025 by a command that took its time: a packet of 198.116 was still lost, one of 198.532 not.)
+    // Port 4789 blocked on w3, which runs no server: its requests time out, except the last, which is retransmitted. In
+    // the measurement, the rule was removed between 198.116 s and 198.532 s.
     let faults = vec![(168_019, Fault::Block { host: w3, port: 4789 }), (198_200, unblock())];
     let met = replayed(without.clone(), [163_020, 163_032, 164_257, 165_606], 500, 90, faults);
     assert_eq!(counts(&met), [(0, 90), (59, 90), (0, 90), (59, 90)]);
     for (load, _) in [&met[1], &met[3]] {
         assert!(load.gaps().len() == 1 && load.gaps()[0].kinds.keys().eq([&"timeout"]), "{:?}", load.gaps());
     }
-    // 7946 there: what each side knows is still true.
+    // Port 7946 blocked on w3: the stale views remain correct.
     let faults = vec![(221_741, Fault::Block { host: w3, port: 7946 }), (271_757, unblock())];
     let met = replayed(without, [216_753, 216_759, 217_967, 219_325], 500, 174, faults);
     assert_eq!(counts(&met), [(0, 174); 4]);
-    // Its link down, with one of four tasks behind it: every fourth connection, until gossip has missed it.
+    // The links of w3 are down: one connection in four fails until gossip detects the failure.
     let link = |down| ["m1", "w1", "w2"].map(|other| Fault::LinkDown { a: host(&with, other), b: w3, down });
     let down = link(true).into_iter().map(|fault| (50_939, fault));
     let up = link(false).into_iter().map(|fault| (77_298, fault));
@@ -334,27 +326,28 @@ fn recorded_faults_cost_what_was_measured() {
         assert!((3..=4).contains(&load.failed()) && load.failed() + load.served() == 90, "{:?}", load.gaps());
         assert!(load.gaps().iter().all(|gap| gap.kinds.keys().eq([&"timeout"]) && gap.last < *hit + millis(5_000)));
     }
-    // Its daemon killed: frozen rules and living containers answer (networking.md §8.1).
+    // The daemon on w3 is killed: kernel rules and containers keep serving (networking.md §8.1).
     let met = replayed(with.clone(), [0, 1, 2, 3], 500, 110, vec![(5_000, Fault::KillDaemon(w3))]);
     assert_eq!(counts(&met), [(0, 110); 4]);
-    // A task's program is killed: at most one connection finds the door shut (networking.md §8.1).
+    // A task's process is killed: at most one connection is refused (networking.md §8.1).
     let mut own = with.host(host(&with, "w1")).engine.containers.values();
     let victim = own.find(|c| c.runs() && c.task().is_some_and(|task| &*task.service_name == "svc"));
-    let crash = Fault::Crash { host: host(&with, "w1"), container: victim.expect("one is there").id, code: 137 };
+    let crash = Fault::Crash { host: host(&with, "w1"), container: victim.expect("a running server").id, code: 137 };
     let met = replayed(with.clone(), [0, 1, 2, 3], 250, 60, vec![(5_000, crash)]);
     for (load, _) in &met {
         assert!(load.failed() <= 1 && load.gaps().iter().all(|gap| gap.kinds.keys().eq([&"refused"])), "{load:?}");
     }
 }
 
-/// Measured on a real swarm: of three managers two are killed; one task ends later and is never replaced. One refused connection each.
+/// Two of three managers are killed, then a task crashes and is not replaced. On a real swarm, each probe had one
+/// connection refused.
 #[test]
-fn without_a_quorum_a_crash_costs_no_more() {
+fn without_quorum_a_crash_fails_at_most_one_request() {
     let world = prepared(3, true);
     let killed = ["m2", "m3"].map(|name| (5_000, Fault::KillDaemon(host(&world, name))));
     let mut own = world.host(host(&world, "w1")).engine.containers.values();
     let victim = own.find(|c| c.runs() && c.task().is_some_and(|task| &*task.service_name == "svc"));
-    let crash = Fault::Crash { host: host(&world, "w1"), container: victim.expect("one is there").id, code: 137 };
+    let crash = Fault::Crash { host: host(&world, "w1"), container: victim.expect("a running server").id, code: 137 };
     let faults = killed.into_iter().chain([(35_000, crash)]).collect();
     for (load, hit) in replayed(world, [0, 1, 2, 3], 500, 96, faults) {
         assert!(load.failed() <= 1, "{:?}", load.gaps());
@@ -362,7 +355,8 @@ fn without_a_quorum_a_crash_costs_no_more() {
     }
 }
 
-/// How long news takes from the first node to the last, and how long it takes until everybody has missed a dead one, in milliseconds.
+/// Returns two times in milliseconds: for an update to spread from the first node to the last, and for all nodes to
+/// detect a dead one.
 fn gossiped(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
     let mut centre = DataCentre::swarm(seed, 1, 5);
     centre.settings.gossip = fidelity;
@@ -380,12 +374,12 @@ fn gossiped(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
         while !wanted(world) {
             let next = world.now() + millis(20);
             pass(world, next);
-            assert!(world.now() - begun < Duration::from_secs(60), "seed {seed}, {fidelity:?}: it does not get round");
+            assert!(world.now() - begun < Duration::from_secs(60), "seed {seed}, {fidelity:?}: gossip did not converge");
         }
         (world.now() - begun).as_millis()
     };
     assert!(names.iter().all(|name| backends(&world, name) == 1), "seed {seed}, {fidelity:?}");
-    // A crash takes its records back a moment later.
+    // A crash withdraws the task's records shortly afterwards.
     let w1 = host(&world, "w1");
     let container = world.host(w1).engine.containers.values().find(|c| c.runs()).expect("it runs").id;
     world.fault(Fault::Crash { host: w1, container, code: 1 }, "crash").expect("it runs");
@@ -397,9 +391,9 @@ fn gossiped(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
     [news, missed]
 }
 
-/// The stand-in for gossip hands news over after times that were measured; the protocol itself takes the same.
+/// The default gossip model uses measured delays. The packet-level protocol must produce similar ones.
 #[test]
-fn packets_and_measured_times_agree() {
+fn all_gossip_models_have_similar_delays() {
     let mut told = Vec::new();
     for fidelity in [None, Some(Fidelity::Packets), Some(Fidelity::Quick)] {
         let all: Vec<[i64; 2]> = (0..20).map(|seed| gossiped(seed, fidelity)).collect();

@@ -1,5 +1,5 @@
-//! What somebody at a prompt is told of requests: that `why request` names the cause, that `ping` and `curl` meet the same wire as
-//! pages do, which ports are whose, and what the programs of well-known images do.
+//! HTTP requests and their diagnosis: `why request`, `ping`, `curl`, port ownership and the behaviour of well-known
+//! images.
 //!
 //! Source: networking.md §4.3, §5, §7, §8.
 
@@ -14,7 +14,7 @@ fn seconds(seconds: i64) -> Duration {
     Duration::from_secs(seconds)
 }
 
-/// A page that is published on 8080 and made on w1.
+/// A swarm with a web server on w1, published on port 8080.
 fn published() -> Lab {
     let mut lab = Lab::swarm(1, 1, 3);
     lab.ok("m1", "docker service create -d --name web -p 8080:80 --constraint node.hostname==w1 nginx:alpine");
@@ -22,7 +22,7 @@ fn published() -> Lab {
     lab
 }
 
-/// Three services of which one asks the two others, with the images of a chapter.
+/// Deploys the image gallery and the two services that it calls, using the images of one book chapter.
 fn gallery(chapter: &str) -> Lab {
     let mut lab = Lab::swarm(1, 1, 3);
     lab.ok("m1", "docker network create -d overlay app-net");
@@ -70,13 +70,13 @@ fn a_container_on_an_attachable_network_is_listed_whatever_its_id() {
 }
 
 #[test]
-fn the_gallery_breaks_without_the_picture_of_the_day() {
+fn the_gallery_fails_without_its_upstream_services() {
     for chapter in ["ch04", "ch09"] {
         let mut lab = gallery(chapter);
         let first = format!("{chapter}-image-gallery from ");
         let iotd = format!("; iotd: {chapter}-image-of-the-day from ");
         has(&mut lab, "open http://m1:8010", &[&first, &iotd, "; accesslog: "]);
-        // One gallery does not mind a log that is not there, the other does.
+        // The ch04 gallery tolerates a missing access log service, but ch09 does not.
         lab.ok("m1", "docker service scale -d accesslog=0");
         lab.pass(seconds(20));
         has(&mut lab, "open http://m1:8010", &[if chapter == "ch04" { &iotd } else { "empty reply from server" }]);
@@ -93,7 +93,7 @@ fn the_gallery_breaks_without_the_picture_of_the_day() {
 }
 
 #[test]
-fn a_page_that_hangs_is_explained_by_what_its_program_asks() {
+fn why_traces_a_hanging_request_to_its_upstream_call() {
     let mut lab = gallery("ch09");
     lab.direct("block w2 4789");
     has(&mut lab, "open http://m1:8010", &["connected, but no response"]);
@@ -103,7 +103,7 @@ fn a_page_that_hangs_is_explained_by_what_its_program_asks() {
 }
 
 #[test]
-fn what_is_lost_is_not_said_to_pass() {
+fn why_reports_where_a_packet_was_dropped() {
     let mut lab = published();
     lab.direct("link m1 w1 loss=100%");
     has(&mut lab, "open http://m1:8080", &["timed out"]);
@@ -117,7 +117,7 @@ fn what_is_lost_is_not_said_to_pass() {
     lab.pass(seconds(8));
     let wanted = ["m1 has not learned about web.1 on w1 through gossip", "w1 blocks port 7946"];
     has(&mut lab, "open http://m1:8080; why request", &wanted);
-    // Nobody sends a second packet to an address that nobody has.
+    // A failed ARP lookup ends the attempt without a retransmission.
     lab.direct("kill w3");
     has(&mut lab, "open http://w3:8080", &["no route to host   (after 3.07s"]);
     has(&mut lab, "why request", &["powered off", "three unanswered ARP requests"]);
@@ -125,7 +125,7 @@ fn what_is_lost_is_not_said_to_pass() {
 }
 
 #[test]
-fn the_last_request_is_the_one_that_is_explained() {
+fn why_explains_the_most_recent_request() {
     let mut lab = published();
     has(&mut lab, "open http://m1:8080", &["nginx from "]);
     assert_eq!(lab.run("m1", "curl http://nobody/").status, 6);
@@ -135,7 +135,7 @@ fn the_last_request_is_the_one_that_is_explained() {
 }
 
 #[test]
-fn whoever_dies_is_not_connected_to() {
+fn connections_to_a_dead_backend_time_out() {
     let mut lab = Lab::swarm(3, 1, 3);
     lab.ok("m1", "docker service create -d --name web --replicas 3 -p 8080:80 --constraint node.role==worker nginx");
     lab.pass(seconds(20));
@@ -146,7 +146,7 @@ fn whoever_dies_is_not_connected_to() {
 }
 
 #[test]
-fn ping_meets_the_wire() {
+fn ping_reflects_link_loss_latency_and_mtu() {
     let mut lab = published();
     lab.direct("link m1 w1 loss=100%");
     assert!(lab.run("m1", "ping -c 3 w1").out.contains("3 packets transmitted, 0 packets received, 100% packet loss"));
@@ -158,7 +158,7 @@ fn ping_meets_the_wire() {
 }
 
 #[test]
-fn a_swarm_whose_subnet_is_the_hosts_own_hides_them() {
+fn an_ingress_subnet_that_overlaps_the_hosts_makes_them_unreachable() {
     let mut centre = DataCentre::swarm(1, 1, 1);
     for (host, last) in centre.hosts.iter_mut().zip([11, 12]) {
         host.address = Some([10, 0, 0, last].into());
@@ -169,13 +169,13 @@ fn a_swarm_whose_subnet_is_the_hosts_own_hides_them() {
     let inside = "docker exec $(docker ps -q) wget -qO- http://10.0.0.12:8080";
     assert!(lab.run("m1", inside).err.contains("Host is unreachable"));
     has(&mut lab, "why request", &["ingress overlaps the host network, so 10.0.0.12"]);
-    // The usual hosts are elsewhere.
+    // The default host addresses do not overlap the ingress subnet.
     let mut lab = published();
     assert!(lab.ok("w1", "docker exec $(docker ps -q) wget -qO- http://10.90.0.11:8080").contains("nginx from "));
 }
 
 #[test]
-fn the_mesh_holds_its_ports_on_every_node() {
+fn the_mesh_binds_its_ports_on_every_node() {
     let mut lab = published();
     let ran = lab.run("w3", "docker run -d -p 8080:80 httpd");
     assert_eq!(ran.status, 125);
@@ -183,7 +183,7 @@ fn the_mesh_holds_its_ports_on_every_node() {
     lab.ok("m1", "docker service rm web");
     lab.pass(seconds(15));
     assert_eq!(lab.run("w3", "docker run -d -p 8080:80 httpd").status, 0);
-    // A kernel without IPVS opens none of them.
+    // Without IPVS, the mesh binds no ports.
     let mut centre = DataCentre::swarm(1, 1, 1);
     centre.settings.ipvs = false;
     let mut lab = Lab::of(centre);
@@ -194,7 +194,7 @@ fn the_mesh_holds_its_ports_on_every_node() {
 }
 
 #[test]
-fn a_port_of_ones_own_node_may_be_left_open() {
+fn host_mode_assigns_an_ephemeral_port_by_default() {
     let mut lab = Lab::swarm(1, 1, 1);
     let place = "--constraint node.hostname==w1";
     lab.ok("m1", &format!("docker service create -d --name h --publish mode=host,target=80 {place} nginx"));
@@ -205,7 +205,7 @@ fn a_port_of_ones_own_node_may_be_left_open() {
 }
 
 #[test]
-fn an_image_that_nobody_knows_listens_where_it_is_published() {
+fn an_unknown_image_listens_on_its_target_port() {
     let mut lab = Lab::swarm(1, 1, 1);
     let known = [(8090, 8080, "dockersamples/visualizer"), (5000, 5000, "registry:2")];
     for (port, target, image) in known.into_iter().chain([(8091, 3000, "me/app")]) {
@@ -220,7 +220,7 @@ fn an_image_that_nobody_knows_listens_where_it_is_published() {
 }
 
 #[test]
-fn curl_does_what_people_ask_of_it() {
+fn curl_supports_common_options() {
     let mut lab = published();
     let mut told = |line: &str| {
         let ran = lab.run("m1", line);
@@ -236,7 +236,7 @@ fn curl_does_what_people_ask_of_it() {
     let (status, _, err) = told("curl --foo http://m1");
     assert!(status == 2 && err.starts_with("curl: option --foo: is unknown\ncurl: try 'curl --help'"), "{err}");
     assert!(told("curl -T x http://m1").2.starts_with("swarmlab: -T of curl is not modelled"));
-    // The mesh is IPv4's alone: the docker daemon's own socket takes it, and never answers.
+    // The mesh is IPv4 only. Over IPv6, the daemon's placeholder socket accepts the connection and never responds.
     for line in ["curl -m 3 -g 'http://[::1]:8080/'", "curl -m 3 -6 http://localhost:8080/"] {
         let hangs = "curl: (28) Operation timed out after 3000 milliseconds with 0 bytes received\n";
         assert_eq!(told(line), (28, text(""), text(hangs)));
@@ -255,7 +255,7 @@ fn curl_does_what_people_ask_of_it() {
 }
 
 #[test]
-fn images_have_the_tools_that_they_have() {
+fn each_image_has_only_its_own_tools() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.run(
         "m1",
@@ -276,14 +276,14 @@ fn images_have_the_tools_that_they_have() {
 }
 
 #[test]
-fn a_worker_is_not_dialled() {
+fn blocking_inbound_2377_on_a_worker_prints_a_hint() {
     let mut lab = published();
     has(&mut lab, "block w1 2377", &["run `block w1 2377 out`"]);
     assert_eq!(lab.direct("block m1 2377").err, "");
 }
 
 #[test]
-fn old_and_new_tasks_of_a_slot_are_told_apart() {
+fn look_net_lists_both_tasks_during_a_start_first_update() {
     let mut lab = published();
     lab.ok("m1", "docker service update -d --image httpd --update-order start-first web");
     lab.until("truth.containers.filter(c, c.service == 'web' && c.running).size() == 2", 20);
@@ -293,9 +293,9 @@ fn old_and_new_tasks_of_a_slot_are_told_apart() {
     assert_eq!(row.matches(" on w1").count(), 2, "{row}");
 }
 
-/// Case 43: with something said on it every ten minutes it lives on.
+/// A request every ten minutes keeps the connection open.
 #[test]
-fn a_connection_is_forgotten_after_a_quarter_of_an_hour() {
+fn an_idle_connection_expires_after_15_minutes() {
     let lab = published();
     let world = lab.session.world();
     for (entry, minutes, wanted) in [("m1", 10, "ok"), ("m1", 16, "hangs"), ("w1", 16, "reset")] {
@@ -327,9 +327,9 @@ fn a_connection_is_forgotten_after_a_quarter_of_an_hour() {
     }
 }
 
-/// The port closes in steps behind the last task: lost, then cut off, then refused.
+/// After the last task stops, connections are dropped, then reset, then refused.
 #[test]
-fn a_port_closes_in_steps() {
+fn a_removed_service_resets_and_then_refuses_connections() {
     let mut centre = DataCentre::swarm(2, 1, 1);
     centre.settings.port_teardown = seconds(2);
     let mut lab = Lab::of(centre);
@@ -338,6 +338,6 @@ fn a_port_closes_in_steps() {
     lab.begin("w1", "load http://m1:8080 rate=10/s for=20s");
     lab.pass(seconds(2));
     lab.ok("m1", "docker service rm web");
-    let told = lab.end("w1", Duration::from_minutes(2)).expect("the last client has gone").out;
+    let told = lab.end("w1", Duration::from_minutes(2)).expect("the load finishes").out;
     assert!(told.contains(" refused") && told.contains(" reset"), "{told}");
 }

@@ -1,15 +1,14 @@
-//! The way of a request, from outside and from inside: who answers whom in which order, what a student of the introductory lab
-//! sees, and what clients notice of orders. What they notice of faults: `network_faults`.
+//! Request routing for external and internal clients: round robin order, DNS, and the effect of service updates.
+//! `faults` covers failures.
 //!
-//! Orders, kinds and counts are those measured on a real swarm (networking.md §4.2, §8.1, §11; recordings dataplane/01, 02, 03
-//! and 06).
+//! The expected order, errors and counts were measured on a real swarm (networking.md §4.2, §8.1, §11).
 
 use crate::support::lab::Lab;
 use crate::support::settings;
 use std::fmt::Write;
 use swarmlab::engine::Duration;
 
-/// Who answered, in order: what stands in brackets behind each page, up to the host's name.
+/// The task that served each request, from the parentheses in the output of `open`.
 fn answerers(printed: &str) -> Vec<String> {
     let whose = |line: &str| line.rsplit_once('(').and_then(|(_, rest)| Some(rest.split_once(',')?.0.to_owned()));
     printed.lines().filter_map(whose).collect()
@@ -19,7 +18,7 @@ fn seconds(seconds: i64) -> Duration {
     Duration::from_secs(seconds)
 }
 
-/// Steps 22 to 32 of the lab "Docker Swarm": three services on one network, names, and a published page.
+/// Steps 22 to 32 of the introductory lab: three services on one network, DNS and a published port.
 #[test]
 fn the_three_services_of_the_introductory_lab() {
     let mut lab = Lab::swarm(8, 1, 2);
@@ -54,10 +53,9 @@ fn the_three_services_of_the_introductory_lab() {
     settings().bind(|| insta::assert_snapshot!("network_introductory_lab", told));
 }
 
-/// The same lab goes on: whoever opens the page while a node dies meets a gap of a few seconds, until gossip has missed it; a node
-/// that is drained costs nobody anything.
+/// When a node dies, requests fail for a few seconds until gossip detects it. Draining a node fails none.
 #[test]
-fn a_killed_node_leaves_a_gap_and_a_drained_one_none() {
+fn killing_a_node_fails_requests_but_draining_does_not() {
     let mut lab = Lab::swarm(1, 1, 3);
     lab.run("m1", "docker network create -d overlay iotd-net");
     for (name, replicas, more) in [("iotd", 3, ""), ("accesslog", 2, ""), ("image-gallery", 2, "--publish 8010:80")] {
@@ -70,7 +68,7 @@ fn a_killed_node_leaves_a_gap_and_a_drained_one_none() {
     lab.begin("m1", load);
     lab.pass(seconds(5));
     lab.direct("kill w1");
-    let told = lab.end("m1", Duration::from_minutes(5)).expect("the last client has gone").out;
+    let told = lab.end("m1", Duration::from_minutes(5)).expect("the load finishes").out;
     let gap = told.lines().find_map(|line| line.strip_prefix("Failures:")).expect("some requests fail");
     let times: Vec<f64> = gap
         .split_whitespace()
@@ -81,14 +79,14 @@ fn a_killed_node_leaves_a_gap_and_a_drained_one_none() {
     lab.begin("m1", load);
     lab.pass(seconds(5));
     lab.direct("docker node update --availability drain w2");
-    let told = lab.end("m1", Duration::from_minutes(5)).expect("the last client has gone").out;
+    let told = lab.end("m1", Duration::from_minutes(5)).expect("the load finishes").out;
     assert!(told.contains("150 requests, 150 succeeded, 0 failed"), "{told}");
 }
 
-/// Twelve connections are four for each of three tasks on every node. Where all start at about the same time, a node learns of
-/// its own task first as a rule, and so asks it last.
+/// Each entry node sends twelve connections evenly to three tasks. When tasks start together, a node usually learns of
+/// its local task first, and so selects it last.
 #[test]
-fn every_entry_node_has_a_round_of_its_own() {
+fn each_entry_node_has_its_own_round_robin() {
     let (mut last, mut own_tasks) = (0, 0);
     for seed in 0..5 {
         let mut lab = Lab::swarm(seed, 1, 3);
@@ -108,12 +106,12 @@ fn every_entry_node_has_a_round_of_its_own() {
             }
         }
     }
-    assert!(own_tasks == 15 && last >= 12, "{last} of {own_tasks} were asked last");
+    assert!(own_tasks == 15 && last >= 12, "{last} of {own_tasks} were selected last");
 }
 
-/// A client's connections to a service's virtual address take turns, too; the server sees the node's balancer (case 33, 34).
+/// Connections to a VIP are also balanced round robin, by the client's node.
 #[test]
-fn inside_names_and_turns_are_those_of_the_clients_node() {
+fn containers_resolve_and_balance_through_their_own_node() {
     let mut lab = Lab::swarm(1, 1, 2);
     lab.run("m1", "docker network create -d overlay app");
     lab.run("m1", "docker service create --detach --name web --mode global --network name=app,alias=www nginx:alpine");
@@ -151,9 +149,9 @@ fn inside_names_and_turns_are_those_of_the_clients_node() {
     settings().bind(|| insta::assert_snapshot!("network_inside", told));
 }
 
-/// What clients notice while somebody works on the service: nothing, unless its last task goes.
+/// Draining, updating and scaling fail requests only while no task is running.
 #[test]
-fn orders_are_not_noticed_but_for_the_last_task() {
+fn service_changes_fail_requests_only_when_no_task_runs() {
     let mut told = String::new();
     for (replicas, order) in [
         (3, "docker node update --availability drain w1"),
@@ -169,7 +167,7 @@ fn orders_are_not_noticed_but_for_the_last_task() {
         lab.begin("w2", "load http://m1:8010/ rate=5/s for=40s");
         lab.pass(seconds(2));
         lab.run("m1", order);
-        let ran = lab.end("w2", Duration::from_minutes(5)).expect("the last client has gone");
+        let ran = lab.end("w2", Duration::from_minutes(5)).expect("the load finishes");
         let kept = |line: &&str| !line.starts_with("Latency:") && !line.starts_with("Backends:");
         let _ = writeln!(told, "{replicas} of {replicas} run, {order}:");
         ran.out.lines().filter(kept).for_each(|line| told += &format!("  {line}\n"));
@@ -177,9 +175,9 @@ fn orders_are_not_noticed_but_for_the_last_task() {
     settings().bind(|| insta::assert_snapshot!("network_orders", told));
 }
 
-/// Cases 36, 37, 40 and 45, and the names of a node whose daemon is killed.
+/// Covers network isolation, a blocked VXLAN port, quorum loss and a killed daemon.
 #[test]
-fn what_is_cut_off_from_what() {
+fn each_fault_affects_only_its_own_traffic() {
     let mut lab = Lab::swarm(4, 3, 1);
     lab.run("m1", "docker network create -d overlay one");
     lab.run("m1", "docker network create -d overlay other");
@@ -190,24 +188,24 @@ fn what_is_cut_off_from_what() {
     );
     lab.run("m1", &format!("docker service create --detach --name cli {here} --network other nginx:alpine"));
     lab.pass(seconds(20));
-    // A service of another network has no name here, and its tasks' addresses lead nowhere.
+    // A service on another network can be neither resolved nor reached.
     let on = ["m1", "w1"].into_iter().find(|host| lab.run(host, "docker ps -q --filter name=cli").out.len() > 1);
     let on = on.expect("the client runs on one of them");
     let inside = "docker exec $(docker ps -q --filter name=cli)";
     assert!(lab.run(on, &format!("{inside} nslookup web")).out.contains("can't find web: NXDOMAIN"));
     assert_eq!(lab.run(on, &format!("{inside} wget -T 5 -qO- 10.0.1.3")).err, "wget: download timed out\n");
-    // Every second connection is another node's, and lost.
+    // Every second connection goes to the other node and is dropped.
     lab.direct("block w1 4789");
     let words = |printed: &str| -> Vec<bool> { printed.lines().map(|line| line.starts_with("nginx from ")).collect() };
     let turns = words(&lab.direct("open http://m1:8010/ --times 4").out);
     assert!(turns == [true, false, true, false] || turns == [false, true, false, true], "{turns:?}");
     lab.direct("unblock w1 4789");
-    // Without a quorum the pages go on.
+    // Requests still succeed without quorum.
     lab.direct("kill m2");
     lab.direct("kill m3");
     lab.pass(seconds(30));
     assert_eq!(words(&lab.direct("open http://m1:8010/ --times 4").out), [true; 4]);
-    // A dead daemon leaves its rules behind, and takes the names with it.
+    // A killed daemon leaves its kernel rules in place, but its DNS server stops.
     lab.direct(&format!("kill {on} daemon"));
     assert_eq!(words(&lab.direct(&format!("open http://{on}:8010/ --times 2")).out), [true; 2]);
     let known = swarmlab::observe::reach::resolve(lab.session.world(), "cli.1", "cli");
