@@ -463,7 +463,11 @@ fn a_service_scaled_to_zero_refuses_connections_and_leaves_dns() {
     lab.pass(seconds(15));
     lab.ok("m1", "docker service scale -d web=0");
     lab.pass(seconds(2));
-    assert_eq!(resolve(lab.session.world(), "cli.1", "web").as_deref(), Ok("10.0.1.2"), "the name resolves while tasks stop");
+    assert_eq!(
+        resolve(lab.session.world(), "cli.1", "web").as_deref(),
+        Ok("10.0.1.2"),
+        "the name resolves while tasks stop"
+    );
     assert!(opened(&mut lab, "http://m1:8080/", 1)[0].contains("refused"));
     lab.pass(seconds(30));
     assert_eq!(resolve(lab.session.world(), "cli.1", "web").as_deref(), Ok("NXDOMAIN"));

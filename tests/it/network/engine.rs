@@ -345,7 +345,11 @@ fn a_manually_restarted_task_container_gets_no_traffic() {
     lab.pass(seconds(15));
     lab.ok("m1", "docker restart $(docker ps -q -f name=web.1)");
     lab.pass(seconds(15));
-    assert_eq!(lab.ok("m1", "docker ps -q -f name=web").lines().count(), 3, "the container runs beside its replacement");
+    assert_eq!(
+        lab.ok("m1", "docker ps -q -f name=web").lines().count(),
+        3,
+        "the container runs beside its replacement"
+    );
     let found = lab.ok("m1", "docker exec c1 nslookup -type=a tasks.web");
     assert_eq!(found.matches("Address: 10.0.1.").count(), 2, "{found}");
     let answered = lab.direct("load http://m1:8080/ rate=10/s for=4s").out;

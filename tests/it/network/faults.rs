@@ -374,7 +374,10 @@ fn gossiped(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
         while !wanted(world) {
             let next = world.now() + millis(20);
             pass(world, next);
-            assert!(world.now() - begun < Duration::from_secs(60), "seed {seed}, {fidelity:?}: gossip did not converge");
+            assert!(
+                world.now() - begun < Duration::from_secs(60),
+                "seed {seed}, {fidelity:?}: gossip did not converge"
+            );
         }
         (world.now() - begun).as_millis()
     };

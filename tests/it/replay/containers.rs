@@ -1,9 +1,8 @@
-//! What real engines did with containers, replayed: hands on a task's container, health checks, kills, commands, images that
-//! cannot be had, limits out of range.
+//! Replays recordings of container behaviour: manual actions on task containers, health checks, failing commands,
+//! missing images and invalid limits.
 //!
-//! The commands that change something are run at the recorded moments; their output, their status and about how long they
-//! take must be as recorded. Tables were polled: each recorded one must be seen here, too, within a good half second of its
-//! moment (machines differ by that much), after ids and ages have been replaced by what they stand for.
+//! Commands that change state run at their recorded times, and must match in output, status and approximate duration.
+//! Each polled table must appear within [`TOLERANCE`] of its recorded time, with IDs and ages masked.
 
 use crate::support::lab::{Lab, Ran, cells};
 use crate::support::{compiled, sample};
@@ -12,10 +11,10 @@ use swarmlab::engine::{Duration, Time};
 use swarmlab::swarm::object::Role;
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-/// How far off a table may be, and how much longer or shorter a command may take, in seconds.
+/// The permitted difference in a table's time or a command's duration, in seconds.
 const TOLERANCE: f64 = 0.75;
 
-/// A command of a recording and what it did.
+/// A recorded command and its result.
 #[derive(Clone, Debug)]
 struct Row {
     at: f64,
@@ -54,7 +53,7 @@ fn rows(text: &str) -> Vec<Row> {
 }
 
 impl Row {
-    /// It only looks, and what it shows changes by itself.
+    /// Whether the command is a read-only listing whose output changes over time.
     fn looks(&self) -> bool {
         ["docker service ps", "docker service ls", "docker ps"].iter().any(|look| self.command.starts_with(look))
     }
@@ -64,7 +63,7 @@ impl Row {
     }
 }
 
-/// Ids and ages replaced by what they stand for.
+/// Replaces IDs and ages with placeholders.
 fn plain(text: &str) -> String {
     let patterns = [
         (r"\b[0-9a-f]{64}\b", "ID"),
@@ -77,13 +76,13 @@ fn plain(text: &str) -> String {
         .fold(text.to_owned(), |text, (pattern, word)| compiled(pattern).replace_all(&text, *word).into_owned())
 }
 
-/// What an output says: a table's rows without ids, ages, slots and places, in an order that does not depend on them; other
-/// text with ids and ages replaced.
+/// Normalises output for comparison. Table rows lose their IDs, ages, slots and nodes, and are sorted. In other text,
+/// IDs and ages are masked.
 fn meaning(command: &str, out: &[String], err: &[String]) -> Vec<String> {
     let mut said: Vec<String> = err.iter().map(|line| plain(line.trim_end())).filter(|line| !line.is_empty()).collect();
     let is_table = out.first().is_some_and(|line| line.starts_with("ID ") || line.starts_with("CONTAINER ID "));
     if !is_table {
-        // Names of containers begin with their task's.
+        // Container names include the slot and the task ID.
         let names = compiled(r"\b(\w+)\.\d\.ID");
         said.extend(out.iter().map(|line| names.replace_all(&plain(line.trim_end()), "$1.N").into_owned()));
         return said;
@@ -119,7 +118,7 @@ fn meaning(command: &str, out: &[String], err: &[String]) -> Vec<String> {
 struct Replay {
     lab: Lab,
     seed: u64,
-    /// When the recording's clock showed zero.
+    /// The simulated time, in seconds, at which the recording's clock is zero.
     origin: f64,
 }
 
@@ -140,7 +139,7 @@ fn said(ran: &Ran) -> (Vec<String>, Vec<String>) {
 }
 
 impl Replay {
-    /// A swarm whose hosts have the recordings' images and reach no registry, as there.
+    /// As in the recordings, the hosts have the images already and cannot reach a registry.
     fn new(seed: u64, workers: &[&str]) -> Self {
         let mut hosts = vec![HostSpec::new("solo", Some(Role::Manager))];
         hosts.extend(workers.iter().map(|name| HostSpec::new(*name, Some(Role::Worker))));
@@ -181,7 +180,7 @@ impl Replay {
         assert!((took - row.took).abs() <= TOLERANCE, "seed {seed}: {} took {took} s, not {} s", row.command, row.took);
     }
 
-    /// Polls a copy of the lab for each command, and looks for each recorded table near its moment.
+    /// Polls each command in a copy of the cluster, and expects each recorded table near its recorded time.
     fn look(&self, rows: &[Row]) {
         let mut seen: BTreeMap<&str, Vec<(f64, Vec<String>)>> =
             rows.iter().map(|row| (row.command.as_str(), Vec::new())).collect();
@@ -212,15 +211,15 @@ impl Replay {
     }
 }
 
-/// docker-29, topic 12: stop, pause, kill, rename, restart; what the swarm makes of each; `rmi` of a used image.
+/// docker-29/12: stop, pause, kill, rename and restart a task's container, and `rmi` an image in use.
 #[test]
-fn hands_on_a_tasks_container_have_the_recorded_effects() {
+fn actions_on_a_task_container_match_the_recording() {
     for seed in sample(0..4, 4) {
         Replay::new(seed, &["spare"]).run(include_str!("../../recordings/docker-29-12-container-actions.txt"));
     }
 }
 
-/// docker-29, topic 12: a removed service's container is there for its grace period, unless it heeds SIGTERM.
+/// docker-29/12: a removed service's container runs for its grace period unless it handles SIGTERM.
 #[test]
 fn the_grace_period_is_as_long_as_recorded() {
     for seed in sample(0..4, 4) {
@@ -228,23 +227,23 @@ fn the_grace_period_is_as_long_as_recorded() {
     }
 }
 
-/// docker-29, topic 04: starting, unhealthy, killed, failed, replaced, and again.
+/// docker-29/04: a task starts, becomes unhealthy, is killed and is replaced, repeatedly.
 #[test]
-fn a_failing_health_check_goes_its_recorded_way() {
+fn a_failing_health_check_matches_the_recording() {
     for seed in sample(0..4, 4) {
         Replay::new(seed, &[]).run(include_str!("../../recordings/docker-29-04-health.txt"));
     }
 }
 
-/// docker-29, topic 04: `sh -c "exit 3"` and `/no/such`.
+/// docker-29/04: `sh -c "exit 3"` and `/no/such`.
 #[test]
-fn commands_that_fail_fail_with_the_recorded_words() {
+fn failing_commands_report_the_recorded_errors() {
     for seed in sample(0..4, 4) {
         Replay::new(seed, &[]).run(include_str!("../../recordings/docker-29-04-commands.txt"));
     }
 }
 
-/// Quirk 18 (control-plane.md §14); docker-29, topic 04: one slot goes down, its task prepares for good, nothing pauses.
+/// Quirk 18 (control-plane.md §14), docker-29/04: the first new task stays in Preparing and the update does not pause.
 #[test]
 fn an_update_without_a_registry_hangs_as_recorded() {
     for seed in sample(0..4, 4) {
@@ -252,7 +251,7 @@ fn an_update_without_a_registry_hangs_as_recorded() {
     }
 }
 
-/// docker-29, topic 14: flags of memory and health, what `inspect` makes of them, and what is refused where.
+/// docker-29/14: validation and `inspect` output of memory and health check flags.
 #[test]
 fn limits_are_shown_and_refused_as_recorded() {
     for seed in sample(0..4, 4) {
@@ -260,7 +259,7 @@ fn limits_are_shown_and_refused_as_recorded() {
     }
 }
 
-/// Probes cost no events: an hour of five containers that are probed each second is as long as an hour of five that are not.
+/// An hour of health probes, one per second, must add almost no simulation events.
 #[test]
 fn healthy_containers_cost_no_events() {
     let events = |check: &str| {
@@ -276,7 +275,7 @@ fn healthy_containers_cost_no_events() {
 
 /// As observed with Docker 29.7.2.
 #[test]
-fn a_subnet_is_refused_where_the_network_that_had_it_is_still_being_torn_down() {
+fn a_subnet_is_rejected_until_its_previous_network_is_torn_down() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.run("m1", "docker network create -d overlay old");
     lab.run("m1", "docker service create -q --name a --network old diamol/ch12-timecheck:1.0");

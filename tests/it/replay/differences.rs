@@ -1,7 +1,6 @@
-//! What Docker 29.7.2 says where Docker 20.10.24, of whom the older recordings are, said something else: the differences
-//! measured between the two, by their numbers in the list that came with the newer recordings.
+//! Output that changed between Docker 20.10.24 and 29.7.2.
 //!
-//! An older recording is not excused where its text has changed: it is brought to the newer text, and that has to be ours.
+//! The 20.10.24 recordings are rewritten with these rules, and the simulator must match the result.
 
 use super::recording::{Item, Row, item};
 use super::tally::head;
@@ -11,26 +10,26 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-/// What is said now.
+/// How to obtain the output of 29.7.2.
 #[derive(Clone, Copy)]
 enum Now {
-    /// This text in place of the old one.
+    /// Replace the match with this text.
     Text(&'static str),
-    /// What the newer recording of the same story has for the same line.
+    /// Use the output of the same command in the 29.7.2 recording.
     Recorded,
-    /// Another thing happens, so that the two cannot be compared; the newer recording is replayed with what happens now.
+    /// Skip the command because the behaviour changed. The 29.7.2 recording covers it.
     Otherwise,
 }
 
-/// Number in the list (`client`: of the 20.10.24 client alone), pattern of the line, pattern of what it printed, what it
-/// prints now.
+/// An ID for the report (`client` applies only to the 20.10.24 client), a command pattern, an output pattern and the
+/// replacement.
 type Difference = (&'static str, &'static str, &'static str, Now);
 
 const WARNED: &str =
     r"(?s)image \S+ could not be accessed on a registry to record\r?\nits digest\..*?versions of the image\.(\r?\n){2}";
 
 const DIFFERENCES: &[Difference] = &[
-    // The older client, whose texts the newer one had changed before: the newer one ran the same lines.
+    // Changes in the client. The recording also ran these commands with the newer client.
     ("client", "", r"^(Status: )?Error: [Nn]o such |: Error: No such ", Now::Recorded),
     ("client", "", r"(?s)requires (at least|exactly) \d+ arguments?\.\nSee '", Now::Recorded),
     ("client", "", r"\nSee 'docker service create --help'\.\n$", Now::Recorded),
@@ -62,7 +61,7 @@ const DIFFERENCES: &[Difference] = &[
         r"(\d+): eth1( .*?)eth1(.*?\n)(\d+): eth2( .*?)eth2(.*?\n)(\d+: eth0 .*?\n)$",
         Now::Text("${7}${4}: eth1${5}eth1${6}${1}: eth2${2}eth2${3}"),
     ),
-    // Where the socket has never been; of a daemon that was killed it is still there, and the text is the old one.
+    // Applies only if the socket never existed. A killed daemon leaves its socket, and that message is unchanged.
     (
         "7",
         "",
@@ -116,7 +115,7 @@ const DIFFERENCES: &[Difference] = &[
     ("22", "^docker service (create|update) --help", "", Now::Recorded),
 ];
 
-/// Commands that are left out: recording, pattern of the line, reason.
+/// Skipped commands: recording, command pattern and reason.
 const LEFT: &[(&str, &str, &str)] = &[
     (
         "docker/09-timing",
@@ -136,19 +135,21 @@ const LEFT: &[(&str, &str, &str)] = &[
     ("docker/10-dataplane", "^tail ", "the daemon's own log is not modelled"),
 ];
 
-/// Words in a recording's lines that nothing before them has told, and what stands for them.
+/// IDs and addresses that a recording uses before any output shows them: recording, text and replacement.
 const NAMED: &[(&str, &str, &str)] = &[
     ("docker/10-dataplane", "docker exec 31dcdaaa085d", "docker exec $(docker ps -qf name=a. | head -1)"),
     ("docker/10-dataplane", " 10.0.2.", " 10.0.1."),
 ];
 
-/// Containers that the recording before had left behind: recording, pattern of their lines.
+/// Containers left over from an earlier recording: recording and the pattern of their output lines.
 const LEFTOVERS: &[(&str, &str)] =
     &[("docker/12-container-actions", r"(?m)^.*\b(?:x|gj|fj|j3)\.\w+\.[0-9a-z]{25}.*\n")];
 
-/// What recordings of measurements tell only afterwards, as it was done: moment, words, milliseconds that a start took.
+/// Reconstructs faults that a timing recording logs only afterwards. Returns each event's time, text and startup
+/// duration in milliseconds.
 ///
-/// `SIGKILL worker1 -> Down after 13861 ms; 10 of 10 running on other nodes after 19335 ms` was told at the end of the latter.
+/// For example, `SIGKILL worker1 -> Down after 13861 ms; 10 of 10 running on other nodes after 19335 ms` was logged
+/// 19335 ms after the kill.
 fn told_afterwards(at: i64, text: &str, both: &mut String) -> Option<Vec<(i64, String, Option<i64>)>> {
     let numbers = compiled(r"(\d+) ms");
     let longest =
@@ -159,7 +160,7 @@ fn told_afterwards(at: i64, text: &str, both: &mut String) -> Option<Vec<(i64, S
         return event(at - longest, format!("SIGKILL {who}"), None);
     }
     if text.contains("SIGTERM") || text.contains("follower ") && text.contains("killed; ") {
-        // It was started again at once, of which nothing is told.
+        // The daemon was restarted at once, which the recording does not log.
         let signal = if text.contains("SIGTERM") { "SIGTERM" } else { "SIGKILL" };
         return Some(vec![
             (at - longest, format!("{signal} {who}"), None),
@@ -177,17 +178,17 @@ fn told_afterwards(at: i64, text: &str, both: &mut String) -> Option<Vec<(i64, S
     text.contains("both restarted").then(|| vec![(at, format!("{both} restarted"), Some(12_000))])
 }
 
-/// An older recording brought to what is said now.
+/// A 20.10.24 recording, rewritten to the output of 29.7.2.
 pub struct Brought {
-    /// What is to be replayed.
+    /// The items to replay.
     pub items: Vec<Item>,
-    /// Commands whose text has changed, by their heads, with the number of the difference.
+    /// The ID of the rule that rewrote each command, by the command's label.
     pub changed: BTreeMap<String, &'static str>,
-    /// Commands that are left out, and why.
+    /// Skipped commands and the reasons.
     pub left: Vec<(String, String)>,
 }
 
-/// A line without what is drawn in it.
+/// Masks IDs, so that the same command matches across recordings.
 fn of_any_run(line: &str) -> String {
     static ID: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"\b[0-9a-z]*\d[0-9a-z]*\b|\b[0-9a-z]{25,}\b").expect("a pattern"));
@@ -195,7 +196,7 @@ fn of_any_run(line: &str) -> String {
     ID.replace_all(line, without).into_owned()
 }
 
-/// Brings an older recording to what the newer client and engine say.
+/// Rewrites an older recording to the output of the newer client and engine.
 pub fn brought(name: &str, older: &str, newer: &str) -> Brought {
     let newer: Vec<Row> = super::recording::read(newer)
         .into_iter()
@@ -251,7 +252,8 @@ pub fn brought(name: &str, older: &str, newer: &str) -> Brought {
                         brought.changed.entry(head(row)).or_insert(number);
                     }
                     Now::Recorded => {
-                        // What the newer client was told a moment before, or else when the story was told again.
+                        // Prefer the newer client's latest output in this recording, then the same command in the newer
+                        // recording.
                         let same: Vec<&Row> = newer.iter().filter(|row| of_any_run(&row.line) == line).collect();
                         let told_again = || same.get(before.min(same.len().saturating_sub(1))).copied();
                         let Some(now) = latest.get(&line).filter(|_| old_client).or_else(told_again) else { continue };
@@ -273,7 +275,7 @@ pub fn brought(name: &str, older: &str, newer: &str) -> Brought {
         }
         brought.items.push(told);
     }
-    // What is told afterwards was done before.
+    // Reconstructed events belong earlier in the timeline.
     brought.items.sort_by_key(|item| match item {
         Item::Row(row) => row.at,
         Item::Event { at, .. } => *at,
@@ -281,11 +283,11 @@ pub fn brought(name: &str, older: &str, newer: &str) -> Brought {
     brought
 }
 
-/// What is said now in place of an error text of an older client or engine.
+/// Rewrites an error message of 20.10.24 to that of 29.7.2.
 pub fn said_now(line: &str, text: &str) -> String {
     let matches = |pattern: &str| compiled(pattern).is_match(line);
     let changed = |text: String, difference: &Difference| match difference {
-        // The lists are the newer client's.
+        // The error lists were recorded with the newer client.
         (number, on, was, Now::Text(now)) if *number != "client" && matches(on) => {
             compiled(was).replace_all(&text, *now).into_owned()
         }

@@ -1,9 +1,9 @@
-//! What chance decided there, made to be decided here: `tests/recordings/draws.txt`.
+//! Reseeds the model during a replay so that its random choices match the recording. The seeds are in
+//! `tests/recordings/draws.txt`.
 //!
-//! Which slot an update takes first, which of two equal nodes gets a task, who wins an election: a real swarm draws it, and so
-//! does the model, from a seed. Whoever follows a recording lets the model draw from other seeds at some moments, until it has
-//! drawn what the recording shows. So a command compares equal only in a world that the model itself brings about: nothing is put
-//! into it, and the comparison stays as strict as before. The moments and seeds are found by a tool, below, and kept.
+//! Update order, scheduling ties and elections are random in both Swarm and the model. An ignored test searches for
+//! seeds that reproduce the recorded choices. Only the seed changes: no state is injected, and the comparison is as
+//! strict as without reseeding.
 
 use super::differences::brought;
 use super::play::{Player, Topic};
@@ -14,29 +14,29 @@ use crate::support::root;
 use std::fmt::Write as _;
 use std::sync::{Arc, Mutex};
 
-/// From a moment on, in the recording's milliseconds, chance decides as with this seed.
+/// Reseeds the model at a time of the recording, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Draw {
     at: i64,
     seed: u64,
 }
 
-/// Stands for the time before a recording began.
+/// The time of the initial seed.
 const BEFORE: i64 = -1;
-/// How many worlds are tried for a beginning, and how long that is in milliseconds.
+/// How many initial seeds to try, and for how many milliseconds each.
 const WORLDS: u64 = 10;
 const BEGINNING: i64 = 90_000;
-/// How many milliseconds a search goes back, and how many seeds it tries from there.
+/// Backtracking attempts: milliseconds to go back, and seeds to try from there.
 const BACK: [(i64, u64); 3] = [(1_700, 8), (4_000, 8), (13_000, 6)];
-/// Milliseconds between two moments to which it can go back, and the age at which they are forgotten.
+/// The minimum interval between checkpoints and their maximum age, in milliseconds.
 const APART: i64 = 240;
 const FORGOTTEN: i64 = 50_000;
-/// Steps that it may take in one recording.
+/// The search budget for one recording, in steps.
 const STEPS: usize = 150_000;
 
-/// The draws of a recording that are known.
+/// Loads the stored reseeds of a recording.
 fn known(name: &str) -> Vec<Draw> {
-    let text = std::fs::read_to_string(root().join("tests/recordings/draws.txt")).expect("it is there");
+    let text = std::fs::read_to_string(root().join("tests/recordings/draws.txt")).expect("draws.txt exists");
     let draw = |line: &str| {
         let (at, seed) = line.strip_prefix(name)?.strip_prefix(" [")?.split_once("] ")?;
         Some(Draw {
@@ -47,20 +47,20 @@ fn known(name: &str) -> Vec<Draw> {
     text.lines().filter_map(draw).collect()
 }
 
-/// The seed of the world in which a recording begins: that decides what was there before.
+/// The initial seed, which determines the state before the recording starts.
 fn first(topic: &Topic) -> u64 {
     let first = known(topic.name).first().filter(|draw| draw.at == BEFORE).map(|draw| draw.seed);
     first.unwrap_or(topic.seed)
 }
 
-/// One course that things may take.
+/// A replay in progress, with its reseeds so far.
 #[derive(Clone)]
 struct Course {
     player: Player,
-    /// The latest moment so far: the clock of a recording may go back a little.
+    /// The latest time reached. A recording's clock can move back slightly.
     latest: i64,
     drawn: Vec<Draw>,
-    /// Where it has been.
+    /// Earlier states to backtrack to.
     past: Vec<Arc<Course>>,
 }
 
@@ -70,7 +70,7 @@ impl Course {
         Self { player: Player::new(topic, seed, items), latest: i64::MIN, drawn, past: Vec::new() }
     }
 
-    /// A step on; what is to be drawn at its moment is drawn before.
+    /// Applies any reseed that is due and advances one step. `keep` enables checkpoints.
     fn step(&mut self, told: &[Draw], keep: bool) {
         let clock = self.player.clock();
         if clock > self.latest {
@@ -103,7 +103,7 @@ impl Course {
     }
 }
 
-/// Plays a recording with the draws that are known.
+/// Replays a recording with its stored reseeds.
 pub fn follow(topic: &'static Topic, items: &[Item]) -> Tally {
     let told = known(topic.name);
     let mut course = Course::new(topic, first(topic), items);
@@ -113,7 +113,7 @@ pub fn follow(topic: &'static Topic, items: &[Item]) -> Tally {
     course.ended().0
 }
 
-/// Plays it and, whenever it goes otherwise than there, goes back and lets chance decide anew.
+/// Replays a recording, backtracking and reseeding whenever it diverges.
 fn search(topic: &'static Topic, items: &[Item]) -> (Tally, Vec<Draw>) {
     let told = known(topic.name);
     let seed = if topic.before.is_empty() || told.len() > 1 { first(topic) } else { well_begun(topic, items) };
@@ -131,7 +131,7 @@ fn search(topic: &'static Topic, items: &[Item]) -> (Tally, Vec<Draw>) {
     course.ended()
 }
 
-/// Which world goes most like the recording at first, where something was done before it began.
+/// Chooses the initial seed with the fewest early mismatches, for recordings that have setup commands.
 fn well_begun(topic: &'static Topic, items: &[Item]) -> u64 {
     let trouble = |seed: &u64| {
         let mut course = Course::new(topic, *seed, items);
@@ -140,10 +140,10 @@ fn well_begun(topic: &'static Topic, items: &[Item]) -> u64 {
         }
         course.player.trouble()
     };
-    (1..=WORLDS).min_by_key(trouble).expect("there are some")
+    (1..=WORLDS).min_by_key(trouble).expect("at least one seed")
 }
 
-/// Another course to where this one is, with as little trouble as is borne already, or at least less than this one has.
+/// Searches for a replay that reaches the same point with fewer mismatches. Stops once there are at most `borne`.
 fn better(course: Course, borne: usize, steps: &mut usize) -> Course {
     let (until, now) = (course.player.progress(), course.player.clock());
     let mut best = course;
@@ -183,9 +183,9 @@ fn better(course: Course, borne: usize, steps: &mut usize) -> Course {
 }
 
 #[test]
-#[ignore = "a tool: for when what chance decides in the model has changed; it writes tests/recordings/draws.txt"]
-#[allow(clippy::disallowed_methods, reason = "whoever uses a tool says on what: RECORDING=docker/01 or nothing")]
-fn draws_are_found() {
+#[ignore = "rewrites tests/recordings/draws.txt; run it when the model's random choices change"]
+#[allow(clippy::disallowed_methods, reason = "RECORDING=docker/01 selects one recording")]
+fn search_for_reseeds() {
     let only = std::env::var("RECORDING").unwrap_or_default();
     let newer = TOPICS.iter().map(|topic| (topic, read(topic.recording)));
     let older = older::TOPICS
@@ -200,12 +200,12 @@ fn draws_are_found() {
         for _ in 0..2 {
             scope.spawn(|| {
                 loop {
-                    let Some((topic, items)) = work.lock().expect("nobody panics").pop() else { break };
+                    let Some((topic, items)) = work.lock().expect("the lock is not poisoned").pop() else { break };
                     let (tally, draws) = search(topic, &items);
                     println!("{}", tally.line());
                     tally.write();
-                    let _others = work.lock().expect("nobody panics");
-                    let text = std::fs::read_to_string(&file).expect("it is there");
+                    let _others = work.lock().expect("the lock is not poisoned");
+                    let text = std::fs::read_to_string(&file).expect("draws.txt exists");
                     let mine = format!("{} [", topic.name);
                     let mut text: Vec<&str> = text.lines().filter(|line| !line.starts_with(&mine)).collect();
                     let mut new = String::new();

@@ -1,8 +1,7 @@
-//! Every error text that was seen of Docker 29.7.2, and those of 20.10.24 that have not changed since: each is brought about by
-//! its own example command, or stands in a table with the reason why it cannot be.
+//! Reproduces each error message recorded on Docker 29.7.2 and 20.10.24 with its example command. A message that cannot
+//! be reproduced needs a reason in `tests/recordings/not-brought-about.txt`.
 //!
-//! A situation is a small data centre and what was done in it; a command is tried in one after the other, each time in a copy.
-//! Which one it was is in the snapshot.
+//! Each command runs in a copy of each prepared cluster until one produces the message. The snapshot records which.
 
 use super::differences::said_now;
 use super::plain::plain;
@@ -19,7 +18,7 @@ use swarmlab::swarm::world::{DataCentre, HostSpec};
 const NEWER: &str = include_str!("../../recordings/docker-29/ERRORS.md");
 const OLDER: &str = include_str!("../../recordings/docker/ERRORS.md");
 
-/// Compose files that the commands name.
+/// Files that the commands refer to.
 const FILES: [(&str, &str); 9] = [
     ("v1.yml", include_str!("../../recordings/docker-29/stack-files/v1.yml")),
     ("bad1.yml", include_str!("../../recordings/docker-29/stack-files/bad1.yml")),
@@ -35,10 +34,10 @@ const FILES: [(&str, &str); 9] = [
 const MANAGER: Option<Role> = Some(Role::Manager);
 const WORKER: Option<Role> = Some(Role::Worker);
 
-/// Name, last byte of the address, role in a swarm that is there from the first.
+/// Each host's name, last address byte and initial role.
 type Hosts = &'static [(&'static str, u8, Option<Role>)];
 
-/// A data centre, what is done in it (`HOST: LINES` a line), and at which hosts the commands are typed then.
+/// A cluster, its setup commands (one `HOST: COMMANDS` per line), and the hosts on which to try each command.
 struct Situation {
     name: &'static str,
     hosts: Hosts,
@@ -179,15 +178,16 @@ const SITUATIONS: &[Situation] = &[
     },
 ];
 
-/// Why texts cannot be brought about, a line each: a part of the text, two spaces or more, the reason.
+/// Reads the exceptions. Each line has part of a message, at least two spaces, and the reason.
 fn reasons() -> Vec<(String, String)> {
-    let known = std::fs::read_to_string(root().join("tests/recordings/not-brought-about.txt")).expect("it is there");
+    let known =
+        std::fs::read_to_string(root().join("tests/recordings/not-brought-about.txt")).expect("the file exists");
     let lines = known.lines().filter(|line| !line.starts_with('#'));
     let both = lines.filter_map(|line| line.split_once("  "));
     both.map(|(part, why)| (part.to_owned(), why.trim().to_owned())).collect()
 }
 
-/// What brings tasks to fail, a data centre each.
+/// Commands that make tasks fail. Each runs in its own cluster.
 const FAILING: &[(Hosts, &str)] = &[
     (TWO, "docker service create -d --name t --oom-score-adj 2000 diamol/ch12-timecheck:1.0"),
     (TWO, "docker service create -d --name t --memory-swappiness 200 diamol/ch12-timecheck:1.0"),
@@ -244,7 +244,7 @@ const FAILING: &[(Hosts, &str)] = &[
     ),
 ];
 
-/// Which of the tokens a command has is not told in the list: all kinds are tried.
+/// The list masks join tokens, so this returns one with a wrong secret, one with a wrong CA digest, and the valid one.
 fn tokens(lab: &mut Lab, host: &str) -> Vec<String> {
     let right = lab.run(host, "docker swarm join-token -q worker").out.trim().to_owned();
     if right.is_empty() {
@@ -286,7 +286,7 @@ fn prepare(situation: &Situation) -> Prepared {
     Prepared { name: situation.name, lab, at: situation.at, tokens }
 }
 
-/// The texts of a list, with an example command each.
+/// Parses an error list into pairs of example command and message.
 fn listed(list: &str) -> Vec<(String, String)> {
     let mut all: Vec<(String, String)> = Vec::new();
     let mut open = false;
@@ -307,9 +307,9 @@ fn listed(list: &str) -> Vec<(String, String)> {
     all
 }
 
-/// As it is compared.
+/// Normalises a message for comparison.
 fn compared(text: &str) -> String {
-    // Where the recorder had its sockets and files.
+    // Socket and file paths are specific to the recording setup.
     static SOCKET: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"/(?:SOCK|var/lib/lab)/\w+/docker\.sock").expect("a pattern"));
     static ADDRESS: LazyLock<Regex> =
@@ -327,7 +327,7 @@ fn run(prepared: &Prepared, host: &str, command: &str) -> Option<Ran> {
     lab.end(host, Duration::from_secs(90))
 }
 
-/// The situation in which a command says this, or the nearest that it says.
+/// Returns the setup in which `command` prints `text`, or else the closest message that it printed.
 fn found(prepared: &[Prepared], command: &str, text: &str) -> Result<String, String> {
     let mut nearest = (0, String::new());
     for prepared in prepared {
@@ -352,14 +352,14 @@ fn found(prepared: &[Prepared], command: &str, text: &str) -> Result<String, Str
 }
 
 #[test]
-fn every_error_text_is_brought_about_or_has_its_reason() {
+fn every_recorded_error_is_reproduced_or_excused() {
     let prepared: Vec<Prepared> = std::thread::scope(|scope| {
         let threads: Vec<_> = SITUATIONS.iter().map(|situation| scope.spawn(|| prepare(situation))).collect();
         threads.into_iter().map(|thread| thread.join().expect("it can be prepared")).collect()
     });
     let newer: Vec<(String, String)> =
         listed(NEWER).into_iter().map(|(command, text)| (command, compared(&text))).collect();
-    // Of the older list what the newer one does not have in the same or in newer words.
+    // Keep only the older messages that the newer list lacks, even after rewording.
     let older = listed(OLDER).into_iter().filter_map(|(command, text)| {
         let now = compared(&said_now(&command, &text));
         let known = newer.iter().any(|(_, text)| text.starts_with(now.as_str()) || text.ends_with(now.as_str()));
@@ -407,7 +407,7 @@ fn every_error_text_is_brought_about_or_has_its_reason() {
     assert!(!text.contains("WITHOUT A REASON"));
 }
 
-/// What the tasks of `t` say of their end, whole and as the table cuts it.
+/// The errors of the tasks of service `t`, with and without truncation.
 fn errors_of_tasks(hosts: Hosts, lines: &str) -> Vec<String> {
     let mut lab = prepare(&Situation { name: "", hosts, before: "", at: &[] }).lab;
     let first = hosts[0].0;
@@ -422,13 +422,13 @@ fn errors_of_tasks(hosts: Hosts, lines: &str) -> Vec<String> {
 }
 
 #[test]
-fn every_error_of_a_task_is_brought_about_or_has_its_reason() {
+fn every_recorded_task_error_is_reproduced_or_excused() {
     let seen: Vec<Vec<String>> = std::thread::scope(|scope| {
         let spawn = |&(hosts, lines): &(Hosts, &'static str)| scope.spawn(move || errors_of_tasks(hosts, lines));
         let threads: Vec<_> = FAILING.iter().map(spawn).collect();
         threads.into_iter().map(|thread| thread.join().expect("its tasks fail")).collect()
     });
-    let (_, listed) = NEWER.split_once("\n# Error texts of tasks").expect("they stand at the end");
+    let (_, listed) = NEWER.split_once("\n# Error texts of tasks").expect("the section exists");
     let reasons = reasons();
     let mut text = String::new();
     for line in listed.lines().filter_map(|line| line.strip_prefix("- ")) {

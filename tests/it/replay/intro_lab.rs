@@ -1,7 +1,7 @@
-//! The introductory lab of a course, typed line by line at one machine as its sheet has them, each line at the moment at which
-//! the recording of a real engine (docker-29/01) has the same one, and compared with what was printed there.
+//! Runs the worksheet of an introductory course on one host. Each command runs at its time in recording docker-29/01,
+//! and its output is compared with the recorded one.
 //!
-//! The table of what compares equal is a snapshot.
+//! The results are a snapshot.
 
 use super::plain::{essence, plain};
 use super::recording::{Item, Row, read};
@@ -12,8 +12,8 @@ use swarmlab::engine::{Duration, Time};
 use swarmlab::session::{Session, Stop, TerminalId};
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-/// What is typed, and which line of the recording is the same: its text where that is spelled otherwise, and which of
-/// several. Without a number it has no twin there.
+/// Each command, its spelling in the recording if different, and which occurrence to compare with. `None` means that it
+/// was not recorded.
 const SHEET: &[(&str, &str, Option<usize>)] = &[
     ("docker info | grep Swarm", "", Some(0)),
     ("docker swarm init", "", Some(0)),
@@ -57,7 +57,7 @@ const SHEET: &[(&str, &str, Option<usize>)] = &[
         Some(0),
     ),
     ("docker service ls", "", Some(7)),
-    // The sheet has this line after the second service; the recording, when all three are there.
+    // The worksheet runs this after the second service, but the recording after the third.
     (
         "docker exec $(docker ps --last 1 -q) nslookup iotd",
         "docker exec $(docker ps -qf name=image-gallery | head -1) nslookup iotd",
@@ -68,7 +68,7 @@ const SHEET: &[(&str, &str, Option<usize>)] = &[
 struct Desk {
     session: Session,
     pipe: TerminalId,
-    /// Of so many columns as the recorder's.
+    /// A TTY with the same width as in the recording.
     screen: TerminalId,
 }
 
@@ -99,7 +99,7 @@ impl Desk {
     }
 }
 
-/// What stands on a screen in the end.
+/// Renders terminal output and returns the final screen.
 fn shown(text: &str) -> String {
     let (rows, columns) = (NonZero::new(30).expect("rows"), NonZero::new(130).expect("columns"));
     let mut screen = vt100::Parser::new(rows, columns, 0);
@@ -148,7 +148,7 @@ fn the_introductory_lab_runs_line_by_line() {
             && essence(&out).is(&essence(&theirs))
             && essence(&err).is(&essence(&twin.err))
         {
-            "but for chance"
+            "loose"
         } else {
             "differs"
         };
@@ -160,6 +160,6 @@ fn the_introductory_lab_runs_line_by_line() {
             );
         }
     }
-    table += "the next issue  (a browser opens port 8010 of the machine)\n";
-    settings().bind(|| insta::assert_snapshot!("course", table));
+
+    settings().bind(|| insta::assert_snapshot!("intro_lab", table));
 }

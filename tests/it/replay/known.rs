@@ -1,27 +1,28 @@
-//! What is known to differ from the recordings, and why: `tests/recordings/differing.txt`, a line each. Anything else that
-//! differs is new.
+//! Known differences from the recordings, with reasons, from `tests/recordings/differing.txt`. Any other difference
+//! fails the test.
 
 use super::tally::Tally;
 use crate::support::root;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-/// What stands for a reason where there is none.
+/// The placeholder for a missing reason.
 const NEW: &str = "NO REASON IS KNOWN";
 
-/// The reasons, of which it is remembered what was asked for.
+/// The listed differences, and which of them have occurred.
 #[derive(Debug)]
 pub struct Known {
-    /// By recording and moment: `docker/01-lab [0.438]`.
+    /// Keyed by recording and time, such as `docker/01-lab [0.438]`.
     reasons: BTreeMap<String, String>,
     used: BTreeSet<String>,
     new: Vec<String>,
 }
 
 impl Known {
-    /// What is known of these recordings.
+    /// Loads the entries for these recordings.
     pub fn of(recordings: &[&str]) -> Self {
-        let text = std::fs::read_to_string(root().join("tests/recordings/differing.txt")).expect("it is there");
+        let text =
+            std::fs::read_to_string(root().join("tests/recordings/differing.txt")).expect("differing.txt exists");
         let lines = text.lines().filter(|line| !line.starts_with('#') && !line.is_empty());
         let reasons = lines.map(|line| {
             let (place, why) = line.split_once("] ").expect("recording, [moment], reason");
@@ -32,7 +33,7 @@ impl Known {
         Self { reasons, used: BTreeSet::new(), new: Vec::new() }
     }
 
-    /// The commands of a recording that differ, each with its reason.
+    /// Lists the differing commands of a recording with their reasons.
     pub fn list(&mut self, tally: &Tally) -> String {
         let mut text = format!("\n{}\n", tally.name());
         for head in tally.heads() {
@@ -47,10 +48,10 @@ impl Known {
         text
     }
 
-    /// Each difference has its reason, and each reason its difference.
+    /// Fails if a difference is not listed, or a listed one no longer occurs.
     pub fn check(&self) {
         let idle: Vec<_> = self.reasons.keys().filter(|place| !self.used.contains(*place)).collect();
-        assert!(self.new.is_empty(), "tests/recordings/differing.txt says nothing of these:\n{}", self.new.join("\n"));
-        assert!(idle.is_empty(), "these compare equal now, their lines can go: {idle:#?}");
+        assert!(self.new.is_empty(), "tests/recordings/differing.txt does not list:\n{}", self.new.join("\n"));
+        assert!(idle.is_empty(), "remove these entries, which now match: {idle:#?}");
     }
 }

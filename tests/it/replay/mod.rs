@@ -1,8 +1,8 @@
-//! Whole recordings of real swarms, replayed: the same machines, the same lines at the same moments, and what each printed
-//! compared after ids, times and addresses have been replaced by what they stand for.
+//! Replays recordings of real swarms with the same hosts, commands and timing, and compares the output with IDs, times
+//! and addresses masked.
 //!
-//! The table of how many commands compare equal, and the list of those that do not, is a snapshot: it changes with care.
-//! Both outputs of each difference are written to files in `target/tmp`.
+//! The match counts and the list of differences are a snapshot. The expected and actual output of each difference is
+//! written to `target/tmp`.
 
 mod containers;
 mod differences;
@@ -31,7 +31,7 @@ use swarmlab::swarm::object::Role;
 
 const MANAGER: Option<Role> = Some(Role::Manager);
 const WORKER: Option<Role> = Some(Role::Worker);
-/// The machines of recordings with five of them.
+/// The hosts of the five-node recordings.
 const FIVE: [(&str, u8); 5] = [("manager1", 11), ("manager2", 12), ("manager3", 13), ("worker1", 21), ("worker2", 22)];
 
 const TOPICS: &[Topic] = &[
@@ -67,7 +67,7 @@ const TOPICS: &[Topic] = &[
             ("extra", 33, None),
         ],
         seed: 1,
-        // It went on where the one before it had ended: a worker had been cut off and come back.
+        // The recording continues the previous one, in which a worker was partitioned and rejoined.
         before: "docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0; wait 6s; \
                  partition worker1 | manager1 manager2 manager3 worker2 extra; \
                  wait until nodes['worker1'].status == 'down' for up to 20s; heal; wait 25s",
@@ -105,7 +105,7 @@ const TOPICS: &[Topic] = &[
         recording: include_str!("../../recordings/docker-29/14-which-side.jsonl"),
         hosts: &[("solo", 31, MANAGER), ("spare", 32, WORKER), ("extra", 33, None), ("nodaemon", 99, None)],
         seed: 29,
-        // It went on in a swarm that had had five networks, and whose worker had left and come back.
+        // The recording starts in a swarm that has had five networks, and whose worker has left and rejoined.
         before: "stop nodaemon daemon; docker network create -d overlay n1; docker network create -d overlay n2; \
                  docker network create -d overlay n3; docker network create -d overlay n4; docker network create -d overlay n5; \
                  docker network rm n1 n2 n3 n4 n5; on spare; docker swarm leave; on solo; wait 30s; \
@@ -115,11 +115,8 @@ const TOPICS: &[Topic] = &[
 ];
 
 #[test]
-#[allow(
-    clippy::disallowed_methods,
-    reason = "where the differences are written to is for whoever looks at them to say"
-)]
-fn recordings_print_here_what_they_printed_there() {
+#[allow(clippy::disallowed_methods, reason = "recordings are replayed in parallel")]
+fn replayed_output_matches_the_recordings() {
     let topics = || crate::support::sample(TOPICS, 4);
     let plays: Vec<_> = std::thread::scope(|scope| {
         let threads: Vec<_> =

@@ -1,5 +1,5 @@
-//! Recordings 01, 05 and 07 of Docker 29, as far as they are about networks, secrets and configs: the same commands are run
-//! here, one after the other, and each one's exit status and what it printed are compared.
+//! Runs the network, secret and config commands of recordings docker-29/01, 05 and 07, and compares each exit status
+//! and output.
 
 use crate::support::lab::{Lab, Ran};
 use serde_json::Value;
@@ -11,7 +11,7 @@ const SECRETS_AND_CONFIGS: &str = include_str!("../../recordings/docker-29-07-se
 const ERRORS: &str = include_str!("../../recordings/docker-29-05-networks.txt");
 const APPLICATION: &str = include_str!("../../recordings/docker-29-01-networks.txt");
 
-/// A command of a recording.
+/// A recorded command.
 struct Command<'a> {
     at: &'a str,
     status: i32,
@@ -47,7 +47,7 @@ fn items(recording: &str) -> Vec<Item<'_>> {
     items
 }
 
-/// A word that differs from run to run, as what it stands for.
+/// The placeholder for a word that looks like an ID.
 fn word(word: &str) -> Option<&'static str> {
     let digits = word.bytes().filter(u8::is_ascii_digit).count();
     let small = word.bytes().all(|b| b.is_ascii_digit() || b.is_ascii_lowercase());
@@ -59,7 +59,7 @@ fn word(word: &str) -> Option<&'static str> {
     }
 }
 
-/// A line without what differs from run to run: ids, times, ages, versions, and how wide a column is by them.
+/// Masks what varies between runs: IDs, times, ages and column widths.
 fn plain(line: &str) -> String {
     let mut text = String::new();
     let mut rest = line;
@@ -78,7 +78,7 @@ fn plain(line: &str) -> String {
         .map(|column| match column {
             age if age.ends_with(" ago") => "<age>",
             time if time.starts_with("20") && time.ends_with(" utc") => "<time>",
-            // Which slot is on which node is drawn.
+            // Task placement is random.
             "solo" | "spare" => "<node>",
             other => other,
         })
@@ -86,7 +86,7 @@ fn plain(line: &str) -> String {
     columns.join("  ")
 }
 
-/// The same of JSON; containers are told apart by their names, since their ids stand in no order.
+/// Masks a JSON value. Containers are keyed by name, because their IDs are random.
 fn plain_json(value: &Value) -> Value {
     match value {
         Value::String(text) if text.len() > 19 && text.starts_with("20") && text.contains('T') => "<time>".into(),
@@ -105,12 +105,12 @@ fn plain_json(value: &Value) -> Value {
     }
 }
 
-/// What was said: lines, and the JSON among them.
+/// Normalises output into text lines and an optional leading JSON array.
 fn said(lines: &[&str]) -> (Vec<String>, Option<Value>) {
     let end = lines.iter().position(|line| *line == "]").filter(|_| lines.first() == Some(&"["));
     let Some(end) = end else { return (kept(lines), None) };
     let json: Value = serde_json::from_str(&lines[..=end].join("\n")).expect("JSON");
-    // The order of the object's own keys is compared as well.
+    // The order of the top-level keys is compared too.
     let keys = lines[..end].iter().filter(|line| line.starts_with("        \""));
     let mut all: Vec<String> = keys.map(|line| line.split(':').next().unwrap_or_default().to_owned()).collect();
     all.extend(kept(&lines[end + 1..]));
@@ -121,7 +121,7 @@ fn kept(lines: &[&str]) -> Vec<String> {
     lines.iter().map(|line| plain(line)).filter(|line| !line.is_empty()).collect()
 }
 
-/// Plays a recording; how the lab differs from it.
+/// Replays a recording and returns the differences.
 fn play(recording: &str) -> Vec<String> {
     let host = |name: &str, last: u8, role| HostSpec {
         address: Some([10, 90, 0, last].into()),
@@ -134,7 +134,7 @@ fn play(recording: &str) -> Vec<String> {
     };
     let mut lab = Lab::of(DataCentre::of(0, hosts));
     lab.session.put_file("/600000", &[b'x'; 600_000]);
-    // The recorded machines had this folder.
+    // This folder existed on the recorded hosts.
     lab.session.put_file("/var/lib/lab/log", b"");
     let mut differences = Vec::new();
     for item in items(recording) {
@@ -182,22 +182,22 @@ fn compare(command: &Command, ran: &Ran) -> Option<String> {
 
 fn holds(recording: &str, commands: usize) {
     let count = items(recording).iter().filter(|item| matches!(item, Item::Command(_))).count();
-    assert_eq!(count, commands, "the recording is read whole");
+    assert_eq!(count, commands, "every command was parsed");
     let differences = play(recording);
     assert!(differences.is_empty(), "{}", differences.join("\n"));
 }
 
 #[test]
-fn secrets_and_configs_are_told_as_they_were_recorded() {
+fn secrets_and_configs_match_the_recording() {
     holds(SECRETS_AND_CONFIGS, 46);
 }
 
 #[test]
-fn errors_of_networks_are_told_as_they_were_recorded() {
+fn network_errors_match_the_recording() {
     holds(ERRORS, 27);
 }
 
 #[test]
-fn an_application_on_a_network_is_told_as_it_was_recorded() {
+fn an_application_on_an_overlay_matches_the_recording() {
     holds(APPLICATION, 17);
 }

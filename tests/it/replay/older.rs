@@ -1,7 +1,7 @@
-//! The recordings of Docker 20.10.24, replayed as those of 29.7.2 are. Where the text of a command has changed since, ours has
-//! to be the newer one (`differences`).
+//! Replays the recordings of Docker 20.10.24. Where a message has changed since, the simulator must print that of
+//! 29.7.2.
 //!
-//! Each command that differs nevertheless stands in a table with its reason: one that does not is a new difference.
+//! Every remaining difference needs a reason in `tests/recordings/differing.txt`.
 
 use super::differences::{Brought, brought};
 use super::draws::follow;
@@ -12,11 +12,11 @@ use super::{FIVE, MANAGER, WORKER};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-/// An older recording, and the newer one of the same story.
+/// A 20.10.24 recording and its 29.7.2 counterpart.
 pub struct Older {
-    /// The older one.
+    /// The older recording.
     pub topic: Topic,
-    /// The newer one's text.
+    /// The text of the newer recording.
     pub newer: &'static str,
 }
 
@@ -58,7 +58,7 @@ macro_rules! older {
 pub const TOPICS: &[Older] = &[
     older!("01-lab", &[("solo", 31, None)], 20, ""),
     older!("02-multinode", FIVE_ALONE, 20, ""),
-    // It went on where the one before it had ended: a worker had been cut off and come back.
+    // The recording continues the previous one, in which a worker was partitioned and rejoined.
     older!(
         "03-quorum",
         FIVE_TOGETHER,
@@ -95,7 +95,7 @@ pub const TOPICS: &[Older] = &[
     },
 ];
 
-/// One line of the table.
+/// Formats one row of the summary table.
 fn line(tally: &Tally, brought: &Brought) -> String {
     let count =
         |of: &dyn Fn(&str, Verdict) -> bool| tally.verdicts().filter(|(head, verdict)| of(head, *verdict)).count();
@@ -116,11 +116,8 @@ fn line(tally: &Tally, brought: &Brought) -> String {
 }
 
 #[test]
-#[allow(
-    clippy::disallowed_methods,
-    reason = "where the differences are written to is for whoever looks at them to say"
-)]
-fn older_recordings_print_here_what_the_newer_docker_prints() {
+#[allow(clippy::disallowed_methods, reason = "recordings are replayed in parallel")]
+fn upgraded_recordings_match_the_replay() {
     let topics = || crate::support::sample(TOPICS, 6);
     let plays: Vec<(Tally, Brought)> = std::thread::scope(|scope| {
         let play = |older: &'static Older| {

@@ -1,4 +1,4 @@
-//! What two outputs have in common when what differs from run to run is taken away: ids, times, ages, addresses, keys.
+//! Normalises output for comparison by masking what varies between runs: IDs, times, ages, addresses and keys.
 
 use crate::support::lab::cells;
 use regex::Regex;
@@ -18,17 +18,17 @@ static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         (r"\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)", "<time>"),
         (r"\b\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d+)? \+0000 (?i:utc)", "<time>"),
         (r"\b(?:[Aa]bout an?|[Ll]ess than a|\d+) (?:second|minute|hour|day|week|month|year)s?(?: ago)?", "<age>"),
-        // The server of names that a machine knows, and ports that a kernel picks.
+        // The host's DNS server, and ephemeral ports.
         (r"\b10\.(?:255\.255\.53|90\.0\.1)(:53\b|\)\])", "<server>$1"),
         (r"(\b\d+\.\d+\.\d+\.\d+):(?:3[2-9]|[45]\d|60)\d{3}\b", "$1:<port>"),
         (r"\b(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) [ \d]\d \d\d:\d\d\b", "<date>"),
         (r"\b\d\d:\d\d:\d\d\b", "<clock>"),
-        // A kernel numbers its interfaces as they come.
+        // Interface indexes.
         (r"(?m)^\d+: (\w+)@if\d+:", "<number>: $1@if<number>:"),
         (r"(?m)^\d+: (eth\d) ", "<number>: $1 "),
-        // How long a packet was on its way.
+        // Round-trip times.
         (r"(time|min/avg/max) ?= ?[\d./]+ ms", "$1=<short>"),
-        // Where the recorder's machines had their sockets.
+        // The socket path of the recording setup.
         (r"/var/lib/lab/\w+/docker\.sock", "/var/run/docker.sock"),
         (r#""Index": ?\d+"#, "\"Index\": <version>"),
         (r" {2,}", "  "),
@@ -39,10 +39,10 @@ static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
     .collect()
 });
 
-/// A name that nobody gave: two words that the engine has drawn.
+/// A generated container name, such as `eager_turing`.
 static RANDOM: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\b[a-z]{3,}_[a-z]{3,}\b").expect("a pattern"));
 
-/// Words of Docker's, of Linux and of the recordings that look like such names.
+/// Real words that match the pattern of generated names.
 const NOT_RANDOM: [&str; 9] = [
     "docker_gwbridge",
     "graceful_stop",
@@ -60,17 +60,17 @@ static ID: LazyLock<Regex> = LazyLock::new(|| {
         .expect("a pattern")
 });
 
-/// Twelve digits of an id, or a word that has as many letters?
+/// Distinguishes a short ID from a twelve-letter word.
 fn is_id(word: &str) -> bool {
     word.len() != 12 || word.bytes().any(|byte| byte.is_ascii_digit())
 }
 
-/// The ids in a text, in their order.
+/// The IDs in a text, in order.
 pub fn ids(text: &str) -> Vec<&str> {
     ID.find_iter(text).map(|found| found.as_str()).filter(|word| is_id(word)).collect()
 }
 
-/// A text with all that is drawn or depends on the moment replaced by what it stands for.
+/// Replaces random and time-dependent values with placeholders.
 pub fn plain(text: &str) -> String {
     let mut plain = text.replace('\r', "");
     for (pattern, word) in PATTERNS.iter() {
@@ -84,25 +84,25 @@ pub fn plain(text: &str) -> String {
     ID.replace_all(&plain, short).trim_end().to_owned()
 }
 
-/// What one output says, so that it can be held against another one: its lines without what is drawn, and the ages in them.
+/// An output reduced for loose comparison: its normalised lines and the ages in them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Essence {
-    /// In their order where that is Docker's, else sorted.
+    /// Sorted, unless Docker defines their order.
     pub lines: Vec<String>,
-    /// The ages in each line that has any, in seconds (from, until), sorted: whose they are may be drawn.
+    /// The ages in each line, as ranges of seconds. Sorted, because the order of rows may be random.
     pub ages: Vec<Vec<(i64, i64)>>,
 }
 
-/// How far ages may lie apart: a few seconds, and more after longer waits.
+/// The permitted difference between ages in seconds, plus a tenth of the age.
 const APART: i64 = 3;
 
 impl Essence {
-    /// The same lines, and as old.
+    /// Whether the lines are equal and the ages are close.
     pub fn is(&self, other: &Self) -> bool {
         self.lines == other.lines && self.as_old(other)
     }
 
-    /// The same ages, give or take a few seconds.
+    /// Whether the ages are close.
     pub fn as_old(&self, other: &Self) -> bool {
         let near = |(a, b): (&(i64, i64), &(i64, i64))| {
             let slack = APART + a.0.min(b.0) / 10;
@@ -113,7 +113,7 @@ impl Essence {
     }
 }
 
-/// The ages in a text, in seconds: from, until.
+/// The ages in a text, as ranges of seconds.
 fn ages(text: &str) -> Vec<(i64, i64)> {
     static AGE: LazyLock<Regex> = LazyLock::new(|| {
         Regex::new(r"\b([Aa]bout an?|[Ll]ess than a|\d+) (second|minute|hour|day|week|month|year)s?\b")
@@ -152,7 +152,7 @@ fn plain_json(value: &Value) -> Value {
                 _ => (plain(key), plain_json(value)),
             };
             let mut entries: Vec<_> = all.iter().map(entry).collect();
-            // Objects whose keys are ids stand in the order of these.
+            // The order of keys that are IDs is random.
             if entries.iter().any(|(key, _)| key.starts_with('<')) {
                 entries.sort_by(|a, b| (&a.0, a.1.to_string()).cmp(&(&b.0, b.1.to_string())));
             }
@@ -162,8 +162,7 @@ fn plain_json(value: &Value) -> Value {
     }
 }
 
-/// A text without what chance decides in a swarm of several machines as well: which slot is on which node, and so the order
-/// of the rows; of progress lines, which moments were seen.
+/// Reduces an output for loose comparison. Also ignores task placement, row order and intermediate progress lines.
 pub fn essence(text: &str) -> Essence {
     if let Ok(value) = serde_json::from_str::<Value>(text) {
         return Essence { lines: vec![plain_json(&value).to_string()], ages: Vec::new() };
@@ -186,7 +185,7 @@ pub fn essence(text: &str) -> Essence {
     essence.ages.extend(rest.iter().map(|line| ages(line)).filter(|ages| !ages.is_empty()));
     essence.ages.sort();
     let mut said: Vec<String> = plain(&rest.join("\n")).lines().map(placed).collect();
-    // A list of tasks or containers, and of runtimes, which stand in no order.
+    // Lists of tasks, containers and runtimes are unordered.
     if said.iter().all(|line| line.contains(".<slot>")) {
         said.sort();
     }
@@ -199,10 +198,10 @@ pub fn essence(text: &str) -> Essence {
     essence
 }
 
-/// How tables begin whose columns are looked at one by one.
+/// The first titles of tables that are compared by column.
 const HEADERS: [&str; 5] = ["ID ", "CONTAINER ID ", "NETWORK ID ", "NAME ", "DRIVER "];
 
-/// A table: what its columns hold, how far they stand apart, and how its rows are ordered.
+/// Reduces a table to its cell values, and whether its spacing and row order are correct.
 fn table(lines: &[&str]) -> Essence {
     let rows = cells(lines);
     let header = &rows[0];
@@ -213,7 +212,7 @@ fn table(lines: &[&str]) -> Essence {
     let mut old = Vec::new();
     for row in &rows[1..] {
         let cell = |(name, cell): (&String, &String)| match name.as_str() {
-            // Who leads, and who is back first after an election, is drawn; who was asked is not.
+            // Leadership is random, but the `*` that marks the queried node is not.
             "ID" if nodes && cell.ends_with('*') => "<id> *".to_owned(),
             "HOSTNAME" if nodes => cell.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned(),
             "ID" | "CONTAINER ID" | "NETWORK ID" => "<id>".to_owned(),
@@ -226,7 +225,7 @@ fn table(lines: &[&str]) -> Essence {
         if !ages.is_empty() {
             old.push(ages);
         }
-        // Who came before in a slot belongs to it.
+        // History rows stay with their slot's current task.
         let before = column("NAME").is_some_and(|name| row[name].starts_with("\\_ "));
         match groups.last_mut().filter(|_| before) {
             Some(group) => group.1.push(text),
@@ -246,7 +245,7 @@ fn table(lines: &[&str]) -> Essence {
     Essence { lines: said, ages: old }
 }
 
-/// Is each column as wide as Docker makes it: three spaces more than its longest cell, but ten at the least?
+/// Whether each column has Docker's width: the longest cell plus three, and at least ten.
 fn well_spaced(lines: &[&str], titles: &[String]) -> bool {
     let mut from = 0;
     titles[1..].iter().all(|title| {
@@ -263,7 +262,7 @@ fn well_spaced(lines: &[&str], titles: &[String]) -> bool {
     })
 }
 
-/// How many tasks the nodes have, whichever they are, and of which kind of machine these are.
+/// The sorted task counts per node, and the kinds of node that have tasks.
 fn spread<'a>(nodes: impl Iterator<Item = &'a str>) -> String {
     let mut on: BTreeMap<&str, usize> = BTreeMap::new();
     nodes.filter(|node| !node.is_empty()).for_each(|node| *on.entry(node).or_default() += 1);
@@ -277,7 +276,7 @@ fn spread<'a>(nodes: impl Iterator<Item = &'a str>) -> String {
     format!("spread: {counts:?} over {kinds:?}")
 }
 
-/// Do the rows stand in the order of their names, and of one name the newest first?
+/// Whether the rows are in natural name order, or newest first if there is no name column.
 fn in_order(rows: &[Vec<String>]) -> bool {
     let by = rows[0].iter().position(|title| title == "HOSTNAME" || title == "NAME");
     let natural = |text: &str| {
@@ -292,10 +291,10 @@ fn in_order(rows: &[Vec<String>]) -> bool {
     }
 }
 
-/// The lines of progress without the moments that were seen or not.
+/// Normalises progress output, whose lines depend on when the client polled.
 fn progress(lines: &[&str]) -> Vec<String> {
     let mut said: Vec<String> = lines.iter().map(|line| progressed(&plain(line))).collect();
-    // What was on the way to the end was seen or not.
+    // Intermediate counts may or may not have been observed.
     let under_way = |line: &String| {
         let counts = line.strip_prefix("overall progress: ").and_then(|rest| rest.split_once(" out of "));
         counts.is_some_and(|(done, all)| done != "0" && !all.starts_with(&format!("{done} ")))
@@ -308,13 +307,13 @@ fn progress(lines: &[&str]) -> Vec<String> {
     said
 }
 
-/// A line of progress without its slot, which is drawn to a node.
+/// Masks the slot number of a progress line.
 fn progressed(line: &str) -> String {
     static SLOT: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"^\d+/(\d+): +").expect("a pattern"));
     SLOT.replace(line, "<slot>/$1: ").into_owned()
 }
 
-/// Help is in words of our own: of a line only what it names, a flag with its type, a command, or how a command is used.
+/// Reduces a help line to its usage, heading, command or flag, because swarmlab has its own descriptions.
 fn named_by(line: &str) -> Option<String> {
     static NAMES: LazyLock<Regex> = LazyLock::new(|| {
         Regex::new(r"^(?:Usage:.*|[A-Z][A-Za-z ]+:|  [a-z][a-z-]+ | {2,6}(?:-\w, )?--[a-z-]+(?: [a-z-]+)?)")
@@ -323,7 +322,7 @@ fn named_by(line: &str) -> Option<String> {
     NAMES.find(line).map(|found| found.as_str().trim().to_owned())
 }
 
-/// What `docker info` says of the computer and not of Docker.
+/// Whether a line of `docker info` describes the host rather than Docker.
 fn of_the_machine(line: &str) -> bool {
     const OF_THE_MACHINE: [&str; 10] = [
         "Cgroup Driver:",
@@ -340,7 +339,7 @@ fn of_the_machine(line: &str) -> bool {
     OF_THE_MACHINE.iter().any(|start| line.trim_start().starts_with(start))
 }
 
-/// A line about a task without its slot and the node that it was drawn to.
+/// Masks the slot and node in a line about a task.
 fn placed(line: &str) -> String {
     static NODE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\b(?:manager|worker)\d\b").expect("a pattern"));
     static TASK: LazyLock<Regex> =
@@ -352,21 +351,21 @@ fn placed(line: &str) -> String {
     slot(line)
 }
 
-/// A task's name without its slot, which is drawn to a node.
+/// Masks the slot in a task name.
 fn slot(text: &str) -> String {
     static SLOT: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"(<name>|\b[a-z][a-z0-9_-]*)\.\d+(\.<id>|$)").expect("a pattern"));
     SLOT.replace_all(&plain(text), "$1.<slot>$2").into_owned()
 }
 
-/// Which id here stands for which id there, as outputs of the same commands have shown.
+/// Maps recorded IDs to simulated ones, learned from the outputs of the same commands.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
     ours: BTreeMap<String, String>,
 }
 
 impl Names {
-    /// Learns from two outputs of the same command.
+    /// Pairs up the IDs in the recorded and simulated outputs of a command.
     pub fn learn(&mut self, theirs: &str, ours: &str) {
         let (theirs, ours) = (ids(theirs), ids(ours));
         if theirs.len() == ours.len() {
@@ -378,7 +377,7 @@ impl Names {
         }
     }
 
-    /// A recorded line with our ids in place of theirs; one that was mistyped on purpose is mistyped in the same places.
+    /// Replaces the recorded IDs in a command with simulated ones. Prefixes and deliberate typos are preserved.
     pub fn translate(&self, line: &str) -> String {
         let ours = |found: &regex::Captures| {
             let word = &found[0];

@@ -1,5 +1,5 @@
-//! A recording played on a simulated data centre of the same machines: the same lines at the same moments, the same things
-//! done to the machines. It goes in small steps, so that whoever plays it can go back a few of them and on another way.
+//! Replays a recording's commands and faults on a simulated cluster at their recorded times. The replay advances in
+//! small steps, so that a search can backtrack.
 
 use super::plain::Names;
 use super::recording::{Item, Row, began};
@@ -10,30 +10,30 @@ use super::watch::Watch;
 use std::sync::Arc;
 use swarmlab::swarm::object::Role;
 
-/// How long a machine takes to come up where the recording does not say.
+/// Daemon startup time in milliseconds, if the recording does not give one.
 const START: i64 = 11_500;
-/// How much later than recorded a look may be to see what it saw, and how often it is tried, in milliseconds.
+/// How long a mismatching poll is retried, and at what interval, in milliseconds.
 const LATER: i64 = 3_000;
 const AGAIN: i64 = 100;
-/// Milliseconds that one step takes at most.
+/// The maximum length of a step, in milliseconds.
 const STEP: i64 = 500;
 
-/// One recording and the machines on which it was made.
+/// A recording and the hosts that it was made on.
 #[derive(Debug)]
 pub struct Topic {
-    /// Its file's name.
+    /// The file name, without its extension.
     pub name: &'static str,
-    /// Its text.
+    /// The file's contents.
     pub recording: &'static str,
-    /// Name, last byte of the address, and role in a swarm that is there from the first.
+    /// Each host's name, last address byte and initial role.
     pub hosts: &'static [(&'static str, u8, Option<Role>)],
-    /// What the world begins with, unless `tests/recordings/draws.txt` says otherwise; what chance decides later is there.
+    /// The initial seed, unless `tests/recordings/draws.txt` overrides it.
     pub seed: u64,
-    /// What was done before the recording began, on the first host.
+    /// Setup commands, run on the first host before the recording starts.
     pub before: &'static str,
 }
 
-/// Only looks at what may change by itself.
+/// Whether a command is a read-only query whose output changes over time.
 fn looks(line: &str) -> bool {
     const LOOKS: [&str; 9] = [
         "docker service ps",
@@ -49,7 +49,7 @@ fn looks(line: &str) -> bool {
     LOOKS.iter().any(|look| line.starts_with(look))
 }
 
-/// Why a line is not asked here.
+/// The reason to skip a command, if any.
 pub fn out_of_scope(row: &Row) -> Option<&'static str> {
     if row.line.contains("/usr/local/bin/docker") || row.line.contains("/usr/bin/docker") {
         return Some("another version of the client");
@@ -63,7 +63,7 @@ pub fn out_of_scope(row: &Row) -> Option<&'static str> {
     row.status.is_none().then_some("the recorder gave up waiting")
 }
 
-/// What has to be done here for what was done there, and how much earlier it began.
+/// Translates a recorded event into the lab command that injects or repairs the same fault.
 fn direction(text: &str, topic: &Topic) -> Option<String> {
     let told = text.split(';').next().unwrap_or_default();
     let named: Vec<&str> = topic.hosts.iter().map(|host| host.0).filter(|name| told.contains(name)).collect();
@@ -86,46 +86,47 @@ fn direction(text: &str, topic: &Topic) -> Option<String> {
     }
 }
 
-/// What the recorder ran through script(1), interrupted after three seconds.
+/// Extracts a command that ran under script(1), and the milliseconds until it was interrupted.
 fn inner(line: &str) -> Option<(&str, i64)> {
     let (_, rest) = line.split_once("(sleep 3; printf \"\\003\"; sleep 2) | script -qec \"")?;
     Some((rest.split('"').next()?, 3_000))
 }
 
-/// What is being done.
+/// The player's current activity.
 #[derive(Clone, Debug)]
 enum Doing {
     Nothing,
-    /// A line runs; where it only looks, with the stage as it was before.
+    /// A command is running. For a query, the cluster's earlier state is kept so that it can be retried.
     Running(Typed, String, Option<Box<Stage>>),
-    /// Somebody looks again and again, until this item.
+    /// Polling until the given item and recording time.
     Watching(Box<Watch>, usize, i64),
 }
 
-/// Where a recording stands, here.
+/// The state of a replay.
 #[derive(Clone, Debug)]
 pub struct Player {
     topic: &'static Topic,
     items: Arc<[Item]>,
     stage: Stage,
     names: Names,
-    /// What has been judged.
+    /// The results so far.
     pub tally: Tally,
     at: usize,
-    /// When the recording began, in milliseconds of the world's time; it moves when something lasts longer here.
+    /// The simulated time of the recording's start, in milliseconds. It shifts when a command takes longer than
+    /// recorded.
     origin: i64,
     doing: Doing,
-    /// Nothing follows before that.
+    /// The next item must not start before this time.
     hold: i64,
 }
 
 impl Player {
-    /// At the beginning of a recording, in the world of this seed.
+    /// Starts a replay with the given seed.
     pub fn new(topic: &'static Topic, seed: u64, items: &[Item]) -> Self {
         let mut stage = Stage::new(topic, seed);
         let mut items = items.to_vec();
         for item in &mut items {
-            // Two machines are called solo, each in recordings of its own.
+            // Some recordings call their only host `solo4`.
             let hosts: Vec<&mut String> = match item {
                 Item::Row(row) => vec![&mut row.host],
                 Item::Event { polled, .. } => polled.iter_mut().map(|(host, _)| host).collect(),
@@ -133,7 +134,7 @@ impl Player {
             hosts.into_iter().filter(|host| *host == "solo4").for_each(|host| *host = "solo".into());
         }
         let mut names = Names::default();
-        // A token that was read before the recording began.
+        // Map a join token that was obtained before the recording started.
         let typed = items.iter().find_map(|item| match item {
             Item::Row(row) if row.line.contains("swarm join --token SWMTKN-1-") => Some(row.line.clone()),
             _ => None,
@@ -142,7 +143,7 @@ impl Player {
             let token = stage.run(topic.hosts[0].0, None, "docker swarm join-token --quiet worker", 10_000);
             names.learn(&line, &token.out);
         }
-        // What stands at zero there stands here, at the same part of a second.
+        // Align the fraction of a second with the recording, so that ages round the same way.
         let early = (began(topic.recording) - stage.now()).rem_euclid(1_000);
         stage.pass_until(stage.now() + early);
         let origin = stage.now();
@@ -150,40 +151,40 @@ impl Player {
         Self { topic, items: items.into(), stage, names, tally, at: 0, origin, doing: Doing::Nothing, hold: origin }
     }
 
-    /// The recording has been played to its end.
+    /// Whether every item has been replayed.
     pub fn is_done(&self) -> bool {
         self.at == self.items.len()
     }
 
-    /// Now, in the recording's milliseconds.
+    /// The current time of the recording, in milliseconds.
     pub fn clock(&self) -> i64 {
         self.stage.now() - self.origin
     }
 
-    /// How far it is: the item, and how long it has been watching.
+    /// The index of the current item, and the time spent polling it.
     pub fn progress(&self) -> (usize, i64) {
         let watched = if let Doing::Watching(watch, ..) = &self.doing { watch.passed(&self.stage) } else { 0 };
         (self.at, watched)
     }
 
-    /// How many commands print something else here, as far as can be said by now.
+    /// The number of mismatches so far.
     pub fn trouble(&mut self) -> usize {
         let missing = if let Doing::Watching(watch, ..) = &mut self.doing { watch.missing(&self.stage) } else { 0 };
         self.tally.count(Verdict::Differs) + missing
     }
 
-    /// From now on chance decides as with this seed.
+    /// Reseeds the model.
     pub fn redraw(&mut self, seed: u64) {
         self.stage.redraw(seed);
     }
 
-    /// Time passes, one step at most: is it that late?
+    /// Advances by at most one step towards `moment`, and returns whether it was reached.
     fn wait(&mut self, moment: i64) -> bool {
         self.stage.pass_until(moment.min(self.stage.now() + STEP));
         self.stage.now() >= moment
     }
 
-    /// Goes a step on.
+    /// Advances the replay by one step.
     pub fn step(&mut self) {
         let items = self.items.clone();
         match std::mem::replace(&mut self.doing, Doing::Nothing) {
@@ -203,7 +204,7 @@ impl Player {
             Doing::Nothing if !self.wait(self.hold) => {}
             Doing::Nothing => match &items[self.at] {
                 Item::Event { at, polled, .. } if !polled.is_empty() => {
-                    // Whoever looks at once after a command looks here, too, when that has ended.
+                    // If polling began right after a command, begin as soon as that command ends.
                     let at_once = |item: &Item| matches!(item, Item::Row(row) if row.at + row.took + 5 >= *at);
                     if self.at.checked_sub(1).is_some_and(|before| at_once(&items[before]))
                         || self.wait(self.origin + at)
@@ -231,7 +232,7 @@ impl Player {
         }
     }
 
-    /// Begins to look again and again, until the next thing that is done.
+    /// Starts polling until the next event.
     fn watch(&mut self, from: i64, polled: &[(String, String)]) {
         let rest = &self.items[self.at + 1..];
         let end = rest.iter().position(|item| matches!(item, Item::Event { .. })).unwrap_or(rest.len());
@@ -242,7 +243,7 @@ impl Player {
         self.doing = Doing::Watching(Box::new(watch), self.at + 1 + end, until);
     }
 
-    /// Types a command.
+    /// Starts a recorded command.
     fn act(&mut self, row: &Row) {
         if let Some(why) = out_of_scope(row) {
             self.tally.skip(row, why);
@@ -264,7 +265,7 @@ impl Player {
         self.at += 1;
     }
 
-    /// A command has ended.
+    /// Compares the result of a finished command with the recording.
     fn judge(&mut self, said: Said, line: &str, before: Option<Box<Stage>>) {
         let items = self.items.clone();
         let Item::Row(row) = &items[self.at] else { unreachable!("a command runs") };
@@ -288,7 +289,7 @@ impl Player {
     }
 }
 
-/// After how many milliseconds a command is interrupted.
+/// The command's timeout in milliseconds.
 fn limit(row: &Row) -> i64 {
     row.interrupted.unwrap_or(row.took * 2 + 30_000)
 }
