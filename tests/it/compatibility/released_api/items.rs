@@ -324,7 +324,7 @@ values!(swarmlab::scenario::compare::Comparison: add errors merge new);
 values!(swarmlab::scenario::compare::Sample: get);
 imports!(swarmlab::scenario::run: Observations Options Outcome Printed Run);
 values!(swarmlab::scenario::run: built_in_images data_centre run typed);
-all_fields!(swarmlab::scenario::run::Options: queue seed trace trace_window);
+fields!(swarmlab::scenario::run::Options: queue seed trace trace_window);
 all_fields!(swarmlab::scenario::run::Printed: again at chunk step);
 all_fields!(swarmlab::scenario::run::Run: broken judgements measured outputs printed quiet seed session);
 imports!(swarmlab::scenario::shrink: Shrunk Size);
@@ -1224,9 +1224,9 @@ values!(swarmlab::swarm::world::Host: agent_drain api_request call_alarm call_do
 all_fields!(swarmlab::swarm::world::HostSpec: address arch availability engine_labels generic labels memory_bytes name
     nano_cpus os role);
 all_fields!(swarmlab::swarm::world::NodeIdentity: id lineage managers node role);
-all_fields!(swarmlab::swarm::world::Settings: api_latency disk_latency election_tick gossip heartbeat_period
-    heartbeat_tick ipvs log_entries_for_slow_followers node_cert_expiry policy port_teardown shuffle_ties
-    task_history_limit task_log_driver tick);
+fields!(swarmlab::swarm::world::Settings: api_latency disk_latency election_tick gossip heartbeat_period heartbeat_tick
+    ipvs log_entries_for_slow_followers node_cert_expiry policy port_teardown shuffle_ties task_history_limit
+    task_log_driver tick);
 all_fields!(swarmlab::swarm::world::Story: begun entry for_another from number outcome parts to took tries);
 all_variants!(swarmlab::swarm::world::Target: Address(0,1) Name(0));
 all_variants!(swarmlab::swarm::world::Told: Answer(client,number,answer) Heard(client,request,outcome,took)
