@@ -1,8 +1,7 @@
-//! Recording 03 of Docker 29, replayed: the same story is played here, and every command of it is compared: its exit
-//! status, what it printed, and the kind of its delay.
+//! Replays the quorum loss recording, docker-29/03, and compares each command's exit status, output and duration class.
 //!
-//! Elections are drawn from the seed, so the story is played with many seeds, and those runs are compared in which chance
-//! falls to the end as it fell in the recording. The format is told at the head of the recording.
+//! Elections are random, so the test tries successive seeds and compares the runs whose random outcomes match the
+//! recording. The recording's header describes its format.
 
 use crate::support::compiled;
 use crate::support::lab::{Lab, Ran, cells};
@@ -14,16 +13,16 @@ use swarmlab::swarm::world::{DataCentre, HostSpec};
 
 const RECORDING: &str = include_str!("../../recordings/docker-29-03-quorum.txt");
 
-/// The kind of a command's delay.
+/// A command's expected duration.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Delay {
-    /// From so many milliseconds to so many.
+    /// A range in milliseconds.
     Within(i64, i64),
-    /// The client was killed after 15 s; the call had not ended.
+    /// The client was killed after 15 s without a response.
     GivenUp,
-    /// The call is under way when the fault of the line before strikes; what then follows is at once.
+    /// The preceding fault strikes during the call, which then returns at once.
     UnderWay,
-    /// The lab says that it has no such command.
+    /// The simulator does not implement the command.
     NotModelled,
 }
 
@@ -52,12 +51,12 @@ impl Delay {
     }
 }
 
-/// A command of the recording.
+/// A recorded command.
 #[derive(Debug)]
 struct Command {
-    /// Seconds since its start, as written there.
+    /// Seconds since the start of the recording, as written.
     at: &'static str,
-    /// How long it took there.
+    /// The recorded duration.
     millis: i64,
     status: Option<i32>,
     delay: Delay,
@@ -112,7 +111,7 @@ fn items() -> Vec<Item> {
     items
 }
 
-/// The hosts of the recording, at their addresses.
+/// The hosts and addresses of the recording.
 fn centre(seed: u64) -> DataCentre {
     let host = |(name, last, role): (&str, u8, Option<Role>)| HostSpec {
         address: Some([10, 90, 0, last].into()),
@@ -129,13 +128,13 @@ fn centre(seed: u64) -> DataCentre {
     DataCentre::of(seed, hosts.into_iter().map(host).collect())
 }
 
-/// A run of the story.
+/// One replay of the recording.
 struct Story {
     lab: Lab,
-    /// The hosts' names by the ids of their nodes, those of former ones included.
+    /// Hostnames by node ID, including removed nodes.
     nodes: BTreeMap<String, String>,
     tokens: [String; 2],
-    /// How many containers a host had when it was asked last: in the recording, and here.
+    /// Each host's container count at its last `docker ps`: recorded and simulated.
     containers: BTreeMap<&'static str, (usize, usize)>,
     disagreements: Vec<String>,
 }
@@ -143,15 +142,15 @@ struct Story {
 impl Story {
     fn new(seed: u64) -> Self {
         let mut lab = Lab::of(centre(seed));
-        // The recording's machines had all images.
+        // The recorded hosts had all images already.
         lab.run("manager3", "docker pull -q diamol/base");
         let tokens = ["worker", "manager"]
             .map(|role| lab.direct(&format!("docker swarm join-token -q {role}")).out.trim().into());
         Self { lab, nodes: BTreeMap::new(), tokens, containers: BTreeMap::new(), disagreements: Vec::new() }
     }
 
-    /// Plays it. If a situation does not come about, or chance falls otherwise than in the recording, the story ends there:
-    /// gives the situation's title then.
+    /// Replays the items. Stops early and returns the section's title if a wait times out or a random outcome differs
+    /// from the recording.
     fn play(&mut self, items: &[Item]) -> Option<&'static str> {
         let mut items = items.iter().peekable();
         let mut situation = ("", 0);
@@ -191,8 +190,7 @@ impl Story {
         self.lab.direct(&format!("wait until {condition}{timed}")).status == 0
     }
 
-    /// A call that a fault overtakes: the client has started, the daemon has passed its call on, and the answer is not yet
-    /// there.
+    /// Injects `fault` after the daemon has forwarded a command's request but before the response arrives.
     fn under_way(&mut self, command: &Command, fault: &str) {
         self.lab.begin(command.host, command.line);
         self.lab.pass(Duration::from_micros(13_500));
@@ -209,7 +207,7 @@ impl Story {
             None => {
                 self.lab.interrupt(command.host);
                 if command.delay != Delay::GivenUp {
-                    self.differs(command, "it does not end");
+                    self.differs(command, "timed out");
                 }
             }
             Some(ran) if command.delay == Delay::GivenUp => {
@@ -240,7 +238,7 @@ impl Story {
         }
         let (mut theirs, mut ours) = (command.text.clone(), self.text(command.line, ran));
         if command.line.starts_with("docker events") {
-            // The client cuts at the whole second, wherever that falls.
+            // The client's time filter rounds to a second, so the number of events varies.
             let least = theirs.len().min(ours.len());
             theirs.truncate(least);
             ours.truncate(least);
@@ -264,7 +262,7 @@ impl Story {
         }
     }
 
-    /// What was printed, as the recording has it.
+    /// Formats output in the recording's notation.
     fn text(&self, line: &str, ran: &Ran) -> Vec<String> {
         if line.starts_with("docker events") {
             let known = [(r"^\S+ ", ""), (r"\b[0-9a-f]{64}\b", "ID"), (r"name=[a-z]+_[a-z]+", "name=NAME")];
@@ -294,7 +292,7 @@ impl Story {
         said
     }
 
-    /// A line with names for what differs from run to run.
+    /// Replaces values that vary between runs with placeholders.
     fn named(&self, line: &str) -> String {
         if line.starts_with("Joined at:") {
             return "Joined at: <time>".to_owned();
@@ -333,8 +331,7 @@ impl Story {
     }
 }
 
-/// The columns that the recording keeps, and the star of the node that was asked.
-/// Nodes of one name stand in the order of their IDs, which is chance: here in that of their rows.
+/// Sorts the rows of nodes that share a hostname, which Docker orders by random ID.
 fn by_name<T: AsRef<str> + Ord>(rows: &mut [T]) {
     let host = |row: &T| row.as_ref().trim_start_matches("* | ").split(" | ").next().map(str::to_owned);
     rows.chunk_by_mut(|a, b| host(a) == host(b)).for_each(<[T]>::sort);
@@ -354,9 +351,9 @@ fn table(lines: &[&str], kept: [&str; 4]) -> Vec<String> {
         .collect()
 }
 
-/// The file itself is sound: every recorded delay is of the kind that stands beside it.
+/// Checks the recording itself: each duration is within its declared class.
 #[test]
-fn the_recorded_delays_are_of_their_kinds() {
+fn recorded_durations_match_their_classes() {
     let items = items();
     let commands: Vec<_> =
         items.iter().filter_map(|item| if let Item::Command(c) = item { Some(c) } else { None }).collect();
@@ -368,18 +365,17 @@ fn the_recorded_delays_are_of_their_kinds() {
     }
 }
 
-/// Where the model is known to differ, by the moment in the recording, and why. Whoever mends one takes it off this list.
+/// Known differences, by recording time. The test fails if one no longer occurs.
 const KNOWN: &[(&str, &str)] = &[
     ("[312.025]", "force-new-cluster never takes the 10 s more that the recordings of 29.7.2 show"),
     ("[480.138]", "a leader that demoted itself and is promoted 8 s later is a manager at once; there it stalled"),
 ];
 
-/// Commands of the recording that the lab does not have yet. Whoever adds one puts its output into the recording.
+/// Recorded commands that the simulator does not implement.
 const NOT_MODELLED: &[&str] = &[];
 
-/// "Done when 3": for every command of recording 03, the same situation gives the same text and the same kind of delay.
 #[test]
-fn the_quorum_is_lost_and_regained_as_it_was_recorded() {
+fn quorum_loss_and_recovery_match_the_recording() {
     let items = items();
     let mut skipped: Vec<_> = items
         .iter()
@@ -393,18 +389,18 @@ fn the_quorum_is_lost_and_regained_as_it_was_recorded() {
     let mut ends: BTreeMap<&str, usize> = BTreeMap::new();
     for seed in 0.. {
         let mut story = Story::new(seed);
-        let end = story.play(&items).unwrap_or("whole");
+        let end = story.play(&items).unwrap_or("complete");
         *ends.entry(end).or_default() += 1;
-        assert!(seed < 1000, "chance hardly ever falls as in the recording; where the runs ended: {ends:?}");
-        if end != "whole" {
+        assert!(seed < 1000, "too few seeds match the recording; where the runs ended: {ends:?}");
+        if end != "complete" {
             continue;
         }
         let known = |text: &str| KNOWN.iter().find(|(at, _)| text.starts_with(at));
         let (old, new): (Vec<_>, Vec<_>) = story.disagreements.iter().partition(|text| known(text).is_some());
         assert!(new.is_empty(), "seed {seed}: {}", new.iter().map(|text| text.as_str()).collect::<Vec<_>>().join("\n"));
         let mended = KNOWN.iter().find(|(at, _)| !old.iter().any(|text| text.starts_with(at)));
-        assert_eq!(mended, None, "seed {seed}: this is so no more: take it off the list");
-        if ends["whole"] == crate::support::sample(0..3, 3).count() {
+        assert_eq!(mended, None, "seed {seed}: remove this known difference");
+        if ends["complete"] == crate::support::sample(0..3, 3).count() {
             break;
         }
     }

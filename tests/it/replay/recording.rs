@@ -1,45 +1,45 @@
-//! The recordings' own format: a JSON object a line.
+//! Parses recordings in JSON Lines format.
 
 use serde_json::Value;
 
-/// What stands in a recording, in its order.
+/// An entry of a recording.
 #[derive(Clone, Debug)]
 pub enum Item {
-    /// A command that somebody ran.
+    /// A command.
     Row(Row),
-    /// Something done to the machines.
+    /// A fault, a repair or the start of polling.
     Event {
-        /// Milliseconds since the recording began.
+        /// Milliseconds since the start of the recording.
         at: i64,
-        /// In the recorder's words.
+        /// The event's description.
         text: String,
-        /// How long the machine took to come up, in milliseconds: it was started that long before.
+        /// For a restart, the startup time in milliseconds. The event marks its end.
         start: Option<i64>,
-        /// What was asked again and again from here on: hosts and lines.
+        /// The hosts and commands that are polled from now on.
         polled: Vec<(String, String)>,
     },
 }
 
-/// A command and what it did.
+/// A recorded command and its result.
 #[derive(Clone, Debug)]
 pub struct Row {
-    /// Milliseconds since the recording began.
+    /// Milliseconds since the start of the recording.
     pub at: i64,
-    /// Milliseconds that it ran.
+    /// Duration in milliseconds.
     pub took: i64,
-    /// The machine.
+    /// The host's name.
     pub host: String,
-    /// As it was typed.
+    /// The command line.
     pub line: String,
-    /// Its exit status; `None`: the recorder gave up waiting.
+    /// Exit status, or `None` if the command timed out.
     pub status: Option<i32>,
-    /// What it printed.
+    /// Standard output.
     pub out: String,
-    /// What it complained.
+    /// Standard error.
     pub err: String,
-    /// It ran on a terminal of so many columns.
+    /// The terminal's width, if the command ran on a TTY.
     pub columns: Option<u16>,
-    /// Milliseconds after its start at which somebody pressed Ctrl-C.
+    /// Milliseconds until Ctrl-C was pressed, if it was.
     pub interrupted: Option<i64>,
 }
 
@@ -51,7 +51,7 @@ fn text(value: &Value, key: &str) -> String {
     value[key].as_str().unwrap_or_default().to_owned()
 }
 
-/// When a recording began, in milliseconds since 1970.
+/// The recording's start as Unix time in milliseconds.
 pub fn began(recording: &str) -> i64 {
     let first = recording.lines().next().and_then(|line| serde_json::from_str::<Value>(line).ok());
     first.and_then(|value| value["wall_start_unix"].as_f64()).map_or(0, |seconds| (seconds * 1000.0) as i64)
@@ -63,7 +63,7 @@ pub fn read(recording: &str) -> Vec<Item> {
     values.filter_map(|value| item(&value)).collect()
 }
 
-/// What one line of a recording tells; `None`: its heading, or a note.
+/// Parses one line. Returns `None` for the header and for notes.
 pub fn item(value: &Value) -> Option<Item> {
     match value["type"].as_str()? {
         "cmd" => Some(Item::Row(Row {

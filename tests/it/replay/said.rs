@@ -1,4 +1,4 @@
-//! What a command printed, there or here, and whether the two say the same.
+//! The output of a recorded or simulated command, and its comparison.
 
 use super::plain::{Essence, essence, plain};
 use super::recording::Row;
@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 use std::num::NonZero;
 use std::sync::Arc;
 
-/// What an attached client says last.
+/// The last lines that an interrupted client prints.
 const LAST_WORDS: [&str; 2] = ["Operation continuing in background.", "Use `docker service ps "];
 
-/// Texts whose essence is remembered: whoever looks again and again mostly reads what he has read before.
+/// The cache capacity. Polling mostly produces output that was already normalised.
 const REMEMBERED: usize = 20_000;
 
-/// What a text says.
+/// Reduces a text for loose comparison, with caching.
 fn seen(text: &str) -> Arc<Essence> {
     thread_local! {
         static SEEN: RefCell<BTreeMap<String, Arc<Essence>>> = const { RefCell::new(BTreeMap::new()) };
@@ -32,67 +32,67 @@ fn seen(text: &str) -> Arc<Essence> {
     })
 }
 
-/// What a line printed.
+/// A command's output and exit status.
 #[derive(Clone, Debug, Default)]
 pub struct Said {
-    /// Its exit status.
+    /// Exit status, if the command finished.
     pub status: Option<i32>,
-    /// To stdout.
+    /// Standard output.
     pub out: String,
-    /// To stderr.
+    /// Standard error.
     pub err: String,
-    /// Ctrl-C ended it.
+    /// Whether Ctrl-C ended the command.
     pub interrupted: bool,
 }
 
 impl Said {
-    /// As recorded.
+    /// The output of a recorded command.
     pub fn of(row: &Row) -> Self {
         Said { status: row.status, out: row.out.clone(), err: row.err.clone(), interrupted: row.interrupted.is_some() }
     }
 
-    /// On a terminal: what stands on its screen in the end.
+    /// If the command ran on a TTY, replaces stdout with the final screen.
     pub fn shown(mut self, columns: Option<u16>) -> Self {
         let size = NonZero::new(30).zip(columns.and_then(NonZero::new));
         if let Some((rows, columns)) = size {
             let mut screen = vt100::Parser::new(rows, columns, 0);
-            // A terminal begins each line at its start.
+            // A TTY translates LF to CRLF.
             screen.process(self.out.replace("\r\n", "\n").replace('\n', "\r\n").as_bytes());
-            // What the terminal itself echoes.
+            // The TTY echoes Ctrl-C.
             self.out = screen.screen().contents().replace("^C", "");
         }
         self
     }
 
-    /// What is compared.
+    /// The normalised form used for comparison.
     pub fn key(&self) -> Key {
         let mut out = seen(&self.out);
         if self.interrupted {
-            // What a client says last when it is interrupted gets through to the terminal or does not.
+            // These lines race with the interruption and may be lost.
             Arc::make_mut(&mut out).lines.retain(|line| !LAST_WORDS.iter().any(|words| line.starts_with(words)));
         }
         Key { status: self.status, out, err: seen(&self.err) }
     }
 
-    /// Does it say the same as the other one, and how nearly?
+    /// Returns an exact or loose verdict, or `None` if the outputs differ.
     pub fn is(&self, other: &Said) -> Option<Verdict> {
         let (mine, others) = (self.key(), other.key());
         (mine.reads(&others) && mine.as_old(&others)).then(|| self.nearness(other))
     }
 
-    /// How near two are that say the same.
+    /// Whether two outputs that match loosely also match exactly.
     pub fn nearness(&self, other: &Said) -> Verdict {
         let equal = plain(&self.out) == plain(&other.out) && plain(&self.err) == plain(&other.err);
         if equal { Verdict::Equal } else { Verdict::ButForChance }
     }
 
-    /// For whoever reads the differences.
+    /// Formats the normalised and raw output for a report of differences.
     pub fn text(&self) -> String {
         format!("{}\n{}", self.key().text(), [self.out.as_str(), self.err.as_str()].join("\n2> ").trim_end())
     }
 }
 
-/// What is compared of what a line printed.
+/// A normalised output.
 #[derive(Clone, Debug)]
 pub struct Key {
     status: Option<i32>,
@@ -101,18 +101,18 @@ pub struct Key {
 }
 
 impl Key {
-    /// The same, but for ages.
+    /// Whether the outputs match, ignoring ages.
     pub fn reads(&self, other: &Self) -> bool {
         let same = |a: &Arc<Essence>, b: &Arc<Essence>| Arc::ptr_eq(a, b) || a.lines == b.lines;
         self.status == other.status && same(&self.out, &other.out) && same(&self.err, &other.err)
     }
 
-    /// The same ages, nearly.
+    /// Whether the ages are close.
     pub fn as_old(&self, other: &Self) -> bool {
         self.out.as_old(&other.out) && self.err.as_old(&other.err)
     }
 
-    /// The very same ages.
+    /// Whether the ages are identical.
     pub fn has_ages_of(&self, other: &Self) -> bool {
         self.out.ages == other.out.ages && self.err.ages == other.err.ages
     }

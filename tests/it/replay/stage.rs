@@ -1,4 +1,4 @@
-//! The machines of a recording, simulated, and the terminals at which its lines are typed.
+//! The simulated hosts of a recording, and the terminals that run its commands.
 
 use super::play::Topic;
 use super::said::Said;
@@ -10,10 +10,11 @@ use swarmlab::swarm::daemon::image::{Catalogue, Hosts, ImageBehaviour, ImageExit
 use swarmlab::swarm::object::Role;
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-/// Of the machine on which all of them were recorded.
+/// The memory of the recording machine, in bytes.
 const MEMORY: i64 = 25_276_502_016;
 
-/// The recordings' images, on every machine: small programs stood in for what is in the book's.
+/// The images of the recordings, preloaded on every host. They held small stand-in programs, not the book's
+/// applications.
 pub fn images() -> Catalogue {
     let mut catalogue = built_in_images();
     let mut put = |name: &str, command: &str, change: fn(&mut ImageBehaviour)| {
@@ -33,14 +34,14 @@ pub fn images() -> Catalogue {
         image.listen.clear();
     });
     for name in ["ch09-image-of-the-day", "ch09-access-log", "ch09-image-gallery"] {
-        // As process 1 it does not heed SIGTERM.
+        // As PID 1, the program ignores SIGTERM.
         put(name, "/httpd", |image| image.stop = None);
     }
     put("base", "/bin/sh", |image| image.listen.clear());
     catalogue
 }
 
-/// The machines and whoever types at them.
+/// A session with one terminal per host and terminal width.
 #[derive(Clone, Debug)]
 pub struct Stage {
     session: Session,
@@ -48,7 +49,7 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// As it was when the recording began.
+    /// Builds the cluster in its state at the start of the recording.
     pub fn new(topic: &Topic, seed: u64) -> Self {
         let host = |&(name, last, role): &(&str, u8, Option<Role>)| HostSpec {
             address: Some([10, 90, 0, last].into()),
@@ -58,13 +59,13 @@ impl Stage {
         };
         let mut centre = DataCentre::of(seed, topic.hosts.iter().map(host).collect());
         centre.catalogue = images();
-        // The machines' kernels had none: their routing mesh held no ports.
+        // The recorded kernels lacked IPVS, so the routing mesh bound no ports.
         centre.settings.ipvs = false;
-        // What the real one leaves to the order of its maps is drawn, so that it can be drawn as it was there.
+        // Randomise the ties that SwarmKit breaks by map order, so that reseeding can reproduce them.
         centre.settings.shuffle_ties = true;
         let mut stage = Stage { session: Session::new(&centre), terminals: BTreeMap::new() };
         stage.session.keep_trace(false);
-        // The recorded machines had this folder.
+        // This folder existed on the recorded hosts.
         stage.session.put_file("/var/lib/lab/log", b"");
         let first = topic.hosts[0].0;
         stage.direct("registry down");
@@ -74,7 +75,7 @@ impl Stage {
         stage
     }
 
-    /// Milliseconds since the world began.
+    /// The simulated time in milliseconds.
     pub fn now(&self) -> i64 {
         (self.session.world().now() - Time::ZERO).as_millis()
     }
@@ -95,7 +96,7 @@ impl Stage {
         Some(terminal)
     }
 
-    /// Something done to the machines.
+    /// Runs a lab command, such as a fault, which must succeed.
     pub fn direct(&mut self, line: &str) {
         let host = self.session.world().hosts()[0].name.to_string();
         let terminal = self.terminal(&host, Some(1)).expect("the first host");
@@ -104,23 +105,23 @@ impl Stage {
         assert_eq!((said.err.as_str(), said.status), ("", Some(0)), "{line}");
     }
 
-    /// Events handled and lines typed, together.
+    /// The number of events and inputs processed.
     pub fn position(&self) -> u64 {
         self.session.position()
     }
 
-    /// From now on chance decides as with this seed.
+    /// Reseeds the model.
     pub fn redraw(&mut self, seed: u64) {
         self.session.redraw(seed);
     }
 
-    /// A line typed on a host, and what came of it in the end; after so many milliseconds it is interrupted.
+    /// Runs a command to completion, interrupting it after `limit` milliseconds.
     pub fn run(&mut self, host: &str, columns: Option<u16>, line: &str, limit: i64) -> Said {
         let typed = self.begin(host, columns, line, limit);
         typed.map_or_else(|said| said, |typed| self.go_on(&typed, i64::MAX).expect("it has been interrupted"))
     }
 
-    /// Types a line on a host; what came of it where it was none.
+    /// Starts a command. Returns the error output if the host is unknown or the line does not parse.
     pub fn begin(&mut self, host: &str, columns: Option<u16>, line: &str, limit: i64) -> Result<Typed, Said> {
         match self.terminal(host, columns) {
             Some(terminal) => self.type_line(terminal, line, limit),
@@ -137,7 +138,7 @@ impl Stage {
         }
     }
 
-    /// Lets a line run on for so many milliseconds at most: what it has printed, if it has ended.
+    /// Runs a command for at most `slice` milliseconds. Returns its output if it finished.
     pub fn go_on(&mut self, typed: &Typed, slice: i64) -> Option<Said> {
         let end = self.now().saturating_add(slice);
         loop {
@@ -151,19 +152,19 @@ impl Stage {
         }
         let mut said = Said { status: Some(self.session.terminal(typed.terminal).status), ..Said::default() };
         for chunk in self.session.take_output(typed.terminal) {
-            // On a terminal both are one.
+            // A TTY merges stdout and stderr.
             *if chunk.stderr && !typed.shown { &mut said.err } else { &mut said.out } += &chunk.text;
         }
         Some(said)
     }
 }
 
-/// A line that runs.
+/// A running command.
 #[derive(Clone, Copy, Debug)]
 pub struct Typed {
     terminal: TerminalId,
-    /// On a terminal, not into a pipe.
+    /// Whether the command writes to a TTY rather than a pipe.
     shown: bool,
-    /// When it is interrupted, in milliseconds since the world began.
+    /// The simulated time at which to interrupt it, in milliseconds.
     until: i64,
 }

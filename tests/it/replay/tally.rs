@@ -1,73 +1,73 @@
-//! How many commands of a recording print here what they printed there, and which do not.
+//! Counts how many replayed commands match their recording, and keeps the differences.
 
 use super::recording::Row;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-/// How an output compares.
+/// The result of comparing one output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
-    /// Equal, byte for byte, after replacing ids, times and addresses.
+    /// Identical after masking IDs, times and addresses.
     Equal,
-    /// Equal after leaving out what chance decides: which slot is on which node, how often a line of progress was seen.
+    /// Identical after also ignoring task placement and repeated progress lines.
     ButForChance,
-    /// Equal to what is seen here up to three seconds later.
+    /// Matches when repeated up to three seconds later.
     Later,
-    /// It differs.
+    /// No match.
     Differs,
 }
 
-/// How a command is named in the lists: moment, host, line.
+/// A command's label in reports: its time, host and command line.
 pub fn head(row: &Row) -> String {
     format!("[{:.3}] {}$ {}", row.at as f64 / 1000.0, row.host, row.line)
 }
 
-/// What became of a recording.
+/// The results of replaying one recording.
 #[derive(Clone, Debug)]
 pub struct Tally {
     name: &'static str,
     skipped: BTreeMap<&'static str, usize>,
     judged: Vec<Arc<Judged>>,
-    /// How often chance was made to decide anew.
+    /// The number of reseeds.
     pub redrawn: usize,
 }
 
-/// A command that was asked.
+/// The result of one command.
 #[derive(Debug)]
 struct Judged {
-    /// Moment, host, line.
+    /// Time, host and command line.
     head: String,
     verdict: Verdict,
-    /// What it printed there.
+    /// The recorded output.
     theirs: String,
-    /// What it prints here.
+    /// The simulated output.
     ours: String,
 }
 
 impl Tally {
-    /// Nothing yet.
+    /// An empty tally.
     pub fn new(name: &'static str) -> Self {
         Self { name, skipped: BTreeMap::new(), judged: Vec::new(), redrawn: 0 }
     }
 
-    /// Of which recording.
+    /// The recording's name.
     pub fn name(&self) -> &'static str {
         self.name
     }
 
-    /// A command that is not asked.
+    /// Counts a skipped command.
     pub fn skip(&mut self, _row: &Row, why: &'static str) {
         *self.skipped.entry(why).or_default() += 1;
     }
 
-    /// A command's verdict; where it differs with both outputs.
+    /// Records a verdict. The outputs are needed only for a difference.
     pub fn judge(&mut self, row: &Row, verdict: Verdict, theirs: &str, ours: &str) {
         let head = head(row);
         self.judged.push(Arc::new(Judged { head, verdict, theirs: theirs.to_owned(), ours: ours.to_owned() }));
     }
 
-    /// Commands of one verdict.
+    /// The number of commands with this verdict.
     pub fn count(&self, verdict: Verdict) -> usize {
         self.judged.iter().filter(|judged| judged.verdict == verdict).count()
     }
@@ -76,17 +76,17 @@ impl Tally {
         self.judged.iter().map(|judged| &**judged).filter(|judged| judged.verdict == Verdict::Differs)
     }
 
-    /// Commands that were asked.
+    /// The number of commands compared.
     pub fn asked(&self) -> usize {
         self.judged.len()
     }
 
-    /// Commands that compare equal.
+    /// The number of exact, loose and late matches.
     pub fn equal(&self) -> usize {
         self.asked() - self.count(Verdict::Differs)
     }
 
-    /// One line of the table.
+    /// Formats one row of the summary table.
     pub fn line(&self) -> String {
         let skipped: usize = self.skipped.values().sum();
         format!(
@@ -102,23 +102,23 @@ impl Tally {
         )
     }
 
-    /// The heads of what differs.
+    /// The labels of the commands that differ.
     pub fn heads(&self) -> impl Iterator<Item = &str> {
         self.differing().map(|judged| judged.head.as_str())
     }
 
-    /// Each command that was asked, by its head, and how it compares.
+    /// The label and verdict of each command.
     pub fn verdicts(&self) -> impl Iterator<Item = (&str, Verdict)> {
         self.judged.iter().map(|judged| (judged.head.as_str(), judged.verdict))
     }
 
-    /// Writes what differs to `target/tmp`.
+    /// Writes the differences to `target/tmp`.
     pub fn write(&self) {
         let file = format!("{}/{}.txt", env!("CARGO_TARGET_TMPDIR"), self.name.replace('/', "-"));
         std::fs::write(file, self.whole()).expect("the tests' own folder can be written to");
     }
 
-    /// What differs, with both outputs.
+    /// Formats both outputs of each difference.
     fn whole(&self) -> String {
         let mut text = String::new();
         for Judged { head, theirs, ours, .. } in self.differing() {
@@ -128,5 +128,5 @@ impl Tally {
     }
 }
 
-/// The heading of the table.
+/// The header of the summary table.
 pub const HEADING: &str = "recording                      asked  equal  chance  later  differs  skipped  redrawn";

@@ -1,9 +1,8 @@
-//! The verbatim examples of Docker's client: each situation is built in a data centre, the command is typed, and what it
-//! prints is compared byte for byte after ids have been covered by marks of the same length.
+//! Runs the reference examples of Docker's client and compares the output byte for byte, with IDs masked at the same
+//! length.
 //!
-//! `tests/verbatim.txt` holds them, numbered as in cli.md §12: what Docker prints is a fact. Those under `client` show a
-//! cluster that no course of events comes to; `src/docker/tests/examples.rs` asks them on a fixed one. The table of what
-//! compares equal is a snapshot: it changes with care.
+//! `tests/verbatim.txt` holds the examples, numbered as in cli.md §12. Those under `client` need a state that no
+//! simulation reaches, so `src/docker/tests/examples.rs` runs them on a fixed cluster. The results are a snapshot.
 
 use super::plain::{essence, plain};
 use crate::support::lab::Lab;
@@ -16,14 +15,14 @@ use swarmlab::swarm::world::{DataCentre, HostSpec};
 
 const EXAMPLES: &str = include_str!("../../verbatim.txt");
 
-/// Why an example is not printed as it stands there.
+/// Why these examples differ.
 const REASONS: &[(&str, &str)] = &[
     ("12.23", "an engine with other plugins, and a certificate cut short"),
     ("12.41", "an image without a tag, which the client itself never sends; equal on the fixed cluster"),
     ("12.43", "the same"),
 ];
 
-/// One command and what it prints.
+/// A command and its expected output.
 struct Example<'a> {
     number: &'a str,
     host: &'a str,
@@ -34,7 +33,7 @@ struct Example<'a> {
     err: String,
 }
 
-/// What was done to the machines, and what was asked then.
+/// Setup commands and the examples that run after them.
 struct Situation<'a> {
     name: &'a str,
     lines: Vec<&'a str>,
@@ -71,7 +70,7 @@ fn read(text: &str) -> Vec<Situation<'_>> {
     all
 }
 
-/// The machines: three of the book's cluster, and one that is in no swarm.
+/// Three hosts of the book's cluster, and one outside the swarm.
 fn lab(swarm: bool) -> Lab {
     let host = |(name, last, role): (&str, u8, Option<Role>)| HostSpec {
         address: Some([192, 168, 65, last].into()),
@@ -83,7 +82,7 @@ fn lab(swarm: bool) -> Lab {
     Lab::of(DataCentre::of(12, hosts.map(host).to_vec()))
 }
 
-/// Covers what is drawn, each with as many letters, so that columns keep their places.
+/// Masks IDs and keys without changing their length, so that columns stay aligned.
 fn covered(text: &str) -> String {
     static DRAWN: LazyLock<Regex> = LazyLock::new(|| {
         Regex::new(
@@ -98,7 +97,7 @@ fn covered(text: &str) -> String {
     DRAWN.replace_all(text, cover).into_owned()
 }
 
-/// How an output compares.
+/// Classifies how closely an output matches.
 fn verdict(example: &Example, status: i32, out: &str, err: &str) -> &'static str {
     if status == example.status && covered(out) == covered(&example.out) && covered(err) == covered(&example.err) {
         "equal"
@@ -115,11 +114,8 @@ fn verdict(example: &Example, status: i32, out: &str, err: &str) -> &'static str
 }
 
 #[test]
-#[allow(
-    clippy::disallowed_methods,
-    reason = "where the differences are written to is for whoever looks at them to say"
-)]
-fn each_example_is_printed_as_docker_prints_it() {
+#[allow(clippy::disallowed_methods, reason = "writes the differences to a file")]
+fn examples_match_the_docker_client() {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     let mut table = vec![String::new()];
     let mut differences = String::new();

@@ -1,4 +1,4 @@
-//! Somebody looks again and again, there and here; what was seen there must be seen here in the same order.
+//! Compares polled output: every recorded state must appear in the simulation, in the same order.
 
 use super::plain::Names;
 use super::play::out_of_scope;
@@ -8,20 +8,21 @@ use super::stage::Stage;
 use super::tally::{Tally, Verdict};
 use std::sync::Arc;
 
-/// What is over in a moment is seen, too: the next look comes with the next event, and after so many milliseconds at the latest.
+/// Polls repeat after each simulation event, so that brief states are seen. These are the maximum wait for an event and
+/// the time step, in milliseconds.
 const LATER: i64 = 3_000;
 const SOON: i64 = 20;
-/// How long before the end of a watch its last round began at the earliest.
+/// The longest time between the last recorded poll and the end of polling, in milliseconds.
 const ROUND: i64 = 300;
-/// By how much later than there something may be seen here before it is missed, while the watch goes on.
+/// How late a recorded state may appear before a search counts it as missing, in milliseconds.
 const LATE: i64 = 1_500;
 
-/// What was seen for a while: it said the same, but for the ages in it.
+/// Consecutive polls whose output differs only in ages.
 #[derive(Clone, Debug)]
 struct Sight {
-    /// When it was seen first.
+    /// The first output.
     said: Arc<Said>,
-    /// Each time.
+    /// The normalised output for each distinct set of ages.
     keys: Vec<Arc<Key>>,
 }
 
@@ -34,36 +35,36 @@ impl Sight {
         self.keys[0].reads(&other.keys[0])
     }
 
-    /// It is what was seen here at some time, ages included.
+    /// Whether `ours` includes this recorded state, with matching ages.
     fn is_in(&self, ours: &Self) -> bool {
         self.reads(ours) && ours.keys.iter().any(|key| self.keys[0].as_old(key))
     }
 }
 
-/// A watch, there and here.
+/// One period of polling, with its recorded and simulated states.
 #[derive(Clone, Debug)]
 pub struct Watch {
-    /// Hosts and lines.
+    /// The hosts and commands to poll.
     polled: Arc<[(String, String)]>,
-    /// What each of them printed there, when it was new.
+    /// The recorded outputs of each command, without repeats.
     rows: Arc<Vec<Vec<Row>>>,
     theirs: Arc<Vec<Vec<Sight>>>,
     seen: Vec<Vec<Arc<Sight>>>,
     arrived: Vec<bool>,
-    /// When it began there, and here, in milliseconds.
+    /// The start in milliseconds, on the recording's clock and on the simulation's.
     from: i64,
     begun: i64,
     length: i64,
-    /// Somebody looked until he saw something new, or for a fixed time.
+    /// Whether the recording polled until a change rather than for a fixed time.
     until_seen: bool,
-    /// As it was when the time was up.
+    /// The cluster at the recorded end of polling, restored if the final state never appears.
     in_time: Option<Box<Stage>>,
-    /// How many rows were to be seen by now, and how many of them were not.
+    /// The number of rows due so far, and how many of them are missing.
     due: (usize, usize),
 }
 
 impl Watch {
-    /// From this moment to that one, in the recording's milliseconds.
+    /// Starts polling. `from` and `until` are times of the recording, in milliseconds.
     pub fn new(
         polled: &[(String, String)],
         rows: &[&Row],
@@ -101,18 +102,18 @@ impl Watch {
         }
     }
 
-    /// How long it has lasted here, in milliseconds.
+    /// The simulated time spent polling, in milliseconds.
     pub fn passed(&self, stage: &Stage) -> i64 {
         stage.now() - self.begun
     }
 
-    /// Looks once, and waits until there may be something new. True: it has ended.
+    /// Polls each command once and waits for the next event. Returns whether polling is finished.
     pub fn round(&mut self, stage: &mut Stage, names: &Names) -> bool {
         for (place, (host, line)) in self.polled.iter().enumerate() {
             let sight = Sight::of(stage.run(host, None, &names.translate(line), 40_000));
             match self.seen[place].last_mut().filter(|last| last.reads(&sight)) {
                 Some(last) => {
-                    // As old as before: nothing new.
+                    // Store the output only if its ages changed.
                     if !last.keys.last().is_some_and(|key| key.has_ages_of(&sight.keys[0])) {
                         Arc::make_mut(last).keys.extend(sight.keys);
                     }
@@ -121,7 +122,7 @@ impl Watch {
             }
         }
         let passed = self.passed(stage);
-        // What was seen last there may have been seen before as well: it counts from about its time on.
+        // The final state may also occur earlier, so it counts only in the last 40 % of the period.
         if passed * 5 >= self.length * 3 {
             for (arrived, (theirs, seen)) in self.arrived.iter_mut().zip(self.theirs.iter().zip(&self.seen)) {
                 *arrived |= theirs.last().is_none_or(|last| seen.last().is_some_and(|seen| seen.reads(last)));
@@ -134,7 +135,7 @@ impl Watch {
             self.in_time = Some(Box::new(stage.clone()));
         }
         if passed > self.length * 3 / 2 + 15_000 {
-            // It is not to be seen here: what follows there follows at its time.
+            // Give up, and continue from the recorded end of polling.
             *stage = *self.in_time.take().expect("it has lasted longer than that");
             return true;
         }
@@ -145,7 +146,7 @@ impl Watch {
         false
     }
 
-    /// How many rows should have been seen by now and have not been.
+    /// The number of recorded states that are overdue.
     pub fn missing(&mut self, stage: &Stage) -> usize {
         let by = self.from + self.passed(stage) - LATE;
         let due: Vec<usize> = self.rows.iter().map(|rows| rows.partition_point(|row| row.at <= by)).collect();
@@ -160,7 +161,7 @@ impl Watch {
         self.due.1
     }
 
-    /// It has ended: each row's verdict.
+    /// Records a verdict for each recorded row.
     pub fn judge(&self, names: &mut Names, tally: &mut Tally) {
         for ((rows, theirs), ours) in self.rows.iter().zip(&*self.theirs).zip(&self.seen) {
             for (place, (row, common)) in rows.iter().zip(common(theirs, ours)).enumerate() {
@@ -182,13 +183,13 @@ impl Watch {
     }
 }
 
-/// The sequence of most rows that both have in common: for each of theirs the one of ours. Whoever looks rarely may see the same
-/// again where something else was in between, or what he saw before: one of ours stands for rows that follow each other.
+/// Aligns recorded and simulated states by their longest common subsequence. One simulated state may match several
+/// consecutive recorded rows. Returns the match for each recorded row.
 fn common<'a>(theirs: &[Sight], ours: &'a [Arc<Sight>]) -> Vec<Option<&'a Sight>> {
     let like: Vec<Vec<bool>> =
         theirs.iter().map(|theirs| ours.iter().map(|ours| theirs.is_in(ours)).collect()).collect();
     let mut most = vec![vec![0_usize; ours.len() + 1]; theirs.len() + 1];
-    // The same where this one of ours stands for the row before.
+    // The best score given that `ours[j]` already matched the previous row.
     let mut held = vec![vec![0_usize; ours.len() + 1]; theirs.len() + 1];
     for i in (0..theirs.len()).rev() {
         for j in (0..ours.len()).rev() {

@@ -1,5 +1,4 @@
-//! Recordings of real swarms, replayed: the same situation is built here, the same commands are run at the same moments
-//! of the story, and the tables are compared after replacing ids, names of nodes and ages by what they stand for.
+//! Replays a recorded worker failure and compares the task tables, ignoring IDs, slots and ages.
 
 use crate::support::lab::cells;
 use swarmlab::engine::{Duration, Time};
@@ -8,7 +7,7 @@ use swarmlab::session::{Session, Stop, TerminalId};
 use swarmlab::swarm::object::Role;
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-/// A lab whose hosts are named as in the recordings.
+/// A swarm with the hostnames of the recording.
 struct RecordedCluster {
     session: Session,
     terminal: TerminalId,
@@ -28,7 +27,7 @@ impl RecordedCluster {
         Self { session, terminal }
     }
 
-    /// Runs a line to its end; what it printed on stdout.
+    /// Runs a line that must leave stderr empty, and returns its stdout.
     fn run(&mut self, line: &str) -> String {
         self.session.type_lines(self.terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
         let limit = self.session.world().now() + Duration::from_secs(120);
@@ -68,8 +67,7 @@ fn recorded(text: &str) -> Vec<Recorded> {
     all
 }
 
-/// What a table says: its header, and its rows without ids, with the dead node told from the others, with states and
-/// without their ages, in an order that does not depend on which slot was where.
+/// Normalises a table: drops IDs and ages, labels nodes as dead or other, and sorts the rows.
 fn meaning(lines: &[String]) -> Vec<String> {
     let rows = cells(lines);
     let header = rows[0].clone();
@@ -96,10 +94,10 @@ fn meaning(lines: &[String]) -> Vec<String> {
     said
 }
 
-/// docker-29, topic 02: the worker is down after 10 to 16 s, the replacements wait in desired state Ready and run 5.4 s
-/// later, the old tasks stay Shutdown / Running, end as Failed when the daemon is back, and nothing moves.
+/// docker-29/02: the worker is Down after 10 to 16 s. Replacements wait in desired state Ready and run 5.4 s later. The
+/// old tasks show Shutdown / Running until the daemon returns, then Failed. No task moves back.
 #[test]
-fn a_killed_worker_is_told_as_it_was_recorded() {
+fn a_worker_failure_matches_the_recording() {
     let tables = recorded(WORKER_KILLED);
     for seed in 0..20 {
         let mut lab = RecordedCluster::of_hosts(seed, &["manager1", "manager2", "manager3"], &["worker1", "worker2"]);

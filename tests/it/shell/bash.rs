@@ -78,7 +78,7 @@ fn snippets_match_bash_under_exec_and_as_a_container_command() {
 }
 
 #[test]
-fn what_is_not_modelled_says_so_despite_redirection() {
+fn unsupported_features_are_reported_despite_redirection() {
     for script in [
         "tail -f f",
         "grep -P a",

@@ -4,7 +4,7 @@ use crate::support::transcript::Transcript;
 use swarmlab::engine::Duration;
 
 #[test]
-fn a_service_from_its_birth_to_its_end() {
+fn service_lifecycle() {
     let mut lab = Transcript::swarm(1, 2);
     lab.lines(
         "docker node ls
@@ -125,8 +125,9 @@ fn drain_and_active() {
     lab.keep("shell_drain");
 }
 
-/// Recording 03 and raft-and-security.md §4.2: two of three managers lose their power; the survivor led.
-/// Seed 1: with seed 0 a worker draws the dead manager five times running and is believed down itself, which may be.
+/// Two of three managers lose power and the leader survives (recording 03, raft-and-security.md §4.2). The seed is 1
+/// because with seed 0 a worker picks the dead manager five times in a row and is marked Down, which is valid but
+/// untypical.
 #[test]
 fn quorum_lost_and_regained() {
     let mut lab = Transcript::seeded(1, 3, 2);
@@ -142,7 +143,7 @@ fn quorum_lost_and_regained() {
          wait 7s
          docker node ls",
     );
-    // Between one and two election time-outs the leader finds out; the call after that hangs for its 20 s.
+    // The leader steps down after one to two election timeouts. The next call then hangs for 20 s.
     let mut good = 0;
     let (status, took, text) = loop {
         lab.line("wait 1s");
@@ -259,9 +260,9 @@ fn updates_and_rollbacks() {
     lab.keep("shell_updates");
 }
 
-/// What the shell itself does: pipes, substitution, lists, files, statuses.
+/// Pipes, substitution, lists, files and exit statuses.
 #[test]
-fn the_shell_around_docker() {
+fn shell_features_work_with_docker_commands() {
     let mut lab = Transcript::swarm(1, 1);
     lab.lines(
         "docker service create --name web --replicas 2 nginx | tail -1
@@ -284,9 +285,8 @@ fn the_shell_around_docker() {
     lab.keep("shell_around_docker");
 }
 
-/// An end-to-end session, typed as a user would type it.
 #[test]
-fn the_command_of_the_issue() {
+fn tasks_of_a_killed_worker_are_replaced() {
     let mut lab = Transcript::swarm(3, 3);
     lab.lines(
         "docker service create --name web --replicas 10 --detach nginx
@@ -297,5 +297,5 @@ fn the_command_of_the_issue() {
          docker service ps web
          docker node ls",
     );
-    lab.keep("shell_done_when_3");
+    lab.keep("shell_worker_powered_off");
 }
