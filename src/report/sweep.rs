@@ -22,7 +22,7 @@ pub(super) const FAULT_COLUMNS: [&str; 3] = ["random fault", "fired", "seeds"];
 pub struct Asked {
     /// The whole range.
     pub seeds: Seeds,
-    /// The part of it that is run here.
+    /// The shard of the range that this process runs.
     pub shard: Option<Shard>,
 }
 

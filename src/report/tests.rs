@@ -1,4 +1,4 @@
-//! The two forms of one report.
+//! Tests of the text and JSON reports of a run.
 
 use super::*;
 use crate::engine::Duration;

@@ -1,6 +1,6 @@
-//! The report for people.
+//! The text report of a run.
 //!
-//! Control characters, and those that turn the direction of writing, are written out. It follows docs/architecture.md §6.
+//! Control characters and bidirectional overrides are escaped. See docs/architecture.md §6.
 
 use super::story::Tone;
 use super::summary::{CheckResult, Summary};
@@ -10,7 +10,7 @@ use crate::engine::Duration;
 use crate::scenario::{Judgement, Measured};
 use nu_ansi_term::{Color, Style};
 
-/// A text whose control characters are written out, so that it cannot command a terminal. Line ends stay.
+/// Escapes control characters other than newlines, so that the text cannot inject terminal sequences.
 ///
 /// ```
 /// assert_eq!(swarmlab::report::escaped("a\u{1b}[31mb\r\n"), "a\\x1b[31mb\\r\n");
@@ -33,7 +33,7 @@ pub fn escaped(text: &str) -> String {
     out
 }
 
-/// Lines under a head: the first behind it, the others below the first.
+/// Escapes `text` and formats it with a hanging indent: the first line follows `head`, and the others align with it.
 pub(super) fn under(head: &str, text: &str) -> String {
     let indent = " ".repeat(head.chars().count());
     let mut out = String::new();
@@ -45,7 +45,7 @@ pub(super) fn under(head: &str, text: &str) -> String {
     out
 }
 
-/// A duration as Docker writes it, to a thousandth of a second above one and of a millisecond below.
+/// Formats a duration as Docker does, rounded to milliseconds from one second up and to microseconds below that.
 pub(super) fn rounded(duration: Duration) -> String {
     let unit = if duration.as_nanos() >= 1_000_000_000 { 1_000_000 } else { 1_000 };
     Duration::from_nanos((duration.as_nanos() + unit / 2) / unit * unit).to_string()

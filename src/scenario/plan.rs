@@ -44,21 +44,21 @@ pub(super) enum Origin {
     Setup,
 }
 
-/// Line numbers, from 1, in the order of the lists with the same names. Empty if the plan was not read from a file.
+/// One-based line numbers, parallel to the plan's lists of the same names. Empty if the plan was not read from a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SourceLines {
-    /// Of each `[[step]]`.
+    /// The line of each `[[step]]`.
     pub steps: Vec<usize>,
-    /// Of each `[[expect]]` without `sometimes`.
+    /// The line of each `[[expect]]` without `sometimes`.
     pub expectations: Vec<usize>,
-    /// Of each `[[output]]`.
+    /// The line of each `[[output]]`.
     pub outputs: Vec<usize>,
-    /// Of each `[[expect]]` with `sometimes`.
+    /// The line of each `[[expect]]` with `sometimes`.
     pub sometimes: Vec<usize>,
     /// By step: the line in the file of each line of its `run`.
     commands: Vec<Vec<usize>>,
-    /// Of `[policy]`, if it has a score.
+    /// The line of `[policy]`, if it has a score.
     pub(super) policy: Option<usize>,
 }
 

@@ -1,6 +1,6 @@
-//! Reading a TOML table key by key: types, spans, unknown keys with the nearest known one, and no stop at the first error.
+//! A typed TOML reader that collects all errors with their spans, and suggests corrections for unknown keys.
 //!
-//! It knows nothing of scenarios.
+//! It is independent of the scenario schema.
 
 use std::cell::{Cell, OnceCell, RefCell};
 
@@ -13,11 +13,11 @@ use crate::engine::limits::MAX_DURATION;
 use crate::engine::{Duration, ParseDurationError};
 use crate::observe::nearest;
 
-/// A file being read: its text and what is wrong with it so far.
+/// A source file and the problems found in it so far.
 pub(crate) struct File<'a> {
     pub(crate) source: &'a str,
     problems: RefCell<Vec<Problem>>,
-    /// Whether it is TOML at all; if not, only that is reported.
+    /// False if the TOML syntax is invalid, which suppresses all further problems.
     sound: Cell<bool>,
     /// Keys that are errors if the file is read as a `Scenario` instead of a `Plan`.
     pub(super) plan_only: RefCell<Vec<Problem>>,
@@ -28,7 +28,7 @@ pub(crate) struct File<'a> {
     pub(super) asked: RefCell<Vec<Vec<String>>>,
 }
 
-/// The bytes of a file.
+/// A byte range in a file.
 pub(crate) type Range = (usize, usize);
 
 impl<'a> File<'a> {
@@ -44,7 +44,7 @@ impl<'a> File<'a> {
         }
     }
 
-    /// Notes a problem. What follows from a file that is not TOML is not worth a word.
+    /// Records a problem, unless the file has TOML syntax errors, which would make it a follow-up error.
     pub(crate) fn problem(&self, problem: Problem) {
         if !self.sound.get() {
             return;
@@ -52,7 +52,7 @@ impl<'a> File<'a> {
         self.problems.borrow_mut().push(problem);
     }
 
-    /// The line of a position, from 1.
+    /// The one-based line number of a byte offset.
     pub(super) fn line_at(&self, position: usize) -> usize {
         let find = || self.source.match_indices('\n').map(|(at, _)| at).collect();
         1 + self.newlines.get_or_init(find).partition_point(|at| *at < position)
@@ -62,7 +62,7 @@ impl<'a> File<'a> {
         self.problems.into_inner()
     }
 
-    /// The whole file as a table; what can be read of it is, even if some of it is not TOML.
+    /// Parses the whole file, recovering from syntax errors where possible.
     pub(crate) fn table(&self) -> Spanned<DeTable<'a>> {
         self.table_up_to(self.source.len())
     }
@@ -85,7 +85,7 @@ impl<'a> File<'a> {
     }
 }
 
-/// What a value is, with its article.
+/// The type of a value, with its article, for error messages.
 fn noun(value: &DeValue) -> &'static str {
     match value {
         DeValue::String(_) => "a string",
@@ -98,7 +98,7 @@ fn noun(value: &DeValue) -> &'static str {
     }
 }
 
-/// Whether a text is a number and a unit, however large.
+/// Whether `text` has the syntax of a duration, even if it overflows.
 fn magnitude(text: &str) -> bool {
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
     digits > 0 && Duration::parse(&format!("1{}", &text[digits..])).is_ok()
@@ -108,13 +108,13 @@ fn range<T>(value: &Spanned<T>) -> Range {
     (value.span().start, value.span().end)
 }
 
-/// A table and the keys that have been asked for.
+/// A table that tracks which keys have been read.
 pub(crate) struct Table<'t, 'a> {
     file: &'t File<'a>,
     table: &'t DeTable<'a>,
-    /// Where it begins.
+    /// The table's position in the file.
     pub(crate) span: Range,
-    /// What it is called in messages: `[cluster]`.
+    /// The name used in messages, such as `[cluster]`.
     name: String,
     known: RefCell<Vec<String>>,
 }
@@ -124,7 +124,7 @@ impl<'t, 'a> Table<'t, 'a> {
         Self { file, table, span, name: name.into(), known: RefCell::default() }
     }
 
-    /// Reports every key that nobody asked for.
+    /// Reports every key that was not read as unknown.
     pub(crate) fn done(self) {
         let known = self.known.into_inner();
         #[cfg(test)]
@@ -151,14 +151,14 @@ impl<'t, 'a> Table<'t, 'a> {
         self.table.get(key)
     }
 
-    /// The keys that are written, in the order of the file.
+    /// The keys that are present, in file order.
     pub(crate) fn names(&self) -> Vec<String> {
         let mut names: Vec<_> = self.table.keys().map(|key| (range(key), key.get_ref().to_string())).collect();
         names.sort();
         names.into_iter().map(|(_, name)| name).collect()
     }
 
-    /// Whether a key is written, whatever its value.
+    /// Whether a key is present. This does not mark it as read.
     pub(crate) fn has(&self, key: &str) -> bool {
         self.table.contains_key(key)
     }
@@ -176,12 +176,12 @@ impl<'t, 'a> Table<'t, 'a> {
         self.file.line_at(self.span.0)
     }
 
-    /// Whether a key is written as a whole number.
+    /// Whether a key's value is an integer.
     pub(crate) fn is_number(&self, key: &str) -> bool {
         self.table.get(key).is_some_and(|value| matches!(value.get_ref(), DeValue::Integer(_)))
     }
 
-    /// Where the value of a key is written; the table's own place without it.
+    /// The span of a key's value, or of the table if the key is absent.
     pub(crate) fn span_of(&self, key: &str) -> Range {
         self.table.get(key).map_or(self.span, range)
     }
@@ -191,7 +191,7 @@ impl<'t, 'a> Table<'t, 'a> {
         self.file.problem(Problem::new(range(value), message).label(format!("expected {expected}")));
     }
 
-    /// Reports a key that must be there and is not.
+    /// Reports a missing required key.
     pub(crate) fn missing(&self, key: &str, example: &str) {
         let problem = Problem::new(self.span, format!("{} is missing the required key `{key}`", self.name));
         self.file.problem(problem.label("in this table").help(format!("add {example}")));
@@ -219,7 +219,7 @@ impl<'t, 'a> Table<'t, 'a> {
         }
     }
 
-    /// A whole number from `least` to `most`.
+    /// Reads an integer in `least..=most`.
     pub(crate) fn number(&self, key: &'static str, least: i64, most: i64) -> Option<i64> {
         let value = self.value(key)?;
         self.number_of(key, value, least, most)
@@ -241,7 +241,7 @@ impl<'t, 'a> Table<'t, 'a> {
         }
     }
 
-    /// A decimal number as an integer of its `places`-th decimals: `cpus = 1.5`.
+    /// Reads a decimal such as `cpus = 1.5` as a fixed-point integer with `places` decimal places.
     pub(crate) fn decimal(&self, key: &'static str, places: usize) -> Option<i64> {
         let value = self.value(key)?;
         let written = match value.get_ref() {
@@ -265,7 +265,7 @@ impl<'t, 'a> Table<'t, 'a> {
         number
     }
 
-    /// A duration that is not negative.
+    /// Reads a non-negative duration.
     pub(crate) fn duration(&self, key: &'static str) -> Option<(Duration, Range)> {
         let value = self.value(key)?;
         let at = range(value);
@@ -353,20 +353,20 @@ impl<'t, 'a> Table<'t, 'a> {
         tables
     }
 
-    /// The keys and values of a table whose keys are free.
+    /// The entries of a table with arbitrary keys.
     pub(crate) fn entries(&self, key: &'static str) -> Vec<(String, Range, &'t Spanned<DeValue<'a>>)> {
         let Some(value) = self.value(key) else { return Vec::new() };
         let DeValue::Table(table) = value.get_ref() else {
             self.wrong(key, value, "a table");
             return Vec::new();
         };
-        // In the order of the file, not of the alphabet.
+        // Use file order rather than alphabetical order.
         let mut entries: Vec<_> = table.iter().map(|(name, value)| (name.to_string(), range(name), value)).collect();
         entries.sort_by_key(|(_, at, _)| *at);
         entries
     }
 
-    /// A table of texts, such as labels.
+    /// Reads a table of strings, such as labels.
     pub(crate) fn texts(&self, key: &'static str) -> Vec<(String, Placed)> {
         let mut texts = Vec::new();
         for (name, _, value) in self.entries(key) {
@@ -378,7 +378,7 @@ impl<'t, 'a> Table<'t, 'a> {
         texts
     }
 
-    /// A list of texts; one alone counts as a list of one.
+    /// Reads a list of strings. A single string counts as a list of one.
     pub(crate) fn list_of_texts(&self, key: &'static str) -> Vec<Placed> {
         let Some(value) = self.value(key) else { return Vec::new() };
         let placed = |value: &Spanned<DeValue<'a>>| match value.get_ref() {
@@ -394,7 +394,7 @@ impl<'t, 'a> Table<'t, 'a> {
         }
     }
 
-    /// A list of whole numbers from `least` to `most`.
+    /// Reads a list of integers in `least..=most`.
     pub(crate) fn list_of_numbers(&self, key: &'static str, least: i64, most: i64) -> Option<Vec<i64>> {
         let value = self.value(key)?;
         match value.get_ref() {

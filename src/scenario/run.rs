@@ -1,6 +1,6 @@
-//! Running a scenario: its steps typed at their times, its expectations judged at every instant.
+//! Runs a scenario: executes its steps at their times and evaluates its expectations at every instant.
 //!
-//! It tells nothing and prints nothing: what happened is in the world's trace, what came of it is in [`Run`].
+//! This module prints nothing. Events are in the world's trace, and results in [`Run`].
 
 mod audit;
 mod execution;
@@ -19,18 +19,18 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How a run is to be done; what comes out is the same whatever is chosen here but the seed.
+/// Options for a run. Of the normal options, only the seed affects the result.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// Instead of the scenario's own.
+    /// Overrides the scenario's seed.
     pub seed: Option<u64>,
-    /// Which event queue.
+    /// The event queue implementation.
     pub queue: QueueKind,
-    /// Keep the trace.
+    /// Whether to record a trace.
     pub trace: bool,
-    /// Records of the trace that are kept whole.
+    /// The number of recent trace records that are kept in full.
     pub trace_window: usize,
-    /// Deliberate faults in the model.
+    /// Bugs injected into the model for mutation testing.
     #[cfg(any(test, feature = "mutants"))]
     pub mutants: crate::swarm::world::Mutants,
 }
@@ -49,30 +49,30 @@ impl Default for Options {
 }
 
 impl Options {
-    /// For one seed of a sweep. Nobody reads its trace, and the run is the same without one.
+    /// The options for one seed of a sweep. The trace is disabled, which does not change the run.
     pub(super) fn of_sweep(seed: u64) -> Self {
         Self { seed: Some(seed), trace: false, ..Self::default() }
     }
 }
 
-/// A run that has ended.
+/// A finished run.
 #[derive(Clone, Debug)]
 pub struct Run {
     /// The seed that was used.
     pub seed: u64,
-    /// The session as it stands at the end.
+    /// The final session.
     pub session: Session,
-    /// What each step printed, in order of printing, with the time and the terminal.
+    /// The output of the steps, in the order in which it was printed.
     pub printed: Vec<Printed>,
-    /// Lines that a step typed again, and when, with nothing new to see: they printed what they had printed before.
+    /// The time and text of each repeated step whose output was the same as on its previous run.
     pub quiet: Vec<(Time, Arc<str>)>,
-    /// How each expectation ended, in the file's order.
+    /// The outcome of each expectation, in file order.
     pub judgements: Vec<Judgement>,
-    /// What came of each measure, in the order of [`Scenario::measures`].
+    /// The result of each of [`Scenario::measures`].
     pub measured: Vec<Measured>,
-    /// Faults of each output check, in the file's order.
+    /// The mismatches of each output check, in file order.
     pub outputs: Vec<Vec<String>>,
-    /// The model broke one of its promises, or a limit was reached.
+    /// The invariant violation or limit that stopped the run early.
     pub broken: Option<String>,
 }
 
@@ -115,20 +115,20 @@ pub struct Observations {
     pub(crate) warnings: Option<Vec<Warning>>,
 }
 
-/// Something that a step printed.
+/// A chunk of a step's output.
 #[derive(Clone, Debug)]
 pub struct Printed {
-    /// When.
+    /// When it was printed.
     pub at: Time,
-    /// Which step, from 0; those of chaos come behind the file's.
+    /// The step's zero-based index. Chaos steps follow the file's.
     pub step: usize,
-    /// What.
+    /// The output.
     pub chunk: Chunk,
-    /// A step that is typed again and again printed all this the time before, too.
+    /// Whether this run of a repeating step printed the same as its previous run.
     pub again: bool,
 }
 
-/// The data centre that a scenario describes.
+/// The cluster configuration that a scenario describes.
 pub fn data_centre(scenario: &Scenario, options: &Options) -> DataCentre {
     let mut centre = DataCentre::of(options.seed.unwrap_or(scenario.seed), hosts(scenario));
     let network = &scenario.cluster.network;
@@ -197,7 +197,7 @@ fn hosts(scenario: &Scenario) -> Vec<HostSpec> {
 
 pub use super::built_in_images;
 
-/// Everything that is typed in a run with this seed, and when: the steps of the file, then the lines that chaos draws.
+/// The steps of a run with this seed: the file's, then the commands drawn by `[chaos]`.
 pub fn typed(scenario: &Scenario, centre: &DataCentre) -> Vec<Step> {
     let plan = Plan::from(scenario.clone());
     plan.schedule_in(centre, &plan.faults_in(centre)).into_iter().map(|(_, step)| step).collect()
@@ -214,7 +214,7 @@ mod tests {
     use crate::engine::Duration;
     use crate::observe::{Observed, Root, View};
 
-    /// Conditions are judged again only when a stamp moves: so it must, whenever what it stands for has changed.
+    /// Conditions are re-evaluated only when a stamp changes, so it must change whenever its view does.
     #[test]
     fn a_stamp_moves_whenever_its_picture_does() {
         let mut centre = DataCentre::swarm(5, 3, 3);

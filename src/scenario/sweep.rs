@@ -17,20 +17,21 @@ use crate::engine::{Duration, Time};
 use crate::session::MODEL;
 use sha2::{Digest, Sha256};
 
-/// Seeds from the first to the last, both included.
+/// An inclusive range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seeds {
-    /// The first.
+    /// The first seed.
     pub first: u64,
-    /// The last.
+    /// The last seed.
     pub last: u64,
 }
 
 impl Seeds {
-    /// Reads `1..200`, `1..=200` (the same: the last is included), or one seed.
+    /// Parses `1..200`, `1..=200` (both include 200), or a single seed.
     ///
     /// # Errors
-    /// What is wrong, in a sentence with an example.
+    ///
+    /// The range is malformed, reversed or too large.
     pub fn parse(text: &str) -> Result<Self, String> {
         let number = |text: &str| {
             text.trim().parse::<u64>().map_err(|_| format!("invalid seed {text:?}; use a range such as 1..200"))
@@ -48,7 +49,7 @@ impl Seeds {
         Ok(Self { first, last })
     }
 
-    /// How many there are.
+    /// The number of seeds.
     pub fn count(self) -> u64 {
         self.last - self.first + 1
     }
@@ -76,20 +77,21 @@ pub(crate) fn digest_of(plan: &Plan) -> String {
     digest(&[&document, &schedule].into_iter().chain(plan.files.values()).map(String::as_str).collect::<Vec<_>>())
 }
 
-/// One of several machines that share a sweep: the I-th of N takes every N-th seed.
+/// One part of a distributed sweep: shard I of N runs every N-th seed, starting with the I-th.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shard {
-    /// Which, from 1.
+    /// The one-based shard number.
     pub index: u64,
-    /// Of how many.
+    /// The total number of shards.
     pub count: u64,
 }
 
 impl Shard {
-    /// Reads `2/4`.
+    /// Parses a shard such as `2/4`.
     ///
     /// # Errors
-    /// What is wrong, in a sentence with an example.
+    ///
+    /// The text is not `I/N` with I between 1 and N.
     pub fn parse(text: &str) -> Result<Self, String> {
         let read = || {
             let (index, count) = text.split_once('/')?;
@@ -99,7 +101,7 @@ impl Shard {
         read().ok_or_else(|| format!("invalid shard {text:?}; use 1/4 for the first of four shards, up to 4/4"))
     }
 
-    /// Its seeds.
+    /// The seeds of the range that belong to this shard.
     pub fn seeds(self, seeds: Seeds) -> Vec<u64> {
         (seeds.first..=seeds.last).filter(|seed| (seed - seeds.first) % self.count == self.index - 1).collect()
     }
@@ -108,26 +110,26 @@ impl Shard {
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Ending {
-    /// Everything expected held.
+    /// Every check passed.
     Held,
-    /// Something expected did not.
+    /// A check failed.
     Failed,
-    /// Something could not be decided, and nothing failed.
+    /// No check failed, but at least one was inconclusive.
     Unknown,
-    /// The model broke one of its promises.
+    /// A model invariant was violated.
     Broken,
-    /// It came to a limit of the engine.
+    /// The run hit a limit of the engine.
     LimitReached,
-    /// The model panicked: a bug of ours.
+    /// The simulator panicked, which is a bug.
     Panicked,
 }
 
 impl Ending {
-    /// All of them, in the order in which they are told.
+    /// All endings, in report order.
     pub const ALL: [Self; 6] =
         [Self::Held, Self::Failed, Self::Unknown, Self::Broken, Self::LimitReached, Self::Panicked];
 
-    /// Its words.
+    /// The name used in reports and JSON.
     pub fn words(self) -> &'static str {
         match self {
             Self::Held => "held",
@@ -139,35 +141,35 @@ impl Ending {
         }
     }
 
-    /// Whether it is a failure: neither held nor undecided.
+    /// Whether the run failed, as opposed to passing or being inconclusive.
     pub fn is_failure(self) -> bool {
         !matches!(self, Self::Held | Self::Unknown)
     }
 }
 
-/// One thing that was wrong with a run, or that could not be decided.
+/// A failed or inconclusive check of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// Which expectation, or what else.
+    /// The name of the check, or the reason why the run stopped.
     pub name: String,
-    /// When, if that is known.
+    /// The time of the failure, if known.
     pub at: Option<Time>,
-    /// The values seen, or why it could not be decided.
+    /// The observed values, or why the check was inconclusive.
     pub explanation: String,
 }
 
-/// What is kept of one run.
+/// The retained result of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SeedResult {
-    /// Its seed.
+    /// The seed.
     pub seed: u64,
-    /// How it ended.
+    /// The verdict.
     pub ending: Ending,
-    /// What was wrong: failures only where something failed, else what could not be decided.
+    /// The failed checks, or the inconclusive ones if none failed.
     pub faults: Vec<Fault>,
-    /// What came of each measure, in the scenario's order; nothing after a panic.
+    /// The result of each measure, in the scenario's order; empty after a panic.
     pub measured: Vec<Measured>,
-    /// The run's fingerprint; none after a panic.
+    /// The run's fingerprint; `None` after a panic.
     pub fingerprint: Option<String>,
 }
 
@@ -177,53 +179,53 @@ impl SeedResult {
         Self::told(scenario, &run(scenario, &Options::of_sweep(seed)))
     }
 
-    /// What is kept of a run.
+    /// Summarises a finished run.
     pub fn told(scenario: &Scenario, run: &Run) -> Self {
         Trial::of_run(scenario, run).into_result()
     }
 
-    /// A run in which the model panicked with these words.
+    /// The result of a run that panicked with this message.
     pub fn panicked(seed: u64, words: String) -> Self {
         let fault = Fault { name: "the model panicked; please report this".into(), at: None, explanation: words };
         Self { seed, ending: Ending::Panicked, faults: vec![fault], measured: Vec::new(), fingerprint: None }
     }
 }
 
-/// The runs of one scenario, together.
+/// The results of one scenario over many seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sweep {
-    /// In the order of seeds.
+    /// Sorted by seed.
     results: Vec<SeedResult>,
 }
 
 impl Sweep {
-    /// Takes one more; they may come in any order.
+    /// Adds a result. The order of calls does not matter.
     pub fn add(&mut self, result: SeedResult) {
         let place = self.results.partition_point(|other| other.seed < result.seed);
         self.results.insert(place, result);
     }
 
-    /// The results in the order of seeds.
+    /// The results, sorted by seed.
     pub fn results(&self) -> &[SeedResult] {
         &self.results
     }
 
-    /// How many ended so.
+    /// The number of runs with this ending.
     pub fn count(&self, ending: Ending) -> usize {
         self.results.iter().filter(|result| result.ending == ending).count()
     }
 
-    /// Those that failed, the lowest seed first.
+    /// The failed runs, lowest seed first.
     pub fn failing(&self) -> impl Iterator<Item = &SeedResult> {
         self.results.iter().filter(|result| result.ending.is_failure())
     }
 
-    /// Those that could not be decided, the lowest seed first.
+    /// The inconclusive runs, lowest seed first.
     pub fn unknown(&self) -> impl Iterator<Item = &SeedResult> {
         self.results.iter().filter(|result| result.ending == Ending::Unknown)
     }
 
-    /// The exit status that says how it went: 0 all held, 1 something failed, 3 something could not be decided.
+    /// 0 if every run passed, 1 if any failed, otherwise 3 (inconclusive).
     pub fn exit_status(&self) -> u8 {
         match (self.failing().next(), self.unknown().next()) {
             (Some(_), _) => 1,
@@ -232,7 +234,7 @@ impl Sweep {
         }
     }
 
-    /// How a measure (from 0, in the scenario's order) is distributed.
+    /// The distribution of the measure with this index in the scenario.
     pub fn distribution(&self, measure: usize) -> Distribution {
         Distribution::of(self.results.iter().filter_map(|result| result.measured.get(measure)))
     }

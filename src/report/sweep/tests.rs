@@ -1,4 +1,4 @@
-//! The two forms of one sweep.
+//! Snapshot tests of the text and JSON reports of a sweep.
 
 use super::*;
 use crate::engine::{Duration, Time};

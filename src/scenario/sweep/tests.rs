@@ -1,4 +1,4 @@
-//! Ranges and shares of seeds, and results merged in any order.
+//! Tests of seed ranges, shards and order-independent aggregation.
 
 use super::*;
 use proptest::prelude::*;
