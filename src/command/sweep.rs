@@ -26,7 +26,7 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
     for plan in &plans {
         let mut summary =
             run_seeds(plan, args, &workers, &mut journal).map_err(|problem| complain_line!("{problem}")).ok()?;
-        // A panic here loses only the explanation.
+        // If explaining a failure panics, report the results without the explanation.
         let _ = catch_panic(|| summary.explain(plan));
         if let Some(folder) = &args.test.out {
             let (all, own) = (args.seeds.first..=args.seeds.last, args.seeds.of_shard(args.shard));

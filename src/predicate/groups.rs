@@ -181,7 +181,7 @@ impl Groups {
 pub(super) struct Index {
     aggregates: Arc<[Aggregate]>,
     groups: Vec<Groups>,
-    /// Each with whether its last poll succeeded.
+    /// The change feed of each list, and whether its last poll succeeded.
     feeds: Vec<(Root, Feed, bool)>,
 }
 

@@ -14,15 +14,15 @@ pub(super) struct Vacuity<'a> {
 }
 
 impl Vacuity<'_> {
-    /// Why `node`, which evaluates to `value`, does so only for lack of data.
+    /// Returns the reason if `node` evaluates to `value` only because data is missing.
     pub(super) fn of(&mut self, node: &Node, value: bool) -> Option<String> {
         match &node.kind {
             Kind::Not(inner) => self.of(inner, !value),
-            // Both sides were needed, so both must rest on data.
+            // Both operands determine the result, so it is vacuous if either is.
             Kind::And(a, b) | Kind::Or(a, b) if value == matches!(node.kind, Kind::And(..)) => {
                 self.of(a, value).or_else(|| self.of(b, value))
             }
-            // One side is enough.
+            // One operand suffices, so the result is vacuous only if every deciding operand is.
             Kind::And(a, b) | Kind::Or(a, b) => {
                 let mut reason = None;
                 for side in [a, b] {
@@ -65,7 +65,7 @@ impl Vacuity<'_> {
         reason
     }
 
-    /// Looks for a statistic of no requests, or a count of nothing, among the operands of a comparison.
+    /// Looks among a comparison's operands for a statistic over zero requests, or a count over an empty list.
     fn of_operands(&mut self, node: &Node) -> Option<String> {
         match &node.kind {
             Kind::Field(of, field) if matches!(of.kind, Kind::Call(Function::Requests, _)) => {
@@ -78,7 +78,7 @@ impl Vacuity<'_> {
                     list = over;
                 }
                 let searches = matches!(list.kind, Kind::Root(_)) && !std::ptr::eq(list, &args[0]);
-                // The first test is indexed, and spares a scan of a list that has matches.
+                // The first test uses the index, which avoids scanning a list that has matches.
                 let empty =
                     searches && self.machine.ranges_over_nothing(node) && self.machine.elements(list).is_empty();
                 empty.then(|| self.is_empty(list))

@@ -102,7 +102,7 @@ fn warnings(comparison: &Comparison) -> WarningReport<'_> {
     WarningReport::new(warnings, &comparison.file, runs, comparison.strict)
 }
 
-/// The warnings alone, as the text report ends with them; empty if there are none.
+/// The warnings section of the text report, or an empty string.
 pub fn warnings_text(comparison: &Comparison) -> String {
     warnings(comparison).to_text()
 }

@@ -12,7 +12,7 @@ use crate::swarm::world::record::What;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// Services that get a lane of their own. The tasks of later ones share a lane.
+/// The number of services that get their own lane. The rest share one.
 const SERVICE_LANES: usize = 6;
 /// Containers and requests are counted at most this often per run, because a count takes linear time.
 const TASK_SAMPLES: i64 = 1_000;
