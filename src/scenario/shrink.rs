@@ -29,9 +29,9 @@ pub struct Size {
     pub faults: usize,
     /// All steps, including faults and recoveries.
     pub steps: usize,
-    /// Hosts.
+    /// Number of hosts.
     pub hosts: usize,
-    /// Virtual time.
+    /// Duration in virtual time.
     pub duration: Duration,
 }
 
@@ -49,7 +49,7 @@ pub struct Shrunk {
     pub before: Size,
     /// The size of the result.
     pub after: Size,
-    /// Simulations that the search took.
+    /// Number of simulations that the search ran.
     pub runs: usize,
     /// False if the search was cancelled or reached [`MAX_RUNS`].
     pub complete: bool,
@@ -66,7 +66,8 @@ impl fmt::Display for Shrunk {
 /// Shrinks the first failure of a run. `plan` must have been parsed from text. `cancelled` is polled between simulations.
 ///
 /// # Errors
-/// The run does not fail, or its failure cannot be reproduced with explicit steps.
+///
+/// Fails if the run passes, or if its failure cannot be reproduced with explicit steps.
 pub fn shrink(plan: &Plan, options: &Options, cancelled: &dyn Fn() -> bool) -> Result<Shrunk, String> {
     let outcome = plan.run(&Options { trace: false, ..options.clone() });
     let trial = Trial::of(plan, &outcome);

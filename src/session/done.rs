@@ -1,6 +1,6 @@
-//! What was typed at the terminals of a session and how each command ended: a lesson asks whether somebody has looked.
+//! The log of completed commands, which lessons query to check what the student has run.
 //!
-//! It is a part of the session, so that taking an input back takes this back as well. It is not a part of the world.
+//! It belongs to the session rather than the world, and is rolled back when an input is undone.
 
 use super::{Entry, Input, Session, TerminalId};
 use crate::docker;
@@ -9,28 +9,28 @@ use crate::net::HostId;
 use crate::shell::{Transcript, lossy};
 use std::sync::Arc;
 
-/// So many commands are remembered at most; the older half is forgotten then.
+/// Maximum number of commands in the log. Beyond it, the older half is dropped.
 const MOST: usize = 2_000;
 
-/// So many bytes of what a command printed at most: the last ones.
+/// Maximum number of output bytes kept per command. The end of the output is kept.
 const MOST_TEXT: usize = 16 << 10;
 
-/// A command and how it ended.
+/// A command with its exit status and output.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Done {
-    /// The terminal at which it was typed.
+    /// The terminal in which the command was typed.
     pub terminal: TerminalId,
-    /// The host on which it ran.
+    /// The host on which the command ran.
     pub host: Arc<str>,
-    /// Its words, after the shell has made of them what they are: variables are gone, and so is `sudo`.
+    /// The arguments after shell expansion, without `sudo`.
     pub words: Vec<String>,
-    /// Its exit status; 130 after Ctrl-C.
+    /// The exit status, which is 130 after Ctrl-C.
     pub status: i32,
-    /// What it printed to both streams; of much, the end.
+    /// Combined stdout and stderr. Long output is truncated at the start.
     pub text: String,
-    /// A daemon has done something for it, even if it failed as a whole.
+    /// Whether a daemon made a change for the command, even if the command failed.
     pub changed: bool,
-    /// The line in which it stands, by its number among the inputs.
+    /// The index of the input line that contains the command.
     pub(super) input: usize,
     /// The messages that `text` was rendered from.
     messages: Vec<Arc<Text>>,
@@ -57,13 +57,13 @@ impl Done {
         }
     }
 
-    /// Whether it ended as it should: what only shows something is ended by Ctrl-C.
+    /// Whether the command succeeded. Ctrl-C counts as success, because it is how commands that follow output end.
     pub fn is_well(&self) -> bool {
         matches!(self.status, 0 | 130)
     }
 
-    /// Whether it is the command that these words name: the same program and command, and the other words in the same order,
-    /// whatever stands between them.
+    /// Whether the command matches `words`: the same program and subcommand, with the remaining words in the same order
+    /// but not necessarily adjacent.
     pub fn is(&self, words: &str) -> bool {
         let wanted = split(words.split_whitespace());
         let own = split(self.words.iter().map(String::as_str));
@@ -87,7 +87,7 @@ impl Done {
     }
 }
 
-/// The words, with `--flag=value` as two and an address without what nobody types: its `http://` and the slash at its end.
+/// Normalises words for matching: splits `--flag=value`, and strips `http://` and trailing slashes.
 fn split<'a>(words: impl Iterator<Item = &'a str>) -> Vec<String> {
     let parts = words.flat_map(|word| match word.split_once('=') {
         Some((flag, value)) if flag.starts_with("--") => vec![flag, value],
@@ -96,31 +96,31 @@ fn split<'a>(words: impl Iterator<Item = &'a str>) -> Vec<String> {
     parts.map(|word| word.trim_start_matches("http://").trim_end_matches('/').to_owned()).collect()
 }
 
-/// The commands that have ended, oldest first.
+/// Completed commands, oldest first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Log {
     commands: Arc<Vec<Arc<Done>>>,
-    /// How many were forgotten.
+    /// Number of commands dropped from the front.
     forgotten: usize,
 }
 
 impl Session {
-    /// How many commands have ended so far.
+    /// The number of commands completed so far.
     pub fn done(&self) -> usize {
         self.done.forgotten + self.done.commands.len()
     }
 
-    /// The commands that have ended since there were so many.
+    /// The commands completed after the first `count`.
     pub fn done_since(&self, count: usize) -> &[Arc<Done>] {
         &self.done.commands[count.saturating_sub(self.done.forgotten).min(self.done.commands.len())..]
     }
 
-    /// Whether a terminal sends requests now, as visitors do.
+    /// Whether a terminal is running `load`.
     pub fn is_loading(&self, id: TerminalId) -> bool {
         self.terminal(id).running.as_ref().is_some_and(|own| own.words.first().is_some_and(|word| word == "load"))
     }
 
-    /// A command begins.
+    /// Records the start of a command.
     pub(super) fn note_begun(&mut self, id: TerminalId, words: Vec<String>) {
         let running = self.new_entry(id, self.terminals[id.0].host, words);
         self.terminals[id.0].running = Some(Box::new(running));
@@ -154,14 +154,15 @@ impl Session {
         Done { terminal: id, host, words, input, ..Done::default() }
     }
 
-    /// Whether all commands of a typed line have ended and done nothing: each failed, and no daemon has done anything for it.
+    /// Whether an input line had no effect: all its commands have finished and failed, and no daemon made a change for
+    /// them.
     pub(crate) fn was_in_vain(&self, input: usize) -> bool {
         let runs = self.terminals.iter().filter_map(|terminal| terminal.running.as_ref()).any(|own| own.input == input);
         let mut own = self.done.commands.iter().filter(|done| done.input == input).peekable();
         !runs && own.peek().is_some() && own.all(|done| !done.is_well() && !done.changed)
     }
 
-    /// What ran at a terminal has ended, if anything did.
+    /// Logs the completion of the terminal's running command, if there is one.
     pub(super) fn note_done(&mut self, id: TerminalId) {
         let terminal = &mut self.terminals[id.0];
         let Some(mut done) = terminal.running.take() else { return };

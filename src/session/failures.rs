@@ -4,7 +4,7 @@ use super::terminal::Process;
 use super::{Done, Session, TerminalId};
 use crate::shell;
 
-/// Maximum number of failures that wait to be taken.
+/// Maximum number of failures that are buffered.
 const MAX_PENDING: usize = 1_000;
 /// How far back the command log is searched for the output of a failed command.
 const SEARCH_DEPTH: usize = 64;
@@ -17,7 +17,7 @@ pub(crate) struct FailedCommand {
     /// See [`shell::Failure::offset`].
     pub(crate) offset: usize,
     pub(crate) status: i32,
-    /// What it printed, as far as that is known.
+    /// The command's output, if known.
     pub(crate) output: String,
 }
 

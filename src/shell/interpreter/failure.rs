@@ -1,4 +1,4 @@
-//! Tells the owner about commands that fail without the script handling it.
+//! Reports command failures that the script does not handle to the shell's host.
 //!
 //! This is stricter than `set -e`, which misses a failure to the left of `&&` or `|`.
 
