@@ -1,5 +1,4 @@
-//! The lessons: all that are shipped can be given, a learner is led through one, leaves it and comes back, and what is handed in is
-//! worth what was done.
+//! Lessons: the bundled solutions work, sessions can be resumed, and grades match what was done.
 
 mod authoring;
 mod dialogue;
@@ -50,16 +49,16 @@ fn course() -> Course {
 }
 
 fn node_failure(course: &Course) -> Arc<Lesson> {
-    course.find("node-failure").and_then(|(_, entry)| entry.lesson.clone()).expect("it is the pattern of all others")
+    course.find("node-failure").and_then(|(_, entry)| entry.lesson.clone()).expect("the lesson loads")
 }
 
 fn teller(course: &Course, language: Language, seed: Option<u64>) -> (Timeline, Teller) {
-    let (place, entry) = course.find("node-failure").expect("it is there");
-    let (timeline, guide) = Guide::open(&node_failure(course), seed, None).expect("it begins");
+    let (place, entry) = course.find("node-failure").expect("the item exists");
+    let (timeline, guide) = Guide::open(&node_failure(course), seed, None).expect("the lesson opens");
     (timeline, Teller::new(guide, entry.words[&language].clone(), language, place + 1))
 }
 
-/// Types a line as somebody in plain mode does. What the lesson says to it.
+/// Enters a line in plain mode and returns the lesson's response.
 fn say(timeline: &mut Timeline, teller: &mut Teller, line: &str) -> String {
     if let Heard::Told(told) = teller.hear(timeline, line) {
         return told;
@@ -72,7 +71,7 @@ fn say(timeline: &mut Timeline, teller: &mut Teller, line: &str) -> String {
     teller.after(timeline)
 }
 
-/// Lines that lead through the first steps: what is expected, the fault, the look.
+/// Input that completes the first steps of the node failure lesson.
 const WAY: [&str; 15] = [
     "",
     "docker service ps web",
@@ -92,7 +91,7 @@ const WAY: [&str; 15] = [
 ];
 
 #[test]
-fn every_lesson_can_be_given() {
+fn every_bundled_solution_passes_its_checks() {
     let (course, sources) = (course(), sources());
     for entry in crate::support::sample(&course.lessons, 8) {
         let Some(lesson) = &entry.lesson else { continue };
@@ -105,7 +104,7 @@ fn every_lesson_can_be_given() {
 }
 
 #[test]
-fn a_lesson_line_by_line() {
+fn plain_mode_transcript_in_each_language() {
     let course = course();
     for language in Language::ALL {
         let (mut timeline, mut teller) = teller(&course, language, None);
@@ -119,7 +118,7 @@ fn a_lesson_line_by_line() {
 }
 
 #[test]
-fn a_learner_goes_back_and_begins_again() {
+fn again_and_undo_restart_a_step() {
     let course = course();
     let (mut timeline, mut teller) = teller(&course, Language::En, None);
     for line in &WAY[..8] {
@@ -131,13 +130,13 @@ fn a_learner_goes_back_and_begins_again() {
     say(&mut timeline, &mut teller, "wait 5m; docker service ls");
     assert_eq!(teller.guide.flow.phase(), Phase::Works);
     say(&mut timeline, &mut teller, "again");
-    assert_eq!(teller.guide.flow.record().map(|record| record.hints), Some(1), "a hint that was read stays read");
+    assert_eq!(teller.guide.flow.record().map(|record| record.hints), Some(1), "used hints still count");
     let told = say(&mut timeline, &mut teller, "wait 30s; docker service ls");
     assert_eq!(teller.guide.flow.phase(), Phase::Done, "{told}");
-    // What is taken back is taken back for the lesson, too.
+    // Undo also reverts the lesson's progress.
     say(&mut timeline, &mut teller, "undo");
     assert!(teller.guide.flow.records[1].done.is_none());
-    assert_eq!(teller.guide.flow.phase(), Phase::Ready, "the fault was taken back, and is released again");
+    assert_eq!(teller.guide.flow.phase(), Phase::Ready, "undo reverted the fault");
     say(&mut timeline, &mut teller, "");
     say(&mut timeline, &mut teller, "wait 30s; docker service ls");
     assert_eq!(teller.guide.flow.phase(), Phase::Done);
@@ -146,7 +145,7 @@ fn a_learner_goes_back_and_begins_again() {
 }
 
 #[test]
-fn the_other_keyboard_is_understood() {
+fn input_in_the_russian_keyboard_layout_is_recognised() {
     let course = course();
     let (mut timeline, mut teller) = teller(&course, Language::Ru, None);
     say(&mut timeline, &mut teller, "");
@@ -154,9 +153,10 @@ fn the_other_keyboard_is_understood() {
     assert!(say(&mut timeline, &mut teller, "рште").starts_with("Подсказка 1"));
 }
 
-/// Does a whole lesson as its file says, with or without looking at solutions. How far it came is its recording.
+/// Plays the solutions of the first `steps` steps and returns the recording. If `assisted`, each solution is revealed
+/// first.
 fn worked(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool) -> Recording {
-    let (mut timeline, mut guide) = Guide::open(lesson, seed, None).expect("it begins");
+    let (mut timeline, mut guide) = Guide::open(lesson, seed, None).expect("the lesson opens");
     for step in lesson.steps.iter().take(steps) {
         guide.next(&mut timeline);
         while let Phase::Asks(_) = guide.flow.phase() {
@@ -170,7 +170,7 @@ fn worked(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool)
         for line in &lines {
             let text = guide.text(&timeline, line);
             let learner = guide.learner;
-            guide.enter(&mut timeline, learner, &text).expect("it is a line");
+            guide.enter(&mut timeline, learner, &text).expect("the line parses");
             let until = timeline.now() + Duration::from_minutes(30);
             guide.run_terminal(&mut timeline, learner, until);
         }
@@ -185,7 +185,7 @@ fn worked(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool)
 }
 
 #[test]
-fn a_recording_is_worth_what_was_done() {
+fn grades_reflect_completed_steps_and_reject_forgeries() {
     let course = course();
     let lesson = node_failure(&course);
     let graded = |text: &str| grade(&course, "ann", text, false);
@@ -198,7 +198,7 @@ fn a_recording_is_worth_what_was_done() {
     let helped = graded(&helped.to_text());
     assert!(helped.outcome == Outcome::Passed && helped.points < good.points, "{helped:?}");
 
-    // Edited by hand: a step that is said to be done, a fault that never came, another cluster, another beginning, an end cut off.
+    // Edited, truncated and mislabelled recordings earn no points.
     let text = whole.to_text();
     let mut forged: Vec<(&str, String)> = vec![
         ("no fault", text.replace("kill w2", "note w2")),
@@ -221,7 +221,7 @@ fn a_recording_is_worth_what_was_done() {
 }
 
 #[test]
-fn everybody_has_a_seed_of_their_own() {
+fn a_personal_seed_ties_a_recording_to_its_student() {
     let course = course();
     let lesson = node_failure(&course);
     let seed = own_seed("ann", &lesson.id);
@@ -231,7 +231,7 @@ fn everybody_has_a_seed_of_their_own() {
 }
 
 #[test]
-fn a_class_is_told() {
+fn class_reports_in_every_format() {
     let course = course();
     let lesson = node_failure(&course);
     let recordings = vec![
@@ -250,11 +250,11 @@ fn a_class_is_told() {
 }
 
 #[test]
-fn a_lesson_beside_the_cluster() {
+fn the_lesson_pane_in_the_terminal_ui() {
     let course = course();
     for (language, size) in [(Language::En, (80, 24)), (Language::Ru, (80, 24)), (Language::En, (120, 40))] {
-        let (_, entry) = course.find("node-failure").expect("it is there");
-        let (timeline, guide) = Guide::open(&node_failure(&course), None, Some(80)).expect("it begins");
+        let (_, entry) = course.find("node-failure").expect("the item exists");
+        let (timeline, guide) = Guide::open(&node_failure(&course), None, Some(80)).expect("the lesson opens");
         let config = Config { words: Messages::of(language), ..Config::default() };
         let mut lab = Lab::new(timeline, config, Vec::new());
         lab.resize(size.0, size.1);
@@ -284,7 +284,7 @@ fn a_lesson_beside_the_cluster() {
     }
 }
 
-/// The program at a pipe, with a home of its own.
+/// Runs the program with `lines` on stdin and `home` as its data folder.
 fn typed(home: &Path, args: &[&str], lines: &str) -> String {
     let mut command = program(args);
     let mut child = command
@@ -295,12 +295,12 @@ fn typed(home: &Path, args: &[&str], lines: &str) -> String {
         .spawn()
         .expect("the program starts");
     child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).expect("it reads");
-    String::from_utf8(child.wait_with_output().expect("it ends").stdout).expect("UTF-8")
+    String::from_utf8(child.wait_with_output().expect("the command finishes").stdout).expect("UTF-8")
 }
 
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "needs the XDG folders")]
-fn one_leaves_and_comes_back() {
+fn a_lesson_resumes_where_it_was_left() {
     let home = folder("lesson");
     let first = typed(&home, &["learn", "6", "--lang", "en"], "\ndocker service ps web\n\n");
     assert!(first.contains("Step 2 of 8"), "{first}");
@@ -309,15 +309,15 @@ fn one_leaves_and_comes_back() {
     assert!(second.starts_with("\nStep 2 of 8") && second.contains("8/6") && second.contains("Done."), "{second}");
     let list = typed(&home, &["learn", "--lang", "en"], "");
     assert!(list.contains("Node failure") && list.contains("in progress"), "{list}");
-    let kept = std::fs::read_to_string(home.join("swarmlab/lessons/progress.toml")).expect("it was written");
-    assert_eq!(Progress::parse(&kept).expect("it is one").lessons["node-failure"].steps, 2);
+    let kept = std::fs::read_to_string(home.join("swarmlab/lessons/progress.toml")).expect("the file exists");
+    assert_eq!(Progress::parse(&kept).expect("valid input").lessons["node-failure"].steps, 2);
 }
 
 #[test]
-fn a_wrong_lesson_says_where_and_what() {
+fn lesson_errors_have_a_position_and_a_reason() {
     let mut sources = sources();
     let mut spoil = |file: &str, from: &str, to: &str| {
-        let text = sources.get_mut(&format!("06-node-failure/{file}")).expect("it is there");
+        let text = sources.get_mut(&format!("06-node-failure/{file}")).expect("the item exists");
         assert!(text.contains(from), "{file}: {from}");
         *text = text.replacen(from, to, 1);
     };
@@ -336,7 +336,7 @@ fn a_draft_can_be_played() {
     for line in
         ["docker service create --detach --name web nginx", "docker service ls", "kill w1", "wait 40s; docker node ls"]
     {
-        lab.type_lines(terminal, line).expect("it is a line");
+        lab.type_lines(terminal, line).expect("the line parses");
         lab.run_terminal(terminal, Time::ZERO + Duration::from_minutes(9));
     }
     let recorded = draft::of_recording(&lab.recording(), "drain").expect("something was done");
@@ -356,9 +356,9 @@ fn a_draft_can_be_played() {
     }
 }
 
-/// Two students at one account each go on in their own recording, and none is written over by another run.
+/// Students who share an account resume their own recordings, and a new attempt overwrites nothing.
 #[test]
-fn a_recording_is_gone_on_with_or_stays() {
+fn recordings_are_resumed_and_never_overwritten() {
     let home = folder("class");
     let of = |student: &str| home.join(format!("class/{student}.rec")).display().to_string();
     let learn = |student: &str, more: &[&str], lines: &str| {
@@ -370,9 +370,9 @@ fn a_recording_is_gone_on_with_or_stays() {
     learn("bob", &[], "\n");
     let ann = learn("ann", &[], "");
     assert!(ann.contains("Step 2 of 8"), "{ann}");
-    let kept = std::fs::read_to_string(of("ann")).expect("it is there");
+    let kept = std::fs::read_to_string(of("ann")).expect("the item exists");
     let anew = learn("ann", &["--anew"], "\n");
     assert!(anew.contains("ann.rec. This attempt is recorded in") && anew.contains("Step 1 of 8"), "{anew}");
-    assert_eq!(std::fs::read_to_string(of("ann")).expect("it is there"), kept);
+    assert_eq!(std::fs::read_to_string(of("ann")).expect("the item exists"), kept);
     assert!(Path::new(&of("ann-2")).exists());
 }

@@ -1,8 +1,8 @@
-//! `swarmlab shell` on a terminal, as a person has it before them: keys in, a screen out.
+//! Runs `swarmlab shell` in a pseudo-terminal: completion, history, Ctrl-C and container shells.
 //!
-//! What may be completed, which line is whole and how fast time passes is tested in `session`, without a terminal. Here the
-//! program itself runs in a real one, and nothing depends on how fast it is: each step waits for what the screen must show.
-#![allow(clippy::disallowed_methods, reason = "a person at a terminal reads while they type, and waits")]
+//! `session` has unit tests for completion and pacing. Each step here waits for text on the screen, so no test depends
+//! on the machine's speed.
+#![allow(clippy::disallowed_methods, reason = "driving a real terminal needs sleeps")]
 
 use crate::support::folder;
 use crate::support::terminal::Person;
@@ -13,13 +13,13 @@ use swarmlab::session::{Recording, Session};
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
-fn an_interrupted_create_goes_on_and_the_recording_tells_it_again() {
+fn an_interrupted_create_continues_and_the_recording_replays() {
     let home = folder("interrupt");
     let file = home.join("lab.rec");
     let path = file.to_str().expect("a path in UTF-8");
     let person = Person::new(&home, &["--managers", "1", "--workers", "1", "--record", path]);
     person.sees("m1 0s$");
-    // Tab completes what there is only one of.
+    // Tab completes a unique prefix.
     person.types("docker serv\tcrea\t--name never --constraint node.labels.a==b nginx\r");
     person.sees("overall progress: 0 out of 1 tasks");
     person.sees("no suitable node");
@@ -30,19 +30,19 @@ fn an_interrupted_create_goes_on_and_the_recording_tells_it_again() {
     person.types("docker service ps --format 'still {{.Name}}' nev\t\r");
     person.sees("still never.1");
     person.is_asked_by("s$");
-    // At an empty prompt the first Ctrl-C only says how to leave.
+    // At an empty prompt, the first Ctrl-C only prints how to exit.
     person.types("\x03");
     person.sees("leave the lab");
     person.is_asked_by("s$");
     assert_eq!(person.leaves("\x03"), 0);
-    let recording = Recording::parse(&std::fs::read_to_string(&file).expect("it was written")).expect("it is one");
+    let recording = Recording::parse(&std::fs::read_to_string(&file).expect("the file exists")).expect("valid input");
     let replayed = Session::replay(&recording).expect("it leads to the same fingerprint");
     assert_eq!(Some(replayed.session.fingerprint()), recording.fingerprint);
 }
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
-fn lines_come_back_in_the_next_session_but_for_private_ones() {
+fn history_persists_except_for_lines_that_start_with_a_space() {
     let home = folder("history");
     let person = Person::new(&home, &["--hosts", "1"]);
     person.sees("h1 0s$");
@@ -53,7 +53,7 @@ fn lines_come_back_in_the_next_session_but_for_private_ones() {
     assert_eq!(person.leaves("exit 3\r"), 3);
     let person = Person::new(&home, &["--hosts", "1"]);
     person.sees("h1 0s$");
-    // Up: `exit 3`, then what was typed before it.
+    // Two presses of Up skip `exit 3` and the line that began with a space.
     person.types("\x1b[A\x1b[A");
     person.sees("h1 0s$ echo first-'line'");
     person.types("\x15cat <<EOF\rone\rtwo\rEOF\r");
@@ -73,13 +73,13 @@ fn a_shell_in_a_container_has_a_prompt_of_its_own() {
     person.sees("/ #");
     person.types("hostname -i; echo in-'side'\r");
     person.sees("\nin-side");
-    // Ctrl-C is for what runs in there.
+    // Ctrl-C goes to the process in the container.
     person.types("sleep 1000000\r");
     person.interrupts();
     person.types("echo still-'there'\r");
     person.sees("\nstill-there");
     person.is_asked_by("/ #");
-    // What is typed ahead is for the shell that comes back.
+    // Input typed ahead of `exit` goes to the host's shell.
     person.types("exit\recho out-'side'\recho far-'out'\r");
     person.sees("\nout-side");
     person.sees("\nfar-out");
@@ -88,13 +88,13 @@ fn a_shell_in_a_container_has_a_prompt_of_its_own() {
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
-fn a_containers_shell_is_left_running_by_two_keys() {
+fn ctrl_p_ctrl_q_detaches_from_a_container() {
     let home = folder("detach");
     let person = Person::new(&home, &["--hosts", "1"]);
     person.sees("h1 0s$");
     person.types("docker run -it --name box nginx sh\r");
     person.sees("/ #");
-    // Ctrl-Z is the container's affair: the lab goes on.
+    // Ctrl-Z goes to the container and does not suspend swarmlab.
     person.types("\x1a");
     person.types("echo in-'side'\r");
     person.sees("\nin-side");

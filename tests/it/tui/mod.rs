@@ -1,5 +1,4 @@
-//! The screens: what stands on them at several sizes, what keys do, that no key brings them down, and that the real terminal is
-//! left as it was found.
+//! The terminal UI: snapshots at several sizes, key bindings, random input and restoring the terminal.
 
 mod views;
 mod walkthrough;
@@ -27,7 +26,7 @@ use swarmlab::tui::{Choice, Chosen, Lab, Shelf, Welcome, export};
 
 const SIZES: [(u16, u16); 4] = [(80, 24), (120, 40), (60, 18), (40, 12)];
 
-/// A lab in which a leader has died that ran tasks.
+/// A swarm with one service, shortly after its leader was killed.
 fn lab(size: (u16, u16)) -> Lab {
     let mut centre = DataCentre::swarm(6, 3, 3);
     centre.catalogue = built_in_images();
@@ -48,7 +47,6 @@ fn drawn(lab: &mut Lab, (width, height): (u16, u16)) -> Buffer {
     buffer
 }
 
-/// A text as a person has read it, in the folder of all of them.
 fn snapshot(name: &str, text: &str) {
     settings().bind(|| insta::assert_snapshot!(format!("screens_{name}"), text));
 }
@@ -60,7 +58,7 @@ fn press(lab: &mut Lab, keys: &str) {
     }
 }
 
-/// A lab in which much has happened: pages were asked for, wires were cut, an update was halted, the leader has died.
+/// A swarm after a leader failure, HTTP requests, link faults and a paused update.
 fn eventful() -> Lab {
     let mut lab = lab(SIZES[0]);
     let lines = [
@@ -83,7 +81,8 @@ fn eventful() -> Lab {
     lab
 }
 
-/// How each cell looks, a letter for each: the colour's first one, large where it is bold; what is reversed is `#`, what is faint `,`.
+/// Encodes each cell's style as one character: the colour's initial (upper case if bold), `#` if reversed and `,` if
+/// dim.
 fn styles(buffer: &Buffer) -> String {
     let mut out = String::new();
     for y in buffer.area.top()..buffer.area.bottom() {
@@ -108,7 +107,7 @@ fn styles(buffer: &Buffer) -> String {
 }
 
 #[test]
-fn the_cluster_while_nobody_leads() {
+fn the_cluster_view_without_a_leader() {
     let mut lab = lab(SIZES[0]);
     snapshot("leaderless", &export::text(&drawn(&mut lab, SIZES[0])));
 }
@@ -127,7 +126,7 @@ fn every_view_at_every_size() {
 }
 
 #[test]
-fn two_futures_side_by_side() {
+fn two_branches_are_compared_side_by_side() {
     let mut lab = eventful();
     press(&mut lab, "esc =");
     assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("No branch to compare"));
@@ -139,16 +138,16 @@ fn two_futures_side_by_side() {
         snapshot(&format!("compared_{}x{}", size.0, size.1), &both(&drawn(&mut lab, size)));
     }
     let text = export::text(&drawn(&mut lab, SIZES[0]));
-    assert!(text.contains("power off"), "there the leader has died: {text}");
+    assert!(text.contains("power off"), "the leader is dead in the first branch: {text}");
     press(&mut lab, "4");
     assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("leader B"));
-    // Back in the other one stands what was typed there.
+    // Switching back to the first branch restores its command history.
     lab.enter("seek branch-1");
     press(&mut lab, "i");
     assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("open http://w3:8080/"));
 }
 
-/// Keys, and what is seen then.
+/// Key sequences and the text that each must display.
 const SCRIPTS: [(&str, &str); 16] = [
     ("esc 1 down enter", "Actual: "),
     ("esc 1 / d b . 1 enter enter pagedown", "rank 1, selected"),
@@ -169,21 +168,21 @@ const SCRIPTS: [(&str, &str); 16] = [
 ];
 
 #[test]
-fn keys_lead_to_what_they_say() {
+fn key_sequences_open_the_expected_views() {
     for (keys, seen) in SCRIPTS {
         let mut lab = eventful();
         press(&mut lab, keys);
         let text = export::text(&drawn(&mut lab, (120, 40)));
-        assert!(text.contains(seen), "{keys}: {seen:?} is not to be seen\n{text}");
+        assert!(text.contains(seen), "{keys}: {seen:?} is not on the screen\n{text}");
     }
 }
 
 #[test]
-fn what_was_typed_before_is_offered() {
+fn the_prompt_suggests_and_searches_history() {
     let mut lab = lab(SIZES[0]);
     press(&mut lab, "e c h o space x y z enter e c");
     let count = |lab: &mut Lab| export::text(&drawn(lab, SIZES[0])).matches("echo xyz").count();
-    assert_eq!(count(&mut lab), 2, "once run, once as it may go on");
+    assert_eq!(count(&mut lab), 2, "once in the history and once as a suggestion");
     press(&mut lab, "ctrl-u l s enter ctrl-r x y");
     assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("1-1 of 1"));
     press(&mut lab, "enter right");
@@ -191,7 +190,7 @@ fn what_was_typed_before_is_offered() {
 }
 
 #[test]
-fn the_strip_tells_what_the_picture_shows() {
+fn the_timeline_agrees_with_the_cluster_snapshot() {
     for name in
         ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml", "demote-leader.toml", "leader-crash.toml"]
     {
@@ -211,7 +210,7 @@ fn the_strip_tells_what_the_picture_shows() {
 }
 
 #[test]
-fn a_film_of_a_recording() {
+fn an_asciinema_export_ends_on_the_last_frame() {
     let mut lab = eventful();
     lab.enter("seek 1m");
     let film = export::film(&mut lab, Rect { x: 0, y: 0, width: 80, height: 24 }, None, 10);
@@ -224,16 +223,17 @@ fn a_film_of_a_recording() {
     }
     let last = export::text(&drawn(&mut lab, SIZES[0]));
     let shown: String = screen.screen().rows(0, 80).map(|row| row.trim_end().to_owned() + "\n").collect();
-    assert_eq!(shown, last, "played to its end, it shows the last picture");
+    assert_eq!(shown, last, "the export ends on the last frame");
 }
 
 #[test]
-fn a_mouse_selects_opens_and_goes_through_time() {
+fn the_mouse_selects_nodes_and_seeks() {
     let mut lab = eventful();
     press(&mut lab, "esc");
     let text = export::text(&drawn(&mut lab, SIZES[1]));
-    let (row, line) = text.lines().enumerate().find(|(_, line)| line.contains("─ w1 ")).expect("it is there");
-    let column = line.chars().collect::<Vec<_>>().windows(2).position(|two| two == ['w', '1']).expect("it is there");
+    let (row, line) = text.lines().enumerate().find(|(_, line)| line.contains("─ w1 ")).expect("the item exists");
+    let column =
+        line.chars().collect::<Vec<_>>().windows(2).position(|two| two == ['w', '1']).expect("the item exists");
     let mut click = |column: usize, row: usize| {
         let (column, row) = (u16::try_from(column).expect("small"), u16::try_from(row).expect("small"));
         let kind = MouseEventKind::Down(MouseButton::Left);
@@ -242,17 +242,17 @@ fn a_mouse_selects_opens_and_goes_through_time() {
     };
     click(column, row);
     assert!(click(column, row).contains("Actual: up"));
-    let ruler = text.lines().position(|line| line.contains('▼')).expect("there is time");
+    let ruler = text.lines().position(|line| line.contains('▼')).expect("a time cursor");
     assert!(click(30, ruler).contains("PAST"));
 }
 
-/// A picture as text, and below it how each cell looks.
+/// A frame's text, followed by its styles.
 fn both(buffer: &Buffer) -> String {
     format!("{}\n{}", export::text(buffer), styles(buffer))
 }
 
 #[test]
-fn what_lies_over_the_screen_at_every_size() {
+fn every_popup_at_every_size() {
     let mut lab = eventful();
     for (name, keys) in [("help", "esc ?"), ("faults", "esc f down down"), ("detail", "esc 1 / d b . 1 enter enter")] {
         for size in SIZES {
@@ -265,11 +265,11 @@ fn what_lies_over_the_screen_at_every_size() {
     lab.resize(SIZES[1].0, SIZES[1].1);
     press(&mut lab, "esc esc esc g f down down enter");
     let text = export::text(&drawn(&mut lab, SIZES[1]));
-    assert!(text.contains("│kill m1 daemon"), "it is staged, not done: {text}");
+    assert!(text.contains("│kill m1 daemon"), "the command is entered but not run: {text}");
 }
 
 #[test]
-fn the_welcome_at_every_size() {
+fn the_start_menu_at_every_size() {
     let shelf = Shelf {
         last: Some("last.rec".into()),
         lessons: vec![(1, "First".into()), (12, "Twelfth".into())],
@@ -278,7 +278,7 @@ fn the_welcome_at_every_size() {
     };
     let mut welcome = Welcome::new(&Config::default(), shelf);
     let area = |(width, height): (u16, u16)| Rect { x: 0, y: 0, width, height };
-    let down = keymap::key("down").expect("it is one");
+    let down = keymap::key("down").expect("valid input");
     assert_eq!(welcome.key(&down, area(SIZES[0])), Chosen::Waits);
     for size in SIZES {
         let mut buffer = Buffer::empty(area(size));
@@ -288,18 +288,18 @@ fn the_welcome_at_every_size() {
     for _ in 0..3 {
         welcome.key(&down, area(SIZES[3]));
     }
-    let enter = keymap::key("enter").expect("it is one");
+    let enter = keymap::key("enter").expect("valid input");
     assert_eq!(welcome.key(&enter, area(SIZES[3])), Chosen::Opens(Choice::Lesson(1)));
 }
 
 #[test]
-fn one_goes_back_to_the_cause_and_on_from_there() {
+fn rewind_reaches_the_fault_and_undo_removes_it() {
     let mut lab = lab(SIZES[0]);
     lab.pass(Duration::from_secs(60));
     let text = |lab: &mut Lab| export::text(&drawn(lab, SIZES[0]));
     let end = lab.timeline().now();
     assert!(text(&mut lab).contains("power off"));
-    // Back over the turning points to the fault, and one event before it.
+    // Rewind through the key events to just before the fault.
     press(&mut lab, "esc <");
     while lab.timeline().now() > Time::ZERO + Duration::from_secs(21) {
         press(&mut lab, "<");
@@ -309,16 +309,16 @@ fn one_goes_back_to_the_cause_and_on_from_there() {
     assert!(!text(&mut lab).contains("power off"), "{}", text(&mut lab));
     press(&mut lab, "end");
     assert_eq!(lab.timeline().now(), end);
-    // What was taken back is kept as a branch.
+    // Undo keeps the discarded history as a branch.
     press(&mut lab, "u");
     assert!(text(&mut lab).contains("Undid `kill m1`"), "{}", text(&mut lab));
     assert!(!text(&mut lab).contains("power off"));
     assert_eq!(lab.timeline().branches().len(), 1);
 }
 
-/// A typed fault and the line that it stands in happen in one instant.
+/// A command and the fault that it injects share one instant, which must not trap rewinding.
 #[test]
-fn one_goes_back_past_what_was_typed() {
+fn rewind_moves_past_typed_commands() {
     let mut lab = lab(SIZES[0]);
     for line in ["kill w1", "wait 5s", "kill w2"] {
         lab.enter(line);
@@ -357,7 +357,7 @@ fn on_changes_the_host_in_the_past_and_a_fork_stays_there() {
 }
 
 #[test]
-fn a_frame_is_a_pure_function_of_what_is_looked_at() {
+fn a_frame_depends_only_on_state_and_size() {
     let (mut one, mut other) = (lab(SIZES[0]), lab(SIZES[1]));
     for view in 0..VIEWS.len() {
         let key = (view + 1).to_string();
@@ -371,8 +371,8 @@ fn a_frame_is_a_pure_function_of_what_is_looked_at() {
 }
 
 #[test]
-fn no_keys_bring_it_down() {
-    // `PROPTEST_CASES=1000` presses 100,000.
+fn random_input_never_panics() {
+    // `PROPTEST_CASES=1000` sends 100,000 inputs.
     let count = 100 * cases(15);
     let (mut lab, mut child) = (lab(SIZES[0]), Child::new(7));
     for number in 0..count {
@@ -380,16 +380,16 @@ fn no_keys_bring_it_down() {
         if number % 16 == 0 {
             let size = SIZES[child.any(4)];
             let first = drawn(&mut lab, size);
-            assert_eq!(first, drawn(&mut lab, size), "looked at again, it is the same");
+            assert_eq!(first, drawn(&mut lab, size), "drawing twice gives the same frame");
         }
     }
 }
 
 #[test]
-fn a_scenario_is_watched_from_its_beginning() {
+fn a_scenario_plays_from_start_to_end() {
     let recording = run(&scenario("kill-node.toml"), &Options::default()).session.recording();
-    let (mut timeline, _) = Timeline::replay(&recording).expect("it leads to its end");
-    timeline.seek(Time::ZERO).expect("it began");
+    let (mut timeline, _) = Timeline::replay(&recording).expect("the recording replays");
+    timeline.seek(Time::ZERO).expect("time zero exists");
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
     lab.resize(80, 24);
     let end = lab.timeline().present().world().now();
@@ -397,23 +397,23 @@ fn a_scenario_is_watched_from_its_beginning() {
     while lab.timeline().is_past() {
         lab.pass(Duration::from_secs(5));
     }
-    assert_eq!((lab.timeline().now(), lab.speed()), (end, 0), "it stops where nothing is known");
-    assert!(export::text(&drawn(&mut lab, (80, 24))).contains("$ "), "what was typed stands there");
+    assert_eq!((lab.timeline().now(), lab.speed()), (end, 0), "playback pauses at the end");
+    assert!(export::text(&drawn(&mut lab, (80, 24))).contains("$ "), "the commands are shown");
 }
 
 #[test]
-fn what_was_done_by_hand_is_a_scenario() {
+fn an_interactive_session_exports_as_a_scenario() {
     let mut lab = lab(SIZES[0]);
     lab.enter("on w2; docker ps");
     lab.pass(Duration::from_secs(30));
     let recording = lab.timeline().recording();
-    let text = write::scenario(&recording, "by-hand").expect("it can be said");
+    let text = write::scenario(&recording, "by-hand").expect("the session exports");
     snapshot("scenario", &text);
 }
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
-fn a_newcomer_at_a_real_terminal() {
+fn the_ui_runs_and_resizes_in_a_real_terminal() {
     let home = folder("screens");
     let person = Person::at(&home, root(), &[]);
     person.sees("Swarm with 3 managers and 3 workers");
@@ -427,7 +427,7 @@ fn a_newcomer_at_a_real_terminal() {
     person.sees("Terminal too small");
     person.resizes(30, 100);
     person.types("\x1b");
-    // Only the view offers the prompt: sooner the next key would be read together with this one.
+    // Wait for the view to take focus, or Esc and the next key would be read as one sequence.
     person.sees("i prompt");
     person.types("?");
     person.sees("key event");
@@ -445,7 +445,7 @@ fn a_panic_leaves_the_terminal_as_it_was() {
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
-fn ctrl_z_gives_the_terminal_back_for_a_while() {
+fn ctrl_z_suspends_and_restores_the_ui() {
     let home = folder("screens-stop");
     let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml"]);
     person.sees("Cluster");
@@ -459,10 +459,10 @@ fn ctrl_z_gives_the_terminal_back_for_a_while() {
 
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "needs the XDG folders")]
-fn settings_that_contradict_each_other_are_told() {
+fn conflicting_key_bindings_are_reported() {
     let home = folder("screens-settings");
-    std::fs::create_dir_all(home.join("swarmlab")).expect("there is room");
-    std::fs::write(home.join("swarmlab/config.toml"), "[keys]\npause = \"q\"\n").expect("there is room");
+    std::fs::create_dir_all(home.join("swarmlab")).expect("a writable folder");
+    std::fs::write(home.join("swarmlab/config.toml"), "[keys]\npause = \"q\"\n").expect("a writable folder");
     let person = Person::at(&home, root(), &[]);
     person.sees("q is bound to both quit and pause");
 }

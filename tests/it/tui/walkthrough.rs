@@ -1,5 +1,5 @@
-//! Somebody who has only the help: a service, a dead leader, the election step by step, why this one won, another future, and a
-//! scenario of it that leads to the same fingerprint.
+//! A new user's session, guided only by the help: create a service, kill the leader, step through the election, fork,
+//! and save a scenario with the same fingerprint.
 
 use crate::support::folder;
 use crate::support::terminal::Person;
@@ -16,7 +16,7 @@ use swarmlab::swarm::world::DataCentre;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::{Lab, export, keymap};
 
-/// What the welcome opens first.
+/// The first item of the start menu.
 fn sandbox() -> Lab {
     let mut centre = DataCentre::swarm(0, 3, 3);
     centre.catalogue = built_in_images();
@@ -40,10 +40,10 @@ fn text(lab: &mut Lab) -> String {
 #[track_caller]
 fn sees(lab: &mut Lab, what: &str) {
     let text = text(lab);
-    assert!(text.contains(what), "{what:?} is not to be seen\n{text}");
+    assert!(text.contains(what), "{what:?} is not on the screen\n{text}");
 }
 
-/// Time as a terminal lets it pass.
+/// Advances time in frame-sized steps.
 fn wait(lab: &mut Lab, seconds: i64) {
     for _ in 0..10 * seconds {
         lab.pass(Duration::from_millis(100));
@@ -59,24 +59,24 @@ fn from_the_help_to_a_scenario() {
     press(&mut lab, "esc");
     lab.enter("docker service create --name web --replicas 5 nginx");
     wait(&mut lab, 5);
-    // The create still waits; power fails all the same.
+    // A fault takes effect while the create command is still waiting.
     press(&mut lab, "esc f");
     sees(&mut lab, "Cut the power");
     press(&mut lab, "enter enter");
     wait(&mut lab, 1);
     sees(&mut lab, "power off");
-    // What is typed now has its turn when the create is over.
+    // Other commands are queued until the create finishes.
     press(&mut lab, "l s");
     lab.enter("on m2");
     wait(&mut lab, 40);
     sees(&mut lab, "m1");
-    // The election backwards, each step with its reason.
+    // Step backwards through the election. Each step shows its cause.
     press(&mut lab, "ctrl-c esc 4 <");
     let mut steps = Vec::new();
     while steps.last().is_none_or(|last: &String| !last.ends_with(" kill m1")) {
         steps.push(text(&mut lab).lines().last().unwrap_or_default().to_owned());
         press(&mut lab, "<");
-        assert!(steps.len() < 12, "each step leads on: {steps:#?}");
+        assert!(steps.len() < 12, "rewinding is stuck: {steps:#?}");
     }
     let steps = steps.join("\n");
     assert!(
@@ -85,10 +85,10 @@ fn from_the_help_to_a_scenario() {
     );
     press(&mut lab, "end 2");
     sees(&mut lab, "won the election for term 3");
-    // To the cause of the cause: the election, and the fault behind it.
+    // Follow the causes from the election to the fault.
     press(&mut lab, "down right right c c c");
     sees(&mut lab, "kill m1");
-    // Another future from there on, beside the first one; the create, which waits at that moment, goes on in it.
+    // Fork here and compare the branches. The pending create continues in the new branch.
     press(&mut lab, "F i");
     lab.enter("kill w1");
     lab.enter("docker node ls");
@@ -105,7 +105,7 @@ fn from_the_help_to_a_scenario() {
 }
 
 #[test]
-fn a_line_that_is_typed_ahead_has_its_turn() {
+fn commands_typed_ahead_run_in_order() {
     let mut lab = sandbox();
     lab.enter("wait 5s");
     lab.enter("kill w1");
@@ -116,9 +116,9 @@ fn a_line_that_is_typed_ahead_has_its_turn() {
     assert!(!early.contains("\nlater") && early.contains("echo later"), "{early}");
     wait(&mut lab, 6);
     let late = text(&mut lab);
-    let at = |what: &str| late.find(what).unwrap_or_else(|| panic!("{what:?} is not to be seen\n{late}"));
+    let at = |what: &str| late.find(what).unwrap_or_else(|| panic!("{what:?} is not on the screen\n{late}"));
     assert!(at("$ wait 5s") < at("$ kill w1") && at("$ kill w1") < at("$ echo later"), "{late}");
-    // Ctrl-C ends what runs and what waits.
+    // Ctrl-C cancels both the running and the queued commands.
     lab.enter("wait 1m");
     lab.enter("echo never");
     press(&mut lab, "ctrl-c");
@@ -128,7 +128,7 @@ fn a_line_that_is_typed_ahead_has_its_turn() {
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
-fn at_a_real_terminal_of_any_size() {
+fn a_session_survives_resizing_and_saves_files() {
     let home = folder("newcomer");
     let person = Person::at(&home, &home, &[]);
     person.sees("Swarm with 3 managers and 3 workers");
@@ -151,9 +151,9 @@ fn at_a_real_terminal_of_any_size() {
     person.types("save lab.rec\r");
     person.sees("Saved lab.rec");
     assert_eq!(person.leaves("\x1bq"), 0);
-    // The line that saved the recording came after the scenario.
-    let read = |name: &str| std::fs::read_to_string(home.join(name)).expect("it was written");
-    let recording = Recording::parse(&read("lab.rec")).expect("it is one");
+    // The recording was saved after the scenario, so it may be longer.
+    let read = |name: &str| std::fs::read_to_string(home.join(name)).expect("the file exists");
+    let recording = Recording::parse(&read("lab.rec")).expect("valid input");
     let scenario = run(&parsed(&read("lab.toml")), &Options::default());
     assert!(scenario.session.world().now() <= recording.end.at);
     let ran = std::process::Command::new(env!("CARGO_BIN_EXE_swarmlab"))
@@ -166,7 +166,7 @@ fn at_a_real_terminal_of_any_size() {
 }
 
 #[test]
-fn a_slip_does_not_spoil_what_is_saved() {
+fn mistyped_commands_are_left_out_of_a_saved_scenario() {
     let mut lab = sandbox();
     for line in ["ave x", "", "docker service create --name web --replicas 3 --detach nginx", "wait 20s"] {
         lab.enter(line);
