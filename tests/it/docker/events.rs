@@ -1,5 +1,5 @@
-//! What `docker events` tells, with its attributes. Source: moby `daemon/events.go`, `daemon/events/filter.go`,
-//! `daemon/health.go`, `daemon/network.go`, `daemon/volumes_unix.go`.
+//! `docker events` and its attributes. Sources: moby `daemon/events.go`, `daemon/events/filter.go`, `daemon/health.go`,
+//! `daemon/network.go` and `daemon/volumes_unix.go`.
 
 use crate::support::lab::Lab;
 use swarmlab::engine::Duration;
@@ -10,7 +10,7 @@ fn ok(lab: &mut Lab, line: &str) -> String {
     ran.out
 }
 
-/// What has been told before the last full second: kind, action and attributes, without the names of tasks.
+/// The type, action and attributes of each matching event, up to the last full second.
 fn told(lab: &mut Lab, filters: &str) -> Vec<String> {
     let format = "{{.Type}} {{.Action}} {{.Actor.Attributes}}";
     let text = ok(lab, &format!("docker events --since 1h --until 0s {filters} --format '{format}'"));
@@ -22,7 +22,7 @@ fn only(lab: &mut Lab, filters: &str, expected: &[&str]) {
 }
 
 #[test]
-fn a_role_is_told_when_the_node_has_it() {
+fn a_promotion_reports_the_old_and_new_role() {
     let mut lab = Lab::swarm(1, 1, 1);
     let before = told(&mut lab, "--filter node=w1").len();
     ok(&mut lab, "docker node promote w1; wait 5s");
@@ -31,7 +31,7 @@ fn a_role_is_told_when_the_node_has_it() {
 }
 
 #[test]
-fn networks_and_updates_have_no_more_than_their_names() {
+fn network_and_service_events_have_minimal_attributes() {
     let mut lab = Lab::swarm(1, 1, 0);
     ok(&mut lab, "docker network create -d overlay front; docker service create -q --name web nginx:1.25");
     ok(&mut lab, "docker service update -q --env-add A=1 web; docker service update -d --label-add a=b web; wait 1s");
@@ -45,10 +45,10 @@ fn networks_and_updates_have_no_more_than_their_names() {
     assert_eq!(updates.last().map(String::as_str), Some("service update map[name:web]"));
 }
 
-/// The engine of a node tells of what the swarm does there, too: a network that comes with its first task and goes with the
-/// last, volumes that are mounted, and the signal that the image names.
+/// A node's engine also reports what tasks cause: creating and destroying the network, mounting volumes, and sending
+/// the image's stop signal.
 #[test]
-fn a_task_comes_with_its_network_and_its_volumes() {
+fn a_task_causes_network_volume_and_kill_events() {
     let mut lab = Lab::swarm(1, 1, 0);
     ok(&mut lab, "docker network create -d overlay front");
     let mount = "--mount type=volume,src=data,dst=/d";
@@ -74,9 +74,9 @@ fn a_task_comes_with_its_network_and_its_volumes() {
     assert_eq!(ok(&mut lab, signal), "3\n");
 }
 
-/// Each probe is a command inside the container; who looks on sees it when it happens.
+/// Each probe is an exec, and a following client sees it as it happens.
 #[test]
-fn probes_are_told_like_commands() {
+fn health_probes_cause_exec_events() {
     let mut lab = Lab::swarm(1, 1, 0);
     ok(&mut lab, "docker service create -q --name web --health-cmd true --health-interval 2s nginx:1.25");
     ok(&mut lab, "wait 10s");
@@ -96,7 +96,7 @@ fn probes_are_told_like_commands() {
     assert_eq!(printed, "exec_die\n".repeat(3));
     lab.interrupt("m1");
     lab.pass(Duration::from_secs(1));
-    // The last 256 are kept, and these are among them.
+    // The daemon keeps the last 256 events, including those of probes.
     ok(&mut lab, "wait 10m");
     assert_eq!(told(&mut lab, "").len(), 256);
     ok(&mut lab, "docker service rm web; wait 20s");
@@ -105,12 +105,12 @@ fn probes_are_told_like_commands() {
 }
 
 #[test]
-fn a_command_inside_is_told_with_its_arguments_apart() {
+fn exec_events_include_the_command_line() {
     let mut lab = Lab::swarm(1, 1, 0);
     lab.run("m1", "docker run -d --name c1 nginx:alpine; docker exec c1 true; docker exec c1 ls /etc; wait 1s");
     let events = told(&mut lab, "--filter event=exec_create");
     let actions: Vec<&str> = events.iter().map(|event| event.split("map[").next().unwrap_or_default()).collect();
     assert_eq!(actions, ["container exec_create: true  ", "container exec_create: ls /etc "]);
-    // A filter by container is met by whatever has such a name or ID: no networks.
+    // A container filter does not match the container's network events.
     assert!(told(&mut lab, "--filter container=c1").iter().all(|event| event.starts_with("container ")));
 }

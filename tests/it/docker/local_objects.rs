@@ -1,5 +1,5 @@
-//! What the client and the engine of one host say of volumes, containers and images: lines as people type them, each with
-//! the output that docker/cli and moby of version 29 give it (cli.md §5.8, §13; sources are named where the texts are made).
+//! Commands for the volumes, containers and images of one host. The expected output is that of docker/cli and moby 29
+//! (cli.md §5.8, §13).
 
 use crate::support::lab::Lab;
 use swarmlab::engine::Duration;
@@ -22,10 +22,10 @@ fn refused(lab: &mut Lab, line: &str) -> String {
     ran.err.lines().next().unwrap_or_default().to_owned()
 }
 
-/// A service's volume is made on each node by its first container there, and stays when the service is gone; one without a
-/// name goes with its container.
+/// A node creates a service's volumes for its first task. A named volume outlives the service, and an anonymous one is
+/// removed with its container.
 #[test]
-fn volumes_of_services_are_made_on_their_nodes() {
+fn service_volumes_are_created_on_the_node() {
     let mut lab = one_manager();
     let mounts = "--mount type=volume,source=data,target=/d,volume-label=a=b --mount type=volume,target=/t";
     ok(&mut lab, &format!("docker service create -d --name web {mounts} nginx:1.25"));
@@ -50,9 +50,10 @@ fn volumes_of_services_are_made_on_their_nodes() {
     assert_eq!(told, "create\ncreate\nmount\nmount\nunmount\nunmount\ndestroy\n");
 }
 
-/// In a pipe each layer has its lines; docker/cli `internal/jsonstream`, moby `daemon/containerd/progress.go`.
+/// Without a TTY, each layer gets its own lines (docker/cli `internal/jsonstream`, moby
+/// `daemon/containerd/progress.go`).
 #[test]
-fn a_pull_tells_of_each_layer() {
+fn a_pull_reports_each_layer() {
     let mut lab = one_manager();
     let id = regex::Regex::new("[0-9a-f]{64}|[0-9a-f]{12}").expect("a pattern");
     let text = ok(&mut lab, "docker pull alpine");
@@ -64,9 +65,8 @@ fn a_pull_tells_of_each_layer() {
     assert_eq!(ok(&mut lab, "docker pull nginx | grep -c complete"), "14\n");
 }
 
-/// What stands behind the image is the program's.
 #[test]
-fn flags_behind_the_image_are_not_dockers() {
+fn arguments_after_the_image_go_to_the_container() {
     let mut lab = one_manager();
     for (line, text, status) in [
         ("docker run nginx:1.25 -d -p 8010:80", "/docker-entrypoint.sh: 47: exec: -d: not found", 127),
@@ -79,14 +79,14 @@ fn flags_behind_the_image_are_not_dockers() {
 }
 
 #[test]
-fn a_command_inside_has_the_images_variables() {
+fn exec_inherits_the_image_environment() {
     let mut lab = one_manager();
     lab.run("m1", "docker run -d --name c1 -e A=1 nginx:1.25");
     assert_eq!(ok(&mut lab, "docker exec c1 env | grep -E '^(A|NGINX)'"), "A=1\nNGINX_VERSION=1.25.5\n");
 }
 
 #[test]
-fn rm_takes_unnamed_volumes_away_when_it_is_told_to() {
+fn rm_removes_anonymous_volumes_only_with_v() {
     let mut lab = one_manager();
     for (flags, left) in [("-f", 1), ("-fv", 1)] {
         lab.run("m1", "docker run -d --name own -v /data nginx:1.25");
@@ -95,9 +95,8 @@ fn rm_takes_unnamed_volumes_away_when_it_is_told_to() {
     }
 }
 
-/// A stop by the swarm is a stop: signal, end, and that it was one.
 #[test]
-fn the_end_of_a_task_is_told_like_any_stop() {
+fn stopping_a_task_causes_the_usual_container_events() {
     let mut lab = one_manager();
     ok(&mut lab, "docker service create -d --name web nginx:1.25");
     lab.pass(Duration::from_secs(10));
@@ -108,7 +107,7 @@ fn the_end_of_a_task_is_told_like_any_stop() {
 }
 
 #[test]
-fn filters_refuse_what_says_nothing() {
+fn filters_are_validated_and_applied() {
     let mut lab = one_manager();
     for (line, text) in [
         ("docker ps -f exited=x", "invalid filter 'exited=x': strconv.Atoi: parsing \"x\": invalid syntax"),
@@ -133,13 +132,13 @@ fn filters_refuse_what_says_nothing() {
     assert_eq!(ok(&mut lab, "docker ps -f name=^wn --format '{{.Names}}'"), "");
     assert_eq!(ok(&mut lab, "docker network ls -f name=^in --format '{{.Name}}'"), "ingress\n");
     ok(&mut lab, "docker stop own");
-    // Without `-a` nobody looks at what has ended, whatever its status.
+    // Without `-a`, the `exited` filter matches nothing.
     assert_eq!(ok(&mut lab, "docker ps -q -f exited=0"), "");
     assert_eq!(ok(&mut lab, "docker ps -a -f exited=0 --format '{{.Names}}'"), "own\n");
 }
 
 #[test]
-fn what_run_asks_of_its_host_is_carried_or_refused() {
+fn host_config_flags_are_stored_or_rejected() {
     let mut lab = one_manager();
     let flags =
         "--log-opt max-size=1m --pids-limit 10 --shm-size 1g -m 100m --memory-swap 200m --pid host --device /dev/fuse";
@@ -173,9 +172,9 @@ fn what_run_asks_of_its_host_is_carried_or_refused() {
     }
 }
 
-/// The list of older clients comes back with the flags that the new one does not know.
+/// `--digests` and `--format` select the classic image table.
 #[test]
-fn images_and_sizes_are_listed_as_asked_for() {
+fn listings_show_digests_and_sizes_on_request() {
     let mut lab = one_manager();
     lab.run("m1", "docker run -d --name own nginx:1.25");
     let digest = ok(&mut lab, "docker images --format '{{.Digest}}'");

@@ -1,7 +1,6 @@
-//! Flags of services in a whole swarm: generic resources from the host to the container, logging drivers, and what is
-//! carried to containers.
+//! The effect of service flags in a running swarm: generic resources, logging drivers and container settings.
 //!
-//! Facts: cli.md §5.2, §5.3, §5.8, §7.5; control-plane.md §3.4.
+//! Follows cli.md §5.2, §5.3, §5.8 and §7.5, and control-plane.md §3.4.
 
 use crate::support::lab::Lab;
 use swarmlab::engine::Duration;
@@ -17,11 +16,11 @@ fn ok(lab: &mut Lab, line: &str) -> String {
     ran.out
 }
 
-/// m1 without anything special, w1 with two graphics cards that have names, w2 with five of something.
+/// A swarm in which w1 has two named GPUs and w2 has five units of `ssd`.
 fn with_resources() -> Lab {
     let worker = |name: &str, terms: &[&str]| {
         let mut host = HostSpec::new(name, Some(Role::Worker));
-        host.generic = Generic::parse(terms.iter().copied()).expect("they are right");
+        host.generic = Generic::parse(terms.iter().copied()).expect("valid resources");
         host
     };
     let hosts = vec![
@@ -33,7 +32,7 @@ fn with_resources() -> Lab {
 }
 
 #[test]
-fn generic_resources_are_shown_counted_and_told_to_containers() {
+fn generic_resources_are_listed_reserved_and_passed_to_containers() {
     let mut lab = with_resources();
     assert_eq!(
         ok(&mut lab, "docker node inspect w1 w2 --format '{{json .Description.Resources.GenericResources}}'"),
@@ -60,7 +59,7 @@ fn generic_resources_are_shown_counted_and_told_to_containers() {
     }
     let why = ok(&mut lab, "docker service ps ai --no-trunc --format '{{.Error}}' | grep suitable");
     assert_eq!(why, "\"no suitable node (insufficient resources on 3 nodes)\"\n");
-    // What each task was given, in the task and in its container.
+    // Each task's assignment appears in `inspect` and in its container's environment.
     let ids = ok(&mut lab, "docker service ps ai --filter node=w1 -q");
     let mut given: Vec<String> = Vec::new();
     for id in ids.lines() {
@@ -77,7 +76,7 @@ fn generic_resources_are_shown_counted_and_told_to_containers() {
     };
     assert_eq!(env(&mut lab, "w1"), "[\"DOCKER_RESOURCE_GPU=uuid-a\"]\n[\"DOCKER_RESOURCE_GPU=uuid-b\"]\n");
     assert_eq!(env(&mut lab, "w2"), "[\"DOCKER_RESOURCE_SSD=2\"]\n[\"DOCKER_RESOURCE_SSD=2\"]\n");
-    // Who asks for less has room.
+    // A smaller reservation lets the pending task run.
     ok(&mut lab, "docker service update -d --generic-resource-add ssd=1 db");
     lab.pass(Duration::from_minutes(2));
     let running = "docker service ls --filter name=db --format '{{.Replicas}}'";
@@ -88,7 +87,7 @@ fn generic_resources_are_shown_counted_and_told_to_containers() {
 }
 
 #[test]
-fn an_unknown_logging_driver_is_on_no_node_and_the_known_reach_containers() {
+fn a_log_driver_must_exist_on_the_node_and_reaches_the_container() {
     let mut centre = DataCentre::swarm(2, 1, 0);
     centre.settings.task_log_driver = Some(Driver { name: "local".into(), ..Driver::default() });
     let mut lab = Lab::of(centre);
@@ -106,17 +105,17 @@ fn an_unknown_logging_driver_is_on_no_node_and_the_known_reach_containers() {
         ok(lab, &format!("{line}{name})"))
     };
     assert_eq!(config(&mut lab, "own"), "{\"Type\":\"syslog\",\"Config\":{\"tag\":\"x\"}}\n");
-    assert_eq!(config(&mut lab, "usual"), "{\"Type\":\"local\",\"Config\":{}}\n", "the cluster's");
+    assert_eq!(config(&mut lab, "usual"), "{\"Type\":\"local\",\"Config\":{}}\n", "the cluster default");
     assert_eq!(config(&mut lab, "mute"), "{\"Type\":\"none\",\"Config\":{}}\n");
     let logs = lab.run("m1", "docker logs $(docker ps -q --filter name=mute)");
     assert_eq!(logs.err, "Error response from daemon: configured logging driver does not support reading\n");
-    // The Engine API passes the cluster's driver on in neither direction.
+    // The Engine API does not expose the cluster's default log driver.
     let info = ok(&mut lab, "docker info --format '{{json .Swarm.Cluster.Spec.TaskDefaults}}'");
     assert_eq!(info, "{}\n");
 }
 
 #[test]
-fn what_a_service_carries_arrives_in_its_container() {
+fn container_settings_of_a_service_reach_its_containers() {
     let mut lab = Lab::swarm(3, 1, 0);
     ok(
         &mut lab,
@@ -136,7 +135,7 @@ fn what_a_service_carries_arrives_in_its_container() {
         assert!(host.contains(part), "{part} is not in {host}");
     }
     assert_eq!(ok(&mut lab, "docker inspect --format '{{.Config.Tty}}' $(docker ps -q)"), "true\n");
-    // An unknown capability is found out by the engine only.
+    // Only the node's engine validates capabilities.
     ok(&mut lab, "docker service create -d --name odd --restart-condition none --cap-add levitate nginx:1.25");
     lab.pass(Duration::from_secs(20));
     let error = "docker service ps odd --no-trunc --format '{{.Error}}'";
@@ -145,7 +144,7 @@ fn what_a_service_carries_arrives_in_its_container() {
 }
 
 #[test]
-fn a_scenario_tells_daemons_of_generic_resources() {
+fn a_scenario_configures_generic_resources_and_the_log_driver() {
     let text = |daemon: &str, host: &str| {
         format!(
             "format = 1\nname = \"x\"\nduration = \"1m\"\n[cluster]\nmanagers = 1\n[cluster.daemon]\n{daemon}\n\

@@ -1,12 +1,12 @@
-//! Stacks from compose files, typed in the lab's shell.
+//! Deploying and removing stacks from Compose files.
 //!
-//! Follows cli.md §10; the transcripts are to be read beside recordings of a real swarm.
+//! Follows cli.md §10. The transcript can be compared with the recordings of a real swarm.
 
 use crate::support::lab::Lab;
 use crate::support::transcript::Transcript;
 use crate::support::{TIMECHECK, root};
 
-/// Writes a file beside the shipped scenarios onto the host's disk.
+/// Copies a file from `scenarios/compose` to the current host.
 fn put(lab: &mut Transcript, name: &str) {
     let text = std::fs::read_to_string(root().join("scenarios/compose").join(name)).expect("readable");
     let (status, _, printed) = lab.line(&format!("cat > {name} <<'EOF'\n{text}EOF"));
@@ -14,7 +14,7 @@ fn put(lab: &mut Transcript, name: &str) {
 }
 
 #[test]
-fn a_stack_from_its_deployment_to_its_end() {
+fn stack_lifecycle() {
     let mut lab = Transcript::swarm(1, 2);
     for file in ["shop.yml", "shop.more.yml", "password.txt", "site.conf"] {
         put(&mut lab, file);
@@ -74,7 +74,7 @@ fn variables_come_from_the_shell() {
 }
 
 #[test]
-fn a_worker_deploys_nothing() {
+fn a_worker_cannot_deploy_a_stack() {
     let mut lab = Transcript::swarm(1, 1);
     lab.line("on w1");
     let (status, _, printed) = lab.line("docker stack deploy -c nosuch.yml shop");
@@ -87,7 +87,7 @@ fn a_worker_deploys_nothing() {
 }
 
 #[test]
-fn mounts_are_carried_and_checked() {
+fn mounts_are_stored_and_validated() {
     let mut lab = Transcript::swarm(1, 0);
     let mount = "type=bind,source=/nosuch,target=/data";
     lab.line(&format!("docker service create -d --name web --mount {mount} --mount src=v,dst=/v nginx"));

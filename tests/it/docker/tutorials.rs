@@ -1,5 +1,5 @@
-//! What courses on Docker Swarm have people type, and what comes of it: programs of containers, files of hosts, the shell, and the
-//! client's smaller habits. Follows cli.md and the official tutorial.
+//! Commands that are common in Swarm courses and the official tutorial: long-running programs, bind mounts, shell
+//! constructs and client details. Follows cli.md.
 
 use crate::support::lab::{Lab, Ran};
 use swarmlab::engine::Duration;
@@ -23,7 +23,7 @@ fn replicas(lab: &mut Lab) -> String {
 }
 
 #[test]
-fn programs_that_do_not_end_run_until_they_are_stopped() {
+fn long_running_programs_keep_their_tasks_running() {
     let mut lab = Lab::swarm(1, 1, 1);
     ok(&mut lab, "docker service create -q --replicas 1 --name helloworld alpine ping docker.com");
     ok(&mut lab, "docker service create -qt --name shell alpine; docker service create -q --name top busybox top");
@@ -39,7 +39,7 @@ fn programs_that_do_not_end_run_until_they_are_stopped() {
 }
 
 #[test]
-fn a_loop_writes_its_lines() {
+fn a_loop_writes_to_the_service_log() {
     let mut lab = Lab::swarm(1, 1, 0);
     ok(&mut lab, "docker service create -q --name log alpine sh -c 'while true; do date; sleep 2; done'; wait 10s");
     let log = ok(&mut lab, "docker service logs --raw log");
@@ -53,7 +53,7 @@ fn a_loop_writes_its_lines() {
     assert_eq!(ok(&mut lab, "docker service logs --raw count | head -2"), "round 1 of box me\nround 2 of box me\n");
     ok(&mut lab, "docker service create -d --restart-condition none --name once alpine hostname; wait 5s");
     assert_eq!(ok(&mut lab, "docker service logs --raw once").trim().len(), 12);
-    // Whoever follows sees them come.
+    // `--follow` streams new lines.
     lab.begin("m1", "docker service logs -f --raw log");
     lab.pass(Duration::from_secs(5));
     lab.session.interrupt(lab.terminal("m1"));
@@ -61,7 +61,7 @@ fn a_loop_writes_its_lines() {
     assert!(seen.lines().count() > log.lines().count() + 6, "{seen}");
 }
 
-/// The usual lesson on grace periods: recorded as `non-zero exit (137)` in docker-29/12.
+/// Recording docker-29/12 shows this as `non-zero exit (137)`.
 #[test]
 fn a_signal_that_is_ignored_is_followed_by_sigkill() {
     let mut lab = Lab::swarm(1, 1, 0);
@@ -81,7 +81,7 @@ fn a_signal_that_is_ignored_is_followed_by_sigkill() {
 }
 
 #[test]
-fn only_what_is_there_can_be_mounted() {
+fn a_bind_mount_source_must_exist() {
     let mut lab = Lab::swarm(1, 1, 0);
     let service = |name: &str, source: &str| {
         format!("docker service create -d --name {name} --mount type=bind,source={source},target=/x nginx")
@@ -98,7 +98,7 @@ fn only_what_is_there_can_be_mounted() {
     let error = ok(&mut lab, "docker service ps --no-trunc --format '{{.CurrentState}}: {{.Error}}' a | tail -1");
     let text = "\"invalid mount config for type \"bind\": bind source path does not exist: /home/lab/html\"\n";
     assert!(error.starts_with("Rejected ") && error.ends_with(text), "{error}");
-    // `-v` makes the folder, `--mount` does not.
+    // `-v` creates a missing folder, but `--mount` does not.
     let (err, status) = fails(&mut lab, "docker run -d --mount type=bind,src=/opt/new,dst=/x nginx");
     assert!(err.contains("bind source path does not exist: /opt/new") && status == 125, "{err}");
     assert_eq!(lab.run("m1", "docker run -d -v /opt/new:/x nginx").status, 0);
@@ -106,7 +106,7 @@ fn only_what_is_there_can_be_mounted() {
 }
 
 #[test]
-fn a_stack_needs_networks_of_the_swarm_and_has_whole_ports() {
+fn a_stack_requires_swarm_networks_and_fills_in_port_defaults() {
     let mut lab = Lab::swarm(1, 1, 0);
     let file = |more: &str| {
         format!(
@@ -126,7 +126,7 @@ fn a_stack_needs_networks_of_the_swarm_and_has_whole_ports() {
 }
 
 #[test]
-fn a_variable_without_a_value_is_the_callers() {
+fn a_variable_without_a_value_comes_from_the_client_environment() {
     let mut lab = Lab::swarm(1, 1, 0);
     ok(&mut lab, "export A=7; B=8; printf 'A\\nNONE\\nC=1\\n' > f");
     ok(&mut lab, "docker service create -q --name web --env A --env B nginx");
@@ -140,7 +140,7 @@ fn a_variable_without_a_value_is_the_callers() {
 }
 
 #[test]
-fn loops_and_choices() {
+fn shell_loops_and_conditionals_work() {
     let mut lab = Lab::swarm(1, 1, 2);
     for (line, out) in [
         ("for i in 1 2 3; do echo $i; done", "1\n2\n3\n"),
@@ -168,10 +168,6 @@ fn loops_and_choices() {
             "1\n",
         ),
     ] {
-        if line.contains("((0))") {
-            // Not of this shell.
-            continue;
-        }
         assert_eq!(ok(&mut lab, line), out, "{line}");
     }
     ok(&mut lab, "for h in w1 w2; do stop $h; done; wait 30s");
@@ -183,7 +179,7 @@ fn loops_and_choices() {
 }
 
 #[test]
-fn watch_looks_again_and_again_until_ctrl_c() {
+fn watch_repeats_until_ctrl_c() {
     let mut lab = Lab::swarm(1, 1, 0);
     let once = lab.run("m1", "watch docker node ls");
     assert!(once.out.contains("HOSTNAME") && once.err.starts_with("swarmlab: ") && once.status == 0, "{once:?}");
@@ -201,7 +197,7 @@ fn watch_looks_again_and_again_until_ctrl_c() {
 }
 
 #[test]
-fn managers_listen_where_they_are_told_to() {
+fn a_manager_listens_on_a_custom_port() {
     let mut lab = Lab::of(DataCentre::machines(1, 3));
     let address = lab.session.world().hosts()[0].interface;
     let init = lab.run("h1", &format!("docker swarm init --advertise-addr {address}:7000 --listen-addr 0.0.0.0:7000"));
@@ -215,7 +211,7 @@ fn managers_listen_where_they_are_told_to() {
 }
 
 #[test]
-fn templates_know_bytes_and_times() {
+fn templates_format_bytes_and_times() {
     let mut lab = Lab::swarm(1, 1, 1);
     ok(&mut lab, "echo -n hi | docker config create c -; docker service create -qd --name web nginx");
     assert_eq!(
@@ -227,13 +223,13 @@ fn templates_know_bytes_and_times() {
         ok(&mut lab, "docker node ls --format 'table {{.Hostname}}\\t{{.Self}}'"),
         "HOSTNAME   \nm1         true\nw1         false\n"
     );
-    // `info` writes as it goes; lists and `inspect` hold back.
+    // `info` prints partial output before a template error, unlike lists and `inspect`.
     let info = lab.run("m1", "docker info -f '{{.Swarm.LocalNodeState}} {{.Foo}}'");
     assert_eq!((info.out.as_str(), info.status), ("active \n", 1));
 }
 
 #[test]
-fn containers_show_what_their_image_brings() {
+fn containers_inherit_the_image_command_and_tools() {
     let mut lab = Lab::swarm(1, 1, 0);
     ok(&mut lab, "docker service create -q --name web nginx:1.25; docker service create -q --name db redis:7");
     assert_eq!(
@@ -253,7 +249,7 @@ fn containers_show_what_their_image_brings() {
 }
 
 #[test]
-fn what_is_not_there_is_refused_in_dockers_words() {
+fn missing_images_commands_and_users_give_docker_errors() {
     let mut lab = Lab::swarm(1, 1, 0);
     ok(&mut lab, "docker service create -d --no-resolve-image --name tag nginx:nosuch");
     ok(&mut lab, "docker service create -d --name file alpine /nosuchcommand");
@@ -265,7 +261,7 @@ fn what_is_not_there_is_refused_in_dockers_words() {
     assert!(
         error(&mut lab, "file").contains("exec: \"/nosuchcommand\": stat /nosuchcommand: no such file or directory")
     );
-    // The entrypoint is there and finds out itself.
+    // The image's entrypoint starts, and then fails to run the command.
     assert_eq!(error(&mut lab, "script"), "\"task: non-zero exit (127)\"\n");
     let log = lab.run("m1", "docker service logs --raw script").err;
     assert_eq!(log, "/docker-entrypoint.sh: 47: exec: nosuchcommand: not found\n");

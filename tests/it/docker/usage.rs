@@ -1,10 +1,10 @@
-//! What the client says where people type it a little differently: templates over whole objects, help, wrong values.
+//! Less common uses of the client: templates over whole objects, help topics and invalid values.
 //!
-//! Facts: docker/cli and moby's `api/types` at version 29; cli.md §3.2, §4.3, §7.3.
+//! Sources: docker/cli and moby's `api/types` at version 29; cli.md §3.2, §4.3 and §7.3.
 
 use crate::support::lab::Lab;
 
-/// Output, errors and status of a line on a swarm with a service `web`.
+/// A swarm with one service, `web`.
 fn lab() -> Lab {
     let mut lab = Lab::swarm(1, 1, 1);
     let ran = lab.run("m1", "docker service create -d --name web --label tier=front -p 8080:80 nginx:1.25");
@@ -13,7 +13,7 @@ fn lab() -> Lab {
 }
 
 #[test]
-fn inspect_prints_the_objects_of_go() {
+fn inspect_templates_format_values_as_go_does() {
     let mut lab = lab();
     for (line, out) in [
         ("docker service inspect -f '{{.Version}}' web", "{9}"),
@@ -38,7 +38,7 @@ fn inspect_prints_the_objects_of_go() {
 }
 
 #[test]
-fn the_usual_questions_about_a_container() {
+fn common_container_inspect_templates_work() {
     let mut lab = lab();
     assert_eq!(lab.run("m1", "docker run -d --name box -p 8081:80 nginx").status, 0);
     for (template, out) in [
@@ -56,7 +56,7 @@ fn the_usual_questions_about_a_container() {
 }
 
 #[test]
-fn wrong_words_are_told_as_docker_tells_them() {
+fn invalid_templates_and_arguments_give_docker_errors() {
     let mut lab = lab();
     let at = |field: &str, rest: &str| format!("template: :1:2: executing \"\" at <{field}>: {rest}");
     for (line, err, status) in [
@@ -96,8 +96,8 @@ fn wrong_words_are_told_as_docker_tells_them() {
 }
 
 #[test]
-fn a_mount_without_a_target_is_the_nodes_business() {
-    // Since version 29 the client does not look at it: the task is refused where it was to run.
+fn a_mount_without_a_target_is_rejected_by_the_node() {
+    // Since version 29, the client does not validate the target, so the node rejects the task.
     let mut lab = lab();
     assert_eq!(lab.run("m1", "docker service create -d --name bad --mount type=bind,source=/x nginx").status, 0);
     lab.direct("wait 10s");
@@ -106,7 +106,7 @@ fn a_mount_without_a_target_is_the_nodes_business() {
 }
 
 #[test]
-fn the_log_until_a_moment() {
+fn logs_until_filters_by_time() {
     let mut lab = lab();
     lab.run("m1", "docker run -d --name old nginx");
     lab.direct("wait 30s");
@@ -115,9 +115,9 @@ fn the_log_until_a_moment() {
     assert_eq!(lab.run("m1", "docker logs --until 1h old 2>&1").out, "");
 }
 
-/// What a client left out is not there on the way back: moby `daemon/cluster/convert`.
+/// Fields that the client omitted stay absent (moby `daemon/cluster/convert`).
 #[test]
-fn a_specification_shows_what_was_sent() {
+fn inspect_shows_only_the_fields_that_were_sent() {
     let mut lab = lab();
     let file =
         "services: {a: {image: nginx}, b: {image: nginx, init: true, deploy: {resources: {limits: {memory: 64M}}}}}";
@@ -137,9 +137,8 @@ fn a_specification_shows_what_was_sent() {
     assert!(task.ends_with("\",\"Init\":false,\"DNSConfig\":{},\"Isolation\":\"default\"}\n"), "{task}");
 }
 
-/// Words that the swarm keeps as numbers may be written in any case, and all of them are known.
 #[test]
-fn words_of_the_swarm() {
+fn enum_values_are_case_insensitive_and_validated() {
     let mut lab = lab();
     lab.run("m1", "wait 5s");
     for (line, out) in [
@@ -156,9 +155,8 @@ fn words_of_the_swarm() {
     assert_eq!(refused, "Error response from daemon: Invalid desired-state filter: 'soon'\n");
 }
 
-/// Nodes of one name stand in the order of their IDs.
 #[test]
-fn former_selves_of_a_node_are_listed_by_id() {
+fn nodes_with_the_same_hostname_are_sorted_by_id() {
     let mut lab = Lab::swarm(1, 1, 1);
     let token = lab.run("m1", "docker swarm join-token -q worker").out;
     for _ in 0..4 {
@@ -168,9 +166,9 @@ fn former_selves_of_a_node_are_listed_by_id() {
     assert!(ids.lines().count() == 5 && ids.lines().is_sorted(), "{ids}");
 }
 
-/// What is shown for people comes all at once: nothing where something was not found.
+/// `--pretty` prints nothing if any of the objects is missing.
 #[test]
-fn pretty_and_a_name_that_nobody_has() {
+fn inspect_handles_missing_objects_and_bad_templates() {
     let mut lab = lab();
     let ran = lab.run("m1", "docker service inspect --pretty web nosuch");
     assert_eq!((ran.out.as_str(), ran.err.as_str()), ("", "no such service: nosuch\n"));

@@ -106,7 +106,7 @@ fn image_keys_take_precedence() {
 }
 
 #[test]
-fn what_cannot_be_known_passes_as_an_assumption() {
+fn a_check_with_an_unknown_result_passes_as_an_assumption() {
     for (test, subject) in [
         ("/app/check | grep ok", "/app/check"),
         ("curl -f localhost:3000", "3000"),
