@@ -1,4 +1,4 @@
-//! The program at its front door: exit statuses, what it prints where, and every kind of bad input.
+//! The executable's exit codes, output streams and handling of invalid input.
 //!
 //! Follows docs/architecture.md §6.
 
@@ -7,7 +7,7 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::process::Stdio;
 
-/// A file of this test, in a folder of its own.
+/// Writes a scratch file and returns its path.
 fn file(name: &str, content: impl AsRef<[u8]>) -> String {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("cli");
     std::fs::create_dir_all(&folder).expect("a folder can be made");
@@ -23,14 +23,14 @@ fn scenario(tail: &str) -> String {
     )
 }
 
-/// What the program complained, with the folder of the test's files cut out.
+/// The program's stderr without the scratch folder's path.
 fn shown(ended: &Ended) -> String {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("cli");
     ended.stderr.replace(&format!("{}/", folder.display()), "").replace(&folder.display().to_string(), "FOLDER")
 }
 
 #[test]
-fn a_good_file_holds() {
+fn a_passing_scenario_exits_with_0_and_prints_its_fingerprint() {
     let path = file("good.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'services[\"web\"].running == 2'\n"));
     let run = ended(&["run", &path]);
     assert_eq!((run.status, run.stderr.as_str()), (Some(0), ""), "{}", run.stdout);
@@ -57,7 +57,7 @@ fn every_outcome_has_its_status() {
         assert_eq!((run.status, run.stderr.as_str()), (Some(status), ""), "{path}\n{}", run.stdout);
         assert!(run.stdout.lines().last().is_some_and(|line| line.starts_with("fingerprint ")), "{}", run.stdout);
     }
-    // Of several files the worst counts; failed is worse than unknown.
+    // With several files, the worst outcome decides. Failed is worse than unknown.
     assert_eq!(ended(&["run", &held, &unknown]).status, Some(3));
     assert_eq!(ended(&["run", &unknown, &failing, &held]).status, Some(1));
     let wrong = file("wrong.toml", "format = 2\n");
@@ -73,7 +73,7 @@ fn every_outcome_has_its_status() {
 }
 
 #[test]
-fn another_seed_and_machine_readable_reports() {
+fn run_supports_seeds_json_and_traces() {
     let path = file("seeds.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'raft.quorum'\n"));
     let fingerprint = |args: &[&str]| ended(args).stdout.lines().last().unwrap_or_default().to_owned();
     assert_eq!(fingerprint(&["run", &path]), fingerprint(&["run", &path, "--seed", "0"]));
@@ -89,7 +89,7 @@ fn another_seed_and_machine_readable_reports() {
 
     let trace = file("trace.jsonl", "");
     assert_eq!(ended(&["run", &path, "--trace", &trace]).status, Some(0));
-    let lines = std::fs::read_to_string(&trace).expect("it was written");
+    let lines = std::fs::read_to_string(&trace).expect("the file exists");
     let mut last = i64::MIN;
     for (number, line) in lines.lines().enumerate() {
         let record: serde_json::Value = serde_json::from_str(line).expect("one JSON value a line");
@@ -99,7 +99,7 @@ fn another_seed_and_machine_readable_reports() {
         }
         let (event, cause) = (record["event"].as_u64().expect("a number"), record["cause"].as_u64().expect("a number"));
         assert!(cause < event || event == 0, "a cause comes before: {line}");
-        // Events are numbered when they are planned: only time goes forward from line to line.
+        // Events are numbered when they are scheduled, so only their times are ordered.
         let at = record["at"].as_i64().expect("a number");
         assert!(at >= last, "in order: {line}");
         last = at;
@@ -109,7 +109,7 @@ fn another_seed_and_machine_readable_reports() {
     assert!(nowhere.stderr.starts_with("/nowhere/at/all.json: write failed: "), "{}", nowhere.stderr);
 }
 
-/// Each bad input: its name, the file, and what the complaint must contain.
+/// Invalid scenarios: a name, the file's contents, and text that the error must contain.
 fn bad() -> Vec<(&'static str, String, Vec<&'static str>)> {
     let step = |line: &str| scenario(&format!("[[step]]\nat = \"2s\"\nrun = '''{line}'''\n"));
     vec![
@@ -158,7 +158,7 @@ fn bad() -> Vec<(&'static str, String, Vec<&'static str>)> {
     ]
 }
 
-/// Words that no shell here knows can never do what the author meant.
+/// A misspelt command or flag is rejected before the run starts.
 #[test]
 fn a_misspelt_command_is_refused() {
     for (line, wrong) in [
@@ -174,7 +174,7 @@ fn a_misspelt_command_is_refused() {
 }
 
 #[test]
-fn every_bad_scenario_is_refused_with_its_place() {
+fn every_invalid_scenario_is_rejected_with_its_position() {
     let mut text = String::new();
     for (number, (name, content, parts)) in bad().into_iter().enumerate() {
         let base = format!("bad-{number}.toml");
@@ -195,7 +195,7 @@ fn every_bad_scenario_is_refused_with_its_place() {
 }
 
 #[test]
-fn what_is_no_scenario_file_at_all() {
+fn unreadable_binary_and_oversized_files_are_rejected() {
     let binary: Vec<u8> = (0..4096u32).map(|i| (i.wrapping_mul(2_654_435_761) >> 13) as u8).collect();
     let noise = file("noise.toml", &binary);
     let nul = file("nul.toml", "format = 1\0\0\0\n");
@@ -237,13 +237,13 @@ fn check_reads_folders() {
     let wrong = file("check-wrong.toml", "format = 1\n");
     let mixed = ended(&["check", "scenarios/kill-node.toml", &wrong, "scenarios/lose-quorum.toml"]);
     assert_eq!(mixed.status, Some(2));
-    assert_eq!(mixed.stdout.lines().count(), 2, "the good ones are told all the same: {}", mixed.stdout);
+    assert_eq!(mixed.stdout.lines().count(), 2, "valid files are still reported: {}", mixed.stdout);
     assert_eq!(ended(&["check", "no/such/folder"]).status, Some(2));
     assert_eq!(ended(&["check", "snapshots"]).status, Some(2), "a folder without scenarios");
 }
 
 #[test]
-fn the_command_line_itself() {
+fn invalid_arguments_exit_with_2() {
     assert_eq!(ended(&["run"]).status, Some(2));
     assert_eq!(ended(&["rnu", "x"]).status, Some(2));
     assert_eq!(ended(&["run", "scenarios/kill-node.toml", "--seed", "minus"]).status, Some(2));
@@ -260,16 +260,16 @@ fn the_command_line_itself() {
     let nobody = ended(&["shell", "--managers", "0", "--workers", "2", "-c", "hosts"]);
     assert_eq!(nobody.status, Some(2));
     assert!(nobody.stderr.starts_with("--managers must be between 1 and "), "{}", nobody.stderr);
-    // What is out of its limits is told once, and nothing that only follows from it.
+    // A value out of range gives one error, without follow-up errors.
     let many = ended(&["check", &file("many.toml", scenario("").replace("managers = 1", "managers = 100000"))]);
     assert_eq!(many.status, Some(2));
     assert_eq!(many.stderr.matches('×').count(), 1, "{}", many.stderr);
     assert!(many.stderr.contains("`managers` is 100000; it must be between 0 and "), "{}", many.stderr);
 }
 
-/// A scenario and a recording tell the same; both at their end and before.
+/// `why` works on scenarios and recordings, at the end or at an earlier time.
 #[test]
-fn why_of_a_file() {
+fn why_explains_a_scenario_or_recording() {
     let path = file("why.toml", scenario("[[step]]\nat = \"20s\"\nrun = \"docker service scale -d web=3\"\n"));
     let told = ended(&["why", &path, "web.3"]);
     assert_eq!((told.status, told.stderr.as_str()), (Some(0), ""));
@@ -314,7 +314,7 @@ fn shell_exits_with_the_last_status() {
     let broken = shell("docker ps 'x");
     assert_eq!((broken.status, broken.stdout.as_str()), (Some(2), ""));
     assert!(!broken.stderr.is_empty());
-    // What a script prints is what Docker prints, each on its own stream.
+    // Docker's stdout and stderr stay separate.
     let split = shell("docker node ls -q | wc -l; docker service ps nosuch");
     assert_eq!((split.status, split.stdout.as_str()), (Some(1), "6\n"));
     assert_eq!(split.stderr, "no such service: nosuch\n");
@@ -330,7 +330,7 @@ fn shell_reads_a_pipe_a_script_and_echoes() {
         .expect("the program starts");
     let lines = "docker node ls -q | wc -l\n\n# nothing\nkill w1; wait 20s\ndocker node ls --format '{{.Hostname}} {{.Status}}'\n";
     child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).expect("it reads");
-    let piped: Ended = child.wait_with_output().expect("it ends").into();
+    let piped: Ended = child.wait_with_output().expect("the command finishes").into();
     assert_eq!((piped.status, piped.stdout.as_str()), (Some(0), "2\nm1 Ready\nw1 Down\n"), "{}", piped.stderr);
 
     let script = file("script.lab", lines);
@@ -343,7 +343,7 @@ fn shell_reads_a_pipe_a_script_and_echoes() {
     assert_eq!(ended(&["shell", &bad]).status, Some(2));
 }
 
-/// What a pipe feeds to the lab.
+/// Runs `swarmlab shell` with `text` on stdin.
 fn piped(text: &[u8]) -> Ended {
     let mut child = program(&["shell", "--managers", "1", "--workers", "1"])
         .stdin(Stdio::piped())
@@ -352,11 +352,11 @@ fn piped(text: &[u8]) -> Ended {
         .spawn()
         .expect("the program starts");
     child.stdin.take().expect("a pipe").write_all(text).expect("it reads");
-    child.wait_with_output().expect("it ends").into()
+    child.wait_with_output().expect("the command finishes").into()
 }
 
 #[test]
-fn what_is_wrong_with_a_pipe_is_said_with_its_line() {
+fn errors_in_piped_input_name_their_line() {
     for (text, out, said) in [
         (b"hostname\n\nhostname\xff\nhostname\n".as_slice(), "m1\n", "line 3 is not valid UTF-8 (at byte 9)\n"),
         (b"hostname\ndocker ps |", "m1\n", "line 2, column 11: expected a command after `|`\n"),
@@ -367,7 +367,7 @@ fn what_is_wrong_with_a_pipe_is_said_with_its_line() {
         assert_eq!((run.status, run.stdout.as_str()), (Some(2), out), "{}", run.stderr);
         assert!(run.stderr.starts_with(&format!("swarmlab: {said}")), "{}", run.stderr);
     }
-    // A last line without an end, and a quote that goes over two lines, are as good as others.
+    // A missing final newline and a multi-line quote are valid.
     let run = piped(b"echo 'a\nb'\nhostname");
     assert_eq!((run.status, run.stdout.as_str(), run.stderr.as_str()), (Some(0), "a\nb\nm1\n", ""));
 }
@@ -384,7 +384,7 @@ fn a_recording_that_cannot_be_saved_is_a_failure() {
 }
 
 #[test]
-fn a_fork_in_a_script_goes_on_from_where_it_looked() {
+fn a_fork_continues_from_the_seek_position() {
     let run = shell("wait 2m\nseek 30s\nfork\ndate");
     assert_eq!(run.status, Some(0), "{}", run.stderr);
     assert!(
@@ -396,9 +396,8 @@ fn a_fork_in_a_script_goes_on_from_where_it_looked() {
     assert_eq!(shell("wait 10s\nseek 5s\nwait 2s").status, Some(1));
 }
 
-/// From machines to a swarm, as the book does it.
 #[test]
-fn machines_become_a_swarm() {
+fn hosts_form_a_swarm_with_init_and_join() {
     let lines = "docker node ls; docker swarm init; docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'; \
                  docker swarm join-token worker";
     let one = ended(&["shell", "--hosts", "1", "-c", lines]);
@@ -406,7 +405,7 @@ fn machines_become_a_swarm() {
     let join = one.stdout.lines().find(|line| line.contains("docker swarm join --token SWMTKN-1-")).expect(&one.stdout);
     let parts: Vec<&str> = join.split_whitespace().collect();
     assert_eq!(parts[5].split(':').nth(1), Some("2377"), "{join}");
-    // The same data centre again: the token is the seed's, and a second machine joins with it.
+    // The token depends only on the seed, so a second run can use it to join another host.
     let lines = "docker swarm init; on h2; $(on h1)".replace("; $(on h1)", &format!("; {}; docker node ls; on h1; wait 1s; docker node ls --format '{{{{.Hostname}}}} {{{{.Status}}}} {{{{.ManagerStatus}}}}'", join.trim()));
     let two = ended(&["shell", "--hosts", "2", "-c", &lines]);
     assert_eq!(two.status, Some(0), "{}{}", two.stdout, two.stderr);
@@ -418,7 +417,7 @@ fn machines_become_a_swarm() {
 }
 
 #[test]
-fn the_last_day_is_a_message() {
+fn reaching_the_time_limit_is_reported() {
     let run = ended(&["shell", "--hosts", "1", "-c", "wait 999999h"]);
     let text = "swarmlab: cannot wait that long: a simulation is limited to 720h0m0s\n";
     assert_eq!((run.stderr.as_str(), run.status), (text, Some(1)));
@@ -427,9 +426,9 @@ fn the_last_day_is_a_message() {
     assert_eq!(run.stdout, "");
 }
 
-/// Huge numbers, nonsense, faults that make no sense: no panic.
+/// Huge numbers, malformed commands and meaningless faults.
 #[test]
-fn nothing_panics() {
+fn extreme_input_does_not_panic() {
     for lines in [
         "docker service create --replicas 1000000 nginx",
         "docker service create --replicas 18446744073709551616 nginx",
@@ -453,7 +452,7 @@ fn nothing_panics() {
 }
 
 #[test]
-fn other_shells_complete_the_command_line() {
+fn completions_are_generated_for_bash_zsh_and_fish() {
     for (shell, sign) in
         [("bash", "complete -F _swarmlab"), ("zsh", "#compdef swarmlab"), ("fish", "complete -c swarmlab")]
     {
@@ -464,7 +463,7 @@ fn other_shells_complete_the_command_line() {
 }
 
 #[test]
-fn the_reference_pages_are_there_and_the_scenario_among_them_runs() {
+fn docs_lists_its_pages_and_the_reference_scenario_runs() {
     let list = ended(&["docs"]);
     assert_eq!(list.status, Some(0));
     assert!(list.stdout.contains("Docker 29.7.2"), "{}", list.stdout);

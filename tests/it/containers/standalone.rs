@@ -1,8 +1,7 @@
-//! Containers that people make themselves, on the engine of one host: `docker run` and its kin, commands inside of containers,
-//! images, volumes, networks, events, and the engine's words about itself.
+//! Standalone containers on one engine: `docker run`, `exec`, images, volumes, networks, events and `info`.
 //!
-//! Expected texts are those of the recordings docker-29/01, 03, 05, 07, 12 and 14 and of the command line reference, with what
-//! differs from run to run (ids, times) taken out.
+//! The expected output comes from recordings docker-29/01, 03, 05, 07, 12 and 14 and from the CLI reference, with IDs
+//! and times masked.
 
 use crate::support::TIMECHECK;
 use crate::support::lab::{Lab, Ran};
@@ -10,7 +9,7 @@ use swarmlab::engine::Duration;
 use swarmlab::swarm::object::Role;
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-/// One bare host.
+/// One host that is not in a swarm.
 fn bare() -> Lab {
     Lab::of(DataCentre::of(0, vec![HostSpec::new("solo", None)]))
 }
@@ -75,7 +74,7 @@ fn a_container_is_run_in_the_background_and_stopped() {
 }
 
 #[test]
-fn names_and_ports_that_somebody_has_are_refused() {
+fn a_name_or_port_in_use_is_rejected() {
     let mut lab = bare();
     let first = lab.run("solo", "docker run -d --name web -p 8080:80 nginx").out;
     let text = format!(
@@ -92,7 +91,7 @@ fn names_and_ports_that_somebody_has_are_refused() {
         "{}",
         taken.err
     );
-    // It is there all the same.
+    // The container is created even though it cannot start.
     assert!(lab.run("solo", "docker ps -a --filter name=web2").out.contains("Created"));
     assert_eq!(lab.run("solo", "docker run -d -p 80 nginx").status, 0);
     assert!(lab.run("solo", "docker ps --latest").out.contains("0.0.0.0:32768->80/tcp"));
@@ -104,7 +103,7 @@ fn names_and_ports_that_somebody_has_are_refused() {
 }
 
 #[test]
-fn the_exit_status_is_the_containers() {
+fn run_exits_with_the_container_status() {
     let mut lab = bare();
     assert_eq!(good(&lab.run("solo", "docker pull -q diamol/base")), "docker.io/diamol/base:latest\n");
     // Recording docker-29/03.
@@ -138,7 +137,7 @@ fn the_exit_status_is_the_containers() {
 }
 
 #[test]
-fn an_image_that_cannot_be_had_is_told_of() {
+fn a_missing_image_is_reported() {
     let mut lab = bare();
     lab.direct("image ghost missing");
     refused(
@@ -155,9 +154,9 @@ fn an_image_that_cannot_be_had_is_told_of() {
     );
 }
 
-/// A program that the image really has and that is not played is not said to be missing.
+/// A program that the real image has is reported as not modelled, rather than as missing.
 #[test]
-fn what_is_not_played_is_told_as_such() {
+fn unsupported_features_are_reported_as_not_modelled() {
     let mut lab = bare();
     good(&lab.run("solo", "docker pull -q alpine"));
     let daemon = |text: &str| format!("docker: Error response from daemon: {text}\n{HELP}");
@@ -190,7 +189,7 @@ fn what_is_not_played_is_told_as_such() {
 }
 
 #[test]
-fn limits_that_the_host_cannot_keep_are_refused() {
+fn invalid_cpu_and_memory_limits_are_rejected() {
     let mut lab = bare();
     good(&lab.run("solo", "docker pull -q alpine"));
     let daemon = |text: &str| format!("docker: Error response from daemon: {text}\n{HELP}");
@@ -203,7 +202,7 @@ fn limits_that_the_host_cannot_keep_are_refused() {
 }
 
 #[test]
-fn the_first_container_of_every_course_says_hello() {
+fn hello_world_prints_its_greeting() {
     let mut lab = bare();
     let ran = lab.run("solo", "docker run hello-world");
     assert_eq!(ran.status, 0, "{}", ran.err);
@@ -211,7 +210,7 @@ fn the_first_container_of_every_course_says_hello() {
 }
 
 #[test]
-fn restart_policies_do_what_they_say() {
+fn restart_policies_apply_after_exits_and_reboots() {
     let mut lab = bare();
     lab.run("solo", "docker run -d --name again --restart on-failure:2 diamol/base sh -c 'sleep 1; exit 4'");
     lab.pass(Duration::from_secs(30));
@@ -223,7 +222,7 @@ fn restart_policies_do_what_they_say() {
     lab.run("solo", "docker stop stopped");
     let names = "docker ps --format '{{.Names}}'";
     assert_eq!(lab.run("solo", names).out, "once\nalways\n");
-    // A daemon that starts again ends what its predecessor left, and starts what is to run.
+    // A restarted daemon stops the old containers, then starts those whose policy requires it.
     lab.direct("kill solo daemon");
     lab.direct("boot solo daemon");
     lab.pass(Duration::from_secs(30));
@@ -238,7 +237,7 @@ fn restart_policies_do_what_they_say() {
 }
 
 #[test]
-fn the_swarm_leaves_containers_of_others_alone() {
+fn the_swarm_does_not_touch_standalone_containers() {
     let mut lab = swarm();
     lab.run("solo", "docker run -d --name mine nginx");
     lab.run("solo", "docker service create -q --name web --mode global nginx");
@@ -251,7 +250,7 @@ fn the_swarm_leaves_containers_of_others_alone() {
     assert_eq!(lab.run("solo", "docker ps --format '{{.Names}}'").out, "mine\n");
 }
 
-/// The lab that the introduction has: three services on one network.
+/// Services on one overlay network with a VIP, an alias and DNS round robin, and one service outside it.
 fn names() -> Lab {
     let mut lab = swarm();
     lab.run("solo", "docker network create --driver overlay iotd-net");
@@ -269,11 +268,11 @@ fn names() -> Lab {
 const INSIDE: &str = "docker exec $(docker ps -qf name=accesslog.1)";
 
 #[test]
-fn names_are_known_inside_of_containers() {
+fn service_names_resolve_inside_containers() {
     let mut lab = names();
     let vip = lab.run("solo", "docker service inspect -f '{{(index .Endpoint.VirtualIPs 0).Addr}}' iotd").out;
     let vip = vip.trim().trim_end_matches("/24").to_owned();
-    // Recording docker-29/01: which of the two answers comes first is not said.
+    // Recording docker-29/01. The A and AAAA answers may arrive in either order.
     let found = lab.run("solo", &format!("{INSIDE} nslookup iotd"));
     let head = "Server:\t\t127.0.0.11\nAddress:\t127.0.0.11:53\n\n";
     let answer = format!("Non-authoritative answer:\nName:\tiotd\nAddress: {vip}\n\n");
@@ -302,7 +301,7 @@ fn names_are_known_inside_of_containers() {
     lab.direct("registry down");
     let unknown = lab.run("solo", &format!("{INSIDE} nslookup nosuch"));
     assert_eq!(unknown.out, format!("{head}{}", "** server can't find nosuch: SERVFAIL\n\n".repeat(2)));
-    // A service without tasks has no name.
+    // A service without tasks has no DNS record.
     lab.run("solo", "docker service scale -d iotd=0");
     lab.pass(Duration::from_secs(20));
     assert_eq!(count(&mut lab, "iotd"), 0);
@@ -314,7 +313,7 @@ fn names_are_known_inside_of_containers() {
 }
 
 #[test]
-fn connections_inside_of_containers_arrive_or_not() {
+fn network_tools_report_success_and_failure() {
     let mut lab = names();
     let page = lab.run("solo", &format!("{INSIDE} wget -qO- http://iotd"));
     assert!(good(&page).starts_with("<html><body>nginx from "), "{}", page.out);
@@ -331,7 +330,7 @@ fn connections_inside_of_containers_arrive_or_not() {
     assert!(good(&ping).contains("3 packets transmitted, 3 packets received, 0% packet loss\n"), "{}", ping.out);
     assert!(ping.took >= Duration::from_secs(2) && ping.took < Duration::from_secs(3), "{:?}", ping.took);
     refused(&lab.run("solo", &format!("{INSIDE} ping -c 1 nosuch")), 1, "ping: bad address 'nosuch'\n");
-    // The wire between the two hosts is cut: nobody says anything.
+    // A partition drops packets silently, so the request times out.
     lab.direct("partition solo | spare");
     let silent = lab.run("solo", &format!("{INSIDE} wget -T 3 -qO- http://iotd"));
     refused(&silent, 1, "wget: download timed out\n");
@@ -339,7 +338,7 @@ fn connections_inside_of_containers_arrive_or_not() {
 }
 
 #[test]
-fn the_interfaces_of_a_task_are_those_of_its_networks() {
+fn a_task_has_one_interface_per_network() {
     let mut lab = swarm();
     lab.run("solo", "docker network create -d overlay net1");
     lab.run(
@@ -366,7 +365,7 @@ fn the_interfaces_of_a_task_are_those_of_its_networks() {
 }
 
 #[test]
-fn a_shell_inside_of_a_container_knows_its_files() {
+fn exec_sees_secrets_configs_and_the_environment() {
     let mut lab = swarm();
     lab.run("solo", "printf s3cret > pw; printf '{\"k\":1}\\n' > app.json");
     lab.run("solo", "docker secret create db-pass pw; docker config create app-config app.json");
@@ -400,17 +399,17 @@ fn a_shell_inside_of_a_container_knows_its_files() {
 }
 
 #[test]
-fn lines_typed_at_a_shell_keep_its_folder_and_its_variables() {
+fn an_interactive_shell_keeps_its_directory_and_variables() {
     let mut lab = bare();
     lab.run("solo", "docker run -d --name web nginx");
     lab.begin("solo", "docker exec -it web sh");
     for line in ["cd /etc", "export A=5", "echo $A $PWD", "false", "echo $?", "exit 3"] {
         lab.answer("solo", line);
     }
-    let ran = lab.end("solo", Duration::from_secs(9)).expect("it ends");
+    let ran = lab.end("solo", Duration::from_secs(9)).expect("the command finishes");
     assert_eq!(ran.out, "/ # /etc # /etc # 5 /etc\n/etc # /etc # 1\n/etc # ");
     assert_eq!(ran.status, 3);
-    // Nobody types: the shell ends as by Ctrl-D.
+    // Without input, the shell exits as if on Ctrl-D.
     let ran = lab.run("solo", "docker run --rm -it diamol/base");
     assert_eq!((ran.out.as_str(), ran.status), ("/ # \n", 0));
     assert_eq!(lab.run("solo", "docker ps -q").out.lines().count(), 1);
@@ -419,7 +418,7 @@ fn lines_typed_at_a_shell_keep_its_folder_and_its_variables() {
 }
 
 #[test]
-fn a_network_of_ones_own_knows_names_and_gives_addresses() {
+fn a_user_defined_bridge_assigns_addresses_and_resolves_names() {
     let mut lab = bare();
     assert_eq!(good(&lab.run("solo", "docker network create net1")).trim().len(), 64);
     lab.run("solo", "docker run -d --name front1 --network net1 --network-alias front nginx:alpine");
@@ -464,7 +463,7 @@ fn digest(lab: &mut Lab) -> String {
 
 /// Recordings docker-29/05 and 14.
 #[test]
-fn a_network_of_the_swarm_is_not_for_everyone() {
+fn a_non_attachable_overlay_rejects_standalone_containers() {
     let mut lab = swarm();
     lab.run("solo", "docker pull diamol/base");
     lab.run("solo", "docker network create -d overlay net1");
@@ -478,9 +477,9 @@ fn a_network_of_the_swarm_is_not_for_everyone() {
     assert_eq!(lab.run("solo", "docker ps -aq").out, "");
 }
 
-/// Recording docker-29/03: what `docker run --rm` is told of.
+/// Recording docker-29/03: the events of `docker run --rm`.
 #[test]
-fn events_tell_what_happened() {
+fn run_causes_the_recorded_events() {
     let mut lab = bare();
     lab.run("solo", "docker pull diamol/base");
     lab.pass(Duration::from_secs(20));
@@ -506,7 +505,7 @@ fn events_tell_what_happened() {
     assert_eq!(&ids[10..11], "T");
     let some = "docker events --since 30s --until 0s --filter event=die --filter type=container --format '{{.Type}} {{.Action}} {{.Actor.Attributes.exitCode}}'";
     assert_eq!(good(&lab.run("solo", some)), "container die 0\n");
-    // One that looks on sees them as they come, and ends with Ctrl-C.
+    // Without `--until`, the command streams until Ctrl-C.
     lab.begin("solo", "docker events");
     assert!(lab.end("solo", Duration::from_secs(5)).is_none());
     lab.interrupt("solo");
@@ -518,7 +517,7 @@ fn events_tell_what_happened() {
 }
 
 #[test]
-fn managers_tell_of_the_swarms_objects() {
+fn only_managers_report_swarm_events() {
     let mut lab = swarm();
     lab.run("solo", "docker service create -q --name web nginx");
     lab.run("solo", "docker service scale -d web=3");
@@ -590,9 +589,9 @@ fn images_are_listed_as_a_tree() {
     );
 }
 
-/// Recording docker-29/14: the fields and their order; the values that belong to the model's host differ.
+/// Recording docker-29/14: the same fields in the same order. Host-specific values are not compared.
 #[test]
-fn the_engine_tells_all_of_itself() {
+fn info_has_the_recorded_fields() {
     let recorded = include_str!("../../recordings/docker-29-14-info.json");
     let recorded: serde_json::Value = serde_json::from_str(recorded).expect("JSON");
     let mut lab = swarm();
@@ -623,7 +622,7 @@ fn the_engine_tells_all_of_itself() {
 }
 
 #[test]
-fn what_a_container_writes_is_followed_until_it_ends() {
+fn logs_follow_ends_with_the_container() {
     let mut lab = bare();
     lab.run("solo", "docker run -d --name tt diamol/ch12-timecheck:1.0");
     lab.begin("solo", "docker logs -f tt");

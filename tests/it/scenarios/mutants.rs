@@ -1,5 +1,5 @@
-//! The model broken on purpose, one rule at a time: each fault is caught by an expectation of a shipped scenario or by an
-//! invariant, and the same run without it is clean.
+//! Mutation tests: each deliberate bug in the model is caught by a bundled scenario or an invariant, and the same run
+//! passes without it.
 //!
 //! Follows docs/architecture.md §8, rule 11.
 
@@ -51,8 +51,8 @@ fn every_mutant_is_caught() {
         for file in SHIPPED {
             for complaint in with(mutant, file, None) {
                 caught = true;
-                // What a run that was stopped could not decide any more catches nothing; and the values that were seen
-                // may change with the model, but not which promise caught it.
+                // Skip checks that an aborted run left undecided. Record which check failed but not the observed
+                // values, which may change with the model.
                 let promise = complaint.lines().next().unwrap_or_default();
                 if !promise.contains(": the run ended at ") && !promise.contains(", got \"\"") {
                     let promise = promise.split(" (at ").next().and_then(|text| text.split(", got \"").next());
@@ -69,9 +69,9 @@ fn every_mutant_is_caught() {
     settings().bind(|| insta::assert_snapshot!("mutants_caught", table));
 }
 
-/// A catch that needs luck with the seed is none.
+/// Detection must not depend on one lucky seed.
 #[test]
-fn they_are_caught_with_other_seeds_too() {
+fn mutants_are_caught_with_other_seeds() {
     let mut free = Vec::new();
     for (name, mutant) in mutants() {
         for seed in sample(1..=5, 5) {

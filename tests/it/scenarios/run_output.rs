@@ -7,7 +7,7 @@ use swarmlab::report::{Report, story};
 use swarmlab::scenario::run::{Options, run};
 
 #[test]
-fn the_shipped_scenarios_hold_and_tell_their_stories() {
+fn bundled_scenarios_pass_and_match_their_event_logs() {
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path(support::root().join("snapshots/stories"));
     settings.set_prepend_module_to_snapshot(false);
@@ -22,7 +22,7 @@ fn the_shipped_scenarios_hold_and_tell_their_stories() {
     }
 }
 
-/// A scenario with a replicated and a global service, in which `fault` is typed once they are running.
+/// A scenario with a replicated and a global service, in which `fault` is injected once they are running.
 fn scenario_with(fault: &str) -> Scenario {
     support::parsed(&format!(
         r#"format = 1

@@ -1,4 +1,4 @@
-//! Sweeps at the front door: what they print, that threads change nothing, measures, repeated steps and chaos.
+//! `swarmlab sweep`: output, independence of thread count, measurements, repeated steps and chaos.
 //!
 //! Follows docs/architecture.md §6.
 
@@ -16,14 +16,14 @@ fn folder() -> PathBuf {
     folder
 }
 
-/// A file of this test.
+/// Writes a scratch file and returns its path.
 fn file(name: &str, text: &str) -> String {
     let path = folder().join(name);
     std::fs::write(&path, text).expect("a file can be written");
     path.display().to_string()
 }
 
-/// Three managers whose first dies; a new leader is not always there within the time given.
+/// The leader of three managers is killed. With some seeds, the election misses its deadline.
 const TINY: &str = r#"
 format = 1
 name = "tiny"
@@ -48,7 +48,7 @@ from_when = 'raft.leader != "" && raft.leader != "m1"'
 until = 'nodes["m1"].status == "down"'
 "#;
 
-/// What a sweep printed, with the folder of the test's files cut out.
+/// A sweep's stdout without the scratch folder's path.
 fn shown(ended: &Ended) -> String {
     ended.stdout.replace(&format!("{}/", folder().display()), "")
 }
@@ -67,14 +67,14 @@ fn a_tiny_sweep_is_the_same_with_any_number_of_jobs() {
     let told: serde_json::Value = serde_json::from_str(&json.stdout).expect("one JSON value");
     let first = told["first_failing"]["seed"].as_u64().expect("some fail");
     assert_eq!(told["measures"][1]["values"].as_array().map(Vec::len), Some(40));
-    // The command that is named shows the failure again.
+    // The printed replay command reproduces the failure.
     let line = format!("replay:  swarmlab run {path} --seed {first}");
     assert!(one.stdout.contains(&line), "{}", one.stdout);
     let again = ended(&["run", &path, "--seed", &first.to_string()]);
     assert_eq!(again.status, Some(1));
     let name = told["first_failing"]["faults"][0]["name"].as_str().expect("a name");
     assert!(again.stdout.contains(&format!("FAILED   {name}")), "{}", again.stdout);
-    // Two shares are the whole.
+    // Two shards together cover the whole sweep.
     let share = |share: &str| {
         let ended = sweep(&["--shard", share, "--json", "-"]);
         let told: serde_json::Value = serde_json::from_str(&ended.stdout).expect("one JSON value");
@@ -86,7 +86,7 @@ fn a_tiny_sweep_is_the_same_with_any_number_of_jobs() {
 }
 
 #[test]
-fn failing_seeds_leave_their_report_and_trace() {
+fn failing_seeds_write_a_report_and_a_trace() {
     let path = file("leaving.toml", &TINY.replace("\"tiny\"", "\"leaving\""));
     let out = folder().join("leaving");
     let _ = std::fs::remove_dir_all(&out);
@@ -140,10 +140,10 @@ fn exit_statuses_and_bad_arguments() {
 }
 
 #[test]
-fn measures_of_a_run() {
+fn a_run_reports_measurements_without_being_changed() {
     let path = file("tiny-run.toml", TINY);
     let run = ended(&["run", &path, "--seed", "1"]);
-    let measured = run.stdout.split("\nMeasurements:\n").nth(1).expect("they are told");
+    let measured = run.stdout.split("\nMeasurements:\n").nth(1).expect("a Measurements section");
     assert_eq!(measured.lines().take_while(|line| line.starts_with("  ")).count(), 3, "{}", run.stdout);
     let json = ended(&["run", &path, "--seed", "1", "--json", "-"]).stdout;
     let report: serde_json::Value = serde_json::from_str(&json).expect("one JSON value");
@@ -152,16 +152,16 @@ fn measures_of_a_run() {
     // The expectation is also reported as a measurement. With this seed, the election ends within its limit.
     assert_eq!(report["measures"][2]["name"], "a new leader soon");
     assert_eq!(took(2), took(0), "{json}");
-    // They change nothing.
+    // Measurements do not affect the run.
     let scenario = parsed(TINY);
     let bare = Scenario { measures: Vec::new(), ..scenario.clone() };
     let result = |scenario: &Scenario| SeedResult { measured: Vec::new(), ..SeedResult::of(scenario, 1) };
     assert_eq!(result(&scenario), result(&bare));
 }
 
-/// What someone sees who asks every second: first answers, then one that hangs, then refusals.
+/// Polling each second after quorum loss gives responses, then one hanging call, then immediate errors.
 #[test]
-fn a_step_that_asks_again_and_again() {
+fn a_repeated_step_measures_when_commands_hang_and_fail() {
     let scenario = crate::support::scenario("ask-the-survivor.toml");
     let run = run(&scenario, &Options::default());
     let took = |name: &str| {
@@ -173,7 +173,7 @@ fn a_step_that_asks_again_and_again() {
     assert!(hang >= seconds(19) && hang <= seconds(21), "{hang}");
     assert_eq!(took("time until a command fails"), took("time until a command hangs") + hang);
     assert!(took("time until commands fail immediately") > took("time until a command fails"));
-    // Each typing is an input of the recording, and what told nothing new is left out of the story.
+    // Each repetition is an input of the recording, but the event log omits those with unchanged output.
     let recording = run.session.recording();
     assert_eq!(replayed(&recording), run.session.fingerprint());
     let typed = |text: &str| text.matches("$ docker node ls").count();
@@ -181,9 +181,9 @@ fn a_step_that_asks_again_and_again() {
     assert!(recording.inputs.len() > 40 && typed(&told) < 12, "{}\n{told}", recording.inputs.len());
 }
 
-/// Each step's jitter is its own chance, within its bounds.
+/// Jitter varies with the seed and stays within its bound.
 #[test]
-fn a_step_with_jitter() {
+fn jitter_delays_a_step_within_its_bound() {
     let scenario = crate::support::scenario("ask-the-survivor.toml");
     let mut seen: Vec<Duration> = Vec::new();
     for seed in 0..50 {
@@ -196,17 +196,17 @@ fn a_step_with_jitter() {
     assert!(seen.iter().min() < Some(&Duration::from_secs(2)) && seen.iter().max() > Some(&Duration::from_secs(8)));
 }
 
-/// The fingerprint of a recording's replay, by way of its file.
+/// Serialises, parses and replays a recording, and returns the fingerprint.
 fn replayed(recording: &Recording) -> Fingerprint {
     let read = Recording::parse(&recording.to_text()).expect("it is a recording");
     Session::replay(&read).expect("it can be replayed").session.fingerprint()
 }
 
 #[test]
-fn chaos_moves_no_other_chance_and_is_replayed_from_its_lines() {
+fn chaos_has_its_own_random_stream_and_replays_as_steps() {
     let scenario = crate::support::scenario("chaos-3-managers.toml");
     let quiet = Scenario { chaos: None, ..scenario.clone() };
-    // Until the first fault the two runs are one.
+    // The runs are identical until the first fault.
     let options = Options { seed: Some(4), ..Options::default() };
     let lines = typed(&scenario, &data_centre(&scenario, &options));
     let first = lines.iter().filter(|step| step.at > Duration::ZERO).map(|step| step.at).min().expect("some are drawn");
@@ -217,7 +217,7 @@ fn chaos_moves_no_other_chance_and_is_replayed_from_its_lines() {
         run(&short, &options).session.fingerprint()
     };
     assert_eq!(until(&scenario), until(&quiet));
-    // The same lines as steps of a file, without chaos, are the same run.
+    // The same faults, written as steps, give the same run.
     let steps = Scenario { steps: lines, chaos: None, ..scenario.clone() };
     let whole = run(&scenario, &options);
     assert_eq!(run(&steps, &options).session.fingerprint(), whole.session.fingerprint());
@@ -231,7 +231,7 @@ fn chaos_moves_no_other_chance_and_is_replayed_from_its_lines() {
 }
 
 #[test]
-fn after_chaos_the_swarm_is_whole_again() {
+fn after_chaos_the_swarm_recovers() {
     for name in ["chaos-3-managers.toml", "chaos-4-managers.toml", "chaos-5-managers.toml"] {
         let scenario = crate::support::scenario(name);
         for seed in 1..=u64::from(crate::support::cases(5)) {
