@@ -65,7 +65,7 @@ fn with(stack: &str, settings: &[&str]) -> String {
 }
 
 #[test]
-fn a_sound_stack_has_no_findings() {
+fn a_robust_stack_has_no_findings() {
     assert_eq!(json!(findings(SOUND, "")), json!([]));
 }
 

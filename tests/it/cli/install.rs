@@ -14,7 +14,7 @@ fn built_in_scenarios_work_by_name() {
 }
 
 #[test]
-fn new_writes_scenarios_that_hold_and_never_overwrites() {
+fn new_writes_passing_scenarios_and_never_overwrites() {
     let sandbox = Sandbox::empty("new");
     let (_, with_files) =
         crate::support::shipped().into_iter().find(|(_, scenario)| !scenario.files.is_empty()).unwrap();
