@@ -17,7 +17,7 @@ use super::other::Other;
 use super::over::Over;
 use super::picture::Picture;
 use super::policy_picker::Picker;
-use super::quorum::Quorum;
+use super::quorum::QuorumIndicator;
 use super::scheduling::Scheduling;
 use super::table::indented;
 use super::theme::Theme;
@@ -268,8 +268,8 @@ impl Lab {
         self.view == SCHEDULER && self.scheduling.comparison.is_some() && self.other.is_none()
     }
 
-    pub(super) fn quorum(&self) -> Quorum {
-        Quorum::of(self.timeline.session().world(), &self.picture)
+    pub(super) fn quorum(&self) -> QuorumIndicator {
+        QuorumIndicator(self.timeline.session().world().quorum())
     }
 
     /// Sets the terminal size.

@@ -2,23 +2,17 @@
 
 use super::canvas::{Canvas, fitting};
 use super::messages::Messages;
-use super::picture::Picture;
 use super::table::row;
 use super::theme::{Ink, Theme};
 use crate::i18n::t;
-use crate::swarm::world::World;
-use crate::swarm::world::check::quorum::Quorum as Count;
+use crate::swarm::world::check::quorum::Quorum;
 use ratatui::layout::Rect;
 
 /// The quorum state of a world, for display.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Quorum(Count);
+pub(super) struct QuorumIndicator(pub Quorum);
 
-impl Quorum {
-    pub fn of(world: &World, _: &Picture) -> Self {
-        Self(world.quorum())
-    }
-
+impl QuorumIndicator {
     pub fn is_lost(self) -> bool {
         self.0.is_lost()
     }
@@ -34,7 +28,7 @@ impl Quorum {
 
     /// The most detailed description that fits in `width` columns.
     pub fn label(self, words: &Messages, width: u16) -> String {
-        let (Count { reachable, total }, needed) = (self.0, self.0.needed());
+        let (Quorum { reachable, total }, needed) = (self.0, self.0.needed());
         let variants = match total {
             0 => vec![t!(ui_no_swarm)],
             _ if self.is_lost() => vec![

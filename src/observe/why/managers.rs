@@ -177,8 +177,16 @@ impl History<'_> {
         }
         self.tell_vain_elections(*subject == Subject::Leader, told, out);
         let faults = if is_alone { BTreeSet::new() } else { self.no_majority() };
-        if !faults.is_empty() {
+        let current = self.world.raft_members();
+        let without_peers = current.iter().filter(|own| {
+            !is_alone && own.is_up() && current.iter().all(|other| other.id == own.id || !own.knows(*other))
+        });
+        let without_peers: Vec<_> = without_peers.filter(|_| self.world.quorum_of(&current).is_lost()).collect();
+        if !faults.is_empty() || !without_peers.is_empty() {
             out.note(t!(why_quorum_lost, total, needed = Quorum::majority_of(total)));
+            for member in without_peers {
+                out.detail(t!(why_member_without_peers, node = member.host.name));
+            }
             let stale = members.iter().filter(|member| member.left.is_some());
             for host in stale.map(|member| member.host).collect::<BTreeSet<_>>() {
                 out.detail(t!(why_stale_member, node = self.world.env.name(host)));

@@ -28,6 +28,12 @@ impl<'a> RaftMember<'a> {
     pub(crate) fn is_up(self) -> bool {
         self.manager().is_some() && !self.host.is_paused()
     }
+
+    /// Whether this member would answer a vote request from `other`. SwarmKit ignores those of unknown members, and a
+    /// manager that restarts before it has received the log knows none.
+    pub(crate) fn knows(self, other: RaftMember<'_>) -> bool {
+        self.id == other.id || self.manager().is_some_and(|manager| manager.peers.get(other.id).is_some())
+    }
 }
 
 /// How many Raft members can work together.
@@ -117,8 +123,11 @@ impl World {
 
     /// [`Self::quorum`] for a caller that already has the [`Self::raft_members`].
     pub(crate) fn quorum_of(&self, members: &[RaftMember<'_>]) -> Quorum {
-        let up = || members.iter().filter(|member| member.is_up()).map(|member| member.host.id);
-        let reachable = up().map(|from| up().filter(|to| self.raft_connected(from, *to)).count()).max();
+        let up = || members.iter().copied().filter(|member| member.is_up());
+        let cooperate = |a: RaftMember<'_>, b: RaftMember<'_>| {
+            a.knows(b) && b.knows(a) && self.raft_connected(a.host.id, b.host.id)
+        };
+        let reachable = up().map(|from| up().filter(|to| cooperate(from, *to)).count()).max();
         Quorum { reachable: reachable.unwrap_or(0), total: members.len() }
     }
 }

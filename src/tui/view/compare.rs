@@ -5,7 +5,7 @@ use crate::i18n::t;
 use crate::tui::canvas::Canvas;
 use crate::tui::other::Other;
 use crate::tui::picture::Picture;
-use crate::tui::quorum::Quorum;
+use crate::tui::quorum::QuorumIndicator;
 use crate::tui::table::{Columns, below, indented, row};
 use crate::tui::theme::Ink;
 use ratatui::layout::Rect;
@@ -40,7 +40,7 @@ pub fn draw(scene: &Scene<'_>, other: &Other, view: usize, canvas: &mut Canvas<'
         let words = scene.words;
         canvas.row(left, 0, &[(" A ", Ink::Focus), (words.this_world, Ink::Strong)]);
         let x = canvas.row(right, 0, &[(" B ", Ink::Past), (" ", Ink::Plain), (&other.name, Ink::Strong)]) + 1;
-        let (quorum, end) = (Quorum::of(there.world, there.picture), right.right() - 1);
+        let (quorum, end) = (QuorumIndicator(there.world.quorum()), right.right() - 1);
         canvas.text_right(end, right.y, x, &quorum.label(words, end.saturating_sub(x)), quorum.ink());
         (VIEWS[view].draw)(scene, canvas, below(left, 1));
         canvas.only_shows(|canvas| (VIEWS[view].draw)(&there, canvas, below(right, 1)));

@@ -20,6 +20,7 @@
 //! address while its swarm lives), 48 (nothing puts foreign certificates on a disk), 49 (live-restore is not modelled).
 
 mod membership;
+mod stale_members;
 
 use crate::support::lab::Lab;
 use swarmlab::engine::Duration;
