@@ -3,6 +3,8 @@
 //! Liveness as control-plane.md §12 (27) has it: no fault, no user, no timer pending; then every service runs what it should,
 //! no surplus container lives, every node is ready, and nothing is written any more.
 
+mod swarm_restart;
+
 use crate::scenarios::determinism::chaos;
 use crate::support::lab::Lab;
 use crate::support::{cases, parsed};
