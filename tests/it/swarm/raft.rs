@@ -8,12 +8,12 @@
 //! | 24 | `quorum` ([39.836], [368.038]) |
 //! | 28 | `ca::token::tests::what_is_not_a_token` |
 //! | 38 | `scenarios/autolock-restart.toml` (`stories`) |
-//! | 39 | `security::the_lock_goes_with_the_role` |
+//! | 39 | `security::autolock_follows_promotion_and_demotion` |
 //! | 41 | `session::tests::swarm`: nobody is asked for a key.., an init that is refused early.. |
 //! | 43 | `session::tests::swarm::an_init_that_is_refused_early_leaves_nothing` |
 //! | 44 | `ca::server::tests` |
 //! | 46 | `ca::rotation::tests::thirty_nodes_are_told_at_once` |
-//! | 47 | `security::a_new_leader_completes_the_replacement_of_the_root` |
+//! | 47 | `security::a_new_leader_completes_a_root_rotation` |
 //! | 50 | `agent::remotes::tests` |
 //!
 //! Not to be played: 11 (nothing in the lab wipes a manager's Raft state and leaves its certificate), 12 (a host keeps its

@@ -12,15 +12,16 @@ use swarmlab::observe::why::{Explanation, Fact, Found};
 use swarmlab::session::{Session, TerminalId};
 use swarmlab::swarm::world::{DaemonState, DataCentre};
 
-/// What may stand long before it is noticed: a node is believed down after 16 s, and a new leader waits three times as long.
+/// How long a fault may precede its effect, in seconds. A node is marked Down after 16 s, and a new leader waits up to
+/// three times as long.
 const NOTICED: f64 = 50.0;
 
-/// The data centre at some moment.
+/// A sample of the cluster's actual state.
 struct Truth {
     at: f64,
-    /// Hosts that are off, without a daemon, or paused.
+    /// Hosts that are powered off, paused or without a daemon.
     still: Vec<String>,
-    /// Pairs of which one does not hear the other.
+    /// One-way links that are down.
     cuts: Vec<(String, String)>,
 }
 
@@ -35,7 +36,7 @@ fn truth(session: &Session) -> Truth {
     }
 }
 
-/// Lines that a student may type; `H` is a host, `O` another, `S` a service.
+/// Command templates. `H` is a host, `O` another host and `S` a service.
 const LINES: [&str; 40] = [
     "kill H",
     "kill H",
@@ -95,7 +96,7 @@ fn line() -> impl Strategy<Value = (String, i64)> {
     })
 }
 
-/// Whether what a fault did was so at some moment before its effect, and touched whom the effect is about.
+/// Whether the fault was active shortly before the effect, on a host that the effect involves.
 fn stood(fault: &str, effect: &Fact, at: f64, truths: &[Truth]) -> bool {
     let words: Vec<&str> = fault.split_whitespace().collect();
     let about: Vec<&str> = HOSTS.into_iter().filter(|host| involves(effect, host)).collect();
@@ -145,8 +146,7 @@ fn involves(fact: &Fact, host: &str) -> bool {
     fact.arguments.iter().any(|(_, value)| value == host) || fact.parts.iter().any(|part| involves(part, host))
 }
 
-/// Few cases, and the same in every run, unless the environment asks for more (`PROPTEST_CASES`) or for others
-/// (`PROPTEST_RNG_SEED`).
+/// A few fixed cases by default. `PROPTEST_CASES` and `PROPTEST_RNG_SEED` override them.
 fn config() -> ProptestConfig {
     ProptestConfig { cases: if full_run() { 24 } else { 8 }, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
 }
@@ -155,7 +155,7 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn every_cause_that_is_named_is_one(seed in 0..1000u64, story in prop::collection::vec(line(), 4..14)) {
+    fn every_named_cause_was_active(seed in 0..1000u64, story in prop::collection::vec(line(), 4..14)) {
         let mut session = Session::new(&DataCentre::swarm(seed, 3, 2));
         let terminal = session.open(HostId(0), None);
         let begin = "image bad:1 exits=1 after=3s; docker service create -d --name a --replicas 4 nginx";
@@ -171,8 +171,7 @@ proptest! {
     }
 }
 
-/// Types a line and lets so many seconds pass, noting what is. Where no daemon answers the line comes to nothing; that is a
-/// story, too.
+/// Runs a line, then samples the actual state once a second. The line may fail, for example if its daemon is down.
 fn play(session: &mut Session, terminal: TerminalId, line: &str, seconds: i64, truths: &mut Vec<Truth>) {
     session.type_lines(terminal, line).expect("the line parses");
     session.run_terminal(terminal, session.world().now() + Duration::from_minutes(1));

@@ -160,7 +160,7 @@ impl Tally {
                 break (run, all, lab, symptoms);
             }
         };
-        // The kind is drawn first, or the many tasks would crowd out the one leader.
+        // Choose the kind of symptom first, or the many tasks would crowd out the single leader.
         let kinds: Vec<&[Symptom]> = symptoms.chunk_by(|a, b| a.0 == b.0).collect();
         let symptom = kinds.choose(&mut rng).unwrap().choose(&mut rng).unwrap();
         *self.questions.entry(symptom.0).or_default() += 1;
