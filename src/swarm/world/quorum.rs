@@ -1,4 +1,4 @@
-//! The members of the Raft cluster, and whether they have a quorum. Conditions, views and `why` all count here.
+//! Raft membership and quorum, as reported by conditions, views and `why`.
 //!
 //! A quorum is a majority of members, not of hosts. A manager that leaves without being demoted stays a member, and its
 //! host becomes another member if it joins again.
@@ -36,10 +36,10 @@ impl<'a> RaftMember<'a> {
     }
 }
 
-/// How many Raft members can work together.
+/// The numbers of reachable and total Raft members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Quorum {
-    /// The most running members that any one of them exchanges messages with, itself included.
+    /// The largest number of running members that one member can exchange messages with, including itself.
     pub(crate) reachable: usize,
     pub(crate) total: usize,
 }
