@@ -43,7 +43,7 @@ fn a_policy_can_be_a_file_or_have_a_rebalancer() {
     let mean = |metric: &str, policy: usize| report["metrics"][metric][policy]["value"]["mean"].as_f64().unwrap();
     assert!(mean("nodes_used", 0) > 2.0 && mean("nodes_used", 1) <= 1.0);
     assert!(mean("migrations", 0) == 0.0 && mean("migrations", 2) >= 1.0);
-    // The exit status was 0 all the same.
+    // The exit status is still 0.
     assert_eq!(report["metrics"]["failed_expectations"][1]["difference"]["mean"], 1.0);
 }
 
