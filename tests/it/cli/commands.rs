@@ -10,9 +10,9 @@ use std::process::Stdio;
 /// Writes a scratch file and returns its path.
 fn file(name: &str, content: impl AsRef<[u8]>) -> String {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("cli");
-    std::fs::create_dir_all(&folder).expect("a folder can be made");
+    std::fs::create_dir_all(&folder).expect("the folder is created");
     let path = folder.join(name);
-    std::fs::write(&path, content).expect("a file can be written");
+    std::fs::write(&path, content).expect("the file is written");
     path.display().to_string()
 }
 
@@ -34,7 +34,7 @@ fn a_passing_scenario_exits_with_0_and_prints_its_fingerprint() {
     let path = file("good.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'services[\"web\"].running == 2'\n"));
     let run = ended(&["run", &path]);
     assert_eq!((run.status, run.stderr.as_str()), (Some(0), ""), "{}", run.stdout);
-    let last = run.stdout.lines().last().expect("it prints");
+    let last = run.stdout.lines().last().expect("some output");
     let hex = last.strip_prefix("fingerprint ").expect(last);
     assert!(hex.len() == 16 && hex.chars().all(|c| c.is_ascii_hexdigit()), "{last}");
     settings().bind(|| insta::assert_snapshot!("run_good", run.stdout));
@@ -201,7 +201,7 @@ fn unreadable_binary_and_oversized_files_are_rejected() {
     let nul = file("nul.toml", "format = 1\0\0\0\n");
     let big = file("big.toml", format!("# {}\n", "x".repeat(2 << 20)));
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("cli/empty").display().to_string();
-    std::fs::create_dir_all(&folder).expect("a folder can be made");
+    std::fs::create_dir_all(&folder).expect("the folder is created");
     let mut text = String::new();
     for (path, parts) in [
         (noise.as_str(), vec!["noise.toml", "UTF-8"]),
@@ -329,7 +329,7 @@ fn shell_reads_a_pipe_a_script_and_echoes() {
         .spawn()
         .expect("the program starts");
     let lines = "docker node ls -q | wc -l\n\n# nothing\nkill w1; wait 20s\ndocker node ls --format '{{.Hostname}} {{.Status}}'\n";
-    child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).expect("it reads");
+    child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).expect("stdin is open");
     let piped: Ended = child.wait_with_output().expect("the command finishes").into();
     assert_eq!((piped.status, piped.stdout.as_str()), (Some(0), "2\nm1 Ready\nw1 Down\n"), "{}", piped.stderr);
 
@@ -351,7 +351,7 @@ fn piped(text: &[u8]) -> Ended {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the program starts");
-    child.stdin.take().expect("a pipe").write_all(text).expect("it reads");
+    child.stdin.take().expect("a pipe").write_all(text).expect("stdin is open");
     child.wait_with_output().expect("the command finishes").into()
 }
 

@@ -628,7 +628,7 @@ fn logs_follow_ends_with_the_container() {
     lab.begin("solo", "docker logs -f tt");
     assert!(lab.end("solo", Duration::from_secs(12)).is_none());
     lab.direct("kill tt");
-    let ran = lab.end("solo", Duration::from_secs(5)).expect("it ends with the container");
+    let ran = lab.end("solo", Duration::from_secs(5)).expect("the command ends with the container");
     assert_eq!((ran.status, ran.out.lines().count()), (0, 3), "{}", ran.out);
     let top = lab.run("solo", "docker top tt");
     assert_eq!((top.status, top.err.starts_with("Error response from daemon: container ")), (1, true));

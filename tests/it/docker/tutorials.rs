@@ -57,7 +57,7 @@ fn a_loop_writes_to_the_service_log() {
     lab.begin("m1", "docker service logs -f --raw log");
     lab.pass(Duration::from_secs(5));
     lab.session.interrupt(lab.terminal("m1"));
-    let seen = lab.end("m1", Duration::from_secs(5)).expect("it has ended").out;
+    let seen = lab.end("m1", Duration::from_secs(5)).expect("the command finishes").out;
     assert!(seen.lines().count() > log.lines().count() + 6, "{seen}");
 }
 
@@ -185,7 +185,7 @@ fn watch_repeats_until_ctrl_c() {
     assert!(once.out.contains("HOSTNAME") && once.err.starts_with("swarmlab: ") && once.status == 0, "{once:?}");
     let mut session: Session = lab.session.clone();
     let terminal = session.open(session.world().hosts()[0].id, Some(100));
-    session.type_lines(terminal, "watch -n 1 docker node ls; echo after").expect("it parses");
+    session.type_lines(terminal, "watch -n 1 docker node ls; echo after").expect("the line parses");
     let until = session.world().now() + Duration::from_secs(5);
     session.run(until, |_| true);
     assert!(!session.is_idle(terminal) && session.terminal(terminal).follows());
@@ -289,7 +289,7 @@ fn images_have_a_legend_on_a_terminal() {
     let mut lab = Lab::swarm(1, 1, 0);
     assert!(ok(&mut lab, "docker images").starts_with("IMAGE "));
     let terminal = lab.session.open(lab.session.world().hosts()[0].id, Some(80));
-    lab.session.type_lines(terminal, "docker images").expect("it parses");
+    lab.session.type_lines(terminal, "docker images").expect("the line parses");
     let until = lab.session.world().now() + Duration::from_secs(5);
     lab.session.run_terminal(terminal, until);
     let shown: String = lab.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();

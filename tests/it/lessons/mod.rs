@@ -294,7 +294,7 @@ fn typed(home: &Path, args: &[&str], lines: &str) -> String {
         .stdout(Stdio::piped())
         .spawn()
         .expect("the program starts");
-    child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).expect("it reads");
+    child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).expect("stdin is open");
     String::from_utf8(child.wait_with_output().expect("the command finishes").stdout).expect("UTF-8")
 }
 
@@ -351,7 +351,7 @@ fn a_draft_can_be_played() {
         let (course, errors) = Course::read("lessons", &sources);
         assert!(errors.is_empty(), "{}", errors[0].render());
         let (_, entry) = course.find("drain").expect("the course names it");
-        let problems = prove(entry.lesson.as_ref().expect("it was read"));
+        let problems = prove(entry.lesson.as_ref().expect("the lesson loads"));
         assert!(problems.is_empty(), "{problems:?}");
     }
 }

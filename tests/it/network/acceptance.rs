@@ -10,7 +10,7 @@ use swarmlab::swarm::world::{DataCentre, Host};
 
 fn host<'a>(lab: &'a Lab, name: &str) -> &'a Host {
     let world = lab.session.world();
-    world.host(world.host_named(name).expect("there is such a host"))
+    world.host(world.host_named(name).expect("the host exists"))
 }
 
 fn show(places: &[Attachment]) -> Vec<String> {
@@ -20,9 +20,9 @@ fn show(places: &[Attachment]) -> Vec<String> {
 
 /// A node's load balancer attachments, as stored by manager m1.
 fn balancers(lab: &Lab, node: &str) -> Vec<String> {
-    let id = host(lab, node).disk.node.as_ref().expect("it is a node").id;
-    let state = &host(lab, "m1").manager.as_ref().expect("it is a manager").state;
-    show(&state.nodes.values().find(|node| node.id == id).expect("it is known").attachments)
+    let id = host(lab, node).disk.node.as_ref().expect("the host is a node").id;
+    let state = &host(lab, "m1").manager.as_ref().expect("the host is a manager").state;
+    show(&state.nodes.values().find(|node| node.id == id).expect("the node is in the store").attachments)
 }
 
 fn subnet(lab: &mut Lab, host: &str, network: &str) -> String {
@@ -178,7 +178,7 @@ fn at_most_one_ingress_network_exists() {
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx");
     lab.begin("m1", "docker network rm ingress");
     lab.answer("m1", "y");
-    let ran = lab.end("m1", seconds(60)).expect("it ends");
+    let ran = lab.end("m1", seconds(60)).expect("the command finishes");
     assert!(ran.err.contains("ingress network cannot be removed because service "), "{ran:?}");
     lab.no(
         "m1",
@@ -193,7 +193,7 @@ fn at_most_one_ingress_network_exists() {
     lab.pass(seconds(20));
     lab.begin("m1", "docker network rm ingress");
     lab.answer("m1", "y");
-    let ran = lab.end("m1", seconds(60)).expect("it ends");
+    let ran = lab.end("m1", seconds(60)).expect("the command finishes");
     assert_eq!(ran.status, 0, "{ran:?}");
     let missing = "service needs ingress network, but no ingress network is present";
     lab.no("m1", "docker service create -d --name web -p 8080:80 nginx", missing);
@@ -317,7 +317,7 @@ fn a_task_is_not_discoverable_until_it_is_healthy() {
     lab.pass(seconds(15));
     let known = |lab: &Lab| {
         ["m1", "w1"].map(|node| {
-            let id = host(lab, node).disk.node.as_ref().expect("it is a node").id;
+            let id = host(lab, node).disk.node.as_ref().expect("the host is a node").id;
             resolve(lab.session.world(), &format!("cli.{id}"), "web").expect("the client runs").to_string()
         })
     };
@@ -352,7 +352,8 @@ fn vips_balance_round_robin_with_snat() {
         assert_eq!(pages[..3], pages[3..], "{pages:?}");
         assert!(pages[0] != pages[1] && pages[1] != pages[2] && pages[2] != pages[0], "{pages:?}");
         // Through the VIP, the source is the load balancer of the client's node. A direct connection keeps its source.
-        let place = balancers(&lab, client).into_iter().find(|place| place.starts_with("app ")).expect("it is there");
+        let place =
+            balancers(&lab, client).into_iter().find(|place| place.starts_with("app ")).expect("the item exists");
         let balancer = place.trim_start_matches("app ").trim_end_matches("/24").to_owned();
         let path = request_path(&mut lab);
         assert!(path.contains(&format!("source IP is {balancer} (SNAT)")), "{path}");

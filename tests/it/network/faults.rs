@@ -29,7 +29,7 @@ fn millis(millis: i64) -> Duration {
 }
 
 fn host(world: &World, name: &str) -> HostId {
-    world.host_named(name).expect("it is there")
+    world.host_named(name).expect("the host exists")
 }
 
 /// The source and destination of each probe.
@@ -76,7 +76,7 @@ fn pass(world: &mut World, until: Time) {
 fn clients(world: &mut World, number: usize, every: i64, count: u64) {
     let (from, to) = probes(world)[number];
     let clients = Clients { from, to, every: millis(every), count, patience: millis(2_400) };
-    world.load(clients, ClientId(1_000 + u32::try_from(number).expect("there are four")));
+    world.load(clients, ClientId(1_000 + u32::try_from(number).expect("four probes")));
 }
 
 fn loads(world: &World) -> Vec<Load> {
@@ -139,7 +139,7 @@ fn lived(mut world: World, faults: Vec<Fault>, mend: Vec<Fault>) -> Seen {
         clients(&mut world, number, 500, 2 * HOLDS as u64);
     }
     for fault in faults {
-        world.fault(fault, "the fault").expect("it can be injected");
+        world.fault(fault, "the fault").expect("the fault applies");
     }
     let (known, mut seen) = (others(&world, "w3"), Seen::default());
     let since = |when: &mut When, now: Duration, is: bool| {
@@ -158,7 +158,7 @@ fn lived(mut world: World, faults: Vec<Fault>, mend: Vec<Fault>) -> Seen {
         since(&mut seen.forgets, now, others(&world, "w3") < known);
         let leader = world.hosts().iter().find_map(|host| host.manager.as_ref().filter(|manager| manager.leads()));
         let Some(state) = leader.map(|manager| &manager.state) else { continue };
-        let w3 = state.nodes.values().find(|node| node.host == host(&world, "w3")).expect("it is known");
+        let w3 = state.nodes.values().find(|node| node.host == host(&world, "w3")).expect("the node is in the store");
         since(&mut seen.down, now, w3.status.state == NodeState::Down);
         let runs = state.tasks.values().filter(|task| {
             &*task.service_name == "svc" && task.status.state == TaskState::Running && task.node != Some(w3.key)
@@ -231,7 +231,7 @@ fn the_failure_matrix() {
         all.push((name, seen));
     }
     settings().bind(|| insta::assert_snapshot!("network_failure_matrix", told));
-    let of = |name: &str| &all.iter().find(|(row, _)| *row == name).expect("it is a row").1;
+    let of = |name: &str| &all.iter().find(|(row, _)| *row == name).expect("the row exists").1;
     let between = |when: When, least: i64, most: i64| {
         assert!(when.is_some_and(|when| (millis(least)..=millis(most)).contains(&when)), "{when:?} in {least}..{most}");
     };
@@ -278,14 +278,14 @@ fn replayed(
             Ok(number) => clients(&mut world, number, every, count),
             Err(fault) => {
                 hit.get_or_insert(world.now());
-                world.fault(fault, "recorded").expect("it can be injected");
+                world.fault(fault, "recorded").expect("the fault applies");
             }
         }
     }
     let rest = millis(every * i64::try_from(count).expect("few") + 5_000);
     let end = world.now() + rest;
     pass(&mut world, end);
-    loads(&world).into_iter().map(|load| (load, hit.expect("there was a fault"))).collect()
+    loads(&world).into_iter().map(|load| (load, hit.expect("at least one fault"))).collect()
 }
 
 /// The expected counts of failed and total requests were measured on a real swarm (networking.md §8.1).

@@ -289,7 +289,7 @@ fn look_net_lists_both_tasks_during_a_start_first_update() {
     lab.until("truth.containers.filter(c, c.service == 'web' && c.running).size() == 2", 20);
     lab.pass(Duration::from_millis(300));
     let told = lab.direct("look net").out;
-    let row = told.lines().find(|line| line.starts_with("m1 ")).expect("it is there");
+    let row = told.lines().find(|line| line.starts_with("m1 ")).expect("the item exists");
     assert_eq!(row.matches(" on w1").count(), 2, "{row}");
 }
 
@@ -300,7 +300,7 @@ fn an_idle_connection_expires_after_15_minutes() {
     let world = lab.session.world();
     for (entry, minutes, wanted) in [("m1", 10, "ok"), ("m1", 16, "hangs"), ("w1", 16, "reset")] {
         let mut world = world.clone();
-        let to = (world.host(world.host_named(entry).expect("it is there")).addr, 8080);
+        let to = (world.host(world.host_named(entry).expect("the host exists")).addr, 8080);
         let client = ClientId(900);
         let mut last = world.ask(Place::Outside, to, None, Asker::Client(client));
         let heard = |world: &mut swarmlab::swarm::world::World| loop {
@@ -317,7 +317,7 @@ fn an_idle_connection_expires_after_15_minutes() {
             while !world.run_until(next) {
                 world.take_told();
             }
-            last = world.ask_again(last, None, Asker::Client(client)).expect("it was answered");
+            last = world.ask_again(last, None, Asker::Client(client)).expect("the connection is open");
             outcome = heard(&mut world);
             if outcome.word() != "ok" {
                 break;

@@ -1,5 +1,5 @@
 //! Reproduces each error message recorded on Docker 29.7.2 and 20.10.24 with its example command. A message that cannot
-//! be reproduced needs a reason in `tests/recordings/not-brought-about.txt`.
+//! be reproduced needs a reason in `tests/recordings/not-reproduced.txt`.
 //!
 //! Each command runs in a copy of each prepared cluster until one produces the message. The snapshot records which.
 
@@ -180,8 +180,7 @@ const SITUATIONS: &[Situation] = &[
 
 /// Reads the exceptions. Each line has part of a message, at least two spaces, and the reason.
 fn reasons() -> Vec<(String, String)> {
-    let known =
-        std::fs::read_to_string(root().join("tests/recordings/not-brought-about.txt")).expect("the file exists");
+    let known = std::fs::read_to_string(root().join("tests/recordings/not-reproduced.txt")).expect("the file exists");
     let lines = known.lines().filter(|line| !line.starts_with('#'));
     let both = lines.filter_map(|line| line.split_once("  "));
     both.map(|(part, why)| (part.to_owned(), why.trim().to_owned())).collect()
@@ -355,7 +354,7 @@ fn found(prepared: &[Prepared], command: &str, text: &str) -> Result<String, Str
 fn every_recorded_error_is_reproduced_or_excused() {
     let prepared: Vec<Prepared> = std::thread::scope(|scope| {
         let threads: Vec<_> = SITUATIONS.iter().map(|situation| scope.spawn(|| prepare(situation))).collect();
-        threads.into_iter().map(|thread| thread.join().expect("it can be prepared")).collect()
+        threads.into_iter().map(|thread| thread.join().expect("the setup succeeds")).collect()
     });
     let newer: Vec<(String, String)> =
         listed(NEWER).into_iter().map(|(command, text)| (command, compared(&text))).collect();
@@ -373,7 +372,7 @@ fn every_recorded_error_is_reproduced_or_excused() {
         let (one, two) = all.split_at(all.len() / 2);
         let first = scope.spawn(move || half(one));
         let second = half(two);
-        first.join().expect("all are tried").into_iter().chain(second).collect()
+        first.join().expect("no panic").into_iter().chain(second).collect()
     });
     let reasons = reasons();
     let mut by: BTreeMap<&str, Vec<String>> = BTreeMap::new();
@@ -387,7 +386,7 @@ fn every_recorded_error_is_reproduced_or_excused() {
                 by.entry(situation).or_default().push(format!("{command}\n    {first}"));
             }
             (Err(_), Some(reason)) => {
-                by.entry("NOT BROUGHT ABOUT").or_default().push(format!("{command}\n    {first}\n    {reason}"))
+                by.entry("NOT REPRODUCED").or_default().push(format!("{command}\n    {first}\n    {reason}"))
             }
             (Err(said), None) => by
                 .entry("WITHOUT A REASON")
@@ -395,7 +394,7 @@ fn every_recorded_error_is_reproduced_or_excused() {
                 .push(format!("{command}\n--- listed\n{text}\n--- here\n{said}")),
         }
     }
-    let mut text = format!("{brought} of {} texts are brought about by their example commands\n", all.len());
+    let mut text = format!("{brought} of {} messages are reproduced by their example commands\n", all.len());
     for (situation, texts) in by {
         let _ = write!(text, "\n# {situation}\n\n{}\n", texts.join("\n"));
     }

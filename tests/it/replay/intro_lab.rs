@@ -79,7 +79,7 @@ impl Desk {
         let mut centre = DataCentre::of(29, vec![solo]);
         centre.catalogue = images();
         let mut session = Session::new(&centre);
-        let host = session.world().host_named("solo").expect("it is there");
+        let host = session.world().host_named("solo").expect("the host exists");
         let (pipe, screen) = (session.open(host, None), session.open(host, Some(130)));
         let mut desk = Self { session, pipe, screen };
         desk.run("registry down", false);

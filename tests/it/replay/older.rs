@@ -128,7 +128,7 @@ fn upgraded_recordings_match_the_replay() {
         threads.into_iter().map(|thread| thread.join().expect("a recording is played to its end")).collect()
     });
     let mut text =
-        String::from("recording                    asked  equal  chance  later  changed  differs     left  redrawn\n");
+        String::from("recording                    total  exact   loose   late  changed  differs  skipped  reseeds\n");
     let mut numbers: BTreeMap<(usize, &str), usize> = BTreeMap::new();
     let (mut asked, mut equal) = (0, 0);
     for (tally, brought) in &plays {

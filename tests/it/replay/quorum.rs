@@ -196,7 +196,7 @@ impl Story {
         self.lab.pass(Duration::from_micros(13_500));
         assert_eq!(self.lab.direct(fault).status, 0);
         let ran = self.lab.end(command.host, Duration::from_secs(30));
-        self.compare(command, &ran.expect("it ends"));
+        self.compare(command, &ran.expect("the command finishes"));
     }
 
     fn command(&mut self, command: &Command) {

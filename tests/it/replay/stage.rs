@@ -101,7 +101,7 @@ impl Stage {
         let host = self.session.world().hosts()[0].name.to_string();
         let terminal = self.terminal(&host, Some(1)).expect("the first host");
         let said = self.type_line(terminal, line, 600_000);
-        let said = said.map_or_else(|said| said, |typed| self.go_on(&typed, i64::MAX).expect("it has ended"));
+        let said = said.map_or_else(|said| said, |typed| self.go_on(&typed, i64::MAX).expect("the command finishes"));
         assert_eq!((said.err.as_str(), said.status), ("", Some(0)), "{line}");
     }
 
@@ -118,7 +118,7 @@ impl Stage {
     /// Runs a command to completion, interrupting it after `limit` milliseconds.
     pub fn run(&mut self, host: &str, columns: Option<u16>, line: &str, limit: i64) -> Said {
         let typed = self.begin(host, columns, line, limit);
-        typed.map_or_else(|said| said, |typed| self.go_on(&typed, i64::MAX).expect("it has been interrupted"))
+        typed.map_or_else(|said| said, |typed| self.go_on(&typed, i64::MAX).expect("the command finishes"))
     }
 
     /// Starts a command. Returns the error output if the host is unknown or the line does not parse.
@@ -144,7 +144,7 @@ impl Stage {
         loop {
             let until = Time::ZERO + Duration::from_millis(typed.until.max(self.now()).min(end));
             match self.session.run_terminal(typed.terminal, until) {
-                Stop::Wants => self.session.refuse_wants("nobody types here"),
+                Stop::Wants => self.session.refuse_wants("no input"),
                 Stop::Reached if self.now() >= typed.until => self.session.interrupt(typed.terminal),
                 Stop::Reached => return None,
                 _ => break,

@@ -129,4 +129,4 @@ impl Tally {
 }
 
 /// The header of the summary table.
-pub const HEADING: &str = "recording                      asked  equal  chance  later  differs  skipped  redrawn";
+pub const HEADING: &str = "recording                      total  exact   loose   late  differs  skipped  reseeds";

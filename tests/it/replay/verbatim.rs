@@ -107,7 +107,7 @@ fn verdict(example: &Example, status: i32, out: &str, err: &str) -> &'static str
         && essence(out).lines == essence(&example.out).lines
         && essence(err).lines == essence(&example.err).lines
     {
-        "but for chance"
+        "approximate"
     } else {
         "differs"
     }

@@ -136,7 +136,7 @@ impl Watch {
         }
         if passed > self.length * 3 / 2 + 15_000 {
             // Give up, and continue from the recorded end of polling.
-            *stage = *self.in_time.take().expect("it has lasted longer than that");
+            *stage = *self.in_time.take().expect("the deadline has passed");
             return true;
         }
         let (position, late) = (stage.position(), stage.now() + LATER);

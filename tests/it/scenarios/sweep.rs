@@ -12,14 +12,14 @@ use swarmlab::session::{Recording, Session};
 
 fn folder() -> PathBuf {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("sweep");
-    std::fs::create_dir_all(&folder).expect("a folder can be made");
+    std::fs::create_dir_all(&folder).expect("the folder is created");
     folder
 }
 
 /// Writes a scratch file and returns its path.
 fn file(name: &str, text: &str) -> String {
     let path = folder().join(name);
-    std::fs::write(&path, text).expect("a file can be written");
+    std::fs::write(&path, text).expect("the file is written");
     path.display().to_string()
 }
 
@@ -65,7 +65,7 @@ fn a_tiny_sweep_is_the_same_with_any_number_of_jobs() {
     let json = sweep(&["--jobs", "1", "--json", "-"]);
     assert_eq!(json.stdout, sweep(&["--jobs", "3", "--json", "-"]).stdout);
     let told: serde_json::Value = serde_json::from_str(&json.stdout).expect("one JSON value");
-    let first = told["first_failing"]["seed"].as_u64().expect("some fail");
+    let first = told["first_failing"]["seed"].as_u64().expect("a failing seed");
     assert_eq!(told["measures"][1]["values"].as_array().map(Vec::len), Some(40));
     // The printed replay command reproduces the failure.
     let line = format!("replay:  swarmlab run {path} --seed {first}");
@@ -165,7 +165,7 @@ fn a_repeated_step_measures_when_commands_hang_and_fail() {
     let scenario = crate::support::scenario("ask-the-survivor.toml");
     let run = run(&scenario, &Options::default());
     let took = |name: &str| {
-        let number = scenario.measures.iter().position(|measure| measure.name == name).expect("it is measured");
+        let number = scenario.measures.iter().position(|measure| measure.name == name).expect("the measure exists");
         run.measured[number].took().unwrap_or_else(|| panic!("{name}: {:?}", run.measured[number]))
     };
     let seconds = Duration::from_secs;
@@ -198,8 +198,8 @@ fn jitter_delays_a_step_within_its_bound() {
 
 /// Serialises, parses and replays a recording, and returns the fingerprint.
 fn replayed(recording: &Recording) -> Fingerprint {
-    let read = Recording::parse(&recording.to_text()).expect("it is a recording");
-    Session::replay(&read).expect("it can be replayed").session.fingerprint()
+    let read = Recording::parse(&recording.to_text()).expect("a valid recording");
+    Session::replay(&read).expect("the recording replays").session.fingerprint()
 }
 
 #[test]
@@ -209,7 +209,8 @@ fn chaos_has_its_own_random_stream_and_replays_as_steps() {
     // The runs are identical until the first fault.
     let options = Options { seed: Some(4), ..Options::default() };
     let lines = typed(&scenario, &data_centre(&scenario, &options));
-    let first = lines.iter().filter(|step| step.at > Duration::ZERO).map(|step| step.at).min().expect("some are drawn");
+    let first =
+        lines.iter().filter(|step| step.at > Duration::ZERO).map(|step| step.at).min().expect("at least one fault");
     let until = |scenario: &Scenario| {
         let short =
             Scenario { duration: first - Duration::from_millis(1), expectations: Vec::new(), ..scenario.clone() };

@@ -36,7 +36,7 @@ fn an_interrupted_create_continues_and_the_recording_replays() {
     person.is_asked_by("s$");
     assert_eq!(person.leaves("\x03"), 0);
     let recording = Recording::parse(&std::fs::read_to_string(&file).expect("the file exists")).expect("valid input");
-    let replayed = Session::replay(&recording).expect("it leads to the same fingerprint");
+    let replayed = Session::replay(&recording).expect("the recording replays");
     assert_eq!(Some(replayed.session.fingerprint()), recording.fingerprint);
 }
 

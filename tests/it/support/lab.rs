@@ -74,7 +74,7 @@ impl Lab {
                 Stop::Idle => break,
                 Stop::Reached => return None,
                 // A command that reads from the terminal gets no input.
-                Stop::Wants => self.session.refuse_wants("nobody types here"),
+                Stop::Wants => self.session.refuse_wants("no input"),
                 stop => panic!("{stop:?}"),
             }
         }

@@ -19,7 +19,7 @@ impl Transcript {
     pub fn new(mut centre: DataCentre, host: &str) -> Self {
         centre.catalogue = built_in_images();
         let mut session = Session::new(&centre);
-        let host = session.world().host_named(host).expect("there is such a host");
+        let host = session.world().host_named(host).expect("the host exists");
         let terminal = session.open(host, None);
         Self { session, terminal, text: String::new() }
     }

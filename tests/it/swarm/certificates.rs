@@ -60,8 +60,8 @@ contains = ["m3 active", "w1 locked"]
     );
     let role = |name: &str| {
         let world = run.session.world();
-        let host = world.host(world.host_named(name).expect("it is there"));
-        host.disk.credentials.expect("it has a certificate").certificate.role
+        let host = world.host(world.host_named(name).expect("the host exists"));
+        host.disk.credentials.expect("a certificate").certificate.role
     };
     assert_eq!([role("w1"), role("m3"), role("m1")], [Role::Manager, Role::Worker, Role::Manager]);
 }
@@ -102,10 +102,10 @@ contains = ["false\nm1 Ready\nm2 Ready\nm3 Ready\nw1 Ready\nw2 Ready\nw3 Ready"]
 "#,
     );
     let world = run.session.world();
-    let (_, leader) = Observed(world).leader().expect("somebody leads");
-    let root = leader.state.cluster.as_ref().expect("there is a cluster").root;
+    let (_, leader) = Observed(world).leader().expect("a leader");
+    let root = leader.state.cluster.as_ref().expect("a cluster object").root;
     for host in world.hosts() {
-        let credentials = host.disk.credentials.expect("it has a certificate");
+        let credentials = host.disk.credentials.expect("a certificate");
         assert_eq!((credentials.trust, credentials.certificate.issuer), (root, root.id), "{}", host.name);
     }
 }

@@ -55,8 +55,8 @@ fn world_of(seed: u64) -> Seen {
     let mut draw = Seed(seed).stream("test.kill", &0u8);
     let mut session = Session::new(&centre);
     session.keep_trace(false);
-    let worker = session.world().host_named("w1").expect("it is there");
-    let first = session.world().host_named("m1").expect("it is there");
+    let worker = session.world().host_named("w1").expect("the host exists");
+    let first = session.world().host_named("m1").expect("the host exists");
     let terminal = session.open(first, None);
     enter(&mut session, terminal, "docker service create --name web --replicas 6 --detach nginx:1.25; wait 20s");
     enter(&mut session, terminal, "docker service update --detach --update-parallelism 1 --image nginx:1.26 web");
@@ -103,7 +103,7 @@ fn world_of(seed: u64) -> Seen {
 }
 
 fn update_state(state: &State) -> &str {
-    let service = state.services.values().next().expect("there is one service");
+    let service = state.services.values().next().expect("one service");
     service.update_status.as_ref().map_or("", |status| status.state.as_str())
 }
 
@@ -126,7 +126,7 @@ fn watch(session: &mut Session, until: Time, seen: &mut Seen, looked: &mut Optio
 /// Checks the invariants that hold after every commit.
 fn look(world: &World, state: &State, seen: &mut Seen) {
     let now = world.now();
-    let service = state.services.values().next().expect("there is one service").key;
+    let service = state.services.values().next().expect("one service").key;
     let mut live = BTreeMap::<u32, (usize, usize)>::new();
     for task in state.tasks_of_service(service) {
         let (wanted, running) = live.entry(task.slot).or_default();
@@ -224,7 +224,7 @@ fn a_delayed_start_survives_its_leader() {
             host.availability = Availability::Drain;
         }
         let mut session = Session::new(&centre);
-        let host = session.world().host_named("m1").expect("it is there");
+        let host = session.world().host_named("m1").expect("the host exists");
         let terminal = session.open(host, None);
         let create = "docker service create --name web --replicas 2 --restart-delay 1m --detach nginx:1.25; wait 20s";
         enter(&mut session, terminal, create);

@@ -1,23 +1,7 @@
-//! The acceptance cases of raft-and-security.md §11, each played in a session as someone at a terminal would.
+//! Raft through the Docker CLI: elections, replication, restarts and snapshots (raft-and-security.md §11).
 //!
-//! Held elsewhere, and not played again here:
-//!
-//! | case | by |
-//! | --- | --- |
-//! | 21 | `scenarios/demote-leader.toml` (`stories`), `quorum` (the leader of three demotes itself) |
-//! | 24 | `quorum` ([39.836], [368.038]) |
-//! | 28 | `ca::token::tests::what_is_not_a_token` |
-//! | 38 | `scenarios/autolock-restart.toml` (`stories`) |
-//! | 39 | `security::autolock_follows_promotion_and_demotion` |
-//! | 41 | `session::tests::swarm`: nobody is asked for a key.., an init that is refused early.. |
-//! | 43 | `session::tests::swarm::an_init_that_is_refused_early_leaves_nothing` |
-//! | 44 | `ca::server::tests` |
-//! | 46 | `ca::rotation::tests::thirty_nodes_are_told_at_once` |
-//! | 47 | `security::a_new_leader_completes_a_root_rotation` |
-//! | 50 | `agent::remotes::tests` |
-//!
-//! Not to be played: 11 (nothing in the lab wipes a manager's Raft state and leaves its certificate), 12 (a host keeps its
-//! address while its swarm lives), 48 (nothing puts foreign certificates on a disk), 49 (live-restore is not modelled).
+//! Not covered, because the simulator cannot cause them: wiped Raft state with an intact certificate, foreign
+//! certificates on disk, and live-restore.
 
 mod membership;
 mod stale_members;
@@ -26,10 +10,10 @@ use crate::support::lab::Lab;
 use swarmlab::engine::Duration;
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-/// Of what a manager knows: how many members and how many services.
+/// The number of Raft members and of services in a manager's local store.
 fn known(lab: &Lab, host: &str) -> (usize, usize) {
     let world = lab.session.world();
-    let host = world.host(world.host_named(host).expect("there is such a host"));
+    let host = world.host(world.host_named(host).expect("the host exists"));
     host.manager.as_ref().map_or((0, 0), |manager| (manager.state.members.len(), manager.state.services.len()))
 }
 
@@ -42,7 +26,7 @@ impl Lab {
         self.ok(host, "docker service ls --format '{{.Name}}' | sort").trim().replace('\n', " ")
     }
 
-    /// A service is being made; without a quorum that is refused at once, or hangs for 20 s first.
+    /// Asserts that creating a service fails for lack of quorum, at once or after the 20 s deadline.
     fn refuses_to_write(&mut self, host: &str) {
         let ran = self.run(host, "docker service create -d --name never nginx:1.25");
         assert_eq!(ran.status, 1, "{ran:?}");
@@ -54,9 +38,8 @@ const LOST: &str = "Make sure more than half of the managers are online.";
 const LOSS: &str =
     "code = FailedPrecondition desc = can't remove member from the raft: this would result in a loss of quorum";
 
-/// Case 1.
 #[test]
-fn one_makes_a_swarm_and_two_join_it() {
+fn two_managers_join_a_new_swarm() {
     let mut lab = Lab::of(DataCentre::machines(1, 3));
     lab.ok("h1", "docker swarm init");
     let token = lab.ok("h1", "docker swarm join-token -q manager");
@@ -67,9 +50,8 @@ fn one_makes_a_swarm_and_two_join_it() {
     assert_eq!(["h1", "h2", "h3"].map(|host| known(&lab, host)), [(3, 0); 3]);
 }
 
-/// Cases 2, 29 and 30.
 #[test]
-fn a_killed_leader_is_replaced_and_does_not_lead_again_when_it_returns() {
+fn a_killed_leader_is_replaced_and_returns_as_a_follower() {
     for seed in 0..10 {
         let mut lab = Lab::swarm(seed, 3, 0);
         lab.direct("kill m1 daemon");
@@ -86,9 +68,8 @@ fn a_killed_leader_is_replaced_and_does_not_lead_again_when_it_returns() {
     }
 }
 
-/// Case 3.
 #[test]
-fn a_killed_follower_changes_nothing() {
+fn losing_one_follower_of_three_keeps_the_leader() {
     let mut lab = Lab::swarm(2, 3, 0);
     lab.direct("kill m3 daemon");
     for service in ["a", "b", "c"] {
@@ -99,9 +80,9 @@ fn a_killed_follower_changes_nothing() {
     assert_eq!([known(&lab, "m1").1, known(&lab, "m2").1], [3, 3]);
 }
 
-/// Case 4: of two managers the leader stops; the other takes no write.
+/// With two managers, the follower rejects writes once the leader stops.
 #[test]
-fn a_follower_without_a_leader_stores_nothing() {
+fn a_follower_without_a_leader_rejects_writes() {
     let mut lab = Lab::swarm(3, 2, 0);
     lab.direct("kill m1 daemon");
     lab.refuses_to_write("m2");
@@ -112,9 +93,8 @@ fn a_follower_without_a_leader_stores_nothing() {
     assert_eq!(lab.services("m2"), "");
 }
 
-/// Cases 5 and 6.
 #[test]
-fn two_of_five_store_nothing_and_three_do() {
+fn writes_need_three_of_five_managers() {
     let mut lab = Lab::swarm(4, 5, 0);
     lab.direct("kill m1 daemon; kill m2 daemon; kill m3 daemon");
     for host in ["m4", "m5"] {
@@ -128,9 +108,8 @@ fn two_of_five_store_nothing_and_three_do() {
     assert_eq!(["m2", "m4", "m5"].map(|host| known(&lab, host)), [(5, 1); 3]);
 }
 
-/// Case 7.
 #[test]
-fn a_follower_of_five_is_taken_out() {
+fn a_demoted_follower_leaves_the_raft_cluster() {
     let mut lab = Lab::swarm(5, 5, 0);
     lab.ok("m1", "docker node demote m3");
     lab.until("raft.members.size() == 4 && raft.leader == 'm1'", 5);
@@ -139,9 +118,8 @@ fn a_follower_of_five_is_taken_out() {
     assert_eq!(["m1", "m2", "m4", "m5"].map(|host| known(&lab, host)), [(4, 1); 4]);
 }
 
-/// Case 8.
 #[test]
-fn the_leader_of_three_is_taken_out() {
+fn a_demoted_leader_is_replaced() {
     let mut lab = Lab::swarm(6, 3, 0);
     lab.ok("m2", "docker node demote m1");
     lab.until("(raft.leader == 'm2' || raft.leader == 'm3') && raft.members.size() == 2", 20);
@@ -149,9 +127,8 @@ fn the_leader_of_three_is_taken_out() {
     assert_eq!([known(&lab, "m2").0, known(&lab, "m3").0], [2, 2]);
 }
 
-/// Case 9.
 #[test]
-fn a_follower_that_was_away_learns_everything() {
+fn a_restarted_follower_catches_up() {
     let mut lab = Lab::swarm(7, 3, 0);
     lab.direct("kill m3 daemon");
     for service in ["a", "b", "c"] {
@@ -163,9 +140,9 @@ fn a_follower_that_was_away_learns_everything() {
     assert_eq!(lab.services("m3"), "a b c");
 }
 
-/// Case 10, at the same time and one after the other, and after a power cut.
+/// Covers simultaneous restarts, staggered restarts and a power cut.
 #[test]
-fn all_managers_restart_and_keep_what_they_had() {
+fn state_survives_a_restart_of_all_managers() {
     for restart in [
         "stop m1 daemon; stop m2 daemon; stop m3 daemon; wait 5s; boot m1; boot m2; boot m3",
         "stop m1 daemon; wait 3s; stop m2 daemon; wait 3s; stop m3 daemon; boot m1; wait 7s; boot m2; wait 4s; boot m3",
@@ -180,9 +157,9 @@ fn all_managers_restart_and_keep_what_they_had() {
     }
 }
 
-/// Case 13: a firewall keeps the managers from calling the joining one back.
+/// A firewall blocks the leader's connection back to the joining manager.
 #[test]
-fn a_manager_that_cannot_be_reached_at_its_address_does_not_join() {
+fn a_manager_cannot_join_with_an_unreachable_address() {
     let mut centre = DataCentre::swarm(9, 1, 0);
     centre.hosts.push(HostSpec::new("x1", None));
     let mut lab = Lab::of(centre);
@@ -193,9 +170,9 @@ fn a_manager_that_cannot_be_reached_at_its_address_does_not_join() {
     assert_eq!(known(&lab, "m1").0, 1);
 }
 
-/// Case 14: a write that takes longer than 30 s costs the leader its place.
+/// A leader steps down when a write takes longer than 30 s.
 #[test]
-fn a_leader_that_cannot_write_hands_its_place_on() {
+fn a_leader_with_a_stalled_disk_steps_down() {
     let mut lab = Lab::swarm(10, 3, 0);
     lab.direct("disk m1 slow=45s");
     lab.begin("m1", "docker service create -d --name web nginx:1.25");
@@ -203,9 +180,8 @@ fn a_leader_that_cannot_write_hands_its_place_on() {
     lab.create("m2", "other");
 }
 
-/// Case 15.
 #[test]
-fn a_newcomer_converges_from_a_snapshot() {
+fn a_new_manager_catches_up_from_a_snapshot() {
     let mut centre = DataCentre::machines(11, 4);
     centre.settings.log_entries_for_slow_followers = 0;
     let mut lab = Lab::of(centre);
@@ -221,17 +197,16 @@ fn a_newcomer_converges_from_a_snapshot() {
     lab.pass(Duration::from_secs(5));
     let world = lab.session.world();
     for host in world.hosts() {
-        let disk = host.disk.raft.as_ref().expect("it is a member");
-        let snapshot = disk.stored.snapshot.as_ref().expect("it has a snapshot");
+        let disk = host.disk.raft.as_ref().expect("Raft state on disk");
+        let snapshot = disk.stored.snapshot.as_ref().expect("a snapshot");
         assert!(snapshot.index >= 9, "{}: {}", host.name, snapshot.index);
         assert!(disk.stored.log.first_index() > 9, "{}", host.name);
         assert_eq!(known(&lab, &host.name), (4, 12));
     }
 }
 
-/// Case 31.
 #[test]
-fn a_write_may_be_asked_of_any_manager() {
+fn any_manager_accepts_writes() {
     let mut lab = Lab::swarm(12, 3, 0);
     for (host, service) in [("m1", "a"), ("m2", "b"), ("m3", "c")] {
         lab.create(host, service);
@@ -241,9 +216,8 @@ fn a_write_may_be_asked_of_any_manager() {
     }
 }
 
-/// Case 29.
 #[test]
-fn services_are_made_while_there_is_a_quorum() {
+fn writes_succeed_only_with_quorum() {
     let mut lab = Lab::swarm(13, 3, 0);
     lab.create("m1", "a");
     lab.direct("kill m2");
@@ -256,9 +230,8 @@ fn services_are_made_while_there_is_a_quorum() {
     assert_eq!(lab.services("m1"), "a b d");
 }
 
-/// Case 35.
 #[test]
-fn everything_is_switched_off_and_on() {
+fn the_swarm_recovers_from_a_full_shutdown() {
     let mut lab = Lab::swarm(14, 5, 1);
     for verb in ["stop", "boot"] {
         for host in ["m1", "m2", "m3", "m4", "m5", "w1"] {

@@ -1,7 +1,7 @@
-//! Whatever was done to a cluster: once everything is mended, it comes back by itself.
+//! A swarm recovers by itself once all faults are repaired.
 //!
-//! Liveness as control-plane.md §12 (27) has it: no fault, no user, no timer pending; then every service runs what it should,
-//! no surplus container lives, every node is ready, and nothing is written any more.
+//! This is the liveness property of control-plane.md §12 (27): every service runs its replicas, no extra containers
+//! remain, and every node is Ready.
 
 mod swarm_restart;
 
@@ -16,7 +16,7 @@ use swarmlab::swarm::world::DataCentre;
 
 const HOSTS: [&str; 5] = ["m1", "m2", "m3", "w1", "w2"];
 
-/// The chaos, then at three minutes everything mended, and seven minutes of peace.
+/// Extends a chaos scenario: all faults are repaired after three minutes, and the run lasts ten.
 fn mended(chaos: &str) -> String {
     let mut lines = "heal\nunblock\nregistry up\ndisk m1 ok\n".to_owned();
     for (place, host) in HOSTS.iter().enumerate() {
@@ -29,13 +29,13 @@ fn mended(chaos: &str) -> String {
     format!("{text}[[step]]\nat = \"3m\"\non = \"m1\"\nrun = '''\n{lines}'''\n")
 }
 
-/// What is not as it should be at the end.
+/// Lists the ways in which the swarm has not recovered.
 fn ailments(session: &Session) -> Vec<String> {
     let view = Observed(session.world());
     let mut ailments = Vec::new();
     let raft = view.raft();
     let (Some(services), Some(nodes), Some(tasks)) = (view.services(), view.nodes(), view.tasks()) else {
-        return vec![format!("nobody leads: {raft:?}")];
+        return vec![format!("no leader: {raft:?}")];
     };
     for member in raft.members.iter().filter(|member| !member.up || member.applied != raft.commit) {
         ailments.push(format!("{member:?} of {}", raft.commit));
@@ -49,7 +49,7 @@ fn ailments(session: &Session) -> Vec<String> {
         let running =
             mine.clone().filter(|task| &*task.state == "running" && &*task.desired == "running").count() as u64;
         let real = containers.iter().filter(|c| c.running && c.service == service.name).count() as u64;
-        // A task whose image could not be had while the registry was away never asks for it again, as in the real Swarm.
+        // As in Swarm, a task whose pull failed while the registry was down never retries.
         let hangs = |task: &&Task| {
             &*task.desired == "running" && &*task.state == "preparing" && task.error.contains("failed to do request")
         };
@@ -81,9 +81,9 @@ proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 500, ..ProptestConfig::with_cases(cases(25)) })]
 
     #[test]
-    fn everything_comes_back(text in chaos()) {
-        // Who leaves the swarm for good, or runs what cannot run, does not come back; a container that is restarted by hand
-        // goes on beside its task's successor.
+    fn the_swarm_recovers_after_random_faults(text in chaos()) {
+        // Remove actions that have no recovery: leaving the swarm, a crashing image, and a manual restart that leaves
+        // an extra container.
         let text: String = text.replace("docker swarm leave --force", "hosts").replace("swarmlab/exits-at-once", "nginx:1.27");
         let text = text.replace("docker restart", "docker stop");
         let scenario = parsed(&mended(&text));
@@ -94,9 +94,9 @@ proptest! {
     }
 }
 
-/// The role manager's ticker runs by its host's clock: with one that had gained more than a tick it rang without end.
+/// The role manager's ticker uses the host's clock, and must not spin when that clock is more than a tick ahead.
 #[test]
-fn a_demotion_that_cannot_be_done_waits_on_a_fast_clock_too() {
+fn a_blocked_demotion_does_not_spin_on_a_fast_clock() {
     let mut lab = Lab::of(DataCentre::swarm(7, 2, 1));
     for line in ["clock m1 drift=100000ppm", "wait 5m"] {
         assert_eq!(lab.run("m1", line).status, 0, "{line}");
@@ -105,9 +105,9 @@ fn a_demotion_that_cannot_be_done_waits_on_a_fast_clock_too() {
     assert_eq!(lab.session.broken(), None);
 }
 
-/// A disk that takes minutes for a write lets an old vote out behind newer ones: each of its term, and no term has two.
+/// A slow disk can release an old vote after newer ones. That is valid, because each term still has one vote.
 #[test]
-fn old_votes_behind_newer_ones_break_nothing() {
+fn delayed_votes_violate_no_invariant() {
     let mut lab = Lab::of(DataCentre::swarm(0, 3, 3));
     let lines = "disk m3 slow=10m; docker service create --name a --detach nginx; kill m2";
     assert_eq!(lab.run("m1", lines).status, 0);
@@ -115,7 +115,7 @@ fn old_votes_behind_newer_ones_break_nothing() {
     assert_eq!(lab.session.broken(), None);
 }
 
-/// What has ended while the daemon was frozen lies in the past when the daemon is stopped.
+/// A container that exited while its daemon was paused has an exit time in the past when the daemon stops.
 #[test]
 fn a_frozen_daemon_can_be_stopped() {
     let mut lab = Lab::of(DataCentre::swarm(0, 1, 1));

@@ -196,7 +196,7 @@ fn a_concurrent_update_fails_as_out_of_sequence() {
     let mut lab = Lab::swarm(12, 2, 1);
     lab.begin("m1", "docker node update --label-add a=1 w1");
     lab.begin("m2", "docker node update --label-add b=2 w1");
-    let ran = ["m1", "m2"].map(|host| lab.end(host, Duration::from_secs(5)).expect("it ends"));
+    let ran = ["m1", "m2"].map(|host| lab.end(host, Duration::from_secs(5)).expect("the command finishes"));
     let refused: Vec<_> = ran.iter().filter(|ran| ran.status != 0).collect();
     assert_eq!(refused.len(), 1, "{ran:?}");
     assert_eq!(refused[0].err, "Error response from daemon: rpc error: code = Unknown desc = update out of sequence\n");
