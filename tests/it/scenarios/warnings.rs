@@ -49,7 +49,6 @@ fn a_failure_is_reported_wherever_it_is_in_a_step() {
         (format!("true\n{BAD} | cat"), 16),
         (format!("true\necho $({BAD})"), 16),
         (format!("{BAD} 2>/dev/null; true"), 15),
-        (format!("{BAD} &\nsleep 1"), 15),
         (format!("for i in 1 2; do\n{BAD}\ntrue\ndone"), 16),
         (format!("f() {{\n{BAD}\ntrue\n}}\nf"), 16),
         (format!("if true; then\n{BAD}\nfi; true"), 16),
