@@ -4,6 +4,7 @@
 //! argument "V" for "--flag" flag: `.
 
 use super::format;
+use crate::engine::Duration;
 pub use crate::swarm::api::go::{NumberError, decimal_digits, magnitude, signed, unsigned};
 use crate::swarm::api::{ExternalCa, PlacementPreference, SpreadOver, Ulimit};
 
@@ -28,54 +29,7 @@ pub fn float(text: &str) -> Result<f32, String> {
 
 /// Go's `time.ParseDuration`, in nanoseconds.
 pub fn duration(text: &str) -> Result<i64, String> {
-    let invalid = || format!("time: invalid duration {}", format::quote(text));
-    let (negative, mut rest) = match text.as_bytes().first() {
-        Some(b'-') => (true, &text[1..]),
-        Some(b'+') => (false, &text[1..]),
-        _ => (false, text),
-    };
-    if rest == "0" {
-        return Ok(0);
-    }
-    if rest.is_empty() {
-        return Err(invalid());
-    }
-    let mut total: i128 = 0;
-    while !rest.is_empty() {
-        let end = rest.bytes().position(|b| !b.is_ascii_digit() && b != b'.').unwrap_or(rest.len());
-        let (number, after) = rest.split_at(end);
-        let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-        if (whole.is_empty() && fraction.is_empty()) || fraction.contains('.') {
-            return Err(invalid());
-        }
-        let unit_end = after.bytes().position(|b| b.is_ascii_digit() || b == b'.').unwrap_or(after.len());
-        let (unit, next) = after.split_at(unit_end);
-        let scale: i128 = match unit {
-            "" => return Err(format!("time: missing unit in duration {}", format::quote(text))),
-            "ns" => 1,
-            "us" | "µs" | "μs" => 1_000,
-            "ms" => 1_000_000,
-            "s" => 1_000_000_000,
-            "m" => 60_000_000_000,
-            "h" => 3_600_000_000_000,
-            other => {
-                let (unit, text) = (format::quote(other), format::quote(text));
-                return Err(format!("time: unknown unit {unit} in duration {text}"));
-            }
-        };
-        let whole: i128 = if whole.is_empty() { 0 } else { whole.parse().map_err(|_| invalid())? };
-        let fraction: String = fraction.chars().take(18).collect();
-        let part = match fraction.len() {
-            0 => 0,
-            digits => {
-                fraction.parse::<i128>().map_err(|_| invalid())? * scale
-                    / 10_i128.pow(u32::try_from(digits).unwrap_or(0))
-            }
-        };
-        total = whole.checked_mul(scale).and_then(|v| v.checked_add(part + total)).ok_or_else(invalid)?;
-        rest = next;
-    }
-    i64::try_from(if negative { -total } else { total }).map_err(|_| invalid())
+    Duration::parse(text).map(Duration::as_nanos).map_err(|error| error.to_string())
 }
 
 /// Parses a decimal or fractional CPU count into NanoCPUs.

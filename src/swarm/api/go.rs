@@ -2,37 +2,7 @@
 
 /// Go's `Duration.String`: `5s`, `1m0s`, `1.5s`, `100ms`.
 pub fn go_duration(nanos: i64) -> String {
-    let sign = if nanos < 0 { "-" } else { "" };
-    let total = nanos.unsigned_abs();
-    if total == 0 {
-        return "0s".into();
-    }
-    let scaled = |unit: u64, name: &str| {
-        let fraction = format!("{:09}", (total % unit) * (1_000_000_000 / unit));
-        let fraction = fraction.trim_end_matches('0');
-        let point = if fraction.is_empty() { "" } else { "." };
-        format!("{sign}{}{point}{fraction}{name}", total / unit)
-    };
-    if total < 1_000 {
-        return format!("{sign}{total}ns");
-    }
-    if total < 1_000_000 {
-        return scaled(1_000, "µs");
-    }
-    if total < 1_000_000_000 {
-        return scaled(1_000_000, "ms");
-    }
-    let seconds = total / 1_000_000_000;
-    let fraction = format!("{:09}", total % 1_000_000_000);
-    let fraction = fraction.trim_end_matches('0');
-    let point = if fraction.is_empty() { "" } else { "." };
-    let (hours, minutes) = (seconds / 3600, seconds / 60 % 60);
-    let head = match (hours, minutes) {
-        (0, 0) => String::new(),
-        (0, minutes) => format!("{minutes}m"),
-        (hours, minutes) => format!("{hours}h{minutes}m"),
-    };
-    format!("{sign}{head}{}{point}{fraction}s", seconds % 60)
+    crate::engine::Duration::from_nanos(nanos).to_string()
 }
 
 /// A float as Go's `%v` of the shortest form: `0.25`, `0`, `1e-05`.
