@@ -1,6 +1,8 @@
 //! Released functions that return English text, where the library itself passes translatable messages.
 
 use crate::engine::{EventId, Time};
+use crate::observe::decision::{Placement, Table, of_global_service, of_placement};
+use crate::observe::why::Stopped;
 use crate::observe::why::event::{Cause, causes};
 use crate::observe::why::request::{of_trouble, of_unresolved_name};
 use crate::swarm::network::path::Trouble;
@@ -41,4 +43,29 @@ pub fn origin(world: &World, trouble: Trouble, at: Time) -> String {
 #[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
 pub fn nameless(world: &World, name: &str, at: Time) -> String {
     of_unresolved_name(world, name, at).to_string()
+}
+
+/// A scheduling decision in English.
+#[derive(Clone, Debug)]
+pub struct Told {
+    /// The table of nodes and its legend.
+    pub text: String,
+    /// The nodes that a filter rejected.
+    pub stopped: Vec<Stopped>,
+}
+
+fn in_english(table: Table) -> Told {
+    Told { text: table.text.to_string(), stopped: table.stopped }
+}
+
+/// The table of a decision. `world` is the state just before it, or the current one for a pending task.
+#[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
+pub fn explain(world: &World, placement: &Placement) -> Option<Told> {
+    of_placement(world, placement).map(in_english)
+}
+
+/// The current eligibility of each node for a global service, or `None` for another service.
+#[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
+pub fn everywhere(world: &World, service: &str) -> Option<Told> {
+    of_global_service(world, service).map(in_english)
 }

@@ -10,6 +10,9 @@ mod spread;
 
 pub(crate) use scores::NodeScores;
 
+#[allow(deprecated)]
+pub use crate::compat::english::{Told, everywhere, explain};
+
 use super::Observed;
 use crate::i18n::{Text, ToText, t};
 use crate::observe::why::explanation::{Explanation, Line};
@@ -58,15 +61,6 @@ pub struct Made {
     pub together: Vec<Arc<str>>,
 }
 
-/// A decision rendered in English.
-#[derive(Clone, Debug)]
-pub struct Told {
-    /// The table and its legend.
-    pub text: String,
-    /// The nodes that a filter rejected.
-    pub stopped: Vec<Stopped>,
-}
-
 /// A decision, before it is rendered.
 #[derive(Default)]
 pub(crate) struct Table {
@@ -74,12 +68,6 @@ pub(crate) struct Table {
     pub(crate) text: Explanation,
     /// The nodes that a filter rejected.
     pub(crate) stopped: Vec<Stopped>,
-}
-
-impl Table {
-    fn in_english(self) -> Told {
-        Told { text: self.text.to_string(), stopped: self.stopped }
-    }
 }
 
 /// Why each rejected node failed its filter.
@@ -172,13 +160,9 @@ fn leads(world: &World, host: HostId) -> Option<&crate::swarm::manager::Leader> 
     world.host(host).manager.as_ref()?.leader.as_deref()
 }
 
-/// The table of a decision. `world` is the state just before the decision, or the current state for a pending task.
-/// Returns `None` if no scheduler is running.
-pub fn explain(world: &World, placement: &Placement) -> Option<Told> {
-    of_placement(world, placement).map(Table::in_english)
-}
-
-/// Like [`explain`], but not yet rendered in a language.
+/// The table of a decision, or `None` if there is no scheduler.
+///
+/// `world` is the state just before the decision, or the current one for a pending task.
 pub(crate) fn of_placement(world: &World, placement: &Placement) -> Option<Table> {
     let (_, manager) = Observed(world).leader()?;
     let state = &manager.state;
@@ -206,12 +190,7 @@ fn scheduler(world: &World) -> Option<(Scheduler, &State)> {
     Some((scheduler, &manager.state))
 }
 
-/// The table of the nodes currently eligible for a global service. Returns `None` for other services.
-pub fn everywhere(world: &World, service: &str) -> Option<Told> {
-    of_global_service(world, service).map(Table::in_english)
-}
-
-/// Like [`everywhere`], but not yet rendered in a language.
+/// The current eligibility of each node for a global service, or `None` for another service.
 pub(crate) fn of_global_service(world: &World, service: &str) -> Option<Table> {
     let (_, manager) = Observed(world).leader()?;
     let state = &manager.state;
