@@ -77,10 +77,10 @@ impl ShellError {
     /// Two to four lines for a terminal: the message with its column, the line, a mark under it, the help.
     ///
     /// ```
-    /// use swarmlab::session::shell::{Dialect, parse};
+    /// use swarmlab::session::shell::check_syntax;
     ///
     /// let source = "docker node ls &";
-    /// let error = parse(source, Dialect::Lab).unwrap_err();
+    /// let error = check_syntax(source).unwrap_err();
     /// assert_eq!(
     ///     error.render(source),
     ///     "column 16: background jobs (`&`) are not supported\n  \

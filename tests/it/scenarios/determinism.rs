@@ -141,7 +141,7 @@ impl Replay for Story {
         {
             let host = self.session.world().host_named(&step.on).expect("the scenario was checked");
             let terminal = self.session.open(host, None);
-            self.session.begin(terminal, &step.run, step.list.clone());
+            self.session.type_lines(terminal, &step.run).unwrap();
             self.next += 1;
         }
         true

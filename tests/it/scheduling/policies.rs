@@ -10,7 +10,7 @@ use swarmlab::observe::{Observed, View};
 use swarmlab::scenario::Plan;
 use swarmlab::scenario::run::Options;
 use swarmlab::session::scheduling::{POLICIES, score_line};
-use swarmlab::session::shell::{Dialect, parse};
+use swarmlab::session::shell::check_syntax;
 use swarmlab::session::{Recording, Session, Stop, TerminalId};
 use swarmlab::swarm::world::DataCentre;
 
@@ -167,7 +167,7 @@ fn errors_point_at_the_mistake_before_anything_runs() {
         ("rebalance on-join budget=0", "budget=0"),
         ("rebalance off on-join", "on-join"),
     ] {
-        let error = parse(line, Dialect::Lab).unwrap_err();
+        let error = check_syntax(line).unwrap_err();
         assert_eq!(&line[error.span.start..error.span.end], mistake, "{error}");
     }
 }

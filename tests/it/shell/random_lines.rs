@@ -15,7 +15,7 @@ use std::sync::LazyLock;
 use swarmlab::docker::{complete, refusal};
 use swarmlab::engine::Duration;
 use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::shell::{Command, Dialect, List, PieceKind, parse, verb};
+use swarmlab::session::shell::{Command, Dialect, List, PieceKind, verb};
 use swarmlab::session::{Entered, Session, Stop, TerminalId, Timeline};
 use swarmlab::swarm::world::DataCentre;
 
@@ -570,7 +570,8 @@ fn speaks(list: &List) -> bool {
     reason = "a test is an edge: that a line takes too long is seen on a real clock only"
 )]
 fn check(lab: &mut Timeline, terminal: TerminalId, line: &str) -> bool {
-    let speaks = parse(line, Dialect::Lab).is_ok_and(|list| speaks(&list));
+    #[allow(deprecated, reason = "the released tree must accept any line too")]
+    let speaks = swarmlab::session::shell::parse(line, Dialect::Lab).is_ok_and(|list| speaks(&list));
     let begun = std::time::Instant::now();
     let ran = enter(lab, terminal, line);
     let took = begun.elapsed();
