@@ -7,9 +7,10 @@ pub(crate) use task::{TaskEvent, task_reason};
 use crate::engine::Record;
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
+use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::{Mode, NodeState, UpdateState};
-use crate::swarm::world::World;
 use crate::swarm::world::record::What;
+use crate::swarm::world::{Fault, World};
 
 /// One line of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,6 +18,22 @@ pub(crate) struct Description {
     pub text: Text,
     /// A lower-case phrase, suitable for parentheses after the text.
     pub reason: Option<Text>,
+}
+
+/// Whether a fault command always ends a fault, whatever the settings of the world.
+pub(crate) fn is_repair(fault: &Fault) -> bool {
+    matches!(
+        fault,
+        Fault::Boot(_)
+            | Fault::Resume(_)
+            | Fault::Heal
+            | Fault::HealHosts(_)
+            | Fault::Unblock(_)
+            | Fault::UnblockPort { .. }
+            | Fault::LinkDown { down: false, .. }
+            | Fault::LinkFlaps { every: None, .. }
+            | Fault::Registry { change: RegistryChange::Up, .. }
+    )
 }
 
 /// Whether a record is about Raft leadership or membership.

@@ -6,10 +6,10 @@ use crate::engine::{EventId, Record};
 use crate::i18n::{Text, ToText, t};
 use crate::lesson::MARK;
 use crate::net::HostId;
-use crate::observe::events::{Description, TaskEvent, describe, describe_all, is_raft_event};
+use crate::observe::events::{Description, TaskEvent, describe, describe_all, is_raft_event, is_repair};
 use crate::swarm::object::{NodeState, TaskState};
+use crate::swarm::world::World;
 use crate::swarm::world::record::What;
-use crate::swarm::world::{Fault, World};
 
 /// An event's category. If several apply, the first in this order wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,21 +32,6 @@ pub enum Kind {
     Task,
     /// Anything else.
     Other,
-}
-
-/// Whether the action heals a fault.
-fn is_repair(fault: &Fault) -> bool {
-    matches!(
-        fault,
-        Fault::Boot(_)
-            | Fault::Resume(_)
-            | Fault::Heal
-            | Fault::HealHosts(_)
-            | Fault::Unblock(_)
-            | Fault::UnblockPort { .. }
-            | Fault::LinkDown { down: false, .. }
-            | Fault::LinkFlaps { every: None, .. }
-    )
 }
 
 /// Whether the record is a lesson's internal note.

@@ -10,6 +10,7 @@ use super::History;
 use crate::engine::{Duration, Time};
 use crate::net::{HostId, LinkSpec};
 use crate::observe::Observed;
+use crate::observe::events::is_repair;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::world::check::quorum::Quorum;
 use crate::swarm::world::record::What;
@@ -84,18 +85,9 @@ impl History<'_> {
     /// Whether the action is a repair.
     pub(super) fn repairs(&self, fault: &Fault) -> bool {
         match fault {
-            Fault::Boot(_)
-            | Fault::Resume(_)
-            | Fault::Heal
-            | Fault::HealHosts(_)
-            | Fault::Unblock(_)
-            | Fault::UnblockPort { .. }
-            | Fault::LinkDown { down: false, .. }
-            | Fault::LinkFlaps { every: None, .. }
-            | Fault::Registry { change: RegistryChange::Up, .. } => true,
             Fault::Disk { latency, .. } => *latency <= self.world.env.settings.disk_latency,
             Fault::Link { spec, .. } => !self.is_worse(spec),
-            _ => false,
+            _ => is_repair(fault),
         }
     }
 
