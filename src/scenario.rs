@@ -51,8 +51,9 @@ use crate::swarm::scheduler::Policy;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::compat::shell::{released_list, syntax::List};
 use crate::engine::Duration;
-use crate::session::shell::{self, Dialect, List};
+use crate::session::shell::parse_script;
 
 pub use crate::swarm::daemon::image::{Catalogue, ImageBehaviour, ImageExit};
 pub use chaos::Chaos;
@@ -147,7 +148,7 @@ pub struct Step {
 impl Step {
     /// An unnamed step that runs a generated line once. Panics if the line has a syntax error.
     pub(crate) fn generated(at: Duration, host: &str, line: &str) -> Self {
-        let list = Arc::new(shell::parse(line, Dialect::Lab).expect("generated commands are valid"));
+        let list = released_list(line, &parse_script(line).expect("generated commands are valid"));
         Self { name: None, at, jitter: Duration::ZERO, on: host.to_owned(), run: line.into(), list, repeat: None }
     }
 }

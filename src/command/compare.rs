@@ -10,8 +10,8 @@ use swarmlab::observe::nearest;
 use swarmlab::report::compare as report;
 use swarmlab::scenario::compare::{Candidate, Comparison};
 use swarmlab::scenario::{MAX_PROBLEMS_SHOWN, Plan, Problem, ScenarioErrors};
+use swarmlab::session::scheduling::scheduling_changes;
 use swarmlab::session::scheduling::{POLICIES, score_line};
-use swarmlab::session::shell::{Command, Verb};
 
 /// The `--policy` that keeps the scenario's `[policy]` table.
 const OWN_POLICY: &str = "scenario";
@@ -155,13 +155,8 @@ fn score_file(path: &str, name: &str) -> Result<String, String> {
 
 fn warn_of_policy_steps(plan: &Plan) {
     for step in &plan.steps {
-        for command in step.list.commands() {
-            if let Command::Verb(command) = command
-                && matches!(command.verb, Verb::Policy(_))
-                && command.text.split_whitespace().count() > 1
-            {
-                complain_line!("warning: the step at {} runs `{}`, which overrides --policy", step.at, command.text);
-            }
+        for command in scheduling_changes(&step.run) {
+            complain_line!("warning: the step at {} runs `{command}`, which overrides --policy", step.at);
         }
     }
 }

@@ -16,7 +16,7 @@ use swarmlab::docker::{Asked, DETACH_KEYS, TERMINAL};
 use swarmlab::engine::{Duration, Time, limits};
 use swarmlab::lesson::Teller;
 use swarmlab::net::HostId;
-use swarmlab::session::shell::{Dialect, MAX_SHELL_BYTES, is_whole, parse, steps};
+use swarmlab::session::shell::{MAX_SHELL_BYTES, check_syntax, is_whole, steps};
 use swarmlab::session::{Entered, Pace, Session, Stop, TerminalId, Timeline, TravelError, greeting};
 use terminal::{Terminal, Typed};
 
@@ -142,7 +142,7 @@ impl Front {
 
     /// Runs a script. Its syntax is checked first, and then its commands run one at a time.
     fn lines(&mut self, text: &str) -> u8 {
-        if let Err(error) = parse(text, Dialect::Lab) {
+        if let Err(error) = check_syntax(text) {
             complain!("swarmlab: {}", error.render(text));
             return 2;
         }
@@ -290,7 +290,7 @@ impl Front {
             if !ended && !is_whole(pending.trim_end_matches('\n')) {
                 continue;
             }
-            if let Err(error) = parse(&pending, Dialect::Lab) {
+            if let Err(error) = check_syntax(&pending) {
                 let first = self.read + 1 - pending.split_inclusive('\n').count().min(self.read);
                 complain!("swarmlab: {}", error.render_from(&pending, first));
                 pending.clear();

@@ -16,7 +16,7 @@ pub(crate) use statistics::{Estimate, Verdict};
 use super::run::Options;
 use super::sweep::{Seeds, Shard, digest, digest_of};
 use super::{Judgement, Plan, Ties, Warning};
-use crate::session::shell::{self, Dialect, ShellError};
+use crate::session::shell::{self, ShellError};
 use std::collections::BTreeMap;
 
 /// A scheduling policy to compare, with its rebalancer if it has one.
@@ -34,7 +34,7 @@ impl Candidate {
     /// A command is invalid.
     pub fn new(name: &str, commands: Vec<String>) -> Result<Self, ShellError> {
         for command in &commands {
-            shell::parse(command, Dialect::Lab)?;
+            shell::check_syntax(command)?;
         }
         Ok(Self { name: name.into(), commands })
     }

@@ -1,10 +1,12 @@
 //! The `policy` and `rebalance` commands. Both settings are made by typed lines, so recordings store them.
 
+use super::shell::parse_script;
 use super::shell::verb::SchedulingCommand;
 use super::{Session, TerminalId};
 use crate::i18n::Text;
 use crate::predicate::ConditionError;
 use crate::predicate::score::Score;
+use crate::shell::syntax::Kind;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::Strategy;
 use std::sync::Arc;
@@ -42,6 +44,14 @@ pub fn score_line(name: &str, source: &str) -> Result<String, ConditionError> {
     }
     Score::parse(blanked.trim_end())?;
     Ok(format!("policy {name} = {}", lines.join(" ")))
+}
+
+/// The commands in a script that change the scheduling policy or the rebalancer, as written.
+pub fn scheduling_changes(script: &str) -> Vec<String> {
+    let list = parse_script(script).unwrap_or_default();
+    let lab_commands = list.commands().into_iter().filter(|command| command.kind == Kind::Raw);
+    let changes = |text: &String| matches!(text.split_once(char::is_whitespace), Some(("policy" | "rebalance", _)));
+    lab_commands.map(|command| command.text.to_string()).filter(changes).collect()
 }
 
 fn without_comment(line: &str) -> &str {
