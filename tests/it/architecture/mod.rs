@@ -30,6 +30,7 @@ const FLOORS: &[(&str, i32)] = &[
     ("report", 5),
     ("drill", 6),
     ("tui", 6),
+    ("compat", 7),
     ("main", 7),
     ("args", 7),
     ("command", 7),
@@ -200,7 +201,7 @@ fn modules_depend_only_on_lower_layers() {
                 let Some(&below) = floors.get(used.as_str()) else { continue };
                 let same = used == room;
                 let allowed = ALLOWED.contains(&(room.as_str(), used.as_str()));
-                if !same && !allowed && below >= floor {
+                if !same && !allowed && used != "compat" && below >= floor {
                     faults.push(format!("src/{}:{number}: {room} uses {used}", source.path));
                 }
                 if room == "raft" && !same {
@@ -352,4 +353,24 @@ fn the_scanner_skips_comments_strings_and_test_modules() {
     };
     assert_eq!(source.room(), "engine");
     assert_eq!(source.code().filter(|(_, line)| line.contains("std::")).count(), 1);
+}
+
+/// Files that build or accept a released type at a public entry point.
+const COMPAT_ENTRY_POINTS: &[&str] = &["scenario.rs", "scenario/check.rs"];
+
+#[test]
+fn compat_is_used_only_by_re_exports_and_entry_points() {
+    let mut faults = Vec::new();
+    for source in sources().iter().filter(|source| !source.path.contains("compat") && !source.is_test()) {
+        let lines: Vec<_> = source.code().collect();
+        let is_re_export = |index: usize| lines.get(index).is_some_and(|(_, line)| line.trim().starts_with("pub use "));
+        for (index, (number, line)) in lines.iter().enumerate() {
+            let is_entry_point = COMPAT_ENTRY_POINTS.contains(&source.path.as_str());
+            let uses_compat = line.contains("compat::") && !is_re_export(index) && !is_entry_point;
+            if uses_compat || (line.contains("allow(deprecated") && !is_re_export(index + 1)) {
+                faults.push(format!("src/{}:{number}: {}", source.path, line.trim()));
+            }
+        }
+    }
+    hold("only re-exports and public entry points use compat or deprecated items", faults);
 }

@@ -2,7 +2,6 @@
 
 use super::*;
 use crossterm::event::KeyCode;
-use swarmlab::lesson::phrases;
 
 /// Lesson 6 after the first `lines` of the usual way through it.
 fn after(lines: usize, language: Language) -> (Timeline, Teller) {
@@ -126,7 +125,9 @@ fn enter_after_the_summary_requests_the_next_lesson() {
 }
 
 #[test]
+#[allow(deprecated)]
 fn the_public_phrase_table_keeps_its_placeholders() {
+    use swarmlab::lesson::phrases;
     assert_eq!(phrases(Language::En).step, "Step {} of {}");
     assert!(phrases(Language::Ru).kept.contains("`swarmlab learn {}`"));
 }
