@@ -10,6 +10,7 @@ use super::mirror::Mirror;
 use super::policy::{Load, Policy, Rank};
 use super::preference::{Candidate, Leaf, Tree};
 use super::ranking::{Ranking, ScoreErrors, zone};
+use super::strategy::Selection;
 use super::{ASSIGNED, Strategy, Ties};
 use crate::engine::Stream;
 use crate::swarm::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
@@ -51,13 +52,13 @@ impl Placement<'_, '_, '_> {
 
     /// Builds the decision tree in one scan, keeping the best N nodes per leaf for a group of N tasks.
     fn collect(&mut self, preferences: &[Arc<str>]) -> Tree {
-        let policy = self.ranking.strategy.family();
+        let selection = self.ranking.strategy.selection();
         let mut tree = Tree::new();
         let order = self.ties.nodes(&self.mirror.order, &self.mirror.slots);
-        let natural = self.ties.are_natural() || policy != Policy::Swarm;
+        let natural = self.ties.are_natural() || selection != Selection::Level;
         let counts = self.mirror.of_service(self.service);
         // Keep every node if the policy is random, or if an assignment changes the ranks of other nodes.
-        let needs_all = policy == Policy::Random || self.ranking.strategy.reads_zone_replicas();
+        let needs_all = selection == Selection::Random || self.ranking.strategy.reads_zone_replicas();
         let kept = if needs_all { usize::MAX } else { self.tasks.len() };
         // Fast path without preferences: once the only leaf is full, skip nodes whose load alone shows that they cannot
         // beat its worst node.
@@ -65,7 +66,7 @@ impl Placement<'_, '_, '_> {
         for (place, &key) in order.iter().enumerate() {
             let of_service = counts.get(key.index()).copied().unwrap_or(0);
             let load = Load { of_service, active: self.mirror.active(key) };
-            if bar.is_some_and(|bar| policy.at_best(load).is_some_and(|best| best >= bar)) {
+            if selection == Selection::Level && bar.is_some_and(|bar| Policy::Swarm.at_best(load) >= Some(bar)) {
                 continue;
             }
             let Some(info) = self.mirror.nodes.get(key) else { continue };
@@ -154,10 +155,10 @@ impl Placement<'_, '_, '_> {
         if count == 0 {
             return 0;
         }
-        match self.ranking.strategy.family() {
-            Policy::Swarm => {}
-            Policy::Random => return self.fill_at_random(nodes, wanted),
-            Policy::Spread | Policy::Binpack => return self.fill_one_by_one(nodes, wanted),
+        match self.ranking.strategy.selection() {
+            Selection::Level => {}
+            Selection::Random => return self.fill_at_random(nodes, wanted),
+            Selection::Greedy => return self.fill_one_by_one(nodes, wanted),
         }
         let (mut at, mut placed) = (0, 0);
         while self.placed < self.tasks.len() {
@@ -276,7 +277,7 @@ impl Placement<'_, '_, '_> {
             of_service,
             active,
             stopped: self.stopped,
-            policy: self.ranking.strategy.family(),
+            policy: self.ranking.strategy.released_policy(),
         };
         self.mirror.hold(&task);
         self.tx.put_task(task, Why::Placed(decision));

@@ -52,10 +52,21 @@ pub(crate) struct ScoreInput<'a> {
     pub(crate) failures: u32,
 }
 
+/// How a group of tasks is assigned to ranked nodes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Selection {
+    /// SwarmKit's: level the nodes from the emptiest up, then take them in turn.
+    Level,
+    /// Draw nodes for each task.
+    Random,
+    /// Give each task the best node at that moment.
+    Greedy,
+}
+
 impl Strategy {
     /// The exact strategy if it belongs to the policy's family, or else the policy itself.
     pub(crate) fn within(policy: Policy, exact: Option<&Self>) -> Self {
-        exact.filter(|strategy| strategy.family() == policy).map_or(Self::Docker(policy), Self::clone)
+        exact.filter(|strategy| strategy.released_policy() == policy).map_or(Self::Docker(policy), Self::clone)
     }
 
     /// The built-in policies, the default first.
@@ -101,13 +112,21 @@ impl Strategy {
         }
     }
 
-    /// Its stand-in for public fields of type [`Policy`]. Only `swarm` maps to [`Policy::Swarm`].
-    pub(crate) fn family(&self) -> Policy {
+    /// The nearest [`Policy`], for released fields of that type. Only `swarm` maps to [`Policy::Swarm`].
+    pub(crate) fn released_policy(&self) -> Policy {
         match self {
             Self::Docker(policy) => *policy,
             Self::MostAllocated => Policy::Binpack,
             Self::PowerOfTwo => Policy::Random,
             Self::LeastAllocated | Self::Balanced | Self::ZoneAware | Self::Custom { .. } => Policy::Spread,
+        }
+    }
+
+    pub(super) fn selection(&self) -> Selection {
+        match self {
+            Self::Docker(Policy::Swarm) => Selection::Level,
+            Self::Docker(Policy::Random) | Self::PowerOfTwo => Selection::Random,
+            _ => Selection::Greedy,
         }
     }
 

@@ -54,7 +54,7 @@ impl Env {
 impl World {
     /// Sets the policy and the rebalancer. `line` is the command, for the trace.
     pub(crate) fn set_scheduling(&mut self, strategy: Strategy, rebalancing: Rebalancing, line: &str) {
-        self.fault(Fault::Policy(strategy.family()), line).expect("a policy can be set in any state");
+        self.fault(Fault::Policy(strategy.released_policy()), line).expect("a policy can be set in any state");
         self.env.scheduling.strategy = Some(strategy);
         if std::mem::replace(&mut self.env.scheduling.rebalancing, rebalancing) != rebalancing {
             for host in self.hosts.iter_mut().filter(|host| host.manager.is_some()) {
