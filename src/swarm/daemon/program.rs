@@ -232,6 +232,7 @@ impl Program {
     }
 
     /// Whether `command` is a script whose end cannot be predicted. If so, it is no longer treated as the image's server.
+    #[deprecated(note = "the simulator does not use it")]
     pub fn carried_out(&mut self, command: &[String]) -> bool {
         let script = *self.course == Course::default() && self.missing.is_none() && exec::is_script(command);
         if script {

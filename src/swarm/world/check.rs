@@ -161,6 +161,7 @@ impl Env {
     }
 
     /// Checks a committed change and records it in the trace.
+    #[deprecated(note = "the simulator does not use it")]
     pub fn record_change(&mut self, event: &StoreEvent, why: Why, state: &State) {
         if let Some((broken, detail)) = invariants::broken_by(event, why, state) {
             self.violate(broken, detail);

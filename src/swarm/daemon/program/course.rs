@@ -132,6 +132,7 @@ impl Course {
     }
 
     /// The lines written when a signal terminates it.
+    #[deprecated(note = "the simulator does not use it")]
     pub fn last_words(&self) -> &[Arc<str>] {
         &self.last
     }
