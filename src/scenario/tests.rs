@@ -257,3 +257,12 @@ proptest::proptest! {
         }
     }
 }
+
+#[test]
+fn a_filter_in_a_step_matches_the_wording_of_the_first_release() {
+    let file = "format = 1\nname = 'old'\nduration = '1m'\ncluster = { managers = 3, workers = 1 }\n\
+         [[step]]\nat = '0s'\nrun = 'kill m2; kill m3; wait 30s; (look) | grep nobody && kill w1'";
+    let outcome = Plan::parse("old.toml", file).unwrap().run(&Default::default());
+    let condition = crate::predicate::Condition::parse("!truth.hosts['w1'].up").unwrap();
+    assert_eq!(condition.judge(&crate::observe::Observed(outcome.session.world())), crate::predicate::Verdict::True);
+}

@@ -4,9 +4,12 @@
 //! for display. Checks also see the wording of release 0.1.0, so that older scenarios and lessons keep their verdicts.
 
 use super::terminal::{Process, notice};
-use super::{Chunk, Session, TerminalId};
+use super::{Chunk, Input, Session, TerminalId};
 use crate::i18n::{Locale, Text, t};
 use std::sync::Arc;
+
+/// A comment that denies a stored script the wording of release 0.1.0.
+const CURRENT_WORDING: &str = "# swarmlab: current wording";
 
 /// A piece of terminal output.
 #[derive(Clone, Debug)]
@@ -27,6 +30,29 @@ impl Output {
 }
 
 impl Session {
+    /// Whether the running line may use the result of a filter that succeeds only on the wording of release 0.1.0.
+    ///
+    /// Stored lines may, so that they take the same branch as they did then. A live line may not, and its recorded text
+    /// gets [`CURRENT_WORDING`] so that a replay agrees.
+    pub(super) fn accept_legacy_match(&mut self, id: TerminalId) -> bool {
+        let terminal = &self.terminals[id.0];
+        let is_stored = !terminal.may_access_real_files();
+        let mut scripts = self.inputs.iter().enumerate().rev().filter_map(|(index, entry)| match &entry.input {
+            Input::Typed { terminal, text } if *terminal == id => Some((index, text)),
+            _ => None,
+        });
+        // Lines that were typed ahead come after the running one.
+        let Some((index, text)) = scripts.nth(terminal.inputs.len().saturating_sub(1)) else { return false };
+        if text.lines().any(|line| line.trim() == CURRENT_WORDING) {
+            return false;
+        }
+        if !is_stored {
+            let text = format!("{text}\n{CURRENT_WORDING}");
+            Arc::make_mut(&mut self.inputs)[index].input = Input::Typed { terminal: id, text };
+        }
+        is_stored
+    }
+
     /// Sets the language of displayed output. Pipes, files, checks and recordings are not affected.
     pub fn set_locale(&mut self, locale: Locale) {
         self.locale = locale;

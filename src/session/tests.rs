@@ -12,6 +12,7 @@ mod swarm;
 mod timeline;
 mod verbs;
 mod why;
+mod wording;
 mod written;
 
 use super::*;

@@ -95,6 +95,11 @@ pub(crate) trait System {
     /// Directs the following calls to [`Environment::machine`](super::Environment::machine).
     fn select_machine(&mut self, _machine: u16) {}
 
+    /// Whether to use the result of a filter that succeeds only on the wording of release 0.1.0.
+    fn accept_legacy_match(&mut self) -> bool {
+        false
+    }
+
     /// Reports a built-in or tool that has finished, with its output on both streams.
     fn command_finished(&mut self, _argv: &[String], _status: i32, _output: &Transcript) {}
 

@@ -233,8 +233,8 @@ impl<'a> Context<'a> {
 
     /// Runs a tool, and again on the legacy wording if its `input` has one. Returns the message to attach to its output.
     ///
-    /// If only the legacy run succeeds, as in `.. | grep OLD-PHRASE`, its result is used, so that the script takes the
-    /// same branch as it did in 0.1.0.
+    /// If only the legacy run succeeds, as in `.. | grep OLD-PHRASE`, [`System::accept_legacy_match`] decides whether
+    /// its result is used.
     pub(super) fn run(
         &mut self,
         tool: Tool,
@@ -247,11 +247,13 @@ impl<'a> Context<'a> {
         };
         let mut legacy =
             Context { dry_run: true, ..Context::new(self.name, self.flavor, self.env, self.system, &text) };
-        if tool(&mut legacy, args).is_ok() && legacy.status == 0 && self.status != 0 {
-            (self.out, self.status) = (legacy.out, 0);
+        let succeeded = tool(&mut legacy, args).is_ok() && legacy.status == 0;
+        let legacy = legacy.out;
+        if succeeded && self.status != 0 && self.system.accept_legacy_match() {
+            (self.out, self.status) = (legacy, 0);
             return (outcome, None);
         }
-        (outcome, Some(Arc::new(t!(session_filtered, current = self.out, legacy = legacy.out))))
+        (outcome, Some(Arc::new(t!(session_filtered, current = self.out, legacy))))
     }
 
     fn options<'b>(&self, args: &[&'b str], spec: &str) -> Result<Options<'b>, Failure> {

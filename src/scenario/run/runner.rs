@@ -199,7 +199,8 @@ impl<'a> Runner<'a> {
         if let Some(name) = &wanted.name {
             session.track_loads(terminal, name);
         }
-        session.begin(terminal, &wanted.run, wanted.list.clone());
+        session.distrust_next_line(terminal);
+        session.submit(terminal, &wanted.run);
         let (begun, first) = (session.world().now(), self.printed.len());
         self.active.push(Active { audit: StepAudit::new(step, terminal), begun, first, output: Transcript::default() });
     }

@@ -168,6 +168,10 @@ impl System for HostSystem<'_> {
         self.host = HostId(machine);
     }
 
+    fn accept_legacy_match(&mut self) -> bool {
+        self.session.accept_legacy_match(self.terminal)
+    }
+
     fn command_finished(&mut self, argv: &[String], status: i32, output: &Transcript) {
         self.session.log_command(self.terminal, self.host, argv, status, output);
     }
