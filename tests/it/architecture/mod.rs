@@ -301,6 +301,9 @@ fn every_file_is_declared_as_a_module() {
             _ => format!("{}/", path.trim_end_matches(".rs").trim_end_matches("/mod")),
         };
         for line in source.text.lines().map(str::trim) {
+            if let Some(file) = line.strip_prefix("#[path = \"").and_then(|rest| rest.strip_suffix("\"]")) {
+                waiting.push(format!("{}{file}", path.trim_end_matches(|c| c != '/')));
+            }
             let line = line.strip_prefix("pub ").or_else(|| line.strip_prefix("pub(crate) ")).unwrap_or(line);
             let line = line.strip_prefix("pub(super) ").unwrap_or(line);
             if let Some(module) = line.strip_prefix("mod ").and_then(|rest| rest.strip_suffix(';')) {
