@@ -1,4 +1,4 @@
-//! Same seed, same bytes: whatever queue, trace, thread, process or checkpoint, a run is the same run.
+//! A seed determines a run, regardless of event queue, tracing, threads, process or checkpoints.
 //!
 //! Follows docs/architecture.md §8, rule 1.
 
@@ -10,7 +10,7 @@ use swarmlab::scenario::run::{Options, data_centre, run};
 use swarmlab::scenario::{Plan, Scenario};
 use swarmlab::session::{Session, Stop};
 
-/// A scenario that uses chance wherever there is some: loss, jitter, duplicates, ties, pulls, crashes, elections.
+/// A scenario that uses every source of randomness: loss, jitter, ties, pulls, crashes and elections.
 const STORM: &str = r#"
 format = 1
 name = "storm"
@@ -69,11 +69,11 @@ fn scenarios() -> Vec<(String, Plan)> {
     shipped.chain([(storm_file(), parsed(STORM).into())]).collect()
 }
 
-/// The storm as a file, for a process of its own.
+/// Writes `STORM` to a file for a child process.
 fn storm_file() -> String {
     let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("storm.toml");
     if std::fs::read_to_string(&path).ok().as_deref() != Some(STORM) {
-        std::fs::write(&path, STORM).expect("a file can be written");
+        std::fs::write(&path, STORM).expect("the file is written");
     }
     path.display().to_string()
 }
@@ -84,7 +84,7 @@ fn print_of(scenario: &Plan, options: &Options) -> String {
     fingerprint(run.session.world())
 }
 
-/// A scenario that is played input by input and event by event, so that it can be copied anywhere.
+/// Steps through a scenario one event at a time, so that it can be cloned at any point.
 #[derive(Clone)]
 struct Story {
     session: Session,
@@ -101,7 +101,7 @@ impl Story {
         for (path, content) in &scenario.files {
             session.put_file(path, content.as_bytes());
         }
-        // The lines of chaos are steps like others.
+        // Chaos faults are scheduled as ordinary steps.
         let mut steps = scenario.schedule(centre.seed.0);
         steps.rotate_right(scenario.setup.len());
         let scenario = Scenario { steps, ..Scenario::clone(scenario) };
@@ -110,7 +110,7 @@ impl Story {
         Self { session, scenario: Arc::new(scenario), order: order.into(), next: 0 }
     }
 
-    /// The number of events and what they were.
+    /// The event count, time and fingerprint.
     fn state(&self) -> (u64, Time, String) {
         (self.number(), self.now(), fingerprint(self.session.world()))
     }
@@ -123,7 +123,7 @@ impl Story {
 }
 
 impl Replay for Story {
-    /// One event, or the inputs of one instant.
+    /// Processes one event, or starts all steps that are due at one instant.
     fn step(&mut self) -> bool {
         let due = self.order.get(self.next).map(|&step| Time::ZERO + self.scenario.steps[step].at);
         let before = self.number();
@@ -135,7 +135,7 @@ impl Replay for Story {
             return true;
         }
         let Some(due) = due else { return false };
-        // Steps of one instant begin before anything that they bring about, as a run begins them.
+        // As in a normal run, simultaneous steps all start before any of their events.
         while let Some(step) = self.order.get(self.next).map(|&step| &self.scenario.steps[step])
             && Time::ZERO + step.at == due
         {
@@ -161,7 +161,7 @@ impl Replay for Story {
 }
 
 #[test]
-fn twice_with_either_queue_and_any_trace() {
+fn the_queue_trace_and_checks_do_not_change_a_run() {
     for (name, scenario) in scenarios() {
         let first = print_of(&scenario, &Options::default());
         assert_eq!(print_of(&scenario, &Options::default()), first, "{name} a second time");
@@ -177,12 +177,12 @@ fn twice_with_either_queue_and_any_trace() {
         bare.expectations.clear();
         bare.outputs.clear();
         bare.values.clear();
-        assert_eq!(print_of(&bare, &Options::default()), first, "{name} with nobody looking");
+        assert_eq!(print_of(&bare, &Options::default()), first, "{name} without checks");
     }
 }
 
 #[test]
-fn another_seed_is_another_run() {
+fn different_seeds_give_different_runs() {
     for (name, scenario) in scenarios() {
         let options = Options { seed: Some(scenario.seed + 1), ..Options::default() };
         assert_ne!(print_of(&scenario, &options), print_of(&scenario, &Options::default()), "{name}");
@@ -191,7 +191,7 @@ fn another_seed_is_another_run() {
 
 #[test]
 #[allow(clippy::disallowed_methods, reason = "what is tested is that threads change nothing")]
-fn four_threads_at_once() {
+fn parallel_runs_are_identical() {
     for (name, scenario) in scenarios() {
         let alone = print_of(&scenario, &Options::default());
         let together: Vec<String> = std::thread::scope(|scope| {
@@ -203,7 +203,7 @@ fn four_threads_at_once() {
 }
 
 #[test]
-fn a_fresh_process_and_another_one() {
+fn runs_in_separate_processes_are_identical() {
     for (path, scenario) in scenarios() {
         let here = print_of(&scenario, &Options::default());
         let there = ended(&["run", &path]);
@@ -214,8 +214,8 @@ fn a_fresh_process_and_another_one() {
 }
 
 #[test]
-fn through_checkpoints() {
-    // A step that is typed again when it has ended is no input of a fixed time; what it typed is replayed in `sweep`.
+fn seeking_through_checkpoints_reproduces_the_run() {
+    // Repeated steps have no fixed times. `sweep` tests their replay.
     let fixed = |scenario: &Scenario| scenario.steps.iter().all(|step| step.repeat.is_none());
     for (name, scenario) in scenarios().into_iter().filter(|(_, scenario)| fixed(scenario)) {
         let whole = print_of(&scenario, &Options::default());
@@ -242,7 +242,7 @@ fn through_checkpoints() {
             assert_eq!(&there.state(), state, "{name}, event {}", state.0);
             if round % 5 == 0 {
                 assert_eq!(there.clone().finish(), whole, "{name}, on from event {}", state.0);
-                // A copy that goes elsewhere leaves no trace in the one that it was taken from.
+                // Changing a clone must not affect the original.
                 let mut other = there.clone();
                 let host = other.session.world().host_named("m1").expect("every scenario has one");
                 let terminal = other.session.open(host, None);
@@ -253,7 +253,7 @@ fn through_checkpoints() {
                 assert_eq!(there.finish(), whole, "{name}, on from event {}, after a fork", state.0);
             }
         }
-        // And by time: a fresh run up to that moment.
+        // Seeking by time gives the same state as running up to that time.
         for _ in 0..3 {
             let nanos = draw.below(scenario.duration.as_nanos() as u64) as i64;
             let t = Time::from_nanos(nanos);
@@ -265,7 +265,7 @@ fn through_checkpoints() {
     }
 }
 
-/// One line of a random scenario.
+/// A random command or fault.
 fn line() -> impl Strategy<Value = String> {
     let host = || prop::sample::select(vec!["m1", "m2", "m3", "w1", "w2"]);
     let docker = prop::sample::select(vec![
@@ -324,7 +324,7 @@ fn line() -> impl Strategy<Value = String> {
 }
 
 prop_compose! {
-    /// A cluster to which a dozen things are done in three minutes.
+    /// A three-minute scenario with up to eleven random steps.
     pub fn chaos()(
         seed in any::<u32>(),
         shuffled: bool,
@@ -344,10 +344,9 @@ prop_compose! {
 proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 300, ..ProptestConfig::with_cases(cases(12)) })]
 
-    /// Whatever is done to a cluster, no invariant breaks, nothing panics, and the run is the same with the other queue
-    /// and from a copy in its middle.
+    /// Random scenarios violate no invariant, and give the same run with the other queue and from a clone taken midway.
     #[test]
-    fn whatever_happens(text in chaos(), at in 0.0f64..1.0) {
+    fn random_scenarios_are_deterministic(text in chaos(), at in 0.0f64..1.0) {
         let scenario = parsed(&text);
         let one = run(&scenario, &Options::default());
         prop_assert_eq!(&one.broken, &None);
@@ -362,9 +361,9 @@ proptest! {
     }
 }
 
-/// What a debug build and a release build both print; CI runs both.
+/// `.ci/run` also compares these fingerprints between debug and release builds.
 #[test]
-fn the_kill_of_a_node_is_the_same_everywhere() {
+fn kill_node_passes_and_prints_a_fingerprint() {
     let path = root().join("scenarios/kill-node.toml");
     let prints: Vec<String> = (1..=3)
         .map(|seed| {

@@ -1,12 +1,10 @@
-//! Random and mutated lines at the prompt of a lab: never a panic, never a hang, always an exit status, and a text where a
-//! command of docker or of the lab fails.
+//! Fuzzes the lab's prompt. Every line must finish with an exit status and without a panic, and a failed Docker or lab
+//! command must print a message.
 //!
-//! The lines are of three kinds: put together from what completion offers (every command, every flag) and from the lab's
-//! table of verbs; lines of the recordings with a few things broken; and words thrown together. They are played one after
-//! the other at the prompt of a small swarm that stands, by the same door as the program's own prompt ([`Timeline`]).
+//! Lines are generated from the completion tables, mutated from the recordings, or assembled from random words.
 //!
-//! By default a few hundred lines. 100,000 lines (each case has four):
-//! `PROPTEST_CASES=25000 cargo test --release --test it random_lines`.
+//! The default is a few hundred lines. Each case has four, so this runs 100,000: `PROPTEST_CASES=25000 cargo test
+//! --release --test it random_lines`.
 
 use crate::support::{cases, root};
 use proptest::prelude::*;
@@ -19,16 +17,16 @@ use swarmlab::session::shell::{Command, Dialect, List, PieceKind, verb};
 use swarmlab::session::{Entered, Session, Stop, TerminalId, Timeline};
 use swarmlab::swarm::world::DataCentre;
 
-/// What a line may take of real time, unoptimized and on a busy machine: most take a thousandth of a second.
+/// The wall-clock limit per line, generous enough for a debug build on a busy machine.
 const REAL: std::time::Duration = std::time::Duration::from_secs(60);
-/// Ctrl-C is pressed after so long.
+/// The virtual time after which Ctrl-C is pressed.
 const PATIENCE: Duration = Duration::from_secs(90);
-/// And so often, at most: once for each command of a line, and more for a program that does not hear the first.
+/// The maximum number of Ctrl-C presses. Each command of a line may need several.
 const INTERRUPTS: usize = 200;
-/// Events that one line may cause: more is a loop.
+/// A line that causes more events than this is assumed to loop.
 const EVENTS: u64 = 3_000_000;
 
-/// Names of things that are there, of things that are not, and values that mean something somewhere or nothing anywhere.
+/// Existing names, missing names, and valid and invalid values.
 const WORDS: &[&str] = &[
     "web",
     "web",
@@ -167,7 +165,7 @@ const WORDS: &[&str] = &[
     "/dev/zero",
 ];
 
-/// What is put between the words, around them and into them.
+/// Fragments that are inserted between and inside words.
 const SPICE: &[&str] = &[
     "'",
     "\"",
@@ -232,7 +230,7 @@ const SPICE: &[&str] = &[
     "export X=2;",
 ];
 
-/// Lines that a lab's prompt knows and no recording has.
+/// Lab commands that appear in no recording.
 const OWN: &[&str] = &[
     "echo a b | tr a-z A-Z | sort -r | uniq -c | cut -d' ' -f1 | awk '{print $1, NR}' | sed -n '1,2p'",
     "printf '%5s|%-3d\\n' a 1 b 2",
@@ -279,7 +277,7 @@ const OWN: &[&str] = &[
     "seek here",
 ];
 
-/// Every command with its flags, as completion tells them.
+/// Every Docker command with its flags, according to completion.
 static COMMANDS: LazyLock<Vec<(String, Vec<String>)>> = LazyLock::new(|| {
     let next = |words: &[&str]| -> Vec<String> {
         let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
@@ -295,7 +293,7 @@ static COMMANDS: LazyLock<Vec<(String, Vec<String>)>> = LazyLock::new(|| {
     all
 });
 
-/// Every line that somebody typed at the real one, once, and those of the lab.
+/// The distinct commands of the recordings, plus the lab's own.
 static CORPUS: LazyLock<Vec<String>> = LazyLock::new(|| {
     let folder = root().join("tests/recordings/docker-29");
     let mut files: Vec<_> =
@@ -315,7 +313,7 @@ static CORPUS: LazyLock<Vec<String>> = LazyLock::new(|| {
     lines
 });
 
-/// A recorded line, about things that are in the lab.
+/// Replaces the names in a recorded command with those of the test cluster.
 fn here(line: &str) -> String {
     let names = [
         ("timecheck", "web"),
@@ -335,7 +333,7 @@ fn here(line: &str) -> String {
 const SHOP: &str = "services:\n  front:\n    image: nginx:1.25\n    deploy: {replicas: 2}\n    ports: [\"8088:80\"]\n  \
                     back: {image: redis}\n";
 
-/// A small swarm with something of everything, 40 s old.
+/// A small swarm with one object of each kind, after 40 s.
 static LAB: LazyLock<(Session, TerminalId)> = LazyLock::new(|| {
     let mut centre = DataCentre::swarm(5, 1, 2);
     centre.catalogue = built_in_images();
@@ -352,26 +350,26 @@ static LAB: LazyLock<(Session, TerminalId)> = LazyLock::new(|| {
                  docker run -d --name own -v stored:/v nginx:1.25\n\
                  docker stack deploy -d -c shop.yml shop\n\
                  wait 40s\n";
-    session.type_lines(terminal, lines).expect("they are of the grammar");
+    session.type_lines(terminal, lines).expect("the lines parse");
     let until = session.world().now() + Duration::from_minutes(5);
     assert_eq!(session.run_terminal(terminal, until), Stop::Idle);
     session.take_output(terminal);
     (session, terminal)
 });
 
-/// A word as somebody would type it: with blanks or quotes in it, quoted.
+/// Quotes a word for the shell if necessary.
 fn typed(word: &str) -> String {
     let plain = |c: char| c.is_alphanumeric() || "-_./:=,@%+".contains(c);
     if !word.is_empty() && word.chars().all(plain) { word.to_owned() } else { format!("'{}'", word.replace('\'', "")) }
 }
 
-/// What the client refuses about words that were typed behind `docker`, before it asks anybody.
+/// The client's usage error for these arguments, if any.
 fn refused(words: &[&str]) -> Option<String> {
     let words: Vec<String> = words.iter().flat_map(|word| word.split(' ')).map(str::to_owned).collect();
     refusal(&words)
 }
 
-/// The word at that place of [`WORDS`], or the next behind it that a flag takes.
+/// The first value in [`WORDS`], starting at `from`, that the flag accepts.
 fn fitting(path: &str, flag: &str, from: &Index) -> &'static str {
     let from = from.index(WORDS.len());
     let mut words = WORDS.iter().cycle().skip(from).take(40).filter(|word| !word.contains(' '));
@@ -381,7 +379,7 @@ fn fitting(path: &str, flag: &str, from: &Index) -> &'static str {
     words.find(takes).unwrap_or(&WORDS[from])
 }
 
-/// A command with some of its flags and some arguments: in most lines such as it takes.
+/// A Docker command with random flags and arguments, valid in most cases.
 fn built() -> impl Strategy<Value = String> {
     let flag = (any::<Index>(), any::<Index>(), 0..8_u8);
     let flags = prop::collection::vec(flag, 0..5);
@@ -395,7 +393,7 @@ fn built() -> impl Strategy<Value = String> {
         .prop_map(|(command, flags, arguments, count, form)| {
             let (path, known) = command.get(&COMMANDS);
             let mut words = vec![path.clone()];
-            // Detached in most lines, or those that are well would all be waited for.
+            // Most commands detach, so that valid ones do not wait for convergence.
             if form < 18 && known.iter().any(|flag| flag == "--detach") {
                 words.push("-d".into());
             }
@@ -410,7 +408,7 @@ fn built() -> impl Strategy<Value = String> {
                 }
             }
             let begun: Vec<&str> = words.iter().map(String::as_str).collect();
-            // As many arguments as it wants.
+            // Find the number of arguments that the command requires.
             let wanted = (0..4).find(|count| {
                 let why = refused(&[begun.as_slice(), &["x"; 4][..*count]].concat());
                 why.is_none_or(|why| !why.contains(" argument"))
@@ -422,7 +420,7 @@ fn built() -> impl Strategy<Value = String> {
         })
 }
 
-/// One change of a line.
+/// Applies one mutation to a line.
 fn broken(line: &str, (kind, at, other, spice): &(u8, Index, Index, &str)) -> String {
     let words: Vec<&str> = line.split(' ').collect();
     let chars: Vec<char> = line.chars().collect();
@@ -490,16 +488,16 @@ fn line() -> impl Strategy<Value = String> {
     prop_oneof![4 => built(), 5 => mutated(), 2 => thrown()]
 }
 
-/// What came of a line.
+/// The result of a line.
 struct Ran {
     status: i32,
     printed: String,
     interrupted: bool,
-    /// The world is at its end: no line can follow.
+    /// The shell has exited.
     over: bool,
 }
 
-/// Types a line as the program's prompt does, with somebody who presses Ctrl-C where it takes too long.
+/// Enters a line as the prompt does, and presses Ctrl-C if it takes too long.
 fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> Ran {
     let ended = |status: i32, printed: String| Ran { status, printed, interrupted: false, over: false };
     match lab.enter(terminal, line) {
@@ -536,15 +534,15 @@ fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> Ran {
             Stop::Reached => {}
         }
         interrupts += 1;
-        assert!(interrupts <= INTERRUPTS, "{line:?} does not hear Ctrl-C:\n{printed}");
+        assert!(interrupts <= INTERRUPTS, "{line:?} ignores Ctrl-C:\n{printed}");
         lab.interrupt(terminal);
     }
     let state = lab.present().terminal(terminal);
     Ran { status: state.status, printed, interrupted: interrupts > 0, over: state.exited }
 }
 
-/// Whether what fails on such a line says so: one verb of the lab, or one docker command whose output goes nowhere else and
-/// whose status is its own (not that of a program in a container).
+/// Whether a failure of this line must print a message: it is one lab command, or one unredirected Docker command whose
+/// status does not come from a container.
 fn speaks(list: &List) -> bool {
     let [chain] = list.items.as_slice() else { return false };
     let ([command], []) = (chain.first.commands.as_slice(), chain.rest.as_slice()) else { return false };
@@ -564,11 +562,7 @@ fn speaks(list: &List) -> bool {
     words.first() == Some(&"docker") && simple.redirects.is_empty() && !of_container
 }
 
-#[allow(
-    clippy::disallowed_methods,
-    clippy::disallowed_types,
-    reason = "a test is an edge: that a line takes too long is seen on a real clock only"
-)]
+#[allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "detecting a hang needs the real clock")]
 fn check(lab: &mut Timeline, terminal: TerminalId, line: &str) -> bool {
     #[allow(deprecated, reason = "the released tree must accept any line too")]
     let speaks = swarmlab::session::shell::parse(line, Dialect::Lab).is_ok_and(|list| speaks(&list));
@@ -578,7 +572,7 @@ fn check(lab: &mut Timeline, terminal: TerminalId, line: &str) -> bool {
     assert!(took < REAL, "{line:?} took {took:?}");
     assert!((0..256).contains(&ran.status), "{line:?} ended with {}", ran.status);
     if speaks && ran.status != 0 && !ran.interrupted {
-        assert!(!ran.printed.trim().is_empty(), "{line:?} ended with {} and without a word", ran.status);
+        assert!(!ran.printed.trim().is_empty(), "{line:?} ended with {} and no message", ran.status);
     }
     !ran.over
 }
@@ -598,7 +592,7 @@ proptest! {
 }
 
 #[test]
-fn the_lines_are_made_of_everything_there_is() {
+fn the_corpus_covers_the_commands_and_recordings() {
     assert!(COMMANDS.len() > 80, "{}", COMMANDS.len());
     assert!(COMMANDS.iter().any(|(path, flags)| path == "service create" && flags.len() > 50));
     assert!(CORPUS.len() > 600, "{}", CORPUS.len());
