@@ -5,7 +5,7 @@
 //!
 //! Not checked: signatures, field types, trait implementations, generic methods and the members of generic types.
 #![allow(dead_code, deprecated, unused_imports)]
-#![allow(clippy::init_numbered_fields, clippy::single_component_path_imports, reason = "generated code")]
+#![allow(clippy::all, reason = "generated code")]
 
 /// The names can be imported from a module or enum.
 macro_rules! imports {

@@ -3,8 +3,8 @@
 //!
 //! Lines are generated from the completion tables, mutated from the recordings, or assembled from random words.
 //!
-//! The default is a few hundred lines. Each case has four, so this runs 100,000: `PROPTEST_CASES=25000 cargo test
-//! --release --test it random_lines`.
+//! The default is a few hundred lines. Each case has four, so this runs 100,000:
+//! `PROPTEST_CASES=25000 cargo test --release --test it random_lines`.
 
 use crate::support::{cases, root};
 use proptest::prelude::*;
