@@ -1,4 +1,4 @@
-//! Scenarios: a cluster, what is done to it and when, and what must hold; one TOML file each.
+//! Scenarios: TOML files that describe a cluster, timed commands and expectations.
 //!
 //! [`Plan::parse`] reads a file and checks every name and command in it, and [`Plan::run`] runs it. A [`Scenario`] is the
 //! core of a plan, without workloads, numeric measures and checks over a sweep. See docs/architecture.md §7.
@@ -72,51 +72,51 @@ pub use threshold::{SweepCheck, SweepRule, Threshold};
 pub use value::ValueMeasure;
 pub(crate) use warning::Warning;
 
-/// Every key of a scenario file with its meaning, in one that runs.
+/// A runnable scenario that uses and explains every key.
 pub const REFERENCE: &str = include_str!("scenario/reference.toml");
 
 /// The JSON Schema of scenario files, for editors.
 pub const SCHEMA: &str = include_str!("../docs/scenario.schema.json");
 
-/// The version of the format that this program reads.
+/// The supported version of the file format.
 pub const FORMAT: i64 = 1;
 
-/// A scenario that has been read and checked.
+/// A parsed and validated scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scenario {
-    /// The file it was read from, as it was named.
+    /// The path of the file, as given.
     pub path: String,
-    /// Its name.
+    /// The scenario's name.
     pub name: String,
-    /// What it shows, in a sentence.
+    /// A one-sentence description.
     pub about: String,
-    /// The seed, unless the command line gives another.
+    /// The default seed, which the command line can override.
     pub seed: u64,
-    /// How long it runs.
+    /// The length of a run in virtual time.
     pub duration: Duration,
     /// How ties are broken.
     pub ties: Ties,
-    /// How nodes are ranked; only the default is what Swarm does.
+    /// The node ranking policy. Only the default matches Swarm.
     pub policy: Policy,
-    /// The machines and what is between them.
+    /// The hosts and the network between them.
     pub cluster: Cluster,
-    /// How images behave, beside the built-in catalogue.
+    /// Image definitions in addition to the built-in catalogue.
     pub images: BTreeMap<String, ImageBehaviour>,
-    /// Files on the hosts' disks: their path there, and the real file beside the scenario.
+    /// Files to put on the hosts: the path on the host, mapped to a real file next to the scenario.
     pub files: BTreeMap<String, String>,
-    /// What is done, in the order of the file.
+    /// The steps, in file order.
     pub steps: Vec<Step>,
-    /// What must hold.
+    /// The conditions to check.
     pub expectations: Vec<Expectation>,
-    /// What commands must print.
+    /// Checks on the output of steps.
     pub outputs: Vec<OutputCheck>,
-    /// What is measured.
+    /// The durations to measure.
     pub measures: Vec<Measure>,
     /// Random faults.
     pub chaos: Option<Chaos>,
 }
 
-/// How ties are broken that the real Swarm leaves to chance.
+/// How to break ties whose outcome is arbitrary in real Swarm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Ties {
     /// By slot, then name, then id.
@@ -126,22 +126,22 @@ pub enum Ties {
     Shuffled,
 }
 
-/// Lines typed at a terminal of their own, at a time.
+/// Commands that run in their own terminal at a given time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
-    /// Its name, if it has one; an output refers to it.
+    /// An optional name, by which checks refer to the step.
     pub name: Option<String>,
-    /// When the first line is typed, at the earliest.
+    /// The earliest start time.
     pub at: Duration,
-    /// It is typed up to, but without, this much later: the seed says when.
+    /// Exclusive upper bound of a random start delay, drawn from the seed.
     pub jitter: Duration,
-    /// The host on which it begins.
+    /// The host on which the step starts.
     pub on: String,
-    /// The lines as written.
+    /// The source text of the commands.
     pub run: Arc<str>,
-    /// The lines as understood.
+    /// The parsed commands.
     pub list: Arc<List>,
-    /// Whether they are typed again and again.
+    /// The repetition schedule, if any.
     pub repeat: Option<Repeat>,
 }
 
@@ -153,17 +153,17 @@ impl Step {
     }
 }
 
-/// Lines that are typed again and again.
+/// The schedule of a repeating step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Repeat {
-    /// From one typing to the next; when the lines take longer, they are typed again as soon as they have ended.
+    /// The interval between starts. If a run takes longer, the next one starts as soon as it ends.
     pub every: Duration,
-    /// The last moment at which they are typed.
+    /// The latest time at which a run can start.
     pub until: Duration,
 }
 
 impl Scenario {
-    /// Reads and checks a scenario; every problem that can be found is reported at once.
+    /// Parses and validates a scenario, reporting all problems at once.
     ///
     /// Keys that only a [`Plan`] can hold are errors. [`Plan::parse`] accepts every valid file.
     pub fn parse(path: &str, text: &str) -> Result<Self, ScenarioErrors> {

@@ -31,7 +31,8 @@ impl Candidate {
     /// `commands` are lab commands such as `policy binpack`. They run after the scenario's own `[policy]` is applied.
     ///
     /// # Errors
-    /// A command is invalid.
+    ///
+    /// Fails if a command is invalid.
     pub fn new(name: &str, commands: Vec<String>) -> Result<Self, ShellError> {
         for command in &commands {
             shell::check_syntax(command)?;
@@ -45,7 +46,8 @@ impl Candidate {
     /// and more seeds would only narrow the interval around a biased value.
     ///
     /// # Errors
-    /// The run stopped early because it reached a limit or broke an invariant.
+    ///
+    /// Fails if the run stopped early because it exceeded a limit or violated an invariant.
     pub fn measure(&self, plan: &Plan, seed: u64) -> Result<Sample, String> {
         let mut plan = plan.clone();
         plan.setup.extend(self.commands.iter().cloned());

@@ -1,6 +1,6 @@
-//! Plays a scenario on a session: types what is due, judges and measures at every instant, gathers what is printed.
+//! Runs a scenario on a session: starts due steps, updates expectations and measures, and collects output.
 //!
-//! It decides when to look and when to type; what a look means is `judge`'s and `gauge`'s business.
+//! It decides when to evaluate conditions. The `judge` and `gauge` modules interpret the results.
 
 use super::Printed;
 use super::audit::{Audit, StepAudit};
@@ -17,15 +17,15 @@ use crate::swarm::world::Changes;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// A scenario in play.
+/// The state of a running scenario.
 pub(super) struct Runner<'a> {
     audit: Audit<'a>,
     steps: Vec<Step>,
-    /// What is to be typed, and when: steps of one instant in their order.
+    /// Scheduled step starts, ordered by time and then by step index.
     agenda: BTreeSet<(Time, usize)>,
-    /// Moments at which something must be looked at although no event may happen.
+    /// Times at which checks must be evaluated even if no event occurs.
     moments: BTreeSet<Time>,
-    /// A step was put on the agenda while time passed.
+    /// Whether a step was scheduled while the session was advancing.
     added: bool,
     watchers: Vec<Watcher>,
     judges: Vec<Judge>,
@@ -35,17 +35,17 @@ pub(super) struct Runner<'a> {
     revision: u64,
     /// Whether an expectation reads `time`, and so can change with any event.
     timed: bool,
-    /// By expectation: what it looked like at its last moment, where it was not settled then.
+    /// For each expectation that was undecided at the end of its window, its explanation at that time.
     closing: Vec<Option<String>>,
     gauges: Vec<Measuring>,
     samplers: Vec<Sampler>,
     /// Whether a sampler or a gauge reads the world. The other gauges follow steps and expectations.
     measures_each_event: bool,
-    /// By step; none before it has begun.
+    /// The terminal of each step, once it has started.
     terminals: Vec<Option<TerminalId>>,
-    /// Steps whose lines have not ended.
+    /// The running steps.
     active: Vec<Active>,
-    /// By step: what its last run printed, and its status, where it is typed again and again.
+    /// The output and exit status of each repeating step's previous run.
     before: Vec<Option<(String, i32)>>,
     /// The whole output of each step that has an output check.
     checked: BTreeMap<usize, Transcript>,
@@ -63,26 +63,26 @@ struct Evidence {
     missing: Option<(Time, String)>,
 }
 
-/// A measure with what it looks at.
+/// A duration measure with the watchers of its start and end conditions.
 struct Measuring {
     gauge: Gauge,
     begin: Option<Watcher>,
     end: Option<Watcher>,
-    /// The expectation that it follows.
+    /// The index of the expectation that ends the measure.
     follows: Option<usize>,
 }
 
-/// Lines that have been typed and not ended.
+/// A running step.
 struct Active {
     audit: StepAudit,
     begun: Time,
-    /// Where in what is printed it may begin.
+    /// The length of `printed` when this run started.
     first: usize,
     output: Transcript,
 }
 
 impl<'a> Runner<'a> {
-    /// The scenario with these steps, before its beginning.
+    /// Creates a runner for these steps.
     pub(super) fn new(plan: &'a Plan, steps: Vec<(Origin, Step)>) -> Self {
         let (origins, steps): (Vec<_>, Vec<_>) = steps.into_iter().unzip();
         let expectations = plan.expectations.iter().chain(&plan.sometimes);
@@ -142,7 +142,7 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Plays until `end`; another call continues from there. The error is a broken invariant or a limit.
+    /// Runs until `end`, and can be called again to continue. Fails on an invariant violation or an exceeded limit.
     pub(super) fn play(
         &mut self,
         session: &mut Session,
@@ -165,7 +165,7 @@ impl<'a> Runner<'a> {
                 return Err(text);
             }
             if self.added {
-                // Something may be due before that moment now.
+                // The newly scheduled step may be due before `moment`.
                 continue;
             }
             self.moments.retain(|at| *at > moment);
@@ -190,7 +190,7 @@ impl<'a> Runner<'a> {
         let terminal = match self.terminals[step] {
             Some(terminal) => terminal,
             None => {
-                // The file was checked: its hosts are there.
+                // Validation guarantees that the host exists.
                 let Some(host) = session.world().host_named(&wanted.on) else { return };
                 session.open(host, None)
             }
@@ -205,7 +205,7 @@ impl<'a> Runner<'a> {
         self.active.push(Active { audit: StepAudit::new(step, terminal), begun, first, output: Transcript::default() });
     }
 
-    /// Judges every expectation that may have changed. The last verdict of an instant counts.
+    /// Evaluates every expectation that may have changed. The last verdict of an instant counts.
     fn judge(&mut self, session: &Session) {
         let view = Observed(session.world());
         let now = session.world().now();
@@ -213,11 +213,11 @@ impl<'a> Runner<'a> {
             if judge.settled().is_some() || now > judge.span().1 {
                 continue;
             }
-            // Before its first moment only the last verdict matters, and that is made at the moment itself.
+            // Verdicts before the window opens do not matter, and the condition is evaluated when it opens.
             if now < judge.span().0 {
                 continue;
             }
-            // A verdict holds until the next one: where nothing has changed there is none.
+            // A verdict stays valid until the next one, so skip conditions whose inputs are unchanged.
             let (verdict, true) = watcher.judge(&view) else { continue };
             let verdict = verdict.clone();
             if verdict == Verdict::True && !(evidence.always && evidence.has_data) {
@@ -258,7 +258,7 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Keeps what expectations look like whose last moment this is.
+    /// Saves the explanation of each expectation whose window ends now.
     fn close(&mut self, session: &Session) {
         let now = session.world().now();
         for ((judge, watcher), closing) in self.judges.iter().zip(&self.watchers).zip(&mut self.closing) {
@@ -268,7 +268,7 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// How each expectation ended; those with `sometimes` come last.
+    /// Returns the final verdict of each expectation. Those with `sometimes` come last.
     pub(super) fn judged(&mut self, session: &Session) -> Vec<Judgement> {
         let now = session.world().now();
         let view = Observed(session.world());
@@ -280,9 +280,9 @@ impl<'a> Runner<'a> {
             .collect()
     }
 
-    /// Takes what was printed, and sees which lines have ended.
+    /// Collects output, and handles the steps that have finished.
     fn collect(&mut self, session: &mut Session) {
-        // Real files come into a run by the scenario's own table alone.
+        // A scenario can import real files only through its `[files]` table.
         if session.asks_owner() {
             session.refuse_wants("a scenario puts files on the hosts' disks with [files]");
         }
@@ -335,7 +335,7 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// What did not happen. Steps that are still running count only if the run is `complete`.
+    /// Returns the run's warnings. Steps that are still running count only if the run is `complete`.
     pub(super) fn warnings(&mut self, session: &Session, judgements: &[Judgement], complete: bool) -> Vec<Warning> {
         for active in self.active.iter().filter(|_| complete) {
             self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], session);
@@ -351,7 +351,7 @@ impl<'a> Runner<'a> {
         self.audit.finish(session)
     }
 
-    /// What came of each measure.
+    /// The result of each duration measure.
     pub(super) fn measured(&mut self) -> Vec<Measured> {
         for measuring in &mut self.gauges {
             if let Some(at) = measuring.follows.and_then(|index| self.judges.get(index)?.held_at()) {
@@ -371,7 +371,7 @@ impl<'a> Runner<'a> {
         self.terminals[step].is_some_and(|terminal| session.is_idle(terminal) && session.terminal(terminal).status == 0)
     }
 
-    /// What is wrong with what a step printed.
+    /// Returns the mismatches of an output check.
     pub(super) fn check(&self, session: &Session, check: &OutputCheck) -> Vec<String> {
         let step = check.step.index;
         let status = self.terminals[step].map_or(0, |terminal| session.terminal(terminal).status);

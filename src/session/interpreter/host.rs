@@ -12,7 +12,7 @@ use std::sync::Arc;
 const USER: &str = "lab";
 const USER_ID: u32 = 1000;
 
-/// Files of every host that `Paths` takes for directories, because their names have no extension.
+/// System files on every host that `Paths` would mistake for directories, because their names have no extension.
 const SYSTEM_FILES: &[&str] = &[
     "/etc/environment",
     "/etc/fstab",
