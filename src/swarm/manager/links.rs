@@ -27,7 +27,7 @@ pub(super) struct VoteCheck {
 /// Sends a Raft message. It is dropped while the peer is in dial backoff.
 pub(super) fn send(message: Message<Arc<Proposal>>, peers: &Peers, inbox: &mut VecDeque<Input>, cx: &mut Context<'_>) {
     let now = cx.now;
-    let Some(peer) = peers.get(message.to) else { return };
+    let Some(peer) = peers.get(message.to) else { return send_to_unknown(message, peers, cx) };
     let connected = cx.net.holds(cx.host, cx.boot, peer.host);
     if !peer.may_send(connected, now) {
         if message.kind == MessageKind::Snapshot {
@@ -39,6 +39,17 @@ pub(super) fn send(message: Message<Arc<Proposal>>, peers: &Peers, inbox: &mut V
         cx.trace(Trace::SnapshotSent { peer: peer.host, index: snapshot.index });
     }
     cx.send(peer.host, Body::Raft(message));
+}
+
+/// Answers a member whose addition this manager has missed, such as a new leader. SwarmKit asks an active peer for the
+/// address (`resolvePeer` in raft/transport/transport.go); the model takes it from the newest store.
+#[cold]
+fn send_to_unknown(message: Message<Arc<Proposal>>, peers: &Peers, cx: &mut Context<'_>) {
+    let mut members = cx.lineages.iter().filter_map(|lineage| lineage.latest()).flat_map(|state| state.members.iter());
+    let host = members.find(|member| member.raft == message.to).map(|member| member.host);
+    if let Some(host) = host.filter(|_| peers.iter().any(|(_, peer)| peer.active)) {
+        cx.send(host, Body::Raft(message));
+    }
 }
 
 impl Manager {
