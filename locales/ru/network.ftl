@@ -6,5 +6,4 @@ why_left_without_demotion = Узел { $node } покинул кластер б�
 why_duplicate_manager = Это имя есть в списке дважды: запись { $id } ({ $state }) осталась после выхода хоста из swarm. Она всё ещё считается менеджером и учитывается в кворуме. Удалить её: `docker node demote { $id }`, затем `docker node rm { $id }`.
 why_remove_when_down = Docker не удалит узел, пока тот не перейдёт в состояние Down.
 why_stale_member = { $node } вышел из swarm без понижения роли, поэтому его прежний участник Raft учитывается в кворуме, но голосовать уже не сможет.
-look_stale_member = { $host } (устаревший)
 why_member_without_peers = { $node } перезапустился, не успев получить журнал Raft, поэтому не знает других участников и не может голосовать.

@@ -89,10 +89,10 @@ pub(crate) fn raft_text(world: &World) -> Text {
     let heading = t!(look_raft_heading, term = raft.term, quorum = raft.quorum, leader);
     let mut rows = vec![row(["MEMBER", "ROLE", "TERM", "VOTE", "LAST", "COMMIT", "APPLIED"])];
     rows[0].push(t!(look_column_timer));
-    for member in &raft.members {
-        let manager = world.host_named(&member.name).and_then(|host| world.host(host).manager.as_ref());
-        let Some(manager) = manager else {
-            rows.push(row([&member.name, "down", "-", "-", "-", "-", "-", "-"]));
+    for (member, voter) in raft.members.iter().zip(world.raft_members()) {
+        let Some(manager) = voter.manager() else {
+            let role = if voter.stale { "down (stale)" } else { "down" };
+            rows.push(row([&member.name, role, "-", "-", "-", "-", "-", "-"]));
             continue;
         };
         let node = &manager.raft;
@@ -132,13 +132,8 @@ pub(crate) fn raft_text(world: &World) -> Text {
 
 /// The host of a Raft member.
 fn name_of(world: &World, member: MemberId) -> String {
-    let on_disk =
-        |id: MemberId| world.hosts().iter().find(|h| h.disk.raft.as_ref().is_some_and(|raft| raft.member == id));
-    let running = |id: MemberId| world.hosts().iter().find(|h| h.manager.as_ref().is_some_and(|m| m.member == id));
-    match running(member).or_else(|| on_disk(member)) {
-        Some(host) => host.name.to_string(),
-        None => "-".into(),
-    }
+    let listed = world.raft_members().into_iter().find(|listed| listed.id == member).map(|listed| listed.host);
+    listed.map_or_else(|| "-".into(), |host| host.name.to_string())
 }
 
 pub(crate) fn quality_text(spec: &LinkSpec) -> Text {

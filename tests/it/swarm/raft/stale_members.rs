@@ -31,7 +31,7 @@ fn a_stale_member_is_down_and_counts_towards_the_quorum() {
         assert!(why.contains("m3 left without being demoted") && why.contains("kill m2"), "{why}");
         assert!(!why.contains("is available"), "{why}");
         let look = words(&mut lab, "look raft");
-        assert!(look.contains("quorum: lost") && look.contains("m3 (stale) down"), "{look}");
+        assert!(look.contains("quorum: lost") && look.contains("m3 down (stale)"), "{look}");
 
         lab.run("boot m2").unwrap();
         lab.eventually(r#"raft.quorum && raft.leader != """#, "3m").unwrap();
@@ -70,4 +70,15 @@ fn a_member_that_restarts_with_an_empty_log_cannot_vote() {
     lab.check(r#"!raft.quorum && raft.leader == """#).unwrap();
     let why = words(&mut lab, "why leader");
     assert!(why.contains("requires 2 of the 3 managers") && why.contains("w1 restarted before"), "{why}");
+}
+
+#[test]
+fn a_follower_catches_up_with_a_leader_that_joined_while_it_was_down() {
+    let mut lab = Lab::new(3, 2);
+    lab.run("kill m3; docker node promote w1; wait 10s; docker node promote w2; wait 10s").unwrap();
+    // m2 misses an entry, so only a new member can succeed m1.
+    lab.run("kill m2; docker node update --label-add a=b w1; kill m1; boot m2").unwrap();
+    lab.eventually(r#"raft.leader.startsWith("w")"#, "3m").unwrap();
+    lab.run("boot m3").unwrap();
+    lab.eventually(r#"raft.members["m3"].commit == raft.commit"#, "1m").unwrap();
 }

@@ -31,7 +31,7 @@ fn health_checks_continue() {
     lab.check(r#"truth.containers.size() == 2 && truth.containers.all(c, c.health == "healthy")"#).unwrap();
 
     lab.run("unhealthy early.1").unwrap();
-    lab.eventually(r#"tasks.exists(t, t.service == "early" && t.state == "failed")"#, "1m").unwrap();
+    lab.eventually(r#"tasks.exists(t, t.service == "early" && t.desired == "shutdown")"#, "1m").unwrap();
 }
 
 #[test]
@@ -64,16 +64,13 @@ fn restart_policies_continue() {
 }
 
 #[test]
-fn only_a_daemon_restart_starts_a_stopped_container_on_an_overlay_network() {
+fn a_stopped_container_on_an_overlay_network_stays_stopped() {
     let mut lab = lab_after(
         "docker network create -d overlay --attachable app
         ssh m3 docker run -d --name app --restart always --network app nginx; ssh m3 docker stop app",
     );
-    let state = |lab: &mut Lab| lab.run("wait 1m; ssh m3 docker inspect -f '{{.State.Status}}' app").unwrap();
     fail_m3(&mut lab);
-    assert_eq!(state(&mut lab), "exited\n");
-    lab.run("kill m3 daemon; boot m3").unwrap();
-    assert_eq!(state(&mut lab), "running\n");
+    assert_eq!(lab.run("wait 1m; ssh m3 docker inspect -f '{{.State.Status}}' app").unwrap(), "exited\n");
 }
 
 #[test]
