@@ -11,3 +11,4 @@ pub(crate) mod phrases;
 pub(crate) mod shell;
 mod uncalled;
 pub(crate) mod wording;
+pub(crate) mod world;

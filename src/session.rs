@@ -4,7 +4,6 @@
 //! virtual time. It is plain data and a clone of it is a session, so a checkpoint can stand in the middle of an attached
 //! `service create`. It is not the world (that is `swarm`) and not the screens. It follows docs/architecture.md §4.
 
-mod asking;
 mod complete;
 mod decision;
 mod done;
@@ -23,6 +22,7 @@ mod prompt;
 mod reading;
 mod recording;
 mod replay;
+mod requests;
 pub(crate) mod rerun;
 pub mod scheduling;
 pub mod shell;

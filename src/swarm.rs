@@ -1,11 +1,11 @@
 //! The model of Docker Engine in Swarm mode.
 //!
-//! The folders carry SwarmKit's own names, so that a reader can move between this model and the real code:
-//! `object` (what a swarm knows), `store` (where it is kept and how it is written), `control` (what users ask for),
-//! `allocator`, `scheduler`, `orchestrator`, `dispatcher`, `logbroker` (the leader's loops, with `component` for what they share),
-//! `ca` (certificates, tokens and keys), `network` (what nodes know of each other's containers, and the way of a request),
-//! `manager` (a Raft member and its loops), `agent` (a node's side), `daemon` (the engine on one host, its API, which is `api`),
-//! and `world` (all hosts, their wires and their clock).
+//! Modules have SwarmKit's names where they can. `object` and `store` hold the cluster's state. `allocator`, `scheduler`,
+//! `orchestrator`, `dispatcher`, `logbroker` and `ca` are the leader's loops, which a `manager` runs on top of Raft. `agent`
+//! is a node's side of the session, and `daemon` is the engine of one host, which serves `api`. `network` and `requests`
+//! describe traffic between programs. `world` holds all hosts and routes events between these components.
+//!
+//! docs/architecture.md §2 lists the modules in dependency order.
 
 pub mod agent;
 pub mod allocator;
@@ -13,10 +13,6 @@ pub mod api;
 pub mod ca;
 mod client;
 mod clock;
-#[path = "compat"]
-mod compat {
-    pub mod world;
-}
 pub mod component;
 pub mod control;
 pub(crate) mod controlapi;

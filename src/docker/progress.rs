@@ -11,6 +11,7 @@ mod stack;
 mod updater;
 
 use super::script::{Wait, refusal};
+use crate::swarm::api::distribution::ApiCall;
 use crate::swarm::api::{Answer, Filters, Node, Request, Response, Service, Task};
 use rotation::Rotation;
 pub use rotation::trust_root;
@@ -106,7 +107,7 @@ impl Machine {
                 }
                 Then::Ask(self.request())
             }
-            Event::Answer(Err(failure)) => Then::Done(Err(refusal(&failure, &self.request()).text)),
+            Event::Answer(Err(failure)) => Then::Done(Err(refusal(&failure, &ApiCall::Engine(&self.request())).text)),
             Event::Answer(Ok(response)) => match &mut self.subject {
                 Subject::Service(progress) => progress.answer(response, &mut self.screen, now),
                 Subject::Rotation(rotation) => rotation.answer(response, &mut self.screen),

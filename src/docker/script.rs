@@ -16,7 +16,7 @@ use super::flags::Parsed;
 use super::invocation::Invocation;
 use super::table::Command;
 use crate::i18n::Text;
-use crate::swarm::api::distribution::Operation;
+use crate::swarm::api::distribution::{ApiCall, Operation};
 use crate::swarm::api::{
     Answer, Attached, ContainerInspect, ContainerSummary, Events, EventsRequest, ExecRequest, Executed, Failure, File,
     FileKind, Filters, ImageInspect, ImageSummary, Info, LogLine, LogPart, Network, NoAnswer, Node, Pruned, Request,
@@ -283,9 +283,18 @@ impl<'a> Context<'a> {
 
     /// Asks the daemon.
     pub fn ask(&mut self, request: &Request) -> Asked<Response> {
-        match self.told(|| Wanted::Request(request.clone()))? {
+        self.call(&ApiCall::Engine(request))
+    }
+
+    /// Asks the daemon to build or distribute an image or a plugin.
+    pub fn distribute(&mut self, operation: Operation) -> Asked<Response> {
+        self.call(&ApiCall::Distribution(operation))
+    }
+
+    fn call(&mut self, call: &ApiCall<'_>) -> Asked<Response> {
+        match self.told(|| Wanted::Request(call.encode()))? {
             Fact::Answer(Ok(response)) => Ok(Ok(response.clone())),
-            Fact::Answer(Err(failure)) => Ok(Err(refusal(failure, request))),
+            Fact::Answer(Err(failure)) => Ok(Err(refusal(failure, call))),
             Fact::File(_) => Err(Stop::Failed("swarmlab: internal error: expected an API response, got a file".into())),
         }
     }
@@ -418,7 +427,7 @@ requests! {
 }
 
 /// What Docker prints when a request was not carried out.
-pub fn refusal(failure: &Failure, request: &Request) -> Refusal {
+pub fn refusal(failure: &Failure, call: &ApiCall<'_>) -> Refusal {
     match failure {
         Failure::Api(error) => {
             Refusal { text: format!("Error response from daemon: {}", error.message.trim()), status: error.status }
@@ -436,12 +445,15 @@ pub fn refusal(failure: &Failure, request: &Request) -> Refusal {
             status: 0,
         },
         // Not recorded: Go's words for a connection that is closed in the middle of the answer...
-        Failure::NoAnswer(NoAnswer::Died) if matches!(request, Request::ServiceLogsNext(_)) => {
+        Failure::NoAnswer(NoAnswer::Died) if matches!(call, ApiCall::Engine(Request::ServiceLogsNext(_))) => {
             Refusal { text: "unexpected EOF".into(), status: 0 }
         }
         // ... and before it.
         Failure::NoAnswer(NoAnswer::Died) => {
-            let (method, path) = endpoint(request);
+            let (method, path) = match call {
+                ApiCall::Engine(request) => endpoint(request),
+                ApiCall::Distribution(operation) => ("Post", operation.path()),
+            };
             let text =
                 format!(r#"error during connect: {method} "http://%2Fvar%2Frun%2Fdocker.sock/v1.55{path}": EOF"#);
             Refusal { text, status: 0 }
@@ -451,9 +463,6 @@ pub fn refusal(failure: &Failure, request: &Request) -> Refusal {
 
 /// Method (as Go's URL errors write it) and path of a request.
 fn endpoint(request: &Request) -> (&'static str, String) {
-    if let Some(operation) = Operation::of(request) {
-        return ("Post", operation.path());
-    }
     match request {
         Request::Info => ("Get", "/info".into()),
         Request::Version => ("Get", "/version".into()),

@@ -12,8 +12,8 @@ use crate::predicate::Watcher;
 use crate::session::Done;
 use crate::shell::syntax::List;
 use crate::shell::{Disposition, Effect, Flavor, Pid, Shell, Stream};
-use crate::swarm::daemon::engine::visits;
-use crate::swarm::daemon::inside::caller::Heard;
+use crate::swarm::requests;
+use crate::swarm::requests::client::Heard;
 use crate::swarm::world::Told;
 use crate::swarm::world::event::ClientId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -125,7 +125,7 @@ pub(super) enum Process {
     /// `wait until CONDITION`.
     Until { watcher: Box<Watcher>, deadline: Time, client: ClientId },
     /// `open URL --times N`: a browser, and how often it still opens the page.
-    Browser { client: ClientId, to: (Ipv4Addr, u16), what: Arc<visits::Asked>, times: u32, failed: bool },
+    Browser { client: ClientId, to: (Ipv4Addr, u16), what: Arc<requests::Asked>, times: u32, failed: bool },
     /// `load URL rate=N/s for=DURATION`
     Load { client: ClientId, load: u32 },
     /// A program that asks others, such as curl: its words, when it began, and what it has been told.

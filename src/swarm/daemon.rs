@@ -1,38 +1,32 @@
-//! The daemon of one host: what answers the Engine API there.
+//! The Docker Engine of one host: its containers, images, volumes, local networks and events, and the API for them.
 //!
-//! What concerns the host (containers, images, info) it answers itself. What concerns the swarm only the leader can do:
-//! a manager's daemon hands it on, waits for a leader where there is none, and gives up after 20 s; a worker's refuses.
+//! A `Daemon` serves one request or timer and returns outputs, which `world` carries out. Requests that need the swarm node
+//! come back as a `SwarmRequest`.
 //!
-//! Source: raft-and-security.md §1.5, §4.2; cli.md §3.4, §5.1, §5.7, §5.8.
+//! Source: cli.md §3.4, §5.7, §5.8.
 
-pub mod arithmetic;
+mod attachments;
 pub mod bridge;
 pub(crate) mod build;
-mod call;
-mod checks;
+pub(super) mod checks;
 mod containers;
-mod credentials;
+mod dispatch;
 pub mod engine;
 pub mod events;
 pub mod exec;
-mod guests;
 pub mod health;
 pub mod image;
 mod images;
 mod info;
 mod limits;
-mod line;
-mod membership;
 pub mod mounts;
 mod networks;
 pub mod official;
 mod plugins;
 pub mod program;
 pub mod provision;
-mod recover;
+pub(super) mod publisher;
 pub mod registry;
-mod role;
-mod service_logs;
 pub mod volumes;
 
 /// File trees: a host's disk, or a container's writable layer.
@@ -43,202 +37,129 @@ pub mod tree {
 #[doc(hidden)]
 pub use exec as inside;
 
-pub use call::{Call, CallAlarm};
-pub use credentials::NotStarted;
+pub use crate::compat::world::arithmetic;
+pub use crate::compat::world::daemon::{Call, CallAlarm, LogStream, NotStarted, RoleAlarm, RoleChange};
+pub(super) use attachments::AttachCall;
+pub(super) use dispatch::{Handling, SwarmRequest};
 pub use engine::{Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Happened, Surroundings};
 pub use events::EventLog;
-pub(super) use recover::pending_recovery;
-pub use role::{RoleAlarm, RoleChange};
-pub use service_logs::LogStream;
 
-use crate::swarm::api::distribution::Operation;
-use crate::swarm::api::{Answer, ApiError, Failure, NoAnswer, Request, Response, Version};
-use crate::swarm::world::event::{ClientId, ControlRequest, Event};
-use crate::swarm::world::{DaemonState, Env, Host};
+use crate::engine::{EventId, Seed, Time};
+use crate::i18n::Text;
+use crate::net::{HostId, Net};
+use crate::swarm::api::Answer;
+use crate::swarm::client::RequestId;
+use crate::swarm::clock::Clock;
+use crate::swarm::component::Ids;
+use crate::swarm::network::view::View;
+use crate::swarm::object::{ContainerId, Id, NetworkKey, NodeDescription};
+use image::Catalogue;
+use registry::Registry;
 use std::sync::Arc;
 
-const NOT_IN_SWARM: &str = "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this node to swarm and try again.";
-const PREPARED: &str =
-    "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
-const NOT_A_MANAGER: &str = "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state. Please run this command on a manager node or promote the current node to a manager.";
+pub(super) const NOT_IN_SWARM: &str = "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this node to swarm and try again.";
 
-impl Host {
-    /// A client's request has reached this host.
-    pub fn api_request(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
-        match self.daemon {
-            DaemonState::Running if self.serves => {}
-            // A host that is off has no terminal either; whoever still asks finds nothing.
-            DaemonState::Off | DaemonState::Stopped => {
-                return env.answer(client, number, Err(Failure::NoAnswer(NoAnswer::NoSocket)));
-            }
-            // The socket is there before the daemon answers on it: whoever asks waits.
-            DaemonState::Starting | DaemonState::Running => {
-                let asked = env.kernel.origin().landmark;
-                return self.early.push((client, number, request.clone(), asked));
-            }
-            DaemonState::Killed => {
-                return env.answer(client, number, Err(Failure::NoAnswer(NoAnswer::Refused)));
-            }
-        }
-        if self.api_later(client, number, request, env) {
-            return;
-        }
-        match self.api_here(request, env) {
-            Some(answer) => env.answer(client, number, answer),
-            None => self.api_swarm(client, number, request, env),
-        }
-    }
+/// A host's daemon during one step. It borrows its state from the host, where that state is a set of public fields.
+pub(super) struct Daemon<'a> {
+    pub id: HostId,
+    pub name: &'a str,
+    pub description: &'a mut Arc<NodeDescription>,
+    pub engine: &'a mut Engine,
+    pub events: &'a mut EventLog,
+    pub cx: Context<'a>,
+    pub outputs: Vec<Output>,
+}
 
-    /// It has a manager, and that takes requests.
-    fn takes_control(&self) -> bool {
-        self.manager.is_some() && !self.role.is_preparing()
-    }
+/// Everything outside a daemon that one of its steps can use.
+pub(super) struct Context<'a> {
+    pub now: Time,
+    pub clock: &'a Clock,
+    /// The notable event that led to this step.
+    pub cause: EventId,
+    /// False while dockerd is down. Its containers keep running.
+    pub running: bool,
+    pub disk_full: bool,
+    /// The host's node, if it is in a swarm.
+    pub node: Option<Id>,
+    pub is_manager: bool,
+    /// The node's view of the overlay networks.
+    pub overlays: &'a View,
+    /// The live nodes on an overlay network, according to this node.
+    pub peers: &'a dyn Fn(NetworkKey) -> Vec<HostId>,
+    pub ipvs: bool,
+    pub net: &'a Net,
+    pub names: &'a [Arc<str>],
+    pub seed: Seed,
+    pub ids: &'a mut Ids,
+    pub catalogue: &'a Catalogue,
+    pub registry: &'a mut Registry,
+}
 
-    /// What the host answers by itself.
-    fn api_here(&mut self, request: &Request, env: &mut Env) -> Option<Answer> {
-        Some(match request {
-            Request::Version => Ok(Response::Version(Arc::new(Version {
-                version: "29.7.2".into(),
-                api_version: "1.55".into(),
-                min_api_version: "1.40".into(),
-            }))),
-            Request::Info if !self.takes_control() => Ok(Response::Info(Arc::new(self.info(None, env)))),
-            Request::ContainerList { all, limit, filters } => self.container_list(*all, *limit, filters, env),
-            Request::ContainerInspect(id) => self.container_inspect(id, env),
-            Request::ContainerPause(id) => self.container_pause(id, env),
-            Request::ContainerUnpause(id) => self.container_unpause(id, env),
-            Request::ContainerRename { id, name } => self.container_rename(id, name, env),
-            Request::ContainerTop { options, .. } if !options.is_empty() && options != &["-ef"] => {
-                Err(ApiError::new(501, "swarmlab: docker top with options of ps is not modelled yet").into())
-            }
-            Request::ContainerTop { id, .. } => self.container_top(id),
-            Request::ContainerPrune(filters) => self.container_prune(filters, env),
-            Request::ImageInspect(name) => self.image_inspect(name, env),
-            Request::NetworkDisconnect { network, container, .. } => self.network_disconnect(network, container, env),
-            Request::VolumeCreate(wanted) => self.volume_create(wanted, env),
-            Request::VolumeList(filters) => self.volume_list(filters),
-            Request::VolumeInspect(name) => self.volume_inspect(name),
-            Request::VolumeRemove { name, force } => self.volume_remove(name, *force, env),
-            Request::VolumePrune(filters) => self.volume_prune(filters, env),
-            Request::ImageList => self.image_list(env),
-            Request::ImageRemove { name, force } => self.image_remove(name, *force, env),
-            Request::ContainerKill { id, signal } => self.container_kill(id, signal.as_deref(), env),
-            Request::ContainerLogs { id, options } => self.container_logs(id, options, env),
-            _ => return None,
-        })
-    }
+/// What a daemon asks of its host, to be carried out in order.
+pub(super) enum Output {
+    Reply(RequestId, Answer),
+    /// The outputs of a step of the container engine.
+    Engine(Box<EngineOutbox>),
+    /// Remove a container in a step of its own, so that readers of events see each removal separately.
+    Remove(ContainerId),
+    /// Get a container's overlay addresses from the managers, and then repeat the request.
+    Attach(RequestId, AttachCall),
+    /// Release a container's address on an overlay network.
+    Detach(ContainerId, NetworkKey),
+    /// Wake the readers of events at this time.
+    EventTimer(Time),
+    /// Report the node's changed description to the managers.
+    Describe,
+    Assume(Text),
+}
 
-    /// What the host does by itself and answers when it is done; says whether it is such a thing.
-    fn api_later(&mut self, client: ClientId, number: u64, request: &Request, env: &mut Env) -> bool {
-        let refused = match request {
-            Request::ContainerStop { id, timeout, signal } => {
-                self.container_stop(id, *timeout, signal.as_deref(), (client, number, false), env)
-            }
-            Request::ContainerRestart { id, timeout, signal } => {
-                self.container_stop(id, *timeout, signal.as_deref(), (client, number, true), env)
-            }
-            Request::ContainerRemove { id, force, volumes } => {
-                self.container_remove(id, (*force, *volumes), (client, number), env)
-            }
-            Request::ContainerStart(id) => self.container_start(id, client, number, env),
-            Request::ContainerCreate(order) => self.container_create(order, client, number, env),
-            Request::ContainerWait { id, removed } => self.container_wait(id, *removed, (client, number), env),
-            Request::ContainerAttach { id, seen, start } => {
-                self.container_attach(id, *seen, *start, (client, number), env)
-            }
-            Request::ContainerExec(request) => self.container_exec(request, (client, number), env),
-            Request::NetworkConnect { container, endpoint } => {
-                self.network_connect(container, endpoint, (client, number), env)
-            }
-            Request::Events(wanted) => {
-                self.events_wanted(client, number, wanted.clone(), env);
-                Ok(())
-            }
-            // It was held while the daemon was starting or paused. Only the world can carry it out.
-            _ if Operation::of(request).is_some() => {
-                let event = Event::Request { client, number, host: self.id, body: Arc::new(request.clone()) };
-                env.kernel.schedule_in(env.settings.api_latency, event);
-                Ok(())
-            }
-            Request::ImagePull(name) => {
-                self.engine_do(env, |engine, around, out| engine.pull_for(client, number, name, around, out));
-                Ok(())
-            }
-            _ => return false,
+impl Daemon<'_> {
+    /// Runs one step of the container engine, which writes to `out`.
+    pub(super) fn step_engine(
+        &mut self,
+        out: &mut EngineOutbox,
+        step: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
+    ) {
+        self.engine.ahead = self.wall() - self.cx.now;
+        let cx = &mut self.cx;
+        let mut around = Surroundings {
+            now: cx.now,
+            seed: cx.seed,
+            ids: cx.ids,
+            catalogue: cx.catalogue,
+            registry: cx.registry,
+            host: self.id,
+            description: self.description,
+            node_id: cx.node.unwrap_or_default(),
+            mesh: cx.overlays.ingress().filter(|_| cx.ipvs),
+            disk_full: cx.disk_full,
+            daemon: cx.running,
+            asked: None,
         };
-        if let Err(error) = refused {
-            env.answer(client, number, Err(error.into()));
-        }
-        true
+        step(self.engine, &mut around, out);
     }
 
-    /// What concerns the swarm.
-    fn api_swarm(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
-        if !self.waits_in_line(client, number, request, env) {
-            self.api_swarm_now(client, number, request, env);
-        }
+    fn engine_do(&mut self, step: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox)) {
+        let mut out = Box::<EngineOutbox>::default();
+        self.step_engine(&mut out, step);
+        self.outputs.push(Output::Engine(out));
     }
 
-    /// The same when it need not wait.
-    fn api_swarm_now(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
-        match &**request {
-            Request::SwarmInit(init) => return self.swarm_init(client, number, init, env),
-            Request::SwarmJoin(join) => return self.swarm_join(client, number, join, env),
-            Request::SwarmUnlock { key } => return self.swarm_unlock(client, number, key, env),
-            Request::SwarmLeave { force } => return self.swarm_leave(client, number, *force, env),
-            Request::NetworkList(_)
-            | Request::NetworkInspect { .. }
-            | Request::NetworkCreate(_)
-            | Request::NetworkRemove(_)
-            | Request::NetworkPrune(_) => return self.network_request(client, number, request, env),
-            _ => {}
-        }
-        if !self.takes_control() {
-            if self.held_while_stopping(client, number) {
-                return;
-            }
-            return env.answer(client, number, Err(ApiError::new(503, self.no_manager()).into()));
-        }
-        if let Request::ServiceLogs { .. } | Request::ServiceLogsNext(_) | Request::ServiceLogsLeave(_) = &**request {
-            return self.service_logs(client, number, request, env);
-        }
-        if let Some(error) = self.refuses_networks(request) {
-            return env.answer(client, number, Err(error.into()));
-        }
-        let with_credentials = env.registry.distribution.forwarding.contains(&client);
-        let (request, warnings) = registry::pin_image(request, self.id, with_credentials, env);
-        let request = match request {
-            Request::Info => ControlRequest::Info,
-            other => ControlRequest::Api(other),
-        };
-        self.call_start(client, number, Arc::new(request), warnings, env);
+    /// Like [`Self::engine_do`], and names the current request as the cause if a container exits.
+    fn engine_do_for_client(&mut self, step: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox)) {
+        let cause = self.cx.cause;
+        self.engine_do(|engine, around, out| {
+            around.asked = Some(cause);
+            step(engine, around, out);
+        });
     }
 
-    /// A network of this host alone cannot carry a service; those that every host has may.
-    fn refuses_networks(&self, request: &Request) -> Option<ApiError> {
-        let (Request::ServiceCreate { spec, .. } | Request::ServiceUpdate { spec, .. }) = request else { return None };
-        let names = spec.task_template.networks.iter().map(|wanted| self.engine.bridges.name_of(&wanted.target));
-        let local = |name: &String| {
-            self.engine.bridges.knows(name) && !matches!(name.as_str(), "bridge" | "host" | "none" | "docker_gwbridge")
-        };
-        let name = names.into_iter().find(local)?;
-        Some(ApiError::new(
-            403,
-            format!(
-                "The network {name} cannot be used with services. Only networks scoped to the swarm can be used, such as those created with the overlay driver."
-            ),
-        ))
+    fn reply(&mut self, to: RequestId, answer: Answer) {
+        self.outputs.push(Output::Reply(to, answer));
     }
 
-    /// Why a host that is no manager cannot do what only a manager can. A swarm that could not be started is none.
-    fn no_manager(&self) -> &'static str {
-        match (&self.not_started, &self.disk.node) {
-            // An engine whose swarm part has ended speaks as if it were in none.
-            _ if self.has_ended() => NOT_IN_SWARM,
-            (Some(NotStarted::Locked), _) => credentials::LOCKED,
-            (Some(NotStarted::Failed(_)), _) | (None, None) => NOT_IN_SWARM,
-            (None, Some(_)) if self.role.is_preparing() => PREPARED,
-            (None, Some(_)) => NOT_A_MANAGER,
-        }
+    /// The time on the host's clock.
+    fn wall(&self) -> Time {
+        self.cx.clock.wall(self.cx.now)
     }
 }

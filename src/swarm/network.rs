@@ -11,7 +11,7 @@
 
 pub mod connection;
 pub mod interface;
-pub(crate) mod lifecycle;
+mod lifecycle;
 pub mod names;
 pub mod path;
 

@@ -7,6 +7,8 @@ mod activity;
 mod agent;
 mod assumptions;
 pub mod check;
+pub(crate) mod cluster;
+mod daemon;
 pub(crate) mod dataplane;
 mod disk;
 mod distribution;
@@ -45,6 +47,7 @@ use crate::i18n::Text;
 use crate::net::{Boot, HostId, Net};
 use crate::swarm::agent::AgentOutbox;
 use crate::swarm::api::{Answer, Request};
+use crate::swarm::client::RequestId;
 use crate::swarm::component::{Ids, Outbox};
 use crate::swarm::daemon::EngineOutbox;
 use crate::swarm::daemon::image::Catalogue;
@@ -255,6 +258,10 @@ impl Env {
     pub fn answer(&mut self, client: ClientId, number: u64, answer: Answer) {
         let after = self.settings.api_latency;
         self.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(answer) });
+    }
+
+    fn reply(&mut self, to: RequestId, answer: Answer) {
+        self.answer(to.client, to.number, answer);
     }
 }
 

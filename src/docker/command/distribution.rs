@@ -10,8 +10,8 @@ use crate::swarm::api::{Executed, Reference, Response};
 use std::sync::Arc;
 
 /// Runs an operation on the daemon and returns its output.
-pub fn operate(context: &mut Context, operation: &Operation) -> Result<Arc<Executed>, Stop> {
-    match context.ask(&operation.to_request())?? {
+pub fn operate(context: &mut Context, operation: Operation) -> Result<Arc<Executed>, Stop> {
+    match context.distribute(operation)?? {
         Response::Executed(output) => Ok(output),
         _ => Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
     }
@@ -21,7 +21,7 @@ pub fn operate(context: &mut Context, operation: &Operation) -> Result<Arc<Execu
 pub fn forward_credentials(context: &mut Context) -> Result<(), Stop> {
     if context.flags.is_set("with-registry-auth") {
         // If the daemon is down, the next request reports it.
-        context.ask(&Operation::ForwardCredentials.to_request())?.ok();
+        context.distribute(Operation::ForwardCredentials)?.ok();
     }
     Ok(())
 }
@@ -57,7 +57,7 @@ pub fn build_image(context: &mut Context, mut build: Build, path: &str) -> Resul
             |why| format!("ERROR: failed to build: failed to solve: failed to read dockerfile: open {path}: {why}");
         build.dockerfile = String::from_utf8_lossy(&context.file(path)?.map_err(failed)?).into_owned();
     }
-    let output = operate(context, &Operation::Build(build))?;
+    let output = operate(context, Operation::Build(build))?;
     if output.status != 0 || !context.flags.is_set("quiet") {
         context.err(output.stderr.clone());
     }
@@ -99,20 +99,20 @@ pub fn build(context: &mut Context) -> Result<Finish, Stop> {
 pub fn tag(context: &mut Context) -> Result<Finish, Stop> {
     let (source, target) = (&context.arguments()[0], &context.arguments()[1]);
     let invalid = |why| format!("error parsing reference: {} is not a valid repository/tag: {why}", quote(target));
-    operate(context, &Operation::Tag(source.clone(), image_name(target).map_err(invalid)?))?;
+    operate(context, Operation::Tag(source.clone(), image_name(target).map_err(invalid)?))?;
     Ok(Finish::default())
 }
 
 pub fn commit(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments().get(1).map(|name| image_name(name)).transpose()?;
     let changes = context.flags.all("change").map(str::to_owned).collect();
-    let output = operate(context, &Operation::Commit(context.arguments()[0].clone(), name, changes))?;
+    let output = operate(context, Operation::Commit(context.arguments()[0].clone(), name, changes))?;
     context.out(output.stdout.clone());
     Ok(Finish::default())
 }
 
 pub fn push_image(context: &mut Context, name: &str) -> Result<(), Stop> {
-    let output = operate(context, &Operation::Push(image_name(name)?))?;
+    let output = operate(context, Operation::Push(image_name(name)?))?;
     if !context.flags.is_set("quiet") {
         context.out(output.stdout.clone());
     }
@@ -178,14 +178,14 @@ pub fn login(context: &mut Context) -> Result<Finish, Stop> {
     } else {
         return failed("error: cannot perform an interactive login from a non-TTY device");
     }
-    operate(context, &Operation::Login(server(context)))?;
+    operate(context, Operation::Login(server(context)))?;
     context.out("Login Succeeded\n");
     Ok(Finish::default())
 }
 
 pub fn logout(context: &mut Context) -> Result<Finish, Stop> {
     let server = server(context);
-    operate(context, &Operation::Logout(server.clone()))?;
+    operate(context, Operation::Logout(server.clone()))?;
     let shown = if server == "docker.io" { "https://index.docker.io/v1/" } else { &server };
     context.out(format!("Removing login credentials for {shown}\n"));
     Ok(Finish::default())

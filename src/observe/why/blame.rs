@@ -14,7 +14,7 @@ use super::{History, is_of, rounds};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::engine::visits::{lacks_page, page_tested};
+use crate::swarm::daemon::engine::access_log::{lacks_page, page_tested};
 use crate::swarm::daemon::image::{ImageBehaviour, canonical, familiar, repository, without_digest};
 use crate::swarm::daemon::program;
 use crate::swarm::object::{Id, TaskState};

@@ -1,12 +1,16 @@
 //! The Engine API endpoints for building and distributing images and plugins.
 //!
-//! [`Request`] is a released, exhaustive enum, so these operations travel inside [`Request::ImagePull`], behind a
-//! prefix that no image reference can have. The answer is a `Response::Executed` with the daemon's progress output.
+//! The answer to an [`Operation`] is a `Response::Executed` with the daemon's progress output.
 
 use super::Request;
 use serde::{Deserialize, Serialize};
 
-const PREFIX: char = '\0';
+/// Anything that a client can ask of a daemon.
+#[derive(Clone, Debug)]
+pub(crate) enum ApiCall<'a> {
+    Engine(&'a Request),
+    Distribution(Operation),
+}
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum Operation {
@@ -41,15 +45,6 @@ pub(crate) struct Build {
 }
 
 impl Operation {
-    pub(crate) fn to_request(&self) -> Request {
-        Request::ImagePull(format!("{PREFIX}{}", serde_json::to_string(self).expect("strings are always JSON")))
-    }
-
-    pub(crate) fn of(request: &Request) -> Option<Self> {
-        let Request::ImagePull(text) = request else { return None };
-        serde_json::from_str(text.strip_prefix(PREFIX)?).ok()
-    }
-
     /// The path of the real endpoint, for error messages.
     pub(crate) fn path(&self) -> String {
         match self {

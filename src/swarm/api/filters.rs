@@ -67,10 +67,19 @@ impl Filters {
 
     /// Whether `labels` satisfies every `KEY` or `KEY=VALUE` in the filter.
     pub fn labelled(&self, key: &str, labels: &super::Labels) -> bool {
-        self.get(key).iter().all(|wanted| match wanted.split_once('=') {
-            Some((key, value)) => labels.get(key).is_some_and(|own| own == value),
-            None => labels.contains_key(wanted),
-        })
+        self.get(key).iter().all(|wanted| has_label(labels, wanted))
+    }
+
+    /// Whether the labels match every `label` filter and no `label!` filter.
+    pub(crate) fn selects_for_pruning(&self, labels: &super::Labels) -> bool {
+        self.labelled("label", labels) && !self.get("label!").iter().any(|wanted| has_label(labels, wanted))
+    }
+}
+
+fn has_label(labels: &super::Labels, wanted: &str) -> bool {
+    match wanted.split_once('=') {
+        Some((key, value)) => labels.get(key).is_some_and(|own| own == value),
+        None => labels.contains_key(wanted),
     }
 }
 

@@ -64,7 +64,7 @@ pub fn taken(addr: Ipv4Addr, by: &str) -> ApiError {
 }
 
 /// The address of an interface, or an address itself.
-pub(super) fn resolve(text: &str, own: Ipv4Addr) -> Option<IpAddr> {
+pub fn resolve(text: &str, own: Ipv4Addr) -> Option<IpAddr> {
     match text {
         "eth0" => Some(IpAddr::V4(own)),
         "lo" => Some(IpAddr::V4(Ipv4Addr::LOCALHOST)),

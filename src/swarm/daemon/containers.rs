@@ -1,11 +1,12 @@
-//! `docker ps` and `docker logs`: what containers show of themselves (cli.md §5.8).
+//! Container lookup, logs, labels and the rows of `docker ps` (cli.md §5.8).
 
 mod create;
 mod inspect;
 mod list;
 mod orders;
 
-use super::engine::plug::bound_ports;
+use super::Daemon;
+use super::engine::networking::bound_ports;
 use super::engine::{Container, ContainerState, Owner};
 use super::health::HealthStatus;
 use crate::engine::{Duration, Time};
@@ -13,10 +14,9 @@ use crate::swarm::api::{
     Answer, ApiError, ContainerSummary, Labels, LogLine, LogOptions, Response, human_duration, time::rfc3339,
 };
 use crate::swarm::object::Id;
-use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
-impl Host {
+impl Daemon<'_> {
     pub(super) fn find_container(&self, name: &str) -> Result<&Container, ApiError> {
         let all = || self.engine.containers.values();
         if let Some(container) = all().find(|c| c.id.text() == name || &*c.name == name) {
@@ -30,16 +30,16 @@ impl Host {
         }
     }
 
-    pub(super) fn container_logs(&self, name: &str, options: &LogOptions, env: &Env) -> Answer {
+    pub(super) fn container_logs(&self, name: &str, options: &LogOptions) -> Answer {
         let container = self.find_container(name)?;
         if !container.has_log() {
             return Err(ApiError::new(501, "configured logging driver does not support reading").into());
         }
-        Ok(Response::Logs(Arc::new(chosen(log_of(container, env.kernel.now()), options))))
+        Ok(Response::Logs(Arc::new(chosen(log_of(container, self.cx.now), options))))
     }
 }
 
-/// Those lines of a container that are wanted.
+/// Applies `--since` and `--tail`.
 pub(super) fn chosen(lines: Vec<LogLine>, options: &LogOptions) -> Vec<LogLine> {
     let since = options.since.unwrap_or(i64::MIN);
     let mut lines: Vec<_> = lines.into_iter().filter(|line| line.at >= since).collect();
@@ -50,13 +50,13 @@ pub(super) fn chosen(lines: Vec<LogLine>, options: &LogOptions) -> Vec<LogLine> 
     lines
 }
 
-/// What a container takes on the disk beside its image: nothing is written in it, and an empty folder has one block.
+/// The size of a container's writable layer: one block for an empty directory.
 const WRITTEN: i64 = 4096;
 
-/// Lines kept of one container's log, at most.
+/// Maximum number of periodic lines in a container's log.
 const LOG_LINES: i64 = 1000;
 
-/// A container's log: the output of its command, and its server's lines, which follow from its image and its times.
+/// A container's log: its command's output, and the lines that its image's server would have written by `now`.
 pub(super) fn log_of(container: &Container, now: Time) -> Vec<LogLine> {
     log_since(container, Time::MIN, now)
 }
@@ -93,7 +93,7 @@ pub(super) fn log_since(container: &Container, since: Time, now: Time) -> Vec<Lo
     if let Some((every, text)) = &container.behaviour.log_every {
         let step = every.as_nanos().max(1_000_000);
         let count = (until - from).as_nanos() / step;
-        // The first time is the start, which the lines above tell.
+        // The line at time zero is among the startup lines above.
         for number in (count - LOG_LINES).max(1)..=count {
             lines.push(line(from + Duration::from_nanos(number * step), text));
         }
@@ -106,7 +106,7 @@ pub(super) fn log_since(container: &Container, since: Time, now: Time) -> Vec<Lo
     lines
 }
 
-/// What its log driver keeps with every line: the labels and variables that it was told to, and a tag.
+/// The attributes that the log driver adds to each line: the configured labels, variables and tag.
 fn details_of(container: &Container) -> Labels {
     let Some(driver) = container.task().and_then(|task| task.log_driver.as_ref()) else { return Labels::new() };
     let mut details = Labels::new();
@@ -124,12 +124,12 @@ fn details_of(container: &Container) -> Labels {
     details
 }
 
-/// A container's labels, the swarm's included.
+/// A container's labels, including those that Swarm adds.
 pub(super) fn labels(container: &Container) -> Labels {
     labels_of(&container.owner, &container.name, container.node_id)
 }
 
-/// The same of a container that may be gone.
+/// Like [`labels`], for a container that may have been removed.
 pub(super) fn labels_of(owner: &Owner, name: &str, node_id: Id) -> Labels {
     let task = match owner {
         Owner::User(own) => return own.order.spec.labels.clone(),
@@ -149,7 +149,7 @@ pub(super) fn labels_of(owner: &Owner, name: &str, node_id: Id) -> Labels {
     labels
 }
 
-/// As the daemon tells it, `shown` being what its host's clock shows now: ages are told by the clock that wrote the dates.
+/// A row of `docker ps`. Ages are relative to `shown`, the time on the host clock that wrote the timestamps.
 fn summary(container: &Container, now: Time, shown: Time) -> ContainerSummary {
     let age = || human_duration((shown - container.state_stamp).as_nanos());
     let health = container.health_now(now).map(|health| health.status());
@@ -199,7 +199,7 @@ fn summary(container: &Container, now: Time, shown: Time) -> ContainerSummary {
     }
 }
 
-/// The ports of a running container: those of its image, and where some are published.
+/// The `PORTS` column: exposed ports, and the bindings of those that are published.
 fn port_column(container: &Container) -> Vec<String> {
     let on_host = container.own().is_some_and(|own| own.endpoints.iter().any(|endpoint| endpoint.network == "host"));
     if on_host {
@@ -219,7 +219,7 @@ fn port_column(container: &Container) -> Vec<String> {
     ports
 }
 
-/// What `docker ps` says of a container's health, behind how long it has been up.
+/// The health suffix of the `STATUS` column.
 fn of_health(health: Option<HealthStatus>) -> &'static str {
     match health {
         None => "",

@@ -8,20 +8,20 @@
 //!
 //! Source: control-plane.md §2.1, §2.4; cli.md §5.8; recording docker-29/12.
 
+pub mod access_log;
 mod asked;
 mod command;
 mod container;
+mod events;
 mod exec;
 mod follow;
-mod happen;
 mod health;
 pub mod mounting;
+pub mod networking;
 pub(super) mod output;
-mod own;
-pub mod plug;
 mod process;
 mod pull;
-pub mod visits;
+mod standalone;
 pub mod written;
 
 use super::bridge::Bridges;
@@ -34,19 +34,21 @@ use crate::engine::{Duration, EventId, Seed, Time};
 use crate::net::HostId;
 use crate::swarm::agent::{Action, Outcome};
 use crate::swarm::api::{ApiError, LogLine, Response};
+use crate::swarm::client::ClientId;
 use crate::swarm::component::Ids;
 use crate::swarm::network::Sandbox;
 use crate::swarm::network::view::Known;
 use crate::swarm::object::{ContainerId, Id, NodeDescription, Task, TaskKey};
-use crate::swarm::world::event::ClientId;
 pub use container::{Container, ContainerState, Own, Owner};
+pub use events::{Occurrence, Subject, Wire, exec_line, to_container};
 pub use exec::Executing;
 use follow::Following;
-pub use happen::{Occurrence, Subject, Wire, exec_line, to_container};
-pub use own::Attacher;
 use pull::Pull;
+pub use standalone::Attacher;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+#[doc(hidden)]
+pub use {access_log as visits, networking as plug};
 
 /// Minimum time to create a container. The maximum is twice this.
 const CREATE: Duration = Duration::from_millis(60);
@@ -322,7 +324,7 @@ impl Engine {
         container.mounts = self.mount_of_task(id, spec, &container.contents, around, out);
         container.filled = filled;
         self.fill_volumes(&container);
-        happen::container(&container, "create", &[], self.ahead, around, out);
+        events::container(&container, "create", &[], self.ahead, around, out);
         self.containers.insert(id, container);
         self.by_task.insert(task.key, id);
         id
@@ -427,7 +429,7 @@ impl Engine {
     fn delete(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         if let Some(container) = self.containers.remove(&id) {
             self.bridges.release(id);
-            happen::container(&container, "destroy", &[], self.ahead, around, out);
+            events::container(&container, "destroy", &[], self.ahead, around, out);
             if let Some(task) = container.task() {
                 self.provision.take_down(task);
                 if self.by_task.get(&task.key) == Some(&id) {

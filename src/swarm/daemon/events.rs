@@ -1,39 +1,54 @@
-//! `docker events`: what a daemon tells of what happens at it. The last 256 are kept, in memory only; what happens to objects
-//! of the swarm only managers tell.
+//! `docker events`. A daemon keeps its last 256 events in memory. Only managers report changes to swarm objects.
 //!
-//! Source: cli.md §5.9; recording docker-29/03; moby `daemon/events.go`, `daemon/events/filter.go`.
+//! Source: cli.md §5.9; moby `daemon/events.go`, `daemon/events/filter.go`.
 
 mod probes;
 
 use super::containers::labels_of;
 use super::engine::{Occurrence, Subject, Wire};
+use super::{Daemon, Output};
 use crate::engine::{Duration, Time};
-use crate::swarm::api::{Answer, EventMessage, Events, EventsRequest, Filters, Labels, Response};
+use crate::swarm::api::{EventMessage, Events, EventsRequest, Filters, Labels, Response};
+use crate::swarm::client::{ClientId, RequestId};
 use crate::swarm::object::{FileKind, Id};
 use crate::swarm::store::{Change, Event as Stored, ProposalKind, State};
-use crate::swarm::world::event::{ClientId, Event};
-use crate::swarm::world::{Env, Host};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// So many are kept.
+/// Maximum number of events to keep.
 const KEPT: usize = 256;
+const FILTERS: [&str; 14] = [
+    "config",
+    "container",
+    "daemon",
+    "event",
+    "image",
+    "label",
+    "network",
+    "node",
+    "plugin",
+    "scope",
+    "secret",
+    "service",
+    "type",
+    "volume",
+];
 
-/// What a daemon remembers of what happened, and who waits for more.
+/// A daemon's recent events, and the clients that wait for more.
 #[derive(Clone, Debug, Default)]
 pub struct EventLog {
     kept: VecDeque<(u64, Arc<Occurrence>)>,
     /// The entries after `kept`, which no client has asked for yet.
     unread: VecDeque<(u64, Unread)>,
     last: u64,
-    /// Until then probes of health are among them, up to the event of this number.
+    /// The time and the event number up to which health probes have been merged in.
     probed: (Time, u64),
-    /// Who waits is answered then, if not before.
+    /// When the next health probe wakes the waiting clients.
     look: Option<Time>,
-    /// What is known to happen later, the earliest first, and for when an alarm was set because somebody waits.
+    /// Future events, earliest first. `alarm` is the time of the one that a timer is set for.
     coming: Vec<Occurrence>,
     alarm: Option<Time>,
-    waiting: Vec<(ClientId, u64, EventsRequest)>,
+    waiting: Vec<(RequestId, EventsRequest)>,
 }
 
 #[derive(Clone, Debug)]
@@ -44,14 +59,14 @@ enum Unread {
 }
 
 impl EventLog {
-    /// The daemon's process is gone: nothing is remembered. Gives those who waited.
+    /// Clears the log when the daemon exits. Returns the requests that were waiting.
     pub fn forget(&mut self) -> Vec<(ClientId, u64)> {
         self.kept.clear();
         self.unread.clear();
         self.probed.1 = self.last;
         self.look = None;
         self.coming.clear();
-        std::mem::take(&mut self.waiting).into_iter().map(|(client, number, _)| (client, number)).collect()
+        std::mem::take(&mut self.waiting).into_iter().map(|(id, _)| id.into()).collect()
     }
 
     fn keep(&mut self, occurrence: Occurrence) {
@@ -73,7 +88,7 @@ impl EventLog {
         }));
     }
 
-    /// What was to happen until now has happened.
+    /// Moves the future events that are due into the log.
     fn ripen(&mut self, now: Time) {
         let ripe = self.coming.partition_point(|occurrence| occurrence.at <= now);
         if ripe == 0 {
@@ -83,13 +98,13 @@ impl EventLog {
         ripe.into_iter().for_each(|occurrence| self.keep(occurrence));
     }
 
-    /// Something happens, or will.
+    /// Adds a present or future event.
     fn take(&mut self, occurrence: Occurrence, now: Time) {
         if occurrence.at > now {
             let place = self.coming.partition_point(|known| known.at <= occurrence.at);
             return self.coming.insert(place, occurrence);
         }
-        // Nobody sends a signal to what has ended.
+        // A container that has exited gets no further signals.
         if let Subject::Container { action, id: ended, .. } = &occurrence.subject
             && action == "die"
         {
@@ -99,65 +114,48 @@ impl EventLog {
     }
 }
 
-impl Host {
-    /// Things happened at this daemon: they are kept, and told to those who wait for them.
-    pub fn events_happened(&mut self, happened: Vec<Occurrence>, env: &mut Env) {
-        if happened.is_empty() || self.daemon != crate::swarm::world::DaemonState::Running {
+impl Daemon<'_> {
+    /// Logs events and answers the clients that wait for them.
+    pub fn events_happened(&mut self, happened: Vec<Occurrence>) {
+        if happened.is_empty() || !self.cx.running {
             return;
         }
-        let now = self.wall(env.kernel.now());
+        let now = self.wall();
         let log = &mut self.events;
         log.ripen(now);
         for occurrence in happened {
             log.take(occurrence, now);
         }
-        self.notify_event_readers(env);
+        self.notify_event_readers();
     }
 
     /// Logs the [`store_changes`] of an entry that this host's manager has applied.
-    pub(in crate::swarm) fn log_store_changes(&mut self, changes: Vec<Stored>, env: &mut Env) {
-        if changes.is_empty() || self.daemon != crate::swarm::world::DaemonState::Running {
+    pub fn log_store_changes(&mut self, changes: Vec<Stored>) {
+        if changes.is_empty() || !self.cx.running {
             return;
         }
-        let now = self.wall(env.kernel.now());
+        let now = self.wall();
         self.events.ripen(now);
         changes.into_iter().for_each(|change| self.events.push(Unread::Store(change, now)));
-        self.notify_event_readers(env);
+        self.notify_event_readers();
     }
 
-    fn notify_event_readers(&mut self, env: &mut Env) {
+    fn notify_event_readers(&mut self) {
         let waiting = std::mem::take(&mut self.events.waiting);
-        for (client, number, request) in waiting {
-            self.events_wanted(client, number, request, env);
+        for (request_id, request) in waiting {
+            self.read_events(request_id, request);
         }
     }
 
-    /// A client asks for events: it is answered when there are some, or when its time is over.
-    pub(super) fn events_wanted(&mut self, client: ClientId, number: u64, request: EventsRequest, env: &mut Env) {
-        let known = [
-            "config",
-            "container",
-            "daemon",
-            "event",
-            "image",
-            "label",
-            "network",
-            "node",
-            "plugin",
-            "scope",
-            "secret",
-            "service",
-            "type",
-            "volume",
-        ];
-        if let Some(key) = request.filters.0.keys().find(|key| !known.contains(&key.as_str())) {
-            let error = crate::swarm::api::ApiError::new(400, format!("invalid filter '{key}'"));
-            return env.answer(client, number, Err(error.into()));
+    /// Answers with the matching events, or waits until there are some or `until` has passed.
+    pub(super) fn read_events(&mut self, request_id: RequestId, request: EventsRequest) {
+        if let Err(error) = request.filters.check(&FILTERS) {
+            return self.reply(request_id, Err(error.into()));
         }
-        let shown = self.wall(env.kernel.now());
+        let shown = self.wall();
         self.events.ripen(shown);
         self.events.mark_read();
-        self.add_probes(env);
+        self.add_probes();
         let over = request.until.is_some_and(|until| shown.nanos() >= until);
         let first = match (request.after, request.since) {
             (Some(after), _) => after,
@@ -172,41 +170,43 @@ impl Host {
             .iter()
             .filter(|(number, occurrence)| *number > first && (since..=until).contains(&occurrence.at.nanos()));
         let events: Vec<EventMessage> = told
-            .map(|(_, occurrence)| self.message(occurrence, env))
+            .map(|(_, occurrence)| self.message(occurrence))
             .filter(|event| wanted(event, &request.filters))
             .collect();
         if events.is_empty() && !over {
             let after = request.after.or(Some(self.events.last));
             if let Some(until) = request.until {
                 let rest = Duration::from_nanos(until - shown.nanos());
-                env.kernel.schedule_in(self.clock.timer(rest), Event::Engine(self.id, super::EngineAlarm::EventsOver));
+                self.wake_readers_in(rest);
             }
             if request.filters.get("type").is_empty() || request.filters.get("type").iter().any(|t| t == "container") {
-                self.await_probes(env);
+                self.await_probes();
             }
             if let Some(next) =
                 self.events.coming.first().map(|next| next.at).filter(|at| self.events.alarm != Some(*at))
             {
                 self.events.alarm = Some(next);
-                let rest = self.clock.timer(next - shown);
-                env.kernel.schedule_in(rest, Event::Engine(self.id, super::EngineAlarm::EventsOver));
+                self.wake_readers_in(next - shown);
             }
-            self.events.waiting.push((client, number, EventsRequest { after, ..request }));
+            self.events.waiting.push((request_id, EventsRequest { after, ..request }));
             return;
         }
         let answer = Events { events, last: self.events.last, over };
-        env.answer(client, number, Ok(Response::Events(Arc::new(answer))) as Answer);
+        self.reply(request_id, Ok(Response::Events(Arc::new(answer))));
     }
 
-    /// The time of some who wait is over.
-    pub fn events_over(&mut self, env: &mut Env) {
-        self.events.look.take_if(|look| *look <= env.kernel.now());
-        for (client, number, request) in std::mem::take(&mut self.events.waiting) {
-            self.events_wanted(client, number, request, env);
-        }
+    /// Sets a timer by the host's clock.
+    fn wake_readers_in(&mut self, span: Duration) {
+        self.outputs.push(Output::EventTimer(self.cx.now + self.cx.clock.timer(span).max(Duration::ZERO)));
     }
 
-    fn message(&self, occurrence: &Occurrence, env: &Env) -> EventMessage {
+    /// Handles [`Output::EventTimer`].
+    pub fn events_over(&mut self) {
+        self.events.look.take_if(|look| *look <= self.cx.now);
+        self.notify_event_readers();
+    }
+
+    fn message(&self, occurrence: &Occurrence) -> EventMessage {
         let at = occurrence.at.nanos();
         let event = |kind, action: &str, id: String, attributes, scope| EventMessage {
             kind,
@@ -228,7 +228,7 @@ impl Host {
             Subject::Network { action, network, container } => {
                 let (id, name, driver) = match network {
                     Wire::Local { name, id, driver } => {
-                        let builtin = || self.engine.bridges.list(env.seed, &self.name, false);
+                        let builtin = || self.engine.bridges.list(self.cx.seed, self.name, false);
                         let id = id.clone().or_else(|| builtin().into_iter().find(|n| n.name == **name).map(|n| n.id));
                         (id.unwrap_or_default(), name.to_string(), (*driver).to_owned())
                     }
@@ -260,39 +260,32 @@ impl Host {
                 let attributes = attributes.iter().map(|(key, value)| ((*key).to_owned(), value.to_string())).collect();
                 event(kind, action, id.text(), attributes, "swarm")
             }
-            // The probes themselves stand in its place by now.
+            // `add_probes` has already replaced this placeholder.
             Subject::Probed { .. } => event("container", "", String::new(), Labels::new(), "local"),
         }
     }
 }
 
-/// Whether an event meets all conditions. Those that name an object are met by whatever has such an ID or name, or one that
-/// begins so.
+/// Whether an event matches all filters. Object filters match a prefix of an ID or a name.
 fn wanted(event: &EventMessage, filters: &Filters) -> bool {
-    let any = |key: &str, test: &dyn Fn(&str) -> bool| {
-        filters.get(key).is_empty() || filters.get(key).iter().any(|value| test(value))
-    };
     let name = event.attributes.get("name").map_or("", String::as_str);
-    let named = |key: &str| any(key, &|value| event.id.starts_with(value) || name.starts_with(value));
+    let named = |key: &str| filters.any(key, |value| event.id.starts_with(value) || name.starts_with(value));
     let image = if event.kind == "image" { name } else { event.attributes.get("image").map_or("", String::as_str) };
     let bare = |reference: &str| super::image::repository(super::image::familiar(reference)).to_owned();
-    // These actions are told with a command or a state behind them; asking for one of them opens all actions.
+    // These actions have a suffix. Filtering by one of them enables prefix matching for all actions.
     const SAID: [&str; 3] = ["health_status", "exec_create", "exec_start"];
     let open = filters.get("event").iter().any(|action| SAID.contains(&action.as_str()));
-    any("type", &|kind| event.kind == kind)
-        && any("scope", &|scope| event.scope == scope)
-        && any("event", &|action| event.action == action || (open && event.action.starts_with(action)))
+    filters.any("type", |kind| event.kind == kind)
+        && filters.any("scope", |scope| event.scope == scope)
+        && filters.any("event", |action| event.action == action || (open && event.action.starts_with(action)))
         && ["daemon", "container", "plugin", "volume", "network", "node", "service", "secret", "config"]
             .into_iter()
             .all(named)
-        && any("image", &|value| [&event.id, image, &bare(&event.id), &bare(image)].contains(&value))
-        && filters.get("label").iter().all(|wanted| match wanted.split_once('=') {
-            Some((key, value)) => event.attributes.get(key).is_some_and(|own| own == value),
-            None => event.attributes.contains_key(wanted),
-        })
+        && filters.any("image", |value| [&event.id, image, &bare(&event.id), &bare(image)].contains(&value))
+        && filters.labelled("label", &event.attributes)
 }
 
-/// What a manager tells of a change of its store; nothing of tasks and of the cluster itself.
+/// The event for a change to the store. Tasks and the cluster object have none.
 pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
     let mut attributes: Vec<(&'static str, Arc<str>)> = Vec::new();
     let mut pair = |old: &'static str, new: &'static str, before: Option<&str>, after: Option<&str>| {
@@ -315,7 +308,7 @@ pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
                 let state = |service: &crate::swarm::object::Service| {
                     service.update_status.as_ref().map(|status| status.state.as_str().to_owned())
                 };
-                // That an update's status is no more is not told.
+                // Clearing an update's status is not reported.
                 let (before, after) = (state(old), state(new));
                 pair("image.old", "image.new", Some(&image(old)), Some(&image(new)));
                 pair("replicas.old", "replicas.new", replicas(old).as_deref(), replicas(new).as_deref());
@@ -340,7 +333,7 @@ pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
                 let told = |node: &crate::swarm::object::Node| {
                     (
                         node.spec.availability.as_str().to_owned(),
-                        // What it is, not what it is to be.
+                        // The observed role, not the desired one.
                         node.role.as_str().to_owned(),
                         node.status.state.as_str().to_owned(),
                     )
@@ -364,7 +357,7 @@ pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
     Some(Occurrence { at, subject: Subject::Swarm { kind, action, id, attributes } })
 }
 
-/// What a manager tells of an entry that it applies: `old` is its store before.
+/// The events for a proposal. `old` is the store before it is applied.
 pub fn of_proposal(old: &State, proposal: &ProposalKind, at: Time) -> Vec<Occurrence> {
     store_changes(old, proposal).iter().filter_map(|event| of_change(event, at)).collect()
 }

@@ -4,7 +4,6 @@
 //! adds the programs that the shell cannot provide, such as `ip` and `ps`. Network clients come from `requests`.
 //! See docs/containers.md.
 
-pub mod condition;
 mod context;
 mod cycle;
 mod files;
@@ -16,8 +15,9 @@ pub(super) mod programs;
 mod ps;
 mod start;
 
+pub use crate::compat::world::condition;
 #[allow(deprecated, reason = "released path")]
-pub use crate::swarm::compat::world::exec::{Look, caller, run};
+pub use crate::compat::world::exec::{Look, caller, run};
 pub use crate::swarm::requests::Left;
 use crate::swarm::requests::NOTICE;
 pub(crate) use context::ExecContext;

@@ -5,10 +5,9 @@
 use super::engine::{Occurrence, Subject};
 use super::image::local::{Image, full_name};
 use super::image::{ImageBehaviour, canonical, familiar, repository, without_digest};
-use super::{Container, build};
+use super::{Container, Daemon, Output, build};
 use crate::engine::Duration;
 use crate::swarm::api::{Answer, ApiError, ImageConfig, ImageInspect, ImageSummary, Response, time::rfc3339};
-use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
 const BYTES_PER_MILLISECOND: i64 = 12_500;
@@ -23,7 +22,7 @@ pub(super) fn with_tag(name: &str) -> String {
     familiar(&full_name(name)).to_owned()
 }
 
-impl Host {
+impl Daemon<'_> {
     fn image_users(&self, id: &str) -> Vec<&Container> {
         self.engine.containers.values().filter(|container| container.contents.digest(&container.image) == id).collect()
     }
@@ -34,15 +33,15 @@ impl Host {
         names
     }
 
-    fn image_event(&mut self, action: &'static str, id: &str, reference: &str, env: &mut Env) {
+    fn image_event(&mut self, action: &'static str, id: &str, reference: &str) {
         let name = familiar(without_digest(reference)).to_owned();
         let subject = Subject::Image { action, id: format!("sha256:{id}"), name };
-        self.events_happened(vec![Occurrence { at: self.wall(env.kernel.now()), subject }], env);
+        self.events_happened(vec![Occurrence { at: self.wall(), subject }]);
     }
 
-    pub(super) fn image_list(&self, env: &Env) -> Answer {
+    pub(super) fn image_list(&self) -> Answer {
         let images = self.engine.image_names().into_iter().map(|name| {
-            let image = self.engine.image(&name, &env.catalogue);
+            let image = self.engine.image(&name, self.cx.catalogue);
             let content = unpacked(&image.behaviour) / 2;
             ImageSummary {
                 reference: familiar(&name).to_owned(),
@@ -76,56 +75,54 @@ impl Host {
     }
 
     /// An image from this host or else from its registry, and how long it takes to fetch. It is not stored.
-    pub(crate) fn base_image(&self, name: &str, env: &Env) -> Result<(Image, Duration), String> {
+    pub fn base_image(&self, name: &str) -> Result<(Image, Duration), String> {
         if self.engine.has_image(name) {
-            return Ok((self.engine.image(name, &env.catalogue), Duration::ZERO));
+            return Ok((self.engine.image(name, self.cx.catalogue), Duration::ZERO));
         }
-        let found = env.registry.locate(name, env.registry.client(self.id, &self.name, name), &env.catalogue);
-        let image = found.map_err(|(_, text)| text)?.unwrap_or_else(|| Image::from_catalogue(name, &env.catalogue));
-        let took = image.behaviour.pull + env.registry.delay();
+        let found = self.cx.registry.locate(name, self.cx.registry.client(self.id, self.name, name), self.cx.catalogue);
+        let image = found.map_err(|(_, text)| text)?.unwrap_or_else(|| Image::from_catalogue(name, self.cx.catalogue));
+        let took = image.behaviour.pull + self.cx.registry.delay();
         Ok((image, took))
     }
 
     /// Gives an image a name that only this host knows, unless a registry is known to have that name as well.
-    pub(crate) fn name_image(&mut self, name: &str, image: Image, env: &mut Env) {
+    pub fn name_image(&mut self, name: &str, image: Image) {
         let reference = canonical(name);
         let pulled = self.engine.has_image(name) && self.engine.custom_image(name).is_none();
-        if !pulled && !env.catalogue.described(name).is_some_and(|entry| entry.official) {
-            env.registry.distribution_mut().local_names.insert(reference.clone());
+        if !pulled && !self.cx.catalogue.described(name).is_some_and(|entry| entry.official) {
+            self.cx.registry.distribution_mut().local_names.insert(reference.clone());
         }
-        self.image_event("tag", image.id(), &reference, env);
+        self.image_event("tag", image.id(), &reference);
         self.engine.store_image(&reference, Some(image));
     }
 
-    pub(crate) fn image_tag(&mut self, source: &str, target: &str, env: &mut Env) -> Result<(), ApiError> {
-        let image = self.engine.image(&self.find_image(source)?, &env.catalogue);
-        self.name_image(target, image, env);
+    pub fn image_tag(&mut self, source: &str, target: &str) -> Result<(), ApiError> {
+        let image = self.engine.image(&self.find_image(source)?, self.cx.catalogue);
+        self.name_image(target, image);
         Ok(())
     }
 
     /// Returns the line with the new image's id.
-    pub(crate) fn image_commit(
+    pub fn image_commit(
         &mut self,
         container: &str,
         name: Option<&str>,
         changes: &[String],
-        env: &mut Env,
     ) -> Result<String, ApiError> {
         let mut assumptions = Vec::new();
-        let image =
-            build::commit(self.find_container(container)?, changes, self.wall(env.kernel.now()), &mut assumptions);
+        let image = build::commit(self.find_container(container)?, changes, self.wall(), &mut assumptions);
         let image = image.map_err(|why| ApiError::new(400, why))?;
-        assumptions.into_iter().for_each(|text| env.assume(text));
+        self.outputs.extend(assumptions.into_iter().map(Output::Assume));
         let line = format!("sha256:{}\n", image.id());
         match name {
-            Some(name) => self.name_image(name, image, env),
+            Some(name) => self.name_image(name, image),
             None => self.engine.store_untagged(image),
         }
         Ok(line)
     }
 
-    pub(super) fn image_inspect(&self, name: &str, env: &Env) -> Answer {
-        let Image { behaviour, contents, created } = self.engine.image(&self.find_image(name)?, &env.catalogue);
+    pub(super) fn image_inspect(&self, name: &str) -> Answer {
+        let Image { behaviour, contents, created } = self.engine.image(&self.find_image(name)?, self.cx.catalogue);
         let id = format!("sha256:{}", contents.id);
         let repo_tags: Vec<String> = self.names_of_image(&contents.id).iter().map(|name| with_tag(name)).collect();
         let mut repo_digests: Vec<String> = repo_tags.iter().map(|name| format!("{}@{id}", repository(name))).collect();
@@ -154,7 +151,7 @@ impl Host {
         })))
     }
 
-    pub(super) fn image_remove(&mut self, name: &str, force: bool, env: &mut Env) -> Answer {
+    pub(super) fn image_remove(&mut self, name: &str, force: bool) -> Answer {
         let reference = self.find_image(name)?;
         let id = self.engine.image_id(&reference);
         let names = self.names_of_image(&id);
@@ -177,9 +174,8 @@ impl Host {
         }
         names.iter().for_each(|name| self.engine.untag(name));
         self.engine.custom_images.retain(|_, image| image.id() != id);
-        env.changes.containers += 1;
         for action in ["untag", "delete"] {
-            self.image_event(action, &id, &reference, env);
+            self.image_event(action, &id, &reference);
         }
         let untagged = names.iter().map(|name| format!("Untagged: {}", familiar(name)));
         Ok(Response::ImageRemoved(untagged.chain([format!("Deleted: sha256:{id}")]).collect()))

@@ -1,13 +1,11 @@
-//! `docker network` at one host: its own networks, those of the swarm that are set up here, and on a manager all that the
-//! leader knows.
+//! `docker network` on one host: combines its local networks, the overlay networks set up on it, and the leader's
+//! answer.
 //!
 //! Source: networking.md §1.8, cli.md §5.5; moby `daemon/server/router/network`.
 
-use super::bridge::{GATEWAY_BRIDGE, Lease, status};
-use super::call::CallKind;
+use super::bridge::{GATEWAY_BRIDGE, status};
 use super::provision::Instance;
-use super::{CallAlarm, NOT_IN_SWARM};
-use crate::engine::Duration;
+use super::{Daemon, NOT_IN_SWARM};
 use crate::net::HostId;
 use crate::swarm::api::{
     self, Answer, ApiError, Filters, NetworkCreateRequest, NetworkEndpoint, NetworkPeer, NetworkService, NetworkTask,
@@ -15,14 +13,9 @@ use crate::swarm::api::{
 };
 use crate::swarm::controlapi::networks as swarm_networks;
 use crate::swarm::object::{Attachment, ContainerId, NetworkKey, PortConfig};
-use crate::swarm::world::event::{ClientId, ControlRequest};
-use crate::swarm::world::{Env, Host};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
-
-/// The engine looks for an unknown driver among its plugins so long.
-const PLUGIN_SEARCH: Duration = Duration::from_secs(15);
 
 /// The id of a container's network namespace.
 pub(super) fn sandbox_id(seed: crate::engine::Seed, container: ContainerId) -> String {
@@ -30,26 +23,26 @@ pub(super) fn sandbox_id(seed: crate::engine::Seed, container: ContainerId) -> S
     format!("{:032x}{:032x}", key.at_u128(0), key.at_u128(1))
 }
 
-/// The id of a container's place on a network of its host's own.
+/// The ID of a container's endpoint on a network.
 pub(super) fn endpoint_id(seed: crate::engine::Seed, network: &str, container: ContainerId) -> String {
     let key = seed.key("network.endpoint.own", &(network, container.0));
     format!("{:032x}{:032x}", key.at_u128(0), key.at_u128(1))
 }
 
-/// The hardware address of a place on a network of the swarm.
+/// The MAC address of an overlay endpoint.
 pub(super) fn mac(address: Ipv4Addr) -> String {
     let [a, b, c, d] = address.octets();
     format!("02:42:{a:02x}:{b:02x}:{c:02x}:{d:02x}")
 }
 
-/// ... and of one on a bridge, which the engine draws: one that is no maker's.
+/// The MAC address of a bridge endpoint: random and locally administered.
 pub(super) fn bridge_mac(container: ContainerId, address: Ipv4Addr) -> String {
     let drawn = container.0 as u64 ^ u64::from(u32::from(address));
     let [_, _, a, b, c, d, e, f] = drawn.to_be_bytes();
     format!("{:02x}:{b:02x}:{c:02x}:{d:02x}:{e:02x}:{f:02x}", (a & 0xfc) | 2)
 }
 
-/// As `inspect` says what `rm` says in another order.
+/// `inspect` reports the same error as `rm`, with its two parts swapped.
 fn as_inspected(error: &ApiError) -> ApiError {
     match error.message.split_once(" (") {
         Some((what, why)) => ApiError::new(error.status, format!("{}: {what}", why.trim_end_matches(')'))),
@@ -61,54 +54,16 @@ fn not_found(name: &str) -> ApiError {
     ApiError::new(404, format!("network {name} not found"))
 }
 
-impl Host {
-    /// What is asked about networks.
-    pub(super) fn network_request(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
-        if let Request::NetworkRemove(name) = &**request
-            && let Some(answer) = self.remove_own_network(name, env)
-        {
-            return env.answer(client, number, answer);
-        }
-        if self.manager.is_some() {
-            let request = match &**request {
-                Request::NetworkRemove(name) if self.has_another_called(name) => {
-                    let text = format!("network {name} is ambiguous (2 matches found based on name)");
-                    return env.answer(client, number, Err(ApiError::new(400, text).into()));
-                }
-                // What is set up here is known by its name even when the leader has forgotten it.
-                Request::NetworkRemove(name) => Request::NetworkRemove(self.swarm_network_id(name, env)),
-                request => request.clone(),
-            };
-            return self.call_start(client, number, Arc::new(ControlRequest::Api(request)), Vec::new(), env);
-        }
-        let answer = match &**request {
-            Request::NetworkRemove(name) if self.swarm_network_id(name, env) == *name => Err(not_found(name).into()),
-            Request::NetworkRemove(_) => Err(ApiError::new(503, self.no_manager()).into()),
-            request => self.network_answer(request, Err(not_found("").into()), env),
-        };
-        self.answer_when_searched(client, number, answer, env);
-    }
-
-    /// An unknown driver is searched for among the plugins first.
-    pub(super) fn answer_when_searched(&mut self, client: ClientId, number: u64, answer: Answer, env: &mut Env) {
-        match &answer {
-            Err(api::Failure::Api(error)) if error.message.starts_with("plugin ") => {
-                let call = self.call_open(client, number, CallKind::Search(answer), env);
-                self.call_alarm_in(call, PLUGIN_SEARCH, CallAlarm::Finish, env);
-            }
-            _ => env.answer(client, number, answer),
-        }
-    }
-
-    /// The whole answer, made of the leader's and of what this host knows by itself.
-    pub(super) fn network_answer(&mut self, request: &Request, leader: Answer, env: &mut Env) -> Answer {
+impl Daemon<'_> {
+    /// Combines the leader's answer with this host's networks.
+    pub fn network_answer(&mut self, request: &Request, leader: Answer) -> Answer {
         match request {
-            Request::NetworkList(filters) => self.network_list(filters, leader, env),
+            Request::NetworkList(filters) => self.network_list(filters, leader),
             Request::NetworkInspect { id, scope, verbose } => {
-                let found = self.network_inspect(id, scope, leader, env);
+                let found = self.network_inspect(id, scope, leader);
                 match found {
                     Ok(Response::Network(network)) if *verbose => {
-                        let services = self.services_on(&network.id, env);
+                        let services = self.services_on(&network.id);
                         Ok(Response::Network(Arc::new(api::Network { services, ..(*network).clone() })))
                     }
                     found => found,
@@ -116,7 +71,7 @@ impl Host {
             }
             Request::NetworkCreate(request) if request.driver == "overlay" => match leader {
                 Ok(Response::Created(id)) => Ok(Response::Created(id)),
-                _ if self.manager.is_none() => {
+                _ if !self.cx.is_manager => {
                     swarm_networks::reserved_name(&request.name)?;
                     Err(ApiError::new(403, NOT_IN_SWARM).into())
                 }
@@ -124,33 +79,34 @@ impl Host {
             },
             Request::NetworkCreate(request) => match leader {
                 Err(api::Failure::Api(error)) if error.status == 409 => Err(error.into()),
-                _ => self.create_own_network(request, env),
+                _ => self.create_own_network(request),
             },
             Request::NetworkPrune(filters) => self.network_prune(filters, leader),
             _ => leader,
         }
     }
 
-    /// The networks of this host's own, and those of the swarm that are set up here.
-    fn networks_here(&self, env: &Env) -> Vec<api::Network> {
-        let mut networks = self.own_networks(env);
-        networks.extend(self.engine.provision.instances().map(|instance| self.instance(instance, env)));
+    /// The local networks, and the overlay networks set up on this host.
+    fn networks_here(&self) -> Vec<api::Network> {
+        let mut networks = self.own_networks();
+        networks.extend(self.engine.provision.instances().map(|instance| self.instance(instance)));
         networks
     }
 
-    /// The networks of this host's own, with the containers that are on them.
-    pub(super) fn own_networks(&self, env: &Env) -> Vec<api::Network> {
-        let mut networks = self.engine.bridges.list(env.seed, &self.name, self.mesh_entry().is_some());
+    /// The local networks, with their containers.
+    pub(super) fn own_networks(&self) -> Vec<api::Network> {
+        let mut networks =
+            self.engine.bridges.list(self.cx.seed, self.name, self.engine.ingress_gateway(self.cx.overlays).is_some());
         for network in &mut networks {
             for (id, lease) in self.engine.bridges.users(&network.name) {
                 let Some(container) = self.engine.containers.get(&id) else { continue };
                 let endpoint = NetworkEndpoint {
-                    // On the bridge to the world stands the place's own name.
+                    // An endpoint on `docker_gwbridge` is named after its sandbox.
                     name: match network.name.as_str() {
-                        GATEWAY_BRIDGE => format!("gateway_{}", &sandbox_id(env.seed, id)[..12]),
+                        GATEWAY_BRIDGE => format!("gateway_{}", &sandbox_id(self.cx.seed, id)[..12]),
                         _ => container.name.to_string(),
                     },
-                    endpoint_id: endpoint_id(env.seed, &network.id, id),
+                    endpoint_id: endpoint_id(self.cx.seed, &network.id, id),
                     mac_address: bridge_mac(id, lease.address),
                     ipv4_address: format!("{}/{}", lease.address, lease.subnet.length),
                     ipv6_address: String::new(),
@@ -158,13 +114,13 @@ impl Host {
                 network.containers.insert(id.text(), endpoint);
             }
         }
-        if let Some(sandbox) = self.mesh_entry()
+        if let Some(sandbox) = self.engine.ingress_gateway(self.cx.overlays)
             && let Some(gateway) = networks.iter_mut().find(|network| network.name == GATEWAY_BRIDGE)
         {
-            let id = ContainerId(env.seed.key("ingress.sandbox", &*self.name).at_u128(0));
+            let id = ContainerId(self.cx.seed.key("ingress.sandbox", self.name).at_u128(0));
             let endpoint = NetworkEndpoint {
                 name: "gateway_ingress-sbox".into(),
-                endpoint_id: endpoint_id(env.seed, &gateway.id, id),
+                endpoint_id: endpoint_id(self.cx.seed, &gateway.id, id),
                 mac_address: bridge_mac(id, sandbox.address),
                 ipv4_address: format!("{}/{}", sandbox.address, sandbox.subnet.length),
                 ipv6_address: String::new(),
@@ -174,26 +130,11 @@ impl Host {
         networks
     }
 
-    /// Where what enters the routing mesh on this host goes first, if it has one.
-    pub(in crate::swarm) fn mesh_entry(&self) -> Option<Lease> {
-        self.network.ingress().and_then(|_| self.engine.bridges.mesh_entry())
-    }
-
-    /// A network is set up here whose name another one of the swarm has by now.
-    fn has_another_called(&self, name: &str) -> bool {
-        let Some(manager) = &self.manager else { return false };
-        let mut here = self.engine.provision.instances().map(|instance| &instance.network);
-        here.any(|old| {
-            **old.name() == *name
-                && manager.state.networks.values().any(|new| new.name() == old.name() && new.id != old.id)
-        })
-    }
-
-    /// A network of the swarm that is set up here.
-    fn instance(&self, instance: &Instance, env: &Env) -> api::Network {
+    /// Describes an overlay network that is set up on this host.
+    fn instance(&self, instance: &Instance) -> api::Network {
         let network = &instance.network;
         let id = network.id.text();
-        let key = env.seed.key("network.endpoint", &(&*self.name, &id));
+        let key = self.cx.seed.key("network.endpoint", &(self.name, &id));
         let endpoint = |name: String, endpoint_id: String, place: &Attachment| NetworkEndpoint {
             name,
             endpoint_id,
@@ -203,14 +144,14 @@ impl Host {
         };
         let here = |place: &&Attachment| place.network.key == network.key;
         let mut shown = api::Network {
-            created: rfc3339(self.clock.wall(instance.created_at).nanos()),
+            created: rfc3339(self.cx.clock.wall(instance.created_at).nanos()),
             labels: Some(network.spec.labels.clone()),
             ..swarm_networks::present(network)
         };
         for container in self.engine.containers.values().filter(|container| container.runs()) {
             if let Some(place) = self.engine.places(container).find(here) {
                 let name = container.name.to_string();
-                let own = endpoint_id(env.seed, &id, container.id);
+                let own = endpoint_id(self.cx.seed, &id, container.id);
                 shown.containers.insert(container.id.text(), endpoint(name, own, place));
             }
         }
@@ -219,20 +160,21 @@ impl Host {
             let sandbox = if network.spec.ingress { "ingress-sbox".into() } else { format!("lb-{}", network.name()) };
             shown.containers.insert(sandbox, endpoint(format!("{}-endpoint", network.name()), balancer, place));
         }
-        // Of addresses given elsewhere only a manager knows.
+        // Only a manager knows the addresses allocated on other nodes.
         shown.status = network.allocated.as_ref().map(|state| {
             let given: Vec<Ipv4Addr> = shown.containers.values().filter_map(NetworkEndpoint::address).collect();
             let pools = state.pools.iter().map(|pool| (pool.subnet, pool.range, pool.gateway));
             status(pools, &given)
         });
-        shown.peers = self.peers(network.key, env);
+        shown.peers = self.peers(network.key);
         shown
     }
 
-    /// The services on a network, as this node knows them. Their tasks come in no order in the real one, here in that of their nodes.
-    fn services_on(&self, network: &str, env: &Env) -> BTreeMap<String, NetworkService> {
+    /// The services on a network, according to this node. Docker lists their tasks in no fixed order; this sorts by
+    /// node.
+    fn services_on(&self, network: &str) -> BTreeMap<String, NetworkService> {
         let mut services: BTreeMap<String, NetworkService> = BTreeMap::new();
-        let Some(known) = self.network.networks().find(|known| known.network.id.text() == network) else {
+        let Some(known) = self.cx.overlays.networks().find(|known| known.network.id.text() == network) else {
             return services;
         };
         for (endpoint, served) in known.served() {
@@ -247,24 +189,24 @@ impl Host {
             });
             service.tasks.push(NetworkTask {
                 name: served.names.first().map_or_else(String::new, |name| name.to_string()),
-                endpoint_id: endpoint_id(env.seed, network, endpoint.container),
+                endpoint_id: endpoint_id(self.cx.seed, network, endpoint.container),
                 address: served.address.to_string(),
-                info: BTreeMap::from([("Host IP".to_owned(), env.net.address(endpoint.host).to_string())]),
+                info: BTreeMap::from([("Host IP".to_owned(), self.cx.net.address(endpoint.host).to_string())]),
             });
         }
         services
     }
 
-    /// Who gossips about a network, as this node knows it.
-    fn peers(&self, network: NetworkKey, env: &Env) -> Vec<NetworkPeer> {
+    /// The network's gossip peers, according to this node.
+    fn peers(&self, network: NetworkKey) -> Vec<NetworkPeer> {
         let peer = |host: HostId| {
-            let name = env.seed.key("networkdb.node", &**env.name(host)).at_u128(0);
-            NetworkPeer { name: format!("{:032x}", name)[..12].to_owned(), ip: env.net.address(host).to_string() }
+            let name = self.cx.seed.key("networkdb.node", &*self.cx.names[host.index()]).at_u128(0);
+            NetworkPeer { name: format!("{:032x}", name)[..12].to_owned(), ip: self.cx.net.address(host).to_string() }
         };
-        env.gossip_peers(self.id, network).into_iter().map(peer).collect()
+        (self.cx.peers)(network).into_iter().map(peer).collect()
     }
 
-    fn network_list(&self, filters: &Filters, leader: Answer, env: &Env) -> Answer {
+    fn network_list(&self, filters: &Filters, leader: Answer) -> Answer {
         filters.check(&["dangling", "driver", "id", "label", "name", "scope", "type"])?;
         let dangling = filters.truth("dangling")?;
         for kind in filters.get("type") {
@@ -276,7 +218,7 @@ impl Host {
             Ok(Response::Networks(networks)) => Arc::unwrap_or_clone(networks),
             _ => Vec::new(),
         };
-        for network in self.networks_here(env) {
+        for network in self.networks_here() {
             if !networks.iter().any(|known| known.id == network.id) {
                 networks.push(network);
             }
@@ -295,9 +237,9 @@ impl Host {
         Ok(Response::Networks(Arc::new(networks)))
     }
 
-    /// By its whole id, by its name, or by how its id begins: of those here and those that the leader knows.
-    fn network_inspect(&self, name: &str, scope: &str, leader: Answer, env: &Env) -> Answer {
-        let mut here = self.networks_here(env);
+    /// Finds a network by full ID, name or ID prefix, among this host's and the leader's.
+    fn network_inspect(&self, name: &str, scope: &str, leader: Answer) -> Answer {
+        let mut here = self.networks_here();
         here.retain(|network| scope.is_empty() || network.scope == scope);
         let found = |network: &api::Network| Ok(Response::Network(Arc::new(network.clone())));
         if let Some(network) = here.iter().find(|network| network.id == name) {
@@ -307,13 +249,13 @@ impl Host {
             Ok(Response::Network(told)) => Some(&**told),
             _ => None,
         };
-        // How many addresses are given the leader knows better.
+        // The leader's count of allocated addresses takes precedence.
         for network in &mut here {
             if let Some(told) = told.filter(|told| told.id == network.id) {
                 network.status.clone_from(&told.status);
             }
         }
-        // What stands in the swarm for the hosts' own networks is found by that scope only.
+        // The swarm's placeholders for `bridge` and `host` are found only with the swarm scope.
         let stands_in = |told: &&api::Network| matches!(told.driver.as_str(), "bridge" | "host");
         if let Some(told) = told.filter(|told| told.id.starts_with(name) || scope == "swarm") {
             return found(here.iter().find(|network| network.id == told.id).unwrap_or(told));
@@ -339,31 +281,31 @@ impl Host {
         }
     }
 
-    fn create_own_network(&mut self, request: &NetworkCreateRequest, env: &mut Env) -> Answer {
+    fn create_own_network(&mut self, request: &NetworkCreateRequest) -> Answer {
         self.engine.bridges.check(request)?;
         let wanted = crate::swarm::controlapi::ipam::read(&request.ipam)?;
         if wanted.iter().any(|config| self.engine.provision.uses_subnet(config.subnet)) {
             return Err(ApiError::new(403, super::bridge::POOL_OVERLAPS).into());
         }
-        let id = env.ids.local_network(&self.name, &request.name);
-        let now = self.clock.wall(env.kernel.now());
+        let id = self.cx.ids.local_network(self.name, &request.name);
+        let now = self.wall();
         Ok(Response::Created(self.engine.bridges.create(id, request, &wanted, now)?))
     }
 
-    /// Removes a network that only this host has, if that is meant.
-    fn remove_own_network(&mut self, name: &str, env: &Env) -> Option<Answer> {
-        let own = self.own_networks(env);
+    /// Removes a local network. Returns `None` if `name` matches none.
+    pub fn remove_own_network(&mut self, name: &str) -> Option<Answer> {
+        let own = self.own_networks();
         let exact = own.iter().find(|network| network.id == name || network.name == name);
         let network = exact.or_else(|| {
             let mut matches = own.iter().filter(|network| !name.is_empty() && network.id.starts_with(name));
             matches.next().filter(|_| matches.next().is_none())
         })?;
-        let in_swarm = self.disk.node.is_some();
+        let in_swarm = self.cx.node.is_some();
         Some(self.engine.bridges.remove(network, in_swarm).map(|()| Response::Done).map_err(Into::into))
     }
 
-    /// The id of a network of the swarm that is set up here, if that is meant; else what was typed.
-    fn swarm_network_id(&self, name: &str, _env: &Env) -> String {
+    /// The ID of the overlay network on this host that `name` matches, or else `name` itself.
+    pub fn swarm_network_id(&self, name: &str) -> String {
         let instances = || self.engine.provision.instances().map(|instance| &instance.network);
         let exact = instances().find(|network| network.id.text() == name || &**network.name() == name);
         let found = exact.or_else(|| instances().find(|n| !name.is_empty() && n.id.text().starts_with(name)));
@@ -371,22 +313,12 @@ impl Host {
     }
 
     fn network_prune(&mut self, filters: &Filters, leader: Answer) -> Answer {
-        let known = ["label", "label!", "until"];
-        if let Some(key) = filters.0.keys().find(|key| !known.contains(&key.as_str())) {
-            return Err(ApiError::new(400, format!("invalid filter '{key}'")).into());
-        }
+        filters.check(&["label", "label!", "until"])?;
         let mut names = match leader {
             Ok(Response::Deleted(names)) => names,
             _ => Vec::new(),
         };
-        let has = |labels: &api::Labels, wanted: &String| match wanted.split_once('=') {
-            Some((key, value)) => labels.get(key).is_some_and(|own| own == value),
-            None => labels.contains_key(wanted),
-        };
-        names.extend(self.engine.bridges.prune(|labels| {
-            filters.get("label").iter().all(|wanted| has(labels, wanted))
-                && !filters.get("label!").iter().any(|wanted| has(labels, wanted))
-        }));
+        names.extend(self.engine.bridges.prune(|labels| filters.selects_for_pruning(labels)));
         Ok(Response::Deleted(names))
     }
 }

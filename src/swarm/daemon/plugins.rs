@@ -2,11 +2,11 @@
 
 use super::images::with_tag;
 use super::registry::digest;
+use super::{Daemon, Output};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::api::ApiError;
 use crate::swarm::object::{Plugin, PluginKind};
-use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
 /// A plugin on a host.
@@ -16,29 +16,27 @@ pub(crate) struct Installed {
     enabled: bool,
 }
 
-impl Host {
+impl Daemon<'_> {
     /// Returns how long the download takes.
-    pub(crate) fn plugin_install(&mut self, reference: &str, name: &str, env: &mut Env) -> Result<Duration, ApiError> {
+    pub fn plugin_install(&mut self, reference: &str, name: &str) -> Result<Duration, ApiError> {
         let name = with_tag(name);
         if self.engine.plugins.iter().any(|own| *own.plugin.name == name) {
             return Err(ApiError::new(409, format!("plugin {name} already exists")));
         }
-        let (_, took) = self.base_image(reference, env).map_err(|why| ApiError::new(404, why))?;
+        let (_, took) = self.base_image(reference).map_err(|why| ApiError::new(404, why))?;
         let logs = reference.split(['/', '-', '_', ':']).any(|word| matches!(word, "log" | "logging" | "loki"));
-        env.assume(if logs { t!(images_log_plugin, name) } else { t!(images_volume_plugin, name) });
+        self.outputs.push(Output::Assume(if logs {
+            t!(images_log_plugin, name)
+        } else {
+            t!(images_volume_plugin, name)
+        }));
         let kind = if logs { PluginKind::Log } else { PluginKind::Volume };
         self.engine.plugins.push(Installed { plugin: Plugin { kind, name: name.into() }, enabled: false });
         Ok(took)
     }
 
     /// Enables or disables a plugin, or removes it if `state` is `None`.
-    pub(crate) fn plugin_change(
-        &mut self,
-        name: &str,
-        state: Option<bool>,
-        force: bool,
-        env: &mut Env,
-    ) -> Result<(), ApiError> {
+    pub fn plugin_change(&mut self, name: &str, state: Option<bool>, force: bool) -> Result<(), ApiError> {
         let plugins = &mut self.engine.plugins;
         let is_meant = |own: &str| own == with_tag(name) || (name.len() >= 4 && digest(own).starts_with(name));
         let index = plugins.iter().position(|own| is_meant(&own.plugin.name));
@@ -56,13 +54,12 @@ impl Host {
         }
         let enabled = plugins.iter().filter(|own| own.enabled).map(|own| &own.plugin);
         let all = Plugin::of_every_engine().iter().chain(enabled).cloned().collect();
-        Arc::make_mut(&mut self.description).plugins = Some(all);
-        let description = self.description.clone();
-        self.agent_do(env, |agent, now, out| agent.describe(description, now, out));
+        Arc::make_mut(self.description).plugins = Some(all);
+        self.outputs.push(Output::Describe);
         Ok(())
     }
 
-    pub(crate) fn plugin_list(&self) -> String {
+    pub fn plugin_list(&self) -> String {
         let line = |own: &Installed| format!("{} {} {}\n", digest(&own.plugin.name), own.plugin.name, own.enabled);
         self.engine.plugins.iter().map(line).collect()
     }

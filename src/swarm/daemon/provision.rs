@@ -94,12 +94,12 @@ impl Provision {
     }
 
     /// Standalone containers that have attachments.
-    pub(super) fn guests(&self) -> impl Iterator<Item = ContainerId> {
+    pub(in crate::swarm) fn guests(&self) -> impl Iterator<Item = ContainerId> {
         self.guests.iter().map(|guest| guest.container)
     }
 
     /// Releases a standalone container's attachment to `network`, or all of them if `None`.
-    pub(super) fn forget_guest(&mut self, container: ContainerId, network: Option<NetworkKey>) {
+    pub(in crate::swarm) fn forget_guest(&mut self, container: ContainerId, network: Option<NetworkKey>) {
         let gone =
             |guest: &Guest| guest.container == container && network.is_none_or(|key| guest.place.network.key == key);
         self.guests = self.guests.iter().filter(|guest| !gone(guest)).cloned().collect();

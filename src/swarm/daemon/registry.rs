@@ -8,16 +8,16 @@
 mod distribution;
 mod storage;
 
+pub use crate::compat::world::daemon::resolve;
 pub(crate) use distribution::{HUB, PullFailure, Requester, domain};
 pub(crate) use storage::Storage;
 
 use super::image::local::Image;
-use super::image::{ImageBehaviour, canonical, familiar, repository, without_digest, without_registry};
+use super::image::{Catalogue, ImageBehaviour, canonical, familiar, repository, without_digest, without_registry};
 use super::official;
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::api::{Platform, Reference, Request};
-use crate::swarm::world::Env;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -158,13 +158,14 @@ impl PullError {
     }
 }
 
-/// The request with its image pinned, or with the warning that it could not be.
-pub fn resolve(request: &Request, host: HostId, env: &Env) -> (Request, Vec<String>) {
-    pin_image(request, host, false, env)
-}
-
-/// Like [`resolve`]. The host's login is used only `with_credentials`.
-pub(super) fn pin_image(request: &Request, host: HostId, with_credentials: bool, env: &Env) -> (Request, Vec<String>) {
+/// Pins the image of a service request to its digest, or returns a warning. Uses the host's login only `with_credentials`.
+pub(crate) fn pin_image(
+    request: &Request,
+    (host, name): (HostId, &str),
+    with_credentials: bool,
+    registry: &Registry,
+    catalogue: &Catalogue,
+) -> (Request, Vec<String>) {
     let mut request = request.clone();
     let (spec, asked) = match &mut request {
         Request::ServiceCreate { spec, query_registry } | Request::ServiceUpdate { spec, query_registry, .. } => {
@@ -177,9 +178,9 @@ pub(super) fn pin_image(request: &Request, host: HostId, with_credentials: bool,
     if !asked || image.contains('@') || Reference::parse(image).is_err() {
         return (request, Vec::new());
     }
-    let mut by = env.registry.client(host, env.name(host), image);
+    let mut by = registry.client(host, name, image);
     by.logged_in &= with_credentials;
-    let Ok(pushed) = env.registry.locate(image, by, &env.catalogue) else {
+    let Ok(pushed) = registry.locate(image, by, catalogue) else {
         let warning = format!(
             "image {image} could not be accessed on a registry to record\nits digest. Each node will access {image} independently,\npossibly leading to different nodes running different\nversions of the image.\n"
         );

@@ -1,13 +1,13 @@
-//! The volumes of one host: `docker volume`, and what containers mount.
+//! The volumes of one host, and the `docker volume` endpoints.
 //!
 //! Source: moby `volume/service`; cli.md §13.
 
+use super::Daemon;
 use super::engine::written::folder_of;
 use super::engine::{Occurrence, Subject};
 use crate::engine::{Seed, Time};
 use crate::swarm::api::{Answer, ApiError, Filters, Labels, Pruned, Response, Volume, VolumeCreate, time::rfc3339};
 use crate::swarm::object::ContainerId;
-use crate::swarm::world::{Env, Host};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -22,12 +22,12 @@ struct Kept {
     driver: String,
     labels: Option<Labels>,
     options: Option<Labels>,
-    /// It has 64 hex digits for a name, and goes with `prune`.
+    /// An anonymous volume has a 64-digit hex name, and `prune` removes it by default.
     anonymous: bool,
 }
 
 impl Volumes {
-    /// There is one of this name from now on; says whether it is new. One that was there keeps its labels and options.
+    /// Creates a volume and returns whether it is new. An existing volume keeps its labels and options.
     pub fn add(&mut self, name: &str, mut labels: Labels, options: Labels, now: Time) -> bool {
         if self.0.contains_key(name) {
             return false;
@@ -58,17 +58,17 @@ impl Volumes {
         self.0.values().any(|kept| kept.driver == driver)
     }
 
-    /// Whether there is one of this name.
+    /// Whether the volume exists.
     pub fn has(&self, name: &str) -> bool {
         self.0.contains_key(name)
     }
 
-    /// Says whether there was one.
+    /// Removes a volume and returns whether it existed.
     pub fn remove(&mut self, name: &str) -> bool {
         self.0.remove(name).is_some()
     }
 
-    /// Whether it lies on a server for files, where all hosts would see the same.
+    /// Whether the volume is on a file server, where all hosts would share it.
     pub fn is_remote(&self, name: &str) -> bool {
         let options = self.0.get(name).and_then(|kept| kept.options.as_ref());
         let kind = options.and_then(|options| options.get("type")).map_or("", String::as_str);
@@ -90,18 +90,18 @@ impl Volumes {
     }
 }
 
-/// What a volume is called to which nobody gave a name.
+/// The name of an anonymous volume.
 pub fn unnamed(seed: Seed, container: ContainerId, place: usize) -> String {
     let key = seed.key("volume.anonymous", &(container.0, place));
     format!("{:032x}{:032x}", key.at_u128(0), key.at_u128(1))
 }
 
-/// Whether that is such a name.
+/// Whether this is the name of an anonymous volume.
 pub fn is_unnamed(name: &str) -> bool {
     name.len() == 64 && name.bytes().all(|b| b.is_ascii_hexdigit())
 }
 
-/// Why no volume can have this name.
+/// The error for an invalid volume name.
 pub(super) fn bad_name(name: &str) -> Option<String> {
     if name.chars().count() == 1 {
         return Some(format!(
@@ -120,9 +120,9 @@ fn no_such(name: &str) -> ApiError {
     ApiError::new(404, format!("get {name}: no such volume"))
 }
 
-impl Host {
-    fn volume_event(&self, action: &'static str, name: &str, env: &mut Env) -> Occurrence {
-        let at = self.wall(env.kernel.now());
+impl Daemon<'_> {
+    fn volume_event(&self, action: &'static str, name: &str) -> Occurrence {
+        let at = self.wall();
         Occurrence { at, subject: Subject::Volume { action, name: name.to_owned(), container: None, place: None } }
     }
 
@@ -134,7 +134,7 @@ impl Host {
         self.engine.containers.values().filter(mounts).map(|container| container.id.text()).collect()
     }
 
-    pub(super) fn volume_create(&mut self, wanted: &VolumeCreate, env: &mut Env) -> Answer {
+    pub(super) fn volume_create(&mut self, wanted: &VolumeCreate) -> Answer {
         if !self.has_volume_driver(&wanted.driver) {
             let text = format!(
                 "create {}: error looking up volume plugin {}: plugin \"{}\" not found",
@@ -143,18 +143,18 @@ impl Host {
             return Err(ApiError::new(404, text).into());
         }
         let name = match wanted.name.as_str() {
-            "" => env.ids.local_network(&self.name, "volume"),
+            "" => self.cx.ids.local_network(self.name, "volume"),
             name => match bad_name(name) {
                 Some(text) => return Err(ApiError::new(400, text).into()),
                 None => name.to_owned(),
             },
         };
-        let now = self.wall(env.kernel.now());
+        let now = self.wall();
         if self.engine.volumes.add(&name, wanted.labels.clone(), wanted.options.clone(), now) {
             self.engine.volumes.set_driver(&name, &wanted.driver);
             self.engine.paths.put_folder(&folder_of(&name), now);
-            let event = self.volume_event("create", &name, env);
-            self.events_happened(vec![event], env);
+            let event = self.volume_event("create", &name);
+            self.events_happened(vec![event]);
         }
         self.volume_inspect(&name)
     }
@@ -177,7 +177,7 @@ impl Host {
         Ok(Response::Volumes(Arc::new(shown.collect())))
     }
 
-    pub(super) fn volume_remove(&mut self, name: &str, force: bool, env: &mut Env) -> Answer {
+    pub(super) fn volume_remove(&mut self, name: &str, force: bool) -> Answer {
         if self.engine.volumes.show(name).is_none() {
             return if force { Ok(Response::Done) } else { Err(no_such(name).into()) };
         }
@@ -187,12 +187,12 @@ impl Host {
             return Err(ApiError::new(409, text).into());
         }
         self.engine.forget_volume(name);
-        let event = self.volume_event("destroy", name, env);
-        self.events_happened(vec![event], env);
+        let event = self.volume_event("destroy", name);
+        self.events_happened(vec![event]);
         Ok(Response::Done)
     }
 
-    pub(super) fn volume_prune(&mut self, filters: &Filters, env: &mut Env) -> Answer {
+    pub(super) fn volume_prune(&mut self, filters: &Filters) -> Answer {
         filters.check(&["all", "label", "label!"])?;
         let all = filters.get("all").iter().any(|value| matches!(value.as_str(), "1" | "true"));
         let none = Labels::new();
@@ -213,8 +213,8 @@ impl Host {
         let mut reclaimed = 0;
         for name in &unused {
             reclaimed += self.engine.forget_volume(name).unwrap_or_default() as i64;
-            let event = self.volume_event("destroy", name, env);
-            self.events_happened(vec![event], env);
+            let event = self.volume_event("destroy", name);
+            self.events_happened(vec![event]);
         }
         Ok(Response::Pruned(Pruned { names: unused, reclaimed }))
     }

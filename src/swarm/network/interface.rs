@@ -1,36 +1,36 @@
-//! A container's places on networks, of whichever kind, as its interfaces are numbered.
+//! A container's network interfaces.
 //!
-//! Source: networking.md §3.3, §6; recording docker-29/01.
+//! Source: networking.md §3.3, §6.
 
 use super::{BRIDGE, GATEWAY_BRIDGE};
-pub use crate::swarm::compat::world::network::interfaces;
+pub use crate::compat::world::network::interfaces;
 use crate::swarm::object::{NetworkKey, Subnet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// A container's place on a network.
+/// A container's interface on a network.
 #[derive(Clone, Debug)]
 pub struct Interface {
-    /// `eth` and this number.
+    /// The N in `ethN`.
     pub number: usize,
     /// The network's name.
     pub network: Arc<str>,
-    /// Of the swarm: which.
+    /// The overlay network, or `None` for a local one.
     pub key: Option<NetworkKey>,
-    /// It carries the routing mesh.
+    /// Whether this is the ingress network.
     pub ingress: bool,
-    /// Address.
+    /// The container's address.
     pub address: Ipv4Addr,
-    /// The network's addresses.
+    /// The network's subnet.
     pub subnet: Subnet,
-    /// The largest packets on it, in bytes.
+    /// The MTU, in bytes.
     pub mtu: u16,
-    /// The way out, if this network has it.
+    /// The default gateway, if this network provides one.
     pub gateway: Option<Ipv4Addr>,
 }
 
 impl Interface {
-    /// Names are known on it: not on the routing mesh's network, and not on the engine's own bridges.
+    /// Whether the embedded DNS server serves this network. It does not serve ingress or the default bridges.
     pub fn has_names(&self) -> bool {
         !self.ingress && !matches!(&*self.network, BRIDGE | GATEWAY_BRIDGE)
     }

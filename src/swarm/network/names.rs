@@ -5,21 +5,21 @@
 use super::view::Known;
 use std::net::Ipv4Addr;
 
-pub use crate::swarm::compat::world::network::{lookup, resolve, reverse, why_unknown};
+pub use crate::compat::world::network::{lookup, resolve, reverse, why_unknown};
 
-/// What a name stands for.
+/// The result of a DNS lookup.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// These addresses, in an order that is drawn.
+    /// The addresses, in random order.
     Addresses(Vec<Ipv4Addr>),
-    /// Whoever knows all names does not know this one.
+    /// `NXDOMAIN`.
     NoSuchName,
-    /// Nobody who could know it can be asked.
+    /// `SERVFAIL`: no server that could know the name is reachable.
     Failed,
 }
 
 impl Known {
-    /// What a name in small letters stands for on this network.
+    /// The addresses of a lowercase name on this network.
     pub fn find(&self, name: &str) -> Vec<Ipv4Addr> {
         let is = |own: &str, wanted: &str| own.eq_ignore_ascii_case(wanted);
         let tasks = name.strip_prefix("tasks.");
@@ -28,7 +28,7 @@ impl Known {
             let named = |wanted| served.service.as_ref().is_some_and(|(_, name)| is(name, wanted));
             let of_service = |wanted| named(wanted) || served.aliases.iter().any(|own| is(own, wanted));
             match served.vip {
-                // It outlives the order to stop, to the end of the last container.
+                // The virtual IP resolves until the last container has exited, even if all are being stopped.
                 Some(vip) if of_service(name) => found.push(vip),
                 None if of_service(name) && !served.disabled => found.push(served.address),
                 _ => {}
@@ -38,7 +38,7 @@ impl Known {
                 found.push(served.address);
             }
         }
-        // Two may claim one address for a moment.
+        // Two containers may briefly have the same address.
         found.sort_unstable();
         found.dedup();
         found

@@ -9,82 +9,82 @@ use crate::net::HostId;
 use crate::swarm::object::{ContainerId, NetworkKey};
 use std::net::Ipv4Addr;
 
-pub use crate::swarm::compat::world::network::{Walk, walk};
+pub use crate::compat::world::network::{Walk, walk};
 pub(crate) use hop::Step;
 pub use hop::{Hop, Trouble};
 
-/// A host's own address of IPv6, `::1`: the only one that anybody asks for, among so many of IPv4.
+/// Stands for `::1`, the only IPv6 address in the model.
 pub const LOOPBACK_V6: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 6);
 
-/// Where a connection begins.
+/// The source of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Place {
-    /// On a machine outside of the cluster, on the hosts' own wire.
+    /// A machine outside the cluster, on the hosts' subnet.
     Outside,
-    /// On a host, outside of containers.
+    /// A host's own network namespace.
     Host(HostId),
-    /// In a container.
+    /// A container.
     Container(Endpoint),
 }
 
-/// What becomes of the first packet of a connection.
+/// The outcome of a connection's first packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// A program takes it.
+    /// A program accepts the connection.
     Taken {
-        /// Whose.
+        /// Its container.
         by: Endpoint,
-        /// On this port of the container; 0 for an echo request.
+        /// The container's port, or 0 for an echo request.
         port: u16,
-        /// For the program it comes from there.
+        /// The source address that the program sees.
         seen: Ipv4Addr,
     },
-    /// A kernel takes it for a program that never looks; nobody answers.
+    /// The kernel completes the handshake, but no program answers.
     Held,
-    /// An echo request is answered by this address' kernel: it says nothing of programs.
+    /// A kernel answers an echo request. This says nothing about programs.
     Echo,
-    /// Nobody listens.
+    /// Nothing listens on the port.
     Refused,
-    /// It is taken, and cut off at once.
+    /// The connection is accepted and reset at once.
     Reset,
-    /// Nobody says anything.
+    /// The packet is dropped.
     Silence,
-    /// Nobody on the same wire has that address.
+    /// No machine on the subnet has the address.
     NoRoute,
-    /// There is no way out.
+    /// The source has no route to the address.
     Unreachable,
 }
 
-/// A wire on the way that carries smaller packets than are sent.
+/// A link on the path whose MTU is too small for the packets sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Narrow {
-    /// No larger ones arrive.
+    /// Size of the largest packet that arrives, in bytes.
     pub fits: u16,
-    /// So large they are sent...
+    /// Size of the largest packet sent, in bytes.
     pub largest: u16,
-    /// ... with so much around them...
+    /// The encapsulation overhead, in bytes.
     pub added: u16,
-    /// ... and so much it carries.
+    /// The link's MTU.
     pub carries: u16,
-    /// Between these two.
+    /// The hosts at the ends of the link.
     pub ends: (HostId, HostId),
 }
 
-/// What a load balancer has decided: it holds for all packets of the connection, as long as the container is known.
+/// An IPVS connection entry: the backend chosen for a connection. It applies as long as the node knows that backend.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// On this node.
+    /// The node whose load balancer made the choice.
     pub host: HostId,
-    /// On this network.
+    /// The load balancer's network.
     pub network: NetworkKey,
-    /// The container.
+    /// The chosen container.
     pub backend: Endpoint,
-    /// The balancer's number among the network's, and the place of the container in its list.
+    /// The index of the load balancer on its network, and of the backend in its list.
     pub(crate) turn: (usize, usize),
 }
 
 impl Endpoint {
-    /// One of a host's containers.
+    /// Identifies a container on a host.
     pub fn new(host: HostId, container: ContainerId) -> Self {
         Self { host, container }
     }

@@ -27,12 +27,12 @@ impl Host {
                 ToAgent::Registered { news, .. } => {
                     self.certificate_news(news, env);
                     let first = std::mem::take(&mut self.restore_pending);
-                    self.node_has_places(first, env);
+                    self.restore_attachments(first, env);
                 }
                 ToAgent::Certificate { news, .. } => self.certificate_news(news, env),
-                ToAgent::Attachments { .. } => self.places_told(false, env),
+                ToAgent::Attachments { .. } => self.attachments_changed(false, env),
                 ToAgent::NotAttached { container, network, error, .. } => {
-                    self.place_refused(*container, network, error, env);
+                    self.attachment_refused(*container, network, error, env);
                 }
                 _ => {}
             }

@@ -7,7 +7,7 @@ use super::{DaemonState, World};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::HostId;
-use crate::swarm::api::distribution::{Build, Operation};
+use crate::swarm::api::distribution::{ApiCall, Build, Operation};
 use crate::swarm::api::{ApiError, Executed, Request, Response};
 use crate::swarm::daemon::EngineAlarm;
 use crate::swarm::daemon::build::{Builder, context};
@@ -39,7 +39,7 @@ impl World {
             }
             _ => return false,
         };
-        let Some(operation) = Operation::of(request) else {
+        let ApiCall::Distribution(operation) = ApiCall::decode(request) else {
             if let Request::ServiceCreate { spec, .. } | Request::ServiceUpdate { spec, .. } = request {
                 self.discover_registry(host, &spec.task_template.container_spec.image);
             } else if let Request::ImagePull(image) = request {
@@ -77,9 +77,10 @@ impl World {
                     self.build_image(id, &build, progress).err().map(|why| format!("ERROR: failed to build: {why}"));
             }
             Operation::Push(image) => failure = self.push_image(id, &image, progress).err(),
-            Operation::Tag(source, target) => host.image_tag(&source, &target, env)?,
+            Operation::Tag(source, target) => host.daemon_do(env, |daemon| daemon.image_tag(&source, &target))?,
             Operation::Commit(container, name, changes) => {
-                progress.output.stdout = host.image_commit(&container, name.as_deref(), &changes, env)?;
+                progress.output.stdout =
+                    host.daemon_do(env, |daemon| daemon.image_commit(&container, name.as_deref(), &changes))?;
             }
             Operation::Login(domain) => {
                 let refused = |why| ApiError::new(500, format!("Get \"https://{domain}/v2/\": {why}"));
@@ -91,9 +92,13 @@ impl World {
                 env.registry.distribution_mut().logins.retain(|(host, to)| *host != id || *to != domain);
             }
             Operation::ForwardCredentials => env.registry.distribution_mut().forwarding.push(client),
-            Operation::PluginInstall(reference, name) => progress.took = host.plugin_install(&reference, &name, env)?,
-            Operation::PluginChange(name, state, force) => host.plugin_change(&name, state, force, env)?,
-            Operation::PluginList => progress.output.stdout = host.plugin_list(),
+            Operation::PluginInstall(reference, name) => {
+                progress.took = host.daemon_do(env, |daemon| daemon.plugin_install(&reference, &name))?
+            }
+            Operation::PluginChange(name, state, force) => {
+                host.daemon_do(env, |daemon| daemon.plugin_change(&name, state, force))?
+            }
+            Operation::PluginList => progress.output.stdout = host.daemon_do(env, |daemon| daemon.plugin_list()),
         }
         if let Some(why) = failure {
             progress.output.stderr += &format!("{why}\n");
@@ -172,12 +177,12 @@ impl World {
             folder if host.engine.paths.has_folder(folder) => context::load(host.engine.paths.written(), folder)?,
             folder => return Err(format!("unable to prepare context: path {folder:?} not found")),
         };
+        let now = host.wall(env.kernel.now());
         let mut fetch = |name: &str| {
-            let (image, took) = host.base_image(name, env)?;
+            let (image, took) = host.daemon_do(env, |daemon| daemon.base_image(name))?;
             progress.took = progress.took.max(took);
             Ok(image)
         };
-        let now = host.wall(env.kernel.now());
         let mut builder =
             Builder { request, context, now, fetch: &mut fetch, steps: Vec::new(), assumptions: Vec::new() };
         let result = builder.run();
@@ -194,7 +199,7 @@ impl World {
         progress.output.stdout = format!("sha256:{}\n", image.id());
         for name in &request.tags {
             *log += &format!("#{last} naming to {} done\n", canonical(name));
-            host.name_image(name, image.clone(), env);
+            host.daemon_do(env, |daemon| daemon.name_image(name, image.clone()));
         }
         if request.tags.is_empty() {
             host.engine.store_untagged(image);

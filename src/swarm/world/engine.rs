@@ -2,7 +2,7 @@
 
 use super::event::Event;
 use super::record::What;
-use super::{DaemonState, Env, Host};
+use super::{Env, Host};
 use crate::swarm::daemon::{Engine, EngineOutbox, Happened, Surroundings};
 
 impl Host {
@@ -13,27 +13,12 @@ impl Host {
         act: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
     ) {
         let mut out = env.engine_outbox.take().unwrap_or_default();
-        self.engine.ahead = self.clock_ahead(env.kernel.now());
-        let mut around = Surroundings {
-            now: env.kernel.now(),
-            seed: env.seed,
-            ids: &mut env.ids,
-            catalogue: &env.catalogue,
-            registry: &env.registry,
-            host: self.id,
-            description: &self.description,
-            node_id: self.disk.node.as_ref().map(|node| node.id).unwrap_or_default(),
-            mesh: self.network.ingress().filter(|_| env.settings.ipvs),
-            disk_full: self.disk.full,
-            daemon: self.daemon == DaemonState::Running,
-            asked: None,
-        };
-        act(&mut self.engine, &mut around, &mut out);
+        self.daemon_do(env, |daemon| daemon.step_engine(&mut out, act));
         self.engine_outputs(out, env);
     }
 
     /// Empties the outbox and keeps it for the next event.
-    fn engine_outputs(&mut self, mut out: Box<EngineOutbox>, env: &mut Env) {
+    pub(super) fn engine_outputs(&mut self, mut out: Box<EngineOutbox>, env: &mut Env) {
         self.engine.assumptions.drain(..).for_each(|message| env.assume(message));
         self.engine.tell_provision(env.kernel.now(), &mut out);
         for (at, alarm) in out.alarms.drain(..) {

@@ -1,5 +1,6 @@
 //! What can happen in a world, and what travels between its hosts. Plain data.
 
+use super::cluster::{CallAlarm, RoleAlarm};
 use crate::engine::{Duration, Time};
 use crate::net::{Boot, HostId};
 use crate::swarm::agent::AgentAlarm;
@@ -7,7 +8,7 @@ use crate::swarm::api::{Answer, Request};
 use crate::swarm::ca::{RenewerAlarm, RootCa};
 pub use crate::swarm::client::ClientId;
 use crate::swarm::component::Alarm;
-use crate::swarm::daemon::{CallAlarm, EngineAlarm, RoleAlarm};
+use crate::swarm::daemon::EngineAlarm;
 use crate::swarm::dispatcher::{ToAgent, ToDispatcher};
 use crate::swarm::network::NetworkAlarm;
 use crate::swarm::network::gossip::plane;

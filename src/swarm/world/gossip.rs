@@ -4,7 +4,7 @@ use super::event::Event;
 use super::{DaemonState, Env, Host, World};
 use crate::engine::{Duration, Time};
 use crate::net::{Datagram, EPHEMERAL, HostId, HostState, Net, Transit};
-use crate::swarm::network::lifecycle::{Publisher, TEAR_DOWN};
+use crate::swarm::daemon::publisher::{Publisher, TEAR_DOWN};
 use crate::swarm::network::{GOSSIP_PORT, NetworkAlarm, Sandbox};
 use crate::swarm::networkdb::gossip::plane::{Around, Event as Gossiped};
 use crate::swarm::networkdb::gossip::{Gossip, Peer, Transport};
@@ -30,6 +30,14 @@ pub(super) struct NetworkPlane {
 impl NetworkPlane {
     pub(super) fn new(settings: &Settings) -> Self {
         Self { packets: settings.gossip.map(|fidelity| Box::new(Packets::new(fidelity))), ..Self::default() }
+    }
+
+    /// The live nodes on a network, according to `observer`.
+    pub(super) fn peers(&self, observer: HostId, network: NetworkKey, now: Time) -> Vec<HostId> {
+        match &self.packets {
+            Some(packets) => packets.peers(observer, network),
+            None => self.spread.peers(observer, network, now),
+        }
     }
 }
 
@@ -96,14 +104,6 @@ impl Around<Record> for Env {
 }
 
 impl Env {
-    /// The live nodes on a network, according to `observer`.
-    pub(in crate::swarm) fn gossip_peers(&self, observer: HostId, network: NetworkKey) -> Vec<HostId> {
-        match &self.gossip.packets {
-            Some(packets) => packets.peers(observer, network),
-            None => self.gossip.spread.peers(observer, network, self.kernel.now()),
-        }
-    }
-
     /// A node has gone Down and will miss key rotations.
     pub(super) fn keys_will_be_missed(&mut self) {
         for at in self.gossip.key_checks.node_down(self.kernel.now(), self.settings.heartbeat_period) {
@@ -145,7 +145,7 @@ impl Host {
     pub(super) fn sandbox(&mut self, container: ContainerId, step: Sandbox, env: &mut Env) {
         if step == Sandbox::Ended {
             env.kernel.schedule_in(TEAR_DOWN, Event::Network(self.id, self.boot, NetworkAlarm::Leave(container)));
-            self.guest_ended(container, env);
+            self.standalone_exited(container, env);
         } else {
             self.publish(env, &|publisher| publisher.container(container, step));
         }

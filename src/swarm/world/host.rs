@@ -1,6 +1,7 @@
 //! One host: its disk, its daemon's process, its containers; and who on it handles which event.
 
 use super::Env;
+use super::cluster::{Call, LogStream, NotStarted, RoleChange};
 use super::disk::Disk;
 use super::event::{Body, ClientId, Event, Packet};
 use super::record::What;
@@ -12,7 +13,7 @@ use crate::swarm::api::{ApiError, Request};
 use crate::swarm::ca::Renewer;
 use crate::swarm::clock::Clock;
 use crate::swarm::controlapi::Setup;
-use crate::swarm::daemon::{Call, Engine, EngineAlarm, EventLog, LogStream, NotStarted, RoleChange};
+use crate::swarm::daemon::{Engine, EngineAlarm, EventLog};
 use crate::swarm::logbroker::Subscriber;
 use crate::swarm::manager::{Broken, ElectionDraws, Manager, ReplyTo};
 use crate::swarm::network::NetworkAlarm;
@@ -398,8 +399,8 @@ impl Host {
     /// Containers, health checks, networks and gossip are not affected (moby `daemon/cluster/noderunner.go`).
     pub(in crate::swarm) fn stop_swarm_node(&mut self, error: &ApiError, env: &mut Env) {
         self.boot = env.next_boot(self.id);
-        for (client, number) in self.take_swarm_clients() {
-            env.answer(client, number, Err(error.clone().into()));
+        for request_id in self.take_swarm_clients() {
+            env.reply(request_id, Err(error.clone().into()));
         }
         self.drop_swarm_node();
     }

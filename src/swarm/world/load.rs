@@ -1,7 +1,7 @@
-//! Many clients that keep coming at a steady rate, whatever the answers: how many are served, how fast, by whom, and when not.
+//! Sends the requests of a `load` at a fixed rate, regardless of the responses.
 //!
-//! A request that goes well is one event: its way is looked up when it comes, and the time of its answer is counted at once.
-//! Only what has to be tried again, or asks others, is followed further.
+//! A successful request costs one event: its path and latency are computed when it is sent. Only a request that needs a
+//! retransmission or calls other services enters the request table.
 //!
 //! Source: docs/architecture.md §4 (`load`).
 
@@ -9,7 +9,7 @@ use super::event::{ClientId, Event};
 use super::requests::{arrives, plain_page, work};
 use super::{Asker, Told, World};
 use crate::engine::{Duration, Time};
-use crate::swarm::daemon::engine::visits::{Asked, KEPT, Visit};
+use crate::swarm::daemon::engine::access_log::{Asked, KEPT, Visit};
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::path::Fate;
 use crate::swarm::requests::load::balancer::{CHECK_INTERVAL, Probe};
@@ -19,7 +19,7 @@ use std::sync::Arc;
 pub use crate::swarm::requests::load::{Clients, Gap, Load, RequestStats};
 
 impl World {
-    /// Clients come, one after another; `asker` is told when the last one has gone.
+    /// Starts a load and returns its number. `asker` is woken when its last request has ended.
     pub fn load(&mut self, clients: Clients, asker: ClientId) -> u32 {
         self.start_load(clients, &[], None, asker)
     }
@@ -85,7 +85,7 @@ impl World {
         }
         let connection = Connection::new(from, to, now, Some(patience));
         let draws = self.env.seed.key("load", &(number, came));
-        // The last one is followed all the way, so that one of them can be explained.
+        // The last request is always traced, so that `why` has one to explain.
         let last = came == count;
         let sent = self.send(&connection, draws, 0, last);
         if let Fate::Taken { by, seen, .. } = sent.fate
@@ -110,7 +110,7 @@ impl World {
         self.ask_on(connection, sent, Asker::Load(number));
     }
 
-    /// A client that had to wait goes.
+    /// Records the outcome of a request that went through the request table.
     pub(super) fn load_told(&mut self, number: u32, request: u64, begun: Time, outcome: Outcome, took: Duration) {
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
         match &outcome {

@@ -1,5 +1,6 @@
 //! Routes between a host and its manager: events go in, and the manager's outputs are carried out.
 
+use super::cluster::pending_recovery;
 use super::event::{Body, ControlRequest, Event, JoinRequest};
 use super::record::What;
 use super::{Disk, Env, Host};
@@ -9,7 +10,7 @@ use crate::raft::{Message, Term};
 use crate::swarm::api::Request;
 use crate::swarm::ca::{Certificate, RenewCall};
 use crate::swarm::component::Alarm;
-use crate::swarm::daemon::{events, pending_recovery};
+use crate::swarm::daemon::events;
 use crate::swarm::dispatcher::{Route, ToDispatcher};
 use crate::swarm::logbroker::Subscriber;
 use crate::swarm::manager::context::{Audit, Context, Output, Storage, Trace};

@@ -1,10 +1,9 @@
-//! Requests between programs: from the first packet to the page, or to the reason why there is none.
+//! Advances the requests in the request table, from the first packet to the response or the failure.
 //!
-//! A request is followed as a flow, not packet by packet: the way of its first packet is looked up (and again for each
-//! repetition), what it costs to travel there and back is drawn from the links, and the page comes when the program has made
-//! it; one that asks others first does so from its own container.
+//! A request is modelled as a flow. The path of its first packet is computed for each transmission, and its round-trip
+//! time is drawn from the links. A server that depends on other services sends its own requests before it responds.
 //!
-//! Source: networking.md §5.3, §7; recordings dataplane/01 and 06.
+//! Source: networking.md §5.3, §7.
 
 mod datagram;
 mod exec;
@@ -17,7 +16,7 @@ use super::{Told, World};
 use crate::engine::{Duration, Key, Time};
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::engine::visits::{Served, Visit, itself, served, writes_visits};
+use crate::swarm::daemon::engine::access_log::{Served, Visit, itself, served, writes_visits};
 use crate::swarm::daemon::image::ImageBehaviour;
 use crate::swarm::network::connection::{Connection, Next, Outcome, Page, Patience};
 use crate::swarm::network::names::Answer;
@@ -30,31 +29,31 @@ pub(crate) use exec::step_process;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// So long a segment that nobody acknowledges is sent again in all (Linux's `tcp_retries2`).
+/// How long an unacknowledged segment is retransmitted (Linux's `tcp_retries2`).
 const RESENT: Duration = Duration::from_secs(924);
-/// What stands before a page in its first packet, in bytes.
+/// The size of the headers in a response's first packet, in bytes.
 const HEADERS: i64 = 200;
-/// Programs ask others one in another so deep at most.
+/// Maximum depth of nested requests between services.
 const DEPTH: u32 = 8;
 
-/// Whether a page comes through a wire that not all packets pass: what is too large vanishes without a word.
+/// Whether an image's response fits the path's MTU. One that does not is dropped silently.
 pub(super) fn arrives(image: &ImageBehaviour, narrow: Option<Narrow>) -> bool {
     narrow.is_none_or(|narrow| image.page + HEADERS <= i64::from(narrow.fits))
 }
 
-/// The page of one that asks nobody else.
+/// The response of a server that has no dependencies.
 pub(super) fn plain_page(container: &Container) -> String {
     Page::of(&itself(container))
 }
 
-/// How long a program needs for its page: a fifth more or less, as machines are.
+/// A server's processing time, which varies by 20 % either way.
 pub(super) fn work(image: &ImageBehaviour, draws: Key) -> Duration {
     let base = image.answers_after.as_nanos().unsigned_abs();
     Duration::from_nanos((base - base / 5 + draws.below(u64::MAX, base * 2 / 5)) as i64)
 }
 
 impl World {
-    /// Asks for a page; whoever asks is told how it went.
+    /// Starts a request and returns its number. `asker` gets the outcome.
     pub fn ask(&mut self, from: Place, to: (Ipv4Addr, u16), patience: impl Into<Patience>, asker: Asker) -> u64 {
         let connection = Connection::new(from, to, self.now(), patience);
         let number = self.env.asking.number();
@@ -64,10 +63,10 @@ impl World {
         number
     }
 
-    /// A request whose first packet was sent just now goes on like any other.
+    /// Adds a request to the table whose first packet has already been sent.
     pub(super) fn ask_on(&mut self, connection: Connection, mut sent: Sent, asker: Asker) {
         if sent.hops.is_empty() {
-            // Nobody wanted to know its way before it went wrong.
+            // The hops were not recorded while the request was expected to succeed.
             let (_, way) = follow(&self.hosts, &self.env, connection.from, connection.to, sent.entry, true);
             sent.hops = way.steps.unwrap_or_default();
         }
@@ -83,7 +82,7 @@ impl World {
         self.sent(number, connection, sent, self.env.kernel.now());
     }
 
-    /// A name was asked for that stands for nothing: it can be explained like a request. Gives its number.
+    /// Records a failed lookup as a request, so that `why` can explain it. Returns its number.
     pub fn nameless(&mut self, from: Place, name: &str, for_another: bool) -> u64 {
         let (place, why) = dns::lookup_failure(&self.hosts, &self.env, from, name);
         let step = Step::new(place, why);
@@ -104,7 +103,7 @@ impl World {
         number
     }
 
-    /// The same for those that somebody's program was told of.
+    /// Records the failed lookups among a program's journal entries.
     pub fn names_failed<'a>(&mut self, from: Place, heard: impl IntoIterator<Item = &'a Heard>) {
         for heard in heard {
             if let Heard::Name(name, Answer::NoSuchName | Answer::Failed) = heard {
@@ -113,12 +112,12 @@ impl World {
         }
     }
 
-    /// The chance of a request: that of its ends and its moment, so that one more moves none of the others.
+    /// A request's randomness depends only on its endpoints and start time, so one more request changes no other.
     fn draws(&self, connection: &Connection) -> Key {
         self.env.seed.key("request", &(connection.from, connection.to, connection.begun.nanos()))
     }
 
-    /// A request comes to its next stage.
+    /// Handles a request's timer.
     pub(super) fn asking_goes_on(&mut self, number: u64) {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let now = self.env.kernel.now();
@@ -136,7 +135,7 @@ impl World {
         }
     }
 
-    /// It waits for something until a moment, or until its client's patience ends.
+    /// Enters `stage` until the given time, or until the client times out.
     fn waits(&mut self, number: u64, until: Time, stage: Stage) {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let (until, stage) = match open.connection.limit {
@@ -147,7 +146,7 @@ impl World {
         self.env.kernel.schedule(until, Event::Asking(number));
     }
 
-    /// What becomes of a first packet that is sent now; the `tries`-th of a request whose chance is `draws`.
+    /// Sends transmission number `tries` of a first packet, and commits the load balancer's choice.
     pub(super) fn send(&mut self, connection: &Connection, draws: Key, tries: u64, explain: bool) -> Sent {
         let Connection { from, to, entry, .. } = *connection;
         let sent = packet_sent(&self.hosts, &self.env, (from, to), entry, (draws, tries), explain);
@@ -158,7 +157,7 @@ impl World {
         sent
     }
 
-    /// The first packet is sent, or sent again.
+    /// Sends or retransmits the first packet.
     fn send_first(&mut self, number: u64) {
         let now = self.env.kernel.now();
         let Some(open) = self.env.asking.open.get(&number) else { return };
@@ -168,11 +167,11 @@ impl World {
         self.sent(number, connection, sent, now);
     }
 
-    /// What has become of a first packet decides how the request goes on.
+    /// Continues a request according to the outcome of its first packet.
     fn sent(&mut self, number: u64, mut connection: Connection, sent: Sent, now: Time) {
         let Sent { fate, entry, narrow, travel, data, hops, .. } = sent;
         (connection.entry, connection.narrow) = (entry, narrow);
-        // While an address is asked for on the wire, nothing is sent again.
+        // Nothing is retransmitted while an ARP query is pending.
         if !connection.only_waits(fate) {
             connection.record_attempt(now, hops);
         }
@@ -188,7 +187,7 @@ impl World {
                 self.env.kernel.schedule(at, Event::Asking(number));
             }
             Next::Taken { by, seen } => match limit {
-                // Its client goes before it is connected.
+                // The client times out during the handshake.
                 Some(limit) if limit <= now + travel => {
                     open.stage = Stage::Done(Outcome::TimedOut);
                     self.env.kernel.schedule(limit, Event::Asking(number));
@@ -199,7 +198,7 @@ impl World {
                 }
             },
             Next::Over(at, outcome) => {
-                // Who refuses is as far away as who takes.
+                // A refusal takes a round trip, like a handshake.
                 let near = matches!(outcome, Outcome::Refused | Outcome::Reset);
                 let at = if near { now + travel } else { at };
                 open.stage = Stage::Done(outcome);
@@ -208,7 +207,7 @@ impl World {
         }
     }
 
-    /// It has reached the program, which asks others first if that is its way.
+    /// The request has reached the server, which first calls its dependencies if it has any.
     fn arrives(&mut self, number: u64, by: Endpoint, seen: Ipv4Addr, back: Duration) {
         let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
         let Some(container) = container.filter(|container| container.runs()) else {
@@ -225,7 +224,7 @@ impl World {
         self.asks_next(number);
     }
 
-    /// How many programs have asked one another for it.
+    /// The nesting depth of a request.
     fn depth(&self, number: u64) -> u32 {
         match self.env.asking.open.get(&number).map(|open| open.asker) {
             Some(Asker::Program(_, depth)) => depth,
@@ -233,7 +232,7 @@ impl World {
         }
     }
 
-    /// The program asks the next of those that it asks, or answers when it has asked all.
+    /// Calls the server's next dependency, or responds if there is none left.
     fn asks_next(&mut self, number: u64) {
         let Some(open) = self.env.asking.open.get(&number) else { return };
         let Stage::Working { by, seen, back, heard } = &open.stage else { return };
@@ -252,7 +251,7 @@ impl World {
         match dns::resolve(host, container, name, draws, &self.env) {
             Answer::Addresses(found) => {
                 let asker = Asker::Program(number, self.depth(number) + 1);
-                // It is under way before it is known by its number.
+                // `ask` may finish the request before it returns the number.
                 let part = self.env.asking.next + 1;
                 self.notes_part(number, &url, part);
                 self.ask(from, (found[0], port), None, asker);
@@ -271,7 +270,7 @@ impl World {
         }
     }
 
-    /// Whom a program has asked has answered, or not.
+    /// A call to a dependency has ended.
     fn part_ends(&mut self, number: u64, outcome: Outcome) {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let Stage::Working { by, back, heard, .. } = &mut open.stage else { return };
@@ -286,7 +285,7 @@ impl World {
         self.asks_next(number);
     }
 
-    /// The program makes its page, of what others have told it.
+    /// Builds the response from the results of the server's dependencies.
     fn answers(&mut self, number: u64, by: Endpoint, seen: Ipv4Addr, back: Duration, heard: &[Outcome]) {
         let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
         let Some(container) = container.filter(|container| container.runs()) else {
@@ -308,7 +307,7 @@ impl World {
                 mtu = carries
             );
             open.connection.record_step(Step::new(t!(why_hop_response, task = whose), what));
-            // It is sent again and again, until the server's kernel gives up.
+            // The server retransmits until its kernel gives up.
             return self.waits(number, self.now() + RESENT, Stage::Done(Outcome::NoAnswer));
         }
         let mut text = itself(container);
@@ -350,7 +349,7 @@ impl World {
         }
     }
 
-    /// A server has answered somebody: some write that down.
+    /// Adds a request to the server's access log, if it keeps one.
     pub(super) fn visited(&mut self, by: Endpoint, visit: Visit) {
         let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
         if container.is_some_and(writes_visits) {
@@ -359,7 +358,7 @@ impl World {
         }
     }
 
-    /// Whoever has asked is told.
+    /// Removes a request from the table and delivers its outcome.
     fn ends(&mut self, number: u64, outcome: Outcome) {
         let Some(open) = self.env.asking.open.remove(&number) else { return };
         let (begun, now) = (open.connection.begun, self.now());

@@ -1,15 +1,11 @@
 //! Layering inside `swarm`: a module uses only those before it. Follows docs/architecture.md §2.
 
 use super::{Source, hold, rooms_named, sources};
-use std::collections::BTreeSet;
 
 /// The modules of `swarm`, lowest first.
 const ORDER: &str = "api client clock filesystem object store component ca allocator scheduler orchestrator rebalancer \
                      invariants dispatcher agent networkdb settings rpc controlapi logbroker manager network requests \
                      daemon world control";
-
-/// Released signatures in `daemon` and `network` take a `Host`, an `Env` or a `Container`.
-const UPWARD: [(&str, &str); 2] = [("daemon", "world"), ("network", "daemon")];
 
 /// The modules of `swarm` that a file in it names, by absolute or relative paths.
 fn modules_used(source: &Source) -> Vec<String> {
@@ -22,7 +18,7 @@ fn modules_used(source: &Source) -> Vec<String> {
 #[test]
 fn modules_of_swarm_depend_downward() {
     let order: Vec<&str> = ORDER.split_whitespace().collect();
-    let (mut faults, mut unused) = (Vec::new(), BTreeSet::from(UPWARD));
+    let mut faults = Vec::new();
     for source in sources().iter().filter(|source| source.path.starts_with("swarm/") && !source.is_test()) {
         let module = source.path.split(['/', '.']).nth(1);
         let Some(level) = order.iter().position(|known| Some(*known) == module) else {
@@ -31,13 +27,9 @@ fn modules_of_swarm_depend_downward() {
         };
         let used = modules_used(source);
         for &higher in order[level + 1..].iter().filter(|higher| used.iter().any(|used| used == *higher)) {
-            unused.remove(&(order[level], higher));
-            if !UPWARD.contains(&(order[level], higher)) {
-                faults.push(format!("src/{}: uses {higher}", source.path));
-            }
+            faults.push(format!("src/{}: uses {higher}", source.path));
         }
     }
-    faults.extend(unused.iter().map(|(from, to)| format!("{from} no longer uses {to}: remove the exception")));
     hold("modules of swarm depend downward", faults);
 }
 

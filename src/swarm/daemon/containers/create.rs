@@ -1,52 +1,53 @@
-//! `docker create` and what belongs to it: names, networks, mounts; then waiting, looking on, commands inside, `top`, `prune`.
+//! The container endpoints for create, wait, attach, exec, top and prune, and for connecting to networks.
 //!
-//! Source: cli.md §5.8, networking.md §1.8; recordings docker-29/03 and 05; moby `daemon/create.go`, `daemon/names.go`.
+//! Source: cli.md §5.8, networking.md §1.8; moby `daemon/create.go`, `daemon/names.go`.
 
 use crate::engine::Duration;
 use crate::swarm::api::{
     Answer, ApiError, ContainerCreate, EndpointRequest, ExecRequest, Filters, MountRequest, Pruned, Request, Response,
     Top,
 };
+use crate::swarm::client::RequestId;
 use crate::swarm::daemon::engine::mounting::anonymous_volumes;
 use crate::swarm::daemon::engine::{Container, ContainerState, Own, Owner};
 use crate::swarm::daemon::exec::programs::Found;
 use crate::swarm::daemon::program::Program;
-use crate::swarm::daemon::{exec, limits, mounts, volumes};
+use crate::swarm::daemon::{AttachCall, Daemon, Output, exec, limits, mounts, volumes};
 use crate::swarm::object::{ContainerId, Id};
-use crate::swarm::world::event::ClientId;
-use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
-/// Words for names that the engine makes up.
+/// The adjectives of generated names.
 const LEFT: [&str; 20] = [
     "amazing", "bold", "brave", "busy", "clever", "cool", "eager", "elegant", "epic", "fervent", "gallant", "happy",
     "keen", "loving", "modest", "nifty", "quirky", "serene", "sharp", "zen",
 ];
-/// People of science and engineering who have lived.
+/// The surnames of generated names.
 const RIGHT: [&str; 20] = [
     "bohr", "curie", "darwin", "dijkstra", "einstein", "euler", "fermat", "franklin", "galileo", "gauss", "hopper",
     "johnson", "kepler", "lamport", "lovelace", "meitner", "newton", "noether", "shannon", "turing",
 ];
 
-/// What stands before the reasons why a container cannot be on a network so.
+/// The prefix of errors in an endpoint's settings.
 const INVALID_ENDPOINT: &str = "invalid endpoint settings:\n";
 
-fn name_is_good(name: &str) -> bool {
+pub(super) fn check_name(name: &str) -> Result<(), ApiError> {
     let first = |c: char| c.is_ascii_alphanumeric();
     let rest = |c: char| c.is_ascii_alphanumeric() || "_.-".contains(c);
-    name.len() >= 2 && name.starts_with(first) && name.chars().all(rest)
+    let valid = name.len() >= 2 && name.starts_with(first) && name.chars().all(rest);
+    let text = || format!("Invalid container name ({name}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed");
+    if valid { Ok(()) } else { Err(ApiError::new(400, text())) }
 }
 
-impl Host {
-    /// A name that nobody has: the one wanted, or one made up.
-    fn container_name(&self, wanted: &str, id: ContainerId, env: &Env) -> Result<Arc<str>, ApiError> {
+impl Daemon<'_> {
+    /// Validates the requested name, or generates an unused one.
+    fn container_name(&self, wanted: &str, id: ContainerId) -> Result<Arc<str>, ApiError> {
         let holder = |name: &str| {
             let made = self.engine.containers.values().find(|container| &*container.name == name);
             made.map(|container| container.id).or_else(|| self.engine.is_name_promised(name))
         };
         let name = wanted.trim_start_matches('/');
         if name.is_empty() {
-            let key = env.seed.key("container.name", &id.0);
+            let key = self.cx.seed.key("container.name", &id.0);
             let pick = |from: &[&'static str], number: u64| {
                 from[usize::try_from(key.below(number, from.len() as u64)).unwrap_or(0)]
             };
@@ -58,10 +59,7 @@ impl Host {
             }
             return Ok(id.text()[..12].into());
         }
-        if !name_is_good(name) {
-            let text = format!("Invalid container name ({name}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed");
-            return Err(ApiError::new(400, text));
-        }
+        check_name(name)?;
         match holder(name) {
             None => Ok(name.into()),
             Some(other) => Err(ApiError::new(
@@ -74,13 +72,11 @@ impl Host {
         }
     }
 
-    /// Makes a container; the client has its answer when it is made.
-    pub(in crate::swarm::daemon) fn container_create(
+    /// Creates a container. The answer follows when it exists.
+    pub fn container_create(
         &mut self,
         order: &ContainerCreate,
-        client: ClientId,
-        number: u64,
-        env: &mut Env,
+        RequestId { client, number }: RequestId,
     ) -> Result<(), ApiError> {
         for endpoint in &order.endpoints {
             let network = match endpoint.network.as_str() {
@@ -97,7 +93,7 @@ impl Host {
             ApiError::new(404, format!("No such image: {}", crate::swarm::daemon::images::with_tag(image)))
         })?;
         let refused = limits::of_container(&order.spec, &self.engine.paths)
-            .or_else(|| limits::beyond(&order.limits, &self.description))
+            .or_else(|| limits::beyond(&order.limits, self.description))
             .or_else(|| limits::of_host(&order.host, order.limits.memory_bytes));
         if let Some(text) = refused {
             return Err(ApiError::new(400, text));
@@ -117,7 +113,7 @@ impl Host {
             if !mount.makes_source {
                 return Err(ApiError::new(400, mounts::no_source(&mount.source)));
             }
-            let now = self.wall(env.kernel.now());
+            let now = self.wall();
             self.engine.paths.put_folder(&mount.source, now);
         }
         if let Some(other) = order.network.strip_prefix("container:") {
@@ -130,9 +126,9 @@ impl Host {
                 "swarmlab: the network of another container is not modelled yet as a network mode (--network container:NAME)",
             ));
         }
-        let id = env.ids.own_container(&self.name, &order.name);
-        let name = self.container_name(&order.name, id, env)?;
-        let (behaviour, contents) = self.engine.resolve_image(&reference, &env.catalogue);
+        let id = self.cx.ids.own_container(self.name, &order.name);
+        let name = self.container_name(&order.name, id)?;
+        let (behaviour, contents) = self.engine.resolve_image(&reference, self.cx.catalogue);
         let program = Program::server(&behaviour, &contents, &order.spec);
         let words: Vec<String> = order.spec.command.iter().chain(&order.spec.args).cloned().collect();
         if let Some(text) = exec::not_modelled(&words)
@@ -172,7 +168,7 @@ impl Host {
             .enumerate()
             .map(|(place, mut mount)| {
                 if mount.kind == "volume" && mount.source.is_empty() {
-                    mount.source = volumes::unnamed(env.seed, id, place);
+                    mount.source = volumes::unnamed(self.cx.seed, id, place);
                 }
                 mount
             })
@@ -201,57 +197,46 @@ impl Host {
         let mut container = Container::new(id, name, image, behaviour, program, owner, Id::default());
         container.contents = contents;
         container.mounts = mounts.into();
-        self.engine_do(env, |engine, around, out| engine.make_for(client, number, container, around, out));
+        self.engine_do(|engine, around, out| engine.make_for(client, number, container, around, out));
         Ok(())
     }
 
-    pub(in crate::swarm::daemon) fn container_wait(
+    pub fn container_wait(
         &mut self,
         name: &str,
         removed: bool,
-        (client, number): (ClientId, u64),
-        env: &mut Env,
+        RequestId { client, number }: RequestId,
     ) -> Result<(), ApiError> {
         let id = self.find_container(name)?.id;
-        self.engine_do(env, |engine, _, out| engine.wait_for(id, client, number, removed, out));
+        self.engine_do(|engine, _, out| engine.wait_for(id, client, number, removed, out));
         Ok(())
     }
 
-    pub(in crate::swarm::daemon) fn container_attach(
+    pub fn container_attach(
         &mut self,
         name: &str,
         seen: u64,
         start: bool,
-        (client, number): (ClientId, u64),
-        env: &mut Env,
+        request_id: RequestId,
     ) -> Result<(), ApiError> {
         let id = self.find_container(name)?.id;
         if start
-            && self.waits_for_places(
-                id,
-                Request::ContainerAttach { id: name.into(), seen, start },
-                (client, number),
-                env,
-            )?
+            && self.waits_for_attachments(id, Request::ContainerAttach { id: name.into(), seen, start }, request_id)
         {
             return Ok(());
         }
-        self.engine_do(env, |engine, around, out| engine.attach_for(id, client, number, seen, start, around, out));
+        let RequestId { client, number } = request_id;
+        self.engine_do(|engine, around, out| engine.attach_for(id, client, number, seen, start, around, out));
         Ok(())
     }
 
-    pub(in crate::swarm::daemon) fn container_exec(
-        &mut self,
-        request: &ExecRequest,
-        client: (ClientId, u64),
-        env: &mut Env,
-    ) -> Result<(), ApiError> {
+    pub fn container_exec(&mut self, request: &ExecRequest, request_id: RequestId) -> Result<(), ApiError> {
         let container = self.find_container(&request.id)?;
         let id = container.id;
         // This is how `docker run -i` supplies the input of a container before it starts.
         if request.main && request.command.is_empty() && container.state == ContainerState::Created {
             self.engine.containers.entry(id).and_modify(|own| own.runtime.input = Some(request.stdin.as_str().into()));
-            env.answer(client.0, client.1, Ok(Response::Executed(Arc::default())));
+            self.reply(request_id, Ok(Response::Executed(Arc::default())));
             return Ok(());
         }
         if container.paused.is_some() {
@@ -262,11 +247,14 @@ impl Host {
             return Err(ApiError::new(409, format!("container {} is not running", id.text())));
         }
         let request = request.clone();
-        self.engine_do(env, |engine, around, out| engine.exec_for(id, request, client, around, out));
+        self.engine_do(|engine, around, out| engine.exec_for(id, request, request_id.into(), around, out));
         Ok(())
     }
 
-    pub(in crate::swarm::daemon) fn container_top(&self, name: &str) -> Answer {
+    pub fn container_top(&self, name: &str, options: &[String]) -> Answer {
+        if !options.is_empty() && options != ["-ef"] {
+            return Err(ApiError::new(501, "swarmlab: docker top with options of ps is not modelled yet").into());
+        }
         let container = self.find_container(name)?;
         if !container.runs() {
             return Err(ApiError::new(409, format!("container {} is not running", container.id.text())).into());
@@ -279,35 +267,24 @@ impl Host {
         Ok(Response::Top(Arc::new(Top { titles, processes: vec![row.into_iter().chain(rest).collect()] })))
     }
 
-    pub(in crate::swarm::daemon) fn container_prune(&mut self, filters: &Filters, env: &mut Env) -> Answer {
-        let known = ["label", "label!", "until"];
-        if let Some(key) = filters.0.keys().find(|key| !known.contains(&key.as_str())) {
-            return Err(ApiError::new(400, format!("invalid filter '{key}'")).into());
-        }
-        let has = |container: &Container, wanted: &String| match wanted.split_once('=') {
-            Some((key, value)) => container.labels().get(key).is_some_and(|own| own == value),
-            None => container.labels().contains_key(wanted),
-        };
+    pub fn container_prune(&mut self, filters: &Filters) -> Answer {
+        filters.check(&["label", "label!", "until"])?;
         let ended = self.engine.containers.values().filter(|container| {
             matches!(container.state, ContainerState::Created | ContainerState::Exited { .. })
                 && !container.is_restarting()
-                && filters.get("label").iter().all(|wanted| has(container, wanted))
-                && !filters.get("label!").iter().any(|wanted| has(container, wanted))
+                && filters.selects_for_pruning(container.labels())
         });
         let gone: Vec<ContainerId> = ended.map(|container| container.id).collect();
-        for id in &gone {
-            self.engine_do(env, |engine, around, out| engine.remove(*id, false, around, out));
-        }
+        self.outputs.extend(gone.iter().copied().map(Output::Remove));
         Ok(Response::Pruned(Pruned { names: gone.into_iter().map(ContainerId::text).collect(), reclaimed: 0 }))
     }
 
     /// `docker network connect`
-    pub(in crate::swarm::daemon) fn network_connect(
+    pub fn network_connect(
         &mut self,
         name: &str,
         endpoint: &EndpointRequest,
-        client: (ClientId, u64),
-        env: &mut Env,
+        request_id: RequestId,
     ) -> Result<(), ApiError> {
         let network = self.engine.bridges.name_of(&endpoint.network);
         let container = self.find_container(name)?;
@@ -341,25 +318,28 @@ impl Host {
             return Err(ApiError::new(400, refused));
         }
         if on_it && !runs {
-            // It has been written down already.
-            env.answer(client.0, client.1, Ok(Response::Done));
+            // The endpoint is already configured.
+            self.reply(request_id, Ok(Response::Done));
             return Ok(());
         }
         let endpoint = EndpointRequest { network, ..endpoint.clone() };
         let there = self.engine.bridges.knows(&endpoint.network)
             || self.engine.provision.guest_on(id, &endpoint.network).is_some();
-        // One that does not run gets its places when it starts.
+        // A stopped container gets its addresses when it starts.
         if runs && !there {
             let request = Request::NetworkConnect { container: name.into(), endpoint: endpoint.clone() };
-            return self.ask_for_place(id, &endpoint, request, client, env);
+            let call =
+                AttachCall { container: id, endpoints: vec![endpoint], request: Arc::new(request), starts: false };
+            self.outputs.push(Output::Attach(request_id, call));
+            return Ok(());
         }
         let mut result = Ok(());
-        self.engine_do(env, |engine, around, out| result = engine.connect(id, &endpoint, around, out));
-        result.map(|()| env.answer(client.0, client.1, Ok(Response::Done)))
+        self.engine_do(|engine, around, out| result = engine.connect(id, &endpoint, around, out));
+        result.map(|()| self.reply(request_id, Ok(Response::Done)))
     }
 
     /// `docker network disconnect`
-    pub(in crate::swarm::daemon) fn network_disconnect(&mut self, network: &str, name: &str, env: &mut Env) -> Answer {
+    pub fn network_disconnect(&mut self, network: &str, name: &str) -> Answer {
         let local = self.engine.bridges.name_of(network);
         let of_swarm = self.engine.provision.instances().find(|instance| instance.network.is_called(&local));
         let of_swarm = of_swarm.map(|instance| instance.network.key);
@@ -374,11 +354,9 @@ impl Host {
             return Err(ApiError::new(400, text).into());
         }
         let mut was = false;
-        self.engine_do(env, |engine, around, out| was = engine.disconnect(id, &local, around, out));
+        self.engine_do(|engine, around, out| was = engine.disconnect(id, &local, around, out));
         if was {
-            if of_swarm.is_some() {
-                self.give_place_back(id, of_swarm, env);
-            }
+            self.outputs.extend(of_swarm.map(|network| Output::Detach(id, network)));
             return Ok(Response::Done);
         }
         Err(ApiError::new(403, format!("container {} is not connected to network {local}", id.text())).into())

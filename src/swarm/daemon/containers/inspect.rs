@@ -1,4 +1,4 @@
-//! `docker inspect` of a container, as far as a lab reads it (cli.md §5.8).
+//! `docker inspect` of a container (cli.md §5.8).
 
 use super::labels;
 use crate::engine::Time;
@@ -7,19 +7,19 @@ use crate::swarm::api::{
     HealthcheckResult, HostOptions, HostPort, HostRestartPolicy, Labels, LogConfig, MountPoint, MountRequest,
     NetworkSettings, PortRequest, Response, time::rfc3339,
 };
+use crate::swarm::daemon::Daemon;
 use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE};
-use crate::swarm::daemon::engine::plug::bound_ports;
+use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::daemon::engine::{Container, ContainerState};
 use crate::swarm::daemon::health::{Health, ProbeResult};
 use crate::swarm::daemon::networks::{bridge_mac, endpoint_id, mac, sandbox_id};
-use crate::swarm::world::{Env, Host};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The driver of an engine that was told of none.
+/// The default log driver.
 const USUAL_DRIVER: &str = "json-file";
 
-/// What a container was granted by its host.
+/// The `HostConfig` section.
 fn host_config(container: &Container) -> ContainerHostConfig {
     let (spec, limits, own) = (container.spec(), container.limits(), container.own());
     let logs = container.task().and_then(|task| task.log_driver.as_ref());
@@ -96,7 +96,7 @@ fn host_config(container: &Container) -> ContainerHostConfig {
     }
 }
 
-/// What it asks of its host beside: a task as far as its service can.
+/// The remaining host options. A task has only those that a service can set.
 fn options(container: &Container) -> HostOptions {
     if let Some(own) = container.own() {
         return own.order.host.clone();
@@ -113,7 +113,7 @@ fn options(container: &Container) -> HostOptions {
     }
 }
 
-/// The ports as they were asked for: one that the host is to choose has no number there.
+/// The requested port bindings. A port that the host chooses has no number here.
 fn bindings(ports: &[PortRequest]) -> BTreeMap<String, Vec<HostPort>> {
     let mut bindings: BTreeMap<String, Vec<HostPort>> = BTreeMap::new();
     for port in ports {
@@ -124,7 +124,7 @@ fn bindings(ports: &[PortRequest]) -> BTreeMap<String, Vec<HostPort>> {
     bindings
 }
 
-/// The configuration of a container: what was asked for, and the image's where nothing was.
+/// A container's effective configuration: its own values, with the image's as defaults.
 struct MadeFrom {
     entrypoint: Vec<String>,
     command: Vec<String>,
@@ -138,7 +138,7 @@ impl MadeFrom {
         let spec = container.spec();
         let image = &container.contents;
         let (entrypoint, command) = image.made_from(&container.behaviour);
-        // An entrypoint that is given takes the image's arguments away, too.
+        // Overriding the entrypoint also clears the image's command.
         let (entrypoint, command) = match (spec.command.is_empty(), spec.args.is_empty()) {
             (true, true) => (entrypoint, command),
             (true, false) => (entrypoint, spec.args.clone()),
@@ -160,12 +160,12 @@ impl MadeFrom {
     }
 }
 
-impl Host {
-    pub(in crate::swarm::daemon) fn container_inspect(&self, name: &str, env: &Env) -> Answer {
+impl Daemon<'_> {
+    pub fn container_inspect(&self, name: &str) -> Answer {
         let container = self.find_container(name)?;
         let spec = container.spec();
         let own = container.own();
-        let health = container.health_now(env.kernel.now());
+        let health = container.health_now(self.cx.now);
         let id = container.id.text();
         let words = &container.program.words;
         let made = MadeFrom::of(container);
@@ -214,15 +214,15 @@ impl Host {
                 labels: labels(container),
                 stop_signal: made.stop_signal,
             },
-            network_settings: self.network_settings(container, env),
+            network_settings: self.network_settings(container),
             id,
         })))
     }
 
-    /// A container's ports, and its places on networks.
-    fn network_settings(&self, container: &Container, env: &Env) -> NetworkSettings {
+    /// The `NetworkSettings` section.
+    fn network_settings(&self, container: &Container) -> NetworkSettings {
         let runs = container.runs();
-        let sandbox_id = if runs { sandbox_id(env.seed, container.id) } else { String::new() };
+        let sandbox_id = if runs { sandbox_id(self.cx.seed, container.id) } else { String::new() };
         let mut ports: BTreeMap<String, Option<Vec<HostPort>>> = BTreeMap::new();
         if runs {
             ports.extend(container.exposed().iter().map(|port| (format!("{port}/tcp"), None)));
@@ -235,8 +235,8 @@ impl Host {
             }
         }
         let mut networks = BTreeMap::new();
-        let own_networks = self.own_networks(env);
-        // The way out of networks of the swarm is nobody's choice, and not told.
+        let own_networks = self.own_networks();
+        // `docker_gwbridge` is attached implicitly and is not listed.
         for name in self.engine.local_networks(container).into_iter().filter(|name| name != GATEWAY_BRIDGE) {
             let Some(network) = own_networks.iter().find(|network| network.name == name) else { continue };
             let asked = container.own().and_then(|own| own.endpoints.iter().find(|endpoint| endpoint.network == name));
@@ -247,7 +247,11 @@ impl Host {
                 name,
                 EndpointSettings {
                     network_id: network.id.clone(),
-                    endpoint_id: if runs { endpoint_id(env.seed, &network.id, container.id) } else { String::new() },
+                    endpoint_id: if runs {
+                        endpoint_id(self.cx.seed, &network.id, container.id)
+                    } else {
+                        String::new()
+                    },
                     gateway: lease.map(|lease| lease.gateway.to_string()).unwrap_or_default(),
                     ip_address: lease.map(|lease| lease.address.to_string()).unwrap_or_default(),
                     mac_address: lease.map(|lease| bridge_mac(container.id, lease.address)).unwrap_or_default(),
@@ -273,7 +277,7 @@ impl Host {
                 EndpointSettings {
                     network_id: network.id.text(),
                     endpoint_id: if runs {
-                        endpoint_id(env.seed, &network.id.text(), container.id)
+                        endpoint_id(self.cx.seed, &network.id.text(), container.id)
                     } else {
                         String::new()
                     },
@@ -300,7 +304,7 @@ impl Host {
             ContainerState::Exited { code, .. } if container.is_restarting() => ("restarting", code),
             ContainerState::Exited { code, .. } => ("exited", code),
         };
-        // Dates are those that the host's clock showed then.
+        // Timestamps are by the host's clock.
         let moment = |stamp: Option<Time>| {
             stamp.map_or_else(|| "0001-01-01T00:00:00Z".to_owned(), |stamp| rfc3339(stamp.nanos()))
         };
@@ -327,8 +331,8 @@ impl Host {
 
     fn result(&self, result: &ProbeResult, health: &Health) -> HealthcheckResult {
         HealthcheckResult {
-            start: rfc3339(self.clock.wall(result.start).nanos()),
-            end: rfc3339(self.clock.wall(result.end).nanos()),
+            start: rfc3339(self.cx.clock.wall(result.start).nanos()),
+            end: rfc3339(self.cx.clock.wall(result.end).nanos()),
             exit_code: match result {
                 ProbeResult { timed_out: true, .. } => -1,
                 _ => health.output_of(result).0.into(),

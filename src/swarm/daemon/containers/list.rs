@@ -1,15 +1,15 @@
-//! Which containers `docker ps` lists, and in which order (cli.md §5.8).
+//! The filters and the order of `docker ps` (cli.md §5.8).
 //!
-//! What filters take and how they refuse is as moby's `daemon/list.go` has it: the states that exist, names by pattern, ports
-//! without an address. A filter by state looks at ended containers, too; one by exit status does not.
+//! Filters follow moby's `daemon/list.go`. The `status` filter includes stopped containers, but `exited` alone does
+//! not.
 
 use super::{port_column, summary};
 use crate::swarm::api::{Answer, ApiError, Filters, Response};
-use crate::swarm::daemon::engine::plug::bound_ports;
+use crate::swarm::daemon::Daemon;
+use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::daemon::engine::{Container, ContainerState};
 use crate::swarm::daemon::image::canonical;
 use crate::swarm::object::ContainerId;
-use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
 const KEYS: [&str; 16] = [
@@ -37,7 +37,7 @@ fn invalid(text: String) -> ApiError {
     ApiError::new(400, text)
 }
 
-/// Refuses values that say nothing.
+/// Rejects invalid filters.
 fn check(filters: &Filters) -> Result<(), ApiError> {
     filters.check(&KEYS)?;
     for code in filters.get("exited") {
@@ -72,17 +72,11 @@ fn covers(wanted: &str, port: u16, protocol: &str) -> bool {
     }
 }
 
-impl Host {
-    pub(in crate::swarm::daemon) fn container_list(
-        &self,
-        all: bool,
-        limit: Option<usize>,
-        filters: &Filters,
-        env: &Env,
-    ) -> Answer {
+impl Daemon<'_> {
+    pub fn container_list(&self, all: bool, limit: Option<usize>, filters: &Filters) -> Answer {
         check(filters)?;
         let is_task = filters.truth("is-task")?;
-        // Newest first; what is equally old by name.
+        // Newest first, then by name.
         let mut containers: Vec<&Container> = self.engine.containers.values().collect();
         containers.sort_by(|a, b| b.created_stamp.cmp(&a.created_stamp).then_with(|| a.name.cmp(&b.name)));
         let place = |name: &String| -> Result<ContainerId, ApiError> { Ok(self.find_container(name)?.id) };
@@ -95,8 +89,8 @@ impl Host {
             containers.truncate(at);
         }
         let any_state = all || limit.is_some() || !filters.get("status").is_empty();
-        let now = env.kernel.now();
-        let shown = self.wall(now);
+        let now = self.cx.now;
+        let shown = self.wall();
         let listed = containers
             .into_iter()
             .filter(|container| any_state || container.runs() || container.is_restarting())
@@ -112,7 +106,7 @@ impl Host {
         Ok(Response::Containers(Arc::new(rows)))
     }
 
-    /// Whether a container meets those conditions that its row does not tell.
+    /// Applies the filters that need more than the container's row.
     fn is_wanted(&self, container: &Container, filters: &Filters) -> bool {
         let name = &*container.name;
         let ended = |code: &str| match container.state {
@@ -140,7 +134,7 @@ impl Host {
             || places.any(|place| &**place.network.name() == wanted || place.network.id.text().starts_with(wanted))
     }
 
-    /// Ports that are wanted published or exposed: one of either will do.
+    /// A container matches if it meets either the `publish` or the `expose` filter.
     fn has_port(&self, container: &Container, filters: &Filters) -> bool {
         let (published, exposed) = (filters.get("publish"), filters.get("expose"));
         if published.is_empty() && exposed.is_empty() {

@@ -2,9 +2,9 @@
 //!
 //! Source: control-plane.md §2.1; cli.md §5.8.
 
+use super::access_log::Visit;
 use super::command::Runtime;
 use super::process::Fate;
-use super::visits::Visit;
 use crate::engine::{Duration, EventId, Time};
 use crate::swarm::api::{ContainerCreate, ContainerSpec, EndpointRequest, PortRequest, Resources};
 use crate::swarm::daemon::health::Health;

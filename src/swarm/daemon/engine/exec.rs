@@ -2,7 +2,7 @@
 //!
 //! The world performs each step, because a command can reach other hosts. Follows moby `daemon/exec.go`.
 
-use super::{Container, Engine, EngineAlarm, EngineOutbox, Surroundings, happen};
+use super::{Container, Engine, EngineAlarm, EngineOutbox, Surroundings, events};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::shell::Pid;
@@ -147,9 +147,9 @@ impl Engine {
         exec.client = Some(client);
         // The lines of an interactive shell are not commands of their own.
         if let Some(container) = self.containers.get(&id).filter(|_| !typed) {
-            let (own, line) = (exec.id(number, around), happen::exec_line(&exec.request.command));
+            let (own, line) = (exec.id(number, around), events::exec_line(&exec.request.command));
             for action in ["exec_create", "exec_start"] {
-                happen::container(container, format!("{action}: {line}"), &[("execID", &own)], self.ahead, around, out);
+                events::container(container, format!("{action}: {line}"), &[("execID", &own)], self.ahead, around, out);
             }
         }
         if detach {
@@ -302,7 +302,7 @@ impl Engine {
         let ends_container = exec.main || (exec.request.main && result.shell.is_none());
         if let Some(container) = self.containers.get(&id).filter(|_| exec.request.shell.is_none()) {
             let (own, code) = (exec.id(number, around), status.to_string());
-            happen::container(container, "exec_die", &[("execID", &own), ("exitCode", &code)], self.ahead, around, out);
+            events::container(container, "exec_die", &[("execID", &own), ("exitCode", &code)], self.ahead, around, out);
         }
         exec.reported = true;
         exec.answer(result, out);

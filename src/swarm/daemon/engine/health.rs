@@ -3,10 +3,10 @@
 //!
 //! Source: control-plane.md §2.1; recording docker-29/04.
 
-use super::visits::{lacks_page, page_tested};
+use super::access_log::{lacks_page, page_tested};
 use super::{
-    Container, Duration, Engine, EngineAlarm, EngineOutbox, Happened, Occurrence, Subject, Surroundings, Time,
-    gossip_pause, happen,
+    Container, Duration, Engine, EngineAlarm, EngineOutbox, Happened, Occurrence, Subject, Surroundings, Time, events,
+    gossip_pause,
 };
 use crate::i18n::t;
 use crate::swarm::api::{ExecRequest, HealthConfig};
@@ -124,7 +124,7 @@ impl Engine {
         let output: String = exec.unread.stdout.chars().chain(exec.unread.stderr.chars()).take(OUTPUT_LIMIT).collect();
         if let Some(before) = health.report(exec.started, takes.max(container.behaviour.probe), code, &output) {
             let (of, until) =
-                (Box::new(happen::to_container(container, "", &[])), exec.started - Duration::from_nanos(1));
+                (Box::new(events::to_container(container, "", &[])), exec.started - Duration::from_nanos(1));
             out.events.push(Occurrence {
                 at: now + self.ahead,
                 subject: Subject::Probed { of, health: Box::new(before), until },
@@ -160,7 +160,7 @@ impl Engine {
         let status = health.status();
         out.happened.push(Happened::Health(container.name.clone(), status == HealthStatus::Healthy));
         let told = if status == HealthStatus::Healthy { "health_status: healthy" } else { "health_status: unhealthy" };
-        happen::container(container, told, &[], self.ahead, around, out);
+        events::container(container, told, &[], self.ahead, around, out);
         match status {
             HealthStatus::Healthy => self.answer_start(id, out),
             // Only a task controller that is starting or waiting on the container stops it.
@@ -196,7 +196,7 @@ pub(super) fn over(container: &mut Container, now: Time, shown: Time, out: &mut 
     let past = health.is_watched().then(|| health.clone());
     health.unwatch();
     if let Some(health) = past {
-        let of = Box::new(happen::to_container(container, "", &[]));
+        let of = Box::new(events::to_container(container, "", &[]));
         out.events.push(Occurrence { at: shown, subject: Subject::Probed { of, health, until: now } });
     }
 }

@@ -4,7 +4,7 @@
 
 use super::{
     Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Happened, KILL, Owner, Surroundings, Waiting,
-    WaitingClient, exit, happen,
+    WaitingClient, events, exit,
 };
 use crate::engine::{Duration, EventId, Time};
 use crate::swarm::agent::Outcome;
@@ -95,7 +95,7 @@ impl Engine {
             Owner::Task(_) => Arc::default(),
         };
         out.happened.push(Happened::Started(container.name.clone(), ports));
-        happen::container(container, "start", &[], ahead, around, out);
+        events::container(container, "start", &[], ahead, around, out);
         if let Some(task) = container.task().cloned() {
             self.provision.join(&task, around.now);
         }
@@ -426,7 +426,7 @@ impl Engine {
         let ahead = self.ahead;
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.name = name.into();
-        happen::container(container, "rename", &[("oldName", &format!("/{old}"))], ahead, around, out);
+        events::container(container, "rename", &[("oldName", &format!("/{old}"))], ahead, around, out);
         if let Some(task) = container.task().map(|task| task.key) {
             self.by_task.remove(&task);
         }

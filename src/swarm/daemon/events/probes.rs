@@ -1,19 +1,18 @@
-//! What `docker events` tells of health checks: each probe is a command inside the container, with three events. Nobody notes
-//! them when they happen; they are found out by arithmetic when somebody asks.
+//! The events of health checks. Each probe is an exec with three events, which are computed only when a client reads
+//! them.
 //!
 //! Source: moby `daemon/health.go` (`cmdProbe.run`), `daemon/exec.go`.
 
 use super::{EventLog, KEPT};
 use crate::engine::{Duration, Seed, Time};
-use crate::swarm::daemon::engine::{Container, EngineAlarm, Occurrence, Subject, exec_line, to_container};
+use crate::swarm::daemon::engine::{Container, Occurrence, Subject, exec_line, to_container};
 use crate::swarm::daemon::health::Health;
 use crate::swarm::daemon::program::test_command;
+use crate::swarm::daemon::{Daemon, Output};
 use crate::swarm::object::ContainerId;
-use crate::swarm::world::event::Event;
-use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
-/// What is asked for: the events of probes after a moment, up to another.
+/// The period for which probe events are generated: after `since`, up to and including `until`.
 struct Span {
     since: Time,
     until: Time,
@@ -22,7 +21,7 @@ struct Span {
 }
 
 impl Span {
-    /// Tells of the probes of one container.
+    /// Appends the events of one container's probes.
     fn tell(&self, of: &Subject, health: &Health, until: Time, told: &mut Vec<Occurrence>) {
         let Subject::Container { id, .. } = of else { return };
         let (ended, next) = health.probes(until, KEPT / 3 + 1);
@@ -52,7 +51,7 @@ impl Span {
         }
     }
 
-    /// The id of a probe's command, 64 hex digits.
+    /// The exec ID of a probe.
     fn exec(&self, container: ContainerId, start: Time) -> String {
         let key = self.seed.key("exec.id.health", &(container.0, start.nanos()));
         format!("{:032x}{:032x}", key.at_u128(0), key.at_u128(1))
@@ -63,16 +62,16 @@ fn watched(container: &Container) -> Option<&Health> {
     container.health.as_deref().filter(|health| health.is_watched())
 }
 
-impl Host {
-    /// Puts the probes since the last time among the events, each in its place.
-    pub(super) fn add_probes(&mut self, env: &Env) {
-        let now = env.kernel.now();
-        let ahead = self.clock_ahead(now);
+impl Daemon<'_> {
+    /// Merges the probes since the last call into the log, in order of time.
+    pub(super) fn add_probes(&mut self) {
+        let now = self.cx.now;
+        let ahead = self.wall() - now;
         let EventLog { kept, probed, .. } = &mut self.events;
         let (since, number) = std::mem::replace(probed, (now, 0));
         let new = kept.iter().position(|(own, _)| *own > number).unwrap_or(kept.len());
         let mut told = Vec::new();
-        let span = Span { since, until: now, ahead, seed: env.seed };
+        let span = Span { since, until: now, ahead, seed: self.cx.seed };
         let mut fresh: Vec<Arc<Occurrence>> = Vec::new();
         for (_, occurrence) in kept.drain(new..) {
             match &occurrence.subject {
@@ -99,13 +98,13 @@ impl Host {
         log.kept.drain(..surplus);
     }
 
-    /// Somebody looks on: the next probe wakes him.
-    pub(super) fn await_probes(&mut self, env: &mut Env) {
-        let now = env.kernel.now();
+    /// Sets a timer that wakes the readers at the next probe.
+    pub(super) fn await_probes(&mut self) {
+        let now = self.cx.now;
         let next = self.engine.containers.values().filter_map(watched).filter_map(|health| health.next_step(now)).min();
         if let Some(next) = next.filter(|next| self.events.look.is_none_or(|look| look > *next)) {
             self.events.look = Some(next);
-            env.kernel.schedule(next, Event::Engine(self.id, EngineAlarm::EventsOver));
+            self.outputs.push(Output::EventTimer(next));
         }
     }
 }

@@ -9,7 +9,7 @@ use super::programs::Found;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::swarm::api::DnsConfig;
-use crate::swarm::daemon::engine::visits::itself;
+use crate::swarm::daemon::engine::access_log::itself;
 use crate::swarm::daemon::engine::written::{lies_in, to_layer};
 use crate::swarm::daemon::mounts::Paths;
 use crate::swarm::daemon::official::ITSELF;

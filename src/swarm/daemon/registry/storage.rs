@@ -2,7 +2,7 @@
 //! driver does, so pushed images are lost exactly when that volume is.
 
 use crate::engine::Time;
-use crate::swarm::daemon::engine::visits::Served;
+use crate::swarm::daemon::engine::access_log::Served;
 use crate::swarm::daemon::image::local::pinned_id;
 use crate::swarm::daemon::image::{repository, tag, without_registry};
 use crate::swarm::daemon::mounts::Paths;

@@ -1,10 +1,10 @@
-//! What stays on one host: its bridges, with the containers and the routing mesh's entry on them, and ports of containers that
-//! only this host has.
+//! The part of a packet's path within one host: its bridges, the ingress sandbox, and ports published on that host
+//! alone.
 //!
-//! A host has the first address of each of its bridges, and no rule keeps it from those behind it. Containers of different
-//! bridges are kept apart, and on `docker_gwbridge` those of the same.
+//! A host has the first address of each bridge and can reach every container behind it. Containers on different bridges
+//! are isolated from each other, as are those on `docker_gwbridge`.
 //!
-//! Source: networking.md §5.3, §5.5, §6; recording dataplane/01 (the rules of a node).
+//! Source: networking.md §5.3, §5.5, §6.
 
 use super::{Fate, Trouble, Walk, on_host_network};
 use crate::i18n::{ToText, t};
@@ -12,7 +12,7 @@ use crate::net::HostId;
 use crate::swarm::api::PortRequest;
 use crate::swarm::daemon::bridge::GATEWAY_BRIDGE;
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::engine::plug::bound_ports;
+use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::object::Protocol;
 use crate::swarm::world::Host;
@@ -24,7 +24,7 @@ impl<'a> Walk<'a> {
         if self.protocol == Protocol::Udp { listens_udp(container, port) } else { container.listens(u32::from(port)) }
     }
 
-    /// From a host itself to an address of one of its bridges.
+    /// From a host to an address on one of its bridges.
     pub(super) fn own_bridge(&mut self, host: HostId, to: Ipv4Addr, port: u16) -> Fate {
         let here = self.host(host);
         match here.engine.bridges.bridge_at(to) {
@@ -33,7 +33,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// From a container to a bridge of its host that it is not on; none: it is no bridge's address.
+    /// From a container to a bridge that it is not attached to. Returns `None` if no bridge has the address.
     pub(super) fn other_bridge(&mut self, host: &'a Host, from: Ipv4Addr, to: Ipv4Addr, port: u16) -> Option<Fate> {
         let (network, gateway) = host.engine.bridges.bridge_at(to)?;
         if to == gateway {
@@ -43,7 +43,7 @@ impl<'a> Walk<'a> {
         Some(Fate::Silence)
     }
 
-    /// On a bridge of one host.
+    /// Across a bridge.
     pub(super) fn bridge(
         &mut self,
         host: &'a Host,
@@ -58,7 +58,8 @@ impl<'a> Walk<'a> {
             return if port == 0 { Fate::Echo } else { self.arrives(host.id, from, to, port) };
         }
         let itself = gateway == Some(from);
-        let entry = host.mesh_entry().filter(|entry| network == GATEWAY_BRIDGE && entry.address == to);
+        let entry =
+            host.engine.ingress_gateway(&host.network).filter(|entry| network == GATEWAY_BRIDGE && entry.address == to);
         if entry.is_some()
             && let Some(fate) = self.mesh_entry(host, itself, from, port)
         {
@@ -80,7 +81,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// At the routing mesh's entry on a node. None: whoever asks is a container, and only published ports are open to it.
+    /// At a node's ingress sandbox. Returns `None` if a container connects to a port that is not published.
     fn mesh_entry(&mut self, host: &'a Host, itself: bool, from: Ipv4Addr, port: u16) -> Option<Fate> {
         let known = host.network.ingress()?;
         if let Some(published) = known.published(port, self.protocol).filter(|_| self.env.settings.ipvs) {
@@ -94,7 +95,7 @@ impl<'a> Walk<'a> {
         Some(if port == 0 { Fate::Echo } else { Fate::Refused })
     }
 
-    /// Where a request to a container's port on its host comes from, for its program.
+    /// The source address that a container sees for a request to its host port.
     fn seen_at_own_port(&self, there: &Host, container: &Container, client: Ipv4Addr, to: Ipv4Addr) -> Ipv4Addr {
         let near = client == there.interface || there.engine.bridges.bridge_at(client).is_some();
         if !near && !to.is_loopback() {
@@ -103,17 +104,18 @@ impl<'a> Walk<'a> {
         let all = there.engine.interfaces(container);
         let bridge = all.iter().find_map(|interface| Some((&*interface.network, interface.gateway?)));
         match bridge {
-            // What a host itself sends out on the swarm's bridge is masqueraded, and "localhost" can be sent nowhere as it is.
+            // Traffic that the host itself sends to `docker_gwbridge` is masqueraded, and a loopback source must be
+            // rewritten.
             Some((network, gateway)) if self.inside || to.is_loopback() || network == GATEWAY_BRIDGE => gateway,
             _ => client,
         }
     }
 
-    /// At a port that is no service's: of a container there, if anybody's.
+    /// At a port outside the routing mesh, which may be published by a local container.
     pub(super) fn own_port(&mut self, host: HostId, client: Ipv4Addr, to: Ipv4Addr, port: u16) -> Fate {
         let there = self.host(host);
         for container in there.engine.containers.values().filter(|container| container.runs()) {
-            // Most have nothing but ports of the mesh.
+            // Most tasks publish only through the routing mesh.
             if container.task().is_some_and(|task| task.networks.is_empty() && task.ports.is_empty()) {
                 continue;
             }

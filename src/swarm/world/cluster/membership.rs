@@ -1,22 +1,20 @@
 //! The daemon's side of `swarm init`, `join` and `leave` (raft-and-security.md §3.6, §5; cli.md §5.1).
 
-mod addresses;
-
-pub(super) use addresses::AddressFlags;
-
+use super::addresses::AddressFlags;
 use super::call::{CallAlarm, CallKind};
-use super::checks;
 use super::credentials::LOCKED_LEAVE;
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::raft::Stored;
 use crate::swarm::api::{ApiError, Code, Node, Response, SwarmInitRequest, SwarmJoinRequest};
 use crate::swarm::ca::Credentials;
+use crate::swarm::client::RequestId;
 use crate::swarm::controlapi::{Setup, at_init, check_at_init, new_cluster, new_node};
+use crate::swarm::daemon::checks;
 use crate::swarm::manager::{Input, RaftDisk, ReplyTo, member_context};
 use crate::swarm::object::{Availability, Labels, NodeDescription, NodeKey, Role, token_digest};
 use crate::swarm::store::{Lineage, LineageId};
-use crate::swarm::world::event::{Body, ClientId, ControlRequest, JoinError, JoinGrant, JoinRequest};
+use crate::swarm::world::event::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Env, Host, NodeIdentity};
 use std::net::Ipv4Addr;
@@ -81,17 +79,17 @@ impl Host {
         })
     }
 
-    pub(super) fn swarm_init(&mut self, client: ClientId, number: u64, init: &SwarmInitRequest, env: &mut Env) {
+    pub(super) fn swarm_init(&mut self, request_id: RequestId, init: &SwarmInitRequest, env: &mut Env) {
         if init.force_new_cluster && self.disk.node.is_some() {
-            return self.recover(client, number, init, env);
+            return self.recover(request_id, init, env);
         }
         if self.disk.node.is_some() {
-            return env.answer(client, number, Err(ApiError::new(503, ALREADY_IN).into()));
+            return env.reply(request_id, Err(ApiError::new(503, ALREADY_IN).into()));
         }
         self.stop_advertising(env);
         let addr = match checks::init(init, self.interface) {
             Ok(addr) => addr,
-            Err(error) => return env.answer(client, number, Err(error.into())),
+            Err(error) => return env.reply(request_id, Err(error.into())),
         };
         let availability = match init.availability.as_str() {
             "pause" => Availability::Pause,
@@ -104,7 +102,7 @@ impl Host {
             data_path: &init.data_path_addr,
         };
         if let Err(error) = self.advertise(addr, &flags, env) {
-            return env.answer(client, number, Err(error.into()));
+            return env.reply(request_id, Err(error.into()));
         }
         self.set_data_path_port(u16::try_from(init.data_path_port).ok().filter(|port| *port != 0), env);
         let lineage = LineageId(u32::try_from(env.lineages.len()).expect("clusters are few"));
@@ -122,7 +120,7 @@ impl Host {
         let stored = Stored::bootstrap(&[(member, member_context(node, self.id))]);
         self.disk.raft = Some(RaftDisk { member, lineage, stored });
         self.disk.node = Some(NodeIdentity { node, id, role: Role::Manager, lineage, managers: vec![(node, self.id)] });
-        self.call_open(client, number, CallKind::Init { refused: check_at_init(init).err() }, env);
+        self.call_open(request_id, CallKind::Init { refused: check_at_init(init).err() }, env);
         // The node that creates a cluster has its unlock key.
         if self.may_start(true, false, env) {
             self.start_swarm_unlocked(env);
@@ -131,17 +129,17 @@ impl Host {
         self.manager_input(Input::Campaign, env);
     }
 
-    pub(super) fn swarm_join(&mut self, client: ClientId, number: u64, join: &SwarmJoinRequest, env: &mut Env) {
+    pub(super) fn swarm_join(&mut self, request_id: RequestId, join: &SwarmJoinRequest, env: &mut Env) {
         if self.disk.node.is_some() || self.pending_join().is_some() {
-            return env.answer(client, number, Err(ApiError::new(503, ALREADY_IN).into()));
+            return env.reply(request_id, Err(ApiError::new(503, ALREADY_IN).into()));
         }
         self.stop_advertising(env);
         let addr = match checks::join(join, self.interface) {
             Ok(addr) => addr,
-            Err(error) => return env.answer(client, number, Err(error.into())),
+            Err(error) => return env.reply(request_id, Err(error.into())),
         };
         if !join.token.is_empty() && token_digest(&join.token).is_none() {
-            return env.answer(client, number, Err(ApiError::new(400, "invalid join token").into()));
+            return env.reply(request_id, Err(ApiError::new(400, "invalid join token").into()));
         }
         let flags = AddressFlags {
             listen: &join.listen_addr,
@@ -149,7 +147,7 @@ impl Host {
             data_path: &join.data_path_addr,
         };
         if let Err(error) = self.advertise(addr, &flags, env) {
-            return env.answer(client, number, Err(error.into()));
+            return env.reply(request_id, Err(error.into()));
         }
         let (host, port) = join.remote_addr.rsplit_once(':').unwrap_or((&join.remote_addr, "2377"));
         let remote = host
@@ -178,7 +176,7 @@ impl Host {
             answered: false,
             granted: false,
         });
-        let call = self.call_open(client, number, kind, env);
+        let call = self.call_open(request_id, kind, env);
         self.call_alarm_in(call, JOIN_LIMIT, CallAlarm::Deadline, env);
         self.join_try(call, env);
     }
@@ -188,9 +186,9 @@ impl Host {
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Join(join) = &mut call.kind else { return };
         if join.tries == JOIN_TRIES && !join.answered {
-            let (client, request, text) = (call.client, call.number, std::mem::take(&mut join.refusal));
+            let (request_id, text) = (call.request_id, std::mem::take(&mut join.refusal));
             self.calls.remove(&number);
-            return env.answer(client, request, Err(ApiError::new(500, text).into()));
+            return env.reply(request_id, Err(ApiError::new(500, text).into()));
         }
         join.tries += 1;
         // A request to an unassigned address is dropped, and ends only by the join timeout.
@@ -287,7 +285,7 @@ impl Host {
         let answered = join.answered;
         self.forget_swarm(env);
         if !answered {
-            env.answer(call.client, call.number, Err(ApiError::new(500, text).into()));
+            env.reply(call.request_id, Err(ApiError::new(500, text).into()));
         }
     }
 
@@ -310,8 +308,7 @@ impl Host {
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Join(join) = &mut call.kind else { return };
         if !std::mem::replace(&mut join.answered, true) {
-            let (client, request) = (call.client, call.number);
-            env.answer(client, request, Err(ApiError::new(503, TIMEOUT).into()));
+            env.reply(call.request_id, Err(ApiError::new(503, TIMEOUT).into()));
         }
     }
 
@@ -360,26 +357,26 @@ impl Host {
             CallKind::Search(answer) => answer,
             _ => Ok(Response::Done),
         };
-        env.answer(call.client, call.number, answer);
+        env.reply(call.request_id, answer);
     }
 
-    pub(super) fn swarm_leave(&mut self, client: ClientId, number: u64, force: bool, env: &mut Env) {
+    pub(super) fn swarm_leave(&mut self, request_id: RequestId, force: bool, env: &mut Env) {
         let pending: Vec<_> =
             self.calls.iter().filter(|(_, call)| matches!(call.kind, CallKind::Join(_))).map(|(n, _)| *n).collect();
         if self.disk.node.is_none() {
             if pending.is_empty() {
-                return env.answer(client, number, Err(ApiError::new(503, "This node is not part of a swarm").into()));
+                return env.reply(request_id, Err(ApiError::new(503, "This node is not part of a swarm").into()));
             }
             for call in pending {
                 self.calls.remove(&call);
             }
-            return env.answer(client, number, Ok(Response::Done));
+            return env.reply(request_id, Ok(Response::Done));
         }
         if self.is_locked() && !force {
-            return env.answer(client, number, Err(ApiError::new(503, LOCKED_LEAVE).into()));
+            return env.reply(request_id, Err(ApiError::new(503, LOCKED_LEAVE).into()));
         }
         if self.manager.is_some() && !force {
-            let call = self.call_open(client, number, CallKind::Leave(LeaveCall { refusing: true }), env);
+            let call = self.call_open(request_id, CallKind::Leave(LeaveCall { refusing: true }), env);
             self.call_alarm_in(call, STATS_LIMIT, CallAlarm::Deadline, env);
             let own = self.id;
             let leader = self.manager.as_ref().and_then(|manager| manager.leader_host(own));
@@ -395,7 +392,7 @@ impl Host {
         env.remark(What::Left { host: self.id });
         self.forget_swarm(env);
         self.engine_do(env, |engine, around, out| engine.remove_all(around, out));
-        let call = self.call_open(client, number, CallKind::Leave(LeaveCall { refusing: false }), env);
+        let call = self.call_open(request_id, CallKind::Leave(LeaveCall { refusing: false }), env);
         self.call_alarm_in(call, if busy { LEAVE_BUSY } else { LEAVE }, CallAlarm::Finish, env);
     }
 
@@ -429,6 +426,6 @@ impl Host {
             }
             text += "The only way to restore a swarm that has lost consensus is to reinitialize it with `--force-new-cluster`. Use `--force` to suppress this message.";
         }
-        env.answer(call.client, call.number, Err(ApiError::new(503, text.trim_end()).into()));
+        env.reply(call.request_id, Err(ApiError::new(503, text.trim_end()).into()));
     }
 }

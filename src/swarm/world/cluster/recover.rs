@@ -7,17 +7,18 @@
 //!
 //! Source: raft-and-security.md §4.4, §4.5.
 
+use super::addresses::AddressFlags;
 use super::call::CallKind;
-use super::checks;
-use super::membership::AddressFlags;
 use super::role::{RoleAlarm, SERVE_LIMIT};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::api::{ApiError, SwarmInitRequest};
+use crate::swarm::client::RequestId;
+use crate::swarm::daemon::checks;
 use crate::swarm::manager::{Input, member_context};
 use crate::swarm::object::Role;
 use crate::swarm::store::LineageId;
-use crate::swarm::world::event::{ClientId, Event};
+use crate::swarm::world::event::Event;
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Env, Host};
 use std::collections::BTreeMap;
@@ -44,10 +45,10 @@ impl RecoverCall {
 
 impl Host {
     /// First phase: stops the swarm node.
-    pub(super) fn recover(&mut self, client: ClientId, number: u64, init: &SwarmInitRequest, env: &mut Env) {
+    pub(super) fn recover(&mut self, request_id: RequestId, init: &SwarmInitRequest, env: &mut Env) {
         if self.manager.is_none() {
             let text = if self.role.is_joining() { super::PREPARED } else { super::NOT_A_MANAGER };
-            return env.answer(client, number, Err(ApiError::new(503, text).into()));
+            return env.reply(request_id, Err(ApiError::new(503, text).into()));
         }
         let (before, flags) = (
             self.addr,
@@ -59,7 +60,7 @@ impl Host {
         );
         if let Err(error) = checks::init(init, self.interface).and_then(|address| self.advertise(address, &flags, env))
         {
-            return env.answer(client, number, Err(error.into()));
+            return env.reply(request_id, Err(error.into()));
         }
         if self.addr != before {
             env.assume(t!(assume_workers_follow, host = self.name, address = before));
@@ -69,7 +70,7 @@ impl Host {
         self.close_relayed(None, env);
         self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
         let call = RecoverCall { init: Arc::new(init.clone()), started: false };
-        let call = self.call_open(client, number, CallKind::Recover(call), env);
+        let call = self.call_open(request_id, CallKind::Recover(call), env);
         let takes = RESTART + if busy { WITH_TASKS } else { Duration::ZERO };
         env.kernel.schedule_in(self.clock.timer(takes), Event::Role(self.id, self.boot, RoleAlarm::Recover(call)));
     }

@@ -1,13 +1,14 @@
 //! API requests that a daemon cannot answer immediately, chiefly those forwarded to the Raft leader
 //! (raft-and-security.md §1.5, §4.2).
 
-use super::guests::AttachCall;
 use super::membership::{JoinCall, LeaveCall};
 use super::recover::RecoverCall;
 use super::service_logs::LogStream;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::swarm::api::{Answer, ApiError, Code, Failure, Request, Response};
+use crate::swarm::api::{Answer, ApiError, Code, Request, Response};
+use crate::swarm::client::RequestId;
+use crate::swarm::daemon::AttachCall;
 use crate::swarm::manager::ReplyTo;
 use crate::swarm::world::event::{Body, ClientId, ControlRequest, Event};
 use crate::swarm::world::{Env, Host};
@@ -26,8 +27,7 @@ pub(super) const NO_LEADER: &str = "The swarm does not have a leader. It's possi
 /// An API request in progress at a daemon.
 #[derive(Clone, Debug)]
 pub struct Call {
-    pub(super) client: ClientId,
-    pub(super) number: u64,
+    pub(super) request_id: RequestId,
     pub(super) started: Time,
     pub(super) kind: CallKind,
 }
@@ -73,9 +73,9 @@ pub enum CallAlarm {
 }
 
 impl Host {
-    pub(super) fn call_open(&mut self, client: ClientId, number: u64, kind: CallKind, env: &mut Env) -> u64 {
+    pub(super) fn call_open(&mut self, request_id: RequestId, kind: CallKind, env: &mut Env) -> u64 {
         let call = env.next_call();
-        self.calls.insert(call, Call { client, number, started: env.kernel.now(), kind });
+        self.calls.insert(call, Call { request_id, started: env.kernel.now(), kind });
         call
     }
 
@@ -86,14 +86,13 @@ impl Host {
     /// Starts a request for the leader.
     pub(super) fn call_start(
         &mut self,
-        client: ClientId,
-        number: u64,
-        request: Arc<ControlRequest>,
+        request_id: RequestId,
+        request: ControlRequest,
         warnings: Vec<String>,
         env: &mut Env,
     ) {
-        let kind = CallKind::Control { request, warnings, at: None };
-        let call = self.call_open(client, number, kind, env);
+        let kind = CallKind::Control { request: Arc::new(request), warnings, at: None };
+        let call = self.call_open(request_id, kind, env);
         if self.manager.as_ref().is_some_and(|manager| manager.has_lost_quorum()) {
             return self.call_done(call, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()), env);
         }
@@ -130,7 +129,7 @@ impl Host {
     /// Handles a call's timer.
     pub fn call_alarm(&mut self, call: u64, alarm: CallAlarm, env: &mut Env) {
         if alarm == CallAlarm::Line {
-            return self.line_moves(env);
+            return self.grant_lock(env);
         }
         if !self.calls.contains_key(&call) {
             return;
@@ -151,7 +150,7 @@ impl Host {
                 self.call_done(number, Err(error.into()), env);
             }
             Some(CallKind::Join(_)) => self.join_deadline(number, env),
-            Some(CallKind::Attach(_)) => self.places_late(number, env),
+            Some(CallKind::Attach(_)) => self.attachment_timed_out(number, env),
             Some(CallKind::Leave(_)) => self.leave_stats(number, None, env),
             _ => {}
         }
@@ -175,23 +174,22 @@ impl Host {
             | Request::NetworkPrune(_)),
         ) = &*request
         {
-            let answer = self.network_answer(request, answer, env);
-            self.answer_when_searched(call.client, call.number, answer, env);
-            return self.line_may_move(env);
+            self.network_reply(call.request_id, request, answer, env);
+            return self.release_lock(env);
         }
         if let (ControlRequest::Api(Request::ServiceCreate { spec, .. }), Ok(Response::ServiceCreated { id, .. }))
         | (ControlRequest::Api(Request::ServiceUpdate { id, spec, .. }), Ok(_)) = (&*request, &answer)
         {
-            env.registry.service_saved(id, &spec.task_template.container_spec.image, call.client, self.id);
+            env.registry.service_saved(id, &spec.task_template.container_spec.image, call.request_id.client, self.id);
         }
         let answer = match (&*request, answer) {
-            (ControlRequest::Info, answer) => Ok(Response::Info(Arc::new(self.info(Some(answer), env)))),
+            (ControlRequest::Info, answer) => self.info(Some(answer), env),
             (_, Ok(Response::ServiceCreated { id, .. })) => Ok(Response::ServiceCreated { id, warnings }),
             (_, Ok(Response::ServiceUpdated { .. })) => Ok(Response::ServiceUpdated { warnings }),
             (_, answer) => answer,
         };
-        env.answer(call.client, call.number, answer);
-        self.line_may_move(env);
+        env.reply(call.request_id, answer);
+        self.release_lock(env);
     }
 
     /// Handles a connection reset by `peer`. Calls in flight fail with gRPC's stream error; a refused dial is retried,
@@ -249,30 +247,22 @@ impl Host {
     pub fn take_clients(&mut self) -> Vec<(ClientId, u64)> {
         let early = std::mem::take(&mut self.early).into_iter().map(|(client, number, ..)| (client, number));
         let swarm = self.take_swarm_clients();
-        let calls = std::mem::take(&mut self.calls).into_values().map(|call| (call.client, call.number));
-        early.chain(swarm).chain(calls).collect()
+        let calls = std::mem::take(&mut self.calls).into_values().map(|call| call.request_id);
+        early.chain(swarm.into_iter().chain(calls).map(Into::into)).collect()
     }
 
     /// Takes the clients whose requests end when the swarm node stops. The daemon serves the others itself.
-    pub(in crate::swarm) fn take_swarm_clients(&mut self) -> Vec<(ClientId, u64)> {
+    pub(in crate::swarm) fn take_swarm_clients(&mut self) -> Vec<RequestId> {
         let mut clients = self.take_held();
         self.calls.retain(|_, call| {
             let survives = matches!(call.kind, CallKind::Attach(_) | CallKind::Search(_));
             if !survives {
-                clients.push((call.client, call.number));
+                clients.push(call.request_id);
             }
             survives
         });
         clients.extend(std::mem::take(&mut self.log_streams).into_values().filter_map(LogStream::into_waiting));
-        clients.extend(self.line.drain(..).map(|(client, number, ..)| (client, number)));
+        clients.extend(self.line.drain(..).map(|(client, number, ..)| RequestId { client, number }));
         clients
-    }
-
-    /// The error message of a response, as `docker info` shows it.
-    pub(super) fn error_text(answer: &Answer) -> String {
-        match answer {
-            Err(Failure::Api(error)) => error.message.clone(),
-            _ => String::new(),
-        }
     }
 }

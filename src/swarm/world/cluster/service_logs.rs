@@ -1,10 +1,11 @@
-//! `docker service logs` at the daemons: at a manager's, whose client reads; and at a node's, whose containers write.
+//! `docker service logs`: the streams that clients read from a manager, and the lines that nodes publish.
 //!
 //! Source: moby `daemon/cluster/services.go`, `daemon/cluster/executor/container/controller.go`; cli.md §5.3.
 
 use super::call::NO_LEADER;
 use crate::net::HostId;
 use crate::swarm::api::{Answer, ApiError, Code, Failure, LogLine, LogPart, NoAnswer, Request, Response};
+use crate::swarm::client::RequestId;
 use crate::swarm::dispatcher::{Route, ToDispatcher};
 use crate::swarm::logbroker::Subscriber;
 use crate::swarm::world::event::{Body, ClientId};
@@ -15,54 +16,55 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub struct LogStream {
     client: ClientId,
-    /// The request that waits for its next part.
+    /// The number of the request that waits for the next lines.
     waiting: Option<u64>,
-    /// The leader that it comes from.
+    /// The leader that serves the stream.
     at: HostId,
-    /// What has come and was not yet asked for.
+    /// Lines that the client has yet to read.
     lines: Vec<LogLine>,
     ended: Option<Result<(), String>>,
 }
 
 impl LogStream {
-    /// Its client and the request that waits, if one does.
-    pub(super) fn into_waiting(self) -> Option<(ClientId, u64)> {
-        self.waiting.map(|number| (self.client, number))
+    /// The request that waits for this stream, if any.
+    pub(super) fn into_waiting(self) -> Option<RequestId> {
+        self.waiting.map(|number| RequestId { client: self.client, number })
     }
 }
 
 impl Host {
-    /// A client's request about a service's log, on a manager.
-    pub(super) fn service_logs(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
-        match &**request {
-            Request::ServiceLogsNext(stream) => match self.log_streams.get_mut(stream) {
-                Some(known) => {
-                    known.waiting = Some(number);
-                    self.log_deliver(*stream, env);
-                }
-                None => env.answer(client, number, Err(Failure::NoAnswer(NoAnswer::Died))),
-            },
-            Request::ServiceLogsLeave(stream) => {
-                if let Some(known) = self.log_streams.remove(stream) {
-                    self.log_ask(*stream, known.at, None, env);
-                }
-                env.answer(client, number, Ok(Response::Done));
-            }
-            _ => self.service_logs_open(client, number, request, env),
-        }
+    pub(super) fn read_logs(&mut self, request_id: RequestId, stream: u64, env: &mut Env) {
+        let Some(known) = self.log_streams.get_mut(&stream) else {
+            return env.reply(request_id, Err(Failure::NoAnswer(NoAnswer::Died)));
+        };
+        known.waiting = Some(request_id.number);
+        self.log_deliver(stream, env);
     }
 
-    fn service_logs_open(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
+    pub(super) fn close_logs(&mut self, request_id: RequestId, stream: u64, env: &mut Env) {
+        if let Some(known) = self.log_streams.remove(&stream) {
+            self.log_ask(stream, known.at, None, env);
+        }
+        env.reply(request_id, Ok(Response::Done));
+    }
+
+    pub(super) fn open_logs(&mut self, request_id: RequestId, request: &Arc<Request>, env: &mut Env) {
         let own = self.id;
         let Some(manager) = &self.manager else { return };
         let leader = manager
             .leader_host(own)
             .filter(|leader| if *leader == own { manager.leads() } else { manager.is_active(*leader) });
         let Some(at) = leader else {
-            return env.answer(client, number, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()));
+            return env.reply(request_id, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()));
         };
         let stream = env.next_call();
-        let opened = LogStream { client, waiting: Some(number), at, lines: Vec::new(), ended: None };
+        let opened = LogStream {
+            client: request_id.client,
+            waiting: Some(request_id.number),
+            at,
+            lines: Vec::new(),
+            ended: None,
+        };
         self.log_streams.insert(stream, opened);
         self.log_ask(stream, at, Some(request.clone()), env);
     }
@@ -74,7 +76,7 @@ impl Host {
         env.send(self.id, self.boot, at, None, Body::Logs { stream, request });
     }
 
-    /// Something has come for a log that a client of this daemon reads.
+    /// Part of a log stream has arrived.
     pub fn log_part(&mut self, stream: u64, part: Result<LogPart, Failure>, env: &mut Env) {
         let Some(known) = self.log_streams.get_mut(&stream) else { return };
         match part {
@@ -85,8 +87,8 @@ impl Host {
             }
             Err(error) => {
                 let known = self.log_streams.remove(&stream).and_then(LogStream::into_waiting);
-                if let Some((client, number)) = known {
-                    env.answer(client, number, Err(error));
+                if let Some(request_id) = known {
+                    env.reply(request_id, Err(error));
                 }
             }
         }
@@ -97,15 +99,15 @@ impl Host {
         let news = !known.lines.is_empty() || known.ended.is_some();
         let Some(number) = known.waiting.take_if(|_| news) else { return };
         let (lines, ended) = (std::mem::take(&mut known.lines), known.ended.take());
-        let client = known.client;
+        let request_id = RequestId { client: known.client, number };
         if ended.is_some() {
             self.log_streams.remove(&stream);
         }
         let answer: Answer = Ok(Response::LogPart(LogPart { stream, lines: Arc::new(lines), ended }));
-        env.answer(client, number, answer);
+        env.reply(request_id, answer);
     }
 
-    /// The connection to a leader was reset: the logs that came from there break off.
+    /// Ends the streams from a leader whose connection was reset.
     pub fn logs_reset(&mut self, peer: HostId, env: &mut Env) {
         let broken: Vec<u64> =
             self.log_streams.iter().filter(|(_, known)| known.at == peer).map(|(stream, _)| *stream).collect();
@@ -116,7 +118,7 @@ impl Host {
         }
     }
 
-    /// What the containers of a subscription's tasks have written goes to the leader.
+    /// Sends the lines of a subscription's tasks to the leader.
     pub fn publish_logs(&mut self, subscription: u64, lines: Vec<LogLine>, done: bool, env: &mut Env) {
         let Some(agent) = &self.agent else { return };
         let Some((manager, session)) = agent.session() else { return };

@@ -5,9 +5,10 @@ use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::api::{ApiError, Failure, Response};
 use crate::swarm::ca::{Certificate, Credentials, Kek, Renewed, Renewer, RenewerAlarm, RenewerOutbox, UnlockError};
+use crate::swarm::client::RequestId;
 use crate::swarm::dispatcher::CertificateNews;
 use crate::swarm::object::Role;
-use crate::swarm::world::event::{Body, ClientId, Event, TlsFailure};
+use crate::swarm::world::event::{Body, Event, TlsFailure};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
@@ -208,7 +209,7 @@ impl Host {
     }
 
     /// `swarm unlock`. Only a locked manager accepts a key; any other state returns its own error.
-    pub(super) fn swarm_unlock(&mut self, client: ClientId, number: u64, key: &str, env: &mut Env) {
+    pub(super) fn swarm_unlock(&mut self, request_id: RequestId, key: &str, env: &mut Env) {
         let refuse = |error: UnlockError| -> Result<(), Failure> {
             Err(ApiError::new(error.status(), error.to_string()).into())
         };
@@ -217,7 +218,7 @@ impl Host {
                 Ok(()) => {
                     if self.may_start(true, false, env) {
                         self.start_swarm_unlocked(env);
-                        let call = self.call_open(client, number, super::call::CallKind::Unlock, env);
+                        let call = self.call_open(request_id, super::call::CallKind::Unlock, env);
                         self.call_alarm_in(call, UNLOCK, super::CallAlarm::Finish, env);
                         return;
                     }
@@ -232,6 +233,6 @@ impl Host {
             _ if self.manager.is_some() => refuse(UnlockError::NotLocked),
             _ => Err(ApiError::new(503, self.no_manager()).into()),
         };
-        env.answer(client, number, answer.map(|()| Response::Done));
+        env.reply(request_id, answer.map(|()| Response::Done));
     }
 }

@@ -4,7 +4,7 @@
 //! Source: moby `daemon/monitor.go` (restart manager: 100 ms, doubled up to a minute, begun anew after 10 s of life);
 //! cli.md §5.8.
 
-use super::{CREATE, Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Surroundings, happen};
+use super::{CREATE, Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Surroundings, events};
 use crate::engine::Duration;
 use crate::swarm::agent::Outcome;
 use crate::swarm::api::{ApiError, Attached, Labels, Response};
@@ -60,7 +60,7 @@ impl Engine {
             self.make_volume(&mount.source, Labels::new(), Labels::new(), around.now, out);
         }
         self.fill_volumes(&container);
-        happen::container(&container, "create", &[], self.ahead, around, out);
+        events::container(&container, "create", &[], self.ahead, around, out);
         self.containers.insert(id, *container);
         out.answers.push((client, request, Ok(Response::ContainerCreated { id: id.text(), warnings: Vec::new() })));
     }
@@ -90,7 +90,7 @@ impl Engine {
         out: &mut EngineOutbox,
     ) {
         if let Some(container) = self.containers.get(&id) {
-            happen::container(container, action, more, self.ahead, around, out);
+            events::container(container, action, more, self.ahead, around, out);
         }
     }
 
@@ -120,12 +120,12 @@ impl Engine {
     pub(super) fn died(&mut self, id: ContainerId, code: i32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get(&id) else { return };
         if container.oom_killed {
-            happen::container(container, "oom", &[], self.ahead, around, out);
+            events::container(container, "oom", &[], self.ahead, around, out);
         }
         let lived = container.started_at.map_or(0, |started| (around.now - started).as_nanos() / 1_000_000_000);
         let more = [("execDuration", lived.to_string()), ("exitCode", code.to_string())];
         let more = [("execDuration", more[0].1.as_str()), ("exitCode", more[1].1.as_str())];
-        happen::container(container, "die", &more, self.ahead, around, out);
+        events::container(container, "die", &more, self.ahead, around, out);
         self.show(id, around.now, out);
         let (gone, ended): (Vec<_>, Vec<_>) =
             self.waiters.remove(&id).unwrap_or_default().into_iter().partition(|(_, _, removed)| *removed);

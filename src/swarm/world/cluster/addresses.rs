@@ -9,7 +9,7 @@ use crate::swarm::world::{Env, Host};
 use std::net::Ipv4Addr;
 
 /// The address flags of `swarm init` and `swarm join`, as typed.
-pub(in crate::swarm::daemon) struct AddressFlags<'a> {
+pub(super) struct AddressFlags<'a> {
     pub listen: &'a str,
     pub advertise: &'a str,
     pub data_path: &'a str,
@@ -27,12 +27,7 @@ impl Host {
     /// Makes `address` the one that other nodes use.
     ///
     /// A host whose address the user never chose adopts it, so that tutorials work with their sample addresses.
-    pub(in crate::swarm::daemon) fn advertise(
-        &mut self,
-        address: Ipv4Addr,
-        flags: &AddressFlags,
-        env: &mut Env,
-    ) -> Result<(), ApiError> {
+    pub(super) fn advertise(&mut self, address: Ipv4Addr, flags: &AddressFlags, env: &mut Env) -> Result<(), ApiError> {
         if let Some(other) = env.net.host_at(address).filter(|other| *other != self.id) {
             return Err(checks::taken(address, env.name(other)));
         }

@@ -3,12 +3,13 @@
 //!
 //! Source: networking.md §5.5, §6; recordings docker-29/03 and 05.
 
-use super::{Container, Engine, EngineOutbox, Occurrence, Owner, Subject, Surroundings, happen::Wire};
+use super::{Container, Engine, EngineOutbox, Occurrence, Owner, Subject, Surroundings, events::Wire};
 use crate::net::USUAL_MTU;
 use crate::swarm::api::{ApiError, PortRequest};
-use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE};
+use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE, Lease};
 use crate::swarm::network::Sandbox;
 use crate::swarm::network::interface::Interface;
+use crate::swarm::network::view::View;
 use crate::swarm::object::{Attachment, ContainerId, Network, NetworkKey, PortConfig, Protocol};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -26,6 +27,11 @@ fn builtin(name: &str) -> &'static str {
 }
 
 impl Engine {
+    /// The address of the ingress sandbox on `docker_gwbridge`, if the node has a routing mesh.
+    pub(crate) fn ingress_gateway(&self, overlays: &View) -> Option<Lease> {
+        overlays.ingress().and_then(|_| self.bridges.mesh_entry())
+    }
+
     /// The interfaces of a container. At its start they are numbered overlay networks first, then local ones, then ingress.
     pub(crate) fn interfaces(&self, container: &Container) -> Vec<Interface> {
         let mut all = Vec::new();

@@ -1,5 +1,5 @@
-//! Requests of a terminal: `open`, as from a browser outside of the cluster, and the programs of a host that ask others (curl,
-//! wget, ping, nslookup).
+//! Requests sent from a terminal: `open` and `load` from outside the cluster, and client programs such as `curl` on a
+//! host.
 //!
 //! Source: docs/architecture.md §4; networking.md §5.
 
@@ -21,19 +21,19 @@ use crate::swarm::world::{Asker, DaemonState, Told};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// Whoever sits at a browser gives up after so long.
-const PATIENCE: Duration = Duration::from_secs(10);
-/// What a browser says that it is.
+/// The timeout of `open`.
+const BROWSER_TIMEOUT: Duration = Duration::from_secs(10);
+/// The `User-Agent` of `open`.
 const BROWSER: &str = "Mozilla/5.0";
-/// One of many clients goes elsewhere after so long.
-const CLIENTS_PATIENCE: Duration = Duration::from_secs(3);
-/// Pages of one `open` at most.
-const MOST_PAGES: u32 = 1_000;
-/// Clients of one `load` at most.
-const MOST_CLIENTS: i64 = 5_000_000;
+/// The timeout of each request of a `load`.
+const LOAD_TIMEOUT: Duration = Duration::from_secs(3);
+/// Maximum number of requests of one `open`.
+const MAX_PAGES: u32 = 1_000;
+/// Maximum number of requests of one `load`.
+const MAX_LOAD_REQUESTS: i64 = 5_000_000;
 
 impl Session {
-    /// The address of a host by its name, or as it stands there.
+    /// Resolves a host name or an IP address.
     pub(super) fn address(&self, host: &str) -> Result<Ipv4Addr, Text> {
         match host.parse() {
             Ok(address) => Ok(address),
@@ -41,13 +41,10 @@ impl Session {
         }
     }
 
-    /// A page is opened so many times, one after another.
-    ///
-    /// # Errors
-    /// Nobody would read so many.
+    /// Requests a page `times` times, one after another. Fails if that exceeds the limit.
     pub(super) fn browse(&mut self, id: TerminalId, to: (Ipv4Addr, u16), path: &str, times: u32) -> Result<(), Text> {
-        if times > MOST_PAGES {
-            return Err(t!(open_limit, limit = MOST_PAGES));
+        if times > MAX_PAGES {
+            return Err(t!(open_limit, limit = MAX_PAGES));
         }
         let client = self.new_client(id);
         let what = Arc::new(Asked { path: path.to_owned(), agent: BROWSER, ..Asked::default() });
@@ -57,7 +54,7 @@ impl Session {
     }
 
     fn open_page(&mut self, client: ClientId, to: (Ipv4Addr, u16), what: &Arc<Asked>) {
-        let number = self.world.ask(Place::Outside, to, Some(PATIENCE), Asker::Client(client));
+        let number = self.world.ask(Place::Outside, to, Some(BROWSER_TIMEOUT), Asker::Client(client));
         self.world.env.asking.asks_for(number, what.clone());
     }
 
@@ -81,8 +78,8 @@ impl Session {
         let targets: Vec<Ipv4Addr> = hosts.split(',').map(|host| self.address(host)).collect::<Result<_, _>>()?;
         let every = rate.per.as_nanos() / i64::from(rate.count);
         let count = if every > 0 { length.as_nanos() / every } else { i64::MAX };
-        if count > MOST_CLIENTS {
-            return Err(t!(load_limit, limit = MOST_CLIENTS));
+        if count > MAX_LOAD_REQUESTS {
+            return Err(t!(load_limit, limit = MAX_LOAD_REQUESTS));
         }
         let client = self.new_client(id);
         let clients = Clients {
@@ -90,14 +87,14 @@ impl Session {
             to: (targets[0], port),
             every: Duration::from_nanos(every),
             count: u64::try_from(count).unwrap_or(0).max(1),
-            patience: CLIENTS_PATIENCE,
+            patience: LOAD_TIMEOUT,
         };
         let load = self.world.start_load(clients, &targets, Some(id.0), client);
         self.terminals[id.0].process = Some(Process::Load { client, load });
         Ok(())
     }
 
-    /// Begins a program that asks others; says whether it is one.
+    /// Starts a client program. Returns false if `words` name something else.
     pub(super) fn asks(&mut self, id: TerminalId, words: &[String], stdin: &[u8]) -> bool {
         if !ASKERS.contains(&words[0].as_str()) {
             return false;
@@ -120,7 +117,7 @@ impl Session {
         true
     }
 
-    /// What the request of a terminal was waiting for has come.
+    /// Delivers a response or a timer to a terminal's process.
     pub(super) fn heard(&mut self, id: TerminalId, told: Told) {
         let Some(process) = self.terminals[id.0].process.as_mut() else { return };
         match (process, told) {
@@ -151,7 +148,7 @@ impl Session {
         }
     }
 
-    /// A program that asks others goes on as far as it comes.
+    /// Runs a client program until it waits or exits.
     fn ask_on(&mut self, id: TerminalId) {
         let terminal = &mut self.terminals[id.0];
         let host = terminal.host;
@@ -172,7 +169,7 @@ impl Session {
             Some(request) => {
                 self.world.send_request(Place::Host(host), request, Asker::Client(client));
             }
-            // What it does at its end (the pauses of ping) takes its time, too.
+            // Trailing pauses, such as those of ping, take time too.
             None if started + left.took > now => {
                 self.world.client_timer(client, 0, started + left.took - now);
             }

@@ -1,7 +1,5 @@
-//! What a node's daemon does about the node's role: has a certificate of the wanted role asked for, becomes a manager by
-//! joining the Raft members, and ceases to be one when it was taken out.
-//!
-//! Certificates themselves are `swarm::ca`'s and their renewal is `credentials`'.
+//! Promotion and demotion at the node: requests a certificate for the desired role, joins Raft as a manager, and stops
+//! the manager when it is removed. `credentials` renews the certificate.
 //!
 //! Source: raft-and-security.md §3.2, §3.4, §6.3.
 
@@ -10,91 +8,92 @@ use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::raft::Stored;
 use crate::swarm::api::{ApiError, Code};
+use crate::swarm::client::RequestId;
 use crate::swarm::manager::RaftDisk;
 use crate::swarm::object::Role;
-use crate::swarm::world::event::{Body, ClientId, Event, MemberGrant};
+use crate::swarm::world::event::{Body, Event, MemberGrant};
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Env, Host};
 
-/// The request for a place among the Raft members must be answered within so long.
+/// The timeout of a request to join Raft.
 const JOIN_LIMIT: Duration = Duration::from_secs(25);
-/// When a manager could not start, the swarm part of the daemon starts again after this, twice as long each time...
+/// The initial backoff after a manager fails to start. It doubles with each failure.
 const RESTART: Duration = Duration::from_millis(200);
-/// ... up to this.
+/// The maximum backoff.
 const RESTART_MAX: Duration = Duration::from_secs(30);
-/// A manager that was taken out waits so long for a worker's certificate, and so long again.
+/// A removed manager waits this long, twice, for a worker certificate.
 const ROLE_WAIT: Duration = Duration::from_secs(16);
-/// Stopping a manager whose streams are still open takes so long.
+/// The time to stop a manager that still has open streams.
 const GRACEFUL_STOP: Duration = Duration::from_secs(8);
-/// How often a node that starts looks whether its manager's socket is there.
+/// How often a starting node polls for its manager's socket.
 const SOCKET_POLL: Duration = Duration::from_millis(500);
-/// A daemon that starts serves its API when its node is in, but after so long at the latest.
+/// A starting daemon waits at most this long for its node before it serves the API.
 pub(super) const SERVE_LIMIT: Duration = Duration::from_secs(20);
 
-/// An alarm of what this file does; numbers tell whether it is still meant.
+/// A timer of a role change. The numbers identify stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RoleAlarm {
-    /// Ask for a place among the Raft members.
+    /// Retry joining Raft.
     Join(u64),
-    /// No place was given.
+    /// The request to join Raft has timed out.
     JoinTimeout(u64),
-    /// A manager that was taken out has waited for a worker's certificate.
+    /// A removed manager's wait for a worker certificate is over.
     RoleWait(u32),
-    /// A manager that was taken out has stopped.
+    /// A removed manager has stopped.
     Stopped,
-    /// The API is served at the latest now.
+    /// Serve the API without waiting for the node any longer.
     Serve,
-    /// The own manager's socket is there: the agent goes by it from now on.
+    /// The local manager's socket exists, so the agent switches to it.
     OwnManager,
-    /// A force-new-cluster goes on: the old node has stopped.
+    /// The old node of a `--force-new-cluster` has stopped.
     Recover(u64),
 }
 
-/// What a node's daemon has under way about its role: memory, gone with the process.
+/// The state of a role change in progress. It is lost when the daemon exits.
 #[derive(Clone, Debug, Default)]
 pub struct RoleChange {
-    /// The role that the user wants, while the certificate says another.
+    /// The desired role, while the certificate has another.
     expected: Option<Role>,
-    /// It asks for a place among the Raft members: number of the try, and how many have failed.
+    /// While joining Raft: the number of the current attempt, and the count of failures.
     joining: Option<(u64, u32)>,
-    /// It has been promoted, and the socket of its manager is not there yet.
+    /// The node has been promoted, but its manager's socket does not exist yet.
     preparing: bool,
-    /// Waits for a worker's certificate since it was taken out: how many are over.
+    /// After removal from Raft: how many waits for a worker certificate have elapsed.
     waits: Option<u32>,
-    /// Its manager is being stopped; requests are held until then.
+    /// The manager is stopping, and requests are held until it has.
     stopping: bool,
-    held: Vec<(ClientId, u64)>,
+    held: Vec<RequestId>,
 }
 
 impl RoleChange {
-    /// It is to be a manager and is not a Raft member yet.
+    /// Whether the node has a manager certificate but has yet to join Raft.
     pub fn is_joining(&self) -> bool {
         self.joining.is_some()
     }
 
-    /// Its manager is being prepared: it takes no requests yet.
+    /// Whether the manager is starting and does not serve requests yet.
     pub(super) fn is_preparing(&self) -> bool {
         self.joining.is_some() || self.preparing
     }
 
-    /// Requests are held until its manager has stopped.
+    /// Whether requests are being held until the manager has stopped.
     pub(super) fn holds_calls(&self) -> bool {
         !self.held.is_empty()
     }
 }
 
 impl Host {
-    /// The socket of the manager that starts will be there in a moment.
+    /// Switches the agent to the local manager once its socket exists.
     pub fn own_manager_later(&self, env: &mut Env) {
         env.kernel.schedule_in(SOCKET_POLL, Event::Role(self.id, self.boot, RoleAlarm::OwnManager));
     }
 
-    /// Whether Raft is served here: by a manager, or by one that is about to join.
+    /// Whether this host serves Raft, as a manager or while joining.
     pub fn serves_raft(&self) -> bool {
         self.manager.is_some() || self.role.is_joining()
     }
 
-    /// The dispatcher says what the user wants this node to be.
+    /// The dispatcher has reported the node's desired role.
     pub fn role_wanted(&mut self, wanted: Role, env: &mut Env) {
         let Some(node) = &self.disk.node else { return };
         if node.role == wanted {
@@ -107,7 +106,7 @@ impl Host {
         }
     }
 
-    /// An alarm.
+    /// Handles a timer.
     pub fn role_alarm(&mut self, alarm: RoleAlarm, env: &mut Env) {
         match alarm {
             RoleAlarm::Join(number) if self.role.joining.is_some_and(|(known, _)| known == number) => {
@@ -129,7 +128,7 @@ impl Host {
         }
     }
 
-    /// A manager to ask: the own one, or one that the agent knows.
+    /// The local manager, or else one that the agent knows.
     fn some_manager(&mut self) -> Option<HostId> {
         if self.manager.is_some() {
             return Some(self.id);
@@ -142,7 +141,7 @@ impl Host {
         })
     }
 
-    /// The node has a certificate of another role.
+    /// The node has received a certificate for another role.
     pub(super) fn certified(&mut self, role: Role, env: &mut Env) {
         let Some(node) = &mut self.disk.node else { return };
         node.role = role;
@@ -155,7 +154,7 @@ impl Host {
         }
     }
 
-    /// The node is certified as a manager: it asks for a place among the Raft members.
+    /// Starts to join Raft, through `remote` if it is given.
     pub fn member_join(&mut self, remote: Option<HostId>, env: &mut Env) {
         self.role.joining = Some((0, 0));
         self.member_try(remote, env);
@@ -164,7 +163,7 @@ impl Host {
     fn member_try(&mut self, remote: Option<HostId>, env: &mut Env) {
         let Some((_, failed)) = self.role.joining else { return };
         let (own, boot) = (self.id, self.boot);
-        // Unique in the world: an answer to what this host asked in another life must not be taken for this one's.
+        // The number is unique in the world, so a response to an earlier process cannot match it.
         let number = env.next_call();
         self.role.joining = Some((number, failed));
         env.kernel.schedule_in(self.clock.timer(JOIN_LIMIT), Event::Role(own, boot, RoleAlarm::JoinTimeout(number)));
@@ -174,7 +173,7 @@ impl Host {
         env.send(own, boot, remote, None, body);
     }
 
-    /// What came of asking for a place among the Raft members.
+    /// Handles the response to a request to join Raft.
     pub fn member_joined(&mut self, number: u64, result: Result<MemberGrant, String>, env: &mut Env) {
         if self.role.joining.is_none_or(|(known, _)| known != number) {
             return;
@@ -191,8 +190,8 @@ impl Host {
                     let own = self.id;
                     self.agent_do(env, |agent, now, out| agent.set_own_manager(Some(own), now, out));
                 } else {
-                    // Nobody waits for the manager of a node that was promoted: others see it before it takes requests. (Recorded:
-                    // reachable after half a second, its own `docker node ls` served after one to two.)
+                    // Other nodes see a promoted manager before it serves requests. In recordings it is reachable after
+                    // 0.5 s and answers `docker node ls` after 1 to 2 s.
                     self.role.preparing = true;
                     self.own_manager_later(env);
                 }
@@ -206,7 +205,7 @@ impl Host {
         let waiting =
             self.calls.iter().find(|(_, call)| matches!(&call.kind, CallKind::Join(join) if join.is_granted()));
         if let Some((&number, _)) = waiting {
-            // A first start that fails is not tried again: the host is in no swarm.
+            // A failure during `swarm join` is not retried, and the host leaves the swarm.
             return self.join_failed(number, &format!("manager stopped: can't initialize raft node: {text}"), env);
         }
         let Some((number, failed)) = &mut self.role.joining else { return };
@@ -216,8 +215,8 @@ impl Host {
         env.kernel.schedule_in(self.clock.timer(Duration::from_nanos(pause)), Event::Role(self.id, self.boot, alarm));
     }
 
-    /// This manager is a Raft member no more: it stops, and what it kept for Raft is wiped. The node goes on as a worker once
-    /// it is certified as one.
+    /// Stops a manager that was removed from Raft and deletes its Raft state. The node continues as a worker once it
+    /// has a worker certificate.
     pub fn manager_removed(&mut self, env: &mut Env) {
         let Some(led_at) = self.manager.as_ref().map(|manager| manager.led_until) else { return };
         let now = env.kernel.now();
@@ -227,7 +226,7 @@ impl Host {
         self.role.preparing = false;
         self.disk.raft = None;
         env.record(What::LeftRaft { host: self.id });
-        // Agents whose sessions went by this manager hold its server open.
+        // Open agent sessions delay the shutdown of a recent leader's server.
         self.role.stopping = led_at.is_some_and(|until: Time| now - until < GRACEFUL_STOP);
         let takes = if self.role.stopping { GRACEFUL_STOP } else { Duration::from_millis(50) };
         env.kernel.schedule_in(self.clock.timer(takes), Event::Role(self.id, self.boot, RoleAlarm::Stopped));
@@ -239,7 +238,7 @@ impl Host {
             .collect();
         for number in control {
             if let Some(call) = self.calls.remove(&number) {
-                self.role.held.push((call.client, call.number));
+                self.role.held.push(call.request_id);
             }
         }
         self.role.waits = Some(0);
@@ -247,25 +246,25 @@ impl Host {
         self.agent_do(env, |agent, now, out| agent.set_own_manager(None, now, out));
     }
 
-    /// Holds a request while the manager stops; says whether it did.
-    pub(super) fn held_while_stopping(&mut self, client: ClientId, number: u64) -> bool {
-        // The socket of a manager that led a moment ago stays until its server has stopped; another's is gone at once.
+    /// Holds a request if the manager is stopping. Returns whether it did.
+    pub(super) fn held_while_stopping(&mut self, request_id: RequestId) -> bool {
+        // A recent leader's socket remains until its server has stopped. A follower's is removed at once.
         if self.role.stopping {
-            self.role.held.push((client, number));
+            self.role.held.push(request_id);
         }
         self.role.stopping
     }
 
     fn manager_stopped(&mut self, env: &mut Env) {
         self.role.stopping = false;
-        for (client, number) in std::mem::take(&mut self.role.held) {
+        for request_id in std::mem::take(&mut self.role.held) {
             let error = ApiError::grpc(
                 Code::Unavailable,
                 "closing transport due to: connection error: desc = \"error reading from server: EOF\", received prior goaway: code: NO_ERROR, debug data: \"graceful_stop\"",
             );
-            env.answer(client, number, Err(error.into()));
+            env.reply(request_id, Err(error.into()));
         }
-        self.line_may_move(env);
+        self.release_lock(env);
     }
 
     fn role_wait_over(&mut self, waits: u32, env: &mut Env) {
@@ -280,7 +279,7 @@ impl Host {
             self.role.expected = Some(Role::Worker);
             self.renewal_ordered(Some(Role::Worker), env);
         } else {
-            // It is taken to have been promoted again.
+            // Assume that the node has been promoted again.
             self.role.waits = None;
             self.role.expected = None;
             self.renewal_called_off();
@@ -288,8 +287,8 @@ impl Host {
         }
     }
 
-    /// Clients whose requests are held die with the daemon, or are refused by it.
-    pub(super) fn take_held(&mut self) -> Vec<(ClientId, u64)> {
+    /// Takes the held requests, so that the caller can fail them.
+    pub(super) fn take_held(&mut self) -> Vec<RequestId> {
         std::mem::take(&mut self.role.held)
     }
 }

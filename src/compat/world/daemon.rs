@@ -1,0 +1,13 @@
+//! Released items of `swarm::daemon` that belong to the host.
+
+use crate::net::HostId;
+use crate::swarm::api::Request;
+use crate::swarm::daemon::registry::pin_image;
+use crate::swarm::world::Env;
+
+pub use crate::swarm::world::cluster::{Call, CallAlarm, LogStream, NotStarted, RoleAlarm, RoleChange};
+
+/// The request with its image pinned to a digest, or with a warning that it could not be.
+pub fn resolve(request: &Request, host: HostId, env: &Env) -> (Request, Vec<String>) {
+    pin_image(request, (host, env.name(host)), false, &env.registry, &env.catalogue)
+}

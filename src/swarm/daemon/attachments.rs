@@ -1,0 +1,52 @@
+//! Finds the overlay networks on which a standalone container needs an address before it can start.
+//!
+//! Source: networking.md §1.7, §1.8; moby `daemon/container_operations.go` (`findAndAttachNetwork`).
+
+use super::{Daemon, Output};
+use crate::swarm::api::{ApiError, EndpointRequest, Request};
+use crate::swarm::client::RequestId;
+use crate::swarm::object::ContainerId;
+use std::sync::Arc;
+
+/// A request that waits until a container has its overlay addresses.
+#[derive(Clone, Debug)]
+pub(in crate::swarm) struct AttachCall {
+    pub container: ContainerId,
+    /// The endpoints that need an address.
+    pub endpoints: Vec<EndpointRequest>,
+    pub request: Arc<Request>,
+    /// Whether the request starts the container, which changes the wording of errors.
+    pub starts: bool,
+}
+
+impl AttachCall {
+    pub fn refused(&self, status: u16, text: &str) -> ApiError {
+        let text = if self.starts { format!("{SETTING_UP}{text}") } else { text.to_owned() };
+        ApiError::new(status, text)
+    }
+}
+
+const SETTING_UP: &str = "failed to set up container networking: ";
+
+impl Daemon<'_> {
+    /// Requests the overlay addresses that a container lacks. Returns whether `request`, which starts it, has to wait for them.
+    pub(super) fn waits_for_attachments(
+        &mut self,
+        container: ContainerId,
+        request: Request,
+        request_id: RequestId,
+    ) -> bool {
+        let endpoints = self.engine.containers.get(&container).and_then(|found| found.own()).map(|own| &own.endpoints);
+        let missing = |endpoint: &&EndpointRequest| {
+            !self.engine.bridges.knows(&endpoint.network)
+                && self.engine.provision.guest_on(container, &endpoint.network).is_none()
+        };
+        let endpoints: Vec<_> = endpoints.into_iter().flatten().filter(missing).cloned().collect();
+        if endpoints.is_empty() {
+            return false;
+        }
+        let call = AttachCall { container, endpoints, request: Arc::new(request), starts: true };
+        self.outputs.push(Output::Attach(request_id, call));
+        true
+    }
+}

@@ -1,0 +1,136 @@
+//! Takes each Engine API request to its handler.
+
+use super::Daemon;
+use crate::swarm::api::{Answer, ApiError, Request, Response, SwarmInitRequest, SwarmJoinRequest, Version};
+use crate::swarm::client::RequestId;
+use std::sync::Arc;
+
+/// What the daemon did with a request.
+pub(in crate::swarm) enum Handling<'r> {
+    Answered(Answer),
+    /// Unless it was refused, the answer is an output of this step or a later one.
+    Started(Result<(), ApiError>),
+    Swarm(SwarmRequest<'r>),
+}
+
+/// A request that involves the swarm node.
+pub(in crate::swarm) enum SwarmRequest<'r> {
+    Info,
+    Init(&'r SwarmInitRequest),
+    Join(&'r SwarmJoinRequest),
+    Unlock {
+        key: &'r str,
+    },
+    Leave {
+        force: bool,
+    },
+    /// Its answer combines the leader's networks with this host's.
+    Network,
+    RemoveNetwork(&'r str),
+    OpenLogs,
+    ReadLogs {
+        stream: u64,
+    },
+    CloseLogs {
+        stream: u64,
+    },
+    /// Only the leader's control API can serve it.
+    Control,
+}
+
+impl Daemon<'_> {
+    /// Serves a request, or classifies it without any effect if it involves the swarm node.
+    pub fn handle<'r>(&mut self, request_id: RequestId, request: &'r Request) -> Handling<'r> {
+        use Handling::{Answered, Started, Swarm};
+        match request {
+            Request::Version => Answered(Ok(Response::Version(Arc::new(Version {
+                version: "29.7.2".into(),
+                api_version: "1.55".into(),
+                min_api_version: "1.40".into(),
+            })))),
+            Request::Events(wanted) => {
+                self.read_events(request_id, wanted.clone());
+                Started(Ok(()))
+            }
+
+            Request::ContainerList { all, limit, filters } => Answered(self.container_list(*all, *limit, filters)),
+            Request::ContainerInspect(id) => Answered(self.container_inspect(id)),
+            Request::ContainerLogs { id, options } => Answered(self.container_logs(id, options)),
+            Request::ContainerTop { id, options } => Answered(self.container_top(id, options)),
+            Request::ContainerPause(id) => Answered(self.container_pause(id)),
+            Request::ContainerUnpause(id) => Answered(self.container_unpause(id)),
+            Request::ContainerRename { id, name } => Answered(self.container_rename(id, name)),
+            Request::ContainerKill { id, signal } => Answered(self.container_kill(id, signal.as_deref())),
+            Request::ContainerPrune(filters) => Answered(self.container_prune(filters)),
+            Request::ContainerCreate(order) => Started(self.container_create(order, request_id)),
+            Request::ContainerStart(id) => Started(self.container_start(id, request_id)),
+            Request::ContainerStop { id, timeout, signal } | Request::ContainerRestart { id, timeout, signal } => {
+                let restart = matches!(request, Request::ContainerRestart { .. });
+                Started(self.container_stop(id, *timeout, signal.as_deref(), restart, request_id))
+            }
+            Request::ContainerRemove { id, force, volumes } => {
+                Started(self.container_remove(id, (*force, *volumes), request_id))
+            }
+            Request::ContainerWait { id, removed } => Started(self.container_wait(id, *removed, request_id)),
+            Request::ContainerAttach { id, seen, start } => {
+                Started(self.container_attach(id, *seen, *start, request_id))
+            }
+            Request::ContainerExec(exec) => Started(self.container_exec(exec, request_id)),
+
+            Request::ImageList => Answered(self.image_list()),
+            Request::ImageInspect(name) => Answered(self.image_inspect(name)),
+            Request::ImageRemove { name, force } => Answered(self.image_remove(name, *force)),
+            Request::ImagePull(name) => {
+                let RequestId { client, number } = request_id;
+                self.engine_do(|engine, around, out| engine.pull_for(client, number, name, around, out));
+                Started(Ok(()))
+            }
+
+            Request::VolumeCreate(wanted) => Answered(self.volume_create(wanted)),
+            Request::VolumeList(filters) => Answered(self.volume_list(filters)),
+            Request::VolumeInspect(name) => Answered(self.volume_inspect(name)),
+            Request::VolumeRemove { name, force } => Answered(self.volume_remove(name, *force)),
+            Request::VolumePrune(filters) => Answered(self.volume_prune(filters)),
+
+            Request::NetworkConnect { container, endpoint } => {
+                Started(self.network_connect(container, endpoint, request_id))
+            }
+            Request::NetworkDisconnect { network, container, .. } => {
+                Answered(self.network_disconnect(network, container))
+            }
+            Request::NetworkList(_)
+            | Request::NetworkInspect { .. }
+            | Request::NetworkCreate(_)
+            | Request::NetworkPrune(_) => Swarm(SwarmRequest::Network),
+            Request::NetworkRemove(name) => Swarm(SwarmRequest::RemoveNetwork(name)),
+
+            Request::Info => Swarm(SwarmRequest::Info),
+            Request::SwarmInit(init) => Swarm(SwarmRequest::Init(init)),
+            Request::SwarmJoin(join) => Swarm(SwarmRequest::Join(join)),
+            Request::SwarmUnlock { key } => Swarm(SwarmRequest::Unlock { key }),
+            Request::SwarmLeave { force } => Swarm(SwarmRequest::Leave { force: *force }),
+            Request::ServiceLogs { .. } => Swarm(SwarmRequest::OpenLogs),
+            Request::ServiceLogsNext(stream) => Swarm(SwarmRequest::ReadLogs { stream: *stream }),
+            Request::ServiceLogsLeave(stream) => Swarm(SwarmRequest::CloseLogs { stream: *stream }),
+            Request::SwarmInspect
+            | Request::SwarmUpdate { .. }
+            | Request::SwarmUnlockKey
+            | Request::NodeList(_)
+            | Request::NodeInspect(_)
+            | Request::NodeUpdate { .. }
+            | Request::NodeRemove { .. }
+            | Request::ServiceList { .. }
+            | Request::ServiceInspect { .. }
+            | Request::ServiceCreate { .. }
+            | Request::ServiceUpdate { .. }
+            | Request::ServiceRemove(_)
+            | Request::TaskList(_)
+            | Request::TaskInspect(_)
+            | Request::FileCreate { .. }
+            | Request::FileList { .. }
+            | Request::FileInspect { .. }
+            | Request::FileUpdate { .. }
+            | Request::FileRemove { .. } => Swarm(SwarmRequest::Control),
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! Turns the life of a node's containers and networks into gossip updates.
+//!
+//! A container gets a peer record when it starts and an endpoint record when it is healthy. A planned stop disables the
+//! endpoint two seconds before the signal. After a crash the records outlive the process briefly, so requests are refused.
+//!
+//! Source: networking.md §1.5, §2.7; recordings dataplane/01 and 02.
+
+use super::Engine;
+use super::engine::Container;
+use crate::engine::{Duration, Time};
+use crate::net::HostId;
+use crate::swarm::network::Sandbox;
+use crate::swarm::network::record::{Endpoint, Record, RecordKey, Served, Table};
+use crate::swarm::network::spread::Update;
+use crate::swarm::network::view::View;
+use crate::swarm::object::ContainerId;
+use std::sync::Arc;
+
+/// From the exit of a container's process to the removal of its sandbox.
+pub(crate) const TEAR_DOWN: Duration = Duration::from_millis(100);
+
+/// Applies a node's own changes to its view, and collects the updates for the other nodes.
+pub(crate) struct Publisher<'a> {
+    pub(crate) host: HostId,
+    pub(crate) engine: &'a Engine,
+    pub(crate) view: &'a mut Arc<View>,
+    pub(crate) now: Time,
+    pub(crate) updates: Vec<Update>,
+}
+
+impl Publisher<'_> {
+    /// Handles a step in a container's life. `Ended` is expected [`TEAR_DOWN`] after the exit.
+    pub(crate) fn container(&mut self, container: ContainerId, step: Sandbox) {
+        let endpoint = Endpoint { host: self.host, container };
+        let found = self.engine.containers.get(&container);
+        match step {
+            // It may have been disabled since it first became healthy.
+            Sandbox::Serves if self.view.is_served(endpoint) => {}
+            Sandbox::Joined | Sandbox::Serves => {
+                if let Some(container) = found {
+                    self.started(container, step);
+                }
+            }
+            Sandbox::Stops => {
+                for (key, record) in self.view.records_of(endpoint) {
+                    if let Record::Served(served) = record {
+                        self.put(key, Record::Served(Arc::new(Served { disabled: true, ..Served::clone(&served) })));
+                    }
+                }
+            }
+            Sandbox::Leaves(network) => self.delete(endpoint, &|key| key.network == network),
+            Sandbox::Ended if found.is_some_and(|container| container.runs()) => {}
+            Sandbox::Ended => self.delete(endpoint, &|_| true),
+        }
+    }
+
+    /// Joins the networks that the engine has set up, and leaves those that it has removed.
+    pub(crate) fn follow_networks(&mut self) {
+        let provision = &self.engine.provision;
+        let wanted = || provision.instances().map(|instance| instance.network.key);
+        let joined = || self.view.networks().map(|known| known.network.key);
+        if wanted().eq(joined()) {
+            return;
+        }
+        let removed: Vec<_> = joined().filter(|key| wanted().all(|wanted| wanted != *key)).collect();
+        for key in removed {
+            Arc::make_mut(self.view).leave(key);
+            self.updates.push(Update::Leave(key));
+        }
+        for instance in provision.instances() {
+            let key = instance.network.key;
+            if self.view.network(key).is_none()
+                && let Some(attachment) =
+                    provision.attachments().iter().find(|attachment| attachment.network.key == key)
+            {
+                Arc::make_mut(self.view).join(instance.network.clone(), attachment.address);
+                self.updates.push(Update::Join(key));
+            }
+        }
+    }
+
+    fn started(&mut self, container: &Container, step: Sandbox) {
+        let Some(task) = container.task() else { return self.standalone_started(container) };
+        let endpoint = Endpoint { host: self.host, container: container.id };
+        if step == Sandbox::Joined && self.view.is_served(endpoint) {
+            // Left over from a run that has just ended.
+            self.delete(endpoint, &|key| key.table == Table::Endpoint);
+        }
+        for attachment in task.networks.iter().filter(|attachment| !attachment.network.is_node_local()) {
+            let key = |table| RecordKey { network: attachment.network.key, table, endpoint };
+            if let (Sandbox::Joined, Some(address)) = (step, attachment.address) {
+                self.put(key(Table::Peer), Record::Peer(address));
+            } else if let Some(served) = Served::of(task, attachment, names(container)) {
+                self.put(key(Table::Endpoint), Record::Served(Arc::new(served)));
+            }
+        }
+    }
+
+    /// A standalone container is discoverable at once, whatever its health.
+    fn standalone_started(&mut self, container: &Container) {
+        let endpoint = Endpoint { host: self.host, container: container.id };
+        for attachment in self.engine.provision.guest(container.id) {
+            let Some(address) = attachment.address else { continue };
+            let mut names = names(container);
+            for request in container.own().iter().flat_map(|own| &own.endpoints) {
+                if attachment.network.is_called(&request.network) {
+                    names.extend(request.aliases.iter().map(|alias| Arc::from(alias.as_str())));
+                }
+            }
+            let key = |table| RecordKey { network: attachment.network.key, table, endpoint };
+            self.put(key(Table::Peer), Record::Peer(address));
+            self.put(key(Table::Endpoint), Record::Served(Arc::new(Served::of_guest(address, names))));
+        }
+    }
+
+    fn put(&mut self, key: RecordKey, record: Record) {
+        if Arc::make_mut(self.view).put(key, &record) {
+            self.updates.push(Update::Put(key, record));
+        }
+    }
+
+    fn delete(&mut self, endpoint: Endpoint, selects: &dyn Fn(RecordKey) -> bool) {
+        for (key, _) in self.view.records_of(endpoint) {
+            if selects(key) {
+                Arc::make_mut(self.view).remove(key, self.now);
+                self.updates.push(Update::Delete(key));
+            }
+        }
+    }
+}
+
+/// The DNS names of a container itself.
+fn names(container: &Container) -> Vec<Arc<str>> {
+    vec![container.name.clone(), container.id.text()[..12].into(), container.hostname().into()]
+}

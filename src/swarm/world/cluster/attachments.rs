@@ -1,0 +1,157 @@
+//! Attaches standalone containers to overlay networks: asks the managers for addresses, and holds the request until
+//! they arrive.
+//!
+//! An attachment lasts until the container exits and its restart policy does not restart it. Docker requests a new one
+//! after each restart, whereas the model keeps the address.
+//!
+//! Source: networking.md §1.7, §1.8; moby `daemon/cluster/networks.go`.
+
+use super::CallAlarm;
+use super::call::{Call, CallKind};
+use crate::engine::Duration;
+use crate::swarm::api::{ApiError, EndpointRequest};
+use crate::swarm::client::RequestId;
+use crate::swarm::daemon::{AttachCall, ContainerState};
+use crate::swarm::dispatcher::GuestOrder;
+use crate::swarm::object::{ContainerId, NetworkKey};
+use crate::swarm::world::{Env, Host};
+
+/// The timeout of an attachment request.
+const LIMIT: Duration = Duration::from_secs(20);
+
+impl Host {
+    /// Asks the managers for a container's overlay addresses. The request fails if the host is in no swarm.
+    pub(in crate::swarm::world) fn attach(&mut self, request_id: RequestId, wanted: AttachCall, env: &mut Env) {
+        if self.agent.is_none() {
+            if wanted.starts {
+                self.engine_do(env, |engine, around, out| engine.removed_with_end(wanted.container, around, out));
+            }
+            let name = wanted.endpoints.first().map_or("", |place| &place.network);
+            return env.reply(request_id, Err(wanted.refused(404, &format!("network {name} not found")).into()));
+        }
+        self.request_attachments(&wanted, env);
+        let call = self.call_open(request_id, CallKind::Attach(wanted), env);
+        self.call_alarm_in(call, LIMIT, CallAlarm::Deadline, env);
+    }
+
+    fn request_attachments(&mut self, wanted: &AttachCall, env: &mut Env) {
+        for place in &wanted.endpoints {
+            let order = GuestOrder::Attach {
+                container: wanted.container,
+                network: place.network.clone(),
+                wanted: place.address.parse().ok(),
+            };
+            self.agent_do(env, |agent, _, out| agent.guest(order, out));
+        }
+    }
+
+    /// Releases a container's attachment to one network, or to all.
+    pub(in crate::swarm::world) fn detach(
+        &mut self,
+        container: ContainerId,
+        network: Option<NetworkKey>,
+        env: &mut Env,
+    ) {
+        if self.engine.provision.guests().any(|guest| guest == container) {
+            self.engine.provision.forget_guest(container, network);
+            let order = GuestOrder::Detach { container, network };
+            self.agent_do(env, |agent, _, out| agent.guest(order, out));
+        }
+    }
+
+    /// Whether a container is running or about to run.
+    fn needs_attachments(&self, id: ContainerId) -> bool {
+        self.engine.containers.get(&id).is_some_and(|container| {
+            container.runs() || container.state == ContainerState::Starting || container.is_restarting()
+        })
+    }
+
+    /// A standalone container has exited or failed to start.
+    pub(in crate::swarm) fn standalone_exited(&mut self, id: ContainerId, env: &mut Env) {
+        if !self.needs_attachments(id) {
+            self.detach(id, None, env);
+        }
+    }
+
+    /// The node has a new session. `first` is set for the first one since the daemon started.
+    pub(in crate::swarm) fn restore_attachments(&mut self, first: bool, env: &mut Env) {
+        if first {
+            self.engine_do(env, |engine, around, out| engine.resume_own(true, around, out));
+        }
+        env.keys_came();
+        self.attachments_changed(true, env);
+    }
+
+    /// The node's attachments have changed. Resumes the requests that now have theirs. `new_session` is set for a new session.
+    pub(in crate::swarm) fn attachments_changed(&mut self, new_session: bool, env: &mut Env) {
+        let waiting: Vec<(u64, AttachCall)> = self
+            .calls
+            .iter()
+            .filter_map(|(number, call)| match &call.kind {
+                CallKind::Attach(wanted) => Some((*number, wanted.clone())),
+                _ => None,
+            })
+            .collect();
+        if new_session {
+            // Release the attachments of containers that exited while the node had no session.
+            let waits = |id: ContainerId| waiting.iter().any(|(_, wanted)| wanted.container == id);
+            let idle = |id: &ContainerId| !self.needs_attachments(*id) && !waits(*id);
+            let idle: Vec<ContainerId> = self.engine.provision.guests().filter(idle).collect();
+            for container in idle {
+                self.detach(container, None, env);
+            }
+        }
+        for (number, wanted) in waiting {
+            let here =
+                |place: &EndpointRequest| self.engine.provision.guest_on(wanted.container, &place.network).is_some();
+            if wanted.endpoints.iter().all(here) {
+                if let Some(Call { request_id, .. }) = self.calls.remove(&number) {
+                    self.api_request(request_id.client, request_id.number, &wanted.request, env);
+                }
+            } else if new_session {
+                self.request_attachments(&wanted, env);
+            }
+        }
+    }
+
+    /// The managers have refused an attachment.
+    pub(in crate::swarm) fn attachment_refused(
+        &mut self,
+        container: ContainerId,
+        network: &str,
+        error: &ApiError,
+        env: &mut Env,
+    ) {
+        let text = format!("Could not attach to network {network}: {}", error.message);
+        self.end_attach_call(|wanted| wanted.container == container, error.status, &text, env);
+    }
+
+    /// An attachment request has timed out.
+    pub(super) fn attachment_timed_out(&mut self, call: u64, env: &mut Env) {
+        let Some(Call { kind: CallKind::Attach(wanted), .. }) = self.calls.get(&call) else { return };
+        let container = wanted.container;
+        let text = "attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded";
+        self.end_attach_call(|wanted| wanted.container == container, 500, text, env);
+    }
+
+    fn end_attach_call(&mut self, meant: impl Fn(&AttachCall) -> bool, status: u16, text: &str, env: &mut Env) {
+        let found = self.calls.iter().find_map(|(number, call)| match &call.kind {
+            CallKind::Attach(wanted) if meant(wanted) => Some((*number, wanted.clone())),
+            _ => None,
+        });
+        let Some((number, wanted)) = found else { return };
+        let Some(call) = self.calls.remove(&number) else { return };
+        env.reply(call.request_id, Err(wanted.refused(status, text).into()));
+        for place in &wanted.endpoints {
+            let network =
+                self.engine.provision.guest_on(wanted.container, &place.network).map(|place| place.network.key);
+            let order = GuestOrder::Detach { container: wanted.container, network };
+            if wanted.starts || network.is_some() {
+                self.agent_do(env, |agent, _, out| agent.guest(order, out));
+            }
+        }
+        if wanted.starts {
+            self.engine_do(env, |engine, around, out| engine.removed_with_end(wanted.container, around, out));
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Routes between a host and its daemon: requests go in, and the daemon's outputs are carried out.
+
+use super::event::{ClientId, Event};
+use super::{DaemonState, Env, Host};
+use crate::swarm::api::distribution::ApiCall;
+use crate::swarm::api::{Failure, NoAnswer, Request};
+use crate::swarm::client::RequestId;
+use crate::swarm::daemon::engine::Occurrence;
+use crate::swarm::daemon::{Context, Daemon, EngineAlarm, Handling, Output};
+use crate::swarm::store;
+use std::sync::Arc;
+
+impl Host {
+    /// Runs one step of the daemon and carries out its outputs.
+    pub(super) fn daemon_do<T>(&mut self, env: &mut Env, step: impl FnOnce(&mut Daemon<'_>) -> T) -> T {
+        let (id, now) = (self.id, env.kernel.now());
+        let peers = |network| env.gossip.peers(id, network, now);
+        let cx = Context {
+            now,
+            clock: &self.clock,
+            cause: env.kernel.origin().landmark,
+            running: self.daemon == DaemonState::Running,
+            disk_full: self.disk.full,
+            node: self.disk.node.as_ref().map(|node| node.id),
+            is_manager: self.manager.is_some(),
+            overlays: &self.network,
+            peers: &peers,
+            ipvs: env.settings.ipvs,
+            net: &env.net,
+            names: &env.names,
+            seed: env.seed,
+            ids: &mut env.ids,
+            catalogue: &env.catalogue,
+            registry: &mut env.registry,
+        };
+        let (description, engine, events) = (&mut self.description, &mut self.engine, &mut self.events);
+        let mut daemon = Daemon { id, name: &self.name, description, engine, events, cx, outputs: Vec::new() };
+        let result = step(&mut daemon);
+        for output in daemon.outputs {
+            self.daemon_output(output, env);
+        }
+        result
+    }
+
+    fn daemon_output(&mut self, output: Output, env: &mut Env) {
+        match output {
+            Output::Reply(to, answer) => env.reply(to, answer),
+            Output::Engine(out) => self.engine_outputs(out, env),
+            Output::Remove(id) => self.engine_do(env, |engine, around, out| engine.remove(id, false, around, out)),
+            Output::Attach(request_id, call) => self.attach(request_id, call, env),
+            Output::Detach(container, network) => self.detach(container, Some(network), env),
+            Output::EventTimer(at) => _ = env.kernel.schedule(at, Event::Engine(self.id, EngineAlarm::EventsOver)),
+            Output::Describe => {
+                let description = self.description.clone();
+                self.agent_do(env, |agent, now, out| agent.describe(description, now, out));
+            }
+            Output::Assume(text) => env.assume(text),
+        }
+    }
+
+    /// A client's request has reached this host's API socket.
+    pub fn api_request(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
+        let request_id = RequestId { client, number };
+        match self.daemon {
+            DaemonState::Running if self.serves => match ApiCall::decode(request) {
+                ApiCall::Engine(_) => self.dispatch(request_id, request, false, env),
+                // It was held while the daemon was starting or paused. Only the world can carry it out.
+                ApiCall::Distribution(_) => {
+                    let event = Event::Request { client, number, host: self.id, body: request.clone() };
+                    env.kernel.schedule_in(env.settings.api_latency, event);
+                }
+            },
+            // The socket accepts connections before the daemon serves them.
+            DaemonState::Starting | DaemonState::Running => {
+                self.early.push((client, number, request.clone(), env.kernel.origin().landmark));
+            }
+            DaemonState::Off | DaemonState::Stopped => {
+                env.reply(request_id, Err(Failure::NoAnswer(NoAnswer::NoSocket)))
+            }
+            DaemonState::Killed => env.reply(request_id, Err(Failure::NoAnswer(NoAnswer::Refused))),
+        }
+    }
+
+    /// Serves a request. `has_lock` is set if it has already waited for the swarm lock.
+    pub(super) fn dispatch(&mut self, request_id: RequestId, request: &Arc<Request>, has_lock: bool, env: &mut Env) {
+        env.changes.containers += 1;
+        match self.daemon_do(env, |daemon| daemon.handle(request_id, request)) {
+            Handling::Answered(answer) => env.reply(request_id, answer),
+            Handling::Started(Ok(())) => {}
+            Handling::Started(Err(error)) => env.reply(request_id, Err(error.into())),
+            Handling::Swarm(kind) => self.swarm_request(request_id, kind, request, has_lock, env),
+        }
+    }
+
+    /// Adds events to the daemon's log, and answers the clients that wait for them.
+    pub fn events_happened(&mut self, happened: Vec<Occurrence>, env: &mut Env) {
+        self.daemon_do(env, |daemon| daemon.events_happened(happened));
+    }
+
+    /// Adds the store changes that this host's manager has applied to the daemon's log.
+    pub(super) fn log_store_changes(&mut self, changes: Vec<store::Event>, env: &mut Env) {
+        self.daemon_do(env, |daemon| daemon.log_store_changes(changes));
+    }
+
+    /// Handles a timer of the clients that wait for events.
+    pub fn events_over(&mut self, env: &mut Env) {
+        self.daemon_do(env, |daemon| daemon.events_over());
+    }
+}
