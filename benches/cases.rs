@@ -24,7 +24,7 @@ fn run<const WORKERS: usize>(variant: &str) {
     swarmlab(&format!("run benches/cases/{WORKERS}-{variant}.toml"));
 }
 
-/// Items are seeds.
+/// Throughput is in seeds per second.
 #[divan::bench(
     args = ["scenarios/lose-quorum.toml", "benches/cases/quorum-60s.toml"],
     counter = ItemsCount::new(SEEDS),

@@ -1,4 +1,5 @@
-//! What the engine costs: `cargo bench --bench engine`. Speed is held here and never by a timed assertion in a test.
+//! Benchmarks of the simulation engine: `cargo bench --bench engine`. Performance is measured here, never by timed
+//! assertions in tests.
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
@@ -11,7 +12,7 @@ fn main() {
     divan::main();
 }
 
-/// 16 bytes, as a small event of a model.
+/// A 16-byte event, the size of a small model event.
 #[derive(Clone, Copy, Hash)]
 struct Event {
     kind: u32,
@@ -19,7 +20,7 @@ struct Event {
     value: u64,
 }
 
-/// A cheap generator, so that the bench measures the kernel: SplitMix64.
+/// A fast random number generator, so that the benchmarks measure the kernel rather than the generator.
 #[derive(Clone)]
 struct Cheap(u64);
 
@@ -31,12 +32,12 @@ impl Cheap {
         n ^ (n >> 31)
     }
 
-    /// Even up to two seconds.
+    /// A delay distributed uniformly up to about two seconds.
     fn even(&mut self) -> Duration {
         Duration::from_nanos((self.next() >> 33) as i64)
     }
 
-    /// Like a swarm: 80 % hops of 0.3 to 1.3 ms, 15 % one second, 5 % five seconds.
+    /// A delay typical of a swarm: 80 % network hops of 0.3 to 1.3 ms, 15 % one second, 5 % five seconds.
     fn swarm(&mut self) -> Duration {
         let n = self.next();
         match n % 100 {
@@ -52,7 +53,7 @@ fn full(kind: QueueKind, pending: usize, gap: fn(&mut Cheap) -> Duration) -> (Ke
     for i in 0..pending {
         kernel.schedule_in(gap(&mut chance), Event { kind: 1, owner: i as u32, value: i as u64 });
     }
-    // One whole turn, so that the queue has its settled shape.
+    // Warm up until the queue reaches its steady state.
     hold(&mut kernel, &mut chance, gap, 2 * pending);
     (kernel, chance)
 }
@@ -93,7 +94,7 @@ fn hold_swarm_wheel(bencher: Bencher, pending: usize) {
     bench_hold(bencher, QueueKind::Wheel, pending, Cheap::swarm);
 }
 
-/// As a session drives it: it looks before each event whether the moment to stop has come.
+/// Checks the stop conditions before each event, as a session does.
 #[divan::bench(args = [QueueKind::Heap, QueueKind::Wheel])]
 fn hold_swarm_2500_looking_ahead(bencher: Bencher, kind: QueueKind) {
     let (mut kernel, mut chance) = full(kind, 2_500, Cheap::swarm);
@@ -162,7 +163,7 @@ fn fingerprint_fold(bencher: Bencher) {
     });
 }
 
-/// 105 hosts, all talking to all.
+/// A network of 105 hosts with traffic between all pairs.
 fn wires() -> Net {
     let spec =
         LinkSpec { latency: Duration::from_millis(1), jitter: Duration::from_micros(200), ..LinkSpec::default() };
@@ -198,7 +199,7 @@ fn clone_net(bencher: Bencher) {
     bencher.bench_local(|| net.clone());
 }
 
-/// A world of 2,500 pending events with checkpoints: what a step back costs.
+/// A minimal model with 2,500 pending events, for measuring the cost of stepping back from a checkpoint.
 #[derive(Clone)]
 struct Toy(Kernel<Event>, Cheap);
 

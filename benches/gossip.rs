@@ -1,4 +1,4 @@
-//! What gossip costs: `cargo bench --bench gossip`. Read `items/s` as virtual seconds for each real one.
+//! Gossip benchmarks: `cargo bench --bench gossip`. `items/s` is virtual seconds per real second.
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
@@ -13,7 +13,7 @@ fn main() {
 
 const NETWORK: NetworkId = NetworkId(1);
 
-/// A standing cluster whose hosts all have a record that all know, and that nobody tells any more.
+/// A converged cluster: every host owns one record, and all broadcasts have finished.
 fn cluster(hosts: u16, fidelity: Fidelity) -> Cluster {
     let mut cluster = Cluster::standing(1, hosts, NETWORK, fidelity);
     (0..hosts).for_each(|host| cluster.put(host, NETWORK, Key(0, 0), 1));
@@ -22,7 +22,7 @@ fn cluster(hosts: u16, fidelity: Fidelity) -> Cluster {
     cluster
 }
 
-/// Nothing happens: at packet level that is probes, exchanges and syncs.
+/// An idle cluster, whose only traffic is probes, push/pull exchanges and bulk syncs.
 #[divan::bench(args = [4, 100], sample_count = 20, sample_size = 1)]
 fn quiet_packets(bencher: Bencher<'_, '_>, hosts: u16) {
     let cluster = cluster(hosts, Fidelity::Packets);
@@ -32,7 +32,7 @@ fn quiet_packets(bencher: Bencher<'_, '_>, hosts: u16) {
         .bench_local_refs(|cluster| cluster.run(Duration::from_secs(600)));
 }
 
-/// Every second some host changes a record and all others hear of it.
+/// One host updates a record every second, and the update spreads to all others.
 #[divan::bench(args = [Fidelity::Packets, Fidelity::Quick], sample_count = 10, sample_size = 1)]
 fn news_each_second_for_100(bencher: Bencher<'_, '_>, fidelity: Fidelity) {
     let cluster = cluster(100, fidelity);
@@ -44,7 +44,7 @@ fn news_each_second_for_100(bencher: Bencher<'_, '_>, fidelity: Fidelity) {
     });
 }
 
-/// A new record in a cluster of a thousand, until everybody has it. Read `items/s` as records.
+/// Propagates one new record to all of 1,000 hosts. `items/s` is records per second.
 #[divan::bench(args = [Fidelity::Packets, Fidelity::Quick], sample_count = 10, sample_size = 1)]
 fn one_record_for_1000(bencher: Bencher<'_, '_>, fidelity: Fidelity) {
     let cluster = Cluster::standing(1, 1_000, NETWORK, fidelity);

@@ -1,4 +1,4 @@
-//! What consensus costs: `cargo bench --bench raft`. Members in one process, with a disk and a wire that take no time.
+//! Raft benchmarks: `cargo bench --bench raft`. All members run in one process, with no disk or network latency.
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
@@ -21,7 +21,7 @@ impl Payload for Command {
     }
 }
 
-/// Always the shortest timeout: the benches say who campaigns.
+/// Always picks the shortest election timeout. The benchmarks start elections explicitly.
 #[derive(Clone)]
 struct Shortest;
 
@@ -40,7 +40,7 @@ struct Member {
 struct Group {
     members: Vec<Member>,
     wire: Vec<Message<Command>>,
-    /// Nothing reaches or leaves this one.
+    /// The member whose messages are dropped in both directions, or 0 for none.
     cut_off: MemberId,
 }
 
@@ -56,7 +56,7 @@ impl Group {
         group
     }
 
-    /// A group that member 1 leads.
+    /// Creates a group with member 1 as its leader.
     fn led(count: MemberId) -> Self {
         let mut group = Group::of(count);
         group.elect(1);
@@ -73,7 +73,7 @@ impl Group {
         assert_eq!(self.member(id).raft.role(), Role::Leader);
     }
 
-    /// All work and talk until nothing is left to do.
+    /// Processes `Ready` batches and delivers messages until the group is idle.
     fn settle(&mut self) {
         loop {
             for member in &mut self.members {
@@ -90,7 +90,7 @@ impl Group {
         }
     }
 
-    /// So many commands, of which so many come at a time.
+    /// Commits `count` commands in batches of `at_a_time`.
     fn write(&mut self, count: u64, at_a_time: u64, command: &Command) {
         for _ in 0..count / at_a_time {
             for _ in 0..at_a_time {
@@ -102,7 +102,7 @@ impl Group {
 }
 
 impl Member {
-    /// The owner's loop.
+    /// Runs the `Ready` loop: persist, send, apply, advance.
     fn work(&mut self, wire: &mut Vec<Message<Command>>) {
         while self.raft.has_ready() {
             let ready = self.raft.ready();
@@ -134,7 +134,7 @@ impl Member {
 
 const COMMANDS: u64 = 100_000;
 
-/// Commands proposed, written, sent, acknowledged, committed and applied on five members.
+/// Replicates, commits and applies commands on five members.
 #[divan::bench(args = [1, 10, 100], sample_count = 5)]
 fn a_hundred_thousand_commands_through_five(bencher: Bencher, at_a_time: u64) {
     let command = Command(Arc::new([7; 100]));
@@ -145,7 +145,7 @@ fn a_hundred_thousand_commands_through_five(bencher: Bencher, at_a_time: u64) {
     });
 }
 
-/// From the campaign to the first commit of the new leader, known to all.
+/// Measures from the start of a campaign until all members know of the new leader's first commit.
 #[divan::bench(args = [3, 5, 7])]
 fn an_election(bencher: Bencher, members: MemberId) {
     bencher.with_inputs(|| Group::of(members)).bench_local_values(|mut group| {
@@ -154,7 +154,8 @@ fn an_election(bencher: Bencher, members: MemberId) {
     });
 }
 
-/// A member that missed 10,000 commands, of which only the last 500 are still in the log: snapshot, then the rest.
+/// A follower catches up with a snapshot and then the log. The leader has compacted all but 500 of the first 10,000
+/// commands it missed.
 #[divan::bench]
 fn a_catch_up_by_snapshot(bencher: Bencher) {
     let command = Command(Arc::new([7; 100]));
@@ -170,7 +171,7 @@ fn a_catch_up_by_snapshot(bencher: Bencher) {
     bencher.with_inputs(behind).bench_local_values(|mut group| {
         let mut ticks = 0;
         while group.member(3).applied < 10_500 {
-            // The network tells the leader that its snapshot has arrived, or that appends were lost: probing begins.
+            // Reporting the follower as unreachable makes the leader probe it.
             group.member(1).raft.report_unreachable(3);
             group.member(1).raft.tick();
             group.settle();

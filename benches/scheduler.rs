@@ -1,4 +1,4 @@
-//! What the scheduler costs: `cargo bench --bench scheduler`. The cost of a task must not grow with their number.
+//! Scheduler benchmarks: `cargo bench --bench scheduler`. The cost per task must not grow with the number of tasks.
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
@@ -16,18 +16,17 @@ fn main() {
     divan::main();
 }
 
-/// What a cluster holds: tasks that wait, evenly of all services.
+/// The size of a cluster. Its tasks are pending and divided evenly among the services.
 #[derive(Clone, Copy)]
 struct Shape {
     nodes: u32,
     services: u32,
     tasks: u32,
-    /// Spread over two levels of labels, or plain.
+    /// Whether services have two levels of spread preferences.
     spread: bool,
 }
 
 impl Shape {
-    /// The usual one.
     fn of(tasks: u32) -> Shape {
         Shape { nodes: 1_000, services: 100, tasks, spread: false }
     }
@@ -105,7 +104,7 @@ fn cluster(shape: Shape) -> State {
     state
 }
 
-/// The task of this number, of one of so many services.
+/// Creates a pending task. Tasks are assigned to services round-robin by `key`.
 fn pending(state: &State, services: u32, key: u32) -> Task {
     let service = state.services.get(ServiceKey(key % services)).unwrap();
     Task {
@@ -140,7 +139,7 @@ fn pending(state: &State, services: u32, key: u32) -> Task {
     }
 }
 
-/// One tick that places them all.
+/// Measures one scheduler tick that places all tasks.
 fn place(bencher: Bencher, shape: Shape, ties: &Ties) {
     let tasks = shape.tasks;
     let state = cluster(shape);
@@ -175,13 +174,13 @@ fn five_thousand_nodes(bencher: Bencher, tasks: u32) {
     place(bencher, Shape { nodes: 5_000, ..Shape::of(tasks) }, &Ties::Natural);
 }
 
-/// No two tasks share a group, so that each is filtered and ranked on its own.
+/// Each task belongs to its own service, so nodes are filtered and ranked once per task.
 #[divan::bench(args = [10_000, 100_000], sample_count = 10)]
 fn each_its_own_group(bencher: Bencher, tasks: u32) {
     place(bencher, Shape { services: tasks, ..Shape::of(tasks) }, &Ties::Natural);
 }
 
-/// One task more, where 100,000 are placed on 1,000 nodes: told, debounced, placed.
+/// Schedules one more task, including the watch event and debounce, with 100,000 tasks already placed on 1,000 nodes.
 #[divan::bench(sample_count = 100)]
 fn one_more(bencher: Bencher) {
     let mut state = cluster(Shape::of(100_000));
@@ -208,7 +207,7 @@ fn one_more(bencher: Bencher) {
     );
 }
 
-/// What a checkpoint pays for the scheduler.
+/// The scheduler's share of the cost of a checkpoint.
 #[divan::bench]
 fn clone(bencher: Bencher) {
     let state = cluster(Shape::of(10_000));

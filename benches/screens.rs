@@ -1,6 +1,7 @@
-//! The screens: a frame of a large cluster, and going through its time. Behind these stands what is measured once: the slowest frame of
-//! many random keys, and of the program itself how soon its first picture is there and what it costs while time stands still
-//! (`cargo bench --bench screens -- figures` for these alone).
+//! Terminal UI benchmarks: rendering a large cluster, and time travel.
+//!
+//! One-off measurements follow them: the slowest frame under random input, the binary's time to first frame, and its
+//! CPU usage while paused. `cargo bench --bench screens -- figures` runs only those.
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures real time")]
 
 #[path = "../tests/it/support/keys.rs"]
@@ -31,7 +32,7 @@ fn main() {
     }
 }
 
-/// Of 100,000 random keys in a small swarm.
+/// Prints the slowest and mean frame time over 100,000 random key presses in a small swarm.
 fn slowest_frame() {
     const KEYS: usize = 100_000;
     let mut centre = DataCentre::swarm(0, 3, 3);
@@ -51,7 +52,7 @@ fn slowest_frame() {
     println!("{KEYS} random keys: the slowest frame took {slowest:.1?}, the mean one {mean:.1?}");
 }
 
-/// How soon the first picture stands on a terminal, and how much of a processor the lab takes while it is paused.
+/// Runs the binary in a pseudo-terminal, and prints its time to first frame and its CPU usage while paused.
 fn the_program_itself() {
     let size = PtySize { rows: 40, cols: 120, pixel_width: 0, pixel_height: 0 };
     let pair = native_pty_system().openpty(size).expect("there is a terminal");
@@ -81,7 +82,7 @@ fn the_program_itself() {
     std::thread::sleep(RealDuration::from_millis(300));
     writer.write_all(b" ").expect("the terminal is there");
     until(b"PAUSED");
-    // What is drawn meanwhile is read, or the program would wait for its terminal.
+    // Drain the output, or the program would block on writing to the terminal.
     std::thread::spawn(move || while reader.read(&mut buffer).is_ok_and(|count| count > 0) {});
     if let Some(before) = child.process_id().and_then(ticks) {
         const SECONDS: u64 = 5;
@@ -93,14 +94,14 @@ fn the_program_itself() {
     let _ = child.kill();
 }
 
-/// The processor time of a process so far, where the system tells it as Linux does.
+/// Returns the CPU time of a process in clock ticks, or `None` without a Linux-style `/proc`.
 fn ticks(process: u32) -> Option<u64> {
     let text = std::fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
     let fields: Vec<&str> = text.rsplit_once(')')?.1.split_whitespace().collect();
     Some(fields.get(11)?.parse::<u64>().ok()? + fields.get(12)?.parse::<u64>().ok()?)
 }
 
-/// A swarm of so many nodes that runs so many tasks, after a time in which a node has died.
+/// Runs a swarm of the given size for `minutes`, kills a worker, and runs for `minutes` again.
 fn timeline(nodes: usize, tasks: usize, minutes: i64) -> Timeline {
     let mut centre = DataCentre::swarm(1, 3, nodes - 3);
     centre.catalogue = built_in_images();
@@ -114,7 +115,7 @@ fn timeline(nodes: usize, tasks: usize, minutes: i64) -> Timeline {
     timeline
 }
 
-/// Nodes, tasks, columns, rows, and the number of the view.
+/// Nodes, tasks, columns, rows and view index.
 const FRAMES: [(usize, usize, u16, u16, usize); 5] = [
     (100, 1_000, 120, 40, 0),
     (100, 1_000, 120, 40, 1),
@@ -123,7 +124,7 @@ const FRAMES: [(usize, usize, u16, u16, usize); 5] = [
     (1_000, 20_000, 200, 60, 0),
 ];
 
-/// A frame: under 2 ms with 1,000 tasks, under 8 ms with 20,000.
+/// Renders one frame. Target: under 2 ms with 1,000 tasks, under 8 ms with 20,000.
 #[divan::bench(args = FRAMES)]
 fn frame(bencher: Bencher, (nodes, tasks, width, height, view): (usize, usize, u16, u16, usize)) {
     let mut lab = Lab::new(timeline(nodes, tasks, 1), Config::default(), Vec::new());
@@ -133,7 +134,7 @@ fn frame(bencher: Bencher, (nodes, tasks, width, height, view): (usize, usize, u
     bencher.with_inputs(|| Buffer::empty(area)).bench_refs(|buffer| lab.draw(buffer));
 }
 
-/// From nothing to the first picture of a sandbox: under 100 ms.
+/// Creates a sandbox and renders its first frame. Target: under 100 ms.
 #[divan::bench]
 fn first_frame(bencher: Bencher) {
     let area = Rect { x: 0, y: 0, width: 120, height: 40 };
@@ -154,7 +155,7 @@ fn picture_after_a_change(bencher: Bencher) {
     bencher.bench(|| swarmlab::tui::picture::Picture::of(timeline.session()));
 }
 
-/// In ten minutes of a hundred nodes: under 5 ms.
+/// Steps back one event in a ten-minute run of 100 nodes. Target: under 5 ms.
 #[divan::bench]
 fn one_event_back(bencher: Bencher) {
     let mut timeline = timeline(100, 1_000, 5);
@@ -164,7 +165,7 @@ fn one_event_back(bencher: Bencher) {
     bencher.bench_local(|| timeline.borrow_mut().step_back());
 }
 
-/// In the same ten minutes: under 50 ms.
+/// Seeks within a ten-minute run of 100 nodes. Target: under 50 ms.
 #[divan::bench(sample_count = 50)]
 fn seek_anywhere(bencher: Bencher) {
     let (timeline, second) = (RefCell::new(timeline(100, 1_000, 5)), RefCell::new(0));

@@ -1,8 +1,8 @@
-//! What a line costs whoever typed it: `cargo bench --bench shell`.
+//! Shell command latency: `cargo bench --bench shell`.
 //!
-//! From Enter to output: the text is parsed, the client runs, its requests cross the simulated wire to the daemon and back, and
-//! the table is laid out. On a cluster of 100 nodes and 1,000 tasks the slowest that may be is 5 ms of real time, so that
-//! nobody at a prompt notices it.
+//! Measures from Enter to output: parsing, running the client, its round trips to the simulated daemon, and formatting
+//! the table. The budget is 5 ms of real time on a cluster of 100 nodes and 1,000 tasks, so that an interactive user
+//! notices no delay.
 
 use divan::Bencher;
 use swarmlab::engine::{Duration, Time};
@@ -14,7 +14,8 @@ fn main() {
     divan::main();
 }
 
-/// 3 managers and 97 workers with 1,000 tasks of ten services, a minute after they were asked for; and the prompt.
+/// Returns a session and its terminal: 3 managers and 97 workers, one minute after creating ten services with 1,000
+/// tasks in total.
 fn cluster() -> (Session, TerminalId) {
     let mut centre = DataCentre::swarm(1, 3, 97);
     centre.catalogue = built_in_images();
@@ -29,7 +30,7 @@ fn cluster() -> (Session, TerminalId) {
     (session, terminal)
 }
 
-/// Types a line and lets time pass until the prompt is back; what it printed.
+/// Runs a command line until the prompt returns, and returns its output.
 fn enter(session: &mut Session, terminal: TerminalId, line: &str) -> String {
     session.type_lines(terminal, line).expect("it is of the shell's grammar");
     let until = session.world().now() + Duration::from_minutes(1);
@@ -37,7 +38,7 @@ fn enter(session: &mut Session, terminal: TerminalId, line: &str) -> String {
     session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect()
 }
 
-/// One line at the prompt of that cluster. `docker service ls` is the one that is promised.
+/// Runs one command line on the cluster. The latency budget applies to `docker service ls`.
 #[divan::bench(args = ["docker service ls", "docker node ls", "docker service ps s0"], sample_count = 100, sample_size = 1)]
 fn from_enter_to_output(bencher: Bencher<'_, '_>, line: &str) {
     let (session, terminal) = cluster();

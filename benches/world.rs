@@ -1,6 +1,6 @@
-//! What the model costs: `cargo bench --bench world`. Invariants are on and the trace is kept, as in every run.
+//! Benchmarks of the whole model: `cargo bench --bench world`. Invariant checks and tracing are on, as in every run.
 //!
-//! Read `items/s` as what the function's name counts: events, virtual seconds, seeds.
+//! The unit of `items/s` is in each function's name: events, virtual seconds or seeds.
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
@@ -19,7 +19,7 @@ fn main() {
     divan::main();
 }
 
-/// A swarm that stands, with an image that ends after five seconds.
+/// Creates a swarm whose catalogue includes `crash:1`, an image that exits after five seconds.
 fn swarm(seed: u64, managers: usize, workers: usize) -> Session {
     let mut centre = DataCentre::swarm(seed, managers, workers);
     centre.catalogue = built_in_images();
@@ -28,14 +28,14 @@ fn swarm(seed: u64, managers: usize, workers: usize) -> Session {
     Session::new(&centre)
 }
 
-/// Types lines on the first manager and lets time pass until `until` seconds.
+/// Enters commands on the first manager and runs until `until` seconds of virtual time.
 fn act(session: &mut Session, lines: &str, until: i64) {
     let terminal = session.open(session.world().hosts()[0].id, None);
     session.type_lines(terminal, lines).expect("the lines are of the shell's grammar");
     session.run(Time::ZERO + Duration::from_secs(until), |_| true);
 }
 
-/// 5 managers and 100 workers with 1,000 tasks in all, a minute after the command.
+/// A swarm of 5 managers and 100 workers, one minute after creating services with 1,000 tasks in total.
 fn cluster(image: &str, services: usize) -> Session {
     let mut session = swarm(1, 5, 100);
     let replicas = 1_000 / services;
@@ -48,9 +48,9 @@ fn cluster(image: &str, services: usize) -> Session {
     session
 }
 
-/// The clusters that are measured. *idle*: nothing but heartbeats. *update*: a rolling update of one service of 1,000
-/// replicas, ten at a time. *crash*: 1,000 tasks that end after five seconds and are replaced, for ever: about a hundred
-/// replacements a second, each of ten writes to the store.
+/// Builds a workload by name. `idle` has only heartbeats. `update` is a rolling update of 1,000 replicas, ten at a
+/// time. `crash` has 1,000 tasks in a five-second crash loop: about 100 replacements per second, with ten store writes
+/// each.
 fn world(name: &str) -> World {
     let session = match name {
         "idle" => cluster("nginx", 10),
@@ -65,7 +65,7 @@ fn world(name: &str) -> World {
     session.world().clone()
 }
 
-/// Lets so many seconds pass; nobody listens to what clients are told.
+/// Advances virtual time, discarding client events.
 fn pass(world: &mut World, seconds: i64) {
     let end = world.now() + Duration::from_secs(seconds);
     while !world.run_until(end) {
@@ -85,7 +85,7 @@ fn events(bencher: Bencher<'_, '_>, (name, seconds): (&str, i64)) {
         .bench_local_refs(|world| pass(world, seconds));
 }
 
-/// An hour of 5 managers, 100 workers and 1,000 tasks; five hours a second are 18,000 items/s.
+/// Simulates one hour of 5 managers, 100 workers and 1,000 tasks. 18,000 items/s is five virtual hours per second.
 #[divan::bench(sample_count = 20, sample_size = 1)]
 fn idle_virtual_seconds(bencher: Bencher<'_, '_>) {
     let world = world("idle");
@@ -103,7 +103,7 @@ fn idle_hour_with_health_check(bencher: Bencher<'_, '_>, test: &str) {
     bencher.with_inputs(|| world.clone()).bench_local_refs(|world| pass(world, 3_600));
 }
 
-/// A shipped scenario, from the data centre's first moment to the verdicts.
+/// Runs a bundled scenario, from creating the world to evaluating the expectations.
 #[divan::bench(args = ["kill-node", "lose-quorum", "update-rollback"], sample_count = 50, sample_size = 1)]
 fn scenario(bencher: Bencher<'_, '_>, name: &str) {
     let path = format!("{}/scenarios/{name}.toml", env!("CARGO_MANIFEST_DIR"));
@@ -112,7 +112,7 @@ fn scenario(bencher: Bencher<'_, '_>, name: &str) {
     bencher.bench_local(|| run(black_box(&scenario), &Options::default()));
 }
 
-/// Clients from outside through the routing mesh to one of ten tasks on ten nodes; read `items/s` as requests.
+/// Sends external requests through the routing mesh to ten tasks on ten nodes. `items/s` is requests per second.
 #[divan::bench(sample_count = 10, sample_size = 1)]
 fn requests(bencher: Bencher<'_, '_>) {
     let mut session = swarm(1, 1, 9);
@@ -135,7 +135,7 @@ fn clone(bencher: Bencher<'_, '_>, name: &str) {
     bencher.bench_local(|| black_box(&world).clone());
 }
 
-/// What a clone really costs: it shares what it can, and copies at the first write.
+/// Measures a clone together with the copy-on-write cost of its first events.
 #[divan::bench(args = ["idle", "update", "crash"])]
 fn clone_and_100_events(bencher: Bencher<'_, '_>, name: &str) {
     let world = world(name);
@@ -148,7 +148,8 @@ fn clone_and_100_events(bencher: Bencher<'_, '_>, name: &str) {
     });
 }
 
-/// Three of five managers lose their power for 20 of 60 seconds: made anew and run, once a seed. (workers, tasks)
+/// Builds and runs one swarm per seed, in which three of five managers are powered off from 25 s to 45 s of 60 s.
+/// Arguments are (workers, tasks).
 #[divan::bench(args = [(3, 10), (100, 1_000)], sample_count = 20, sample_size = 1)]
 fn quorum_loss_seeds(bencher: Bencher<'_, '_>, (workers, tasks): (usize, usize)) {
     let mut seed = 0;
@@ -182,7 +183,7 @@ at = "1s"
 run = "docker service create --name web --replicas 6 --detach nginx"
 "#;
 
-/// Virtual seconds of the storm for each real one; a new seed each time.
+/// Runs `STORM` with a new seed in each iteration. `items/s` is virtual seconds per real second.
 #[divan::bench(sample_count = 50, sample_size = 1)]
 fn partition_storm_virtual_seconds(bencher: Bencher<'_, '_>) {
     let scenario = Scenario::parse("storm.toml", STORM).expect("the storm is a scenario");
@@ -195,12 +196,12 @@ fn partition_storm_virtual_seconds(bencher: Bencher<'_, '_>) {
     });
 }
 
-/// Containers that run, whatever the swarm believes.
+/// Counts the containers that are actually running, regardless of the reported task states.
 fn running(world: &World) -> usize {
     world.hosts().iter().map(|host| host.engine.containers.values().filter(|c| c.runs()).count()).sum()
 }
 
-/// Lets time pass until so many containers run.
+/// Advances virtual time until `wanted` containers are running.
 fn until_running(session: &mut Session, wanted: usize) {
     let limit = session.world().now() + Duration::from_minutes(10);
     while running(session.world()) < wanted {
@@ -211,7 +212,7 @@ fn until_running(session: &mut Session, wanted: usize) {
     }
 }
 
-/// 3 managers and 997 workers; twenty services with so many tasks in all, from the commands until all of them run.
+/// Creates 20 services with `tasks` tasks in total on 3 managers and 997 workers, and waits until all are running.
 fn large(tasks: usize) -> Session {
     let mut session = swarm(1, 3, 997);
     let create = |number| format!("docker service create --name s{number} --replicas {} --detach nginx\n", tasks / 20);
@@ -220,13 +221,14 @@ fn large(tasks: usize) -> Session {
     session
 }
 
-/// From creation to all running on 1,000 nodes. Read `items/s` as tasks: the cost of a task must not grow with their number.
+/// Measures from service creation until all tasks run on 1,000 nodes. `items/s` is tasks per second, and must not fall
+/// as the number of tasks grows.
 #[divan::bench(args = [1_000, 5_000, 20_000, 100_000], sample_count = 3, sample_size = 1)]
 fn large_cluster(bencher: Bencher<'_, '_>, tasks: usize) {
     bencher.counter(ItemsCount::new(tasks)).bench_local(|| large(tasks));
 }
 
-/// A hundred of these nodes lose their power: until all that they ran runs elsewhere.
+/// Powers off 100 of 1,000 nodes and runs until all their tasks have been rescheduled.
 #[divan::bench(sample_count = 3, sample_size = 1)]
 fn a_hundred_nodes_killed(bencher: Bencher<'_, '_>) {
     let session = large(20_000);
