@@ -1,11 +1,11 @@
-//! What a command's body runs in: the answers received so far, and the output made so far.
+//! The execution context of a `docker` command: the responses received so far, and the output produced.
 //!
-//! A body is straight-line code that is run again from the start whenever an answer arrives. Asking returns the
-//! recorded answer, or [`Stop::Pending`] through `?` where there is none yet. Since a body is a function of the words
-//! and the answers, what it prints again is what it printed before, and is counted rather than printed twice. Time is
-//! that of the last answer, so it does not change between runs either.
+//! A command is straight-line code that is replayed from the start whenever a response arrives. A request returns its
+//! recorded response, or propagates [`Stop::Pending`] if there is none yet. Commands are deterministic in their
+//! arguments and responses, so output from earlier runs is skipped rather than printed twice. The clock shows the time
+//! of the last response consumed, so it is also the same in every run.
 //!
-//! The texts for a daemon that does not answer: cli.md §3.1, §3.4.
+//! Source for the connection error messages: cli.md §3.1, §3.4.
 
 mod loops;
 
@@ -34,101 +34,101 @@ pub enum Output {
     Err(String),
 }
 
-/// Something that a body was told, and when.
+/// An input that a command received, with its arrival time.
 #[derive(Clone, Debug)]
 pub struct Recorded {
     /// Virtual time.
     pub at: i64,
-    /// What.
+    /// The input.
     pub fact: Fact,
 }
 
-/// What a body may be told.
+/// An input to a command.
 #[derive(Clone, Debug)]
 pub enum Fact {
-    /// The daemon's answer.
+    /// The daemon's response.
     Answer(Answer),
-    /// A file.
+    /// The contents of a file, or the read error.
     File(Result<Arc<[u8]>, String>),
 }
 
-/// What a body waits for.
+/// The input that a command is waiting for.
 #[derive(Clone, Debug)]
 pub enum Wanted {
-    /// An answer.
+    /// The response to this request.
     Request(Request),
-    /// A file.
+    /// The contents of the file at this path.
     File(String),
 }
 
-/// Why a body stopped early.
+/// Why a command returned early.
 #[derive(Clone, Debug)]
 pub enum Stop {
-    /// It needs what [`Context`] noted.
+    /// The command is waiting for the input recorded in its [`Context`].
     Pending,
-    /// An error for stderr; status 1.
+    /// The command failed: print this error to stderr and exit with status 1.
     Failed(String),
-    /// Everything is said; the status.
+    /// Exit with this status. All output has already been printed.
     Status(i32),
 }
 
-/// How a body ended.
+/// The result of a command that ran to completion.
 #[derive(Clone, Debug, Default)]
 pub struct Finish {
-    /// For stderr, one a line; any makes the status 1.
+    /// Errors for stderr, one per line. If there are any, the exit status is 1.
     pub errors: Vec<String>,
-    /// What is waited for, in this order.
+    /// Conditions to wait for before exiting, in order.
     pub waits: VecDeque<Wait>,
 }
 
 impl Finish {
-    /// Nothing to wait for; these errors.
+    /// Finishes with `errors`, without waiting.
     pub fn with(errors: Vec<String>) -> Result<Finish, Stop> {
         Ok(Finish { errors, waits: VecDeque::new() })
     }
 }
 
-/// Something to wait for.
+/// A condition that the client waits for before it exits.
 #[derive(Clone, Debug)]
 pub enum Wait {
-    /// A service that converges.
+    /// A service has converged.
     Service {
-        /// As it was addressed.
+        /// The service's name or ID, as the command gave it.
         service: String,
-        /// Without a word.
+        /// Suppress progress output.
         quiet: bool,
-        /// Errors begin with the service's name (`service scale`).
+        /// Prefix errors with the service's name, as `service scale` does.
         named: bool,
     },
-    /// A removed stack whose tasks end.
+    /// All tasks of a removed stack have terminated.
     Stack {
-        /// Its name.
+        /// The stack's name.
         name: String,
     },
-    /// A new root certificate that reaches all nodes.
+    /// A root CA rotation has reached all nodes.
     Rotation {
-        /// Without a word.
+        /// Suppress progress output.
         quiet: bool,
     },
 }
 
-/// The file that stands for a line typed at the terminal.
+/// The path from which a command reads a line of terminal input.
 pub const TERMINAL: &str = "/dev/tty";
 
-/// The line that comes from there when Ctrl-P Ctrl-Q is pressed: what the two keys send.
+/// The input read from [`TERMINAL`] when the user presses Ctrl-P Ctrl-Q.
 pub const DETACH_KEYS: &[u8] = b"\x10\x11";
 
-/// A request that was refused, or that nobody answered.
+/// An API error or a connection failure.
 #[derive(Clone, Debug)]
 pub struct Refusal {
-    /// What Docker prints.
+    /// The error message that the Docker CLI prints.
     pub text: String,
-    /// The HTTP status; 0 when there was no answer.
+    /// The HTTP status, or 0 if there was no response.
     pub status: u16,
 }
 
 impl Refusal {
-    /// The daemon knows no such object.
+    /// Whether the status is 404 Not Found.
     pub fn is_not_found(&self) -> bool {
         self.status == 404
     }
@@ -146,14 +146,14 @@ impl From<String> for Stop {
     }
 }
 
-/// An answer that may be missing (outside) or a refusal (inside).
+/// The result of an API call. The outer error suspends or aborts the command; the inner one is a failed request.
 pub type Asked<T> = Result<Result<T, Refusal>, Stop>;
 
-/// What a body sees.
+/// The arguments, recorded inputs and output of one run of a command.
 pub struct Context<'a> {
-    /// Where the process runs.
+    /// The environment of the client process.
     pub environment: &'a Environment,
-    /// The command, for its usage texts.
+    /// The command's definition, for usage messages.
     pub command: &'static Command,
     /// Flags and arguments.
     pub flags: &'a Parsed,
@@ -172,17 +172,17 @@ pub struct Context<'a> {
     pub(super) assumptions: Vec<Text>,
 }
 
-/// What Ctrl-C asks the daemon for while an answer is waited for.
+/// The request that Ctrl-C sends to the daemon while the client waits for a response.
 #[derive(Clone, Debug)]
 pub enum OnInterrupt {
-    /// The client goes on waiting: the answer will tell.
+    /// Send the request and keep waiting for the response.
     Stay(Request),
-    /// The client ends.
+    /// Send the request and exit.
     Leave(Request),
 }
 
 impl<'a> Context<'a> {
-    /// Before the first line of the body.
+    /// Creates the context for a run that replays `history`.
     pub fn new(
         environment: &'a Environment,
         invocation: &'a Invocation,
@@ -212,17 +212,17 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// What was printed, what is waited for, and what Ctrl-C asks for meanwhile.
+    /// Ends the run. Returns its output, the pending input and the Ctrl-C action.
     pub fn close(self) -> (Vec<Output>, Option<Wanted>, Option<OnInterrupt>) {
         (self.output, self.wanted, self.interrupt)
     }
 
-    /// From now on Ctrl-C sends this to the daemon, rather than end the client.
+    /// Makes Ctrl-C send `request` to the daemon instead of terminating the client.
     pub fn on_interrupt(&mut self, request: Request) {
         self.interrupt = Some(OnInterrupt::Stay(request));
     }
 
-    /// From now on Ctrl-C sends this to the daemon, too, before it ends the client.
+    /// Makes Ctrl-C send `request` to the daemon before terminating the client.
     pub fn on_leave(&mut self, request: Request) {
         self.interrupt = Some(OnInterrupt::Leave(request));
     }
@@ -237,7 +237,7 @@ impl<'a> Context<'a> {
         self.now
     }
 
-    /// What the host's clock shows, in nanoseconds of virtual time.
+    /// The host's wall-clock time in nanoseconds: virtual time plus the host's clock offset.
     pub fn clock(&self) -> i64 {
         self.now.saturating_add(self.environment.clock_offset)
     }
@@ -271,7 +271,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// A file of the host.
+    /// Reads a file on the host.
     pub fn file(&mut self, path: &str) -> Result<Result<Arc<[u8]>, String>, Stop> {
         match self.told(|| Wanted::File(path.to_owned()))? {
             Fact::File(content) => Ok(content.clone()),
@@ -281,7 +281,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Asks the daemon.
+    /// Sends a request to the daemon.
     pub fn ask(&mut self, request: &Request) -> Asked<Response> {
         self.call(&ApiCall::Engine(request))
     }
@@ -309,7 +309,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Asks for something that answers with nothing of interest.
+    /// Sends a request and discards the response body.
     pub fn order(&mut self, request: &Request) -> Asked<()> {
         self.expect(request, |_| Some(()))
     }
@@ -326,107 +326,107 @@ macro_rules! requests {
 }
 
 requests! {
-    /// The daemon and its swarm.
+    /// Gets information about the daemon and its swarm.
     info() -> Arc<Info> { Request::Info => Response::Info(info) => info }
-    /// The engine's version.
+    /// Gets the engine's version.
     version() -> Arc<Version> { Request::Version => Response::Version(version) => version }
-    /// The cluster and its tokens.
+    /// Inspects the swarm, including its join tokens.
     swarm() -> Arc<Swarm> { Request::SwarmInspect => Response::Swarm(swarm) => swarm }
-    /// The key that unlocks managers.
+    /// Gets the managers' unlock key.
     unlock_key() -> String { Request::SwarmUnlockKey => Response::UnlockKey(key) => key }
-    /// Nodes.
+    /// Lists nodes.
     nodes(filters: Filters) -> Arc<Vec<Node>> { Request::NodeList(filters) => Response::Nodes(nodes) => nodes }
-    /// A node.
+    /// Inspects a node.
     node(id: &str) -> Arc<Node> { Request::NodeInspect(id.to_owned()) => Response::Node(node) => node }
-    /// Services.
+    /// Lists services.
     services(filters: Filters, status: bool) -> Arc<Vec<Service>> {
         Request::ServiceList { filters, status } => Response::Services(services) => services
     }
-    /// A service.
+    /// Inspects a service.
     service(id: &str, insert_defaults: bool) -> Arc<Service> {
         Request::ServiceInspect { id: id.to_owned(), insert_defaults } => Response::Service(service) => service
     }
-    /// Tasks.
+    /// Lists tasks.
     tasks(filters: Filters) -> Arc<Vec<Task>> { Request::TaskList(filters) => Response::Tasks(tasks) => tasks }
-    /// A task.
+    /// Inspects a task.
     task(id: &str) -> Arc<Task> { Request::TaskInspect(id.to_owned()) => Response::Task(task) => task }
-    /// Containers of this host.
+    /// Lists the host's containers.
     containers(all: bool, limit: Option<usize>, filters: Filters) -> Arc<Vec<ContainerSummary>> {
         Request::ContainerList { all, limit, filters } => Response::Containers(containers) => containers
     }
-    /// A container of this host.
+    /// Inspects a container.
     container(id: &str) -> Arc<ContainerInspect> {
         Request::ContainerInspect(id.to_owned()) => Response::Container(container) => container
     }
-    /// A part of what a container writes; it may be started for that.
+    /// Reads the next chunk of a container's output, starting the container first if `start` is set.
     attached(id: &str, seen: u64, start: bool) -> Attached {
         Request::ContainerAttach { id: id.to_owned(), seen, start } => Response::Attached(part) => part
     }
-    /// The exit status of a container that has ended, or is gone.
+    /// Waits for a container to exit or be removed, and returns its exit status.
     ended(id: &str, removed: bool) -> i32 {
         Request::ContainerWait { id: id.to_owned(), removed } => Response::ContainerEnded(status) => status
     }
-    /// What a command inside a container left.
+    /// Runs a command in a container, and returns its output and exit status.
     executed(request: ExecRequest) -> Arc<Executed> {
         Request::ContainerExec(Box::new(request)) => Response::Executed(result) => result
     }
-    /// The processes of a container.
+    /// Lists a container's processes.
     top(id: &str, options: Vec<String>) -> Arc<Top> {
         Request::ContainerTop { id: id.to_owned(), options } => Response::Top(top) => top
     }
-    /// An image of this host.
+    /// Inspects a local image.
     image(name: &str) -> Arc<ImageInspect> {
         Request::ImageInspect(name.to_owned()) => Response::Image(image) => image
     }
-    /// Volumes of this host.
+    /// Lists the host's volumes.
     volumes(filters: Filters) -> Arc<Vec<Volume>> { Request::VolumeList(filters) => Response::Volumes(volumes) => volumes }
-    /// A volume of this host.
+    /// Inspects a volume.
     volume(name: &str) -> Arc<Volume> {
         Request::VolumeInspect(name.to_owned()) => Response::Volume(volume) => volume
     }
-    /// A volume that is made.
+    /// Creates a volume.
     volume_made(wanted: VolumeCreate) -> Arc<Volume> {
         Request::VolumeCreate(wanted) => Response::Volume(volume) => volume
     }
-    /// Something that is cleared away: what, and how many bytes are free now.
+    /// Sends a prune request, and returns the removed objects and the reclaimed bytes.
     cleared(request: Request) -> Pruned { request => Response::Pruned(pruned) => pruned }
-    /// A part of what happens at the daemon.
+    /// Reads the next batch of daemon events.
     events(wanted: EventsRequest) -> Arc<Events> { Request::Events(wanted) => Response::Events(events) => events }
-    /// Images of this host.
+    /// Lists local images.
     images() -> Arc<Vec<ImageSummary>> { Request::ImageList => Response::Images(images) => images }
-    /// Networks.
+    /// Lists networks.
     networks(filters: Filters) -> Arc<Vec<Network>> {
         Request::NetworkList(filters) => Response::Networks(networks) => networks
     }
-    /// A network; with a scope only one of that.
+    /// Inspects a network. A non-empty `scope` restricts the lookup to that scope.
     network(id: &str, scope: &str) -> Arc<Network> {
         Request::NetworkInspect { id: id.to_owned(), scope: scope.to_owned(), verbose: false } =>
             Response::Network(network) => network
     }
-    /// A network with the services on it.
+    /// Inspects a network verbosely, including its services.
     network_with_services(id: &str) -> Arc<Network> {
         Request::NetworkInspect { id: id.to_owned(), scope: String::new(), verbose: true } =>
             Response::Network(network) => network
     }
-    /// Secrets or configs.
+    /// Lists secrets or configs.
     files(kind: FileKind, filters: Filters) -> Arc<Vec<File>> {
         Request::FileList { kind, filters } => Response::Files(files) => files
     }
-    /// A secret or a config.
+    /// Inspects a secret or a config.
     file_object(kind: FileKind, id: &str) -> Arc<File> {
         Request::FileInspect { kind, id: id.to_owned() } => Response::File(file) => file
     }
-    /// Something that is made: its id.
+    /// Sends a create request, and returns the new object's ID.
     created(request: Request) -> String { request => Response::Created(id) => id }
-    /// Something that is cleared away: names.
+    /// Sends a delete or prune request, and returns the names of the removed objects.
     pruned(request: Request) -> Vec<String> { request => Response::Deleted(names) => names }
-    /// Lines of a log.
+    /// Sends a logs request, and returns the lines.
     lines(request: Request) -> Arc<Vec<LogLine>> { request => Response::Logs(lines) => lines }
-    /// A part of a service's log.
+    /// Reads the next chunk of a service's log stream.
     log_part(request: Request) -> LogPart { request => Response::LogPart(part) => part }
 }
 
-/// What Docker prints when a request was not carried out.
+/// Converts a failed call to the error that the Docker CLI prints.
 pub fn refusal(failure: &Failure, call: &ApiCall<'_>) -> Refusal {
     match failure {
         Failure::Api(error) => {
@@ -444,11 +444,11 @@ pub fn refusal(failure: &Failure, call: &ApiCall<'_>) -> Refusal {
                 .into(),
             status: 0,
         },
-        // Not recorded: Go's words for a connection that is closed in the middle of the answer...
+        // Go's error for a connection closed during the response. Not verified against a recording.
         Failure::NoAnswer(NoAnswer::Died) if matches!(call, ApiCall::Engine(Request::ServiceLogsNext(_))) => {
             Refusal { text: "unexpected EOF".into(), status: 0 }
         }
-        // ... and before it.
+        // Go's error for a connection closed before the response. Not verified against a recording.
         Failure::NoAnswer(NoAnswer::Died) => {
             let (method, path) = match call {
                 ApiCall::Engine(request) => endpoint(request),
@@ -461,7 +461,7 @@ pub fn refusal(failure: &Failure, call: &ApiCall<'_>) -> Refusal {
     }
 }
 
-/// Method (as Go's URL errors write it) and path of a request.
+/// Returns the HTTP method (capitalised as in Go's URL errors) and path of a request.
 fn endpoint(request: &Request) -> (&'static str, String) {
     match request {
         Request::Info => ("Get", "/info".into()),

@@ -65,8 +65,7 @@ impl Session {
 
     /// Starts sending requests at a fixed rate to a comma-separated list of hosts.
     ///
-    /// # Errors
-    /// A host is unknown, or there would be too many requests.
+    /// Fails if a host is unknown or the load would exceed the request limit.
     pub(super) fn start_load(
         &mut self,
         id: TerminalId,

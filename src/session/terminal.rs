@@ -1,4 +1,4 @@
-//! One terminal: where its prompt is, what it runs, what it has printed. Its shell is run by the interpreter.
+//! The state of one terminal: its host, running command and output. The `interpreter` module drives its shell.
 
 use super::interpreter::login;
 use super::output::Output;
@@ -20,48 +20,49 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// A terminal, by its number.
+/// The index of a terminal in its session.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TerminalId(pub usize);
 
-/// Something printed.
+/// A piece of terminal output.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chunk {
-    /// On stderr.
+    /// Whether it was written to stderr.
     pub stderr: bool,
-    /// What.
+    /// The text.
     pub text: String,
 }
 
 impl Chunk {
-    /// Its lines, each with whether the lab itself says it: Docker's words and the lab's must not be taken for each other.
+    /// Returns each line, and whether it comes from swarmlab rather than Docker, so that the two can be shown
+    /// differently.
     pub fn lines(&self) -> impl Iterator<Item = (&str, bool)> {
         self.text.split_inclusive('\n').map(|line| (line, self.stderr && line.starts_with("swarmlab: ")))
     }
 }
 
-/// A terminal.
+/// A terminal with a shell on one host.
 #[derive(Clone, Debug)]
 pub struct Terminal {
-    /// Its number.
+    /// The terminal's ID.
     pub id: TerminalId,
-    /// Where its commands run.
+    /// The host on which commands run.
     pub host: HostId,
-    /// The folder in which its commands run.
+    /// The working directory.
     pub dir: String,
-    /// Columns; `None`: its output goes into a pipe.
+    /// The width in columns, or `None` if the output is piped.
     pub width: Option<u16>,
     /// The shell variables, as of the last prompt.
     pub variables: BTreeMap<String, String>,
-    /// The names of the exported ones.
+    /// The names of the exported variables.
     pub exported: BTreeSet<String>,
     /// Exit status of the last command.
     pub status: i32,
-    /// Someone typed `exit`.
+    /// Whether the shell has exited.
     pub exited: bool,
     /// The docker command that ran last, if it failed.
     pub(super) failed: Option<Arc<Failed>>,
-    /// The command that runs, as far as it has come.
+    /// The record of the running command, so far.
     pub(super) running: Option<Box<Done>>,
     pub(super) output: Vec<Output>,
     pub(super) shell: Shell,
@@ -73,9 +74,9 @@ pub struct Terminal {
     pub(super) foreground: Option<Pid>,
     /// The state of that command, while it takes time.
     pub(super) process: Option<Process>,
-    /// That command has written to a pipe that nobody reads.
+    /// That command has written to a pipe with no reader.
     pub(super) broken_pipe: bool,
-    /// The commands that wait for their turn.
+    /// Commands waiting to become the foreground command.
     pub(super) queued: VecDeque<(Pid, Effect)>,
     pub(super) sleepers: Vec<(ClientId, Pid)>,
     /// A running `watch` counts as one client, whatever it shows.
@@ -90,27 +91,27 @@ pub struct Terminal {
     pub(super) next_untrusted: bool,
 }
 
-/// A docker command that failed, and how.
+/// A failed docker command.
 #[derive(Clone, Debug)]
 pub(super) struct Failed {
     pub args: Vec<String>,
-    /// Its last words on stderr.
+    /// The end of its stderr output.
     pub said: String,
 }
 
 /// Lines that were entered together.
 #[derive(Clone, Debug)]
 pub(super) struct Typed {
-    /// Taken when it starts.
+    /// The parsed commands, taken when they start running.
     pub list: Option<Arc<List>>,
     /// Where each line ends in the text, and its event in the trace.
     pub lines: Arc<[(usize, EventId)]>,
 }
 
-/// Something that takes time.
+/// The state of a foreground command that spans virtual time.
 #[derive(Clone, Debug)]
 pub(super) enum Process {
-    /// The client's program is being started.
+    /// A docker client that is still starting up.
     Starting {
         client: ClientId,
         args: Vec<String>,
@@ -124,17 +125,17 @@ pub(super) enum Process {
     Sleep { client: ClientId },
     /// `wait until CONDITION`.
     Until { watcher: Box<Watcher>, deadline: Time, client: ClientId },
-    /// `open URL --times N`: a browser, and how often it still opens the page.
+    /// `open URL --times N`. `times` is the number of remaining requests.
     Browser { client: ClientId, to: (Ipv4Addr, u16), what: Arc<requests::Asked>, times: u32, failed: bool },
     /// `load URL rate=N/s for=DURATION`
     Load { client: ClientId, load: u32 },
-    /// A program that asks others, such as curl: its words, when it began, and what it has been told.
+    /// A network client such as curl, with the journal of results that it has received.
     Asks { client: ClientId, words: Vec<String>, input: String, started: Time, told: Vec<Heard> },
-    /// `put LOCALFILE as PATH`: the owner of real files is asked.
+    /// `put LOCALFILE as PATH`, waiting for the front end to read the real file.
     Put { local: String, path: String },
 }
 
-/// Maximum amount of output that the owner has not taken yet.
+/// Maximum number of buffered output bytes that the front end has not read yet.
 const MAX_OUTPUT: usize = 32 << 20;
 
 /// `$$` at the prompt.
@@ -184,7 +185,7 @@ impl Terminal {
         !self.untrusted
     }
 
-    /// At its prompt.
+    /// Whether the terminal is at its prompt.
     pub fn is_idle(&self) -> bool {
         self.inputs.is_empty()
     }
@@ -194,8 +195,7 @@ impl Terminal {
         self.shell.disposition(0) == Disposition::Trapped
     }
 
-    /// The number of the docker client that runs now, if one does: two looks that see the same number see the same
-    /// command still running.
+    /// The ID of the running docker client, if any. It stays the same for as long as that command runs.
     pub fn docker_client(&self) -> Option<u32> {
         if let Some(client) = self.watch {
             return Some(client.0);
@@ -206,18 +206,18 @@ impl Terminal {
         }
     }
 
-    /// It goes round in a loop that ends when something else happens.
+    /// Whether the shell is running a loop, other than in `watch`.
     pub fn loops(&self) -> bool {
         self.watch.is_none() && self.shell.is_looping()
     }
 
-    /// Whether that command only shows what happens, for as long as someone looks ([`Client::follows`]).
+    /// Whether the running command streams output until it is interrupted ([`Client::follows`]).
     pub fn follows(&self) -> bool {
         self.watch.is_some()
             || matches!(self.process.as_ref(), Some(Process::Docker { machine, .. }) if machine.follows())
     }
 
-    /// Which kind of line that command waits for, if it asks its terminal for one.
+    /// The kind of input that the running command is prompting for, if any.
     pub fn asks(&self) -> Option<Asked> {
         match self.process.as_ref() {
             Some(Process::Docker { machine, .. }) => machine.asks(),
@@ -225,7 +225,7 @@ impl Terminal {
         }
     }
 
-    /// Begins what was typed; `lines` are the ends of its lines in the text, and the events that they are in the trace.
+    /// Parses and queues input. `lines` holds the end offset and the trace event of each line.
     pub(super) fn start(&mut self, source: &str, lines: Arc<[(usize, EventId)]>) {
         self.failed = None;
         self.untrusted = std::mem::take(&mut self.next_untrusted) || (self.untrusted && !self.is_idle());
@@ -274,7 +274,7 @@ impl Terminal {
         self.status = 1;
     }
 
-    /// A command fails with these words.
+    /// Prints `text` to stderr and sets the exit status to 1.
     pub(super) fn fail(&mut self, text: &str) {
         self.complain(text);
         self.status = 1;
@@ -296,7 +296,7 @@ impl Terminal {
         self.blocked = false;
     }
 
-    /// Keeps output for the owner.
+    /// Buffers output for the front end.
     pub(super) fn display(&mut self, stream: Stream, text: String, message: Option<Arc<Text>>) {
         // The step limit bounds the number of small pieces, but large files can be printed repeatedly in no time.
         let held = || self.output.iter().map(|output| output.chunk.text.len()).sum::<usize>();

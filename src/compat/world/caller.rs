@@ -27,7 +27,7 @@ pub struct Caller<'a> {
 }
 
 impl<'a> Caller<'a> {
-    /// A run of a program that has received the results in `told` since it started.
+    /// Resumes a program. `journal` holds the results that it has received since it started.
     pub fn new(hosts: &'a [Arc<Host>], env: &'a Env, place: Place, started: Time, told: &'a [Heard]) -> Self {
         let network = NetworkAccess { hosts, env, place };
         Self { network, started, journal: told, replay: RefCell::default(), clock: Cell::default() }

@@ -1,6 +1,7 @@
 //! The conditions of `test` and `[`, as evaluated by the lab's shell.
 
-/// Evaluates a condition. `seen` tests a path: `d` for a directory, `f` for a file, `s` for a non-empty file, `e` for any.
+/// Evaluates a condition. `test_path` tests a path: `d` for a directory, `f` for a file, `s` for a non-empty file, `e`
+/// for any.
 ///
 /// # Errors
 ///

@@ -1,7 +1,7 @@
-//! What a daemon refuses of the addresses, networks and ports of `swarm init` and `swarm join` before it does anything,
-//! in the engine's order (raft-and-security.md §5.1-§5.3).
+//! Validates the addresses, address pools and ports of `swarm init` and `swarm join`, in the same order as Docker
+//! Engine (raft-and-security.md §5.1-§5.3).
 //!
-//! A host has one address on `eth0`, so none of the texts about several addresses can come up.
+//! A host has exactly one address, on `eth0`, so Docker's errors about multiple addresses cannot occur.
 
 use crate::swarm::api::{ApiError, SwarmInitRequest, SwarmJoinRequest};
 use crate::swarm::rpc::SWARM_PORT;
@@ -17,7 +17,7 @@ fn invalid(text: impl Into<String>) -> ApiError {
     ApiError::new(400, text)
 }
 
-/// Checks an init; the address that the others will use.
+/// Validates an init request and returns the advertise address.
 pub fn init(init: &SwarmInitRequest, own: Ipv4Addr) -> Result<Ipv4Addr, ApiError> {
     listen(&init.listen_addr, own)?;
     let advertised = match init.advertise_addr.as_str() {
@@ -32,7 +32,8 @@ pub fn init(init: &SwarmInitRequest, own: Ipv4Addr) -> Result<Ipv4Addr, ApiError
     }
 }
 
-/// Checks a join; the address that the others will use. A bad one is silently passed over, as in the engine.
+/// Validates a join request and returns the advertise address. As in Docker Engine, an invalid advertise address is
+/// silently ignored.
 pub fn join(join: &SwarmJoinRequest, own: Ipv4Addr) -> Result<Ipv4Addr, ApiError> {
     listen(&join.listen_addr, own)?;
     if join.remote_addr.is_empty() {
@@ -48,14 +49,14 @@ pub fn join(join: &SwarmJoinRequest, own: Ipv4Addr) -> Result<Ipv4Addr, ApiError
     })
 }
 
-/// Where the node listens, and the port that it tells others: the same unless it is told otherwise.
+/// Returns the listen port and the advertised port, which defaults to the listen port.
 pub fn ports(listen: &str, advertise: &str) -> (u16, u16) {
     let port = |text: &str| split(text).and_then(|(_, port)| port.parse().ok()).filter(|port| *port > 0);
     let own = port(listen).unwrap_or(SWARM_PORT);
     (own, port(advertise).unwrap_or(own))
 }
 
-/// What another host has cannot be advertised here.
+/// The error for advertising an address that belongs to another host.
 pub fn taken(addr: Ipv4Addr, by: &str) -> ApiError {
     ApiError::new(
         501,
@@ -63,7 +64,7 @@ pub fn taken(addr: Ipv4Addr, by: &str) -> ApiError {
     )
 }
 
-/// The address of an interface, or an address itself.
+/// Resolves an interface name or parses an IP address.
 pub fn resolve(text: &str, own: Ipv4Addr) -> Option<IpAddr> {
     match text {
         "eth0" => Some(IpAddr::V4(own)),
@@ -73,7 +74,7 @@ pub fn resolve(text: &str, own: Ipv4Addr) -> Option<IpAddr> {
     }
 }
 
-/// Host and port; `None` without a port, or with more than one colon outside of brackets.
+/// Splits `host:port`. Returns `None` if there is no port, or more than one colon outside brackets.
 fn split(text: &str) -> Option<(&str, &str)> {
     let (host, port) = text.rsplit_once(':')?;
     match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
@@ -86,7 +87,7 @@ fn listen(text: &str, own: Ipv4Addr) -> Result<(), ApiError> {
     if text.is_empty() {
         return Err(invalid("invalid ListenAddr \"\": invalid empty address"));
     }
-    // The engine adds the port that is missing before it looks.
+    // Docker Engine adds the default port before validating, so the port is optional.
     let host = split(text).map_or(text, |(host, _)| host);
     match resolve(host, own) {
         Some(_) => Ok(()),
@@ -98,7 +99,7 @@ fn advertise(text: &str, own: Ipv4Addr) -> Result<Ipv4Addr, ApiError> {
     let host = split(text).map_or(text, |(host, _)| host);
     match resolve(host, own) {
         Some(IpAddr::V4(addr)) if !addr.is_unspecified() => Ok(addr),
-        // Nodes have addresses of version 4 only.
+        // Nodes have only IPv4 addresses.
         Some(IpAddr::V6(addr)) if !addr.is_unspecified() => {
             Err(ApiError::new(501, "swarmlab: addresses of IP version 6 are not modelled yet"))
         }

@@ -149,7 +149,7 @@ pub(super) fn labels_of(owner: &Owner, name: &str, node_id: Id) -> Labels {
     labels
 }
 
-/// A row of `docker ps`. Ages are relative to `shown`, the time on the host clock that wrote the timestamps.
+/// Builds a row of `docker ps`. Ages are relative to `shown`, the current time on the host's clock.
 fn summary(container: &Container, now: Time, shown: Time) -> ContainerSummary {
     let age = || human_duration((shown - container.state_stamp).as_nanos());
     let health = container.health_now(now).map(|health| health.status());

@@ -1,4 +1,4 @@
-//! Takes each Engine API request to its handler.
+//! Routes each Engine API request to its handler.
 
 use super::Daemon;
 use crate::swarm::api::{Answer, ApiError, Request, Response, SwarmInitRequest, SwarmJoinRequest, Version};

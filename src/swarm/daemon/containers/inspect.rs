@@ -16,7 +16,6 @@ use crate::swarm::daemon::networks::{bridge_mac, endpoint_id, mac, sandbox_id};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The default log driver.
 const USUAL_DRIVER: &str = "json-file";
 
 /// The `HostConfig` section.
