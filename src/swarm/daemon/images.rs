@@ -85,7 +85,7 @@ impl Daemon<'_> {
         Ok((image, took))
     }
 
-    /// Gives an image a name that only this host knows, unless a registry is known to have that name as well.
+    /// Tags an image. The name is recorded as local-only unless a registry is known to have it too.
     pub fn name_image(&mut self, name: &str, image: Image) {
         let reference = canonical(name);
         let pulled = self.engine.has_image(name) && self.engine.custom_image(name).is_none();

@@ -1,9 +1,9 @@
-//! Turns the life of a node's containers and networks into gossip updates.
+//! Converts lifecycle changes of a node's containers and networks into gossip updates.
 //!
 //! A container gets a peer record when it starts and an endpoint record when it is healthy. A planned stop disables the
 //! endpoint two seconds before the signal. After a crash the records outlive the process briefly, so requests are refused.
 //!
-//! Source: networking.md §1.5, §2.7; recordings dataplane/01 and 02.
+//! Source: networking.md §1.5, §2.7.
 
 use super::Engine;
 use super::engine::Container;
@@ -16,7 +16,7 @@ use crate::swarm::network::view::View;
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
-/// From the exit of a container's process to the removal of its sandbox.
+/// Delay between the exit of a container's process and the removal of its sandbox.
 pub(crate) const TEAR_DOWN: Duration = Duration::from_millis(100);
 
 /// Applies a node's own changes to its view, and collects the updates for the other nodes.

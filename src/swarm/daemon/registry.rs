@@ -1,9 +1,9 @@
-//! The image registries, as the hosts find them: whether they answer, how fast, and what they say of an image.
+//! Image registries: their availability, latency and responses to pulls.
 //!
 //! The `registry` fault applies to all registries outside the cluster at once. A registry container in the cluster is
 //! reached over the simulated network instead.
 //!
-//! Source: control-plane.md §2.1 (table of images that cannot be pulled); recordings docker-29/01, 04 and 11.
+//! Source: control-plane.md §2.1 (table of images that cannot be pulled); recordings docker-29/01 and 04.
 
 mod distribution;
 mod storage;
@@ -21,44 +21,44 @@ use crate::swarm::api::{Platform, Reference, Request};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The registries.
+/// The state of all registries.
 #[derive(Clone, Debug, Default)]
 pub struct Registry {
     down: bool,
     delay: Duration,
-    /// Hosts that do not reach them.
+    /// Hosts that cannot reach the registries.
     lost: BTreeSet<HostId>,
-    /// How often they have been lost, by all and by single hosts.
+    /// The number of outages so far: global, and per host.
     outages: (u64, BTreeMap<HostId, u64>),
     pub(crate) distribution: Arc<distribution::Distribution>,
 }
 
-/// How registries are from now on.
+/// A change in the availability of the registries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RegistryChange {
-    /// Nobody reaches them.
+    /// Make the registries unreachable.
     Down,
-    /// Everybody reaches them, and they are as fast as ever.
+    /// Restore access and normal latency.
     Up,
-    /// Everybody reaches them, and each answer takes so much longer.
+    /// Restore access, but add this delay to every response.
     Slow(Duration),
 }
 
-/// Why an image cannot be had.
+/// Why a pull failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PullError {
-    /// No registry can be reached.
+    /// The registry is unreachable.
     Unreachable,
-    /// It was reached, and then no more.
+    /// The connection was lost during the pull.
     Broken,
-    /// The registry does not have it.
+    /// The image does not exist.
     Missing,
-    /// The registry does not give it to strangers.
+    /// The image requires a login.
     Denied,
 }
 
 impl Registry {
-    /// Changes how registries are: for these hosts, or for all if there are none.
+    /// Applies a change to `hosts`, or to all hosts if it is empty.
     pub fn change(&mut self, change: RegistryChange, hosts: &[HostId]) {
         match (change, hosts.is_empty()) {
             (RegistryChange::Down, true) => {
@@ -77,40 +77,41 @@ impl Registry {
         }
     }
 
-    /// Whether a host reaches them.
+    /// Whether `host` can reach the registries.
     pub fn reaches(&self, host: HostId) -> bool {
         !self.down && !self.lost.contains(&host)
     }
 
-    /// Nobody reaches them.
+    /// Whether the registries are down for all hosts.
     pub fn is_down(&self) -> bool {
         self.down
     }
 
-    /// Hosts that do not reach them while others may.
+    /// The hosts that are individually cut off from the registries.
     pub fn lost(&self) -> impl Iterator<Item = HostId> {
         self.lost.iter().copied()
     }
 
-    /// So much longer takes every answer.
+    /// The delay added to every response.
     pub fn delay(&self) -> Duration {
         self.delay
     }
 
-    /// How often a host has lost them.
+    /// The number of outages that have affected `host`.
     pub fn outages(&self, host: HostId) -> u64 {
         self.outages.0 + self.outages.1.get(&host).copied().unwrap_or(0)
     }
 
-    /// Who resolves names for the hosts.
+    /// The address of the hosts' DNS resolver.
     pub fn resolver(&self) -> &'static str {
         "10.90.0.1:53"
     }
 
-    /// Whether a host gets an image from them.
+    /// Checks whether a host can pull an image.
     ///
     /// # Errors
-    /// Why not.
+    ///
+    /// Returns the reason why the pull would fail.
     pub fn gives(&self, image: &ImageBehaviour, host: HostId, name: &str) -> Result<(), PullError> {
         match () {
             () if !self.reaches(host) || !image.reachable_from.contain(name) => Err(PullError::Unreachable),
@@ -122,18 +123,18 @@ impl Registry {
 }
 
 impl PullError {
-    /// The engine takes it for a passing trouble of the network.
+    /// Whether Docker Engine treats this as a transient network error.
     pub fn is_temporary(self) -> bool {
         matches!(self, PullError::Unreachable | PullError::Broken)
     }
 
-    /// The engine's words, for a canonical reference.
+    /// Docker Engine's error message for a canonical reference.
     pub fn text(self, reference: &str, resolver: &str) -> String {
         let (domain, rest) = reference.split_once('/').unwrap_or(("docker.io", reference));
         let host = if domain == "docker.io" { "registry-1.docker.io" } else { domain };
         let name = repository(rest);
         let tag = rest.strip_prefix(name).and_then(|tag| tag.strip_prefix(':')).unwrap_or("latest");
-        // An address needs nobody who resolves it.
+        // An IP address needs no DNS lookup.
         let address = domain.split(':').next().unwrap_or(domain).parse::<std::net::Ipv4Addr>().is_ok();
         let dial = if address {
             format!("dial tcp {host}: connect: network is unreachable")
@@ -174,7 +175,7 @@ pub(crate) fn pin_image(
         _ => return (request, Vec::new()),
     };
     let image = &mut spec.task_template.container_spec.image;
-    // What is no reference is left to the manager, who says so.
+    // An invalid reference is passed on for the manager to reject.
     if !asked || image.contains('@') || Reference::parse(image).is_err() {
         return (request, Vec::new());
     }
@@ -192,15 +193,15 @@ pub(crate) fn pin_image(
     (request, Vec::new())
 }
 
-/// What an image is built for. No image's own list is modelled: the official ones are built for many machines (two of them
-/// stand for all), one that somebody has pushed for the one that it was built on.
+/// Returns an image's platforms. Manifest lists are not modelled: official images support amd64 and arm64, which
+/// represent their many platforms, and all others only amd64.
 fn platforms(image: &str) -> Vec<Platform> {
     let official = !repository(familiar(image)).contains('/');
     let built: &[&str] = if official { &["amd64", "arm64"] } else { &["amd64"] };
     built.iter().map(|built| Platform { architecture: (*built).into(), os: "linux".into() }).collect()
 }
 
-/// The digest that the registry gives for a reference: the same for the same reference in every world, and in every registry.
+/// Returns the digest of a reference. It does not depend on the seed or the registry.
 pub fn digest(image: &str) -> String {
     hash(&canonical(without_registry(without_digest(image))))
 }
@@ -217,7 +218,7 @@ pub fn layers(image: &str) -> Vec<String> {
     (0..official::layers(image)).map(|number| format!("{:032x}", key.at_u128(number))[..12].to_owned()).collect()
 }
 
-/// The same for an image that was made in the lab.
+/// The short layer IDs of an image that was built in the lab.
 pub(crate) fn layers_of(image: &Image) -> Vec<String> {
     (0..image.contents.layer_count()).map(|number| hash(&format!("{} {number}", image.id()))[..12].to_owned()).collect()
 }
@@ -229,7 +230,7 @@ mod tests {
 
     const RESOLVER: &str = "10.255.255.53:53";
 
-    /// docker-29, topics 01, 04 and 11.
+    /// The expected messages were recorded from Docker 29.
     #[test]
     fn the_texts_are_as_recorded() {
         assert_eq!(

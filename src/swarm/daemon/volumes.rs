@@ -15,7 +15,6 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub struct Volumes(BTreeMap<String, Kept>);
 
-/// A volume.
 #[derive(Clone, Debug)]
 struct Kept {
     created_at: Time,

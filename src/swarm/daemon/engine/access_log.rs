@@ -1,7 +1,8 @@
-//! The requests that a web server writes into its log, as the official images of nginx and httpd do.
+//! Web servers in containers: what they serve, and their access logs in the formats of the official nginx and httpd
+//! images.
 //!
-//! Only the latest are kept. Source: the images' own configuration (`log_format main`, `common`); both send their access log to the
-//! container's output.
+//! Source: the images' configuration (`log_format main`, `common`). Both write the access log to the container's
+//! output.
 
 use super::written::lies_in;
 use super::{Container, Engine, EngineAlarm, EngineOutbox};
@@ -17,49 +18,49 @@ pub use crate::swarm::requests::Asked;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// So many requests are kept of one container.
+/// Maximum number of access log entries per container. The oldest are dropped first.
 pub const KEPT: usize = 1_000;
 
-/// A request that was answered.
+/// An access log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Visit {
-    /// When.
+    /// The time of the request.
     pub at: Time,
-    /// Where it came from, for the server.
+    /// The client address that the server sees.
     pub from: Ipv4Addr,
-    /// What was asked for.
+    /// The request.
     pub asked: Arc<Asked>,
-    /// The status of the answer.
+    /// The HTTP status of the response.
     pub status: u16,
-    /// Its size, in bytes.
+    /// The size of the response body, in bytes.
     pub bytes: usize,
 }
 
-/// Whether a container's program writes its requests into its log.
+/// Whether a container's server writes an access log.
 pub fn writes_visits(container: &Container) -> bool {
     container.program.own && matches!(container.contents.name.as_str(), "nginx" | "httpd")
 }
 
-/// What a program says by itself: its image and its container.
+/// The default response text, which names the image and the container's hostname.
 pub fn itself(container: &Container) -> String {
     let image = repository(familiar(&container.image)).rsplit('/').next().unwrap_or_default();
     format!("{image} from {}", container.hostname())
 }
 
-/// What a web server has at a path.
+/// The content that a web server has at a path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Served {
-    /// The page that it brings, or one that its program makes: it says who answers.
+    /// The image's default page or a generated one, which identifies the container.
     Itself,
-    /// What somebody has written there.
+    /// The contents of a user-supplied file.
     Page(Arc<[u8]>),
-    /// A folder without a first page.
+    /// A directory without an index page.
     Nothing,
-    /// No such page.
+    /// The path does not exist.
     Unknown,
 }
 
-/// What a container's web server has at a path, on a host with these files.
+/// Looks up `path` on a container's web server. `disk` holds the host's files.
 pub fn served(container: &Container, disk: &Paths, path: &str) -> Served {
     if let Some(registry) = Storage::of(container, disk) {
         return registry.serve(path);
@@ -87,12 +88,12 @@ pub fn served(container: &Container, disk: &Paths, path: &str) -> Served {
     }
 }
 
-/// Whether a web server does not answer with a page.
+/// Whether a request for `path` fails because there is no page to serve.
 pub fn lacks_page(container: &Container, disk: &Paths, path: &str) -> bool {
     matches!(served(container, disk, path), Served::Nothing | Served::Unknown)
 }
 
-/// The page that a test of health asks its own container for, if it fails where there is none.
+/// Returns the local URL path that a health check requests, if an HTTP error would fail the check.
 pub fn page_tested(test: &[String]) -> Option<String> {
     let line = test.get(1..)?.join(" ");
     let words: Vec<&str> = line.split_whitespace().map(|word| word.trim_matches(['"', '\''])).collect();
@@ -111,7 +112,7 @@ pub fn page_tested(test: &[String]) -> Option<String> {
 }
 
 impl Visit {
-    /// Its line, on a host whose clock is so far ahead.
+    /// Formats the entry in the log format of the container's server.
     pub fn line(&self, container: &Container) -> String {
         let Visit { at, from, asked, status, bytes } = self;
         let Asked { method, path, agent } = &**asked;
@@ -125,14 +126,14 @@ impl Visit {
 }
 
 impl Engine {
-    /// A web server has answered: that stands in its log, for those who look on at once.
+    /// Records a request in a container's access log, and wakes the clients that follow the log.
     pub fn visited(&mut self, id: ContainerId, visit: Visit, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         let visits = Arc::make_mut(&mut container.visits);
         if visits.len() >= KEPT {
             visits.pop_front();
         }
-        // One that asks others first may end later than one that came behind it.
+        // Keep the log sorted: a request that calls upstream services can finish after a later one.
         let place = visits.partition_point(|known| known.at <= visit.at);
         let at = visit.at;
         visits.insert(place, visit);
@@ -152,7 +153,7 @@ mod tests {
         assert_eq!(page("curl -f http://localhost/nosuch").as_deref(), Some("/nosuch"));
         assert_eq!(page("curl -fsS 'http://127.0.0.1:80/a?b' || exit 1").as_deref(), Some("/a?b"));
         assert_eq!(page("wget -q localhost").as_deref(), Some("/"));
-        // Without -f curl is content with any answer.
+        // Without -f, curl succeeds on any HTTP status.
         assert_eq!(page("curl http://localhost/nosuch"), None);
         assert_eq!(page("curl -f http://localhost/nosuch || true"), None);
     }

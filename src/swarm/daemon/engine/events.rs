@@ -1,4 +1,4 @@
-//! What the engine tells those who watch it (`docker events`): kept small, and put into words only when somebody asks.
+//! Engine events for `docker events`. They are stored compactly and formatted only when a client reads them.
 //!
 //! Source: cli.md §5.9; recording docker-29/03.
 
@@ -9,103 +9,103 @@ use crate::swarm::object::{ContainerId, Id, Network};
 use std::borrow::Cow;
 use std::sync::Arc;
 
-/// Something that happened.
+/// An engine event.
 #[derive(Clone, Debug)]
 pub struct Occurrence {
-    /// What the host's clock showed.
+    /// The time on the host's clock.
     pub at: Time,
-    /// What, to what.
+    /// The action and the object that it applies to.
     pub subject: Subject,
 }
 
-/// What happened, to what.
+/// The action of an event and the object that it applies to.
 #[derive(Clone, Debug)]
 pub enum Subject {
-    /// To a container.
+    /// A container event.
     Container {
         /// `create`, `start`, `die`.
         action: Cow<'static, str>,
-        /// Which.
+        /// The container's ID.
         id: ContainerId,
-        /// Its name then.
+        /// The container's name at the time of the event.
         name: Arc<str>,
-        /// Its image.
+        /// The container's image.
         image: Arc<str>,
-        /// Its labels come from there.
+        /// The task or create request from which the container's labels are derived.
         owner: Owner,
-        /// And from there.
+        /// The node ID, for the `com.docker.swarm.node.id` label.
         node_id: Id,
-        /// What is told beside.
+        /// Additional attributes.
         more: Vec<(&'static str, String)>,
     },
-    /// A container came onto a network of this host's own or of the swarm, or left it; or a network was made or removed.
+    /// A local or swarm network was created or removed, or a container connected to or disconnected from it.
     Network {
         /// `connect`, `disconnect`, `create`, `destroy`.
         action: &'static str,
-        /// Which.
+        /// The network.
         network: Wire,
-        /// Whose place.
+        /// The container that connected or disconnected.
         container: Option<ContainerId>,
     },
-    /// To an image.
+    /// An image event.
     Image {
         /// `pull`, `tag`, `untag`, `delete`.
         action: &'static str,
-        /// Its reference or its id.
+        /// The image's reference or ID.
         id: String,
-        /// Its name.
+        /// The image's name.
         name: String,
     },
-    /// To a volume.
+    /// A volume event.
     Volume {
         /// `create`, `mount`, `unmount`, `destroy`.
         action: &'static str,
-        /// Which.
+        /// The volume's name.
         name: String,
-        /// Whose.
+        /// The container that mounted or unmounted it.
         container: Option<ContainerId>,
-        /// Where in it, and whether it may be written there.
+        /// The mount destination, and whether it is writable.
         place: Option<(String, bool)>,
     },
-    /// A container's health is checked no more: what its probes were is found out when somebody asks.
+    /// Health checking of a container has stopped. The events of its probes are generated lazily from this record.
     Probed {
         /// The container, as an event without an action.
         of: Box<Subject>,
-        /// What had been checked.
+        /// The final state of the health check.
         health: Box<Health>,
-        /// Until then.
+        /// When health checking stopped.
         until: Time,
     },
-    /// To an object of the swarm: only managers tell.
+    /// A swarm object event. Only managers report these.
     Swarm {
         /// `service`, `node`, `secret`, `config`, `network`.
         kind: &'static str,
         /// `create`, `update`, `remove`.
         action: &'static str,
-        /// Which.
+        /// The object's ID.
         id: Id,
-        /// What is told of it.
+        /// The event's attributes.
         attributes: Vec<(&'static str, Arc<str>)>,
     },
 }
 
-/// A network, as the engine knows it.
+/// The network of an event.
 #[derive(Clone, Debug)]
 pub enum Wire {
-    /// Of this host's own.
+    /// A local network.
     Local {
-        /// Its name.
+        /// The network's name.
         name: Arc<str>,
-        /// Its id, if it is known to differ from what the name says.
+        /// The network's ID, unless it is derived from the name.
         id: Option<String>,
         /// `bridge`, `host`, `null`.
         driver: &'static str,
     },
-    /// Of the swarm.
+    /// A swarm-scoped network.
     Swarm(Arc<Network>),
 }
 
-/// Tells of a container.
+/// Emits a container event. `ahead` is the offset of the host's clock.
 pub fn container(
     container: &Container,
     action: impl Into<Cow<'static, str>>,
@@ -117,7 +117,7 @@ pub fn container(
     out.events.push(Occurrence { at: around.now + ahead, subject: to_container(container, action, more) });
 }
 
-/// Something that happened to a container.
+/// Builds the subject of a container event.
 pub fn to_container(
     container: &Container,
     action: impl Into<Cow<'static, str>>,
@@ -134,7 +134,7 @@ pub fn to_container(
     }
 }
 
-/// A command inside a container, as its events name it: the program, a blank, and its arguments with blanks between them.
+/// Formats a command as exec events do: the program, a space, and the space-separated arguments.
 pub fn exec_line(words: &[String]) -> String {
     match words.split_first() {
         Some((program, args)) => format!("{program} {}", args.join(" ")),

@@ -16,9 +16,9 @@ use crate::swarm::requests::client::Heard;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// From the request to the first step of a command.
+/// Delay between an exec request and the command's first step.
 const STARTUP: Duration = Duration::from_millis(60);
-/// Minimum time between two pieces of streamed output.
+/// Minimum interval between two chunks of streamed output.
 const FLUSH: Duration = Duration::from_millis(500);
 /// Maximum size of the output that waits for a client, in MiB.
 const UNREAD_MIB: usize = 16;
@@ -30,7 +30,7 @@ pub struct Executing {
     pub container: ContainerId,
     /// The command.
     pub request: ExecRequest,
-    /// It is the container's own command.
+    /// Whether it is the container's main process.
     pub main: bool,
     /// When it started.
     pub started: Time,
@@ -46,7 +46,7 @@ pub struct Executing {
     alarm: Time,
     /// When the client last received output.
     flushed: Time,
-    /// Its end has been reported. It remains as an interactive shell, or for its background jobs.
+    /// Whether its exit has been reported. The entry may remain for an interactive shell or background jobs.
     reported: bool,
     /// The result and the file changes that were given to [`Engine::executed`].
     result: Option<Executed>,
@@ -229,7 +229,7 @@ impl Engine {
         exec.told.clear();
         exec.wake(number, process.next_wake(), out);
         exec.process = Some(process);
-        // Process 1 cannot be killed from inside its container.
+        // PID 1 ignores SIGKILL from inside its container.
         let signal = progress.signal.filter(|signal| *signal != KILL);
         match role {
             Role::Main => {

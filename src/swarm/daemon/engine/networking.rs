@@ -1,5 +1,5 @@
-//! A container that starts gets its places on this host's own networks and its published ports, and gives them back when it
-//! ends. (Its addresses on networks of the swarm come from the managers: with its task, or because it asked for them.)
+//! Connects a container to local networks and binds its published ports when it starts, and releases both when it
+//! exits. Addresses on swarm networks are allocated by the managers, for a task or an attachment request.
 //!
 //! Source: networking.md §5.5, §6; recordings docker-29/03 and 05.
 
@@ -14,10 +14,10 @@ use crate::swarm::object::{Attachment, ContainerId, Network, NetworkKey, PortCon
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Where free ports of a host begin.
+/// The first ephemeral port.
 const EPHEMERAL: u16 = 32_768;
 
-/// `network` and its driver, for those that every host has.
+/// Returns the driver of the local network `name`.
 fn builtin(name: &str) -> &'static str {
     match name {
         "host" => "host",
@@ -74,12 +74,12 @@ impl Engine {
         all
     }
 
-    /// The networks of this host's own that a container is on while it runs.
+    /// Returns the local networks that a container is connected to while it runs.
     pub fn local_networks(&self, container: &Container) -> Vec<String> {
         self.local_networks_but(container, None)
     }
 
-    /// The same when it is about to leave one of the swarm's.
+    /// Like [`Self::local_networks`], as if the container had left the swarm network `left`.
     fn local_networks_but(&self, container: &Container, left: Option<NetworkKey>) -> Vec<String> {
         match &container.owner {
             Owner::Task(task) => {
@@ -101,7 +101,7 @@ impl Engine {
                 let of_swarm = |name: &str| self.provision.guest_on(container.id, name).is_some();
                 let names = own.endpoints.iter().map(|endpoint| endpoint.network.clone());
                 let mut names: Vec<String> = names.filter(|name| !of_swarm(name)).collect();
-                // Whoever is on networks of the swarm alone needs a way out.
+                // A container with only swarm networks needs `docker_gwbridge` for external connectivity.
                 let mut stays = self.provision.guest(container.id).filter(|place| Some(place.network.key) != left);
                 let open = stays.any(|place| !place.network.spec.internal);
                 if names.is_empty() && open {
@@ -112,29 +112,28 @@ impl Engine {
         }
     }
 
-    /// The places that a container has on networks of the swarm.
+    /// Returns a container's attachments to swarm networks.
     pub fn places<'a>(&'a self, container: &'a Container) -> impl Iterator<Item = &'a Attachment> {
         let of_task = container.task().map_or(&[] as &[Attachment], |task| &task.networks);
         of_task.iter().chain(self.provision.guest(container.id))
     }
 
-    /// The networks among them that reach over several hosts.
+    /// Returns the overlay networks that a container is attached to.
     fn overlays(&self, id: ContainerId) -> Vec<Arc<Network>> {
         let places = self.containers.get(&id).map(|container| self.places(container));
         let places = places.into_iter().flatten().filter(|place| !place.network.is_node_local());
         places.map(|place| place.network.clone()).collect()
     }
 
-    /// The ports of this host that running containers have, with whose they are.
+    /// Returns the protocol and number of each host port bound by a running container other than `but`.
     fn taken_ports(&self, but: ContainerId) -> BTreeSet<(String, u16)> {
         let others = self.containers.values().filter(|container| container.id != but && container.runs());
         others.flat_map(bound_ports).map(|port| (port.protocol, port.published)).collect()
     }
 
-    /// A container is about to run: it gets its addresses and ports.
+    /// Allocates the addresses and host ports of a container that is about to start.
     ///
-    /// # Errors
-    /// A port that somebody else has, a network that is not there.
+    /// Fails if a port is in use, or if a standalone container cannot get an address on one of its networks.
     pub(super) fn plug_in(
         &mut self,
         id: ContainerId,
@@ -153,7 +152,7 @@ impl Engine {
         let mut chosen = Vec::new();
         if !ports.is_empty() {
             let mut taken = self.taken_ports(id);
-            // The docker daemon itself keeps every port of the routing mesh, on every node.
+            // dockerd holds every routing mesh port open on every node.
             let held = |port: &PortRequest, number: u16| {
                 let protocol = if port.protocol == "udp" { Protocol::Udp } else { Protocol::Tcp };
                 around.mesh.is_some_and(|mesh| mesh.published(number, protocol).is_some())
@@ -180,7 +179,7 @@ impl Engine {
         for network in &networks {
             let endpoint = endpoints.iter().find(|endpoint| endpoint.network == *network);
             let wanted = endpoint.and_then(|endpoint| endpoint.address.parse().ok());
-            // A task is not kept from running by what its host has for itself.
+            // A failed local address lease does not prevent a task from starting.
             if let Err(error) = self.bridges.lease(network, id, wanted)
                 && task.is_none()
             {
@@ -205,8 +204,10 @@ impl Engine {
         Ok(())
     }
 
-    /// The networks of somebody's own container have changed: it has a way out through the swarm's bridge if no other network
-    /// is one, each interface that stays keeps its number, and a new one gets the lowest that is free.
+    /// Updates a standalone container's interfaces after its networks change.
+    ///
+    /// It joins `docker_gwbridge` if no other network provides external connectivity. Remaining interfaces keep their
+    /// numbers, and a new one takes the lowest free number.
     fn wire_up(&mut self, id: ContainerId, left: Option<NetworkKey>) {
         let Some(container) = self.containers.get(&id).filter(|container| container.own().is_some()) else { return };
         let local = self.local_networks_but(container, left);
@@ -217,7 +218,7 @@ impl Engine {
             .collect();
         let way_out = local.iter().any(|name| name == GATEWAY_BRIDGE);
         match self.bridges.leased(GATEWAY_BRIDGE, id) {
-            // Nobody is told if there is no address left: it has no way out then.
+            // If the pool is exhausted, the container silently has no external connectivity.
             None if way_out => drop(self.bridges.lease(GATEWAY_BRIDGE, id, None)),
             Some(_) if !way_out => self.bridges.release_one(GATEWAY_BRIDGE, id),
             _ => {}
@@ -237,7 +238,7 @@ impl Engine {
         }
     }
 
-    /// A container has ended: it is on no network any more.
+    /// Disconnects a container that has exited from all its networks.
     pub(super) fn unplug(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get(&id) else { return };
         let networks = self.local_networks(container);
@@ -250,7 +251,7 @@ impl Engine {
         }
     }
 
-    /// A network of this host's own by name.
+    /// Describes a local network for an event.
     pub(super) fn wire(&self, name: &str) -> Wire {
         Wire::Local { name: name.into(), id: self.bridges.id_of(name), driver: builtin(name) }
     }
@@ -267,10 +268,11 @@ impl Engine {
         out.events.push(Occurrence { at: around.now + self.ahead, subject });
     }
 
-    /// A container comes onto a network of this host's own (`docker network connect`).
+    /// Connects a standalone container to a network (`docker network connect`).
     ///
     /// # Errors
-    /// There is no address, or it is there already.
+    ///
+    /// Fails if no address is available or the container is already connected.
     pub fn connect(
         &mut self,
         id: ContainerId,
@@ -307,7 +309,7 @@ impl Engine {
         Ok(())
     }
 
-    /// It leaves it; says whether it was there.
+    /// Disconnects a standalone container from a network. Returns whether it was connected.
     pub fn disconnect(
         &mut self,
         id: ContainerId,
@@ -336,7 +338,7 @@ impl Engine {
     }
 }
 
-/// A port of the host cannot be had.
+/// The error for a host port that cannot be bound.
 fn no_connectivity(name: &str, id: ContainerId, around: &Surroundings<'_>, why: &str) -> ApiError {
     let endpoint = around.seed.key("network.endpoint.own", &id.0);
     let endpoint = format!("{:032x}{:032x}", endpoint.at_u128(0), endpoint.at_u128(1));
@@ -346,7 +348,7 @@ fn no_connectivity(name: &str, id: ContainerId, around: &Surroundings<'_>, why: 
     ApiError::new(500, text)
 }
 
-/// The ports of its host that a running container has.
+/// Returns the host ports that a running container binds.
 pub fn bound_ports(container: &Container) -> Box<dyn Iterator<Item = PortRequest> + '_> {
     match &container.owner {
         Owner::User(own) => Box::new(own.ports.iter().cloned()),

@@ -1,8 +1,7 @@
-//! Containers that people make themselves: their creation, their restart policies, their end; who waits for them and who
-//! sees what they write.
+//! Standalone containers: creation, restart policies and removal, and the clients that wait for or attach to them.
 //!
-//! Source: moby `daemon/monitor.go` (restart manager: 100 ms, doubled up to a minute, begun anew after 10 s of life);
-//! cli.md §5.8.
+//! Source: moby `daemon/monitor.go` (restart manager: the delay starts at 100 ms, doubles up to one minute, and resets
+//! after a run of 10 s); cli.md §5.8.
 
 use super::{CREATE, Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Surroundings, events};
 use crate::engine::Duration;
@@ -14,28 +13,26 @@ use crate::swarm::network::Sandbox;
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
-/// The first pause of a restart policy.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
-/// The longest.
 const LONGEST_PAUSE: Duration = Duration::from_secs(60);
-/// Whoever lived so long begins anew.
+/// A container that runs at least this long resets its restart delay.
 const LONG_LIFE: Duration = Duration::from_secs(10);
-/// A container that is removed while it runs is killed within so long.
+/// Time to kill a running container that is force-removed.
 const KILLED: Duration = Duration::from_millis(90);
-/// From the end of a container to its removal, where that follows by itself.
+/// Delay between a container's exit and its automatic removal.
 const CLEAN_UP: Duration = Duration::from_millis(60);
 
-/// A client that sees what a container writes.
+/// A client attached to a container's output.
 #[derive(Clone, Copy, Debug)]
 pub struct Attacher {
     pub(super) client: ClientId,
     pub(super) number: u64,
-    /// Lines before this moment are known to it.
+    /// The client has already received the lines before this time.
     pub(super) seen: u64,
 }
 
 impl Engine {
-    /// A client asks for a container; it is answered when it is made.
+    /// Starts creating a container. The client is answered when creation completes.
     pub fn make_for(
         &mut self,
         client: ClientId,
@@ -65,12 +62,12 @@ impl Engine {
         out.answers.push((client, request, Ok(Response::ContainerCreated { id: id.text(), warnings: Vec::new() })));
     }
 
-    /// A name is about to be given to a container that is being made.
+    /// Returns the container that is being created with this name, if any.
     pub fn is_name_promised(&self, name: &str) -> Option<ContainerId> {
         self.making.values().find(|(_, _, container)| &*container.name == name).map(|(_, _, container)| container.id)
     }
 
-    /// Tells of a container.
+    /// Emits a container event.
     pub(super) fn tell(
         &self,
         id: ContainerId,
@@ -94,7 +91,7 @@ impl Engine {
         }
     }
 
-    /// A start has failed: whoever wanted it is told why.
+    /// Reports a failed start to the agent and to the waiting clients.
     pub(super) fn not_started(
         &mut self,
         id: ContainerId,
@@ -116,7 +113,7 @@ impl Engine {
         self.removed_with_end(id, around, out);
     }
 
-    /// A container's process has ended.
+    /// Emits the events for a container's exit, answers its waiting clients and kills its execs.
     pub(super) fn died(&mut self, id: ContainerId, code: i32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get(&id) else { return };
         if container.oom_killed {
@@ -138,7 +135,7 @@ impl Engine {
         self.kill_commands(id, out);
     }
 
-    /// A restart policy does what it is for.
+    /// Schedules a restart with exponential backoff, if the restart policy requires one.
     pub(super) fn restart_by_policy(
         &mut self,
         id: ContainerId,
@@ -150,7 +147,7 @@ impl Engine {
         let lived = container.started_at.map_or(Duration::ZERO, |started| around.now - started);
         let stamp = container.stamp;
         let Some(own) = container.own_mut() else { return };
-        // Whoever stops it by hand while it runs means it, whatever its policy.
+        // A manual stop overrides the restart policy.
         if !around.daemon || own.stopped || !own.wants_restart(code) {
             return;
         }
@@ -173,8 +170,10 @@ impl Engine {
         }
     }
 
-    /// The daemon has come up: what a restart policy wants to run is started, what was to go with its end goes. Containers on
-    /// networks of the swarm have their time when the node is in (`with_places`).
+    /// Applies restart policies and `--rm` to exited containers after the daemon starts.
+    ///
+    /// With `with_places`, handles only containers on swarm networks, which must wait until the node has joined.
+    /// Otherwise, handles the rest.
     pub fn resume_own(&mut self, with_places: bool, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let mut start = Vec::new();
         let mut gone = Vec::new();
@@ -197,7 +196,7 @@ impl Engine {
         }
     }
 
-    /// A container that is to go with its end goes a moment later.
+    /// Schedules the removal of a stopped container that was created with `--rm`.
     pub fn removed_with_end(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let goes = self.containers.get(&id).is_some_and(|container| {
             container.own().is_some_and(|own| own.order.auto_remove)
@@ -208,7 +207,7 @@ impl Engine {
         }
     }
 
-    /// A client wants a container gone, whether it runs or not.
+    /// Removes a container for a client, killing it first if it is running.
     pub fn remove_for(
         &mut self,
         id: ContainerId,
@@ -227,7 +226,8 @@ impl Engine {
         self.begin_stop(id, KILLED, Duration::ZERO, Some(KILL_SIGNAL), around, out);
     }
 
-    /// One that was to be removed has ended: it goes a moment later if somebody waits for that.
+    /// Removes a container that was marked for removal and has now exited: after a delay if a client is waiting,
+    /// otherwise immediately.
     pub(super) fn condemned_ended(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
         match self.waiters.get(&id) {
             Some(waiters) if waiters.iter().any(|(_, _, removed)| *removed) => {
@@ -246,7 +246,7 @@ impl Engine {
         }
     }
 
-    /// A container is gone: whoever still waits for something of it is told.
+    /// Answers the clients that still wait for, or are attached to, a removed container.
     pub(super) fn farewell(&mut self, container: &Container, _around: &Surroundings<'_>, out: &mut EngineOutbox) {
         let code = match container.state {
             ContainerState::Exited { code, .. } => code,
@@ -266,7 +266,7 @@ impl Engine {
         let attachers = std::mem::take(&mut self.following.attachers).into_values().flatten();
         let making = std::mem::take(&mut self.making).into_values();
         let inside: Vec<_> = self.executing.values().filter_map(|exec| exec.client).collect();
-        // A container's own command outlives the daemon.
+        // A container's main process outlives the daemon.
         self.executing.retain(|_, exec| exec.main);
         waiters
             .map(|(client, number, _)| (client, number))
@@ -276,7 +276,7 @@ impl Engine {
             .collect()
     }
 
-    /// A client waits for a container's end, or for its being gone.
+    /// Answers a client when the container exits or, with `removed`, when it is removed.
     pub fn wait_for(&mut self, id: ContainerId, client: ClientId, number: u64, removed: bool, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get(&id) else { return };
         match container.state {
@@ -290,7 +290,7 @@ impl Engine {
         }
     }
 
-    /// A client wants to see what a container writes, from its start on if it is started for that.
+    /// Attaches a client to a container's output. With `start`, also starts the container.
     #[allow(clippy::too_many_arguments, reason = "one order with all that it says")]
     pub fn attach_for(
         &mut self,

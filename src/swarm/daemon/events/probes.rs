@@ -84,7 +84,7 @@ impl Daemon<'_> {
                 span.tell(&to_container(container, "", &[]), health, span.until, &mut told);
             }
         }
-        // A status follows the probe that changed it.
+        // The sort is stable, so a `health_status` event follows the probe that caused it.
         let mut all: Vec<Arc<Occurrence>> = told.into_iter().map(Arc::new).chain(fresh).collect();
         all.sort_by_key(|occurrence| occurrence.at);
         let log = &mut self.events;

@@ -17,7 +17,7 @@ use crate::swarm::daemon::tree::{Change, Entry, File, Tree, above, inside, whole
 use crate::swarm::network::connection::Page;
 use std::sync::Arc;
 
-/// Folders that every image is taken to have.
+/// Directories that every image is assumed to have.
 const FOLDERS: [&str; 26] = [
     "bin",
     "dev",
@@ -46,11 +46,11 @@ const FOLDERS: [&str; 26] = [
     "usr/local/bin",
     "usr/share",
 ];
-/// What the engine writes into a container.
+/// Files that the engine generates in a container.
 const MADE: [&str; 5] = ["/etc/hostname", "/etc/hosts", "/etc/passwd", "/etc/resolv.conf", "/proc/mounts"];
-/// What the engine mounts there one by one: it cannot be taken away.
+/// Files that the engine bind-mounts individually, so they cannot be removed.
 const MOUNTED: [&str; 3] = ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"];
-/// The most bytes that containers keep on one host: files can be doubled.
+/// Maximum total size of the files on one host. Without it, a script that doubles a file would exhaust memory.
 const MOST_BYTES: usize = 16 << 20;
 
 /// A file that has reached this size cannot be appended to, because every append copies it.
@@ -102,7 +102,7 @@ impl<'a> Files<'a> {
         self.cx.container.find_program(&self.layer, &self.disk, name)
     }
 
-    /// What stands at a path, if that is a file.
+    /// Returns the regular file at `path`, if any.
     pub fn file(&self, path: &str) -> Option<File> {
         let container = self.cx.container;
         let (layer, disk) = (&self.layer, &self.disk);
@@ -134,12 +134,12 @@ impl<'a> Files<'a> {
         Some(File { content: content.into_bytes().into(), mode, owner: (0, 0), at: container.created_stamp })
     }
 
-    /// The page that its image's web server brings.
+    /// The default page of the image's web server.
     fn page(&self) -> String {
         Page::of(&itself(self.cx.container))
     }
 
-    /// Whether a folder is there.
+    /// Whether `path` is a directory.
     pub fn is_folder(&self, path: &str) -> bool {
         let (layer, disk) = (&self.layer, &self.disk);
         let container = self.cx.container;
@@ -198,7 +198,7 @@ impl<'a> Files<'a> {
         names.into_keys().collect()
     }
 
-    /// Checks that a path is writable. Returns its place on the host's disk, or `None` for the container's layer.
+    /// Checks that a path is writable. Returns its location on the host's disk, or `None` for the container's layer.
     fn writable(&mut self, path: &str) -> Result<Option<String>, String> {
         let ExecContext { engine, container, .. } = self.cx;
         let volume = container.mount_at(path).filter(|mount| mount.kind == "volume");
