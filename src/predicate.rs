@@ -174,6 +174,15 @@ impl Condition {
         explain::explain(&self.tree, &self.source, view)
     }
 
+    /// A comparison that cannot match, such as `t.state == "Failed"`, described with its fix.
+    pub(crate) fn impossible_comparison(&self) -> Option<String> {
+        vacuity::impossible_comparison(&self.tree, &self.source)
+    }
+
+    pub(crate) fn reads_requests(&self) -> bool {
+        self.reads_requests
+    }
+
     /// The objects that the false parts of the condition are about, without repeats.
     pub(crate) fn subjects(&self, view: &dyn View) -> Vec<Subject> {
         subjects::subjects(&self.tree, view)

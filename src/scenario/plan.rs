@@ -60,6 +60,7 @@ pub struct SourceLines {
     commands: Vec<Vec<usize>>,
     /// The line of `[policy]`, if it has a score.
     pub(super) policy: Option<usize>,
+    pub(super) chaos: Option<usize>,
 }
 
 impl SourceLines {
@@ -77,6 +78,7 @@ impl SourceLines {
             expectations: lines(expectations),
             outputs: lines(top.tables("output")),
             sometimes: lines(sometimes),
+            chaos: top.table("chaos").filter(|table| table.span.0 < end).map(|table| table.line()),
             commands: top.tables("step").iter().map(commands).collect(),
             policy: top
                 .table("policy")

@@ -3,6 +3,7 @@
 //! This module prints nothing. Events are in the world's trace, and results in [`Run`].
 
 mod audit;
+mod evidence;
 mod execution;
 mod runner;
 

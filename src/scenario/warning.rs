@@ -12,6 +12,7 @@ pub(crate) enum WarningKind {
     RefusedArrival,
     FailedScore,
     IdleLoad,
+    NoFaults,
     NoData,
 }
 
@@ -23,18 +24,20 @@ impl WarningKind {
             Self::RefusedArrival => "a workload command was refused",
             Self::FailedScore => "a score could not be evaluated",
             Self::IdleLoad => "a load completed no request",
+            Self::NoFaults => "[chaos] injected no fault",
             Self::NoData => "a check passed over no data",
         }
     }
 
     pub(crate) fn help(self) -> &'static str {
         match self {
-            Self::FailedStep => "if this is intended, expect it with an [[output]] or append `|| true`",
-            Self::UnfinishedStep => "increase `duration`, or move the remaining commands to a step of their own",
+            Self::FailedStep => "if this is intended, expect it with an [[output]]",
+            Self::UnfinishedStep => "increase `duration`, or bound the command with --detach or `timeout`",
             Self::RefusedArrival => "the results describe a smaller workload than the scenario asks for",
             Self::FailedScore => "such a node ranks last; test for a label with has(node.labels.KEY)",
             Self::IdleLoad => "start it earlier, or increase `duration`",
-            Self::NoData => "check the names in the condition, or evaluate it when there is data",
+            Self::NoFaults => "shorten `every`, or choose kinds of fault that apply to this cluster",
+            Self::NoData => "check its names and times; to require an empty list, compare its size() with 0",
         }
     }
 }

@@ -74,6 +74,17 @@ impl Session {
         self.world.env.asking.loads.get(load).is_some_and(|load| load.served() + load.failed() == 0)
     }
 
+    /// Whether a busy terminal is waiting for a result, as opposed to letting time pass, sending load or following a stream.
+    pub(crate) fn awaits_result(&self, terminal: TerminalId) -> bool {
+        let terminal = &self.terminals[terminal.0];
+        if terminal.shell.is_looping() {
+            return terminal.shell.loops_until();
+        }
+        let waits =
+            matches!(terminal.process, Some(Process::Starting { .. } | Process::Docker { .. } | Process::Until { .. }));
+        waits && !terminal.follows()
+    }
+
     /// The source offset of the next command that a busy terminal has yet to start.
     pub(crate) fn next_command(&self, terminal: TerminalId) -> Option<usize> {
         self.terminals[terminal.0].shell.next_command()

@@ -3,8 +3,9 @@
 use crate::engine::Time;
 use crate::scenario::plan::Origin;
 use crate::scenario::warning::{Warning, WarningKind, Warnings};
-use crate::scenario::{Finish, OutputRule, Plan, Step};
+use crate::scenario::{Finish, Judgement, Measured, OutputRule, Plan, Step};
 use crate::session::{FailedCommand, Session, TerminalId};
+use std::collections::BTreeMap;
 
 /// Maximum number of distinct failures that are kept for one run of a step.
 const MAX_FAILURES: usize = 64;
@@ -29,6 +30,17 @@ impl StepAudit {
     }
 }
 
+/// The results of a run.
+pub(super) struct Finished<'a> {
+    pub(super) session: &'a Session,
+    /// Those with `sometimes` come last.
+    pub(super) judgements: &'a [Judgement],
+    pub(super) measured: &'a [Measured],
+    pub(super) faults_fired: u64,
+    /// False if a broken invariant or a limit stopped it early.
+    pub(super) complete: bool,
+}
+
 pub(super) struct Audit<'a> {
     plan: &'a Plan,
     /// By step.
@@ -36,11 +48,19 @@ pub(super) struct Audit<'a> {
     /// By step: whether it has run to its end.
     finished: Vec<bool>,
     warnings: Warnings,
+    /// By measure: the failures of the step that it polls, which count only if the measure never ends.
+    polls: BTreeMap<usize, Warnings>,
 }
 
 impl<'a> Audit<'a> {
     pub(super) fn new(plan: &'a Plan, origins: Vec<Origin>) -> Self {
-        Self { plan, finished: vec![false; origins.len()], origins, warnings: Warnings::default() }
+        Self {
+            plan,
+            finished: vec![false; origins.len()],
+            origins,
+            warnings: Warnings::default(),
+            polls: BTreeMap::new(),
+        }
     }
 
     /// The output rules and exit status of each `[[output]]` and `[[measure]]` of a step.
@@ -53,11 +73,13 @@ impl<'a> Audit<'a> {
         outputs.chain(measures).filter(move |(index, ..)| *index == step).map(|(_, rules, status)| (rules, status))
     }
 
-    /// Whether a measure repeats this step until it gives some result, so that failures on the way are normal.
-    fn is_poll(&self, step: usize) -> bool {
-        let polls = |until: &Finish| matches!(until, Finish::Ran(rule) if rule.step.index == step);
-        self.plan.steps.get(step).is_some_and(|step| step.repeat.is_some())
-            && self.plan.measures.iter().any(|measure| polls(&measure.until))
+    /// The measure that repeats this step until it gives some result, so that failures on the way are normal.
+    fn polling_measure(&self, step: usize) -> Option<usize> {
+        self.plan.steps.get(step)?.repeat?;
+        self.plan
+            .measures
+            .iter()
+            .position(|measure| matches!(&measure.until, Finish::Ran(rule) if rule.step.index == step))
     }
 
     pub(super) fn command_failed(&self, run: &mut StepAudit, now: Time, failure: FailedCommand) {
@@ -108,19 +130,18 @@ impl<'a> Audit<'a> {
         if let Some(offset) = session.next_command(run.terminal) {
             let error = format!("never started: {}", first_line(step.run.get(offset..).unwrap_or_default(), ""));
             self.warnings.add(WarningKind::UnfinishedStep, line(offset), now, 1, error);
-        }
-        for (index, check) in self.plan.outputs.iter().enumerate() {
-            if check.step.index == run.step && check.status == Some(0) {
-                let error = format!("step {} was still running, so it had no exit status", check.step.shown);
-                self.warnings.add(WarningKind::NoData, self.plan.lines.outputs.get(index).copied(), now, 1, error);
-            }
+        } else if session.awaits_result(run.terminal)
+            || self.plan.outputs.iter().any(|check| check.step.index == run.step && check.status == Some(0))
+        {
+            let last = step.run.trim_end().rfind('\n').map_or(0, |newline| newline + 1);
+            let error = format!("still running at the end: {}", first_line(&step.run[last..], ""));
+            self.warnings.add(WarningKind::UnfinishedStep, line(last), now, 1, error);
         }
     }
 
     fn report_failures(&mut self, run: &StepAudit, step: &Step) {
         let Some((at, failure)) = run.failures.first() else { return };
         let (kind, line) = match self.origins[run.step] {
-            Origin::File if self.is_poll(run.step) => return,
             Origin::File => (
                 WarningKind::FailedStep,
                 self.plan.lines.of_command(run.step, &step.run, offset_in(&step.run, failure)),
@@ -137,7 +158,11 @@ impl<'a> Audit<'a> {
         for line in &lines[lines.len().saturating_sub(QUOTED_LINES)..] {
             error += &format!("\n{}", clipped(line));
         }
-        self.warnings.add(kind, line, *at, 1, error);
+        let warnings = match self.polling_measure(run.step) {
+            Some(measure) => self.polls.entry(measure).or_default(),
+            None => &mut self.warnings,
+        };
+        warnings.add(kind, line, *at, 1, error);
     }
 
     /// An expectation has passed for lack of data. `index` counts those with `sometimes` last.
@@ -148,17 +173,32 @@ impl<'a> Audit<'a> {
         self.warnings.add(WarningKind::NoData, line, at, 1, format!("{}: {reason}", expectation.name));
     }
 
-    /// A numeric measure has read the statistics of no requests.
-    pub(super) fn measured_no_requests(&mut self, measure: usize, at: Time) {
+    /// A measure has no data, so the thresholds on it have none. `numeric` selects the list that `measure` indexes.
+    pub(super) fn measure_lacks_data(&mut self, numeric: bool, measure: usize, at: Time, reason: &str) {
         for threshold in
-            self.plan.thresholds.iter().filter(|threshold| threshold.numeric && threshold.measure == measure)
+            self.plan.thresholds.iter().filter(|threshold| (threshold.numeric, threshold.measure) == (numeric, measure))
         {
-            let error = format!("{}: no request had completed", threshold.name);
-            self.warnings.add(WarningKind::NoData, Some(threshold.line), at, 1, error);
+            self.warnings.add(
+                WarningKind::NoData,
+                Some(threshold.line),
+                at,
+                1,
+                format!("{}: {reason}", threshold.name),
+            );
         }
     }
 
-    pub(super) fn finish(&mut self, session: &Session) -> Vec<Warning> {
+    pub(super) fn finish(&mut self, run: &Finished<'_>) -> Vec<Warning> {
+        let session = run.session;
+        for (measure, failures) in std::mem::take(&mut self.polls) {
+            if run.measured[measure].took().is_none() {
+                self.warnings.0.extend(failures.0);
+            }
+        }
+        if self.plan.chaos.is_some() && run.faults_fired == 0 && run.complete {
+            let error = "no fault was drawn, or none found a target".to_owned();
+            self.warnings.add(WarningKind::NoFaults, self.plan.lines.chaos, session.world().now(), 1, error);
+        }
         if let Some(errors) = &session.world().env.scheduling.score_errors {
             // `compare` replaces the scenario's score.
             let line = self

@@ -1,10 +1,12 @@
 //! One run of a plan from boot to outcome.
 
+use super::audit::Finished;
 use super::runner::Runner;
 use super::{Observations, Options, Outcome, Run, data_centre};
 use crate::engine::Time;
 use crate::scenario::{Judgement, Plan, chaos};
 use crate::session::Session;
+use std::collections::BTreeMap;
 
 /// A run in progress.
 pub(crate) struct Execution<'a> {
@@ -47,8 +49,21 @@ impl<'a> Execution<'a> {
         let Self { plan, session, faults, mut runner, broken } = self;
         let measured = runner.measured();
         let mut judgements = runner.judged(&session);
-        let warnings = runner.warnings(&session, &judgements, broken.is_none());
-        let mut observations = Observations {
+        let mut fired: BTreeMap<String, u64> =
+            plan.chaos.iter().flat_map(|chaos| &chaos.faults).map(|kind| (kind.to_string(), 0)).collect();
+        for (step, (_, kind)) in (plan.steps.len()..).zip(chaos::commands(&faults)) {
+            if let Some(count) = kind.and_then(|kind| fired.get_mut(kind)) {
+                *count += u64::from(runner.succeeded(&session, step));
+            }
+        }
+        let warnings = runner.warnings(&Finished {
+            session: &session,
+            judgements: &judgements,
+            measured: &measured,
+            faults_fired: fired.values().sum(),
+            complete: broken.is_none(),
+        });
+        let observations = Observations {
             warnings: Some(warnings),
             assumptions: [plan.cluster.assumptions(), session.world().assumptions()].concat(),
             values: runner.values(&session),
@@ -56,13 +71,8 @@ impl<'a> Execution<'a> {
                 .drain(plan.expectations.len()..)
                 .map(|judgement| judgement == Judgement::Held)
                 .collect(),
-            faults: plan.chaos.iter().flat_map(|chaos| &chaos.faults).map(|kind| (kind.to_string(), 0)).collect(),
+            faults: fired,
         };
-        for (step, (_, kind)) in (plan.steps.len()..).zip(chaos::commands(&faults)) {
-            if let Some(count) = kind.and_then(|kind| observations.faults.get_mut(kind)) {
-                *count += u64::from(runner.succeeded(&session, step));
-            }
-        }
         let outputs = plan.outputs.iter().map(|check| runner.check(&session, check)).collect();
         let (seed, Runner { printed, quiet, .. }) = (session.world().env.seed.0, runner);
         Outcome {

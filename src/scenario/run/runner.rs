@@ -3,14 +3,15 @@
 //! It decides when to evaluate conditions. The `judge` and `gauge` modules interpret the results.
 
 use super::Printed;
-use super::audit::{Audit, StepAudit};
+use super::audit::{Audit, Finished, StepAudit};
+use super::evidence::Evidence;
 use crate::engine::Time;
 use crate::observe::{Observed, Root};
-use crate::predicate::{Verdict, Watcher};
+use crate::predicate::Watcher;
 use crate::scenario::plan::Origin;
 use crate::scenario::value::Sampler;
 use crate::scenario::{
-    Expectation, Finish, Gauge, Judge, Judgement, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
+    Finish, Gauge, Judge, Judgement, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
 };
 use crate::session::{Session, Stop, TerminalId, Transcript};
 use crate::swarm::world::Changes;
@@ -53,21 +54,13 @@ pub(super) struct Runner<'a> {
     pub(super) quiet: Vec<(Time, Arc<str>)>,
 }
 
-/// Whether an expectation has been true of actual data.
-#[derive(Default)]
-struct Evidence {
-    /// For `always`, one moment with data is enough. Otherwise the last true verdict decides.
-    always: bool,
-    has_data: bool,
-    /// When it was last true for lack of data, and which data was missing.
-    missing: Option<(Time, String)>,
-}
-
 /// A duration measure with the watchers of its start and end conditions.
 struct Measuring {
     gauge: Gauge,
     begin: Option<Watcher>,
     end: Option<Watcher>,
+    /// Behind the verdicts of `end`.
+    evidence: Evidence,
     /// The index of the expectation that ends the measure.
     follows: Option<usize>,
 }
@@ -98,15 +91,19 @@ impl<'a> Runner<'a> {
                 Finish::Expectation(index) => Some(index),
                 _ => None,
             },
+            evidence: Evidence::default(),
             gauge: Gauge::new(measure.clone()),
         };
         let gauges: Vec<Measuring> = plan.measures.iter().map(measuring).collect();
         let firsts = gauges.iter().map(|measuring| measuring.gauge.first());
         let periods = samplers.iter().flat_map(|sampler| sampler.period);
-        let evidence = |e: &Expectation| Evidence { always: matches!(e.when, When::Always(..)), ..Evidence::default() };
+        let evidence = |judge: &Judge, when: When| match when {
+            When::Always(..) => Evidence::throughout(judge.span()),
+            _ => Evidence::default(),
+        };
         Self {
             audit: Audit::new(plan, origins),
-            evidence: expectations.clone().map(evidence).collect(),
+            evidence: judges.iter().zip(expectations.clone()).map(|(judge, e)| evidence(judge, e.when)).collect(),
             agenda: steps.iter().enumerate().map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
             moments: judges
                 .iter()
@@ -220,10 +217,7 @@ impl<'a> Runner<'a> {
             // A verdict stays valid until the next one, so skip conditions whose inputs are unchanged.
             let (verdict, true) = watcher.judge(&view) else { continue };
             let verdict = verdict.clone();
-            if verdict == Verdict::True && !(evidence.always && evidence.has_data) {
-                evidence.missing = watcher.missing_data(&view, evidence.always).map(|reason| (now, reason));
-                evidence.has_data = evidence.missing.is_none();
-            }
+            evidence.observe(&verdict, watcher, &view);
             judge.observe(now, &verdict, || watcher.condition().explain(&view));
         }
     }
@@ -251,7 +245,12 @@ impl<'a> Runner<'a> {
             while let Some(side) = measuring.gauge.wants(now) {
                 let watcher = if side == Side::Begin { &mut measuring.begin } else { &mut measuring.end };
                 let Some(watcher) = watcher else { break };
-                if !measuring.gauge.observe(now, watcher.judge(&view).0) {
+                let (verdict, changed) = watcher.judge(&view);
+                let verdict = verdict.clone();
+                if changed && side == Side::End {
+                    measuring.evidence.observe(&verdict, watcher, &view);
+                }
+                if !measuring.gauge.observe(now, &verdict) {
                     break;
                 }
             }
@@ -335,20 +334,27 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Returns the run's warnings. Steps that are still running count only if the run is `complete`.
-    pub(super) fn warnings(&mut self, session: &Session, judgements: &[Judgement], complete: bool) -> Vec<Warning> {
-        for active in self.active.iter().filter(|_| complete) {
-            self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], session);
+    /// What did not happen in the run.
+    pub(super) fn warnings(&mut self, run: &Finished<'_>) -> Vec<Warning> {
+        for active in self.active.iter().filter(|_| run.complete) {
+            self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], run.session);
         }
-        for (index, (evidence, judgement)) in self.evidence.iter().zip(judgements).enumerate() {
-            if let (Some((at, reason)), Judgement::Held) = (&evidence.missing, judgement) {
-                self.audit.vacuous(index, *at, reason);
+        for (index, (evidence, watcher)) in self.evidence.iter().zip(&self.watchers).enumerate() {
+            if run.judgements[index] == Judgement::Held
+                && let Some((at, reason)) = evidence.gap(watcher.condition())
+            {
+                self.audit.vacuous(index, at, &reason);
+            }
+        }
+        for (index, Measuring { end, evidence, .. }) in self.gauges.iter().enumerate() {
+            if let Some((at, reason)) = end.as_ref().and_then(|end| evidence.gap(end.condition())) {
+                self.audit.measure_lacks_data(false, index, at, &reason);
             }
         }
         for (index, sampler) in self.samplers.iter().enumerate().filter(|(_, sampler)| sampler.lacks_requests) {
-            self.audit.measured_no_requests(index, sampler.period[1]);
+            self.audit.measure_lacks_data(true, index, sampler.period[1], "no request had completed");
         }
-        self.audit.finish(session)
+        self.audit.finish(run)
     }
 
     /// The result of each duration measure.

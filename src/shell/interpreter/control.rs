@@ -162,16 +162,30 @@ impl Shell {
         }
     }
 
-    /// The source offset of the next top-level command that has yet to start.
+    /// The source offset of the next command that has yet to start.
+    ///
+    /// The body of a `while` loop does not count, because such a loop is often meant to last.
     pub(crate) fn next_command(&self) -> Option<usize> {
-        self.processes[MAIN].frames.iter().take(2).rev().find_map(|frame| match frame {
+        let frames = self.processes[MAIN].frames.iter().take_while(|frame| !matches!(frame, Frame::Loop { .. }));
+        let next = |frame: &Frame| match frame {
             Frame::List { list, next, .. } => list.items.get(*next).map(|chain| chain.span.start),
             Frame::Chain { chain, next } => {
                 let next = chain.pipelines.get(*next).filter(|next| next.needs_success == Some(true));
                 next.map(|pipeline| pipeline.span.start)
             }
+            Frame::For { command, words, next } => (*next < words.len()).then_some(command.span.start),
             _ => None,
-        })
+        };
+        frames.filter_map(next).last()
+    }
+
+    /// Whether the outermost running loop is an `until` loop.
+    pub(crate) fn loops_until(&self) -> bool {
+        let until = |frame: &Frame| match frame {
+            Frame::Loop { command, .. } => Some(matches!(command.kind, Kind::Loop { until: true, .. })),
+            _ => None,
+        };
+        self.processes[MAIN].frames.iter().find_map(until) == Some(true)
     }
 
     pub(super) fn in_condition(&self) -> bool {

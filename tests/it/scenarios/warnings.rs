@@ -116,7 +116,18 @@ fn commands_that_never_start_are_reported() {
     assert_eq!(warnings(&step("wait 1h\nkill w1")), ["unfinished_step:16"]);
     assert_eq!(warnings(&step("sleep 3600 && kill w1")), ["unfinished_step:15"]);
     assert_eq!(warnings(&step(&format!("{BAD}\nwait 1h"))), ["failed_step:15"]);
-    assert_eq!(warnings(&format!("{}[[output]]\nstep = 's'\nstatus = 0", step("wait 1h"))), ["no_data:17"]);
+    assert_eq!(warnings(&format!("{}[[output]]\nstep = 's'\nstatus = 0", step("wait 1h"))), ["unfinished_step:15"]);
+    for hangs in [
+        "for host in w1 m1; do pause $host; sleep 45; done",
+        "docker service create --constraint node.labels.zoen==a nginx",
+        "wait until !raft.quorum for up to 1h",
+        "until docker service inspect wbe; do sleep 1; done",
+    ] {
+        assert_eq!(warnings(&step(hangs)), ["unfinished_step:15"], "{hangs}");
+    }
+    for lasts in ["docker events", "while true; do docker service ls; sleep 3; done", "wait 1h"] {
+        assert_eq!(warnings(&step(lasts)), [""; 0], "{lasts}");
+    }
     assert_eq!(warnings(&step("load http://w1/ rate=1/s for=1h")), [""; 0]);
     assert_eq!(warnings("[[step]]\nat = '0s'\nevery = '7s'\nrun = 'wait 6s; true'"), [""; 0]);
 }
@@ -124,6 +135,26 @@ fn commands_that_never_start_are_reported() {
 #[test]
 fn a_load_without_a_result_is_reported() {
     assert_eq!(warnings("[[step]]\nat = '40s'\nrun = 'load http://w1/ rate=1/s for=1m'"), ["idle_load:13"]);
+}
+
+#[test]
+fn a_polled_step_may_fail_only_until_its_measure_ends() {
+    let poll = |service: &str| {
+        let step = format!(
+            "[[step]]\nname = 's'\nat = '0s'\nevery = '20s'\nuntil = '20s'\nrun = 'docker service ps {service}'"
+        );
+        let create = "[[step]]\nat = '5s'\nrun = 'docker service create -d --name db nginx'";
+        warnings(&format!("{step}\n{create}\n[[measure]]\nname = 'listed'\nstep = 's'\nstatus = 0"))
+    };
+    assert_eq!(poll("db"), [""; 0]);
+    assert_eq!(poll("wbe"), ["failed_step:16 x2"]);
+}
+
+#[test]
+fn chaos_without_a_fault_is_reported() {
+    let chaos = |kind: &str| warnings(&format!("[chaos]\nfrom = '10s'\nevery = '2s'\nfaults = ['{kind}']"));
+    assert_eq!(chaos("unhealthy"), ["no_faults:11"]);
+    assert_eq!(chaos("kill"), [""; 0]);
 }
 
 #[test]
@@ -151,12 +182,19 @@ fn a_check_that_passes_over_no_data_is_reported() {
         "always = 'requests.failed == 0'".into(),
         "eventually = 'tasks.all(t, t.state == \"running\")'".into(),
         "sometimes = 'requests.failed == 0'".into(),
+        "always = 'tasks.all(t, t.state != \"Failed\")'".into(),
+        format!("from = '14s'\nalways = 'services[\"web\"].running == 1'\n{}", step("docker service rm web")),
+        format!("from = '30s'\nalways = 'requests.failed == 0'\n{}", step("load http://w1/ rate=1/s for=3s")),
         format!("at = '30s'\ncheck = '{wbe}.all(t, t.state == \"running\")'"),
         format!("at = '30s'\ncheck = '!{wbe}.exists(t, t.state == \"failed\")'"),
         format!("at = '30s'\ncheck = 'nodes.all(n, {wbe}.all(t, t.node != n.name))'"),
         format!("always = '{wbe}.all(t, t.state == \"running\") || !raft.quorum'"),
     ] {
         assert_eq!(warnings(&format!("[[expect]]\n{expectation}")), ["no_data:11"], "{expectation}");
+    }
+    let at_least = "[[threshold]]\nmeasure = 'up'\nstatistic = 'min'\nat_least = '0s'\n[[measure]]\nname = 'up'";
+    for until in [format!("{wbe}.all(t, t.state == \"running\")"), "services[\"wbe\"].running == 1".into()] {
+        assert_eq!(warnings(&format!("{at_least}\nuntil = '{until}'")), ["no_data:11"], "{until}");
     }
     let threshold = "[[threshold]]\nmeasure = 'lost'\nstatistic = 'max'\nat_most = 0\n";
     assert_eq!(warnings(&format!("{threshold}[[measure]]\nname = 'lost'\nvalue = 'requests.failed'")), ["no_data:11"]);
