@@ -1,4 +1,4 @@
-//! The vocabulary of the data plane: interfaces, DNS answers, packet paths and connections.
+//! Data plane types: interfaces, DNS answers, packet paths and connections.
 //!
 //! Three planes fail independently. Managers allocate addresses, nodes gossip [`record`]s of which container has which
 //! ([`spread`], or [`gossip`] packet by packet), and each kernel forwards by its own [`view`], however stale. A dead node's
@@ -23,10 +23,11 @@ pub const BRIDGE: &str = "bridge";
 /// The bridge that gives containers on overlay networks external access.
 pub const GATEWAY_BRIDGE: &str = "docker_gwbridge";
 
-/// The port on which nodes tell each other who has which address.
+/// The port for gossip between nodes.
 pub const GOSSIP_PORT: u16 = 7946;
-/// The port between hosts that carries what containers say to each other (VXLAN).
+/// The port for VXLAN, which carries overlay traffic between hosts.
 pub const DATA_PORT: u16 = 4789;
 
-/// What carries it where the network is encrypted: an IP protocol, not a port; `block HOST 50` means it.
+/// The IP protocol number of ESP, which carries encrypted overlay traffic. `block HOST 50` blocks this protocol rather
+/// than a port.
 pub const ESP_PROTOCOL: u16 = 50;

@@ -1,8 +1,8 @@
-//! The steps in the life of a container's network sandbox.
+//! Lifecycle events of a container's network sandbox.
 
 use crate::swarm::object::{ContainerId, NetworkKey};
 
-/// A step in the life of a container's sandbox.
+/// A lifecycle event of a container's sandbox.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sandbox {
     /// The container has its addresses.

@@ -13,7 +13,7 @@ pub use crate::compat::world::network::{Walk, walk};
 pub(crate) use hop::Step;
 pub use hop::{Hop, Trouble};
 
-/// Stands for `::1`, the only IPv6 address in the model.
+/// Represents `::1`, the only IPv6 address in the model.
 pub const LOOPBACK_V6: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 6);
 
 /// The source of a connection.

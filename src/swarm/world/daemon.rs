@@ -1,4 +1,4 @@
-//! Routes between a host and its daemon: requests go in, and the daemon's outputs are carried out.
+//! Connects a host to its daemon: passes requests in and executes the daemon's outputs.
 
 use super::event::{ClientId, Event};
 use super::{DaemonState, Env, Host};
@@ -58,7 +58,7 @@ impl Host {
         }
     }
 
-    /// A client's request has reached this host's API socket.
+    /// Handles a request that has reached this host's API socket.
     pub fn api_request(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
         let request_id = RequestId { client, number };
         match self.daemon {

@@ -29,7 +29,7 @@ struct Progress {
 }
 
 impl World {
-    /// Runs before a host sees a request or an engine alarm. Returns true if the event has been handled.
+    /// Intercepts a request or an engine timer before the host handles it. Returns true if the event was consumed.
     pub(super) fn distribute(&mut self, event: &Event) -> bool {
         let (client, number, host, request) = match event {
             Event::Request { client, number, host, body } => (*client, *number, *host, &**body),
@@ -119,7 +119,7 @@ impl World {
         Some((address, port.parse().ok()?))
     }
 
-    /// Returns the registry container that takes the connection, or `None` for a registry outside the cluster.
+    /// Returns the registry container that accepts the connection, or `None` for a registry outside the cluster.
     fn connect_to_registry(&mut self, host: HostId, domain: &str) -> Result<Option<(Endpoint, Storage)>, String> {
         let failed = |why| Err(format!("dial tcp {domain}: {why}"));
         let Some(address) = self.registry_address(domain) else {
@@ -159,7 +159,7 @@ impl World {
         self.find_registries(host);
     }
 
-    /// Tells a host's engine what it finds now at the address of each registry in the cluster.
+    /// Refreshes a host's route to each registry in the cluster.
     fn find_registries(&mut self, host: HostId) {
         for domain in self.env.registry.distribution.hosted.clone() {
             let route = self.connect_to_registry(host, &domain).transpose();

@@ -1,4 +1,4 @@
-//! Routes between a host and its container engine: each step's outputs are carried out.
+//! Connects a host to its container engine, and executes the outputs of each engine step.
 
 use super::event::Event;
 use super::record::What;
@@ -6,7 +6,7 @@ use super::{Env, Host};
 use crate::swarm::daemon::{Engine, EngineOutbox, Happened, Surroundings};
 
 impl Host {
-    /// Lets the engine do something, and carries out what it asks for.
+    /// Runs one step of the engine and executes its outputs.
     pub fn engine_do(
         &mut self,
         env: &mut Env,
@@ -17,12 +17,12 @@ impl Host {
         self.engine_outputs(out, env);
     }
 
-    /// Empties the outbox and keeps it for the next event.
+    /// Executes the outputs in the outbox, and keeps its allocation for reuse.
     pub(super) fn engine_outputs(&mut self, mut out: Box<EngineOutbox>, env: &mut Env) {
         self.engine.assumptions.drain(..).for_each(|message| env.assume(message));
         self.engine.tell_provision(env.kernel.now(), &mut out);
         for (at, alarm) in out.alarms.drain(..) {
-            // A daemon that was frozen learns late of what has ended meanwhile.
+            // Timers that expired while the daemon was paused fire now.
             let at = at.max(env.kernel.now());
             env.kernel.schedule(at, Event::Engine(self.id, alarm));
         }
@@ -53,7 +53,7 @@ impl Host {
         env.engine_outbox = Some(out);
     }
 
-    /// The same for a client's request: what ends by it will say so.
+    /// Like [`Self::engine_do`], but attributes any resulting container exit to the current client request.
     pub fn engine_do_for_client(
         &mut self,
         env: &mut Env,

@@ -1,4 +1,4 @@
-//! What can happen in a world, and what travels between its hosts. Plain data.
+//! The events of the simulation, and how they are hashed into a run's fingerprint.
 
 use super::cluster::{CallAlarm, RoleAlarm};
 use crate::engine::{Duration, Time};
@@ -17,150 +17,151 @@ pub use crate::swarm::rpc::{Body, ControlRequest, JoinError, JoinGrant, JoinRequ
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// An event.
+/// An event in the simulation's queue.
 #[derive(Clone, Debug)]
 // With a one-byte tag every move of an event is a misaligned copy, which stalls the loads that follow it.
 #[repr(u64)]
 pub enum Event {
     /// A Raft tick of a manager.
     Tick(HostId, Boot),
-    /// A manager's Raft write is on the disk.
+    /// A manager's Raft write has reached the disk.
     DiskDone(HostId, Boot),
-    /// An alarm of the leader's loops, void in another term; and for when it was set, by the host's monotonic clock.
+    /// A timer of the leader's control loops, with the term in which it is valid and its due time on the host's
+    /// monotonic clock.
     Leader(HostId, u64, Alarm, Time),
-    /// An alarm of an agent.
+    /// An agent timer.
     Agent(HostId, Boot, AgentAlarm),
-    /// Something happens to a container; containers outlive their daemon's process.
+    /// A container engine timer. It has no boot number, because containers outlive the daemon process.
     Engine(HostId, EngineAlarm),
-    /// An alarm of a node's renewal of its certificate.
+    /// A certificate renewal timer.
     Renewer(HostId, Boot, RenewerAlarm),
-    /// The handshake of a new connection to the peer failed.
+    /// The TLS handshake of a new connection failed.
     TlsFailed {
-        /// Who learns of it.
+        /// The host that opened the connection.
         host: HostId,
-        /// The process that opened it.
+        /// The boot in which it was opened.
         boot: Boot,
-        /// The other end.
+        /// The remote host.
         peer: HostId,
-        /// Why.
+        /// The handshake error.
         failure: Arc<TlsFailure>,
     },
-    /// An alarm of an API call under way.
+    /// A timer of an API call in progress.
     Call(HostId, Boot, u64, CallAlarm),
-    /// An alarm of what the daemon does for its node's role.
+    /// A timer of a node's promotion or demotion.
     Role(HostId, Boot, RoleAlarm),
-    /// The daemon's process is ready to serve.
+    /// The daemon has finished starting.
     DaemonUp(HostId, Boot),
     /// A packet arrives.
     Packet(Arc<Packet>),
-    /// What vanished on a stream is sent again.
+    /// A retransmission timer for the lost packets of a stream.
     Resend {
-        /// By this host, to this one, to the server's port or back from it.
+        /// The stream's source, destination and direction.
         stream: super::StreamKey,
-        /// For so many a time.
+        /// The retransmission count.
         attempt: u32,
     },
     /// A connection to the peer was reset or refused.
     Reset {
-        /// Who learns of it.
+        /// The host that observes the reset.
         host: HostId,
-        /// The process that held the connection.
+        /// The boot in which the connection was opened.
         boot: Boot,
-        /// The other end.
+        /// The remote host.
         peer: HostId,
-        /// Something was sent and nobody took it, rather than that an idle connection was closed.
+        /// True if a send was refused, false if an idle connection was closed.
         refused: bool,
     },
-    /// Nothing came back from a Raft peer for the send time-out.
+    /// A send to a Raft peer timed out.
     SendFailed {
-        /// Who learns of it.
+        /// The sender.
         host: HostId,
-        /// The process that sent.
+        /// The sender's boot.
         boot: Boot,
-        /// The other end.
+        /// The Raft peer.
         peer: HostId,
     },
-    /// A Raft peer that was not reachable took a message.
+    /// A message was delivered to a Raft peer that had been unreachable.
     SendDone {
-        /// Who learns of it.
+        /// The sender.
         host: HostId,
-        /// The process that sent.
+        /// The sender's boot.
         boot: Boot,
-        /// The other end.
+        /// The Raft peer.
         peer: HostId,
-        /// What it took was a snapshot.
+        /// Whether the message was a snapshot.
         snapshot: bool,
     },
-    /// A request from a client reaches the daemon of its host.
+    /// A client's request reaches a daemon.
     Request {
-        /// Who asks.
+        /// The sender.
         client: ClientId,
-        /// Which of its requests.
+        /// The client's request number.
         number: u64,
-        /// Whose daemon.
+        /// The daemon's host.
         host: HostId,
-        /// What.
+        /// The request.
         body: Arc<Request>,
     },
-    /// The answer reaches the client.
+    /// A response reaches a client.
     Answer {
-        /// Who asked.
+        /// The recipient.
         client: ClientId,
-        /// Which of its requests.
+        /// The client's request number.
         number: u64,
-        /// What came of it.
+        /// The response.
         answer: Arc<Answer>,
     },
-    /// A client's own timer.
+    /// A timer set by a client.
     ClientTimer {
-        /// Whose.
+        /// The timer's owner.
         client: ClientId,
-        /// Which.
+        /// The client's timer number.
         number: u64,
     },
-    /// A node whose swarm part ended with an error starts it again.
+    /// A daemon restarts its swarm node after a failure.
     SwarmUp(HostId, Boot),
-    /// A flapping link goes down or up; void once its flapping has another number.
+    /// A flapping link goes down or up. Ignored if the link's flap number has changed since.
     Flap(HostId, HostId, u64),
-    /// An alarm of a node's networks.
+    /// A timer of a node's networks.
     Network(HostId, Boot, NetworkAlarm),
-    /// News of one node's records reaches another.
+    /// One node's gossip updates reach another.
     News {
-        /// Whose.
+        /// The node that owns the records.
         from: HostId,
-        /// Who hears.
+        /// The recipient.
         to: HostId,
     },
-    /// A node has been silent for so long that another one counts it as failed.
+    /// A node's failure detector times out for a peer.
     Silent {
-        /// Who does.
+        /// The node that detects the failure.
         host: HostId,
-        /// Whom.
+        /// The suspected node.
         peer: HostId,
-        /// Void if it has been heard since then.
+        /// The event is ignored if the peer has been heard from since this time.
         since: Time,
     },
-    /// A request between programs goes on.
+    /// The next step of a request between programs is due.
     Asking(u64),
-    /// The next of many clients comes.
+    /// The next request of a load is due.
     Client(u32),
-    /// Nodes' keys may be too old from now on, or good again.
+    /// The validity of the nodes' gossip keys may have changed.
     Keys,
-    /// Where nodes gossip packet by packet: something happens there; or what they have heard is to be told.
+    /// A packet-level gossip event or, if `None`, delivery of the updates that nodes have received.
     Gossip(Option<Arc<plane::Event<Record>>>),
 }
 
-/// Why a handshake failed.
+/// A failed TLS handshake.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TlsFailure {
-    /// What is reported.
+    /// The error message.
     pub text: String,
-    /// The other end is signed by nobody whom the caller trusts; this is whom the other end trusts.
+    /// The peer's root CA, if the caller does not trust the peer's certificate.
     pub stranger: Option<RootCa>,
 }
 
 impl Hash for Event {
-    /// Kinds and numbers, never prose: this is what the fingerprint of a run folds.
+    /// Hashes variants and numbers but no message text. A run's fingerprint is built from these hashes.
     fn hash<H: Hasher>(&self, state: &mut H) {
         std::mem::discriminant(self).hash(state);
         match self {
@@ -269,5 +270,5 @@ impl Hash for Packet {
     }
 }
 
-/// How long a Raft message may make no progress before its peer counts as unreachable.
+/// Time without progress on a Raft message after which the peer is considered unreachable.
 pub const SEND_TIMEOUT: Duration = Duration::from_secs(2);

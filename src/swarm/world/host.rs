@@ -1,4 +1,4 @@
-//! One host: its disk, its daemon's process, its containers; and who on it handles which event.
+//! A simulated host: its disk, daemon and containers, and the dispatch of events to its components.
 
 use super::Env;
 use super::cluster::{Call, LogStream, NotStarted, RoleChange};
@@ -23,91 +23,91 @@ use std::collections::{BTreeMap, VecDeque};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// What a paused host's kernel holds for its processes, at most: events, alarms and packets together.
+/// Maximum number of events, including timers and packets, that a paused host buffers.
 const DEFERRED: usize = 10_000;
 
-/// A host.
+/// A simulated machine that runs Docker Engine.
 #[derive(Clone, Debug)]
 pub struct Host {
-    /// Its number.
+    /// The host's ID.
     pub id: HostId,
-    /// Its name.
+    /// The hostname.
     pub name: Arc<str>,
-    /// The address that others know it by.
+    /// The advertised address.
     pub addr: Ipv4Addr,
-    /// Of its `eth0`: what it is known by unless another address is advertised.
+    /// The address of `eth0`, which is advertised by default.
     pub interface: Ipv4Addr,
-    /// What its engine reports of it.
+    /// The node description that the engine reports.
     pub description: Arc<NodeDescription>,
-    /// Counts the starts of its daemon and of its swarm node. Timers and packets of an earlier swarm node are void.
+    /// Incremented whenever the daemon or its swarm node restarts. Timers and packets from an earlier boot are ignored.
     pub boot: Boot,
-    /// How its daemon is.
+    /// The state of the daemon process.
     pub daemon: DaemonState,
-    /// Its processes stand still.
+    /// Whether all processes are frozen.
     paused: bool,
-    /// When its processes last went on after a pause.
+    /// When the host last resumed from a pause.
     pub(super) resumed: Time,
-    /// What waits for the processes to go on.
+    /// Events buffered during a pause.
     deferred: Vec<Event>,
-    /// A Raft tick is among it.
+    /// Whether `deferred` contains a Raft tick.
     tick_waits: bool,
     /// The daemon has started and has yet to restart its standalone containers on overlay networks.
     pub(super) restore_pending: bool,
-    /// Its clock.
+    /// The host's clock.
     pub clock: Clock,
-    /// Its swarm part ended with an error and has not been well since.
+    /// The swarm node's last failure, until it recovers.
     pub broken: Option<Broken>,
-    /// What survives a crash.
+    /// Persistent state, which survives a crash.
     pub disk: Disk,
-    /// Its containers and images.
+    /// The container engine.
     pub engine: Engine,
-    /// Its manager, if it is one and its daemon runs.
+    /// The running manager, if any.
     pub manager: Option<Manager>,
-    /// Its agent, if it is a node and its daemon runs.
+    /// The running agent, if any.
     pub agent: Option<Agent>,
-    /// What a first leader puts into the store of the cluster that this host was made for.
+    /// The initial store contents, which the first leader of a new cluster writes.
     pub setup: Option<Arc<Setup>>,
-    /// Looks after its certificate, if it is a node and its daemon runs.
+    /// Renews the node's certificate while the swarm node runs.
     pub renewer: Option<Box<Renewer>>,
-    /// Why its daemon runs without its swarm.
+    /// Why the swarm node has not started although the daemon is running.
     pub not_started: Option<NotStarted>,
-    /// Managers whose handshakes with this host have failed since one worked.
+    /// The managers with which a TLS handshake has failed since the last successful one.
     pub(crate) refused_by: BTreeMap<HostId, bool>,
-    /// What is under way about its node's role.
+    /// The state of a promotion or demotion in progress.
     pub role: RoleChange,
-    /// API calls under way.
+    /// API calls in progress.
     pub calls: BTreeMap<u64, Call>,
-    /// Logs of services that clients read.
+    /// Open `docker service logs` streams.
     pub(crate) log_streams: BTreeMap<u64, LogStream>,
-    /// Swarm requests that wait for calls under way to end, or behind one that does; each with the notable event that led to it.
+    /// Requests queued for the swarm lock, each with the event that caused it.
     pub line: VecDeque<(ClientId, u64, Arc<Request>, EventId)>,
-    /// The daemon serves its API: one that starts does so only when its node is in.
+    /// Whether the daemon serves its API. After a start, it first waits for the swarm node to be ready.
     pub serves: bool,
-    /// Requests that came before that, each with the notable event that led to it.
+    /// Requests received before the API was ready, each with the event that caused it.
     pub early: Vec<(ClientId, u64, Arc<Request>, EventId)>,
-    /// What its daemon tells of what happens.
+    /// The log for `docker events`.
     pub events: EventLog,
-    /// What it knows of the swarm's networks.
+    /// This node's view of the overlay networks.
     pub network: Arc<View>,
 }
 
-/// How a host's daemon is.
+/// The state of a host's daemon process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DaemonState {
     /// The host is off.
     Off,
-    /// The host is on, the daemon was killed: its socket's file is still there.
+    /// The daemon was killed, so its socket file still exists.
     Killed,
-    /// The host is on, the daemon was stopped in order.
+    /// The daemon was shut down gracefully.
     Stopped,
-    /// It has been started and does not serve yet.
+    /// The daemon is starting and does not serve requests yet.
     Starting,
-    /// It serves.
+    /// The daemon is running.
     Running,
 }
 
 impl Host {
-    /// A host that is on, with a daemon that serves and no swarm.
+    /// Creates a running host that is not in a swarm.
     pub fn new(id: HostId, name: Arc<str>, addr: Ipv4Addr, description: Arc<NodeDescription>, disk: Duration) -> Self {
         Self {
             id,
@@ -143,30 +143,30 @@ impl Host {
         }
     }
 
-    /// It is a manager, or will be one again when its daemon runs.
+    /// Whether the host is a manager, even if its daemon is down.
     pub fn manages(&self) -> bool {
         self.manager.is_some() || self.disk.node.as_ref().is_some_and(|node| node.role == Role::Manager)
     }
 
-    /// Its processes stand still.
+    /// Whether the host's processes are frozen.
     pub fn is_paused(&self) -> bool {
         self.paused
     }
 
-    /// Its swarm part has ended with an error and waits to be started again.
+    /// Whether the swarm node has failed and is waiting to be restarted.
     pub fn has_ended(&self) -> bool {
         self.broken.as_ref().is_some_and(|broken| broken.waits)
     }
 
-    /// Its processes stand still, or go on; says what has waited.
+    /// Pauses or resumes the host. On resuming, returns the buffered events.
     pub fn set_paused(&mut self, paused: bool) -> Vec<Event> {
         self.paused = paused;
         self.tick_waits = false;
         if paused { Vec::new() } else { std::mem::take(&mut self.deferred) }
     }
 
-    /// Keeps an event until the processes go on. A clock that stood still rings once, and what does not fit into the
-    /// buffers any more is lost to its sender's time-out.
+    /// Buffers an event until the host resumes. Raft ticks are coalesced. If the buffer is full, the event is dropped
+    /// and its sender times out.
     pub fn defer(&mut self, event: Event) {
         let tick = matches!(event, Event::Tick(..));
         if (tick && self.tick_waits) || self.deferred.len() >= DEFERRED {
@@ -176,7 +176,7 @@ impl Host {
         self.deferred.push(event);
     }
 
-    /// Whether the daemon's process of this boot is there.
+    /// Whether the daemon is running and `boot` is current.
     pub(super) fn runs(&self, boot: Boot) -> bool {
         self.boot == boot && self.daemon == DaemonState::Running
     }
@@ -220,7 +220,7 @@ impl Host {
                 self.daemon_up(env);
             }
             Event::Reset { boot, peer, refused, .. } if self.runs(boot) => {
-                // A connection that nothing was sent on is dialled anew with the next message; only that may fail.
+                // An idle connection is redialled with the next message, so only a refused send counts as a failure.
                 if refused {
                     self.manager_peer_failed(peer, true, env);
                 }
@@ -249,7 +249,7 @@ impl Host {
         }
     }
 
-    /// [`Host::receive`] for a packet that the caller keeps.
+    /// Like [`Host::receive`], but borrows the packet.
     pub(super) fn deliver(&mut self, packet: &Packet, env: &mut Env) {
         let from = packet.from;
         match &packet.body {
@@ -263,7 +263,7 @@ impl Host {
         }
     }
 
-    /// A packet for this host's daemon.
+    /// Handles a packet for this host's daemon.
     #[inline(never)]
     pub fn receive(&mut self, packet: Packet, env: &mut Env) {
         let from = packet.from;
@@ -305,31 +305,30 @@ impl Host {
         }
     }
 
-    /// The power is gone, and every container's process with it.
+    /// Kills all containers after a power failure.
     pub fn containers_lost(&mut self, now: Time) {
         self.engine.ahead = self.clock_ahead(now);
         self.engine.power_cut(now);
     }
 
-    /// How far its clock is ahead of the right time; negative: behind.
+    /// The offset of the host's clock from true time. Negative if the clock is behind.
     pub fn clock_ahead(&self, now: Time) -> Duration {
         self.clock.wall(now) - now
     }
 
-    /// What the clock of this host shows.
+    /// The time on the host's wall clock.
     pub fn wall(&self, now: Time) -> Time {
         self.clock.wall(now)
     }
 
-    /// Starts what the disk says this host is: a manager, a node, both or neither; unless its keys or its certificate do
-    /// not let it.
+    /// Starts the swarm components recorded on disk, unless the node is locked or its certificate is invalid.
     pub fn start_swarm(&mut self, env: &mut Env) {
         if self.may_start(false, false, env) {
             self.start_swarm_unlocked(env);
         }
     }
 
-    /// The same once that has been looked at.
+    /// Like [`Self::start_swarm`], without checking the lock or the certificate.
     pub fn start_swarm_unlocked(&mut self, env: &mut Env) {
         if self.disk.raft.is_some() {
             self.start_manager(&[], env);
@@ -338,12 +337,12 @@ impl Host {
             self.start_agent(env);
         }
         if self.disk.raft.is_none() && self.disk.node.as_ref().is_some_and(|node| node.role == Role::Manager) {
-            // Certified as a manager, and not yet (or no more) a member: it joins the others.
+            // The node has a manager certificate but is not a Raft member, so it joins the Raft cluster.
             self.member_join(None, env);
         }
     }
 
-    /// Starts the manager whose Raft state is on the disk; `members` are those that it was told of when it joined.
+    /// Starts the manager from the Raft state on disk. `members` is the member list from the join response.
     pub fn start_manager(&mut self, members: &[Member], env: &mut Env) {
         let settings = env.settings.clone();
         if let Some(disk) = &self.disk.raft {
@@ -358,19 +357,20 @@ impl Host {
             manager.meet(members);
             self.manager = Some(manager);
             env.note_manager(self.id);
-            // The clocks of machines do not tick together.
+            // Give each host's ticks a random phase.
             let phase = env.seed.key("raft.tick", &(&*self.name, self.boot)).below(0, settings.tick.as_nanos() as u64);
             env.kernel.schedule_in(Duration::from_nanos(phase as i64), Event::Tick(self.id, self.boot));
-            // What the disk knows to be committed is applied first.
+            // Apply the entries already committed on disk first.
             self.manager_pass(env);
         }
     }
 
-    /// Starts the agent of the node that this host is.
+    /// Starts the node's agent.
     pub fn start_agent(&mut self, env: &mut Env) {
         let Some(node) = &self.disk.node else { return };
         self.engine.bridges.join_swarm(self.clock.wall(env.kernel.now()));
-        // A daemon that starts again has its agent up before its own manager serves: it tries the others first.
+        // After a daemon restart, the agent is up before the local manager serves, so it tries the other managers
+        // first.
         let again = !self.serves && self.manager.is_some();
         if again {
             self.own_manager_later(env);
@@ -417,7 +417,7 @@ impl Host {
         self.engine.forget_agent();
     }
 
-    /// The daemon's process ends, however: what was in memory is gone.
+    /// Discards the daemon's in-memory state when its process ends for any reason.
     pub fn daemon_gone(&mut self, state: DaemonState) {
         self.boot += 1;
         self.daemon = state;
@@ -429,7 +429,7 @@ impl Host {
         self.engine.forget_daemon();
     }
 
-    /// The daemon has come up: leftovers are stopped, then what the disk says is started.
+    /// Finishes daemon startup: stops leftover containers, applies restart policies and starts the swarm node.
     fn daemon_up(&mut self, env: &mut Env) {
         self.daemon = DaemonState::Running;
         env.record(What::DaemonUp { host: self.id });

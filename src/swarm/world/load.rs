@@ -19,7 +19,7 @@ use std::sync::Arc;
 pub use crate::swarm::requests::load::{Clients, Gap, Load, RequestStats};
 
 impl World {
-    /// Starts a load and returns its number. `asker` is woken when its last request has ended.
+    /// Starts a load and returns its number. `client` is woken when the last request has finished.
     pub fn load(&mut self, clients: Clients, asker: ClientId) -> u32 {
         self.start_load(clients, &[], None, asker)
     }

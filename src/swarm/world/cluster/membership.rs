@@ -52,7 +52,7 @@ pub(super) struct JoinCall {
     listens: bool,
     tries: u32,
     refusal: String,
-    /// Whether the client has been told that the join continues in the background.
+    /// Whether the client has already received the timeout error, while the join continues in the background.
     answered: bool,
     /// Whether the certificate has been issued, leaving only the agent's session to wait for.
     granted: bool,

@@ -76,7 +76,7 @@ impl Host {
         env.send(self.id, self.boot, at, None, Body::Logs { stream, request });
     }
 
-    /// Part of a log stream has arrived.
+    /// Handles a chunk of a log stream from the leader.
     pub fn log_part(&mut self, stream: u64, part: Result<LogPart, Failure>, env: &mut Env) {
         let Some(known) = self.log_streams.get_mut(&stream) else { return };
         match part {

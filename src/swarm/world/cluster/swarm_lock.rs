@@ -25,7 +25,8 @@ impl Host {
             && (self.role.holds_calls() || self.calls.values().any(is_control))
     }
 
-    /// A reader has finished. The queue advances in an event of its own, because this may be the middle of a step.
+    /// Releases a read lock. The queue advances in a separate event, because this may be called in the middle of a
+    /// step.
     pub(super) fn release_lock(&self, env: &mut Env) {
         if !self.line.is_empty() {
             env.kernel.schedule_in(Duration::ZERO, Event::Call(self.id, self.boot, 0, CallAlarm::Line));

@@ -24,7 +24,7 @@ impl<'a> Walk<'a> {
         if self.protocol == Protocol::Udp { listens_udp(container, port) } else { container.listens(u32::from(port)) }
     }
 
-    /// From a host to an address on one of its bridges.
+    /// Routes a packet from a host to an address on one of its bridges.
     pub(super) fn own_bridge(&mut self, host: HostId, to: Ipv4Addr, port: u16) -> Fate {
         let here = self.host(host);
         match here.engine.bridges.bridge_at(to) {
@@ -33,7 +33,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// From a container to a bridge that it is not attached to. Returns `None` if no bridge has the address.
+    /// Routes a packet from a container to a bridge that it is not attached to. Returns `None` if no bridge has the
+    /// address.
     pub(super) fn other_bridge(&mut self, host: &'a Host, from: Ipv4Addr, to: Ipv4Addr, port: u16) -> Option<Fate> {
         let (network, gateway) = host.engine.bridges.bridge_at(to)?;
         if to == gateway {
@@ -43,7 +44,7 @@ impl<'a> Walk<'a> {
         Some(Fate::Silence)
     }
 
-    /// Across a bridge.
+    /// Routes a packet across a bridge.
     pub(super) fn bridge(
         &mut self,
         host: &'a Host,
@@ -81,7 +82,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// At a node's ingress sandbox. Returns `None` if a container connects to a port that is not published.
+    /// Handles a packet at a node's ingress sandbox. Returns `None` if a container connects to an unpublished port.
     fn mesh_entry(&mut self, host: &'a Host, itself: bool, from: Ipv4Addr, port: u16) -> Option<Fate> {
         let known = host.network.ingress()?;
         if let Some(published) = known.published(port, self.protocol).filter(|_| self.env.settings.ipvs) {
@@ -111,7 +112,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// At a port outside the routing mesh, which may be published by a local container.
+    /// Handles a packet for a host port outside the routing mesh, which a local container may publish.
     pub(super) fn own_port(&mut self, host: HostId, client: Ipv4Addr, to: Ipv4Addr, port: u16) -> Fate {
         let there = self.host(host);
         for container in there.engine.containers.values().filter(|container| container.runs()) {
@@ -151,7 +152,7 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// An image's own program is taken to listen on the UDP ports that are published for it.
+/// An image's default server is assumed to listen on the UDP ports that are published for it.
 fn listens_udp(container: &Container, port: u16) -> bool {
     let mut ports = container.task().into_iter().flat_map(|task| task.ports.iter());
     let published = ports.any(|own| own.protocol == Protocol::Udp && own.target == port)
