@@ -1,4 +1,4 @@
-//! Tracks whether a condition that passed was ever true of actual data.
+//! Detects vacuous passes: conditions that held only because there was no data.
 
 use crate::engine::{Duration, Time};
 use crate::observe::{Observed, View};
