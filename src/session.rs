@@ -31,6 +31,8 @@ mod timeline;
 mod verbs;
 mod waiting;
 
+#[allow(deprecated)]
+pub use crate::compat::shell::is_reading;
 pub(crate) use crate::shell::Transcript;
 pub use complete::Completions;
 pub use done::Done;
@@ -38,7 +40,8 @@ pub(crate) use failures::FailedCommand;
 pub(crate) use interpreter::host_programs;
 pub use pace::Pace;
 pub use prompt::{Prompt, greeting, localized_greeting};
-pub use reading::{is_known_line, is_reading, is_reading_line, is_sudden};
+pub use reading::{is_known_line, is_reading_line, is_sudden};
+pub(crate) use reading::{is_reading_program, is_reading_verb};
 pub use recording::{
     Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD, Recording, RecordingError,
 };

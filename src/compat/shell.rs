@@ -9,7 +9,7 @@ pub mod syntax;
 
 use crate::session::shell::verb::{self, LabCommand, SchedulingCommand, Verb};
 use crate::session::shell::{LAB, join_lines, lab_command};
-use crate::session::{Session, TerminalId};
+use crate::session::{Session, TerminalId, is_reading_program, is_reading_verb};
 use crate::shell::syntax::{self as full, Kind, Mode};
 use crate::shell::{self, Grammar, ShellError};
 use crate::swarm::scheduler::Strategy;
@@ -47,6 +47,27 @@ pub fn parse(source: &str, dialect: Dialect) -> Result<List, ShellError> {
 /// Converts `list`, which was parsed from `source`.
 pub(crate) fn released_list(source: &str, list: &full::List) -> Arc<List> {
     Outline(source).list(list)
+}
+
+/// Whether a script leaves the world unchanged, apart from letting time pass.
+#[deprecated(note = "use `is_reading_line`")]
+pub fn is_reading(list: &List) -> bool {
+    use RedirectKind::{Append, Both, Err, ErrAppend, Out};
+    let writes_file = |redirect: &Redirect| match &redirect.kind {
+        Out(file) | Append(file) | Err(file) | ErrAppend(file) | Both(file) => file.literal() != Some("/dev/null"),
+        _ => false,
+    };
+    let has_no_side_effect = |command: &SimpleCommand| {
+        !command.redirects.iter().any(writes_file) && expand::substitutions(command).iter().all(|list| is_reading(list))
+    };
+    list.commands().into_iter().all(|command| match command {
+        Command::Simple(command) => {
+            has_no_side_effect(command)
+                && is_reading_program(&command.words.iter().map(Word::literal).collect::<Vec<_>>())
+        }
+        Command::Compound(compound) => has_no_side_effect(&compound.head),
+        Command::Verb(command) => is_reading_verb(&command.verb),
+    })
 }
 
 impl Session {

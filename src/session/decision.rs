@@ -5,9 +5,10 @@
 
 use super::Session;
 use super::replay::Script;
-use super::shell::{Command, List, Verb};
+use super::shell::{Verb, lab_verb};
 use crate::engine::{EventId, Time};
 use crate::observe::decision::{self, NodeScores, Placement, Table};
+use crate::shell::syntax::List;
 
 use crate::i18n::{Locale, Text};
 use crate::observe::why::{self, Explanation, Unlocked};
@@ -84,14 +85,8 @@ impl Session {
 
     /// The earliest time from which the `why` commands in `list` must replay, if any.
     pub(super) fn asked_of(&self, list: &List) -> Option<Time> {
-        let subjects = list.commands().into_iter().filter_map(|command| match command {
-            Command::Verb(command) => match &command.verb {
-                Verb::Why { subject } => Some(subject),
-                _ => None,
-            },
-            Command::Simple(_) | Command::Compound(_) => None,
-        });
-        let moments = subjects.filter_map(|subject| {
+        let moments = list.commands().into_iter().filter_map(|command| {
+            let Verb::Why { subject } = &lab_verb(command)? else { return None };
             let named = why::task_named(&self.world, subject)?;
             let made = decision::newest(&self.world, &named)?.made?;
             Some(made.waited.unwrap_or(made.decision.at))

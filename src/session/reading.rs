@@ -2,9 +2,8 @@
 //!
 //! The check is syntactic and conservative: an unrecognised command is mutating. Waiting is read-only.
 
-use super::shell::expand::substitutions;
-use super::shell::filter::FILTERS;
-use super::shell::{ASKERS, Command, Dialect, List, RedirectKind, SimpleCommand, Verb, parse};
+use super::shell::{ASKERS, FILTERS, Verb, lab_verb, parse_script};
+use crate::shell::syntax::{Command, Kind, List, Mode, Redirect};
 
 /// Shell built-ins that do not modify the world.
 const BUILTINS: &[&str] = &[
@@ -26,52 +25,50 @@ const READERS: &[&str] = &[
     "events", "exec", "wait",
 ];
 
-/// Whether these lines leave the world unchanged, apart from advancing time.
-pub fn is_reading(list: &List) -> bool {
-    list.commands().into_iter().all(|command| match command {
-        Command::Simple(command) => simple(command),
-        // `commands` also yields the nested commands, so only the head is checked here.
-        Command::Compound(compound) => simple(&SimpleCommand { words: Vec::new(), ..compound.head.clone() }),
-        Command::Verb(command) => verb(&command.verb),
+/// Whether a script leaves the world unchanged, apart from letting time pass.
+pub(super) fn is_reading_script(list: &List) -> bool {
+    list.commands().into_iter().all(|command| {
+        let in_redirects = command.redirects.iter().flat_map(|redirect| redirect.target.substitutions());
+        let reads = match command.kind {
+            Kind::Raw => lab_verb(command).is_some_and(|verb| is_reading_verb(&verb)),
+            Kind::Arithmetic => false,
+            _ => is_reading_program(&command.literal_words()),
+        };
+        reads
+            && !command.redirects.iter().any(writes_file)
+            && command.substitutions().into_iter().chain(in_redirects).all(is_reading_script)
     })
 }
 
-/// Like [`is_reading`], for source text. A line with a syntax error does not run, so it is read-only.
+/// Whether a line leaves the world unchanged, apart from letting time pass. A line with a syntax error does.
 pub fn is_reading_line(text: &str) -> bool {
-    parse(text, Dialect::Lab).map_or(true, |list| is_reading(&list))
+    parse_script(text).map_or(true, |list| is_reading_script(&list))
 }
 
-/// Whether a line parses and starts with a known command: a lab command, docker or a read-only program.
+/// Whether a line is valid and starts with a lab command, docker, or a read-only program.
 pub fn is_known_line(text: &str) -> bool {
-    let known = |command: &Command| match command {
-        Command::Simple(command) => match command.words.first().and_then(|word| word.literal()) {
-            Some("docker" | "sudo" | "why" | "watch") => true,
-            Some(name) => [FILTERS, BUILTINS, ASKERS].iter().any(|known| known.contains(&name)),
-            None => false,
-        },
-        _ => true,
+    let known = |command: &Command| match command.name() {
+        Some("docker" | "sudo" | "why" | "watch") => true,
+        Some(name) => [FILTERS, BUILTINS, ASKERS].iter().any(|known| known.contains(&name)),
+        None => !matches!(command.kind, Kind::Simple | Kind::Arithmetic),
     };
-    let list = parse(text, Dialect::Lab).ok();
-    list.is_some_and(|list| list.commands().first().is_some_and(|first| known(first)))
+    parse_script(text).is_ok_and(|list| list.top_level().next().is_some_and(known))
 }
 
-/// Whether these lines contain only faults and timeline commands. Those complete at once, so they need not wait for a
-/// running command.
+/// Whether these lines only inject faults or control the lab. They take no time, so they need not wait for a running
+/// command.
 pub fn is_sudden(text: &str) -> bool {
-    let sudden = |command: &Command| match command {
-        Command::Verb(command) => {
-            let own = matches!(
-                command.verb,
-                Verb::Mark { .. } | Verb::Note { .. } | Verb::Save { .. } | Verb::Undo | Verb::Fork | Verb::Seek { .. }
-            );
-            own || !verb(&command.verb)
-        }
-        _ => false,
+    let sudden = |command: &Command| match lab_verb(command) {
+        Some(
+            Verb::Mark { .. } | Verb::Note { .. } | Verb::Save { .. } | Verb::Undo | Verb::Fork | Verb::Seek { .. },
+        ) => true,
+        Some(verb) => !is_reading_verb(&verb),
+        None => command.kind == Kind::Raw,
     };
-    parse(text, Dialect::Lab).is_ok_and(|list| list.commands().into_iter().all(sudden))
+    parse_script(text).is_ok_and(|list| list.commands().into_iter().all(sudden))
 }
 
-fn verb(verb: &Verb) -> bool {
+pub(crate) fn is_reading_verb(verb: &Verb) -> bool {
     matches!(
         verb,
         Verb::On { .. }
@@ -92,22 +89,19 @@ fn verb(verb: &Verb) -> bool {
     )
 }
 
-fn simple(command: &SimpleCommand) -> bool {
-    let writes = command.redirects.iter().any(|redirect| match &redirect.kind {
-        RedirectKind::Out(file)
-        | RedirectKind::Append(file)
-        | RedirectKind::Err(file)
-        | RedirectKind::ErrAppend(file)
-        | RedirectKind::Both(file) => file.literal() != Some("/dev/null"),
-        _ => false,
-    });
-    if writes || !substitutions(command).iter().all(|list| is_reading(list)) {
-        return false;
+fn writes_file(redirect: &Redirect) -> bool {
+    match (redirect.mode, redirect.target.literal()) {
+        (Mode::Read | Mode::Here, _) | (_, Some("/dev/null")) => false,
+        (Mode::Duplicate, Some(target)) => target != "-" && target.parse::<u8>().is_err(),
+        _ => true,
     }
-    if command.words.is_empty() {
+}
+
+/// `words` has `None` for each word that needs expansion.
+pub(crate) fn is_reading_program(words: &[Option<&str>]) -> bool {
+    if words.is_empty() {
         return true;
     }
-    let words: Vec<Option<&str>> = command.words.iter().map(|word| word.literal()).collect();
     let words = &words[words.iter().take_while(|word| **word == Some("sudo")).count().min(words.len() - 1)..];
     match words[0] {
         Some("docker") => docker(&words[1..]),
@@ -144,11 +138,10 @@ fn docker(words: &[Option<&str>]) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::shell::{Dialect, parse};
     use super::*;
 
     fn reading(line: &str) -> bool {
-        is_reading(&parse(line, Dialect::Lab).expect("the line parses"))
+        is_reading_script(&parse_script(line).expect("the line parses"))
     }
 
     #[test]
@@ -178,6 +171,8 @@ mod tests {
             "docker ps > f",
             "echo $(docker service rm web)",
             "kill m1",
+            "disk m1 $state",
+            "for s in $(docker service rm web); do echo $s; done",
             "docker swarm join-token --rotate worker",
             "docker $X ls",
             "while true; do kill w1; done",

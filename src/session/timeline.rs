@@ -9,12 +9,14 @@ mod travel;
 
 pub use journal::Shown;
 
+use super::reading::is_reading_script;
 use super::replay::Script;
-use super::shell::{self, Command, Dialect, List, ShellError, Verb};
-use super::{Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId, is_reading};
+use super::shell::{ShellError, Verb, lab_verb, parse_script};
+use super::{Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
 use crate::engine::{Checkpoints, Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
+use crate::shell::syntax::List;
 use std::sync::Arc;
 
 /// Events between two checkpoints: so many, and so many more for each host. Measured: a checkpoint costs as much time as
@@ -306,26 +308,26 @@ impl Timeline {
     /// # Errors
     /// When the text is not of the shell's grammar, or wants to go where nothing is. Nothing has happened then.
     pub fn enter(&mut self, id: TerminalId, text: &str) -> Result<Entered, TravelError> {
-        let list = shell::parse(text, Dialect::Lab)?;
+        let list = parse_script(text)?;
         if !self.is_past() {
             self.past_shell = None;
         }
         if let Some(verb) = travel_verb(&list) {
-            return self.travel(id, verb).map(|text| Entered::Told(text.line().render(self.locale)));
+            return self.travel(id, &verb).map(|text| Entered::Told(text.line().render(self.locale)));
         }
         self.keep_near(&list);
         let Some(view) = &self.view else {
             let prompt = self.prompt(id);
-            self.head.begin(id, text, Arc::new(list));
+            self.head.submit(id, text);
             self.note_typed(id, prompt, text);
             return Ok(Entered::Begun);
         };
-        if !is_reading(&list) {
+        if !is_reading_script(&list) {
             return Ok(Entered::Asks);
         }
         match only_verb(&list) {
             Some(Verb::Wait(span)) => {
-                let hint = format!("`seek {}`", view.world().now() + *span - Time::ZERO);
+                let hint = format!("`seek {}`", view.world().now() + span - Time::ZERO);
                 return Err(TravelError::Waits { at: view.world().now(), hint });
             }
             Some(Verb::WaitUntil { .. }) => {
@@ -334,7 +336,7 @@ impl Timeline {
             _ => {}
         }
         let (mut session, terminal) = self.start_aside(id);
-        session.begin(terminal, text, Arc::new(list));
+        session.submit(terminal, text);
         Ok(Entered::Aside { session, terminal })
     }
 
@@ -405,13 +407,13 @@ fn offer(checkpoints: &mut Checkpoints<Session>, session: &Session) {
 }
 
 /// A line that consists of one verb about the timeline itself.
-fn travel_verb(list: &List) -> Option<&Verb> {
+fn travel_verb(list: &List) -> Option<Verb> {
     only_verb(list).filter(|verb| matches!(verb, Verb::Undo | Verb::Fork | Verb::Seek { .. }))
 }
 
 /// A line that consists of one verb.
-fn only_verb(list: &List) -> Option<&Verb> {
+fn only_verb(list: &List) -> Option<Verb> {
     let [chain] = list.items.as_slice() else { return None };
-    let ([Command::Verb(command)], []) = (chain.first.commands.as_slice(), chain.rest.as_slice()) else { return None };
-    Some(&command.verb)
+    let [pipeline] = chain.pipelines.as_slice() else { return None };
+    lab_verb(pipeline.commands.first()?)
 }

@@ -7,8 +7,8 @@ use crate::observe::decision::NodeScores;
 use crate::observe::nearest;
 use crate::session::replay::Script;
 use crate::session::shell::verb::SeekTarget;
-use crate::session::shell::{Dialect, Verb, parse};
-use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId, is_reading};
+use crate::session::shell::{Verb, parse_script};
+use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId, is_reading_line};
 use std::sync::Arc;
 
 /// How often Ctrl-C is pressed, at most, until a terminal is at its prompt: a line may hold several commands, and others may
@@ -185,7 +185,7 @@ impl Timeline {
     /// # Errors
     /// When nothing is known of it.
     pub fn why(&mut self, subject: &str) -> Result<String, String> {
-        if let Ok(list) = parse(&format!("why {subject}"), Dialect::Lab) {
+        if let Ok(list) = parse_script(&format!("why {subject}")) {
             self.keep_near(&list);
         }
         crate::observe::why::explanation::rendered(self.session().explain(subject), self.locale())
@@ -193,7 +193,7 @@ impl Timeline {
 
     /// Like [`Session::node_scores`] at the displayed moment, replaying from the nearest checkpoint.
     pub(crate) fn node_scores(&mut self, task: &str, known: Option<NodeScores>) -> Option<NodeScores> {
-        if let Ok(list) = parse(&format!("why {task}"), Dialect::Lab) {
+        if let Ok(list) = parse_script(&format!("why {task}")) {
             self.keep_near(&list);
         }
         self.session().node_scores(task, known)
@@ -273,9 +273,7 @@ impl Timeline {
             return Err(TravelError::Past(view.world().now()));
         }
         let changes = |(number, entry): (usize, &Entry)| match &entry.input {
-            Input::Typed { text, .. } => {
-                !self.head.was_in_vain(number) && !parse(text, Dialect::Lab).is_ok_and(|list| is_reading(&list))
-            }
+            Input::Typed { text, .. } => !self.head.was_in_vain(number) && !is_reading_line(text),
             Input::Put { .. } => true,
             Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::HandIn { .. } => false,
         };
