@@ -39,6 +39,7 @@ pub enum Dialect {
 /// assert_eq!(list.items.len(), 2);
 /// assert!(matches!(list.items[1].first.commands[0], Command::Verb(_)));
 /// ```
+#[deprecated(note = "use `check_syntax`; this tree only approximates the grammar")]
 pub fn parse(source: &str, dialect: Dialect) -> Result<List, ShellError> {
     let list = shell::parse(source, if dialect == Dialect::Lab { LAB } else { Grammar::default() })?;
     Ok(Arc::unwrap_or_clone(released_list(source, &list)))
@@ -72,6 +73,7 @@ pub fn is_reading(list: &List) -> bool {
 
 impl Session {
     /// Submits lines that [`parse`] has accepted. Only `text` is used.
+    #[deprecated(note = "use `type_lines`")]
     pub fn begin(&mut self, id: TerminalId, text: &str, _parsed: Arc<List>) {
         self.submit(id, text);
     }

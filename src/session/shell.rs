@@ -14,6 +14,7 @@ mod cursor;
 mod parser;
 pub mod verb;
 
+#[allow(deprecated)]
 pub use crate::compat::shell::{Dialect, expand, filter, parse, syntax, syntax::*};
 pub use crate::shell::{ShellError, Span, line_and_column};
 pub use cursor::{AtCursor, at_cursor};

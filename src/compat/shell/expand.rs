@@ -92,6 +92,7 @@ fn expanded_words(command: &SimpleCommand) -> impl Iterator<Item = &Word> {
 /// The command substitutions in a command, in the order in which they must run.
 ///
 /// ```
+/// # #![allow(deprecated)]
 /// use swarmlab::session::shell::{Command, Dialect, expand, parse};
 ///
 /// let list = parse("docker rm -f $(docker ps --last 1 -q) \"$(hostname)\"", Dialect::Lab).unwrap();
@@ -102,6 +103,7 @@ fn expanded_words(command: &SimpleCommand) -> impl Iterator<Item = &Word> {
 /// let done = expand::expand(command, &Default::default(), 0, &outputs).unwrap();
 /// assert_eq!(done.argv, ["docker", "rm", "-f", "0123456789ab", "m 1"]);
 /// ```
+#[deprecated(note = "run the command in a `Lab` or `Session`")]
 pub fn substitutions(command: &SimpleCommand) -> Vec<Arc<List>> {
     expanded_words(command)
         .flat_map(|word| &word.pieces)
@@ -113,6 +115,7 @@ pub fn substitutions(command: &SimpleCommand) -> Vec<Arc<List>> {
 }
 
 /// Expands a command. `outputs` holds the outputs of its [`substitutions`] in order; a missing one counts as empty.
+#[deprecated(note = "run the command in a `Lab` or `Session`")]
 pub fn expand(
     command: &SimpleCommand,
     variables: &BTreeMap<String, String>,

@@ -25,12 +25,14 @@ pub type ReadFile<'a> = &'a dyn Fn(&str) -> Option<String>;
 /// Runs a filter. Returns `None` if `argv` does not name one.
 ///
 /// ```
+/// # #![allow(deprecated)]
 /// use swarmlab::session::shell::filter;
 ///
 /// let argv = ["grep", "-c", "Running"].map(String::from);
 /// let outcome = filter::run(&argv, "web.1 Running\nweb.2 Shutdown\n", &|_| None).unwrap();
 /// assert_eq!((outcome.stdout.as_str(), outcome.status), ("1\n", 0));
 /// ```
+#[deprecated(note = "run the command in a `Lab` or `Session`")]
 pub fn run(argv: &[String], stdin: &str, files: ReadFile) -> Option<Outcome> {
     let (_, arguments) = argv.split_first().filter(|(name, _)| FILTERS.contains(&name.as_str()))?;
     let mut system = Detached { arguments, files, written: Vec::new() };

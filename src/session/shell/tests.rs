@@ -1,5 +1,7 @@
 //! Tests of the shell grammar and of error positions.
 
+#![allow(deprecated, reason = "the released tree is tested too")]
+
 use super::*;
 use crate::observe::tests::settings;
 

@@ -1,5 +1,7 @@
 //! Tests of verb parsing and its error messages.
 
+#![allow(deprecated, reason = "the released tree is tested too")]
+
 use super::*;
 use crate::session::shell::{Dialect, ShellError, parse as parse_line};
 
