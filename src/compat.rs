@@ -7,6 +7,7 @@
 
 pub(crate) mod batch;
 pub(crate) mod english;
+pub(crate) mod menu;
 pub(crate) mod phrases;
 pub(crate) mod shell;
 mod uncalled;

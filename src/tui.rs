@@ -57,6 +57,7 @@ mod typing;
 pub mod view;
 mod welcome;
 
+pub use crate::compat::menu::Chosen;
 pub use lab::{Lab, Wish};
 pub use sandbox::Sandbox;
-pub use welcome::{Choice, Chosen, Shelf, Welcome};
+pub use welcome::{Choice, MenuItem, Shelf, Welcome};

@@ -22,7 +22,7 @@ use swarmlab::tui::keymap::{self, Action};
 use swarmlab::tui::messages::Messages;
 use swarmlab::tui::terminal::{Screen, theme};
 use swarmlab::tui::theme::Theme;
-use swarmlab::tui::{Choice, Lab, Sandbox, Shelf, Welcome, export};
+use swarmlab::tui::{Choice, Lab, MenuItem, Sandbox, Shelf, Welcome, export};
 
 /// Maximum size of the settings file.
 const CONFIG_BYTES: u64 = 64 << 10;
@@ -58,9 +58,10 @@ pub fn welcome() -> u8 {
         Ok(screen) => screen,
         Err(error) => return no_screen(&error),
     };
-    let choice = match screen.welcome(&Welcome::new(&config, shelf())) {
-        Ok(Some(choice)) => choice,
-        Ok(None) => return 0,
+    let choice = match screen.menu(&Welcome::new(&config, shelf())) {
+        Ok(Some(MenuItem::Open(choice))) => choice,
+        Ok(Some(MenuItem::PolicyLab)) => return policy_lab(screen, config),
+        Ok(_) => return 0,
         Err(error) => return no_screen(&error),
     };
     let timeline = match &choice {
@@ -70,7 +71,6 @@ pub fn welcome() -> u8 {
             drop(screen);
             return learn::learn(&LearnArgs { lesson: Some(number.to_string()), ..LearnArgs::default() });
         }
-        Choice::File(_) if choice == Choice::policy_lab() => return policy_lab(screen, config),
         Choice::File(path) => {
             // Leave the alternate screen, so that any errors in the file stay visible.
             drop(screen);

@@ -4,7 +4,7 @@
 
 use super::lab::{Lab, Wish};
 use super::theme::{Palette, Theme};
-use super::welcome::{Choice, Chosen, Welcome};
+use super::welcome::{MenuItem, Welcome};
 use crossterm::clipboard::CopyToClipboard;
 use crossterm::event::{
     self, DisableBracketedPaste, DisableMouseCapture, EnableBracketedPaste, EnableMouseCapture, Event, KeyEventKind,
@@ -106,7 +106,7 @@ impl Screen {
     /// # Errors
     ///
     /// Fails on a terminal I/O error.
-    pub fn welcome(&mut self, welcome: &Welcome) -> std::io::Result<Option<Choice>> {
+    pub fn menu(&mut self, welcome: &Welcome) -> std::io::Result<Option<MenuItem>> {
         let mut welcome = welcome.clone();
         loop {
             let mut size = Rect::default();
@@ -122,11 +122,11 @@ impl Screen {
                 }
             }
             match event::read()? {
-                Event::Key(key) if !key.is_release() => match welcome.key(&key, size) {
-                    Chosen::Waits => {}
-                    Chosen::Opens(choice) => return Ok(Some(choice)),
-                    Chosen::Leaves => return Ok(None),
-                },
+                Event::Key(key) if !key.is_release() => {
+                    if let std::ops::ControlFlow::Break(item) = welcome.press(&key, size) {
+                        return Ok(item);
+                    }
+                }
                 Event::Resize(..) => self.clear()?,
                 _ => {}
             }

@@ -11,6 +11,7 @@ use super::theme::{Ink, Theme};
 use crate::i18n::t;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use std::ops::ControlFlow::{self, Break, Continue};
 use std::path::PathBuf;
 use unicode_width::UnicodeWidthStr;
 
@@ -27,11 +28,14 @@ pub enum Choice {
     Lesson(usize),
 }
 
-impl Choice {
-    /// A swarm with sample services in the Scheduler view. It is an empty path because this enum is closed.
-    pub fn policy_lab() -> Self {
-        Self::File(PathBuf::new())
-    }
+/// An item of the start menu.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MenuItem {
+    /// A new lab, a file or a lesson.
+    Open(Choice),
+    /// A swarm with sample services, shown in the Scheduler view.
+    PolicyLab,
 }
 
 /// The menu entries other than new labs.
@@ -54,19 +58,8 @@ pub struct Welcome {
     theme: Theme,
     keymap: Keymap,
     /// The entries, as (choice, title, description, kind).
-    choices: Vec<(Choice, String, String, &'static str)>,
+    choices: Vec<(MenuItem, String, String, &'static str)>,
     selected: Subject,
-}
-
-/// The result of a key press in the start menu.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Chosen {
-    /// The menu stays open.
-    Waits,
-    /// The user opened this entry.
-    Opens(Choice),
-    /// The user quit.
-    Leaves,
 }
 
 /// Maximum width of the menu.
@@ -88,23 +81,27 @@ impl Welcome {
         let words = config.words;
         let file = |path: PathBuf, about: String, kind| {
             let name = path.file_stem().map_or_else(String::new, |name| name.to_string_lossy().into_owned());
-            (Choice::File(path), name, about, kind)
+            (MenuItem::Open(Choice::File(path)), name, about, kind)
         };
         let new = |choice, title: &str| (choice, title.to_owned(), String::new(), words.new);
-        let mut choices = vec![new(Choice::Sandbox, words.sandbox), new(Choice::Machines, words.machines)];
-        let last = |path| (Choice::File(path), words.last_lab.to_owned(), String::new(), words.resume);
+        let mut choices = vec![
+            new(MenuItem::Open(Choice::Sandbox), words.sandbox),
+            new(MenuItem::Open(Choice::Machines), words.machines),
+        ];
+        let last = |path| (MenuItem::Open(Choice::File(path)), words.last_lab.to_owned(), String::new(), words.resume);
         choices.extend(shelf.last.map(last));
-        choices.push(new(Choice::policy_lab(), &words.render(&t!(scheduler_menu))));
-        let lesson =
-            |(number, title)| (Choice::Lesson(number), format!("{number:>2} {title}"), String::new(), words.lesson);
+        choices.push(new(MenuItem::PolicyLab, &words.render(&t!(scheduler_menu))));
+        let lesson = |(number, title)| {
+            (MenuItem::Open(Choice::Lesson(number)), format!("{number:>2} {title}"), String::new(), words.lesson)
+        };
         choices.extend(shelf.lessons.into_iter().map(lesson));
         choices.extend(shelf.recordings.into_iter().map(|path| file(path, String::new(), words.recording)));
         choices.extend(shelf.scenarios.into_iter().map(|(path, about)| file(path, about, words.scenario)));
         Self { words, theme: config.theme, keymap: config.keymap.clone(), choices, selected: subject(0) }
     }
 
-    /// Handles a key press.
-    pub fn key(&mut self, key: &KeyEvent, size: Rect) -> Chosen {
+    /// Handles a key. Breaks with the chosen item, or with `None` if the user quits.
+    pub fn press(&mut self, key: &KeyEvent, size: Rect) -> ControlFlow<Option<MenuItem>> {
         match self.keymap.action(key) {
             Some(Action::Move(way)) => {
                 let hits = self.draw(&mut Buffer::empty(size)).hits;
@@ -114,14 +111,14 @@ impl Welcome {
                     way => way,
                 };
                 self.selected = towards(&hits, Some(&self.selected), way).unwrap_or(subject(0));
-                Chosen::Waits
+                Continue(())
             }
             Some(Action::Open) => {
                 let found = (0..).zip(&self.choices).find(|(number, _)| subject(*number) == self.selected);
-                found.map_or(Chosen::Waits, |(_, (choice, ..))| Chosen::Opens(choice.clone()))
+                found.map_or(Continue(()), |(_, (choice, ..))| Break(Some(choice.clone())))
             }
-            Some(Action::Quit) => Chosen::Leaves,
-            _ => Chosen::Waits,
+            Some(Action::Quit) => Break(None),
+            _ => Continue(()),
         }
     }
 
