@@ -268,6 +268,7 @@ fn every_popup_at_every_size() {
     assert!(text.contains("│kill m1 daemon"), "the command is entered but not run: {text}");
 }
 
+#[allow(deprecated, reason = "`key` wraps `press`, so this tests both")]
 #[test]
 fn the_start_menu_at_every_size() {
     let shelf = Shelf {

@@ -234,7 +234,7 @@ fn the_start_menu_counts_the_items_out_of_view() {
     let mut menu = Welcome::new(&Config::default(), Shelf { lessons, ..Shelf::default() });
     let area = Rect::new(0, 0, NORMAL.0, NORMAL.1);
     for (key, indicator, absent) in [("g", "↓ 14 more", '↑'), ("G", "↑ 14 more", '↓')] {
-        menu.key(&keymap::key(key).unwrap(), area);
+        let _ = menu.press(&keymap::key(key).unwrap(), area);
         let mut buffer = Buffer::empty(area);
         menu.draw(&mut buffer);
         let text = export::text(&buffer);
