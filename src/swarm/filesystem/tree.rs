@@ -73,17 +73,7 @@ pub struct Tree(Arc<BTreeMap<String, Entry>>);
 
 /// Normalises a path to an absolute one without `.` and `..`.
 pub fn whole(path: &str) -> String {
-    let mut parts: Vec<&str> = Vec::new();
-    for part in path.split('/') {
-        match part {
-            "" | "." => {}
-            ".." => {
-                parts.pop();
-            }
-            part => parts.push(part),
-        }
-    }
-    format!("/{}", parts.join("/"))
+    crate::shell::absolute("/", path)
 }
 
 /// The prefix of the paths in a directory: its path with a trailing slash.
