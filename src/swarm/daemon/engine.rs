@@ -443,11 +443,13 @@ impl Engine {
     }
 
     /// Whether the agent is stopping the container.
+    #[deprecated(note = "the simulator does not use it")]
     pub fn is_stopping(&self, id: ContainerId) -> bool {
         self.stopping.contains_key(&id)
     }
 
     /// The newest container that uses the image.
+    #[deprecated(note = "the simulator does not use it")]
     pub fn user_of(&self, reference: &str) -> Option<&Container> {
         let uses = |container: &&Container| canonical(&container.image) == reference;
         self.containers.values().filter(uses).max_by_key(|container| (container.created_at, container.id))

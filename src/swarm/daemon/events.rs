@@ -358,6 +358,7 @@ pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
 }
 
 /// The events for a proposal. `old` is the store before it is applied.
+#[deprecated(note = "the simulator does not use it")]
 pub fn of_proposal(old: &State, proposal: &ProposalKind, at: Time) -> Vec<Occurrence> {
     store_changes(old, proposal).iter().filter_map(|event| of_change(event, at)).collect()
 }

@@ -106,6 +106,7 @@ impl Host {
     }
 
     /// A Raft message has arrived.
+    #[deprecated(note = "the simulator does not use it")]
     pub fn manager_receive(&mut self, message: Message<Arc<Proposal>>, from: HostId, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.receive(&message, from, cx));
     }

@@ -202,6 +202,7 @@ impl Host {
     }
 
     /// Writes the autolock settings to disk after the manager has applied a cluster update.
+    #[deprecated(note = "the simulator does not use it")]
     pub fn cluster_applied(&mut self) {
         if let Some(manager) = &self.manager {
             manager.update_disk_keys(&mut self.disk.credentials);

@@ -99,6 +99,7 @@ impl Host {
     }
 
     /// The pending recovery request, whose settings are merged into the existing cluster object.
+    #[deprecated(note = "the simulator does not use it")]
     pub fn recover_settings(&self) -> Option<Arc<SwarmInitRequest>> {
         pending_recovery(&self.calls).cloned()
     }
