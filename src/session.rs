@@ -1,8 +1,8 @@
-//! The single door for change: a world and its terminals.
+//! A simulated world and its terminals. All user input goes through a [`Session`].
 //!
-//! A session changes in one way only: an input (a line typed at a terminal, Ctrl-C, a passing of time) applied at a
-//! virtual time. It is plain data and a clone of it is a session, so a checkpoint can stand in the middle of an attached
-//! `service create`. It is not the world (that is `swarm`) and not the screens. It follows docs/architecture.md §4.
+//! A session changes only when time advances or an input, such as a typed line or Ctrl-C, is applied at a virtual time.
+//! It is plain data, so a clone is a checkpoint, even in the middle of an attached `service create`. The model itself
+//! is in `swarm`. See docs/architecture.md §4.
 
 mod complete;
 mod decision;
@@ -72,19 +72,19 @@ pub struct Session {
     terminals: Vec<Terminal>,
     /// Terminals that are not at their prompt, in ascending order.
     busy: Vec<TerminalId>,
-    /// Whose process a client is.
+    /// The terminal that started each client.
     clients: BTreeMap<ClientId, TerminalId>,
     next_client: u32,
     start: Arc<DataCentre>,
     inputs: Arc<Vec<Entry>>,
     marks: Arc<Vec<Mark>>,
-    /// Real files into which someone asked for the recording to be written.
+    /// Real files to which `save` commands have asked to write the recording.
     saves: Vec<String>,
-    /// A copy of its own past from which whoever asks why goes on, instead of from the beginning.
+    /// A recent checkpoint, from which `why` replays instead of from the start.
     near: Option<Arc<Session>>,
-    /// The commands that have ended.
+    /// The log of finished commands.
     done: done::Log,
-    /// `None` unless the owner [keeps them](Self::keep_failures).
+    /// `None` unless [enabled](Self::keep_failures).
     failures: Option<Vec<FailedCommand>>,
     /// The language of displayed output.
     locale: Locale,
@@ -94,32 +94,34 @@ pub struct Session {
     announced: Vec<usize>,
 }
 
-/// Why a session stopped before the time that it was to reach.
+/// Why a run of a session stopped.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Stop {
-    /// It did not: the time is reached.
+    /// The target time was reached.
     Reached,
     /// Every terminal is at its prompt.
     Idle,
-    /// A terminal waits for its owner: see [`Session::wants`].
+    /// A terminal needs input from the front end: see [`Session::wants`].
     Wants,
-    /// An invariant of the model is broken, or a limit reached: the text says which.
+    /// An invariant was violated or a limit was reached, as the message describes.
     Broken(String),
 }
 
-/// A real file that a terminal waits for: `put LOCALFILE as PATH`. No session touches real files; whoever owns it reads
-/// the file and [hands it in](Session::hand_in). The file [`TERMINAL`] stands for the next line that is typed there: a
-/// command asks for it (`docker swarm unlock`), and it is not shown.
+/// A terminal's request for a real file, from `put LOCALFILE as PATH`.
+///
+/// A session never accesses real files: the front end reads the file and passes it to [`Session::hand_in`]. The path
+/// [`TERMINAL`] requests the next line of terminal input instead, for a prompt such as that of `docker swarm unlock`,
+/// which is not echoed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Want {
-    /// Which terminal.
+    /// The waiting terminal.
     pub terminal: TerminalId,
     /// The real file, as typed.
     pub local: String,
 }
 
 impl Session {
-    /// A session on a new data centre.
+    /// Creates a session with a new world.
     pub fn new(spec: &DataCentre) -> Self {
         Self::with_trace(spec, true)
     }
@@ -145,12 +147,12 @@ impl Session {
         }
     }
 
-    /// The world, to be looked at.
+    /// The simulated world.
     pub fn world(&self) -> &World {
         &self.world
     }
 
-    /// Everything that rebuilds this session: how it began, its inputs so far, and where it stands.
+    /// Returns a recording that reproduces this session: its initial configuration, its inputs and its current moment.
     pub fn recording(&self) -> Recording {
         Recording {
             model: MODEL.into(),
@@ -167,17 +169,17 @@ impl Session {
         &self.inputs
     }
 
-    /// The moments that were given a name, in the order of naming.
+    /// The named moments, in order of creation.
     pub fn marks(&self) -> &[Mark] {
         &self.marks
     }
 
-    /// Where it stands.
+    /// The current time and event count.
     pub fn moment(&self) -> Moment {
         Moment { at: self.world.now(), event: self.world.env.kernel.handled() }
     }
 
-    /// Events handled and inputs taken, together: it grows with every step of a session.
+    /// The number of events handled plus inputs applied. It increases with every step.
     pub fn position(&self) -> u64 {
         self.world.env.kernel.handled() + self.inputs.len() as u64
     }
@@ -187,7 +189,7 @@ impl Session {
         self.world.env.kernel.fingerprint()
     }
 
-    /// From now on all is drawn from another seed: what might have come instead. For tests; no recording tells it.
+    /// Reseeds all further random draws. For tests only: recordings do not capture it.
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw(&mut self, seed: u64) {
         self.world.redraw(Seed(seed));
@@ -198,7 +200,7 @@ impl Session {
         Arc::make_mut(&mut self.inputs).push(Entry { at, input });
     }
 
-    /// Keeps or drops the trace; the run is the same either way.
+    /// Turns tracing on or off. This does not affect the run.
     pub fn keep_trace(&mut self, on: bool) {
         self.world.env.trace.switch(on);
     }
@@ -213,7 +215,7 @@ impl Session {
         }
     }
 
-    /// Opens a terminal on a host; `width` is that of a real one, and `None` prints as into a pipe.
+    /// Opens a terminal on a host. `width` is in columns; with `None`, output is formatted as for a pipe.
     pub fn open(&mut self, host: HostId, width: Option<u16>) -> TerminalId {
         let id = TerminalId(self.terminals.len());
         self.note(Input::Open { host, width });
@@ -222,7 +224,7 @@ impl Session {
         id
     }
 
-    /// A terminal has so many columns now; commands that run already do not ask again.
+    /// Changes a terminal's width. Running commands keep the old width.
     pub fn resize(&mut self, id: TerminalId, width: Option<u16>) {
         if self.terminals[id.0].width != width {
             self.note(Input::Resize { terminal: id, width });
@@ -230,7 +232,7 @@ impl Session {
         }
     }
 
-    /// A terminal.
+    /// Returns the terminal with this ID.
     pub fn terminal(&self, id: TerminalId) -> &Terminal {
         &self.terminals[id.0]
     }
@@ -243,7 +245,8 @@ impl Session {
     /// Types lines at a terminal's prompt.
     ///
     /// # Errors
-    /// When the text is not of the shell's grammar; nothing has happened then.
+    ///
+    /// Fails on a syntax error, leaving the session unchanged.
     pub fn type_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
         shell::check_syntax(text)?;
         self.submit(id, text);
@@ -281,7 +284,7 @@ impl Session {
         self.busy.iter().filter_map(want).collect()
     }
 
-    /// Whether a terminal waits for its owner, or a recording waits to be written.
+    /// Whether the front end needs to supply input or save a recording.
     #[inline]
     pub fn asks_owner(&self) -> bool {
         let wants = |id: &TerminalId| match self.terminals[id.0].process.as_ref() {
@@ -292,19 +295,19 @@ impl Session {
         !self.saves.is_empty() || (!self.busy.is_empty() && self.busy.iter().any(wants))
     }
 
-    /// Gives a terminal the content of the real file that it waits for, or the words that say why there is none.
+    /// Supplies the contents of the real file that a terminal is waiting for, or the read error.
     pub fn hand_in(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         self.note(Input::HandIn { terminal: id, content: content.clone() });
         self.handed_in(id, content);
         self.run_terminals();
     }
 
-    /// Real files into which the recording is to be written ([`Recording::to_text`]), since the last time of asking.
+    /// Takes the paths to which the recording should be saved ([`Recording::to_text`]).
     pub fn take_saves(&mut self) -> Vec<String> {
         std::mem::take(&mut self.saves)
     }
 
-    /// For owners without real files: tells every terminal that waits for one why there is none.
+    /// Fails all pending file requests with `reason` and drops pending saves. For front ends without file access.
     pub fn refuse_wants(&mut self, why: &str) {
         self.saves.clear();
         for want in self.wants() {
@@ -312,14 +315,14 @@ impl Session {
         }
     }
 
-    /// Forgets what the terminals have printed and nobody has taken.
+    /// Discards unread terminal output, assumption notices and pending saves.
     pub(crate) fn forget_output(&mut self) {
         self.terminals.iter_mut().for_each(|terminal| terminal.output.clear());
         self.announced.fill(self.world.env.assumptions.len());
         self.saves.clear();
     }
 
-    /// Ctrl-C at a terminal.
+    /// Sends Ctrl-C to a terminal.
     pub fn interrupt(&mut self, id: TerminalId) {
         self.note(Input::Interrupt { terminal: id });
         self.interrupt_terminal(id);
@@ -337,7 +340,7 @@ impl Session {
         self.is_idle(id) || !self.terminals[id.0].output.is_empty()
     }
 
-    /// Handles the next event, and lets the terminals go on. False when nothing is left to happen.
+    /// Handles the next event and advances the terminals. Returns false if no events are left.
     #[inline]
     pub fn step(&mut self) -> bool {
         if !self.world.step() {
@@ -352,7 +355,7 @@ impl Session {
         true
     }
 
-    /// Lets events happen up to `until`. `each` looks on after every event and says whether to go on.
+    /// Runs until `until`. Calls `each` after every event, and stops early if it returns false.
     pub fn run(&mut self, until: Time, mut each: impl FnMut(&mut Self) -> bool) -> Stop {
         loop {
             if self.world.is_broken()
@@ -375,13 +378,12 @@ impl Session {
         }
     }
 
-    /// Lets time pass until a terminal is at its prompt again or the owner is asked for something, but not beyond
-    /// `until`.
+    /// Runs until a terminal is back at its prompt or the front end must act, but no later than `until`.
     pub fn run_terminal(&mut self, id: TerminalId, until: Time) -> Stop {
         self.run_terminal_and(id, until, |_| {})
     }
 
-    /// The same, with someone who looks on after every event.
+    /// Like [`Self::run_terminal`], and calls `each` after every event.
     pub fn run_terminal_and(&mut self, id: TerminalId, until: Time, mut each: impl FnMut(&Self)) -> Stop {
         let mut stop = Stop::Reached;
         if !self.is_idle(id) && !self.asks_owner() {
@@ -397,7 +399,7 @@ impl Session {
         }
     }
 
-    /// What is wrong with the run, if anything is.
+    /// Describes the invariant violation or exceeded limit, if any.
     #[inline(never)]
     pub fn broken(&self) -> Option<String> {
         let violation = self.world.violation().map(ToString::to_string);
@@ -420,7 +422,7 @@ impl Replay for Session {
         Session::step(self)
     }
 
-    /// Its [position](Session::position): inputs count too, or two moments could bear the same number.
+    /// The [position](Session::position). It counts inputs as well as events, so that every step has a unique number.
     fn number(&self) -> u64 {
         self.position()
     }
@@ -430,14 +432,14 @@ impl Replay for Session {
     }
 
     fn weight(&self) -> usize {
-        // The chunks of a trace are shared, but for the one that still fills.
+        // Clones share all chunks of the trace except the last, which is still being written.
         const TRACE_TAIL: usize = 128 << 10;
         let (kernel, net) = (self.world.env.kernel.weight(), self.world.env.net.weight());
         kernel + net + self.world.hosts_weight() + self.terminals.len() * 1024 + TRACE_TAIL
     }
 }
 
-/// Where a relative path begins on every host.
+/// The home directory on every host, which is the base for relative paths.
 const HOME: &str = "/home/lab/";
 
 #[cfg(test)]

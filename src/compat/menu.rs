@@ -17,7 +17,7 @@ pub enum Chosen {
 }
 
 impl Choice {
-    /// Stands for [`MenuItem::PolicyLab`]: a file with an empty path.
+    /// Represents [`MenuItem::PolicyLab`] as a file with an empty path.
     #[deprecated(note = "use `MenuItem::PolicyLab`")]
     pub fn policy_lab() -> Self {
         Self::File(Default::default())
@@ -47,7 +47,8 @@ impl crate::tui::terminal::Screen {
     /// Shows the start menu. Returns `None` if the user quits.
     ///
     /// # Errors
-    /// The terminal is gone.
+    ///
+    /// Fails on a terminal I/O error.
     #[deprecated(note = "use `menu`")]
     pub fn welcome(&mut self, welcome: &Welcome) -> std::io::Result<Option<Choice>> {
         Ok(self.menu(welcome)?.map(released_choice))

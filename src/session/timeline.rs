@@ -1,7 +1,7 @@
-//! A session and its past: going to any moment of it, taking inputs back, going on in a second world.
+//! A session with its history: seeking, undo and forking.
 //!
-//! The past is made of checkpoints and exact re-simulation and is read-only. A dropped future is kept as a branch. It
-//! asks nobody and prints nothing; see [`Entered`] for what its owner must ask. It follows docs/architecture.md §3.
+//! Past states are rebuilt from checkpoints by deterministic replay, and are read-only. An abandoned future is kept as
+//! a branch. A timeline does no I/O; [`Entered`] tells the front end what to do. See docs/architecture.md §3.
 
 mod aside;
 mod journal;
@@ -19,39 +19,40 @@ use crate::net::HostId;
 use crate::shell::syntax::List;
 use std::sync::Arc;
 
-/// Events between two checkpoints: so many, and so many more for each host. Measured: a checkpoint costs as much time as
-/// 20 to 30 events for each host (the copy itself a few, the first changes after it the rest) and as 400 in any case, so
-/// that a run grows by less than a twentieth.
+/// The base number of events between checkpoints. [`SPACING_PER_HOST`] is added for each host.
+///
+/// A checkpoint was measured to cost as much as 400 events plus 20 to 30 per host, mostly in copy-on-write afterwards.
+/// This spacing keeps the overhead below 5 %.
 pub const SPACING: u64 = 8_000;
-/// See [`SPACING`].
+/// Additional events between checkpoints for each host. See [`SPACING`].
 pub const SPACING_PER_HOST: u64 = 600;
 
-/// Where `seek` finds the present.
+/// The name of the present in `seek`.
 pub(super) const NOW: &str = "now";
 
-/// How far before a moment that is gone to a copy is left behind, at least: the next step back begins there.
+/// Spacing of the extra snapshots taken close to a seek target, which make the next step back fast.
 const NEAR: u64 = 512;
 
-/// What checkpoints may weigh together, in bytes.
+/// The memory budget for all checkpoints, in bytes.
 pub const BUDGET: usize = 256 << 20;
 
-/// Branches that are kept; the oldest go first.
+/// Maximum number of branches. The oldest is dropped first.
 pub const BRANCHES: usize = 64;
 
-/// A session with its past and its other futures.
+/// A session with its history and branches.
 #[derive(Clone, Debug)]
 pub struct Timeline {
     /// The present.
     head: Session,
-    /// The past that is looked at.
+    /// The past state being viewed, if any.
     view: Option<Session>,
     /// See [`Self::past_shell`].
     past_shell: Option<Terminal>,
     checkpoints: Checkpoints<Session>,
     spacing: u64,
-    /// The position of the present before which no checkpoint is due.
+    /// The position at which the next checkpoint is due.
     due: u64,
-    /// The last copy that was left behind in passing the past.
+    /// The latest snapshot taken close to a seek target.
     near: Option<Session>,
     branches: Vec<Branch>,
     made: usize,
@@ -64,91 +65,91 @@ pub struct Timeline {
     journal: Vec<journal::Entry>,
 }
 
-/// A future that was left.
+/// A future that was abandoned by a fork or an undo.
 #[derive(Clone, Debug)]
 pub struct Branch {
-    /// Its name: `branch-1`, `branch-2`, ..
+    /// The name: `branch-1`, `branch-2` and so on.
     pub name: String,
-    /// Where it left the way that was then gone on.
+    /// The moment at which it diverged from the timeline.
     pub left: Moment,
     head: Session,
-    /// What had been typed and printed there.
+    /// The branch's terminal input and output.
     journal: Vec<journal::Entry>,
 }
 
 impl Branch {
-    /// How far it had come.
+    /// The branch's last moment.
     pub fn end(&self) -> Moment {
         self.head.moment()
     }
 }
 
-/// What came of going on in a second world.
+/// The result of a fork.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Forked {
-    /// The name under which the world that was left is kept.
+    /// The name of the branch that holds the previous future.
     pub kept: String,
-    /// The first line of what was running at the terminal, and was given up.
+    /// The first line of the command that the fork interrupted, if any.
     pub given_up: Option<String>,
 }
 
-/// What became of a line typed at the prompt.
+/// The result of entering a line at the prompt.
 #[derive(Debug)]
 pub enum Entered {
-    /// It runs: let the terminal come back to its prompt.
+    /// The line has started. Run until the terminal is back at its prompt.
     Begun,
-    /// It was about the timeline itself and is done; this is to be told.
+    /// The line was a timeline command and has completed. Show this message.
     Told(String),
-    /// The past is looked at, and the line only reads: it runs aside, in a copy to be thrown away. Let this copy's
-    /// terminal come back to its prompt, show what it printed, and call [`Timeline::finish_aside`].
+    /// The line is read-only and the past is being viewed, so it runs in a temporary copy of the session. Run the copy
+    /// until its terminal is back at its prompt, show the output, and call [`Timeline::finish_aside`].
     Aside {
-        /// The copy.
+        /// The temporary copy.
         session: Box<Session>,
-        /// Its terminal.
+        /// The terminal in the copy.
         terminal: TerminalId,
     },
-    /// The past is looked at, and the line would change it: ask whether to go on from there; if so, [`Timeline::fork_at`]
-    /// and enter the line again.
+    /// The line would change the past. Ask the user whether to fork; if so, call [`Timeline::fork_at`] and enter the
+    /// line again.
     Asks,
 }
 
-/// Why a line was not entered, or a moment not gone to.
+/// An error from entering a line or seeking.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TravelError {
-    /// Not a line of the shell.
+    /// The line has a syntax error.
     #[error(transparent)]
     Shell(#[from] ShellError),
-    /// No input is left to take back.
+    /// There is no input to undo.
     #[error("{}", self.text())]
     NothingToUndo,
-    /// The past is looked at.
+    /// The operation is not allowed while viewing the past.
     #[error("{}", self.text())]
     Past(Time),
-    /// To wait in the past brings nothing.
+    /// `wait` was used while viewing the past.
     #[error("{}", self.text())]
     Waits {
-        /// Which moment is looked at.
+        /// The time being viewed.
         at: Time,
-        /// How to come to the one that was meant.
+        /// The `seek` command to use instead.
         hint: String,
     },
-    /// That has not happened.
+    /// The target time is in the future.
     #[error("{}", self.text())]
     Future {
-        /// As asked.
+        /// The requested time.
         to: Time,
-        /// How far it goes.
+        /// The time of the present.
         present: Time,
     },
-    /// No such mark.
+    /// No mark or branch has this name.
     #[error("{}", self.text())]
     NoMark {
-        /// As typed.
+        /// The requested name.
         name: String,
-        /// What else could be meant.
+        /// A suggestion, such as a similar name.
         hint: String,
     },
-    /// The past cannot be rebuilt: a bug of the model.
+    /// Replay diverged, which indicates a bug in the model.
     #[error(transparent)]
     Replay(#[from] ReplayError),
 }
@@ -173,7 +174,7 @@ impl TravelError {
 }
 
 impl Timeline {
-    /// The timeline of a session whose past is not known: it begins here.
+    /// Creates a timeline whose history starts at the current state of `session`.
     pub fn new(session: Session) -> Self {
         let hosts = session.world().hosts().len() as u64;
         let spacing = SPACING + SPACING_PER_HOST * hosts;
@@ -197,18 +198,21 @@ impl Timeline {
         }
     }
 
-    /// The timeline of a recording, from its beginning to its end; and a warning, if the model has changed since.
+    /// Builds a timeline by replaying a recording. Also returns a warning if the model has changed since it was
+    /// recorded.
     ///
     /// # Errors
-    /// When the recording does not lead where it says.
+    ///
+    /// Fails if the replay diverges from the recording.
     pub fn replay(recording: &Recording) -> Result<(Self, Option<String>), ReplayError> {
         Self::replay_and(recording, |_| {})
     }
 
-    /// The same, with someone who looks on after every event and every input.
+    /// Like [`Self::replay`], and calls `each` after every event and input.
     ///
     /// # Errors
-    /// When the recording does not lead where it says.
+    ///
+    /// Fails if the replay diverges from the recording.
     pub fn replay_and(
         recording: &Recording,
         mut each: impl FnMut(&Session),
@@ -227,7 +231,7 @@ impl Timeline {
         Ok((timeline, replayed.warning))
     }
 
-    /// The session at the moment that is looked at: the present, or the past.
+    /// The session being viewed: the present or a past state.
     pub fn session(&self) -> &Session {
         self.view.as_ref().unwrap_or(&self.head)
     }
@@ -237,30 +241,30 @@ impl Timeline {
         &self.head
     }
 
-    /// The session at the moment that is looked at, and the host on which a terminal of the present stands there.
+    /// Returns the session being viewed, and the host that terminal `id` is on in it.
     pub fn looked_at(&self, id: TerminalId) -> (&Session, HostId) {
         let session = self.session();
-        // A terminal that was opened later is where it is now.
+        // A terminal that did not exist yet uses its current host.
         let terminal = self.past_shell(id).or(session.terminals.get(id.0)).unwrap_or_else(|| self.head.terminal(id));
         (session, terminal.host)
     }
 
-    /// Whether the past is looked at.
+    /// Whether a past state is being viewed.
     pub fn is_past(&self) -> bool {
         self.view.is_some()
     }
 
-    /// The moment that is looked at.
+    /// The virtual time being viewed.
     pub fn now(&self) -> Time {
         self.session().world().now()
     }
 
-    /// Everything that rebuilds the present.
+    /// Returns a recording that reproduces the present.
     pub fn recording(&self) -> Recording {
         self.head.recording()
     }
 
-    /// The futures that were left, oldest first.
+    /// The branches, oldest first.
     pub fn branches(&self) -> &[Branch] {
         &self.branches
     }
@@ -283,12 +287,12 @@ impl Timeline {
         self.head.hand_in(id, content);
     }
 
-    /// Real files into which the recording is to be written, since the last time of asking.
+    /// Takes the paths to which the recording should be saved.
     pub fn take_saves(&mut self) -> Vec<String> {
         self.head.take_saves()
     }
 
-    /// A terminal of the present has so many columns now.
+    /// Changes a terminal's width, in the present.
     pub fn resize(&mut self, id: TerminalId, width: Option<u16>) {
         self.head.resize(id, width);
     }
@@ -298,7 +302,7 @@ impl Timeline {
         self.head.distrust_next_line(id);
     }
 
-    /// Ctrl-C at a terminal of the present.
+    /// Sends Ctrl-C to a terminal, in the present.
     pub fn interrupt(&mut self, id: TerminalId) {
         self.head.interrupt(id);
     }
@@ -306,7 +310,8 @@ impl Timeline {
     /// Enters lines at a terminal's prompt.
     ///
     /// # Errors
-    /// When the text is not of the shell's grammar, or wants to go where nothing is. Nothing has happened then.
+    ///
+    /// Fails on a syntax error or an invalid timeline command, leaving the timeline unchanged.
     pub fn enter(&mut self, id: TerminalId, text: &str) -> Result<Entered, TravelError> {
         let list = parse_script(text)?;
         if !self.is_past() {
@@ -340,7 +345,8 @@ impl Timeline {
         Ok(Entered::Aside { session, terminal })
     }
 
-    /// Gives the session that is asked why a copy of its past, from which going back is short.
+    /// Gives the viewed session a checkpoint from just before the event that a `why` command asks about, to shorten its
+    /// replay.
     fn keep_near(&mut self, list: &List) {
         let Some(asked) = self.session().asked_of(list) else { return };
         let before = asked - Duration::from_nanos(1);
@@ -348,12 +354,12 @@ impl Timeline {
         self.view.as_mut().unwrap_or(&mut self.head).keep_near(past);
     }
 
-    /// Lets time pass up to `until`, in the present, or along the known way while the past is looked at.
+    /// Runs until `until`. While the past is being viewed, replays the recorded history instead.
     pub fn run(&mut self, until: Time) -> Stop {
         self.run_and(until, |_| true)
     }
 
-    /// The same, with someone who looks on after every event of the present, and says whether to go on.
+    /// Like [`Self::run`]. Calls `each` after every event in the present, and stops early if it returns false.
     pub fn run_and(&mut self, until: Time, mut each: impl FnMut(&Session) -> bool) -> Stop {
         if self.view.is_some() {
             return match self.play(until.max(self.now())) {
@@ -371,13 +377,12 @@ impl Timeline {
         })
     }
 
-    /// Lets time pass, in the present, until a terminal is at its prompt again or asks its owner for something, but not
-    /// beyond `until`.
+    /// Runs the present until a terminal is back at its prompt or the front end must act, but no later than `until`.
     pub fn run_terminal(&mut self, id: TerminalId, until: Time) -> Stop {
         self.run_terminal_and(id, until, |_| {})
     }
 
-    /// The same, with someone who looks on after every event.
+    /// Like [`Self::run_terminal`], and calls `each` after every event.
     pub fn run_terminal_and(&mut self, id: TerminalId, until: Time, mut each: impl FnMut(&Session)) -> Stop {
         let (checkpoints, due, spacing) = (&mut self.checkpoints, &mut self.due, self.spacing);
         self.head.run_terminal_and(id, until, |session| {
@@ -389,12 +394,12 @@ impl Timeline {
         })
     }
 
-    /// How many checkpoints stand along the way.
+    /// The number of checkpoints.
     pub fn checkpoints(&self) -> usize {
         self.checkpoints.len()
     }
 
-    /// The way from the beginning to the present.
+    /// The inputs that lead from the start to the present.
     fn script(&self) -> Script {
         Script { inputs: self.head.inputs.clone(), end: self.head.moment() }
     }
@@ -406,12 +411,12 @@ fn offer(checkpoints: &mut Checkpoints<Session>, session: &Session) {
     }
 }
 
-/// A line that consists of one verb about the timeline itself.
+/// Returns the command if the line is a single `undo`, `fork` or `seek`.
 fn travel_verb(list: &List) -> Option<Verb> {
     only_verb(list).filter(|verb| matches!(verb, Verb::Undo | Verb::Fork | Verb::Seek { .. }))
 }
 
-/// A line that consists of one verb.
+/// Returns the lab command that makes up the line, if any.
 fn only_verb(list: &List) -> Option<Verb> {
     let [chain] = list.items.as_slice() else { return None };
     let [pipeline] = chain.pipelines.as_slice() else { return None };

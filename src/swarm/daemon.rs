@@ -95,7 +95,7 @@ pub(super) struct Context<'a> {
     pub registry: &'a mut Registry,
 }
 
-/// What a daemon asks of its host, to be carried out in order.
+/// An effect for the host to execute. Outputs are executed in order.
 pub(super) enum Output {
     Reply(RequestId, Answer),
     /// The outputs of a step of the container engine.

@@ -1,4 +1,4 @@
-//! Going through time: seek, step back, undo, fork, and from one branch to another.
+//! Time travel: seek, step back, undo, fork and switching branches.
 
 use super::{BRANCHES, Branch, Forked, NEAR, NOW, Timeline, TravelError, journal, offer};
 use crate::engine::{Duration, EventId, Time};
@@ -11,8 +11,8 @@ use crate::session::shell::{Verb, parse_script};
 use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId, is_reading_line};
 use std::sync::Arc;
 
-/// How often Ctrl-C is pressed, at most, until a terminal is at its prompt: a line may hold several commands, and others may
-/// have been typed behind it.
+/// Maximum number of Ctrl-C presses to return a terminal to its prompt. One is not enough when several commands are
+/// queued.
 const INTERRUPTS: usize = 1_000;
 
 impl Timeline {
@@ -52,15 +52,16 @@ impl Timeline {
         if self.is_past() { t!(travel_past, at, present) } else { t!(travel_present, at) }
     }
 
-    /// Goes to the present.
+    /// Returns to the present.
     pub fn seek_present(&mut self) {
         (self.view, self.past_shell) = (None, None);
     }
 
-    /// Goes to a virtual time, where everything due by then has happened; beyond the present, to the present.
+    /// Seeks to a virtual time, after all events due by then. Times beyond the present are clamped to it.
     ///
     /// # Errors
-    /// When the past cannot be rebuilt, which is a bug of the model.
+    ///
+    /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek(&mut self, time: Time) -> Result<(), TravelError> {
         if time >= self.head.world().now() {
             self.view = None;
@@ -75,7 +76,7 @@ impl Timeline {
         Ok(())
     }
 
-    /// Lets the past that is looked at go on along the known way.
+    /// Advances the viewed past state to `until` by replaying the recorded history.
     pub(super) fn play(&mut self, until: Time) -> Result<(), TravelError> {
         let Some(mut session) = self.view.take() else { return Ok(()) };
         if until < self.head.world().now() {
@@ -86,7 +87,7 @@ impl Timeline {
         Ok(())
     }
 
-    /// Everything that is due up to `time`.
+    /// Replays all events and inputs due up to `time`.
     fn pass(&mut self, script: &Script, session: &mut Session, time: Time) -> Result<(), TravelError> {
         while script.next_at(session).is_some_and(|at| at <= time) && script.step(session)? {
             offer(&mut self.checkpoints, session);
@@ -98,18 +99,20 @@ impl Timeline {
         Ok(())
     }
 
-    /// Goes to where so many events had been handled (or, where one step handles several, to the first step's end beyond).
+    /// Seeks to the end of the first step at which at least `number` events have been handled.
     ///
     /// # Errors
-    /// When the past cannot be rebuilt, which is a bug of the model.
+    ///
+    /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek_event(&mut self, number: u64) -> Result<(), TravelError> {
         self.go(number, |session| session.moment().event >= number)
     }
 
-    /// Goes to the moment before the last event or input.
+    /// Steps back by one event or input.
     ///
     /// # Errors
-    /// When the past cannot be rebuilt, which is a bug of the model.
+    ///
+    /// Fails if replay diverges, which indicates a bug in the model.
     pub fn step_back(&mut self) -> Result<(), TravelError> {
         let here = self.session().position();
         let script = self.script();
@@ -127,10 +130,11 @@ impl Timeline {
         self.seek_position(before)
     }
 
-    /// One event or input further: along the known way while the past is looked at, otherwise something new happens.
+    /// Steps forward by one event or input: replays it in the past, or simulates a new event in the present.
     ///
     /// # Errors
-    /// When the past cannot be rebuilt, which is a bug of the model.
+    ///
+    /// Fails if replay diverges, which indicates a bug in the model.
     pub fn step_on(&mut self) -> Result<(), TravelError> {
         let Some(mut session) = self.view.take() else {
             self.head.step();
@@ -144,10 +148,11 @@ impl Timeline {
         Ok(())
     }
 
-    /// Goes to where something has just happened: a record of the present's trace, by its event and its time.
+    /// Seeks to just after the trace record `event`, which occurred at `at`.
     ///
     /// # Errors
-    /// When the past cannot be rebuilt, which is a bug of the model.
+    ///
+    /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek_after(&mut self, event: EventId, at: Time) -> Result<(), TravelError> {
         let script = self.script();
         let looked_at = self.view.as_ref().filter(|view| view.world.now() < at);
@@ -169,7 +174,7 @@ impl Timeline {
         Ok(())
     }
 
-    /// Gives the moment that is looked at a name.
+    /// Names the moment being viewed.
     pub fn mark(&mut self, name: &str) {
         let session = self.session();
         let mark = Mark { name: name.to_owned(), at: session.moment(), position: session.position() };
@@ -180,10 +185,11 @@ impl Timeline {
         }
     }
 
-    /// Why something is as it is at the moment that is looked at, as `why` tells it.
+    /// Returns the output of `why SUBJECT` at the moment being viewed.
     ///
     /// # Errors
-    /// When nothing is known of it.
+    ///
+    /// Fails if the subject is unknown.
     pub fn why(&mut self, subject: &str) -> Result<String, String> {
         if let Ok(list) = parse_script(&format!("why {subject}")) {
             self.keep_near(&list);
@@ -199,10 +205,11 @@ impl Timeline {
         self.session().node_scores(task, known)
     }
 
-    /// Goes to where the present stood at a [position](Session::position).
+    /// Seeks to a [position](Session::position).
     ///
     /// # Errors
-    /// When the past cannot be rebuilt, which is a bug of the model.
+    ///
+    /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek_position(&mut self, position: u64) -> Result<(), TravelError> {
         self.go(position, |session| session.position() >= position)
     }
@@ -214,7 +221,7 @@ impl Timeline {
         nearest.cloned().unwrap_or_else(|| Session::new(&self.head.start))
     }
 
-    /// Keeps copies of what is passed on the way to a position, so that the next way to near there is short.
+    /// Takes checkpoints and snapshots while replaying to `target`, so that later seeks nearby are fast.
     fn leave_behind(&mut self, session: &Session, target: u64) {
         offer(&mut self.checkpoints, session);
         let position = session.position();
@@ -224,7 +231,7 @@ impl Timeline {
         }
     }
 
-    /// From the nearest checkpoint at or before that position on, until `there`.
+    /// Replays from the nearest checkpoint at or before `position` until `there` returns true.
     fn go(&mut self, position: u64, there: impl Fn(&Session) -> bool) -> Result<(), TravelError> {
         let script = self.script();
         let mut session = self.nearest(position);
@@ -237,10 +244,11 @@ impl Timeline {
         Ok(())
     }
 
-    /// Goes to a mark, to the end of a branch, or to `now`.
+    /// Seeks to a mark, to the end of a branch, or to `now`.
     ///
     /// # Errors
-    /// When nothing bears the name.
+    ///
+    /// Fails if no mark or branch has this name.
     pub fn seek_name(&mut self, name: &str) -> Result<(), TravelError> {
         if let Some(mark) = self.head.marks.iter().rev().find(|mark| mark.name == name) {
             let position = mark.position;
@@ -263,11 +271,12 @@ impl Timeline {
         Err(TravelError::NoMark { name: name.into(), hint: format!("; {}", hint.render(self.locale)) })
     }
 
-    /// Takes back the last input that changed something, with everything behind it: a command that was refused has changed
-    /// nothing. Gives its text, and the name under which the dropped future is kept.
+    /// Undoes the last input that changed something, and everything after it. Read-only and rejected commands are
+    /// skipped. Returns the input's text and the name of the branch that holds the dropped future.
     ///
     /// # Errors
-    /// When there is none, or the past is looked at.
+    ///
+    /// Fails if there is nothing to undo, or while viewing the past.
     pub fn undo(&mut self) -> Result<(String, String), TravelError> {
         if let Some(view) = &self.view {
             return Err(TravelError::Past(view.world().now()));
@@ -293,18 +302,18 @@ impl Timeline {
         }
         self.seek_position(position)?;
         if let Some(view) = &mut self.view {
-            // As it was when the line was typed, which may be long after the last event.
+            // Restore the time at which the line was typed, which may be long after the last event.
             view.world.env.kernel.advance_to(at.at);
         }
         Ok((text, self.fork()))
     }
 
-    /// Where the timeline begins.
+    /// The position at which the timeline starts.
     fn first(&self) -> u64 {
         self.checkpoints.numbers().next().unwrap_or(0)
     }
 
-    /// Goes on from the moment that is looked at in a second world. Gives the name under which the other is kept.
+    /// Makes the viewed moment the present. Returns the name of the branch that holds the previous future.
     pub fn fork(&mut self) -> String {
         let head = match self.view.take() {
             Some(past) => std::mem::replace(&mut self.head, past),
@@ -323,13 +332,13 @@ impl Timeline {
         self.keep(head, left, journal)
     }
 
-    /// The same as `fork` typed at a terminal: that one is at its prompt then. The line that was running there at the moment
-    /// that was looked at is given up, as by Ctrl-C, or the next line would wait until it has ended.
+    /// Forks as the `fork` command does. Interrupts any command that was running on terminal `id` at the viewed moment,
+    /// so that the next line does not have to wait for it.
     pub fn fork_at(&mut self, id: TerminalId) -> Forked {
         let past_shell = self.past_shell(id).cloned();
         let kept = self.fork();
         let left = self.branches.last().map(|branch| &branch.head);
-        // A terminal that was opened later than that is opened again.
+        // Reopen the terminals that were opened after the fork point.
         let later: Vec<_> = left.into_iter().flat_map(|left| &left.terminals).skip(self.head.terminals.len()).collect();
         for (host, width) in later.into_iter().map(|terminal| (terminal.host, terminal.width)).collect::<Vec<_>>() {
             self.head.open(host, width);
@@ -361,7 +370,7 @@ impl Timeline {
         name
     }
 
-    /// Makes a branch the present, and keeps the present as a branch of the same name. False if there is none.
+    /// Swaps the present with the named branch. Returns false if there is no such branch.
     pub fn switch(&mut self, name: &str) -> bool {
         let Some(branch) = self.branches.iter_mut().find(|branch| branch.name == name) else { return false };
         std::mem::swap(&mut self.head, &mut branch.head);
@@ -375,14 +384,15 @@ impl Timeline {
 }
 
 impl Timeline {
-    /// The timeline of a future that was left, to be looked at beside this one; none if there is no branch of that name.
+    /// Returns a copy of the timeline switched to the named branch, for side-by-side viewing, or `None` if there is no
+    /// such branch.
     pub fn beside(&self, name: &str) -> Option<Self> {
         let mut other = Self { view: None, near: None, ..self.clone() };
         other.switch(name).then_some(other)
     }
 }
 
-/// Up to which position two sessions have the same past.
+/// Returns the last position up to which two sessions have the same history.
 fn shared(a: &Session, b: &Session) -> u64 {
     let same = a.inputs.iter().zip(&*b.inputs).take_while(|(a, b)| a == b).count();
     let until = |session: &Session| match session.inputs.get(same) {

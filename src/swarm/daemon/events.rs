@@ -15,7 +15,6 @@ use crate::swarm::store::{Change, Event as Stored, ProposalKind, State};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Maximum number of events to keep.
 const KEPT: usize = 256;
 const FILTERS: [&str; 14] = [
     "config",
@@ -38,7 +37,7 @@ const FILTERS: [&str; 14] = [
 #[derive(Clone, Debug, Default)]
 pub struct EventLog {
     kept: VecDeque<(u64, Arc<Occurrence>)>,
-    /// The entries after `kept`, which no client has asked for yet.
+    /// The entries after `kept`, which no client has read yet.
     unread: VecDeque<(u64, Unread)>,
     last: u64,
     /// The time and the event number up to which health probes have been merged in.

@@ -1,4 +1,4 @@
-//! Routes between a host and its manager: events go in, and the manager's outputs are carried out.
+//! Connects a host to its manager: passes events in and executes the manager's outputs.
 
 use super::cluster::pending_recovery;
 use super::event::{Body, ControlRequest, Event, JoinRequest};
@@ -90,12 +90,12 @@ impl Host {
         }
     }
 
-    /// Hands an input to the manager's Raft loop. It waits while the disk writes.
+    /// Passes an input to the manager's Raft loop. The input is queued while a disk write is in progress.
     pub fn manager_input(&mut self, input: Input, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.input(input, cx));
     }
 
-    /// The disk has flushed a Raft write.
+    /// Handles the completion of a Raft disk write.
     pub fn manager_disk_done(&mut self, env: &mut Env) {
         self.manager_do(env, Manager::disk_done);
     }
@@ -105,18 +105,18 @@ impl Host {
         self.manager_do(env, Manager::pass);
     }
 
-    /// A Raft message has arrived.
+    /// Handles a Raft message.
     #[deprecated(note = "the simulator does not use it")]
     pub fn manager_receive(&mut self, message: Message<Arc<Proposal>>, from: HostId, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.receive(&message, from, cx));
     }
 
-    /// A peer reports that `member` has been removed from the cluster.
+    /// Handles a peer's report that `member` has been removed from the cluster.
     pub fn manager_told_removed(&mut self, member: u64, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.told_removed(member, cx));
     }
 
-    /// A send to a peer was refused, was reset or timed out.
+    /// Handles a send to a peer that was refused, was reset or timed out.
     pub fn manager_peer_failed(&mut self, host: HostId, refused: bool, env: &mut Env) {
         // A connection that is merely silent stays open, so that its other users notice when the peer dies.
         let is_broken = refused || env.net.connection(self.id, host).is_some_and(|ends| ends.server.is_none());
@@ -126,7 +126,7 @@ impl Host {
         self.manager_do(env, |manager, cx| manager.peer_failed(host, refused, cx));
     }
 
-    /// A peer has acknowledged a message.
+    /// Handles a peer's acknowledgement of a message.
     pub fn manager_peer_reached(&mut self, host: HostId, snapshot: bool, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.peer_reached(host, snapshot, cx));
     }
@@ -143,7 +143,7 @@ impl Host {
         }
     }
 
-    /// A health check has been answered.
+    /// Handles the response to a health check.
     pub fn healthy(&mut self, number: u64, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.healthy(number, cx));
     }
@@ -153,7 +153,7 @@ impl Host {
         self.manager_do(env, |manager, cx| manager.close_relayed(leader, cx));
     }
 
-    /// A node with a manager's certificate asks to become a Raft member.
+    /// Handles a request to join Raft from a node with a manager certificate.
     pub fn member_asked(&mut self, number: u64, host: HostId, node: (NodeKey, Id), via: Option<HostId>, env: &mut Env) {
         if self.manager.is_none() {
             let body = Body::MemberJoined { number, host, result: Arc::new(Err(NOT_A_MEMBER.into())), via };
@@ -162,7 +162,7 @@ impl Host {
         self.manager_do(env, |manager, cx| manager.member_asked(number, host, node, via, cx));
     }
 
-    /// A node asks for a new certificate.
+    /// Handles a node's certificate renewal request.
     pub fn renew_asked(
         &mut self,
         number: u32,
@@ -199,17 +199,17 @@ impl Host {
         self.manager_do(env, Manager::leader_stop);
     }
 
-    /// An alarm of the leader's loops.
+    /// Handles a timer of the leader's control loops.
     pub fn leader_alarm(&mut self, term: Term, alarm: Alarm, at: Time, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.leader_alarm(term, alarm, at, cx));
     }
 
-    /// An agent's message has reached the leader.
+    /// Handles an agent's message on the leader.
     pub fn leader_from_agent(&mut self, route: Route, message: &ToDispatcher, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.leader_from_agent(route, message, cx));
     }
 
-    /// A control API request has reached the leader.
+    /// Handles a control API request on the leader.
     pub fn leader_call(&mut self, request: Arc<ControlRequest>, reply: ReplyTo, env: &mut Env) {
         let leader = self.manager.as_ref().filter(|manager| manager.leads());
         let read = leader.and_then(|leader| leader.read(&request, &env.settings, &|host| env.swarm_addr(host)));
@@ -220,13 +220,13 @@ impl Host {
         });
     }
 
-    /// A join request has reached the leader.
+    /// Handles a join request on the leader.
     pub fn leader_join(&mut self, request: Arc<JoinRequest>, host: HostId, reply: ReplyTo, env: &mut Env) {
         let asked_by = env.kernel.origin().landmark;
         self.manager_do(env, |manager, cx| manager.leader_join(request, host, reply, asked_by, cx));
     }
 
-    /// A daemon subscribes to a service's log or, without a request, unsubscribes.
+    /// Subscribes a daemon to a service's logs or, without a request, unsubscribes it.
     pub fn leader_logs(&mut self, subscriber: Subscriber, request: Option<&Request>, env: &mut Env) {
         self.manager_do(env, |manager, cx| manager.leader_logs(subscriber, request, cx));
     }

@@ -1,9 +1,9 @@
 //! `swarm init --force-new-cluster`: a manager starts a single-manager cluster from its own Raft log.
 //!
 //! All entries that this manager knows to be committed are kept (nodes, services, tasks, tokens, the CA). Uncommitted
-//! entries are discarded, and the other managers are removed from Raft; one that contacts this manager again is told so
-//! and wipes its Raft state. A surviving majority of the old managers is not consulted and continues as the old
-//! cluster, which results in two clusters.
+//! entries are discarded, and the other managers are removed from Raft; one that contacts this manager again is
+//! rejected as removed and wipes its Raft state. A surviving majority of the old managers is not consulted and
+//! continues as the old cluster, which results in two clusters.
 //!
 //! Source: raft-and-security.md §4.4, §4.5.
 
