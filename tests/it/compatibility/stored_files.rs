@@ -28,6 +28,11 @@ fn assert_compatible(old: &Value, new: &Value, key: &str, is_stable: &dyn Fn(&st
             }
         }
         Value::Array(items) if key == "story" => assert_compatible(&items[0], &new[0], key, is_stable),
+        Value::Array(items) if key == "remarks" => {
+            let notice = format!("replayed with model {MODEL}");
+            let others = new.as_array().unwrap().iter().filter(|remark| !remark.to_string().contains(&notice));
+            assert_eq!(others.count(), items.len(), "{new}");
+        }
         Value::Array(items) => {
             assert_eq!(items.len(), new.as_array().unwrap().len(), "{key}");
             items.iter().enumerate().for_each(|(index, old)| assert_compatible(old, &new[index], key, is_stable));
