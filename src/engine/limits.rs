@@ -19,6 +19,8 @@ pub const MAX_GRADED_EVENTS: u64 = 5_000_000;
 pub const MAX_CAST_DURATION: Duration = Duration::from_secs(2_000);
 /// Services in one world.
 pub const MAX_SERVICES: usize = 10_000;
+/// Calls between services that one request may cause, at any depth.
+pub const MAX_CALLS_PER_REQUEST: u32 = 1_000;
 /// Maximum duration of a scenario in virtual time: 30 days.
 pub const MAX_DURATION: Duration = Duration::from_hours(30 * 24);
 /// The largest scenario or lesson file: 1 MiB.

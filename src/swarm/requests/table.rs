@@ -67,12 +67,26 @@ pub(crate) enum Stage {
     /// In transit to the server.
     Travelling { by: Endpoint, seen: Ipv4Addr, back: Duration },
     /// The server is waiting for its subrequests, one at a time.
-    Working { by: Endpoint, seen: Ipv4Addr, back: Duration, heard: Vec<Outcome> },
+    Working { by: Endpoint, seen: Ipv4Addr, back: Duration, heard: Vec<Outcome>, calls: u32 },
     /// The result is on its way to the client.
     Done(Outcome),
 }
 
 impl Asking {
+    /// Counts a call made for request `number`, and returns the total of the outermost request that still waits for it.
+    pub(crate) fn count_call(&mut self, mut number: u64) -> u32 {
+        let waits =
+            |number: u64| self.open.get(&number).is_some_and(|open| matches!(open.stage, Stage::Working { .. }));
+        while let Some(&Open { asker: Asker::Program(caller, _), .. }) = self.open.get(&number)
+            && waits(caller)
+        {
+            number = caller;
+        }
+        let Some(Open { stage: Stage::Working { calls, .. }, .. }) = self.open.get_mut(&number) else { return 0 };
+        *calls += 1;
+        *calls
+    }
+
     pub(crate) fn number(&mut self) -> u64 {
         self.next += 1;
         self.next

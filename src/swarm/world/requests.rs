@@ -13,6 +13,7 @@ use super::dataplane::transit::{Sent, packet_sent};
 use super::dataplane::{dns, follow};
 use super::event::Event;
 use super::{Told, World};
+use crate::engine::limits::MAX_CALLS_PER_REQUEST;
 use crate::engine::{Duration, Key, Time};
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
@@ -217,7 +218,7 @@ impl World {
             return self.answers(number, by, seen, back, &[]);
         }
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
-        open.stage = Stage::Working { by, seen, back, heard: Vec::new() };
+        open.stage = Stage::Working { by, seen, back, heard: Vec::new(), calls: 0 };
         if let Some(limit) = open.connection.limit {
             self.env.kernel.schedule(limit, Event::Asking(number));
         }
@@ -235,7 +236,7 @@ impl World {
     /// Calls the server's next dependency, or responds if there is none left.
     fn asks_next(&mut self, number: u64) {
         let Some(open) = self.env.asking.open.get(&number) else { return };
-        let Stage::Working { by, seen, back, heard } = &open.stage else { return };
+        let Stage::Working { by, seen, back, heard, .. } = &open.stage else { return };
         let (by, seen, back, heard) = (*by, *seen, *back, heard.clone());
         let host = &self.hosts[by.host.index()];
         let container = host.engine.containers.get(&by.container).filter(|container| container.runs());
@@ -245,6 +246,12 @@ impl World {
         let Some(url) = container.behaviour.asks().nth(heard.len()).cloned() else {
             return self.answers(number, by, seen, back, &heard);
         };
+        if self.env.asking.count_call(number) > MAX_CALLS_PER_REQUEST {
+            self.env.assume(t!(traffic_call_limit, limit = MAX_CALLS_PER_REQUEST));
+            let text = format!("more than {MAX_CALLS_PER_REQUEST} calls for one request");
+            let page = Arc::new(Page { status: 500, text, file: None, by, seen });
+            return self.waits(number, self.now() + back, Stage::Done(Outcome::Answered(page)));
+        }
         let (name, port) = address(&url);
         let draws = self.env.seed.key("request.name", &(by.container.0, heard.len(), self.env.kernel.now().nanos()));
         let from = Place::Container(by);
