@@ -4,6 +4,7 @@
 //! certificates on disk, and live-restore.
 
 mod membership;
+mod role_changes;
 mod stale_members;
 
 use crate::support::lab::Lab;

@@ -14,7 +14,7 @@ use crate::raft::{
 };
 use crate::swarm::manager::Manager;
 use crate::swarm::store::{LineageId, Proposal};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Number of log indexes per chunk of the written-entry history. Clones share chunks.
@@ -36,6 +36,7 @@ pub(in crate::swarm::world) struct Facts {
     voted: BTreeMap<MemberId, BTreeMap<Term, MemberId>>,
     reached: BTreeMap<MemberId, Reached>,
     replaced: BTreeMap<MemberId, HostId>,
+    erased: BTreeSet<MemberId>,
     written: BTreeMap<LineageId, BTreeMap<Index, Arc<Vec<Written>>>>,
 }
 
@@ -80,6 +81,16 @@ impl Env {
         facts.voted.remove(&member);
         facts.reached.remove(&member);
         facts.replaced.insert(member, host);
+    }
+
+    /// Records that a manager erased its log on becoming a worker. It may still be a member: SwarmKit's `Join` admits a
+    /// demoted node whose manager certificate is still valid, and gives a known node its old Raft ID again. Its earlier
+    /// progress and the leader's view of its log are therefore no longer checked.
+    pub(in crate::swarm) fn log_erased(&mut self, member: MemberId) {
+        let facts = &mut Arc::make_mut(&mut self.checks).raft;
+        facts.voted.remove(&member);
+        facts.reached.remove(&member);
+        facts.erased.insert(member);
     }
 
     /// Checks Election Safety (at most one leader per term) and Leader Completeness (a new leader has every entry
@@ -307,8 +318,9 @@ impl World {
                 format!("entry {commit} of term {of_term:?} is not on a majority of the disks of {counted:x?}"),
             ));
         }
-        let replaced = &self.env.checks.raft.replaced;
-        for progress in manager.raft.progress().filter(|progress| !replaced.contains_key(&progress.id)) {
+        let Facts { replaced, erased, .. } = &self.env.checks.raft;
+        let intact = |member: &MemberId| !replaced.contains_key(member) && !erased.contains(member);
+        for progress in manager.raft.progress().filter(|progress| intact(&progress.id)) {
             let last = disk_of(progress.id).map_or(progress.matched, |disk| disk.stored.log.last_index());
             let pending = progress.state == ProgressState::Snapshot && progress.next != progress.pending_snapshot + 1;
             if progress.matched >= progress.next || progress.matched > last || progress.inflight() > 256 || pending {

@@ -149,7 +149,11 @@ impl Host {
         env.record(What::Certified { host: self.id, role });
         match role {
             Role::Manager if self.manager.is_none() => self.member_join(None, env),
-            Role::Worker => self.role.waits = None,
+            Role::Worker => {
+                // A manager that was offline when it was demoted learns of it only now (`runManager` in node/node.go).
+                self.manager_removed(env);
+                (self.role.joining, self.role.waits) = (None, None);
+            }
             Role::Manager => {}
         }
     }
@@ -179,6 +183,8 @@ impl Host {
             return;
         }
         match result {
+            // The leader has added the member, and returns the same one to the next attempt.
+            Ok(_) if self.disk.full => self.member_failed("failed to create WAL: no space left on device", env),
             Ok(grant) => {
                 let Some(node) = &mut self.disk.node else { return };
                 node.lineage = grant.lineage;
@@ -224,7 +230,9 @@ impl Host {
         self.close_relayed(None, env);
         self.manager = None;
         self.role.preparing = false;
-        self.disk.raft = None;
+        if let Some(disk) = self.disk.raft.take() {
+            env.log_erased(disk.member);
+        }
         env.record(What::LeftRaft { host: self.id });
         // Open agent sessions delay the shutdown of a recent leader's server.
         self.role.stopping = led_at.is_some_and(|until: Time| now - until < GRACEFUL_STOP);
@@ -268,7 +276,7 @@ impl Host {
     }
 
     fn role_wait_over(&mut self, waits: u32, env: &mut Env) {
-        if self.disk.node.as_ref().is_none_or(|node| node.role == Role::Worker) {
+        if self.manager.is_some() || self.disk.node.as_ref().is_none_or(|node| node.role == Role::Worker) {
             self.role.waits = None;
             return;
         }

@@ -73,12 +73,12 @@ fn a_member_that_restarts_with_an_empty_log_cannot_vote() {
 }
 
 #[test]
-fn a_follower_catches_up_with_a_leader_that_joined_while_it_was_down() {
+fn a_follower_catches_up_with_a_leader_that_joined_while_it_was_paused() {
     let mut lab = Lab::new(3, 2);
-    lab.run("kill m3; docker node promote w1; wait 10s; docker node promote w2; wait 10s").unwrap();
+    lab.run("pause m3; docker node promote w1; wait 10s; docker node promote w2; wait 10s").unwrap();
     // m2 misses an entry, so only a new member can succeed m1.
     lab.run("kill m2; docker node update --label-add a=b w1; kill m1; boot m2").unwrap();
     lab.eventually(r#"raft.leader.startsWith("w")"#, "3m").unwrap();
-    lab.run("boot m3").unwrap();
+    lab.run("boot m1; wait 20s; resume m3").unwrap();
     lab.eventually(r#"raft.members["m3"].commit == raft.commit"#, "1m").unwrap();
 }
