@@ -19,6 +19,7 @@ mod gossip;
 mod host;
 pub mod load;
 mod manager;
+pub(crate) mod quorum;
 pub mod record;
 mod requests;
 mod routing;
@@ -344,6 +345,7 @@ impl World {
     /// Looks at the newest store as a whole, and at its leader's loops if they are at rest.
     fn look(&mut self) {
         self.check_views();
+        self.check_quorum(self.quorum());
         let managers = self.hosts.iter().filter_map(|host| Some((host, host.manager.as_ref()?)));
         let Some((host, manager)) = managers.max_by_key(|(_, manager)| manager.state.index) else { return };
         let state = manager.state.clone();

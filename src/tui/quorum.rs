@@ -5,7 +5,7 @@ use super::messages::Messages;
 use super::table::row;
 use super::theme::{Ink, Theme};
 use crate::i18n::t;
-use crate::swarm::world::check::quorum::Quorum;
+use crate::swarm::world::quorum::Quorum;
 use ratatui::layout::Rect;
 
 /// The quorum state of a world, for display.

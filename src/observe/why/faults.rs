@@ -12,7 +12,7 @@ use crate::net::{HostId, LinkSpec};
 use crate::observe::Observed;
 use crate::observe::events::is_repair;
 use crate::swarm::daemon::registry::RegistryChange;
-use crate::swarm::world::check::quorum::Quorum;
+use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::record::What;
 use crate::swarm::world::{Fault, SWARM_PORT};
 use std::collections::BTreeSet;

@@ -9,7 +9,7 @@ use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::Observed;
 use crate::swarm::object::Role;
-use crate::swarm::world::check::quorum::Quorum;
+use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::record::What;
 use std::collections::BTreeSet;
 

@@ -10,8 +10,6 @@
 //! not been down for long). Invariants 24 and 25 are checked in `raft`, and 23 in `security`.
 
 mod election;
-#[path = "quorum.rs"]
-pub(crate) mod quorum;
 mod raft;
 mod security;
 mod views;

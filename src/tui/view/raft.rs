@@ -10,7 +10,7 @@ use crate::i18n::{Text, t};
 use crate::raft::{MemberId, NONE, Role};
 use crate::swarm::manager::Manager;
 use crate::swarm::world::Host;
-use crate::swarm::world::check::quorum::RaftMember;
+use crate::swarm::world::quorum::RaftMember;
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::messages::Messages;
 use crate::tui::over::folded;

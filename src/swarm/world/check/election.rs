@@ -4,7 +4,7 @@ use crate::engine::Time;
 use crate::net::Boot;
 use crate::raft::{MemberId, Role};
 use crate::swarm::world::World;
-use crate::swarm::world::check::quorum::{Quorum, RaftMember};
+use crate::swarm::world::quorum::{Quorum, RaftMember};
 use std::sync::Arc;
 
 const INVARIANT: &str = "a leader is elected if and only if a quorum is reported";

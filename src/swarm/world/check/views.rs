@@ -32,7 +32,6 @@ impl World {
 
     /// Invariant 11: after a quiet period without faults, all nodes on a network have the same view of it.
     pub(in crate::swarm::world) fn check_views(&mut self) {
-        self.check_quorum(self.quorum());
         let Some(since) = self.env.gossip.last_change else { return };
         if self.env.kernel.now() - since < CALM {
             return;

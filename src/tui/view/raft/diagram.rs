@@ -8,7 +8,7 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::raft::{NONE, Role};
 use crate::swarm::world::SWARM_PORT;
-use crate::swarm::world::check::quorum::Quorum;
+use crate::swarm::world::quorum::Quorum;
 use crate::tui::canvas::{Canvas, Subject, columns, fitting};
 use crate::tui::table::row;
 use crate::tui::theme::Ink;
