@@ -1,7 +1,7 @@
-//! A world: a whole simulated data centre, and the loop that moves it from event to event.
+//! The simulated data centre and its event loop.
 //!
-//! Plain data with one owner. Handling an event is one component's step plus what it asks for (messages, alarms,
-//! proposals, records); nothing in here can see the real machine, and a clone of a world is a world.
+//! Handling an event runs one step of a component and executes its outputs: messages, timers, proposals and trace
+//! records. A world is plain data and does no real I/O, so a clone is an independent snapshot.
 
 mod activity;
 mod agent;
@@ -65,7 +65,7 @@ use record::What;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// One direction of a connection: from, to, and whether it goes to the server's port.
+/// One direction of a connection: source, destination, and whether it goes to the server's port.
 pub type StreamKey = (HostId, HostId, bool);
 /// The number of the next retransmission, and the segments that wait for it.
 type Segments = (u32, Arc<Vec<Arc<Packet>>>);
@@ -73,53 +73,53 @@ type Segments = (u32, Arc<Vec<Arc<Packet>>>);
 /// A simulated data centre at one moment.
 #[derive(Clone, Debug)]
 pub struct World {
-    /// Everything that is not a host.
+    /// The state shared by all hosts.
     pub env: Env,
     hosts: Vec<Arc<Host>>,
 }
 
-/// Everything of a world but its hosts: time, chance, wires, history, trace.
+/// The state shared by all hosts: the event queue, randomness, network, history and trace.
 #[derive(Clone, Debug)]
 pub struct Env {
-    /// Time and events.
+    /// The virtual clock and the event queue.
     pub kernel: Kernel<Event>,
-    /// Wires.
+    /// The physical network.
     pub net: Net,
-    /// What happened.
+    /// The trace of past events.
     pub trace: Trace<What>,
-    /// Where chance comes from.
+    /// The seed of all randomness.
     pub seed: Seed,
-    /// Where ids come from.
+    /// The ID generator.
     pub ids: Ids,
     /// The stores' shared histories, by [`crate::swarm::store::LineageId`].
     pub lineages: Vec<Lineage>,
-    /// Timers and switches.
+    /// Timing parameters and feature switches.
     pub settings: Arc<Settings>,
-    /// How images behave.
+    /// The behaviour of each image.
     pub catalogue: Arc<Catalogue>,
-    /// How nodes are ranked.
+    /// The scheduler's policy for ranking nodes.
     pub policy: Policy,
     pub(crate) scheduling: scheduling::Scheduling,
-    /// The registries.
+    /// The image registries.
     pub registry: Registry,
-    /// Links that go down and up by themselves.
+    /// The flapping links.
     pub flaps: Flaps,
-    /// What vanished on a stream and waits to be sent again, with what was sent behind it.
+    /// Lost segments awaiting retransmission on each stream, and the segments queued behind them.
     stalled: BTreeMap<StreamKey, Segments>,
     gossip: gossip::NetworkPlane,
-    /// Requests between programs.
+    /// The table of requests between programs.
     pub asking: Asking,
     /// Copies of hosts' swarm directories, by name.
     pub backups: BTreeMap<String, Backup>,
-    /// Where managers listen, and which port others are told, if that is not Swarm's usual one.
+    /// The listen port and advertised port of each host that does not use the default.
     pub ports: BTreeMap<HostId, (u16, u16)>,
-    /// Names of the hosts.
+    /// Hostnames, indexed by host ID.
     pub names: Arc<[Arc<str>]>,
-    /// What clients are to be told; the session takes it after every event.
+    /// Pending events for clients. The session drains them after every step.
     pub told: Vec<Told>,
-    /// What may have changed, for those who look on.
+    /// Change counters for observers.
     pub changes: Changes,
-    /// Empty between events: their memory serves again.
+    /// Output buffers. They are empty between events, and kept to reuse their allocations.
     outbox: Outbox,
     manager_outputs: VecDeque<Output>,
     packets: PacketPool,
@@ -130,7 +130,7 @@ pub struct Env {
     pub(in crate::swarm) boots: Vec<Boot>,
     proposals: u64,
     calls: u64,
-    /// While what a user asked for is applied: the notable event that led to the asking.
+    /// While a user's write is being applied: the event that caused the request.
     pub(crate) asked_by: Option<EventId>,
     /// Candidate and term of each election started by a leadership transfer. Read only by the event log.
     pub(crate) transfer_elections: Vec<(HostId, u64)>,
@@ -138,10 +138,10 @@ pub struct Env {
     pub(crate) assumptions: Arc<Vec<Text>>,
 }
 
-/// Numbers that grow when what they stand for may have changed: whoever looks on need not look again before.
+/// Counters that increase whenever part of the world may have changed, so that observers can skip unchanged parts.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Changes {
-    /// The leader's store, or who leads, or whom it reaches.
+    /// The leader's store, its identity, or its view of manager reachability.
     pub belief: u64,
     /// Terms, roles, commit indexes, reachability of managers.
     pub raft: u64,
@@ -149,7 +149,7 @@ pub struct Changes {
     pub hosts: u64,
     /// Containers.
     pub containers: u64,
-    /// What nodes know of the swarm's networks.
+    /// The nodes' views of the overlay networks.
     pub network: u64,
 }
 
@@ -163,34 +163,34 @@ impl Changes {
     }
 }
 
-/// Something for a client.
+/// An event delivered to a client.
 #[derive(Clone, Debug)]
 pub enum Told {
-    /// The answer to one of its requests.
+    /// The response to an API request.
     Answer {
-        /// Whom.
+        /// The recipient.
         client: ClientId,
-        /// Which request.
+        /// The client's request number.
         number: u64,
-        /// What.
+        /// The response.
         answer: Arc<Answer>,
     },
-    /// How a request of its own ended.
+    /// The outcome of a network request.
     Heard {
-        /// Whom.
+        /// The recipient.
         client: ClientId,
-        /// The request's number, by which it can be explained.
+        /// The request's number, for `why`.
         request: u64,
-        /// How.
+        /// The outcome.
         outcome: Outcome,
-        /// After how long.
+        /// The request's latency.
         took: Duration,
     },
-    /// Its timer.
+    /// A client's timer has fired.
     Timer {
-        /// Whom.
+        /// The recipient.
         client: ClientId,
-        /// Which.
+        /// The client's timer number.
         number: u64,
     },
 }
@@ -202,8 +202,10 @@ impl Env {
         self.remark(what);
     }
 
-    /// Writes a record into the trace alone, for its readers. What is written for somebody who asked for it and waited
-    /// behind other writers is caused by the asking, not by what those did.
+    /// Writes a record into the trace without changing the fingerprint.
+    ///
+    /// A record of a user's write is attributed to the user's request, rather than to the writes that it was queued
+    /// behind.
     pub fn remark(&mut self, what: What) {
         let mut origin = self.kernel.origin();
         if let Some(asked) = self.asked_by {
@@ -214,26 +216,26 @@ impl Env {
         }
     }
 
-    /// Writes into the trace alone that a command begins now, which goes on with this event (one that was just scheduled, or
-    /// is being handled): what that event brings about leads to this record.
+    /// Traces the start of a command without changing the fingerprint. `goes_on` is the event that continues the
+    /// command, either just scheduled or being handled; its effects are attributed to this record.
     pub fn remark_command(&mut self, goes_on: EventId, host: HostId, line: Arc<str>) {
         let Origin { event, at, .. } = self.kernel.origin();
         self.trace.push(Origin { event: goes_on, cause: event, landmark: event, at }, What::Command { host, line });
     }
 
-    /// A number for a proposal, unique in this world.
+    /// Allocates a proposal number that is unique in this world.
     pub fn next_proposal(&mut self) -> u64 {
         self.proposals += 1;
         self.proposals
     }
 
-    /// A number for a call, unique in this world.
+    /// Allocates a call number that is unique in this world.
     pub fn next_call(&mut self) -> u64 {
         self.calls += 1;
         self.calls
     }
 
-    /// The number of the next process of a host.
+    /// Allocates a host's next boot number.
     pub fn next_boot(&mut self, host: HostId) -> Boot {
         self.boots[host.index()] += 1;
         self.boots[host.index()]
@@ -250,12 +252,12 @@ impl Env {
         if self.ports.is_empty() { SWARM_PORT } else { self.ports.get(&host).map_or(SWARM_PORT, |(own, _)| *own) }
     }
 
-    /// Where others are told to find it: `ADDRESS:PORT`.
+    /// The advertised address of a host's manager, as `ADDRESS:PORT`.
     pub fn swarm_addr(&self, host: HostId) -> String {
         format!("{}:{}", self.net.address(host), self.ports.get(&host).map_or(SWARM_PORT, |(_, told)| *told))
     }
 
-    /// Answers a client, a moment later.
+    /// Sends a response to a client, after the API latency.
     pub fn answer(&mut self, client: ClientId, number: u64, answer: Answer) {
         let after = self.settings.api_latency;
         self.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(answer) });
@@ -278,36 +280,36 @@ impl World {
         self.env.kernel.next_time()
     }
 
-    /// Hosts, by number.
+    /// All hosts, indexed by ID.
     pub fn hosts(&self) -> &[Arc<Host>] {
         &self.hosts
     }
 
-    /// A host.
+    /// Returns the host with this ID.
     pub fn host(&self, host: HostId) -> &Host {
         &self.hosts[host.index()]
     }
 
-    /// The host of this name.
+    /// Finds a host by name.
     pub fn host_named(&self, name: &str) -> Option<HostId> {
         self.hosts.iter().find(|host| &*host.name == name).map(|host| host.id)
     }
 
-    /// What broke a promise of the model, if anything did: a bug in the model (or a mutant).
+    /// The invariant violation, if any. It indicates a bug in the model or an enabled mutant.
     #[inline]
     pub fn violation(&self) -> Option<&Violation> {
         self.env.checks.violation.as_ref()
     }
 
-    /// What the newest store breaks when it is looked at as a whole, for those who stop at a moment; events are held to
-    /// their own promises as they come.
+    /// Checks the whole-store invariants on the most recent store, and returns the violation, if any. Per-event
+    /// invariants are checked as events are handled.
     pub fn broken_whole(&self) -> Option<String> {
         let managers = self.hosts().iter().filter_map(|host| host.manager.as_ref());
         let newest = managers.max_by_key(|manager| manager.state.index)?;
         check::broken_whole(&newest.state)
     }
 
-    /// The limit at which the run has to stop, if it is reached.
+    /// The limit that has stopped the run, if any.
     #[inline]
     pub fn limit_reached(&self) -> Option<LimitReached> {
         self.env.kernel.limit_reached()
@@ -319,7 +321,7 @@ impl World {
         self.violation().is_some() || self.limit_reached().is_some()
     }
 
-    /// Handles the next event; false when there is none.
+    /// Handles the next event. Returns false if there is none.
     pub fn step(&mut self) -> bool {
         let Some(happening) = self.env.kernel.pop() else { return false };
         self.handle(happening.event);
@@ -342,7 +344,7 @@ impl World {
         }
     }
 
-    /// Looks at the newest store as a whole, and at its leader's loops if they are at rest.
+    /// Runs the periodic invariant checks on the most recent store, and on its leader's loops if they are idle.
     fn look(&mut self) {
         self.check_views();
         self.check_quorum(self.quorum());
@@ -350,7 +352,7 @@ impl World {
         let Some((host, manager)) = managers.max_by_key(|(_, manager)| manager.state.index) else { return };
         let state = manager.state.clone();
         let now = host.clock.monotonic(self.env.kernel.now());
-        // Processes that stood still have yet to hear what happened meanwhile.
+        // A host that was paused recently has not caught up yet.
         let awake = !host.is_paused() && self.env.kernel.now() - host.resumed >= check::QUIET;
         let leader = manager.leader.as_ref().filter(|_| awake);
         let at_rest = leader.and_then(|leader| leader.broken_at_rest(&state, &self.env.ids, now));
@@ -358,8 +360,8 @@ impl World {
         self.env.check_found(at_rest);
     }
 
-    /// Handles everything that is due until `time`, and moves the clock there. Stops early when a client is told
-    /// something, when an invariant breaks or when a limit is reached; says whether it got there.
+    /// Handles all events due by `time` and advances the clock to it. Returns false if it stopped early for a client
+    /// event, an invariant violation or a limit.
     pub fn run_until(&mut self, time: Time) -> bool {
         while self.next_time().is_some_and(|next| next <= time) {
             self.step();
@@ -371,12 +373,12 @@ impl World {
         true
     }
 
-    /// What clients are told since the last time of asking.
+    /// Takes the pending client events.
     pub fn take_told(&mut self) -> Vec<Told> {
         std::mem::take(&mut self.env.told)
     }
 
-    /// An input from outside: it becomes an event of its own, and the cause of what follows.
+    /// Records an external input as an event of its own, which becomes the cause of what follows.
     pub fn input(&mut self, what: What) -> EventId {
         self.env.changes.all();
         let id = self.env.kernel.begin(&what);
@@ -384,18 +386,18 @@ impl World {
         id
     }
 
-    /// A client asks the daemon of its host for something.
+    /// Sends a client's request to the daemon on `host`.
     pub fn request(&mut self, client: ClientId, number: u64, host: HostId, body: Request) {
         let after = self.env.settings.api_latency;
         self.env.kernel.schedule_in(after, Event::Request { client, number, host, body: Arc::new(body) });
     }
 
-    /// A client wants to be woken.
+    /// Sets a timer for a client.
     pub fn client_timer(&mut self, client: ClientId, number: u64, after: Duration) -> EventId {
         self.env.kernel.schedule_in(after, Event::ClientTimer { client, number })
     }
 
-    /// People put something on a host's disk, or take it away.
+    /// Returns a host's files for modification, and notifies the containers that mount them.
     pub fn paths_of(&mut self, host: HostId) -> &mut Paths {
         self.env.changes.containers += 1;
         let (host, env) = self.host_mut(host);
@@ -411,7 +413,7 @@ impl World {
         (Arc::make_mut(&mut self.hosts[host.index()]), &mut self.env)
     }
 
-    /// Does something to each host.
+    /// Calls `act` for each host.
     #[cfg(any(test, feature = "mutants"))]
     pub(in crate::swarm) fn each_host(&mut self, act: impl Fn(&mut Host, &mut Env)) {
         self.hosts.iter_mut().for_each(|host| act(Arc::make_mut(host), &mut self.env));

@@ -1,4 +1,4 @@
-//! Routes between hosts and the gossip model: updates go in, and timers and table changes come out.
+//! Connects hosts to the gossip model: passes updates in, and applies its timers and table changes.
 
 use super::event::Event;
 use super::{DaemonState, Env, Host, World};
@@ -78,7 +78,7 @@ impl Around<Record> for Env {
                 Datagram::Arrives(at) | Datagram::Twice(at, _) => Some(at),
                 Datagram::Lost => None,
             },
-            // Each end of a connection is heard only if the other is.
+            // A TCP connection needs both directions to be open.
             Transport::Stream if !self.net.passable(to, from, EPHEMERAL) => None,
             Transport::Stream => match self.net.stream(now, from, to, GOSSIP_PORT) {
                 Transit::Arrives(at) => Some(at),
@@ -104,14 +104,14 @@ impl Around<Record> for Env {
 }
 
 impl Env {
-    /// A node has gone Down and will miss key rotations.
+    /// Schedules the key checks for a node that has gone Down and will miss key rotations.
     pub(super) fn keys_will_be_missed(&mut self) {
         for at in self.gossip.key_checks.node_down(self.kernel.now(), self.settings.heartbeat_period) {
             self.kernel.schedule(at, Event::Keys);
         }
     }
 
-    /// A node has registered and received the current keys.
+    /// Schedules a key check, if needed, after a node has registered and received the current keys.
     pub(in crate::swarm) fn keys_came(&mut self) {
         if self.gossip.key_checks.node_registered(self.kernel.now()) {
             self.kernel.schedule_in(Duration::ZERO, Event::Keys);
@@ -232,7 +232,7 @@ impl World {
         self.env.gossip.packets = Some(packets);
     }
 
-    /// Tells the gossip model that hosts, links or keys may have changed.
+    /// Notifies the gossip model that hosts, links or keys may have changed.
     pub(super) fn gossip_disturbed(&mut self) {
         self.quorum_disturbed();
         self.env.gossip.last_change = Some(self.now());

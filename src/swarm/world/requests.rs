@@ -147,7 +147,7 @@ impl World {
         self.env.kernel.schedule(until, Event::Asking(number));
     }
 
-    /// Sends transmission number `tries` of a first packet, and commits the load balancer's choice.
+    /// Sends attempt number `tries` of a connection's first packet, and commits the load balancer's choice.
     pub(super) fn send(&mut self, connection: &Connection, draws: Key, tries: u64, explain: bool) -> Sent {
         let Connection { from, to, entry, .. } = *connection;
         let sent = packet_sent(&self.hosts, &self.env, (from, to), entry, (draws, tries), explain);
@@ -208,7 +208,7 @@ impl World {
         }
     }
 
-    /// The request has reached the server, which first calls its dependencies if it has any.
+    /// Handles a request that has reached the server, which first calls its dependencies if it has any.
     fn arrives(&mut self, number: u64, by: Endpoint, seen: Ipv4Addr, back: Duration) {
         let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
         let Some(container) = container.filter(|container| container.runs()) else {
@@ -277,7 +277,7 @@ impl World {
         }
     }
 
-    /// A call to a dependency has ended.
+    /// Handles the outcome of a call to a dependency.
     fn part_ends(&mut self, number: u64, outcome: Outcome) {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let Stage::Working { by, back, heard, .. } = &mut open.stage else { return };

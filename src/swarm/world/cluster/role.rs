@@ -93,7 +93,7 @@ impl Host {
         self.manager.is_some() || self.role.is_joining()
     }
 
-    /// The dispatcher has reported the node's desired role.
+    /// Handles the desired role that the dispatcher has reported.
     pub fn role_wanted(&mut self, wanted: Role, env: &mut Env) {
         let Some(node) = &self.disk.node else { return };
         if node.role == wanted {
@@ -128,7 +128,7 @@ impl Host {
         }
     }
 
-    /// The local manager, or else one that the agent knows.
+    /// Returns the local manager, or else one that the agent knows.
     fn some_manager(&mut self) -> Option<HostId> {
         if self.manager.is_some() {
             return Some(self.id);
@@ -141,7 +141,7 @@ impl Host {
         })
     }
 
-    /// The node has received a certificate for another role.
+    /// Handles a new certificate for a different role.
     pub(super) fn certified(&mut self, role: Role, env: &mut Env) {
         let Some(node) = &mut self.disk.node else { return };
         node.role = role;
