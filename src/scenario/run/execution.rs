@@ -26,7 +26,10 @@ impl<'a> Execution<'a> {
         }
         let faults = plan.faults_in(&centre);
         let mut runner = Runner::new(plan, plan.schedule_in(&centre, &faults));
-        let mut session = Session::with_trace(&centre, options.trace);
+        // `why` reads the trace, and a step must give the same result in a sweep as in a single run.
+        let asks_why =
+            plan.steps.iter().any(|step| step.run.split(|c: char| !c.is_alphanumeric()).any(|word| word == "why"));
+        let mut session = Session::with_trace(&centre, options.trace || asks_why);
         session.keep_failures();
         for (path, content) in &plan.files {
             session.put_file(path, content.as_bytes());

@@ -57,7 +57,7 @@ fn a_failure_is_reported_wherever_it_is_in_a_step() {
         ("true\nssh w1 docker node ls\ntrue".into(), 16),
         ("kill w1\non w1\ndocker ps\non m1".into(), 17),
         ("load http://w1/ rate=1000000/s for=20s\ntrue".into(), 15),
-        ("docker service scale -d web=200000\ntrue".into(), 15),
+        ("n=200000; docker service scale -d web=$n\ntrue".into(), 15),
         ("true\nnosuchprogram\ntrue".into(), 16),
         ("true\necho $((1 / 0))\ntrue".into(), 16),
         ("true\n[[ 1 == 2 ]]\ntrue".into(), 16),
