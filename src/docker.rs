@@ -37,6 +37,7 @@ mod value;
 
 pub use complete::{Completion, Objects, Offer, complete};
 pub use help::documentation;
+pub use http::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
 pub use script::{DETACH_KEYS, TERMINAL};
 
 use crate::i18n::Text;
@@ -174,6 +175,8 @@ pub struct Client {
     state: State,
     /// Assumptions that the session has not collected yet.
     pub(crate) assumptions: Vec<Text>,
+    /// What the latest step of an API call has added to its response.
+    pub(crate) response: Option<ResponsePart>,
 }
 
 #[derive(Clone, Debug)]
@@ -209,10 +212,12 @@ impl Client {
             interrupts: 0,
             state: State::Ended,
             assumptions: Vec::new(),
+            response: None,
         };
         if args.first().is_some_and(|word| word == http::COMMAND) {
-            let (exchange, effects) = http::Exchange::start(&args[1..], &client.environment);
+            let (exchange, step) = http::Exchange::start(&args[1..], &client.environment);
             client.state = exchange.map_or(State::Ended, |exchange| State::Http(Box::new(exchange)));
+            let effects = client.respond(step);
             return (client, effects);
         }
         let effects = match invocation::resolve(args) {
@@ -236,11 +241,8 @@ impl Client {
         match (&mut self.state, input) {
             (State::Ended, _) => Vec::new(),
             (State::Http(exchange), input) => {
-                let effects = exchange.step(input, now);
-                if matches!(effects.last(), Some(Effect::Exit(_))) {
-                    self.state = State::Ended;
-                }
-                effects
+                let step = exchange.step(input, now);
+                self.respond(step)
             }
             // Ctrl-C interrupts the command in a container's shell; the shell then prompts again.
             (State::Script { wanted: Some(Wanted::Request(Request::ContainerExec(request))) }, Input::Interrupt)
@@ -348,6 +350,17 @@ impl Client {
     /// Whether the process has ended.
     pub fn is_done(&self) -> bool {
         matches!(self.state, State::Ended)
+    }
+
+    fn respond(&mut self, (part, request): http::Step) -> Vec<Effect> {
+        let mut effects = Vec::new();
+        write(&mut effects, Output::Out(part.printed()));
+        effects.extend(request);
+        if let Some(status) = part.exit {
+            self.exit(&mut effects, &[], status);
+        }
+        self.response = Some(part);
+        effects
     }
 
     fn run(&mut self) -> Vec<Effect> {

@@ -4,6 +4,7 @@
 //! It is plain data, so a clone is a checkpoint, even in the middle of an attached `service create`. The model itself
 //! is in `swarm`. See docs/architecture.md §4.
 
+mod calls;
 mod complete;
 mod decision;
 mod done;

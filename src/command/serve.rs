@@ -1,7 +1,7 @@
 //! `swarmlab serve`: the Docker Engine API of every simulated host, for real clients.
 //!
-//! The main thread owns the [`simulation`]. A second thread runs all connections and submits each request as a line
-//! for the lab shell, so no client can block the simulation and the session records everything.
+//! The main thread owns the [`simulation`]. A second thread runs all connections and submits each request as a job,
+//! so no client can block the simulation and the session records everything.
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "real clients run on the real clock")]
 
 mod connection;

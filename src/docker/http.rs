@@ -1,22 +1,19 @@
-//! `docker lab-api METHOD TARGET [BODY]`: performs one Engine API call given in its HTTP form.
+//! Performs one Engine API call given in its HTTP form.
 //!
-//! `swarmlab serve` types this command for every request, which makes API calls ordinary recorded inputs. The first
-//! line of output is `STATUS FORMAT`, with ` follow` added if the body is an open-ended stream. The body comes next:
-//!
-//! | Format | Body |
-//! | --- | --- |
-//! | `json`, `text` | Sent as it is |
-//! | `multiplexed`, `raw` | Lines of `[STREAM, "text"]`, where 1 is stdout, 2 is stderr and 3 is a daemon error |
+//! In recordings and at the prompt, a call is the command `docker lab-api METHOD TARGET [BODY]`.
 
 mod decode;
 mod encode;
+mod message;
 mod route;
+
+pub use message::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
 
 use super::{Effect, Environment, Input};
 use crate::swarm::api::time::rfc3339_fixed;
 use crate::swarm::api::{ApiError, EventsRequest, Failure, LogLine, Request, Response};
 use route::Query;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 /// The word after `docker`.
 pub(super) const COMMAND: &str = "lab-api";
@@ -30,12 +27,11 @@ fn not_modelled(what: &str) -> ApiError {
     ApiError::new(501, format!("swarmlab: {what} is not modelled; see `swarmlab docs serve`"))
 }
 
-fn error_response(error: &ApiError) -> Vec<Effect> {
-    vec![Effect::Stdout(format!("{} json\n{}\n", error.status, json!({ "message": error.message }))), Effect::Exit(1)]
-}
+/// An addition to the response, and the next request to the daemon.
+pub(super) type Step = (ResponsePart, Option<Effect>);
 
-fn frame(stream: u8, text: &str) -> String {
-    format!("{}\n", json!([stream, text]))
+fn error_response(error: &ApiError) -> Step {
+    (ResponsePart::error(error.status, &error.message), None)
 }
 
 /// A call in progress.
@@ -47,7 +43,7 @@ pub(super) struct Exchange {
     clock_offset: i64,
     /// The number of the latest request to the daemon.
     sent: u64,
-    /// The status line has been written.
+    /// The head of the response has been produced.
     streaming: bool,
     tty: bool,
     /// The service log subscription to cancel if the caller disconnects.
@@ -56,7 +52,7 @@ pub(super) struct Exchange {
 
 impl Exchange {
     /// Starts a call. There is no exchange if the request is invalid.
-    pub(super) fn start(words: &[String], environment: &Environment) -> (Option<Self>, Vec<Effect>) {
+    pub(super) fn start(words: &[String], environment: &Environment) -> (Option<Self>, Step) {
         let shift = environment.variables.get(SHIFT_VARIABLE).and_then(|text| text.parse::<i32>().ok());
         let shift = i64::from(shift.unwrap_or(0)) * SECOND;
         let routed = match words {
@@ -79,8 +75,8 @@ impl Exchange {
         let (host, clock_offset) = (environment.host.clone(), environment.clock_offset);
         let mut exchange =
             Self { request, query, host, clock_offset, sent: 0, streaming: false, tty: false, subscription: None };
-        let effects = vec![exchange.send(first)];
-        (Some(exchange), effects)
+        let request = exchange.send(first);
+        (Some(exchange), (ResponsePart::default(), Some(request)))
     }
 
     fn send(&mut self, body: Request) -> Effect {
@@ -88,42 +84,43 @@ impl Exchange {
         Effect::Request { request: self.sent, body }
     }
 
-    pub(super) fn step(&mut self, input: Input, now: i64) -> Vec<Effect> {
+    pub(super) fn step(&mut self, input: Input, now: i64) -> Step {
         let clock = now.saturating_add(self.clock_offset);
         match input {
             Input::Interrupt => {
                 let leave = self.subscription.map(|stream| self.send(Request::ServiceLogsLeave(stream)));
-                leave.into_iter().chain([Effect::Exit(130)]).collect()
+                (ResponsePart::default().end(130), leave)
             }
             Input::Answer { request, answer } if request == self.sent => match answer {
                 Ok(response) if self.streaming => self.continue_stream(&response, clock),
                 Ok(response) => self.respond(&response, clock),
                 Err(failure) => self.fail(failure),
             },
-            _ => Vec::new(),
+            _ => Step::default(),
         }
     }
 
-    fn fail(&self, failure: Failure) -> Vec<Effect> {
+    fn fail(&self, failure: Failure) -> Step {
+        let part = ResponsePart::default();
         match failure {
-            Failure::NoAnswer(_) if self.streaming => vec![Effect::Exit(1)],
+            Failure::NoAnswer(_) if self.streaming => (part.end(1), None),
             Failure::NoAnswer(_) => {
                 let message = format!("swarmlab: the Docker daemon on {} is not running", self.host);
                 error_response(&ApiError::new(502, message))
             }
             // The container whose log was being followed has been removed.
-            Failure::Api(error) if self.streaming && error.status == 404 => vec![Effect::Exit(0)],
-            Failure::Api(error) if self.streaming => vec![Effect::Stdout(frame(3, &error.message)), Effect::Exit(0)],
+            Failure::Api(error) if self.streaming && error.status == 404 => (part.end(0), None),
+            Failure::Api(error) if self.streaming => (part.with(3, error.message).end(0), None),
             Failure::Api(error) => error_response(&error),
         }
     }
 
-    fn respond(&mut self, response: &Response, clock: i64) -> Vec<Effect> {
-        let log_format = |tty| if tty { "raw" } else { "multiplexed" };
+    fn respond(&mut self, response: &Response, clock: i64) -> Step {
+        let log_format = |tty| if tty { BodyFormat::Raw } else { BodyFormat::Multiplexed };
         let (format, follow) = match (&mut self.request, response) {
             (Request::Events(wanted), Response::Events(part)) => {
                 wanted.after = wanted.since.is_none().then_some(part.last);
-                ("json", wanted.until.is_none())
+                (BodyFormat::Json, wanted.until.is_none())
             }
             (Request::ServiceLogs { id, options, .. } | Request::ContainerLogs { id, options }, _) => {
                 (*id, self.tty) = match response {
@@ -135,36 +132,37 @@ impl Exchange {
                 (log_format(self.tty), options.follow)
             }
             (Request::ContainerExec(exec), Response::Executed(result)) => {
-                let (stdout, stderr) = (frame(1, &result.stdout), frame(2, &result.stderr));
-                let text = format!("200 {}\n{stdout}{stderr}", log_format(exec.tty));
-                return vec![Effect::Stdout(text), Effect::Exit(result.status)];
+                let part = ResponsePart::begin(200, log_format(exec.tty));
+                return (part.with(1, result.stdout.clone()).with(2, result.stderr.clone()).end(result.status), None);
             }
-            _ if self.query.path == "/_ping" => return vec![Effect::Stdout("200 text\nOK".into()), Effect::Exit(0)],
+            _ if self.query.path == "/_ping" => {
+                return (ResponsePart::begin(200, BodyFormat::Text).with(0, "OK".into()).end(0), None);
+            }
             _ => {
                 let (status, values) = encode::response(&self.request, response, clock);
-                return vec![Effect::Stdout(format!("{status} json\n{}", self.json_lines(values))), Effect::Exit(0)];
+                return (ResponsePart::begin(status, BodyFormat::Json).with(0, self.json_lines(values)).end(0), None);
             }
         };
         self.streaming = true;
-        let head = format!("200 {format}{}\n", if follow { " follow" } else { "" });
-        vec![Effect::Stdout(head), self.send(self.request.clone())]
+        let head = Some(ResponseHead { status: 200, format, follow });
+        (ResponsePart { head, ..ResponsePart::default() }, Some(self.send(self.request.clone())))
     }
 
-    fn continue_stream(&mut self, response: &Response, clock: i64) -> Vec<Effect> {
+    fn continue_stream(&mut self, response: &Response, clock: i64) -> Step {
         let expired = self.query.until.is_some_and(|until| until <= clock);
         let attach = |id: &String, seen| Request::ContainerAttach { id: id.clone(), seen, start: false };
-        let (text, next) = match (&self.request, response) {
+        let (frames, next) = match (&self.request, response) {
             (Request::Events(wanted), Response::Events(part)) => (
-                self.json_lines(part.events.iter().map(super::command::events::value).collect()),
+                vec![(0, self.json_lines(part.events.iter().map(super::command::events::value).collect()))],
                 (!part.over).then(|| Request::Events(EventsRequest { after: Some(part.last), ..wanted.clone() })),
             ),
             (_, Response::LogPart(part)) => {
                 self.subscription = Some(part.stream);
-                let mut text = self.log_frames(&part.lines);
+                let mut frames = self.log_frames(&part.lines);
                 if let Some(Err(error)) = &part.ended {
-                    text += &frame(3, &format!("Error grabbing logs: {error}\n"));
+                    frames.push((3, format!("Error grabbing logs: {error}\n")));
                 }
-                (text, part.ended.is_none().then_some(Request::ServiceLogsNext(part.stream)))
+                (frames, part.ended.is_none().then_some(Request::ServiceLogsNext(part.stream)))
             }
             (Request::ContainerLogs { id, options }, Response::Logs(lines)) => {
                 let seen = u64::try_from(lines.last().map_or(clock, |line| line.at + 1)).unwrap_or(0);
@@ -173,9 +171,9 @@ impl Exchange {
             (Request::ContainerLogs { id, .. }, Response::Attached(part)) => {
                 (self.log_frames(&part.lines), (part.ended.is_none() && !expired).then(|| attach(id, part.seen)))
             }
-            _ => (String::new(), None),
+            _ => (Vec::new(), None),
         };
-        vec![Effect::Stdout(text), next.map_or(Effect::Exit(0), |next| self.send(next))]
+        (ResponsePart { head: None, frames, exit: next.is_none().then_some(0) }, next.map(|next| self.send(next)))
     }
 
     fn json_lines(&self, values: Vec<Value>) -> String {
@@ -188,8 +186,8 @@ impl Exchange {
         text
     }
 
-    fn log_frames(&self, lines: &[LogLine]) -> String {
-        let mut frames = String::new();
+    fn log_frames(&self, lines: &[LogLine]) -> Vec<(u8, String)> {
+        let mut frames = Vec::new();
         for line in lines.iter().filter(|line| self.query.until.is_none_or(|until| line.at <= until)) {
             let stderr = line.stderr && !self.tty;
             if !self.query.flag(if stderr { "stderr" } else { "stdout" }) {
@@ -203,7 +201,7 @@ impl Exchange {
                 parts.push(if self.subscription.is_some() { line.attributes_in_swarm() } else { line.attributes() });
             }
             parts.push(line.text.clone() + if self.tty { "\r\n" } else { "\n" });
-            frames += &frame(1 + u8::from(stderr), &parts.join(" "));
+            frames.push((1 + u8::from(stderr), parts.join(" ")));
         }
         frames
     }

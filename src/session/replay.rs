@@ -3,7 +3,7 @@
 //! A recording of the current model must replay exactly. One of another model is converted first: see [`pacer`].
 
 pub(crate) mod pacer;
-mod versions;
+pub(super) mod versions;
 
 use super::recording::MODEL;
 use super::{Entry, Input, Moment, Recording, Session, TerminalId};

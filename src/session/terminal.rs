@@ -85,6 +85,7 @@ pub struct Terminal {
     /// When the shell's step limits were last reset.
     pub(super) refuelled: Time,
     pub(super) random_draws: u64,
+    pub(super) call: Option<super::calls::OpenCall>,
     /// A running or queued line came from a recording or a lesson.
     untrusted: bool,
     /// The next line comes from a recording or a lesson.
@@ -175,6 +176,7 @@ impl Terminal {
             told: VecDeque::new(),
             refuelled: Time::ZERO,
             random_draws: 0,
+            call: None,
             untrusted: false,
             next_untrusted: false,
         }

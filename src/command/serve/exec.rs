@@ -47,7 +47,7 @@ impl Peer {
             return Err(Refusal(501, "swarmlab: exec with stdin is not modelled; run it without -i".into()));
         }
         let reply = self.call("GET", &format!("/containers/{container}/json"), "").await;
-        let inspected: Value = reply.pending.text.parse().unwrap_or_default();
+        let inspected: Value = reply.pending.frames.first().and_then(|(_, text)| text.parse().ok()).unwrap_or_default();
         let Some(container) = inspected["Id"].as_str() else { return Ok(reply.into_response()) };
         if inspected["State"]["Running"] != true {
             return Err(Refusal(409, format!("container {container} is not running")));
@@ -74,9 +74,10 @@ impl Peer {
         if reply.status != 200 {
             return Ok(reply.into_response());
         }
-        let attached =
-            |record: &&str| config[if record.starts_with("[1") { "AttachStdout" } else { "AttachStderr" }] == true;
-        reply.pending.text = reply.pending.text.split_inclusive('\n').filter(attached).collect();
+        reply
+            .pending
+            .frames
+            .retain(|(stream, _)| config[if *stream == 1 { "AttachStdout" } else { "AttachStderr" }] == true);
         let Some(upgrade) = upgrade else { return Ok(reply.into_response()) };
         tokio::spawn(send_output(upgrade, reply.take_bytes()));
         let mut response = complete(101, reply.content_type, Bytes::new());

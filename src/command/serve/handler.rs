@@ -9,9 +9,9 @@ use hyper::body::Incoming;
 use hyper::{HeaderMap, Request};
 use serde_json::Value;
 use std::sync::{Arc, mpsc};
+use swarmlab::docker::ApiCall;
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
-use swarmlab::report::shell_word;
 
 /// A request must fit in one input of the lab shell.
 const MAX_BODY_BYTES: usize = 1_000_000;
@@ -71,9 +71,7 @@ impl Peer {
 
     /// Makes an Engine API call on this connection's host.
     pub async fn call(&self, method: &str, target: &str, body: &str) -> Reply {
-        let words = [method, target, body.trim()].into_iter().filter(|word| !word.is_empty());
-        let line = format!("docker lab-api {}", words.map(shell_word).collect::<Vec<_>>().join(" "));
-        self.submit(Work::Api(line)).await
+        self.submit(Work::Api(ApiCall::new(method, target, body))).await
     }
 
     async fn submit(&self, work: Work) -> Reply {

@@ -5,6 +5,7 @@ use hyper::body::{Body, Bytes, Frame};
 use serde_json::{Value, json};
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
+use swarmlab::docker::{BodyFormat, ResponsePart};
 use tokio::sync::mpsc::Receiver;
 
 pub type Response = hyper::Response<Either<Full<Bytes>, Reply>>;
@@ -42,60 +43,37 @@ impl Refusal {
     }
 }
 
-/// Output of a job, in the format of `docker lab-api`. The last part carries the exit status.
-pub struct Part {
-    pub text: String,
-    pub exit: Option<i32>,
-}
-
-impl Part {
-    pub fn json(status: u16, value: &Value) -> Self {
-        Self { text: format!("{status} json\n{value}\n"), exit: Some(0) }
-    }
-
-    pub fn error(status: u16, message: &str) -> Self {
-        Self::json(status, &json!({ "message": message }))
-    }
-}
-
 /// A response whose status is known. Dropping it cancels the job.
 pub struct Reply {
     pub status: u16,
     pub content_type: &'static str,
     /// Output that has been received but not yet sent.
-    pub pending: Part,
-    rest: Receiver<Part>,
+    pub pending: ResponsePart,
+    rest: Receiver<ResponsePart>,
 }
 
 impl Reply {
-    pub async fn receive(mut rest: Receiver<Part>) -> Self {
-        let first = rest.recv().await.unwrap_or_else(|| Part::error(503, "swarmlab: the server is shutting down"));
-        let (head, body) = first.text.split_once('\n').unwrap_or_default();
-        let mut words = head.split(' ');
-        let status = words.next().and_then(|word| word.parse().ok()).unwrap_or(500);
-        let content_type = match words.next() {
-            Some("json") => JSON,
-            Some("multiplexed") => MULTIPLEXED,
-            Some("raw") => RAW,
+    pub async fn receive(mut rest: Receiver<ResponsePart>) -> Self {
+        let pending =
+            rest.recv().await.unwrap_or_else(|| ResponsePart::error(503, "swarmlab: the server is shutting down"));
+        let content_type = match pending.head.map(|head| head.format) {
+            Some(BodyFormat::Json) => JSON,
+            Some(BodyFormat::Multiplexed) => MULTIPLEXED,
+            Some(BodyFormat::Raw) => RAW,
             _ => "text/plain; charset=utf-8",
         };
-        Self { status, content_type, pending: Part { text: body.to_owned(), exit: first.exit }, rest }
+        Self { status: pending.head.map_or(500, |head| head.status), content_type, pending, rest }
     }
 
     /// Takes the pending output in its wire format.
     pub fn take_bytes(&mut self) -> Bytes {
-        let text = std::mem::take(&mut self.pending.text);
-        if ![MULTIPLEXED, RAW].contains(&self.content_type) {
-            return text.into();
-        }
         let mut bytes = Vec::new();
-        for record in text.lines().filter_map(|line| line.parse::<Value>().ok()) {
-            let payload = record[1].as_str().unwrap_or_default();
-            if self.content_type == MULTIPLEXED && !payload.is_empty() {
-                bytes.extend([record[0].as_u64().unwrap_or(1) as u8, 0, 0, 0]);
-                bytes.extend((payload.len() as u32).to_be_bytes());
+        for (stream, text) in self.pending.frames.drain(..) {
+            if self.content_type == MULTIPLEXED && !text.is_empty() {
+                bytes.extend([stream, 0, 0, 0]);
+                bytes.extend((text.len() as u32).to_be_bytes());
             }
-            bytes.extend(payload.as_bytes());
+            bytes.extend(text.as_bytes());
         }
         bytes.into()
     }
@@ -118,7 +96,7 @@ impl Body for Reply {
     type Error = &'static str;
 
     fn poll_frame(mut self: Pin<&mut Self>, context: &mut Context) -> Poll<Option<Result<Frame<Bytes>, Self::Error>>> {
-        while self.pending.text.is_empty() {
+        while self.pending.frames.iter().all(|(_, text)| text.is_empty()) {
             let next = match self.pending.exit {
                 Some(0) => return Poll::Ready(None),
                 Some(_) => None,

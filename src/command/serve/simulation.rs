@@ -1,10 +1,10 @@
 //! Runs jobs on the session's terminals and ties its clock to the real one.
 
-use super::reply::Part;
 use crate::command::autosave::Autosave;
 use serde_json::json;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration as RealDuration, Instant, UNIX_EPOCH};
+use swarmlab::docker::{ApiCall, BodyFormat, ResponsePart};
 use swarmlab::engine::{Duration, Time};
 use swarmlab::net::HostId;
 use swarmlab::session::{MAX_RECORDING_BYTES, Session, Stop, TerminalId};
@@ -28,10 +28,13 @@ const TIMED_OUT: i32 = 124;
 const INPUT_OVERHEAD_BYTES: usize = 128;
 
 pub enum Work {
-    /// A `docker lab-api` line.
-    Api(String),
+    Api(ApiCall),
     /// Lab commands from `ctl`.
-    Control { commands: String, paced: bool, timeout: Duration },
+    Control {
+        commands: String,
+        paced: bool,
+        timeout: Duration,
+    },
     /// A registry lookup. It only reads the world, so it is not recorded.
     Distribution(String),
 }
@@ -39,18 +42,18 @@ pub enum Work {
 pub struct Job {
     pub host: HostId,
     pub work: Work,
-    pub output: Sender<Part>,
+    pub output: Sender<ResponsePart>,
 }
 
 struct Running {
     terminal: TerminalId,
-    output: Sender<Part>,
-    line: String,
-    is_control: bool,
+    output: Sender<ResponsePart>,
+    /// The commands of a `ctl` job. An API call has none.
+    commands: Option<String>,
     tried_to_save: bool,
     /// The clock skips ahead for this job.
     drives_clock: bool,
-    /// The status line has been sent.
+    /// The head of the response has been sent.
     responded: bool,
     deadline: Time,
 }
@@ -118,8 +121,9 @@ impl Simulation {
         let saves = self.session.take_saves();
         // The session does not record which terminal requested a save, so match the file name against each job's
         // commands.
-        for job in self.running.iter_mut().filter(|job| job.is_control) {
-            job.tried_to_save |= saves.iter().any(|file| job.line.contains("save") && job.line.contains(file));
+        for job in &mut self.running {
+            let commands = job.commands.as_deref().unwrap_or_default();
+            job.tried_to_save |= saves.iter().any(|file| commands.contains("save") && commands.contains(file));
         }
         self.session.refuse_wants("`swarmlab ctl` cannot read real files or the keyboard");
     }
@@ -146,30 +150,37 @@ impl Simulation {
     }
 
     fn start(&mut self, Job { host, work, output }: Job) {
-        let is_control = matches!(work, Work::Control { .. });
-        let (terminal, line, drives_clock, timeout) = match work {
+        let refuse = |message: String| drop(output.try_send(ResponsePart::error(400, message.trim_end())));
+        let now = self.session.world().now();
+        let (terminal, commands, drives_clock, timeout) = match work {
             Work::Distribution(image) => return drop(output.try_send(self.distribution(host, &image))),
-            Work::Api(line) => (self.api_terminal(host), line, self.speed == 0, API_TIMEOUT),
-            Work::Control { commands, paced, timeout } => (self.session.open(host, None), commands, !paced, timeout),
+            Work::Api(call) => {
+                let terminal = self.api_terminal(host);
+                self.reserve_recording_space(&call.to_string());
+                if let Err(error) = self.session.call(terminal, &call) {
+                    self.pool.push(terminal);
+                    return refuse(format!("swarmlab: {error}"));
+                }
+                (terminal, None, self.speed == 0, API_TIMEOUT)
+            }
+            Work::Control { commands, paced, timeout } => {
+                let terminal = self.session.open(host, None);
+                self.reserve_recording_space(&commands);
+                if let Err(error) = self.session.type_lines(terminal, &commands) {
+                    return refuse(error.render(&commands));
+                }
+                let _ = output.try_send(ResponsePart::begin(200, BodyFormat::Json));
+                (terminal, Some(commands), !paced, timeout)
+            }
         };
-        self.reserve_recording_space(&line);
-        let deadline = self.session.world().now() + timeout;
-        if let Err(error) = self.session.type_lines(terminal, &line) {
-            let message = if is_control { error.render(&line) } else { format!("swarmlab: {error}") };
-            self.pool.extend((!is_control).then_some(terminal));
-            return drop(output.try_send(Part::error(400, message.trim_end())));
-        }
-        if is_control {
-            let _ = output.try_send(Part { text: "200 json\n".into(), exit: None });
-        }
+        let (responded, deadline) = (commands.is_some(), now + timeout);
         self.running.push(Running {
             terminal,
             output,
-            line,
+            commands,
             tried_to_save: false,
-            is_control,
             drives_clock,
-            responded: is_control,
+            responded,
             deadline,
         });
     }
@@ -188,43 +199,32 @@ impl Simulation {
 
     /// Sends a job's new output to its client. Returns whether the job is still running.
     fn deliver(&mut self, job: &mut Running) -> bool {
-        let terminal = self.session.terminal(job.terminal);
-        let timed_out = !terminal.is_idle() && self.session.world().now() >= job.deadline;
-        let exit = if timed_out { Some(TIMED_OUT) } else { terminal.is_idle().then_some(terminal.status) };
-        let (mut part, mut errors) = (Part { text: String::new(), exit }, String::new());
-        for chunk in self.session.take_output(job.terminal) {
-            match (job.is_control, chunk.stderr) {
-                (true, false) => part.text += &format!("{}\n", json!({ "stdout": chunk.text })),
-                (true, true) => part.text += &format!("{}\n", json!({ "stderr": chunk.text })),
-                (false, false) => part.text += &chunk.text,
-                (false, true) => errors += &chunk.text,
-            }
-        }
-        if job.is_control && exit.is_some() {
-            if job.tried_to_save {
-                let message = "`save` cannot write real files here; start the server with --record FILE";
-                part.text += &format!("{}\n", json!({ "message": message }));
-            }
-            part.text += &format!("{}\n", json!({ "exit": exit, "timed_out": timed_out }));
-            part.exit = Some(0);
-        } else if !job.responded && timed_out {
-            part = Part::error(504, &format!("swarmlab: no response within {API_TIMEOUT} of simulated time"));
-        } else if !job.responded && exit.is_some() && part.text.is_empty() {
-            // The call could not run at all, for example because its host is powered off.
-            part = Part::error(502, errors.trim_end());
-        } else if let (false, Some(head)) = (job.responded, part.text.lines().next()) {
+        let timed_out = !self.session.is_idle(job.terminal) && self.session.world().now() >= job.deadline;
+        let mut part = match job.commands {
+            Some(_) => self.control_output(job, timed_out),
+            None => self.session.take_response(job.terminal),
+        };
+        if let Some(head) = part.head {
             job.responded = true;
-            if head.ends_with(" follow") {
+            if head.follow {
                 (job.drives_clock, job.deadline) = (false, Time::MAX);
             }
         }
-        if !job.is_control && exit.is_some() && !timed_out {
-            self.session.record_update_outcome(job.terminal, &job.line, &part.text);
+        if timed_out && !job.responded {
+            part = ResponsePart::error(504, &format!("swarmlab: no response within {API_TIMEOUT} of simulated time"));
+        } else if timed_out {
+            part.exit.get_or_insert(TIMED_OUT);
         }
-        let has_news = !part.text.is_empty() || exit.is_some();
+        let ended = part.exit.is_some();
+        let has_news = ended || part.head.is_some() || part.frames.iter().any(|(_, text)| !text.is_empty());
         let connected = if has_news { job.output.try_send(part).is_ok() } else { !job.output.is_closed() };
-        if connected && exit.is_none() {
+        if connected && !ended {
             return true;
+        }
+        if job.commands.is_none() {
+            self.session.cancel_call(job.terminal);
+            self.pool.push(job.terminal);
+            return false;
         }
         // An attached `docker run` ends only at the third Ctrl-C.
         for _ in 0..3 {
@@ -233,15 +233,34 @@ impl Simulation {
             }
         }
         self.session.take_output(job.terminal);
-        self.pool.extend((!job.is_control).then_some(job.terminal));
         false
     }
 
+    /// The new output of a `ctl` job as JSON lines. The last line has its exit status.
+    fn control_output(&mut self, job: &Running, timed_out: bool) -> ResponsePart {
+        let chunks = self.session.take_output(job.terminal).into_iter();
+        let mut records: Vec<_> =
+            chunks.map(|chunk| json!({ (if chunk.stderr { "stderr" } else { "stdout" }): chunk.text })).collect();
+        let (mut part, terminal) = (ResponsePart::default(), self.session.terminal(job.terminal));
+        if timed_out || terminal.is_idle() {
+            if job.tried_to_save {
+                records.push(
+                    json!({ "message": "`save` cannot write real files here; start the server with --record FILE" }),
+                );
+            }
+            records
+                .push(json!({ "exit": if timed_out { TIMED_OUT } else { terminal.status }, "timed_out": timed_out }));
+            part.exit = Some(0);
+        }
+        part.frames = records.iter().map(|record| (0, format!("{record}\n"))).collect();
+        part
+    }
+
     /// `GET /distribution/{name}/json`, answered by the lookup that pins the images of the built-in client.
-    fn distribution(&self, host: HostId, image: &str) -> Part {
+    fn distribution(&self, host: HostId, image: &str) -> ResponsePart {
         let pinned = match Reference::parse(image) {
             Ok(reference) => reference.digest,
-            Err(error) => return Part::error(400, &error.to_string()),
+            Err(error) => return ResponsePart::error(400, &error.to_string()),
         };
         let mut spec = Box::<ServiceSpec>::default();
         spec.task_template.container_spec.image = image.split('@').next().unwrap_or(image).into();
@@ -255,9 +274,9 @@ impl Simulation {
             let digest = pinned.as_deref().unwrap_or(digest);
             let descriptor =
                 json!({ "mediaType": "application/vnd.oci.image.index.v1+json", "digest": digest, "size": 0 });
-            return Part::json(200, &json!({ "Descriptor": descriptor, "Platforms": platforms }));
+            return ResponsePart::json(200, &json!({ "Descriptor": descriptor, "Platforms": platforms }));
         }
-        Part::error(404, &format!("image {image} could not be accessed on a registry"))
+        ResponsePart::error(404, &format!("image {image} could not be accessed on a registry"))
     }
 
     /// Ends the recording before it grows too large to be opened again.

@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 /// Start-up time of the Docker client, from exec to its first request.
 const START: Duration = Duration::from_millis(12);
 
-/// Maximum number of words in a docker command. The client's work is quadratic in it.
+/// Maximum number of words in a docker command.
 const MAX_WORDS: usize = 2_000;
 
 impl Session {
@@ -140,6 +140,7 @@ impl Session {
 
     pub(in crate::session) fn carry_out(&mut self, id: TerminalId, client: ClientId, effects: Vec<Effect>) {
         let now = self.world.now().nanos();
+        self.collect_response(id);
         let mut queue: VecDeque<Effect> = effects.into();
         let mut said = String::new();
         while let Some(effect) = queue.pop_front() {

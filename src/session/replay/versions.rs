@@ -10,6 +10,7 @@
 //! | None | The version that the client would have sent: see [`Versions::infer`] |
 
 use super::pacer::MAX_WAIT;
+use crate::docker::ResponsePart;
 use crate::session::{Entry, Input, Session, TerminalId};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -111,25 +112,28 @@ impl Versions {
     }
 }
 
-impl Session {
-    /// Records whether the API call `line`, which has ended with `output`, passed its version check.
-    pub fn record_update_outcome(&mut self, terminal: TerminalId, line: &str, output: &str) {
-        let outcome = match output {
-            _ if Update::parse(line).is_none() => return,
-            _ if output.starts_with("200 ") => ACCEPTED,
-            _ if output.contains("update out of sequence") => OUT_OF_SEQUENCE,
-            _ => return,
-        };
-        self.type_lines(terminal, outcome).expect("a comment is a valid line");
+/// Whether a recorded line is an API call that names an object version.
+pub(in crate::session) fn is_update(line: &str) -> bool {
+    Update::parse(line).is_some()
+}
+
+/// The comment to record after an update, if its response shows the result of the version check.
+pub(in crate::session) fn outcome(response: &ResponsePart) -> Option<&'static str> {
+    if response.head?.status == 200 {
+        return Some(ACCEPTED);
     }
+    response.frames.iter().any(|(_, text)| text.contains("update out of sequence")).then_some(OUT_OF_SEQUENCE)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::docker::ApiCall;
     use crate::net::HostId;
     use crate::swarm::world::DataCentre;
     use std::sync::Arc;
+
+    const TERMINAL: TerminalId = TerminalId(0);
 
     /// Makes API calls as `swarmlab serve` does.
     struct Client {
@@ -144,19 +148,23 @@ mod tests {
             Self { session, records_outcomes }
         }
 
-        fn run(&mut self, line: &str) -> String {
-            let terminal = TerminalId(0);
-            self.session.type_lines(terminal, line).unwrap();
-            self.session.run_terminal(terminal, self.session.world().now() + MAX_WAIT);
-            let output: String = self.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
-            if self.records_outcomes {
-                self.session.record_update_outcome(terminal, line, &output);
-            }
-            output
+        fn wait(&mut self) {
+            self.session.run_terminal(TERMINAL, self.session.world().now() + MAX_WAIT);
+        }
+
+        fn run(&mut self, line: &str) {
+            self.session.type_lines(TERMINAL, line).unwrap();
+            self.wait();
+        }
+
+        fn call(&mut self, method: &str, target: &str, body: &str) -> ResponsePart {
+            self.session.call(TERMINAL, &ApiCall::new(method, target, body)).unwrap();
+            self.wait();
+            self.session.take_response(TERMINAL)
         }
 
         fn node(&mut self) -> Value {
-            self.run("docker lab-api GET /nodes/w1").strip_prefix("200 json\n").unwrap().parse().unwrap()
+            self.call("GET", "/nodes/w1", "").frames[0].1.parse().unwrap()
         }
 
         fn version(&mut self) -> u64 {
@@ -165,9 +173,10 @@ mod tests {
 
         /// Replaces the labels of w1. Returns whether the update was accepted.
         fn label(&mut self, version: u64, label: &str) -> bool {
-            let id = inspect(&self.session, TerminalId(0), "/nodes/w1").unwrap().0;
+            let id = inspect(&self.session, TERMINAL, "/nodes/w1").unwrap().0;
             let spec = format!(r#"{{"Labels":{{"by":"{label}"}},"Role":"worker","Availability":"active"}}"#);
-            self.run(&format!("docker lab-api POST '/nodes/{id}/update?version={version}' '{spec}'")).starts_with("200")
+            let response = self.call("POST", &format!("/nodes/{id}/update?version={version}"), &spec);
+            response.head.unwrap().status == 200
         }
 
         /// Checks the label after replays in which the recorded versions are too low, right and too high.
@@ -176,7 +185,10 @@ mod tests {
                 let mut recording = self.session.recording();
                 recording.model = "another".into();
                 recording.end.event += 1;
-                for entry in Arc::make_mut(&mut recording.inputs) {
+                let inputs = Arc::make_mut(&mut recording.inputs);
+                let is_comment = |it: &Entry| matches!(&it.input, Input::Typed { text, .. } if text.starts_with('#'));
+                inputs.retain(|entry| self.records_outcomes || !is_comment(entry));
+                for entry in inputs {
                     if let Input::Typed { text, .. } = &mut entry.input
                         && let Some(Update { version, around: (before, after), .. }) = Update::parse(text)
                     {
