@@ -282,6 +282,11 @@ impl World {
             disk.or_else(|| anywhere.find(|disk| disk.member == member))
         };
         let holds = |member: MemberId| {
+            // `swarm leave --force` erases the log without telling Raft (`Cluster.Leave` in moby), so an earlier
+            // acknowledgement still counts. `check_sent` has verified that the entry was on the disk then.
+            if disk_of(member).is_none() || self.env.checks.raft.erased.contains(&member) {
+                return manager.raft.progress_of(member).is_some_and(|progress| progress.matched >= commit);
+            }
             disk_of(member).is_some_and(|disk| {
                 let stored = &disk.stored;
                 let snapshot = stored.snapshot.as_ref().is_some_and(|snapshot| snapshot.index >= commit);
