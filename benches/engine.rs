@@ -22,9 +22,9 @@ struct Event {
 
 /// A fast random number generator, so that the benchmarks measure the kernel rather than the generator.
 #[derive(Clone)]
-struct Cheap(u64);
+struct SplitMix64(u64);
 
-impl Cheap {
+impl SplitMix64 {
     fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let n = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -33,12 +33,12 @@ impl Cheap {
     }
 
     /// A delay distributed uniformly up to about two seconds.
-    fn even(&mut self) -> Duration {
+    fn uniform_delay(&mut self) -> Duration {
         Duration::from_nanos((self.next() >> 33) as i64)
     }
 
     /// A delay typical of a swarm: 80 % network hops of 0.3 to 1.3 ms, 15 % one second, 5 % five seconds.
-    fn swarm(&mut self) -> Duration {
+    fn swarm_delay(&mut self) -> Duration {
         let n = self.next();
         match n % 100 {
             0..80 => Duration::from_nanos(300_000 + ((n >> 44) as i64)),
@@ -48,67 +48,71 @@ impl Cheap {
     }
 }
 
-fn full(kind: QueueKind, pending: usize, gap: fn(&mut Cheap) -> Duration) -> (Kernel<Event>, Cheap) {
-    let (mut kernel, mut chance) = (Kernel::new(Time::ZERO, kind, Limits::default()), Cheap(1));
+fn filled_kernel(
+    kind: QueueKind,
+    pending: usize,
+    delay: fn(&mut SplitMix64) -> Duration,
+) -> (Kernel<Event>, SplitMix64) {
+    let (mut kernel, mut rng) = (Kernel::new(Time::ZERO, kind, Limits::default()), SplitMix64(1));
     for i in 0..pending {
-        kernel.schedule_in(gap(&mut chance), Event { kind: 1, owner: i as u32, value: i as u64 });
+        kernel.schedule_in(delay(&mut rng), Event { kind: 1, owner: i as u32, value: i as u64 });
     }
     // Warm up until the queue reaches its steady state.
-    hold(&mut kernel, &mut chance, gap, 2 * pending);
-    (kernel, chance)
+    hold(&mut kernel, &mut rng, delay, 2 * pending);
+    (kernel, rng)
 }
 
-fn hold(kernel: &mut Kernel<Event>, chance: &mut Cheap, gap: fn(&mut Cheap) -> Duration, events: usize) {
+fn hold(kernel: &mut Kernel<Event>, rng: &mut SplitMix64, delay: fn(&mut SplitMix64) -> Duration, events: usize) {
     for _ in 0..events {
-        let happening = kernel.pop().expect("the number of pending events is constant");
-        kernel.schedule_in(gap(chance), happening.event);
+        let scheduled = kernel.pop().expect("the number of pending events is constant");
+        kernel.schedule_in(delay(rng), scheduled.event);
     }
 }
 
 const BATCH: usize = 100_000;
 
-fn bench_hold(bencher: Bencher, kind: QueueKind, pending: usize, gap: fn(&mut Cheap) -> Duration) {
-    let (mut kernel, mut chance) = full(kind, pending, gap);
-    bencher.counter(ItemsCount::new(BATCH)).bench_local(|| hold(&mut kernel, &mut chance, gap, BATCH));
+fn bench_hold(bencher: Bencher, kind: QueueKind, pending: usize, delay: fn(&mut SplitMix64) -> Duration) {
+    let (mut kernel, mut rng) = filled_kernel(kind, pending, delay);
+    bencher.counter(ItemsCount::new(BATCH)).bench_local(|| hold(&mut kernel, &mut rng, delay, BATCH));
 }
 
 const PENDING: [usize; 4] = [1_000, 2_500, 100_000, 1_000_000];
 
 #[divan::bench(args = PENDING)]
 fn hold_even_heap(bencher: Bencher, pending: usize) {
-    bench_hold(bencher, QueueKind::Heap, pending, Cheap::even);
+    bench_hold(bencher, QueueKind::Heap, pending, SplitMix64::uniform_delay);
 }
 
 #[divan::bench(args = PENDING)]
 fn hold_even_wheel(bencher: Bencher, pending: usize) {
-    bench_hold(bencher, QueueKind::Wheel, pending, Cheap::even);
+    bench_hold(bencher, QueueKind::Wheel, pending, SplitMix64::uniform_delay);
 }
 
 #[divan::bench(args = PENDING)]
 fn hold_swarm_heap(bencher: Bencher, pending: usize) {
-    bench_hold(bencher, QueueKind::Heap, pending, Cheap::swarm);
+    bench_hold(bencher, QueueKind::Heap, pending, SplitMix64::swarm_delay);
 }
 
 #[divan::bench(args = PENDING)]
 fn hold_swarm_wheel(bencher: Bencher, pending: usize) {
-    bench_hold(bencher, QueueKind::Wheel, pending, Cheap::swarm);
+    bench_hold(bencher, QueueKind::Wheel, pending, SplitMix64::swarm_delay);
 }
 
 /// Checks the stop conditions before each event, as a session does.
 #[divan::bench(args = [QueueKind::Heap, QueueKind::Wheel])]
 fn hold_swarm_2500_looking_ahead(bencher: Bencher, kind: QueueKind) {
-    let (mut kernel, mut chance) = full(kind, 2_500, Cheap::swarm);
+    let (mut kernel, mut rng) = filled_kernel(kind, 2_500, SplitMix64::swarm_delay);
     bencher.counter(ItemsCount::new(BATCH)).bench_local(|| {
         for _ in 0..BATCH {
             assert!(kernel.next_time().is_some_and(|at| at < Time::MAX) && kernel.limit_reached().is_none());
-            hold(&mut kernel, &mut chance, Cheap::swarm, 1);
+            hold(&mut kernel, &mut rng, SplitMix64::swarm_delay, 1);
         }
     });
 }
 
 #[divan::bench(args = [QueueKind::Heap, QueueKind::Wheel])]
 fn clone_kernel_with_2500_pending(bencher: Bencher, kind: QueueKind) {
-    let (kernel, _) = full(kind, 2_500, Cheap::swarm);
+    let (kernel, _) = filled_kernel(kind, 2_500, SplitMix64::swarm_delay);
     bencher.bench_local(|| kernel.clone());
 }
 
@@ -164,17 +168,17 @@ fn fingerprint_fold(bencher: Bencher) {
 }
 
 /// A network of 105 hosts with traffic between all pairs.
-fn wires() -> Net {
+fn warmed_up_network() -> Net {
     let spec =
         LinkSpec { latency: Duration::from_millis(1), jitter: Duration::from_micros(200), ..LinkSpec::default() };
     let mut net = Net::new(Seed(1), 105, spec);
-    send(&mut net, &mut Cheap(2), 200_000);
+    send(&mut net, &mut SplitMix64(2), 200_000);
     net
 }
 
-fn send(net: &mut Net, chance: &mut Cheap, packets: usize) {
+fn send(net: &mut Net, rng: &mut SplitMix64, packets: usize) {
     for _ in 0..packets {
-        let n = chance.next();
+        let n = rng.next();
         let (a, b) = (HostId((n % 105) as u16), HostId((n >> 32) as u16 % 105));
         divan::black_box(net.stream(Time::ZERO, a, b, 2377));
     }
@@ -182,30 +186,30 @@ fn send(net: &mut Net, chance: &mut Cheap, packets: usize) {
 
 #[divan::bench]
 fn net_send(bencher: Bencher) {
-    let (mut net, mut chance) = (wires(), Cheap(3));
-    bencher.counter(ItemsCount::new(BATCH)).bench_local(|| send(&mut net, &mut chance, BATCH));
+    let (mut net, mut rng) = (warmed_up_network(), SplitMix64(3));
+    bencher.counter(ItemsCount::new(BATCH)).bench_local(|| send(&mut net, &mut rng, BATCH));
 }
 
 #[divan::bench]
 fn net_send_during_a_partition(bencher: Bencher) {
-    let (mut net, mut chance) = (wires(), Cheap(3));
+    let (mut net, mut rng) = (warmed_up_network(), SplitMix64(3));
     net.partition(&[(0..10).map(HostId).collect(), (10..20).map(HostId).collect()]);
-    bencher.counter(ItemsCount::new(BATCH)).bench_local(|| send(&mut net, &mut chance, BATCH));
+    bencher.counter(ItemsCount::new(BATCH)).bench_local(|| send(&mut net, &mut rng, BATCH));
 }
 
 #[divan::bench]
 fn clone_net(bencher: Bencher) {
-    let net = wires();
+    let net = warmed_up_network();
     bencher.bench_local(|| net.clone());
 }
 
 /// A minimal model with 2,500 pending events, for measuring the cost of stepping back from a checkpoint.
 #[derive(Clone)]
-struct Toy(Kernel<Event>, Cheap);
+struct ToyModel(Kernel<Event>, SplitMix64);
 
-impl Replay for Toy {
+impl Replay for ToyModel {
     fn step(&mut self) -> bool {
-        hold(&mut self.0, &mut self.1, Cheap::swarm, 1);
+        hold(&mut self.0, &mut self.1, SplitMix64::swarm_delay, 1);
         true
     }
     fn number(&self) -> u64 {
@@ -221,8 +225,8 @@ impl Replay for Toy {
 
 #[divan::bench]
 fn step_back(bencher: Bencher) {
-    let (kernel, chance) = full(QueueKind::default(), 2_500, Cheap::swarm);
-    let (mut world, mut checkpoints) = (Toy(kernel, chance), Checkpoints::new(64 << 20, 4_096));
+    let (kernel, rng) = filled_kernel(QueueKind::default(), 2_500, SplitMix64::swarm_delay);
+    let (mut world, mut checkpoints) = (ToyModel(kernel, rng), Checkpoints::new(64 << 20, 4_096));
     for _ in 0..1_000_000 {
         checkpoints.offer(&world);
         world.step();

@@ -5,7 +5,7 @@ use divan::counter::ItemsCount;
 use swarmlab::engine::Duration;
 use swarmlab::swarm::network::gossip::cluster::Cluster;
 use swarmlab::swarm::network::gossip::plane::Fidelity;
-use swarmlab::swarm::network::gossip::{Key, NetworkId, News};
+use swarmlab::swarm::network::gossip::{GossipEvent, Key, NetworkId};
 
 fn main() {
     divan::main();
@@ -50,10 +50,11 @@ fn one_record_for_1000(bencher: Bencher<'_, '_>, fidelity: Fidelity) {
     let cluster = Cluster::standing(1, 1_000, NETWORK, fidelity);
     bencher.counter(ItemsCount::new(1u64)).with_inputs(|| cluster.clone()).bench_local_refs(|cluster| {
         cluster.put(0, NETWORK, Key(0, 1), 1);
-        let mut heard = 0;
-        while heard < 999 {
+        let mut received = 0;
+        while received < 999 {
             cluster.run(Duration::from_millis(100));
-            heard += cluster.take_news().iter().filter(|(_, _, news)| matches!(news, News::Appeared(..))).count();
+            received +=
+                cluster.take_news().iter().filter(|(_, _, event)| matches!(event, GossipEvent::Appeared(..))).count();
         }
     });
 }

@@ -23,42 +23,42 @@ impl Payload for Command {
 
 /// Always picks the shortest election timeout. The benchmarks start elections explicitly.
 #[derive(Clone)]
-struct Shortest;
+struct MinTimeout;
 
-impl Timeouts for Shortest {
+impl Timeouts for MinTimeout {
     fn draw(&mut self, low: u32, _: u32) -> u32 {
         low
     }
 }
 
 struct Member {
-    raft: Raft<Command, Shortest>,
+    raft: Raft<Command, MinTimeout>,
     disk: Stored<Command>,
     applied: u64,
 }
 
 struct Group {
     members: Vec<Member>,
-    wire: Vec<Message<Command>>,
+    in_flight: Vec<Message<Command>>,
     /// The member whose messages are dropped in both directions, or 0 for none.
-    cut_off: MemberId,
+    isolated: MemberId,
 }
 
 impl Group {
-    fn of(count: MemberId) -> Self {
+    fn new(count: MemberId) -> Self {
         let voters: Vec<(MemberId, u64)> = (1..=count).map(|id| (id, 0)).collect();
         let members = (1..=count).map(|id| {
             let disk = Stored::bootstrap(&voters);
-            Member { raft: Raft::new(Config::swarm(id), Shortest, disk.clone()), disk, applied: 0 }
+            Member { raft: Raft::new(Config::swarm(id), MinTimeout, disk.clone()), disk, applied: 0 }
         });
-        let mut group = Group { members: members.collect(), wire: Vec::new(), cut_off: 0 };
+        let mut group = Group { members: members.collect(), in_flight: Vec::new(), isolated: 0 };
         group.settle();
         group
     }
 
     /// Creates a group with member 1 as its leader.
-    fn led(count: MemberId) -> Self {
-        let mut group = Group::of(count);
+    fn with_leader(count: MemberId) -> Self {
+        let mut group = Group::new(count);
         group.elect(1);
         group
     }
@@ -77,23 +77,23 @@ impl Group {
     fn settle(&mut self) {
         loop {
             for member in &mut self.members {
-                member.work(&mut self.wire);
+                member.process_ready(&mut self.in_flight);
             }
-            if self.wire.is_empty() {
+            if self.in_flight.is_empty() {
                 return;
             }
-            for message in std::mem::take(&mut self.wire) {
-                if self.cut_off != message.to && self.cut_off != message.from {
+            for message in std::mem::take(&mut self.in_flight) {
+                if self.isolated != message.to && self.isolated != message.from {
                     self.member(message.to).raft.step(message);
                 }
             }
         }
     }
 
-    /// Commits `count` commands in batches of `at_a_time`.
-    fn write(&mut self, count: u64, at_a_time: u64, command: &Command) {
-        for _ in 0..count / at_a_time {
-            for _ in 0..at_a_time {
+    /// Commits `count` commands in batches of `batch_size`.
+    fn write(&mut self, count: u64, batch_size: u64, command: &Command) {
+        for _ in 0..count / batch_size {
+            for _ in 0..batch_size {
                 self.member(1).raft.propose(command.clone()).expect("member 1 leads");
             }
             self.settle();
@@ -103,11 +103,11 @@ impl Group {
 
 impl Member {
     /// Runs the `Ready` loop: persist, send, apply, advance.
-    fn work(&mut self, wire: &mut Vec<Message<Command>>) {
+    fn process_ready(&mut self, outbox: &mut Vec<Message<Command>>) {
         while self.raft.has_ready() {
             let ready = self.raft.ready();
             self.disk.write(&ready);
-            wire.extend(ready.messages);
+            outbox.extend(ready.messages);
             if let Some(snapshot) = &ready.snapshot {
                 self.applied = snapshot.data;
             }
@@ -136,10 +136,10 @@ const COMMANDS: u64 = 100_000;
 
 /// Replicates, commits and applies commands on five members.
 #[divan::bench(args = [1, 10, 100], sample_count = 5)]
-fn a_hundred_thousand_commands_through_five(bencher: Bencher, at_a_time: u64) {
+fn a_hundred_thousand_commands_through_five(bencher: Bencher, batch_size: u64) {
     let command = Command(Arc::new([7; 100]));
-    bencher.counter(ItemsCount::new(COMMANDS)).with_inputs(|| Group::led(5)).bench_local_values(|mut group| {
-        group.write(COMMANDS, at_a_time, &command);
+    bencher.counter(ItemsCount::new(COMMANDS)).with_inputs(|| Group::with_leader(5)).bench_local_values(|mut group| {
+        group.write(COMMANDS, batch_size, &command);
         assert!(group.members.iter().all(|member| member.applied == COMMANDS));
         group
     });
@@ -148,7 +148,7 @@ fn a_hundred_thousand_commands_through_five(bencher: Bencher, at_a_time: u64) {
 /// Measures from the start of a campaign until all members know of the new leader's first commit.
 #[divan::bench(args = [3, 5, 7])]
 fn an_election(bencher: Bencher, members: MemberId) {
-    bencher.with_inputs(|| Group::of(members)).bench_local_values(|mut group| {
+    bencher.with_inputs(|| Group::new(members)).bench_local_values(|mut group| {
         group.elect(1);
         group
     });
@@ -159,16 +159,16 @@ fn an_election(bencher: Bencher, members: MemberId) {
 #[divan::bench]
 fn a_catch_up_by_snapshot(bencher: Bencher) {
     let command = Command(Arc::new([7; 100]));
-    let behind = || {
-        let mut group = Group::led(3);
-        group.cut_off = 3;
+    let with_lagging_follower = || {
+        let mut group = Group::with_leader(3);
+        group.isolated = 3;
         group.write(10_000, 100, &command);
         group.member(1).compact();
         group.write(500, 100, &command);
-        group.cut_off = 0;
+        group.isolated = 0;
         group
     };
-    bencher.with_inputs(behind).bench_local_values(|mut group| {
+    bencher.with_inputs(with_lagging_follower).bench_local_values(|mut group| {
         let mut ticks = 0;
         while group.member(3).applied < 10_500 {
             // Reporting the follower as unreachable makes the leader probe it.

@@ -18,7 +18,7 @@ fn main() {
 
 /// The size of a cluster. Its tasks are pending and divided evenly among the services.
 #[derive(Clone, Copy)]
-struct Shape {
+struct ClusterSize {
     nodes: u32,
     services: u32,
     tasks: u32,
@@ -26,14 +26,14 @@ struct Shape {
     spread: bool,
 }
 
-impl Shape {
-    fn of(tasks: u32) -> Shape {
-        Shape { nodes: 1_000, services: 100, tasks, spread: false }
+impl ClusterSize {
+    fn with_tasks(tasks: u32) -> ClusterSize {
+        ClusterSize { nodes: 1_000, services: 100, tasks, spread: false }
     }
 }
 
-fn cluster(shape: Shape) -> State {
-    let Shape { nodes, services, tasks, spread } = shape;
+fn cluster(size: ClusterSize) -> State {
+    let ClusterSize { nodes, services, tasks, spread } = size;
     let mut state = State::default();
     for i in 0..nodes {
         let labels = [("zone", i % 3), ("rack", i % 30)].map(|(key, value)| (key.to_owned(), value.to_string()));
@@ -99,13 +99,13 @@ fn cluster(shape: Shape) -> State {
         })));
     }
     for i in 0..tasks {
-        state.apply(&Change::Task(Arc::new(pending(&state, services, i))));
+        state.apply(&Change::Task(Arc::new(pending_task(&state, services, i))));
     }
     state
 }
 
 /// Creates a pending task. Tasks are assigned to services round-robin by `key`.
-fn pending(state: &State, services: u32, key: u32) -> Task {
+fn pending_task(state: &State, services: u32, key: u32) -> Task {
     let service = state.services.get(ServiceKey(key % services)).unwrap();
     Task {
         key: TaskKey(key),
@@ -140,9 +140,9 @@ fn pending(state: &State, services: u32, key: u32) -> Task {
 }
 
 /// Measures one scheduler tick that places all tasks.
-fn place(bencher: Bencher, shape: Shape, ties: &Ties) {
-    let tasks = shape.tasks;
-    let state = cluster(shape);
+fn place(bencher: Bencher, size: ClusterSize, ties: &Ties) {
+    let tasks = size.tasks;
+    let state = cluster(size);
     let scheduler = Scheduler::start(ties.clone(), &state, Time::ZERO, &mut Outbox::default());
     bencher
         .counter(ItemsCount::new(tasks))
@@ -156,34 +156,34 @@ fn place(bencher: Bencher, shape: Shape, ties: &Ties) {
 
 #[divan::bench(args = [1_000, 10_000, 100_000], sample_count = 10)]
 fn plain(bencher: Bencher, tasks: u32) {
-    place(bencher, Shape::of(tasks), &Ties::Natural);
+    place(bencher, ClusterSize::with_tasks(tasks), &Ties::Natural);
 }
 
 #[divan::bench(args = [10_000, 100_000], sample_count = 10)]
 fn shuffled(bencher: Bencher, tasks: u32) {
-    place(bencher, Shape::of(tasks), &Ties::Shuffled(Seed(1).stream("scheduler", &())));
+    place(bencher, ClusterSize::with_tasks(tasks), &Ties::Shuffled(Seed(1).stream("scheduler", &())));
 }
 
 #[divan::bench(args = [10_000, 100_000], sample_count = 10)]
 fn two_preferences(bencher: Bencher, tasks: u32) {
-    place(bencher, Shape { spread: true, ..Shape::of(tasks) }, &Ties::Natural);
+    place(bencher, ClusterSize { spread: true, ..ClusterSize::with_tasks(tasks) }, &Ties::Natural);
 }
 
 #[divan::bench(args = [10_000, 100_000], sample_count = 10)]
 fn five_thousand_nodes(bencher: Bencher, tasks: u32) {
-    place(bencher, Shape { nodes: 5_000, ..Shape::of(tasks) }, &Ties::Natural);
+    place(bencher, ClusterSize { nodes: 5_000, ..ClusterSize::with_tasks(tasks) }, &Ties::Natural);
 }
 
 /// Each task belongs to its own service, so nodes are filtered and ranked once per task.
 #[divan::bench(args = [10_000, 100_000], sample_count = 10)]
 fn each_its_own_group(bencher: Bencher, tasks: u32) {
-    place(bencher, Shape { services: tasks, ..Shape::of(tasks) }, &Ties::Natural);
+    place(bencher, ClusterSize { services: tasks, ..ClusterSize::with_tasks(tasks) }, &Ties::Natural);
 }
 
 /// Schedules one more task, including the watch event and debounce, with 100,000 tasks already placed on 1,000 nodes.
 #[divan::bench(sample_count = 100)]
 fn one_more(bencher: Bencher) {
-    let mut state = cluster(Shape::of(100_000));
+    let mut state = cluster(ClusterSize::with_tasks(100_000));
     let mut scheduler = Scheduler::start(Ties::Natural, &state, Time::ZERO, &mut Outbox::default());
     let mut tx = Transaction::new(&state, Time::ZERO);
     scheduler.write(&mut tx);
@@ -191,7 +191,7 @@ fn one_more(bencher: Bencher) {
         let event = state.apply(&change);
         scheduler.watch(&event, &state, Time::ZERO, &mut Outbox::default());
     }
-    let task = Arc::new(pending(&state, 100, 100_000));
+    let task = Arc::new(pending_task(&state, 100, 100_000));
     let event = state.apply(&Change::Task(task));
     let now = Time::ZERO + Duration::from_millis(50);
     bencher.with_inputs(|| (scheduler.clone(), Transaction::new(&state, now))).bench_local_values(
@@ -210,7 +210,7 @@ fn one_more(bencher: Bencher) {
 /// The scheduler's share of the cost of a checkpoint.
 #[divan::bench]
 fn clone(bencher: Bencher) {
-    let state = cluster(Shape::of(10_000));
+    let state = cluster(ClusterSize::with_tasks(10_000));
     let mut scheduler = Scheduler::start(Ties::Natural, &state, Time::ZERO, &mut Outbox::default());
     scheduler.write(&mut Transaction::new(&state, Time::ZERO));
     bencher.bench_local(|| scheduler.clone());

@@ -4,8 +4,8 @@
 //! CPU usage while paused. `cargo bench --bench screens -- figures` runs only those.
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures real time")]
 
-#[path = "../tests/it/support/keys.rs"]
-mod keys;
+#[path = "../tests/it/support/random_input.rs"]
+mod random_input;
 
 use divan::Bencher;
 use portable_pty::{CommandBuilder, PtySize, native_pty_system};
@@ -24,36 +24,37 @@ use swarmlab::tui::keymap::Action;
 
 fn main() {
     divan::main();
-    let asked: Vec<String> = std::env::args().skip(1).collect();
-    let filters: Vec<&String> = asked.iter().filter(|word| !word.starts_with("--")).collect();
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let filters: Vec<&String> = args.iter().filter(|word| !word.starts_with("--")).collect();
     if filters.is_empty() || filters.iter().any(|word| *word == "figures") {
         slowest_frame();
-        the_program_itself();
+        measure_binary();
     }
 }
 
 /// Prints the slowest and mean frame time over 100,000 random key presses in a small swarm.
 fn slowest_frame() {
     const KEYS: usize = 100_000;
-    let mut centre = DataCentre::swarm(0, 3, 3);
-    centre.catalogue = built_in_images();
-    let mut lab = Lab::new(Timeline::new(Session::new(&centre)), Config::default(), Vec::new());
-    let (mut child, mut slowest, mut whole) = (keys::Child::new(7), RealDuration::ZERO, RealDuration::ZERO);
+    let mut config = DataCentre::swarm(0, 3, 3);
+    config.catalogue = built_in_images();
+    let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
+    let (mut fuzzer, mut slowest, mut total) =
+        (random_input::RandomInput::new(7), RealDuration::ZERO, RealDuration::ZERO);
     let area = Rect { x: 0, y: 0, width: 120, height: 40 };
     lab.resize(area.width, area.height);
     for _ in 0..KEYS {
-        child.plays(&mut lab);
-        let begun = Instant::now();
+        fuzzer.send_to(&mut lab);
+        let start = Instant::now();
         lab.show(&mut Buffer::empty(area));
-        slowest = slowest.max(begun.elapsed());
-        whole += begun.elapsed();
+        slowest = slowest.max(start.elapsed());
+        total += start.elapsed();
     }
-    let mean = whole / u32::try_from(KEYS).expect("it is small");
+    let mean = total / u32::try_from(KEYS).expect("it is small");
     println!("{KEYS} random keys: the slowest frame took {slowest:.1?}, the mean one {mean:.1?}");
 }
 
 /// Runs the binary in a pseudo-terminal, and prints its time to first frame and its CPU usage while paused.
-fn the_program_itself() {
+fn measure_binary() {
     let size = PtySize { rows: 40, cols: 120, pixel_width: 0, pixel_height: 0 };
     let pair = native_pty_system().openpty(size).expect("there is a terminal");
     let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_swarmlab"));
@@ -62,32 +63,32 @@ fn the_program_itself() {
     command.env("LC_ALL", "C.UTF-8");
     let (mut reader, mut writer) =
         (pair.master.try_clone_reader().expect("it has a screen"), pair.master.take_writer().expect("it has keys"));
-    let begun = Instant::now();
+    let start = Instant::now();
     let mut child = pair.slave.spawn_command(command).expect("the program starts");
     let (mut seen, mut buffer) = (Vec::new(), [0; 65_536]);
-    let mut until = |what: &[u8]| {
-        while !seen.windows(what.len()).any(|bytes| bytes == what) {
+    let mut read_until = |needle: &[u8]| {
+        while !seen.windows(needle.len()).any(|bytes| bytes == needle) {
             let count = reader.read(&mut buffer).expect("the program draws");
             seen.extend_from_slice(&buffer[..count]);
         }
         seen.clear();
     };
-    until(b"swarmlab");
-    println!("from the start of the program to its first frame: {:.1?}", begun.elapsed());
-    let begun = Instant::now();
+    read_until(b"swarmlab");
+    println!("from the start of the program to its first frame: {:.1?}", start.elapsed());
+    let start = Instant::now();
     writer.write_all(b"\r").expect("the terminal is there");
-    until(b"Cluster");
-    println!("from Enter to the first frame of a new swarm: {:.1?}", begun.elapsed());
+    read_until(b"Cluster");
+    println!("from Enter to the first frame of a new swarm: {:.1?}", start.elapsed());
     writer.write_all(b"\x1b").expect("the terminal is there");
     std::thread::sleep(RealDuration::from_millis(300));
     writer.write_all(b" ").expect("the terminal is there");
-    until(b"PAUSED");
+    read_until(b"PAUSED");
     // Drain the output, or the program would block on writing to the terminal.
     std::thread::spawn(move || while reader.read(&mut buffer).is_ok_and(|count| count > 0) {});
-    if let Some(before) = child.process_id().and_then(ticks) {
+    if let Some(before) = child.process_id().and_then(cpu_ticks) {
         const SECONDS: u64 = 5;
         std::thread::sleep(RealDuration::from_secs(SECONDS));
-        let after = child.process_id().and_then(ticks).expect("it still runs");
+        let after = child.process_id().and_then(cpu_ticks).expect("it still runs");
         // A tick is a hundredth of a second.
         println!("paused, it takes {:.1} % of a processor", (after - before) as f64 / SECONDS as f64);
     }
@@ -95,7 +96,7 @@ fn the_program_itself() {
 }
 
 /// Returns the CPU time of a process in clock ticks, or `None` without a Linux-style `/proc`.
-fn ticks(process: u32) -> Option<u64> {
+fn cpu_ticks(process: u32) -> Option<u64> {
     let text = std::fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
     let fields: Vec<&str> = text.rsplit_once(')')?.1.split_whitespace().collect();
     Some(fields.get(11)?.parse::<u64>().ok()? + fields.get(12)?.parse::<u64>().ok()?)
@@ -103,9 +104,9 @@ fn ticks(process: u32) -> Option<u64> {
 
 /// Runs a swarm of the given size for `minutes`, kills a worker, and runs for `minutes` again.
 fn timeline(nodes: usize, tasks: usize, minutes: i64) -> Timeline {
-    let mut centre = DataCentre::swarm(1, 3, nodes - 3);
-    centre.catalogue = built_in_images();
-    let mut timeline = Timeline::new(Session::new(&centre));
+    let mut config = DataCentre::swarm(1, 3, nodes - 3);
+    config.catalogue = built_in_images();
+    let mut timeline = Timeline::new(Session::new(&config));
     let terminal = timeline.open(timeline.session().world().hosts()[0].id, None);
     let line = format!(
         "docker service create -d --name web --replicas {tasks} nginx; wait {minutes}m; kill w1; wait {minutes}m"
@@ -139,9 +140,9 @@ fn frame(bencher: Bencher, (nodes, tasks, width, height, view): (usize, usize, u
 fn first_frame(bencher: Bencher) {
     let area = Rect { x: 0, y: 0, width: 120, height: 40 };
     bencher.bench(|| {
-        let mut centre = DataCentre::swarm(0, 3, 3);
-        centre.catalogue = built_in_images();
-        let mut lab = Lab::new(Timeline::new(Session::new(&centre)), Config::default(), Vec::new());
+        let mut config = DataCentre::swarm(0, 3, 3);
+        config.catalogue = built_in_images();
+        let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
         lab.resize(area.width, area.height);
         let mut buffer = Buffer::empty(area);
         lab.show(&mut buffer);
@@ -152,7 +153,7 @@ fn first_frame(bencher: Bencher) {
 #[divan::bench]
 fn picture_after_a_change(bencher: Bencher) {
     let timeline = timeline(100, 1_000, 1);
-    bencher.bench(|| swarmlab::tui::picture::Picture::of(timeline.session()));
+    bencher.bench(|| swarmlab::tui::snapshot::ClusterSnapshot::of(timeline.session()));
 }
 
 /// Steps back one event in a ten-minute run of 100 nodes. Target: under 5 ms.

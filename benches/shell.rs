@@ -17,16 +17,16 @@ fn main() {
 /// Returns a session and its terminal: 3 managers and 97 workers, one minute after creating ten services with 1,000
 /// tasks in total.
 fn cluster() -> (Session, TerminalId) {
-    let mut centre = DataCentre::swarm(1, 3, 97);
-    centre.catalogue = built_in_images();
-    let mut session = Session::new(&centre);
+    let mut config = DataCentre::swarm(1, 3, 97);
+    config.catalogue = built_in_images();
+    let mut session = Session::new(&config);
     let terminal = session.open(session.world().hosts()[0].id, None);
     let create = |number| format!("docker service create --detach --name s{number} --replicas 100 nginx\n");
     session.type_lines(terminal, &(0..10).map(create).collect::<String>()).expect("they are of the shell's grammar");
     session.run(Time::ZERO + Duration::from_secs(60), |_| true);
     let _ = session.take_output(terminal);
-    let shown = enter(&mut session, terminal, "docker service ls");
-    assert_eq!(shown.matches("100/100").count(), 10, "{shown}");
+    let output = enter(&mut session, terminal, "docker service ls");
+    assert_eq!(output.matches("100/100").count(), 10, "{output}");
     (session, terminal)
 }
 

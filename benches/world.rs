@@ -10,9 +10,9 @@ use swarmlab::scenario::Scenario;
 use swarmlab::scenario::run::{Options, built_in_images, run};
 use swarmlab::session::Session;
 use swarmlab::swarm::daemon::image::{ImageBehaviour, ImageExit};
-use swarmlab::swarm::network::path::Place;
+use swarmlab::swarm::network::path::RequestSource;
 use swarmlab::swarm::world::event::ClientId;
-use swarmlab::swarm::world::load::Clients;
+use swarmlab::swarm::world::load::LoadParameters;
 use swarmlab::swarm::world::{DataCentre, World};
 
 fn main() {
@@ -21,15 +21,15 @@ fn main() {
 
 /// Creates a swarm whose catalogue includes `crash:1`, an image that exits after five seconds.
 fn swarm(seed: u64, managers: usize, workers: usize) -> Session {
-    let mut centre = DataCentre::swarm(seed, managers, workers);
-    centre.catalogue = built_in_images();
+    let mut config = DataCentre::swarm(seed, managers, workers);
+    config.catalogue = built_in_images();
     let exit = Some(ImageExit { after: Duration::from_secs(5), code: 1 });
-    centre.catalogue.add("crash:1", ImageBehaviour { exit, ..ImageBehaviour::default() });
-    Session::new(&centre)
+    config.catalogue.add("crash:1", ImageBehaviour { exit, ..ImageBehaviour::default() });
+    Session::new(&config)
 }
 
 /// Enters commands on the first manager and runs until `until` seconds of virtual time.
-fn act(session: &mut Session, lines: &str, until: i64) {
+fn run_commands(session: &mut Session, lines: &str, until: i64) {
     let terminal = session.open(session.world().hosts()[0].id, None);
     session.type_lines(terminal, lines).expect("the lines are of the shell's grammar");
     session.run(Time::ZERO + Duration::from_secs(until), |_| true);
@@ -44,7 +44,7 @@ fn cluster(image: &str, services: usize) -> Session {
             "docker service create --name s{number} --replicas {replicas} --detach --update-parallelism 10 --update-delay 1s {image}\n"
         )
     };
-    act(&mut session, &(0..services).map(create).collect::<String>(), 60);
+    run_commands(&mut session, &(0..services).map(create).collect::<String>(), 60);
     session
 }
 
@@ -57,7 +57,7 @@ fn world(name: &str) -> World {
         "crash" => cluster("crash:1", 10),
         "update" => {
             let mut session = cluster("nginx", 1);
-            act(&mut session, "docker service update --detach --image redis s0", 65);
+            run_commands(&mut session, "docker service update --detach --image redis s0", 65);
             session
         }
         other => panic!("no cluster {other}"),
@@ -66,7 +66,7 @@ fn world(name: &str) -> World {
 }
 
 /// Advances virtual time, discarding client events.
-fn pass(world: &mut World, seconds: i64) {
+fn advance(world: &mut World, seconds: i64) {
     let end = world.now() + Duration::from_secs(seconds);
     while !world.run_until(end) {
         assert_eq!(world.violation(), None);
@@ -78,11 +78,11 @@ fn pass(world: &mut World, seconds: i64) {
 fn events(bencher: Bencher<'_, '_>, (name, seconds): (&str, i64)) {
     let world = world(name);
     let mut after = world.clone();
-    pass(&mut after, seconds);
+    advance(&mut after, seconds);
     bencher
         .counter(ItemsCount::new(after.number() - world.number()))
         .with_inputs(|| world.clone())
-        .bench_local_refs(|world| pass(world, seconds));
+        .bench_local_refs(|world| advance(world, seconds));
 }
 
 /// Simulates one hour of 5 managers, 100 workers and 1,000 tasks. 18,000 items/s is five virtual hours per second.
@@ -92,7 +92,7 @@ fn idle_virtual_seconds(bencher: Bencher<'_, '_>) {
     bencher
         .counter(ItemsCount::new(3_600u64))
         .with_inputs(|| world.clone())
-        .bench_local_refs(|world| pass(world, 3_600));
+        .bench_local_refs(|world| advance(world, 3_600));
 }
 
 /// The same hour with a health check every five seconds. It should take at most twice as long as with `none`.
@@ -100,7 +100,7 @@ fn idle_virtual_seconds(bencher: Bencher<'_, '_>) {
 fn idle_hour_with_health_check(bencher: Bencher<'_, '_>, test: &str) {
     let check = if test == "none" { String::new() } else { format!("--health-interval 5s --health-cmd '{test}'") };
     let world = cluster(&format!("{check} nginx"), 10).world().clone();
-    bencher.with_inputs(|| world.clone()).bench_local_refs(|world| pass(world, 3_600));
+    bencher.with_inputs(|| world.clone()).bench_local_refs(|world| advance(world, 3_600));
 }
 
 /// Runs a bundled scenario, from creating the world to evaluating the expectations.
@@ -116,14 +116,17 @@ fn scenario(bencher: Bencher<'_, '_>, name: &str) {
 #[divan::bench(sample_count = 10, sample_size = 1)]
 fn requests(bencher: Bencher<'_, '_>) {
     let mut session = swarm(1, 1, 9);
-    act(&mut session, "docker service create --name web --replicas 10 --publish 8010:80 --detach nginx", 30);
+    run_commands(&mut session, "docker service create --name web --replicas 10 --publish 8010:80 --detach nginx", 30);
     let world = session.world().clone();
     let to = (world.hosts()[0].addr, 8010);
     let count = 1_000_000;
-    let (every, patience) = (Duration::from_micros(100), Duration::from_secs(3));
+    let (every, timeout) = (Duration::from_micros(100), Duration::from_secs(3));
     bencher.counter(ItemsCount::new(count)).with_inputs(|| world.clone()).bench_local_refs(|world| {
-        let number = world.load(Clients { from: Place::Outside, to, every, count, patience }, ClientId(1_000_000));
-        pass(world, 101);
+        let number = world.load(
+            LoadParameters { from: RequestSource::Outside, to, every, count, patience: timeout },
+            ClientId(1_000_000),
+        );
+        advance(world, 101);
         assert_eq!(world.env.asking.loads[&number].served(), count);
     });
 }
@@ -156,9 +159,9 @@ fn quorum_loss_seeds(bencher: Bencher<'_, '_>, (workers, tasks): (usize, usize))
     bencher.counter(ItemsCount::new(1u64)).bench_local(|| {
         seed += 1;
         let mut session = swarm(seed, 5, workers);
-        act(&mut session, &format!("docker service create --name web --replicas {tasks} --detach nginx"), 25);
-        act(&mut session, "kill m1\nkill m2\nkill m3", 45);
-        act(&mut session, "boot m1\nboot m2\nboot m3", 60);
+        run_commands(&mut session, &format!("docker service create --name web --replicas {tasks} --detach nginx"), 25);
+        run_commands(&mut session, "kill m1\nkill m2\nkill m3", 45);
+        run_commands(&mut session, "boot m1\nboot m2\nboot m3", 60);
         session
     });
 }
@@ -197,26 +200,26 @@ fn partition_storm_virtual_seconds(bencher: Bencher<'_, '_>) {
 }
 
 /// Counts the containers that are actually running, regardless of the reported task states.
-fn running(world: &World) -> usize {
+fn running_containers(world: &World) -> usize {
     world.hosts().iter().map(|host| host.engine.containers.values().filter(|c| c.runs()).count()).sum()
 }
 
 /// Advances virtual time until `wanted` containers are running.
 fn until_running(session: &mut Session, wanted: usize) {
     let limit = session.world().now() + Duration::from_minutes(10);
-    while running(session.world()) < wanted {
+    while running_containers(session.world()) < wanted {
         let next = session.world().now() + Duration::from_secs(1);
         session.run(next, |_| true);
-        assert!(session.world().now() < limit, "{} of {wanted} run", running(session.world()));
+        assert!(session.world().now() < limit, "{} of {wanted} run", running_containers(session.world()));
         assert_eq!(session.broken(), None);
     }
 }
 
 /// Creates 20 services with `tasks` tasks in total on 3 managers and 997 workers, and waits until all are running.
-fn large(tasks: usize) -> Session {
+fn large_swarm(tasks: usize) -> Session {
     let mut session = swarm(1, 3, 997);
     let create = |number| format!("docker service create --name s{number} --replicas {} --detach nginx\n", tasks / 20);
-    act(&mut session, &(0..20).map(create).collect::<String>(), 1);
+    run_commands(&mut session, &(0..20).map(create).collect::<String>(), 1);
     until_running(&mut session, tasks);
     session
 }
@@ -225,13 +228,13 @@ fn large(tasks: usize) -> Session {
 /// as the number of tasks grows.
 #[divan::bench(args = [1_000, 5_000, 20_000, 100_000], sample_count = 3, sample_size = 1)]
 fn large_cluster(bencher: Bencher<'_, '_>, tasks: usize) {
-    bencher.counter(ItemsCount::new(tasks)).bench_local(|| large(tasks));
+    bencher.counter(ItemsCount::new(tasks)).bench_local(|| large_swarm(tasks));
 }
 
 /// Powers off 100 of 1,000 nodes and runs until all their tasks have been rescheduled.
 #[divan::bench(sample_count = 3, sample_size = 1)]
 fn a_hundred_nodes_killed(bencher: Bencher<'_, '_>) {
-    let session = large(20_000);
+    let session = large_swarm(20_000);
     let kills: String = (1..=100).map(|number| format!("kill w{number}\n")).collect();
     bencher.with_inputs(|| session.clone()).bench_local_refs(|session| {
         let now = session.world().now();

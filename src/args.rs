@@ -97,7 +97,7 @@ pub struct LearnArgs {
     /// Lesson number or id [default: list the lessons].
     pub lesson: Option<String>,
     /// Language code, such as en or ru [default: the system language].
-    #[arg(long, value_parser = locale)]
+    #[arg(long, value_parser = parse_locale)]
     pub lang: Option<Locale>,
     /// Use a line-based interface, for screen readers and pipes.
     #[arg(long)]
@@ -126,7 +126,7 @@ pub struct PresentArgs {
     #[arg(long)]
     pub notes: bool,
     /// Language code, such as en or ru [default: the system language].
-    #[arg(long, value_parser = locale)]
+    #[arg(long, value_parser = parse_locale)]
     pub lang: Option<Locale>,
     /// Override the lesson's random seed.
     #[arg(long)]
@@ -155,7 +155,7 @@ pub struct GradeArgs {
     #[arg(long, value_name = "DIR")]
     pub report: Option<PathBuf>,
     /// Language of the HTML report and the remarks, such as en or ru.
-    #[arg(long, value_parser = locale)]
+    #[arg(long, value_parser = parse_locale)]
     pub lang: Option<Locale>,
     /// Course folder [default: ./lessons, or the built-in course].
     #[arg(long, value_name = "DIR")]
@@ -196,7 +196,7 @@ pub enum LessonCommand {
         /// Lesson id, such as scale-up.
         id: String,
         /// Language of the lesson text [default: the course's languages, or the system language].
-        #[arg(long, value_parser = locale)]
+        #[arg(long, value_parser = parse_locale)]
         lang: Option<Locale>,
     },
     /// Create a lesson from the commands in a recording.
@@ -206,7 +206,7 @@ pub enum LessonCommand {
         /// Lesson ID.
         id: String,
         /// Language of the lesson text [default: the course's languages, or the system language].
-        #[arg(long, value_parser = locale)]
+        #[arg(long, value_parser = parse_locale)]
         lang: Option<Locale>,
     },
     /// Validate lessons and test their solutions.
@@ -217,7 +217,7 @@ pub enum LessonCommand {
 }
 
 /// Parses a language code.
-fn locale(text: &str) -> Result<Locale, String> {
+fn parse_locale(text: &str) -> Result<Locale, String> {
     let codes: Vec<&str> = Locale::all().map(Locale::code).collect();
     Locale::find(text).ok_or_else(|| format!("expected one of: {}", codes.join(", ")))
 }
@@ -295,7 +295,7 @@ pub struct SweepArgs {
     #[arg(long, value_name = "A..B", value_parser = Seeds::parse)]
     pub seeds: Seeds,
     /// Number of parallel simulations; does not affect the results [default: number of CPU cores].
-    #[arg(long, value_name = "N", value_parser = jobs)]
+    #[arg(long, value_name = "N", value_parser = parse_jobs)]
     pub jobs: Option<NonZeroU16>,
     /// Split the seeds into N shards and run only shard I.
     #[arg(long, value_name = "I/N", value_parser = Shard::parse)]
@@ -344,13 +344,13 @@ pub struct PlayArgs {
     #[command(flatten)]
     pub overrides: OverrideArgs,
     /// Open at this simulated time, such as 45s [default: the start of a scenario, or the end of a recording].
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
     pub at: Option<Duration>,
     /// Use a line-based interface, for screen readers and pipes.
     #[arg(long)]
     pub plain: bool,
     /// Colour theme: ansi (the terminal's palette), okabe-ito, high-contrast or mono.
-    #[arg(long, value_name = "NAME", value_parser = palette)]
+    #[arg(long, value_name = "NAME", value_parser = parse_palette)]
     pub theme: Option<Palette>,
     /// Panic after opening the UI, to test that the terminal is restored.
     #[arg(long, hide = true)]
@@ -363,13 +363,13 @@ pub struct ShotArgs {
     /// Scenario (.toml) or recording [default: capture the start menu].
     pub file: Option<PathBuf>,
     /// Simulated time to capture, such as 45s [default: the end].
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
     pub at: Option<Duration>,
     /// Override the scenario's random seed.
     #[arg(long)]
     pub seed: Option<u64>,
     /// Terminal size in columns and rows.
-    #[arg(long, value_name = "WxH", default_value = "120x40", value_parser = size)]
+    #[arg(long, value_name = "WxH", default_value = "120x40", value_parser = parse_size)]
     pub size: (u16, u16),
     /// Keys to press before capturing, such as `2 down enter`.
     #[arg(long, value_name = "KEYS", default_value = "", hide_default_value = true)]
@@ -379,30 +379,30 @@ pub struct ShotArgs {
     #[arg(short = 'o', value_name = "F")]
     pub out: Option<PathBuf>,
     /// Simulated time at which a .cast recording stops [default: the end].
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
     pub until: Option<Duration>,
     /// Playback speed of a .cast recording, in simulated seconds per second.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=1_000))]
     pub speed: u16,
     /// Colour theme: ansi, okabe-ito, high-contrast or mono.
-    #[arg(long, value_name = "NAME", value_parser = palette)]
+    #[arg(long, value_name = "NAME", value_parser = parse_palette)]
     pub theme: Option<Palette>,
     /// Use a light background for an .svg image.
     #[arg(long)]
     pub light: bool,
     /// Language code, such as en or ru [default: en].
-    #[arg(long, value_parser = locale)]
+    #[arg(long, value_parser = parse_locale)]
     pub lang: Option<Locale>,
 }
 
 /// Parses a theme name.
-fn palette(text: &str) -> Result<Palette, String> {
-    let found = PALETTES.iter().find(|(name, _)| *name == text).map(|(_, palette)| *palette);
+fn parse_palette(text: &str) -> Result<Palette, String> {
+    let found = PALETTES.iter().find(|(name, _)| *name == text).map(|(_, parse_palette)| *parse_palette);
     found.ok_or_else(|| format!("expected one of: {}", PALETTES.map(|(name, _)| name).join(", ")))
 }
 
 /// Parses a terminal size, such as `120x40`.
-fn size(text: &str) -> Result<(u16, u16), String> {
+fn parse_size(text: &str) -> Result<(u16, u16), String> {
     let parts = text.split_once('x').and_then(|(w, h)| Some((w.parse().ok()?, h.parse().ok()?)));
     let fits = |(w, h): &(u16, u16)| (1..=1_000).contains(w) && (1..=1_000).contains(h);
     parts.filter(fits).ok_or_else(|| "expected COLUMNSxROWS, each from 1 to 1000, such as 120x40".to_owned())
@@ -418,7 +418,7 @@ pub struct WhyArgs {
     #[command(flatten)]
     pub overrides: OverrideArgs,
     /// Explain the state at this simulated time, such as 45s [default: the end].
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
     pub at: Option<Duration>,
     /// Override the scenario's random seed.
     #[arg(long)]
@@ -426,12 +426,12 @@ pub struct WhyArgs {
 }
 
 /// Parses a simulated time, such as `45s`.
-fn moment(text: &str) -> Result<Duration, String> {
+fn parse_time(text: &str) -> Result<Duration, String> {
     Duration::parse(text).map_err(|_| "expected a time, such as 45s or 2m10s".to_owned())
 }
 
 /// Parses the number of parallel jobs.
-fn jobs(text: &str) -> Result<NonZeroU16, String> {
+fn parse_jobs(text: &str) -> Result<NonZeroU16, String> {
     text.parse().map_err(|_| format!("expected a whole number from 1 to {}", u16::MAX))
 }
 

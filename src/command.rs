@@ -1,32 +1,32 @@
 //! The subcommands, one per module. Each reads its input, calls the library, prints and returns an exit status.
 
 /// Prints text that contains our own terminal escape sequences. Unlike `print!`, it tolerates a closed pipe (`| head`).
-macro_rules! say_styled {
+macro_rules! out_styled {
     ($($text:tt)*) => {{
         use std::io::Write as _;
-        $crate::command::said(std::io::stdout().write_all($crate::command::github::inert(&format!($($text)*)).as_bytes()));
+        $crate::command::exit_on_write_error(std::io::stdout().write_all($crate::command::github::escape_workflow_commands(&format!($($text)*)).as_bytes()));
     }};
 }
 /// Prints with control characters escaped, because names and labels may come from someone else's file.
-macro_rules! say {
-    ($($text:tt)*) => { say_styled!("{}", $crate::command::printable(&format!($($text)*))) };
+macro_rules! out {
+    ($($text:tt)*) => { out_styled!("{}", $crate::command::printable(&format!($($text)*))) };
 }
-/// Like `say!`, with a newline.
-macro_rules! say_line {
-    () => { say_styled!("\n") };
-    ($($text:tt)*) => { say!("{}\n", format!($($text)*)) };
+/// Like `out!`, with a newline.
+macro_rules! outln {
+    () => { out_styled!("\n") };
+    ($($text:tt)*) => { out!("{}\n", format!($($text)*)) };
 }
-/// Like `say!`, to stderr.
-macro_rules! complain {
+/// Like `out!`, to stderr.
+macro_rules! err {
     ($($text:tt)*) => {{
         use std::io::Write as _;
         let text = $crate::command::printable(&format!($($text)*));
-        let _ = std::io::stderr().write_all($crate::command::github::inert(&text).as_bytes());
+        let _ = std::io::stderr().write_all($crate::command::github::escape_workflow_commands(&text).as_bytes());
     }};
 }
-/// Like `say_line!`, to stderr.
-macro_rules! complain_line {
-    ($($text:tt)*) => { complain!("{}\n", format!($($text)*)) };
+/// Like `outln!`, to stderr.
+macro_rules! errln {
+    ($($text:tt)*) => { err!("{}\n", format!($($text)*)) };
 }
 
 /// Escapes every control character except newlines and tabs.
@@ -35,10 +35,10 @@ fn printable(text: &str) -> String {
 }
 
 /// Exits if output could not be written, for example on a full disk. A closed pipe (`| head`) is not an error.
-fn said(written: std::io::Result<()>) {
-    match written {
+fn exit_on_write_error(result: std::io::Result<()>) {
+    match result {
         Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
-            complain_line!("swarmlab: cannot write the output: {error}");
+            errln!("swarmlab: cannot write the output: {error}");
             std::process::exit(2);
         }
         _ => {}

@@ -35,16 +35,18 @@ mod testing;
 mod tests;
 mod value;
 
-pub use complete::{Completion, Objects, Offer, complete};
+pub use complete::{Completion, CompletionSet, Objects, complete};
 pub use help::documentation;
 pub use http::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
 pub use script::{DETACH_KEYS, TERMINAL};
 
+#[doc(hidden)]
+pub use self::{CompletionSet as Offer, PromptKind as Asked, usage_error as refusal};
 use crate::i18n::Text;
-use crate::swarm::api::{Answer, Executed, Request, Response, ShellState, json, template};
+use crate::swarm::api::{Answer, ExecResult, Request, Response, ShellState, json, template};
 use invocation::{Invocation, Resolved};
-use progress::{Event, Machine, Then};
-use script::{Context, Fact, Finish, OnInterrupt, Output, Recorded, Stop, Wait, Wanted};
+use progress::{Event, NextAction, ProgressPoller};
+use script::{CommandInput, Context, Finish, OnInterrupt, Output, PendingInput, RecordedInput, Stop, Wait};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
@@ -52,7 +54,7 @@ use std::sync::Arc;
 pub const VERSION: &str = "29.7.2";
 
 /// Number of Ctrl-C presses that force the client to exit, even if the attached program ignores them.
-const FORCED: u32 = 3;
+const FORCE_EXIT_INTERRUPTS: u32 = 3;
 
 /// The environment of a client process.
 #[derive(Clone, Debug, Default)]
@@ -96,7 +98,7 @@ pub enum Input {
 
 /// The kind of line that a client reads from its terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Asked {
+pub enum PromptKind {
     /// The answer to a confirmation prompt.
     Answer,
     /// A command for a shell in a container, which also receives Ctrl-C.
@@ -135,7 +137,7 @@ pub enum Effect {
 
 /// Validates `args` without contacting a daemon. Returns the first line of the error for an unknown command or flag, an
 /// invalid value, a wrong argument count or an unmodelled feature.
-pub fn refusal(args: &[String]) -> Option<String> {
+pub fn usage_error(args: &[String]) -> Option<String> {
     if args.first().is_some_and(|word| word == http::COMMAND) {
         return None;
     }
@@ -162,12 +164,12 @@ pub struct Client {
     environment: Environment,
     invocation: Option<Arc<Invocation>>,
     started: i64,
-    history: Vec<Recorded>,
+    history: Vec<RecordedInput>,
     checkpoints: VecDeque<script::Checkpoint>,
     printed: usize,
     requests: u64,
     /// ID of the pending request.
-    awaited: u64,
+    pending_request: u64,
     /// The request to send on Ctrl-C.
     interrupt: Option<OnInterrupt>,
     /// Number of Ctrl-C presses so far.
@@ -181,16 +183,16 @@ pub struct Client {
 
 #[derive(Clone, Debug)]
 enum State {
-    Script { wanted: Option<Wanted> },
-    Progress(Box<Waiting>),
+    Script { wanted: Option<PendingInput> },
+    Progress(Box<ProgressState>),
     Http(Box<http::Exchange>),
     Ended,
 }
 
 /// Progress tracking that follows the body of an attached command.
 #[derive(Clone, Debug)]
-struct Waiting {
-    machine: Machine,
+struct ProgressState {
+    machine: ProgressPoller,
     wait: Wait,
     rest: VecDeque<Wait>,
     errors: Vec<String>,
@@ -207,7 +209,7 @@ impl Client {
             checkpoints: VecDeque::new(),
             printed: 0,
             requests: 0,
-            awaited: 0,
+            pending_request: 0,
             interrupt: None,
             interrupts: 0,
             state: State::Ended,
@@ -245,27 +247,33 @@ impl Client {
                 self.respond(step)
             }
             // Ctrl-C interrupts the command in a container's shell; the shell then prompts again.
-            (State::Script { wanted: Some(Wanted::Request(Request::ContainerExec(request))) }, Input::Interrupt)
-                if request.shell.is_some() =>
-            {
+            (
+                State::Script { wanted: Some(PendingInput::Request(Request::ContainerExec(request))) },
+                Input::Interrupt,
+            ) if request.shell.is_some() => {
                 let shell = request.shell.clone().map(ShellState::interrupted);
-                let given_up = Executed { stdout: "\n".into(), status: 130, shell, ..Executed::default() };
-                self.history.push(Recorded { at: now, fact: Fact::Answer(Ok(Response::Executed(given_up.into()))) });
+                let interrupted = ExecResult { stdout: "\n".into(), status: 130, shell, ..ExecResult::default() };
+                self.history.push(RecordedInput {
+                    at: now,
+                    input: CommandInput::Answer(Ok(Response::Executed(interrupted.into()))),
+                });
                 self.run()
             }
-            (State::Script { wanted: Some(Wanted::Request(_)) }, Input::Interrupt) if self.interrupt.is_some() => {
+            (State::Script { wanted: Some(PendingInput::Request(_)) }, Input::Interrupt)
+                if self.interrupt.is_some() =>
+            {
                 self.interrupts += 1;
-                if self.interrupts == FORCED {
+                if self.interrupts == FORCE_EXIT_INTERRUPTS {
                     self.state = State::Ended;
-                    let text = format!("\ngot {FORCED} SIGTERM/SIGINTs, forcefully exiting\n");
+                    let text = format!("\ngot {FORCE_EXIT_INTERRUPTS} SIGTERM/SIGINTs, forcefully exiting\n");
                     return vec![Effect::Stderr(text), Effect::Exit(1)];
                 }
                 // This response is ignored: the pending request reports the outcome.
                 self.requests += 1;
                 let request = self.requests;
                 match self.interrupt.clone() {
-                    Some(OnInterrupt::Stay(body)) => vec![Effect::Request { request, body }],
-                    Some(OnInterrupt::Leave(body)) => {
+                    Some(OnInterrupt::KeepWaiting(body)) => vec![Effect::Request { request, body }],
+                    Some(OnInterrupt::Exit(body)) => {
                         self.state = State::Ended;
                         vec![Effect::Request { request, body }, Effect::Exit(130)]
                     }
@@ -283,25 +291,27 @@ impl Client {
                 self.state = State::Ended;
                 effects
             }
-            (State::Script { wanted: Some(Wanted::Request(_)) }, Input::Answer { request, answer })
-                if request == self.awaited =>
+            (State::Script { wanted: Some(PendingInput::Request(_)) }, Input::Answer { request, answer })
+                if request == self.pending_request =>
             {
                 self.forget_streamed(&answer);
-                self.history.push(Recorded { at: now, fact: Fact::Answer(answer) });
+                self.history.push(RecordedInput { at: now, input: CommandInput::Answer(answer) });
                 self.run()
             }
-            (State::Script { wanted: Some(Wanted::File(wanted)) }, Input::File { path, content })
+            (State::Script { wanted: Some(PendingInput::File(wanted)) }, Input::File { path, content })
                 if *wanted == path =>
             {
-                self.history.push(Recorded { at: now, fact: Fact::File(content) });
+                self.history.push(RecordedInput { at: now, input: CommandInput::File(content) });
                 self.run()
             }
             (State::Progress(waiting), Input::Answer { request, answer })
-                if request == self.awaited && waiting.machine.asks() =>
+                if request == self.pending_request && waiting.machine.awaits_response() =>
             {
                 self.progress(Event::Answer(answer), now)
             }
-            (State::Progress(waiting), Input::Timer) if !waiting.machine.asks() => self.progress(Event::Timer, now),
+            (State::Progress(waiting), Input::Timer) if !waiting.machine.awaits_response() => {
+                self.progress(Event::Timer, now)
+            }
             _ => Vec::new(),
         }
     }
@@ -309,7 +319,7 @@ impl Client {
     /// Drops the previous piece of a stream when the next arrives. Otherwise each rerun of the body would format every
     /// earlier piece again.
     fn forget_streamed(&mut self, next: &Answer) {
-        let Some(Recorded { fact: Fact::Answer(Ok(last)), .. }) = self.history.last() else { return };
+        let Some(RecordedInput { input: CommandInput::Answer(Ok(last)), .. }) = self.history.last() else { return };
         let outputs = match (last, next) {
             (Response::Attached(part), Ok(Response::Attached(_))) if part.ended.is_none() => part.lines.len(),
             (Response::Executed(part), Ok(_)) if part.shell.as_ref().is_some_and(ShellState::is_running) => 2,
@@ -321,7 +331,7 @@ impl Client {
 
     /// Whether the client is waiting for a line from its terminal ([`TERMINAL`]).
     pub fn asks_terminal(&self) -> bool {
-        matches!(&self.state, State::Script { wanted: Some(Wanted::File(path)) } if path == TERMINAL)
+        matches!(&self.state, State::Script { wanted: Some(PendingInput::File(path)) } if path == TERMINAL)
     }
 
     /// The last word of the command path, such as `create`.
@@ -330,11 +340,11 @@ impl Client {
     }
 
     /// The kind of terminal input that the client is waiting for, if any.
-    pub fn asks(&self) -> Option<Asked> {
+    pub fn asks(&self) -> Option<PromptKind> {
         self.asks_terminal().then(|| match self.verb() {
-            "unlock" => Asked::Secret,
-            "prune" => Asked::Answer,
-            _ => Asked::Command,
+            "unlock" => PromptKind::Secret,
+            "prune" => PromptKind::Answer,
+            _ => PromptKind::Command,
         })
     }
 
@@ -375,14 +385,14 @@ impl Client {
         let (output, wanted, interrupt) = context.close();
         self.interrupt = interrupt;
         let mut effects = Vec::new();
-        let known = self.printed.saturating_sub(skipped);
+        let already_printed = self.printed.saturating_sub(skipped);
         self.printed = skipped + output.len();
-        output.into_iter().skip(known).for_each(|text| write(&mut effects, text));
+        output.into_iter().skip(already_printed).for_each(|text| write(&mut effects, text));
         match (result, wanted) {
             (Err(Stop::Pending), Some(wanted)) => {
                 effects.push(match &wanted {
-                    Wanted::Request(body) => self.request(body.clone()),
-                    Wanted::File(path) => Effect::ReadFile { path: path.clone() },
+                    PendingInput::Request(body) => self.request(body.clone()),
+                    PendingInput::File(path) => Effect::ReadFile { path: path.clone() },
                 });
                 self.state = State::Script { wanted: Some(wanted) };
             }
@@ -402,8 +412,8 @@ impl Client {
             let status = i32::from(!errors.is_empty());
             return self.exit(effects, &errors, status);
         };
-        let machine = Machine::new(&wait, self.environment.terminal_width);
-        self.state = State::Progress(Box::new(Waiting { machine, wait, rest: waits, errors }));
+        let machine = ProgressPoller::new(&wait, self.environment.terminal_width);
+        self.state = State::Progress(Box::new(ProgressState { machine, wait, rest: waits, errors }));
         effects.extend(self.progress(Event::Begin, now));
     }
 
@@ -413,12 +423,12 @@ impl Client {
         let (output, then) = waiting.machine.step(event, now);
         write(&mut effects, Output::Out(output));
         match then {
-            Then::Ask(body) => {
+            NextAction::Request(body) => {
                 let request = self.request(body);
                 effects.push(request);
             }
-            Then::Sleep(after) => effects.push(Effect::Timer { after }),
-            Then::Done(result) => {
+            NextAction::Sleep(after) => effects.push(Effect::Timer { after }),
+            NextAction::Done(result) => {
                 let mut errors = std::mem::take(&mut waiting.errors);
                 let rest = std::mem::take(&mut waiting.rest);
                 if let Err(error) = result {
@@ -438,7 +448,7 @@ impl Client {
 
     fn request(&mut self, body: Request) -> Effect {
         self.requests += 1;
-        self.awaited = self.requests;
+        self.pending_request = self.requests;
         Effect::Request { request: self.requests, body }
     }
 

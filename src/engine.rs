@@ -42,10 +42,12 @@ mod time;
 mod trace;
 mod wheel;
 
+#[doc(hidden)]
+pub use self::FiredEvent as Happening;
 pub use checkpoint::{Checkpoints, Replay};
 pub use fingerprint::{Fingerprint, ParseFingerprintError};
 pub use heap::Heap;
-pub use kernel::{EventId, Happening, Kernel, Origin};
+pub use kernel::{EventId, FiredEvent, Kernel, Origin};
 pub use limits::{LimitReached, Limits};
 pub use queue::{Entry, EventQueue, Queue, QueueKind};
 pub use random::{Key, Seed, Stream};

@@ -3,7 +3,7 @@
 use crate::engine::limits::{HOSTS, MAX_DURATION};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::predicate::{Condition, Verdict};
 use crate::scenario::{MAX_MANAGERS, built_in_images};
 use crate::session::{Session, Stop, TerminalId};
@@ -92,7 +92,7 @@ impl Lab {
     /// # Errors
     /// The condition is invalid, false or unknown.
     pub fn check(&self, condition: &str) -> Result<(), LabError> {
-        let (condition, view) = (self.condition(condition)?, Observed(self.session.world()));
+        let (condition, view) = (self.condition(condition)?, WorldView(self.session.world()));
         match condition.judge(&view) {
             Verdict::True => Ok(()),
             _ => Err(self.error(condition.explain(&view))),

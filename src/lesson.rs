@@ -1,6 +1,6 @@
 //! The course: lessons whose steps and predictions are checked against the simulated cluster.
 //!
-//! `lesson.toml` holds the logic ([`Lesson`]), and one file per language holds the text ([`Words`]). A [`Flow`] derives
+//! `lesson.toml` holds the logic ([`Lesson`]), and one file per language holds the text ([`LessonText`]). A [`Flow`] derives
 //! the student's progress from the session alone, so replaying a recording reproduces the grade. A [`Guide`] enters the
 //! lesson's own commands, and [`trial`] validates a lesson by playing it. This module reads no files: it is given
 //! [`Sources`]. See docs/writing-lessons.md for the format.
@@ -8,23 +8,23 @@
 mod attempt;
 mod course;
 pub mod draft;
+mod evaluation;
 mod flow;
 pub mod grade;
 mod guide;
 mod input;
-mod judging;
 mod line;
 mod notice;
+mod presenter;
 pub mod progress;
 mod read;
 mod replay;
 mod restore;
 mod seat;
 mod student;
-mod teller;
+mod text;
 mod translated;
 pub mod trial;
-mod words;
 
 use crate::engine::Duration;
 use crate::predicate::Condition;
@@ -32,23 +32,29 @@ use crate::scenario::Scenario;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use self::{
+    IDLE_ADVANCE as PATIENCE, InputResult as Heard, LessonPresenter as Teller, LessonText as Words,
+    NOTE_PREFIX as MARK, OptionText as OptionWords, PredictionOutcome as Resolved, PredictionText as PredictionWords,
+    StepEvaluator as Judging, StepText as StepWords, is_error_output as is_complaint, parse_lesson as lesson_of,
+};
 #[allow(deprecated)]
 pub use crate::compat::phrases::{Phrases, phrases};
 pub use crate::scenario::{Problem, ScenarioErrors as FileErrors};
 pub use attempt::Attempt;
 pub use course::{Course, Entry, Misconception, Path, Points, Term};
-pub use flow::{Answer, Flow, MARK, Phase, StepRecord};
+pub use evaluation::{PredictionOutcome, StepEvaluator};
+pub use flow::{Answer, Flow, NOTE_PREFIX, Phase, StepRecord};
 pub use guide::Guide;
 pub use input::other_layout;
-pub use judging::{Judging, Resolved};
 pub use line::Line;
 pub use notice::Notice;
+pub(crate) use presenter::field_labels;
+pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, is_error_output, letter, outcomes, wrap};
 pub use replay::{Claim, Follower};
 pub use restore::{Restored, revision};
-pub(crate) use teller::field_labels;
-pub use teller::{Heard, PATIENCE, Teller, is_complaint, letter, outcomes, wrap};
+pub use text::{Language, LessonText, OptionText, PredictionText, StepText};
 pub use translated::TranslatedCourse;
-pub use words::{Language, OptionWords, PredictionWords, StepWords, Words};
 
 /// The files of a course, by relative path such as `06-node-failure/en.toml`.
 pub type Sources = BTreeMap<String, String>;
@@ -158,7 +164,7 @@ pub struct Choice {
 /// # Errors
 ///
 /// Returns all problems found in the file.
-pub fn lesson_of(path: &str, text: &str) -> Result<Lesson, FileErrors> {
+pub fn parse_lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
     read::lesson(path, text)
 }
 

@@ -37,7 +37,7 @@ fn main() -> ExitCode {
         Some(Command::Play(args)) => command::play::play(&args),
         Some(Command::Shot(args)) => command::play::shot(&args),
         None if cli.plain => command::play::plain(),
-        None if command::play::is_possible() => command::play::welcome(),
+        None if command::play::is_tui_available() => command::play::welcome(),
         None => {
             let _ = Cli::command().print_help();
             2

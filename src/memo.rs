@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 /// Maximum number of cached results.
 const CAPACITY: usize = 256;
 /// Maximum length of a text whose parse result is cached, in bytes.
-pub(crate) const LONGEST_TEXT: usize = 1024;
+pub(crate) const MAX_TEXT_BYTES: usize = 1024;
 
 /// Recent results of a function that depends on nothing but its key, so a hit cannot change a run.
 ///
@@ -24,15 +24,15 @@ impl<K: Ord, V: Clone> Memo<K, V> {
         Q: Ord + ToOwned<Owned = K> + ?Sized,
         K: Borrow<Q>,
     {
-        if let Some(known) = self.0.borrow().get(key) {
-            return known.clone();
+        if let Some(cached) = self.0.borrow().get(key) {
+            return cached.clone();
         }
         let value = compute();
-        let mut known = self.0.borrow_mut();
-        if known.len() == CAPACITY {
-            known.clear();
+        let mut cached = self.0.borrow_mut();
+        if cached.len() == CAPACITY {
+            cached.clear();
         }
-        known.insert(key.to_owned(), value.clone());
+        cached.insert(key.to_owned(), value.clone());
         value
     }
 }
@@ -40,6 +40,6 @@ impl<K: Ord, V: Clone> Memo<K, V> {
 impl<V: Clone> Memo<String, V> {
     /// Caches the result of parsing `text`. Long texts are not cached, which bounds the memory use.
     pub(crate) fn parsed(&self, text: &str, parse: impl FnOnce() -> V) -> V {
-        if text.len() <= LONGEST_TEXT { self.get(text, parse) } else { parse() }
+        if text.len() <= MAX_TEXT_BYTES { self.get(text, parse) } else { parse() }
     }
 }

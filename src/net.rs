@@ -20,14 +20,16 @@ mod wire;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use self::DEFAULT_MTU as USUAL_MTU;
 use crate::engine::{Duration, Seed, Time};
 use address::Addresses;
 pub(crate) use address::{DEFAULT_PREFIX, Interface};
 use connection::Connections;
 pub use connection::{Boot, Ends};
 use fault::Faults;
-pub use wire::{LinkSpec, USUAL_MTU};
-use wire::{Links, Wire, Wires};
+pub use wire::{DEFAULT_MTU, LinkSpec};
+use wire::{LinkState, LinkStates, Links};
 
 /// A host, by its index.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
@@ -87,7 +89,7 @@ pub struct Net {
     links: Links,
     faults: Faults,
     /// Indexed by the higher-numbered host of each pair.
-    wires: Vec<Arc<Wires>>,
+    link_states: Vec<Arc<LinkStates>>,
     connections: Arc<Connections>,
 }
 
@@ -100,7 +102,7 @@ impl Net {
             addresses: Addresses::default(),
             links: Links::new(default),
             faults: Faults::default(),
-            wires: Vec::new(),
+            link_states: Vec::new(),
             connections: Arc::default(),
         };
         for _ in 0..hosts {
@@ -116,7 +118,7 @@ impl Net {
     pub fn add_host(&mut self) -> HostId {
         let id = HostId(u16::try_from(self.states.len()).expect("a host's index fits 16 bits"));
         self.states.push(HostState::Up);
-        self.wires.push(Arc::default());
+        self.link_states.push(Arc::default());
         self.addresses.add();
         id
     }
@@ -148,7 +150,7 @@ impl Net {
 
     /// The links that override the default, in order, with each direction listed separately.
     pub fn own_links(&self) -> impl Iterator<Item = (HostId, HostId, LinkSpec)> {
-        self.links.own()
+        self.links.overridden()
     }
 
     /// The link between hosts that have no override.
@@ -212,13 +214,13 @@ impl Net {
 
     /// Heals the link between two hosts, in both directions.
     pub fn heal_between(&mut self, a: HostId, b: HostId) {
-        self.faults.mend(a, b);
-        self.faults.mend(b, a);
+        self.faults.heal_link(a, b);
+        self.faults.heal_link(b, a);
     }
 
     /// Heals every cut that involves a host.
     pub fn heal_host(&mut self, host: HostId) {
-        self.faults.mend_host(host);
+        self.faults.heal_host(host);
         self.plug_in(host);
     }
 
@@ -293,7 +295,7 @@ impl Net {
             return Transit::Arrives(now + LOOPBACK);
         }
         let spec = self.links.get(a, b);
-        self.wire(a, b).stream(now, &spec)
+        self.link_state(a, b).stream(now, &spec)
     }
 
     /// Sends a datagram and returns its outcome. Datagrams may be reordered.
@@ -307,16 +309,16 @@ impl Net {
         }
         let spec = self.links.get(a, b);
         let seed = self.seed;
-        self.wire(a, b).datagram(now, &spec, || seed.key("link datagram", &(a, b)))
+        self.link_state(a, b).datagram(now, &spec, || seed.key("link datagram", &(a, b)))
     }
 
     #[inline]
-    fn wire(&mut self, a: HostId, b: HostId) -> &mut Wire {
+    fn link_state(&mut self, a: HostId, b: HostId) -> &mut LinkState {
         let seed = self.seed;
         // Managers have the lowest ids, so this keeps their lists short. Both directions are stored together, for
         // locality.
         let (owner, peer) = (a.max(b), a.min(b));
-        Arc::make_mut(&mut self.wires[owner.index()]).get(peer, a == owner, || seed.key("link", &(a, b)))
+        Arc::make_mut(&mut self.link_states[owner.index()]).get(peer, a == owner, || seed.key("link", &(a, b)))
     }
 
     /// Records a connection from a process on `client` to one on `server`, each identified by its boot number. Replaces
@@ -353,7 +355,7 @@ impl Net {
 
     /// Requires a new handshake on all connections of a host, after its credentials have changed.
     pub fn forget_handshakes(&mut self, host: HostId) {
-        for (client, server) in self.connections.of(host) {
+        for (client, server) in self.connections.held_by(host) {
             Arc::make_mut(&mut self.connections).secure(client, server, false);
         }
     }
@@ -369,11 +371,11 @@ impl Net {
     /// unreachable peers stay half-open.
     pub fn process_died(&mut self, host: HostId) -> Vec<HostId> {
         let mut reset = Vec::new();
-        for (client, server) in self.connections.of(host) {
+        for (client, server) in self.connections.held_by(host) {
             let peer = if client == host { server } else { client };
             let ends = self.connections.get(client, server);
-            let listens = ends.is_some_and(|ends| ends.client.is_some() && ends.server.is_some());
-            if !listens {
+            let both_alive = ends.is_some_and(|ends| ends.client.is_some() && ends.server.is_some());
+            if !both_alive {
                 self.close(client, server);
             } else if self.passable(host, peer, EPHEMERAL) {
                 self.close(client, server);
@@ -389,15 +391,16 @@ impl Net {
 
     /// Handles a host failure. No reset is sent, so its peers' connections stay half-open until they detect it.
     pub fn host_vanished(&mut self, host: HostId) {
-        for (client, server) in self.connections.of(host) {
+        for (client, server) in self.connections.held_by(host) {
             Arc::make_mut(&mut self.connections).leave(client, server, host);
         }
     }
 
     /// Approximate upper bound on the size of a clone, in bytes.
     pub fn weight(&self) -> usize {
-        let wires: usize = self.wires.iter().map(|wires| wires.weight() + size_of::<Arc<Wires>>()).sum();
-        size_of::<Net>() + wires + self.states.len() + self.faults.weight() + self.connections.weight()
+        let link_states: usize =
+            self.link_states.iter().map(|link_states| link_states.weight() + size_of::<Arc<LinkStates>>()).sum();
+        size_of::<Net>() + link_states + self.states.len() + self.faults.weight() + self.connections.weight()
     }
 }
 

@@ -11,8 +11,8 @@ pub(crate) mod feed;
 mod fields;
 pub mod look;
 mod nearest;
+mod object;
 pub mod reach;
-mod thing;
 pub mod why;
 pub mod words;
 mod world;
@@ -24,11 +24,13 @@ use crate::engine::Time;
 use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
 
+#[doc(hidden)]
+pub use self::{FieldValue as Datum, ObjectList as Things, ObjectRef as Thing, WorldView as Observed};
 pub(crate) use fields::REQUESTS;
 pub use fields::{Field, Kind, Object, RootDoc, documentation, roots};
 pub use nearest::nearest;
-pub use thing::{Datum, Thing, Things};
-pub use world::Observed;
+pub use object::{FieldValue, ObjectList, ObjectRef};
+pub use world::WorldView;
 
 /// A shared immutable string.
 pub type Text = Arc<str>;
@@ -301,7 +303,7 @@ pub trait View {
     /// # Errors
     ///
     /// Fails outside a lesson step.
-    fn typed(&self, _words: &str, _printed: Option<&str>, _well: Option<bool>) -> Result<bool, String> {
+    fn typed(&self, _words: &str, _printed: Option<&str>, _success: Option<bool>) -> Result<bool, String> {
         Err("no step of a lesson has begun".into())
     }
     /// The world, if this view shows all of it unchanged. Watched conditions are then evaluated incrementally.

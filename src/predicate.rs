@@ -40,7 +40,9 @@ use std::sync::Arc;
 use crate::observe::{Root, View};
 use syntax::Scope;
 
-pub use lack::{Lack, Relation};
+#[doc(hidden)]
+pub use self::UnmetCondition as Lack;
+pub use lack::{Relation, UnmetCondition};
 pub(crate) use subjects::Subject;
 pub use syntax::{FUNCTIONS, FunctionDoc, STEP_FUNCTIONS, documentation};
 pub(crate) use watch::Quantity;
@@ -127,27 +129,27 @@ impl PartialEq for Condition {
 impl Condition {
     /// Parses a condition and checks its variables, fields and functions. Object names are resolved at evaluation.
     pub fn parse(source: &str) -> Result<Self, ConditionError> {
-        Self::read(source, Scope::Prompt)
+        Self::parse_in_scope(source, Scope::Prompt)
     }
 
     /// Parses the condition of a lesson step, which may also query the state at the step's start and the commands typed
     /// since ([`STEP_FUNCTIONS`]).
     pub fn of_step(source: &str) -> Result<Self, ConditionError> {
-        Self::read(source, Scope::Lesson)
+        Self::parse_in_scope(source, Scope::Lesson)
     }
 
     /// Parses the condition of a scenario's expectation or measure, which may also call `load(STEP)`.
     pub(crate) fn of_scenario(source: &str) -> Result<Self, ConditionError> {
-        Self::read(source, Scope::Scenario)
+        Self::parse_in_scope(source, Scope::Scenario)
     }
 
-    fn read(source: &str, scope: Scope) -> Result<Self, ConditionError> {
-        Ok(Self::new(source, check::checked(source, scope)?))
+    fn parse_in_scope(source: &str, scope: Scope) -> Result<Self, ConditionError> {
+        Ok(Self::new(source, check::check_condition(source, scope)?))
     }
 
     fn new(source: &str, tree: syntax::Node) -> Self {
         let mut roots = BTreeSet::new();
-        syntax::roots(&tree, &mut roots);
+        syntax::collect_roots(&tree, &mut roots);
         let (tree, mut aggregates) = (Arc::new(tree), Vec::new());
         groups::find_aggregates(&tree, 0, &mut aggregates);
         let reads_requests = syntax::reads_requests(&tree);
@@ -188,20 +190,20 @@ impl Condition {
         subjects::subjects(&self.tree, view)
     }
 
-    /// Returns the required clauses that do not hold, for building hints. With `riddle`, the expected commands are not
+    /// Returns the required clauses that do not hold, for building hints. With `hide_commands`, the expected commands are not
     /// revealed.
-    pub fn lacks(&self, view: &dyn View, riddle: bool) -> Vec<Lack> {
-        lack::lacks(&self.tree, &self.source, view, riddle)
+    pub fn lacks(&self, view: &dyn View, hide_commands: bool) -> Vec<UnmetCondition> {
+        lack::unmet_parts(&self.tree, &self.source, view, hide_commands)
     }
 
-    /// Returns the source of the clauses that have no built-in description ([`Lack::Other`]), in order.
-    pub fn unspoken(&self, riddle: bool) -> Vec<String> {
-        lack::unspoken(&self.tree, &self.source, riddle)
+    /// Returns the source of the clauses that have no built-in description ([`UnmetCondition::Other`]), in order.
+    pub fn unspoken(&self, hide_commands: bool) -> Vec<String> {
+        lack::undescribed_parts(&self.tree, &self.source, hide_commands)
     }
 
-    /// Whether all required clauses hold, ignoring those that require a command for which `left_out` returns true.
-    pub fn holds_without(&self, view: &dyn View, left_out: &dyn Fn(&str) -> bool) -> bool {
-        lack::holds_without(&self.tree, view, left_out)
+    /// Whether all required clauses hold, ignoring those that require a command for which `ignore` returns true.
+    pub fn holds_without(&self, view: &dyn View, ignore: &dyn Fn(&str) -> bool) -> bool {
+        lack::holds_without(&self.tree, view, ignore)
     }
 }
 
@@ -212,7 +214,7 @@ pub struct Expression(Arc<syntax::Node>);
 impl Expression {
     /// Parses an expression in the scope of a lesson step.
     pub fn of_step(source: &str) -> Result<Self, ConditionError> {
-        Ok(Self(Arc::new(check::value(source, Scope::Lesson)?)))
+        Ok(Self(Arc::new(check::check_value(source, Scope::Lesson)?)))
     }
 
     /// Evaluates the expression and formats the result. Strings are not quoted.
@@ -221,7 +223,7 @@ impl Expression {
     ///
     /// Returns the reason if the value is unknown.
     pub fn text(&self, view: &dyn View) -> Result<String, String> {
-        evaluate::Machine::new(view).value(&self.0).map(|value| value.plain())
+        evaluate::Evaluator::new(view).value(&self.0).map(|value| value.plain())
     }
 }
 

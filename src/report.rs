@@ -18,6 +18,8 @@ use crate::engine::Time;
 use crate::scenario::run::Run;
 use crate::scenario::{Judgement, Measured, Scenario};
 
+#[doc(hidden)]
+pub use self::{AbortCause as Blame, LogEntry as StoryLine};
 pub use html::html;
 pub use run::RunReport;
 pub use story::story;
@@ -35,7 +37,7 @@ pub struct Report {
     /// The seed of this run.
     pub seed: u64,
     /// The event log.
-    pub story: Vec<StoryLine>,
+    pub story: Vec<LogEntry>,
     /// The results of the expectations.
     pub expectations: Vec<ExpectationResult>,
     /// The results of the output checks.
@@ -43,9 +45,9 @@ pub struct Report {
     /// The results of the measures.
     pub measures: Vec<MeasureResult>,
     /// The invariant violation or exceeded limit that ended the run early.
-    pub violations: Vec<StoryLine>,
+    pub violations: Vec<LogEntry>,
     /// The cause of the early end.
-    pub blame: Blame,
+    pub blame: AbortCause,
     /// The fingerprint, in hex.
     pub fingerprint: String,
     /// How many events were handled.
@@ -56,7 +58,7 @@ pub struct Report {
 
 /// Why a run ended early.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Blame {
+pub enum AbortCause {
     /// A simulator bug: no fault or command may violate an invariant.
     #[default]
     Model,
@@ -66,7 +68,7 @@ pub enum Blame {
     Limit,
 }
 
-impl Blame {
+impl AbortCause {
     fn of(run: &Run) -> Self {
         match run.session.world().violation() {
             Some(violation) if violation.restored.is_some() => Self::Restore,
@@ -90,7 +92,7 @@ impl Blame {
 
 /// An entry of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StoryLine {
+pub struct LogEntry {
     /// The time of the event.
     pub at: Time,
     /// The description: one sentence, or several lines of output.
@@ -152,7 +154,7 @@ impl Report {
     /// The report of a run.
     pub fn of(scenario: &Scenario, run: &Run) -> Self {
         let world = run.session.world();
-        let broken = |text: &String| StoryLine { at: world.now(), text: text.clone(), cause: None };
+        let violation = |text: &String| LogEntry { at: world.now(), text: text.clone(), cause: None };
         Self {
             scenario: scenario.name.clone(),
             about: scenario.about.clone(),
@@ -179,8 +181,8 @@ impl Report {
                 .zip(&run.measured)
                 .map(|(measure, measured)| MeasureResult { name: measure.name.clone(), measured: *measured })
                 .collect(),
-            violations: run.broken.iter().map(broken).collect(),
-            blame: Blame::of(run),
+            violations: run.broken.iter().map(violation).collect(),
+            blame: AbortCause::of(run),
             fingerprint: world.env.kernel.fingerprint().to_string(),
             events: world.env.kernel.handled(),
             ended_at: world.now(),

@@ -55,6 +55,8 @@ use crate::compat::shell::{released_list, syntax::List};
 use crate::engine::Duration;
 use crate::session::shell::parse_script;
 
+#[doc(hidden)]
+pub use self::{EndCondition as Finish, MeasuredInterval as Of};
 pub use crate::swarm::daemon::image::{Catalogue, ImageBehaviour, ImageExit};
 pub use chaos::Chaos;
 pub use cluster::{Cluster, DaemonSettings, HostRole, HostSpec, Network};
@@ -63,7 +65,7 @@ pub use gauge::{Gauge, Measured, Side, StepRun};
 pub use image::{built_in_images, parse_images};
 pub use judge::{Judge, Judgement};
 pub use limits::*;
-pub use measure::{Finish, Measure, Of, RunRule};
+pub use measure::{EndCondition, Measure, MeasuredInterval, RunRule};
 pub use overrides::Override;
 pub use plan::{Plan, SourceLines};
 pub use problem::{Problem, ScenarioErrors};

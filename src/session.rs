@@ -5,9 +5,9 @@
 //! is in `swarm`. See docs/architecture.md §4.
 
 mod calls;
+mod command_log;
 mod complete;
 mod decision;
-mod done;
 mod failures;
 mod files;
 mod hint;
@@ -20,7 +20,7 @@ mod pace;
 #[cfg(feature = "native")]
 pub mod path;
 mod prompt;
-mod reading;
+mod read_only;
 mod recording;
 mod replay;
 mod requests;
@@ -35,14 +35,14 @@ mod waiting;
 #[allow(deprecated)]
 pub use crate::compat::shell::is_reading;
 pub(crate) use crate::shell::Transcript;
+pub use command_log::CompletedCommand;
 pub use complete::Completions;
-pub use done::Done;
 pub(crate) use failures::FailedCommand;
 pub(crate) use interpreter::host_programs;
 pub use pace::Pace;
 pub use prompt::{Prompt, greeting, localized_greeting};
-pub use reading::{is_known_line, is_reading_line, is_sudden};
-pub(crate) use reading::{is_reading_program, is_reading_verb};
+pub use read_only::{is_immediate, is_known_line, is_read_only_line};
+pub(crate) use read_only::{is_reading_program, is_reading_verb};
 pub use recording::{
     Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD, Recording, RecordingError,
 };
@@ -50,8 +50,13 @@ pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
 pub(crate) use terminal::notice;
 pub use terminal::{Chunk, Terminal, TerminalId};
-pub use timeline::{Branch, Entered, Forked, Shown, Timeline, TravelError};
+pub use timeline::{Branch, EnterOutcome, ForkOutcome, JournalItem, Timeline, TravelError};
 
+#[doc(hidden)]
+pub use self::{
+    CompletedCommand as Done, EnterOutcome as Entered, FileRequest as Want, ForkOutcome as Forked,
+    JournalItem as Shown, is_immediate as is_sudden, is_read_only_line as is_reading_line,
+};
 use crate::docker::TERMINAL;
 #[cfg(any(test, feature = "mutants"))]
 use crate::engine::Seed;
@@ -59,8 +64,8 @@ use crate::engine::{Fingerprint, Replay, Time};
 use crate::i18n::Locale;
 use crate::net::HostId;
 use crate::swarm::world::event::ClientId;
-use crate::swarm::world::record::What;
-use crate::swarm::world::{DataCentre, Told, World};
+use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{ClientEvent, DataCentre, World};
 use shell::ShellError;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -82,9 +87,9 @@ pub struct Session {
     /// Real files to which `save` commands have asked to write the recording.
     saves: Vec<String>,
     /// A recent checkpoint, from which `why` replays instead of from the start.
-    near: Option<Arc<Session>>,
+    nearby_checkpoint: Option<Arc<Session>>,
     /// The log of finished commands.
-    done: done::Log,
+    command_log: command_log::CommandLog,
     /// `None` unless [enabled](Self::keep_failures).
     failures: Option<Vec<FailedCommand>>,
     /// The language of displayed output.
@@ -114,7 +119,7 @@ pub enum Stop {
 /// [`TERMINAL`] requests the next line of terminal input instead, for a prompt such as that of `docker swarm unlock`,
 /// which is not echoed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Want {
+pub struct FileRequest {
     /// The waiting terminal.
     pub terminal: TerminalId,
     /// The real file, as typed.
@@ -123,24 +128,24 @@ pub struct Want {
 
 impl Session {
     /// Creates a session with a new world.
-    pub fn new(spec: &DataCentre) -> Self {
-        Self::with_trace(spec, true)
+    pub fn new(config: &DataCentre) -> Self {
+        Self::with_trace(config, true)
     }
 
     /// Like [`Self::new`], but keeps a trace only if `trace` is set.
-    pub(crate) fn with_trace(spec: &DataCentre, trace: bool) -> Self {
+    pub(crate) fn with_trace(config: &DataCentre, trace: bool) -> Self {
         Self {
-            world: World::with_trace(spec, trace),
+            world: World::with_trace(config, trace),
             terminals: Vec::new(),
             busy: Vec::new(),
             clients: BTreeMap::new(),
             next_client: 1,
-            start: Arc::new(spec.clone()),
+            start: Arc::new(config.clone()),
             inputs: Arc::default(),
             marks: Arc::default(),
             saves: Vec::new(),
-            near: None,
-            done: done::Log::default(),
+            nearby_checkpoint: None,
+            command_log: command_log::CommandLog::default(),
             failures: None,
             locale: Locale::ENGLISH,
             pinned: rerun::Pinned::default(),
@@ -196,7 +201,7 @@ impl Session {
         self.world.redraw(Seed(seed));
     }
 
-    fn note(&mut self, input: Input) {
+    fn record_input(&mut self, input: Input) {
         let at = self.moment();
         Arc::make_mut(&mut self.inputs).push(Entry { at, input });
     }
@@ -209,17 +214,17 @@ impl Session {
     /// Puts a file on the disk of every host.
     pub fn put_file(&mut self, path: &str, content: &[u8]) {
         let content: Arc<[u8]> = content.into();
-        self.note(Input::Put { path: path.into(), content: content.clone() });
+        self.record_input(Input::Put { path: path.into(), content: content.clone() });
         let hosts: Vec<HostId> = self.world.hosts().iter().map(|host| host.id).collect();
         for host in hosts {
-            self.keep_file(host, &files::from(HOME, path), content.clone());
+            self.keep_file(host, &files::resolve_path(HOME, path), content.clone());
         }
     }
 
     /// Opens a terminal on a host. `width` is in columns; with `None`, output is formatted as for a pipe.
     pub fn open(&mut self, host: HostId, width: Option<u16>) -> TerminalId {
         let id = TerminalId(self.terminals.len());
-        self.note(Input::Open { host, width });
+        self.record_input(Input::Open { host, width });
         self.terminals.push(Terminal::new(id, host, width));
         self.announced.push(self.world.env.assumptions.len());
         id
@@ -228,7 +233,7 @@ impl Session {
     /// Changes a terminal's width. Running commands keep the old width.
     pub fn resize(&mut self, id: TerminalId, width: Option<u16>) {
         if self.terminals[id.0].width != width {
-            self.note(Input::Resize { terminal: id, width });
+            self.record_input(Input::Resize { terminal: id, width });
             self.terminals[id.0].width = width;
         }
     }
@@ -257,13 +262,13 @@ impl Session {
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         let host = self.terminals[id.0].host;
-        self.note(Input::Typed { terminal: id, text: text.into() });
+        self.record_input(Input::Typed { terminal: id, text: text.into() });
         let (mut lines, mut end) = (Vec::new(), 0);
-        for whole in text.split_inclusive('\n') {
-            end += whole.len();
-            let line = whole.trim();
+        for raw_line in text.split_inclusive('\n') {
+            end += raw_line.len();
+            let line = raw_line.trim();
             if !line.is_empty() && !line.starts_with('#') {
-                lines.push((end, self.world.input(What::Typed { host, line: line.into() })));
+                lines.push((end, self.world.input(TraceEvent::Typed { host, line: line.into() })));
             }
         }
         self.terminals[id.0].start(text, lines.into());
@@ -274,15 +279,15 @@ impl Session {
     }
 
     /// The real files that terminals wait for.
-    pub fn wants(&self) -> Vec<Want> {
-        let want = |id: &TerminalId| match self.terminals[id.0].process.as_ref()? {
-            Process::Put { local, .. } => Some(Want { terminal: *id, local: local.clone() }),
+    pub fn wants(&self) -> Vec<FileRequest> {
+        let request = |id: &TerminalId| match self.terminals[id.0].process.as_ref()? {
+            Process::Put { local, .. } => Some(FileRequest { terminal: *id, local: local.clone() }),
             Process::Docker { machine, .. } if machine.asks_terminal() => {
-                Some(Want { terminal: *id, local: TERMINAL.to_owned() })
+                Some(FileRequest { terminal: *id, local: TERMINAL.to_owned() })
             }
             _ => None,
         };
-        self.busy.iter().filter_map(want).collect()
+        self.busy.iter().filter_map(request).collect()
     }
 
     /// Whether the front end needs to supply input or save a recording.
@@ -298,8 +303,8 @@ impl Session {
 
     /// Supplies the contents of the real file that a terminal is waiting for, or the read error.
     pub fn hand_in(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
-        self.note(Input::HandIn { terminal: id, content: content.clone() });
-        self.handed_in(id, content);
+        self.record_input(Input::HandIn { terminal: id, content: content.clone() });
+        self.on_input_supplied(id, content);
         self.run_terminals();
     }
 
@@ -309,15 +314,15 @@ impl Session {
     }
 
     /// Fails all pending file requests with `reason` and drops pending saves. For front ends without file access.
-    pub fn refuse_wants(&mut self, why: &str) {
+    pub fn refuse_wants(&mut self, reason: &str) {
         self.saves.clear();
-        for want in self.wants() {
-            self.hand_in(want.terminal, Err(why.to_owned()));
+        for request in self.wants() {
+            self.hand_in(request.terminal, Err(reason.to_owned()));
         }
     }
 
     /// Discards unread terminal output, assumption notices and pending saves.
-    pub(crate) fn forget_output(&mut self) {
+    pub(crate) fn discard_output(&mut self) {
         self.terminals.iter_mut().for_each(|terminal| terminal.output.clear());
         self.announced.fill(self.world.env.assumptions.len());
         self.saves.clear();
@@ -325,7 +330,7 @@ impl Session {
 
     /// Sends Ctrl-C to a terminal.
     pub fn interrupt(&mut self, id: TerminalId) {
-        self.note(Input::Interrupt { terminal: id });
+        self.record_input(Input::Interrupt { terminal: id });
         self.interrupt_terminal(id);
         self.run_terminals();
     }
@@ -337,7 +342,7 @@ impl Session {
 
     /// Whether a terminal has unread output or is back at its prompt.
     #[inline]
-    pub(crate) fn has_news(&self, id: TerminalId) -> bool {
+    pub(crate) fn has_output_or_is_idle(&self, id: TerminalId) -> bool {
         self.is_idle(id) || !self.terminals[id.0].output.is_empty()
     }
 
@@ -348,7 +353,7 @@ impl Session {
             return false;
         }
         if !self.world.env.told.is_empty() {
-            self.world.take_told().into_iter().for_each(|told| self.tell(told));
+            self.world.take_told().into_iter().for_each(|event| self.route_client_event(event));
         }
         if !self.busy.is_empty() {
             self.run_terminals();
@@ -360,9 +365,9 @@ impl Session {
     pub fn run(&mut self, until: Time, mut each: impl FnMut(&mut Self) -> bool) -> Stop {
         loop {
             if self.world.is_broken()
-                && let Some(broken) = self.broken()
+                && let Some(message) = self.broken()
             {
-                return Stop::Broken(broken);
+                return Stop::Broken(message);
             }
             match self.world.next_time() {
                 Some(next) if next <= until => {
@@ -408,12 +413,14 @@ impl Session {
     }
 
     #[inline(never)]
-    fn tell(&mut self, told: Told) {
-        let client = match &told {
-            Told::Answer { client, .. } | Told::Timer { client, .. } | Told::Heard { client, .. } => *client,
+    fn route_client_event(&mut self, event: ClientEvent) {
+        let client = match &event {
+            ClientEvent::Answer { client, .. }
+            | ClientEvent::Timer { client, .. }
+            | ClientEvent::Heard { client, .. } => *client,
         };
         if let Some(&terminal) = self.clients.get(&client) {
-            self.deliver(terminal, client, told);
+            self.deliver(terminal, client, event);
         }
     }
 }

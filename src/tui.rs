@@ -6,23 +6,22 @@
 //!
 //! - [`view`]: a view is a pure function `draw(&Scene, &mut Canvas, Rect)`. To add one, write `view/NAME.rs`, list it
 //!   in [`VIEWS`](view::VIEWS) and give it a key in [`keymap`].
-//! - [`picture`]: the reported and actual state at one moment. [`chronicle`]: an index of the trace. [`events`]: event
-//!   descriptions. `quorum`: the quorum indicator. [`other`]: the branch being compared. [`filter`]: the `&` filter.
+//! - [`snapshot`]: the reported and actual state at one moment. [`history`]: an index of the trace. [`events`]: event
+//!   descriptions. `quorum`: the quorum indicator. [`branch`]: the branch being compared. [`filter`]: the `&` filter.
 //! - [`canvas`]: clipped drawing, which also records where selectable items are. `table`: column layout.
 //! - [`theme`]: colours and symbols. No view names a colour, and colour is never the only sign of a state.
 //! - [`keymap`]: the table behind both key handling and key help. [`config`]: user settings. [`messages`]: the locale.
 //! - [`layout`] divides the screen among `bars` (tabs and status line), the view, `lesson`, `prompt` and `strip` (the
-//!   timeline). `over` draws the dialogs, including `faults` and `detail`.
-//! - `lab` dispatches keys to `travel` (time), `choosing` (selection) and `typing` (commands). `console` is the line
+//!   timeline). `popup` draws the dialogs, including `faults` and `detail`.
+//! - `lab` dispatches keys to `travel` (time), `selection` (selection) and `typing` (commands). `console` is the line
 //!   editor and output buffer, and `scrollback` lays that output out.
 //! - `scheduling`: the scores and the rerun that the Scheduler view shows. `policy_picker`: the dialog that starts a rerun.
 //! - [`input`]: key and mouse events. `line`: the text being edited. `controls`: pacing and settings for front ends.
 //! - [`export`]: text, ANSI, SVG and asciinema output. [`terminal`]: the only user of the real terminal and clock.
 
 mod bars;
+pub mod branch;
 pub mod canvas;
-mod choosing;
-pub mod chronicle;
 pub mod config;
 mod console;
 mod controls;
@@ -31,6 +30,7 @@ pub mod events;
 pub mod export;
 mod faults;
 pub mod filter;
+pub mod history;
 pub mod input;
 pub mod keymap;
 mod lab;
@@ -38,15 +38,15 @@ pub mod layout;
 mod lesson;
 mod line;
 pub mod messages;
-pub mod other;
-mod over;
-pub mod picture;
 mod policy_picker;
+mod popup;
 mod prompt;
 mod quorum;
 mod sandbox;
 mod scheduling;
 mod scrollback;
+mod selection;
+pub mod snapshot;
 mod strip;
 mod table;
 #[cfg(feature = "native")]
@@ -57,7 +57,11 @@ mod typing;
 pub mod view;
 mod welcome;
 
+#[doc(hidden)]
+pub use self::{
+    MenuEntries as Shelf, TerminalAction as Wish, branch as other, history as chronicle, snapshot as picture,
+};
 pub use crate::compat::menu::Chosen;
-pub use lab::{Lab, Wish};
+pub use lab::{Lab, TerminalAction};
 pub use sandbox::Sandbox;
-pub use welcome::{Choice, MenuItem, Shelf, Welcome};
+pub use welcome::{Choice, MenuEntries, MenuItem, Welcome};

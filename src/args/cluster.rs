@@ -24,20 +24,20 @@ pub struct ClusterArgs {
 }
 
 impl ClusterArgs {
-    pub fn data_centre(&self) -> Result<DataCentre, String> {
+    pub fn world_config(&self) -> Result<DataCentre, String> {
         let hosts = self.hosts.unwrap_or(self.managers.saturating_add(self.workers));
         if hosts == 0 || hosts > limits::HOSTS {
             return Err(format!("the number of hosts must be between 1 and {} (got {hosts})", limits::HOSTS));
         }
         if self.hosts.is_none() && !(1..=MAX_MANAGERS).contains(&self.managers) {
-            let bare = if self.managers == 0 { " (use --hosts N for hosts without a swarm)" } else { "" };
-            return Err(format!("--managers must be between 1 and {MAX_MANAGERS}, but is {}{bare}", self.managers));
+            let hint = if self.managers == 0 { " (use --hosts N for hosts without a swarm)" } else { "" };
+            return Err(format!("--managers must be between 1 and {MAX_MANAGERS}, but is {}{hint}", self.managers));
         }
-        let mut centre = match self.hosts {
+        let mut config = match self.hosts {
             Some(hosts) => DataCentre::machines(self.seed, hosts),
             None => DataCentre::swarm(self.seed, self.managers, self.workers),
         };
-        centre.catalogue = built_in_images();
-        Ok(centre)
+        config.catalogue = built_in_images();
+        Ok(config)
     }
 }

@@ -20,7 +20,7 @@ pub struct CompareArgs {
     #[command(flatten)]
     pub overrides: super::OverrideArgs,
     /// Number of parallel simulations; does not affect the results [default: number of CPU cores].
-    #[arg(long, value_name = "N", value_parser = super::jobs)]
+    #[arg(long, value_name = "N", value_parser = super::parse_jobs)]
     pub jobs: Option<NonZeroU16>,
     /// Split the seeds into N shards and run only shard I; `swarmlab merge` combines their JSON files.
     #[arg(long, value_name = "I/N", value_parser = Shard::parse)]

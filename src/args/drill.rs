@@ -1,6 +1,6 @@
 //! Arguments of `drill`.
 
-use super::{jobs, moment};
+use super::{parse_jobs, parse_time};
 use clap::Args;
 use std::num::NonZeroU16;
 use std::path::PathBuf;
@@ -39,10 +39,10 @@ pub struct DrillArgs {
     #[arg(long, value_name = "A..B", default_value = "1..10", value_parser = Seeds::parse)]
     pub seeds: Seeds,
     /// Number of parallel simulations; does not affect the results [default: number of CPU cores].
-    #[arg(long, value_name = "N", value_parser = jobs)]
+    #[arg(long, value_name = "N", value_parser = parse_jobs)]
     pub jobs: Option<NonZeroU16>,
     /// Fail if a service is down for longer than this in any experiment but the quorum loss.
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
     pub max_outage: Option<Duration>,
     /// Fail if there is any finding.
     #[arg(long)]

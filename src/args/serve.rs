@@ -1,6 +1,6 @@
 //! Arguments of `serve` and `ctl`.
 
-use super::{ClusterArgs, moment};
+use super::{ClusterArgs, parse_time};
 use clap::Args;
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -43,7 +43,7 @@ pub struct CtlArgs {
     #[arg(long)]
     pub paced: bool,
     /// Interrupt the commands after this much simulated time.
-    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = moment)]
+    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_time)]
     pub timeout: Duration,
     /// Lab commands. Several arguments are joined with spaces.
     #[arg(required = true, trailing_var_arg = true)]

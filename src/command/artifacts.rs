@@ -14,11 +14,11 @@ pub fn prepare(folder: Option<&Path>, plans: &[Plan]) -> Option<()> {
     let Some(folder) = folder else { return Some(()) };
     let mut names = BTreeSet::new();
     if let Some(plan) = plans.iter().find(|plan| !names.insert(&plan.name)) {
-        complain_line!("two scenarios are named {}, so their files in --out would overwrite each other", plan.name);
+        errln!("two scenarios are named {}, so their files in --out would overwrite each other", plan.name);
         return None;
     }
     let created = std::fs::create_dir_all(folder);
-    created.map_err(|error| complain_line!("{}: cannot create the directory: {error}", folder.display())).ok()
+    created.map_err(|error| errln!("{}: cannot create the directory: {error}", folder.display())).ok()
 }
 
 fn seed_file(folder: &Path, plan: &Plan, seed: u64, extension: &str) -> PathBuf {
@@ -64,12 +64,12 @@ fn move_to_earlier(folder: &Path, names: &[String]) -> Option<()> {
             .and_then(|()| std::fs::rename(folder.join(name), &target));
         // Another shard may have moved it first.
         if let Some(error) = moved.err().filter(|error| error.kind() != std::io::ErrorKind::NotFound) {
-            complain_line!("{}: cannot move an earlier result here: {error}", target.display());
+            errln!("{}: cannot move an earlier result here: {error}", target.display());
             return None;
         }
     }
     if !names.is_empty() {
-        complain_line!("swarmlab: moved the results of earlier failures to {}", earlier.display());
+        errln!("swarmlab: moved the results of earlier failures to {}", earlier.display());
     }
     Some(())
 }
@@ -92,16 +92,16 @@ pub fn write_seed(folder: &Path, plan: &Plan, overrides: &[Override], seed: u64)
 pub fn write_shrunk(folder: &Path, plan: &Plan, summary: &mut Summary, cancelled: &dyn Fn() -> bool) -> Option<()> {
     let Some(seed) = summary.failing().next().map(|trial| trial.seed) else {
         if summary.exit_status() != 0 {
-            complain_line!("{}: nothing to shrink, because no single run failed", plan.name);
+            errln!("{}: nothing to shrink, because no single run failed", plan.name);
         }
         return Some(());
     };
-    complain_line!("\nShrinking {}, seed {seed}", plan.name);
+    errln!("\nShrinking {}, seed {seed}", plan.name);
     let shrunk = catch_panic(|| shrink(plan, &Options { seed: Some(seed), ..Options::default() }, cancelled));
     let shrunk = match shrunk.unwrap_or_else(|panic| Err(format!("the model panicked: {panic}"))) {
         Ok(shrunk) => shrunk,
         Err(reason) => {
-            complain_line!("  cannot shrink: {reason}");
+            errln!("  cannot shrink: {reason}");
             return Some(());
         }
     };
@@ -111,8 +111,8 @@ pub fn write_shrunk(folder: &Path, plan: &Plan, summary: &mut Summary, cancelled
     }
     write_keeping_old(&path, &shrunk.text)?;
     let early = if shrunk.complete { "" } else { ", stopped early" };
-    complain_line!("  check:   {}\n  result:  {shrunk} ({} runs{early})", shrunk.check, shrunk.runs);
-    complain_line!("  replay:  swarmlab run {} --seed {seed}", shell_word(&path.to_string_lossy()));
+    errln!("  check:   {}\n  result:  {shrunk} ({} runs{early})", shrunk.check, shrunk.runs);
+    errln!("  replay:  swarmlab run {} --seed {seed}", shell_word(&path.to_string_lossy()));
     summary.shrunk = Some(shrunk.text);
     Some(())
 }

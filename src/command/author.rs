@@ -6,7 +6,7 @@ use crate::args::LessonCommand;
 use std::path::{Path, PathBuf};
 use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
 use swarmlab::i18n::Locale;
-use swarmlab::lesson::{Course, FORMAT, Sources, draft, lesson_of};
+use swarmlab::lesson::{Course, FORMAT, Sources, draft, parse_lesson};
 use swarmlab::session::path::replace;
 use swarmlab::session::{MAX_RECORDING_BYTES, Recording};
 
@@ -16,15 +16,15 @@ const LESSONS: &str = "lessons";
 /// Creates, records or checks a lesson.
 pub fn author(command: &LessonCommand) -> u8 {
     match command {
-        LessonCommand::New { id, lang } => begin(id, &draft::skeleton(id), *lang),
+        LessonCommand::New { id, lang } => create_and_report(id, &draft::skeleton(id), *lang),
         LessonCommand::Record { recording, id, lang } => {
             let read = read_text(recording, MAX_RECORDING_BYTES as u64)
                 .and_then(|text| Recording::parse(&text).map_err(|error| error.to_string()))
-                .and_then(|recording| draft::of_recording(&recording, id));
+                .and_then(|recording| draft::from_recording(&recording, id));
             match read {
-                Ok(text) => begin(id, &text, *lang),
+                Ok(text) => create_and_report(id, &text, *lang),
                 Err(problem) => {
-                    complain_line!("{}: {problem}", recording.display());
+                    errln!("{}: {problem}", recording.display());
                     2
                 }
             }
@@ -34,10 +34,7 @@ pub fn author(command: &LessonCommand) -> u8 {
             match course_of(&path) {
                 Some((course, only)) => check(&course, only.as_deref()),
                 None => {
-                    complain_line!(
-                        "{}: no course.toml found; run `swarmlab lesson new ID` to create a course",
-                        path.display()
-                    );
+                    errln!("{}: no course.toml found; run `swarmlab lesson new ID` to create a course", path.display());
                     2
                 }
             }
@@ -47,7 +44,7 @@ pub fn author(command: &LessonCommand) -> u8 {
 
 /// Writes a lesson's files. Adds the lesson to `course.toml` unless it is listed, and creates that file if needed.
 fn create(id: &str, text: &str, lang: Option<Locale>) -> Result<PathBuf, String> {
-    let lesson = lesson_of("lesson.toml", text).map_err(|errors| errors.render())?;
+    let lesson = parse_lesson("lesson.toml", text).map_err(|errors| errors.render())?;
     let (root, index_path) = (Path::new(LESSONS), Path::new(LESSONS).join(COURSE));
     let mut index = match index_path.exists() {
         true => {
@@ -94,17 +91,17 @@ fn folder_of(index: &str, id: &str) -> Result<Option<String>, String> {
 }
 
 /// Creates a lesson, reports the outcome and returns the exit status.
-fn begin(id: &str, text: &str, lang: Option<Locale>) -> u8 {
+fn create_and_report(id: &str, text: &str, lang: Option<Locale>) -> u8 {
     match create(id, text, lang) {
         Ok(folder) => {
-            say_line!(
+            outln!(
                 "Created {0}. Edit its files, then run:\n  swarmlab check {0}\n  swarmlab learn {id}",
                 folder.display()
             );
             0
         }
         Err(error) => {
-            complain_line!("{}", error.trim_end());
+            errln!("{}", error.trim_end());
             2
         }
     }

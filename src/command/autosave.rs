@@ -47,8 +47,8 @@ struct Target {
 
 impl Target {
     fn write(&mut self, recording: &Recording, text: &str) -> Result<(), String> {
-        let ours = self.written.is_some() && std::fs::read_to_string(&self.path).ok() == self.written;
-        if !ours && self.kind != Kind::LastLab {
+        let unchanged = self.written.is_some() && std::fs::read_to_string(&self.path).ok() == self.written;
+        if !unchanged && self.kind != Kind::LastLab {
             self.backup = output::back_up_other_work(&self.path, recording)?.or(self.backup.take());
         }
         let access = if self.kind == Kind::Record { Access::Default } else { Access::Private };
@@ -60,7 +60,7 @@ impl Target {
 
 /// Changes whenever there is something new to save: an input, the end of a command, or a completed step.
 #[derive(PartialEq)]
-struct Stamp {
+struct SaveMarker {
     inputs: usize,
     last_input: Option<Entry>,
     busy: usize,
@@ -71,7 +71,7 @@ struct Stamp {
 #[derive(Default)]
 pub struct Autosave {
     targets: Vec<Target>,
-    saved: Option<Stamp>,
+    saved: Option<SaveMarker>,
     /// Lines in the session when it was opened. Stored work is left alone until this number changes.
     initial_lines: Option<usize>,
     started: bool,
@@ -84,7 +84,7 @@ impl Autosave {
         if let Some(path) = path.filter(|path| !is_stream(path)) {
             let open = |()| std::fs::OpenOptions::new().append(true).create(true).open(path).map_err(write_error);
             let usable = output::check_lab_file(path).and_then(open);
-            usable.map_err(|problem| complain_line!("swarmlab: {}: {problem}", path.display())).ok()?;
+            usable.map_err(|problem| errln!("swarmlab: {}: {problem}", path.display())).ok()?;
         }
         Some(Self::default().with(Kind::Record, path.map(Path::to_owned)))
     }
@@ -106,21 +106,21 @@ impl Autosave {
 
     /// The number of inputs at the last save.
     pub fn saved_inputs(&self) -> usize {
-        self.saved.as_ref().map_or(0, |stamp| stamp.inputs)
+        self.saved.as_ref().map_or(0, |marker| marker.inputs)
     }
 
     /// Saves if anything has changed. Call it once before the first input. Returns a warning when a file starts to fail.
     pub fn update(&mut self, session: &Session, flow: Option<&Flow>) -> Option<String> {
-        let stamp = Some(Stamp {
+        let marker = Some(SaveMarker {
             inputs: session.inputs().len(),
             last_input: session.inputs().last().cloned(),
             busy: session.terminals().iter().filter(|terminal| !terminal.is_idle()).count(),
             phase: flow.map(Flow::phase),
         });
-        if self.targets.is_empty() || stamp == self.saved {
+        if self.targets.is_empty() || marker == self.saved {
             return None;
         }
-        self.saved = stamp;
+        self.saved = marker;
         let is_line =
             |entry: &&Entry| matches!(&entry.input, Input::Typed { text, .. } if !["", "exit"].contains(&text.trim()));
         let lines = session.inputs().iter().filter(is_line).count();
@@ -149,7 +149,7 @@ impl Autosave {
     pub fn finish(&mut self, session: &Session, flow: Option<&Flow>) -> bool {
         self.saved = None;
         self.update(session, flow);
-        self.progress_error.iter().for_each(|problem| complain_line!("{problem}"));
+        self.progress_error.iter().for_each(|problem| errln!("{problem}"));
         let mut recorded = true;
         for Target { kind, path, backup, error, .. } in self.targets.drain(..) {
             if kind == Kind::Record {

@@ -14,7 +14,7 @@ pub fn check(paths: &[PathBuf]) -> u8 {
             match super::scenarios::find_in(path, None) {
                 Ok(found) => files.extend(found),
                 Err(problem) => {
-                    complain_line!("{problem}");
+                    errln!("{problem}");
                     status = 2;
                 }
             }
@@ -23,12 +23,12 @@ pub fn check(paths: &[PathBuf]) -> u8 {
         }
     }
     if files.is_empty() && courses == 0 {
-        complain_line!("no scenario files (*.toml) or lessons found");
+        errln!("no scenario files (*.toml) or lessons found");
         return 2;
     }
     for file in &files {
         match load(file) {
-            Some(scenario) => say_line!(
+            Some(scenario) => outln!(
                 "{}: ok ({} hosts, {} steps, {} expectations, {} measures{})",
                 file.display(),
                 scenario.cluster.hosts.len(),

@@ -22,7 +22,7 @@ pub fn compare(args: &CompareArgs) -> u8 {
         return 2;
     };
     run(args, &plan).unwrap_or_else(|problem| {
-        complain_line!("{}", problem.trim_end());
+        errln!("{}", problem.trim_end());
         2
     })
 }
@@ -53,7 +53,7 @@ fn run(args: &CompareArgs, plan: &Plan) -> Result<u8, String> {
     })?;
     let status = publish(&comparison, outputs, args.quiet);
     if workers.interrupted() {
-        complain_line!("interrupted: the results cover only the seeds that finished");
+        errln!("interrupted: the results cover only the seeds that finished");
         return Ok(INTERRUPTED);
     }
     Ok(status)
@@ -62,7 +62,7 @@ fn run(args: &CompareArgs, plan: &Plan) -> Result<u8, String> {
 /// Combines shards that are known to be complete and to belong together.
 pub fn merge(shards: &[Part], args: &MergeArgs) -> u8 {
     if args.junit.is_some() {
-        complain_line!("--junit applies only to shards of `sweep`; use --json, --csv or --report");
+        errln!("--junit applies only to shards of `sweep`; use --json, --csv or --report");
         return 2;
     }
     let mut merged: Option<Comparison> = None;
@@ -71,13 +71,13 @@ pub fn merge(shards: &[Part], args: &MergeArgs) -> u8 {
             (Some(shard), Some(merged)) => merged.merge(shard),
             (Some(shard), None) => merged = Some(shard),
             (None, _) => {
-                complain_line!("{file}: the results are damaged; run this shard again");
+                errln!("{file}: the results are damaged; run this shard again");
                 return 2;
             }
         }
     }
     if args.strict && merged.as_mut().is_some_and(|merged| !merged.make_strict()) {
-        complain_line!("{TOO_OLD_FOR_STRICT}");
+        errln!("{TOO_OLD_FOR_STRICT}");
         return 2;
     }
     merged.map_or(2, |comparison| publish(&comparison, [&args.json, &args.csv, &args.report], args.quiet))
@@ -156,7 +156,7 @@ fn score_file(path: &str, name: &str) -> Result<String, String> {
 fn warn_of_policy_steps(plan: &Plan) {
     for step in &plan.steps {
         for command in scheduling_changes(&step.run) {
-            complain_line!("warning: the step at {} runs `{command}`, which overrides --policy", step.at);
+            errln!("warning: the step at {} runs `{command}`, which overrides --policy", step.at);
         }
     }
 }
@@ -170,19 +170,19 @@ fn publish(comparison: &Comparison, outputs: [&Option<PathBuf>; 3], quiet: bool)
     let stdout_is_taken = outputs.into_iter().flatten().any(|path| is_stdout(path));
     github::annotate(&|| report::github_annotations(comparison), stdout_is_taken);
     if quiet || stdout_is_taken {
-        complain!("{}", report::warnings_text(comparison).trim_start());
+        err!("{}", report::warnings_text(comparison).trim_start());
     } else {
-        say!("{}", report::text(comparison));
+        out!("{}", report::text(comparison));
     }
     let mut status = comparison.exit_status();
     for (seed, error) in comparison.errors().take(MAX_PROBLEMS_SHOWN) {
-        complain_line!("seed {seed} is left out: {error}");
+        errln!("seed {seed} is left out: {error}");
     }
     let formats: [fn(&Comparison) -> String; 3] =
         [|comparison| format!("{}\n", report::json(comparison)), report::csv, report::html];
     for (path, render) in outputs.into_iter().zip(formats) {
         match path {
-            Some(path) if is_stdout(path) => say!("{}", render(comparison)),
+            Some(path) if is_stdout(path) => out!("{}", render(comparison)),
             Some(path) if !super::write(path, &render(comparison)) => status = 2,
             _ => {}
         }

@@ -29,14 +29,14 @@ fn manual() -> impl Iterator<Item = (&'static str, &'static str)> {
 }
 
 fn list_pages() {
-    say_line!("swarmlab simulates Docker {}. New users: swarmlab docs getting-started", docker::VERSION);
-    say_line!("\nManual:");
+    outln!("swarmlab simulates Docker {}. New users: swarmlab docs getting-started", docker::VERSION);
+    outln!("\nManual:");
     for (name, text) in manual() {
-        say_line!("  swarmlab docs {name:<24} {}", text.lines().next().unwrap_or_default().trim_start_matches("# "));
+        outln!("  swarmlab docs {name:<24} {}", text.lines().next().unwrap_or_default().trim_start_matches("# "));
     }
-    say_line!("\nReference:");
+    outln!("\nReference:");
     for (name, description, _) in REFERENCES {
-        say_line!("  swarmlab docs {name:<24} {description}");
+        outln!("  swarmlab docs {name:<24} {description}");
     }
 }
 
@@ -52,17 +52,17 @@ pub fn docs(page: Option<&str>) -> u8 {
             return 0;
         }
     };
-    if let Some((.., generate)) = REFERENCES.iter().find(|(known, ..)| *known == name) {
-        say!("{}", generate());
-    } else if let Some((_, text)) = manual().find(|(known, _)| *known == name) {
-        say!("{text}");
+    if let Some((.., generate)) = REFERENCES.iter().find(|(page_name, ..)| *page_name == name) {
+        out!("{}", generate());
+    } else if let Some((_, text)) = manual().find(|(page_name, _)| *page_name == name) {
+        out!("{text}");
     } else {
         let names = REFERENCES.iter().map(|(name, ..)| *name).chain(manual().map(|(name, _)| name));
         let help = match nearest(name, names) {
-            Some(near) => format!("did you mean `{near}`?"),
+            Some(suggestion) => format!("did you mean `{suggestion}`?"),
             None => "run `swarmlab docs` to list the pages".into(),
         };
-        complain_line!("swarmlab docs: there is no page {name:?}; {help}");
+        errln!("swarmlab docs: there is no page {name:?}; {help}");
         return 2;
     }
     0
@@ -109,8 +109,8 @@ fn limits() -> String {
         ("Operators, dots and brackets per condition", predicate::MAX_CONDITION_OPERATORS.to_string()),
         ("Steps per evaluation of a condition", predicate::MAX_CONDITION_STEPS.to_string()),
     ];
-    for (what, most) in rows {
-        let _ = writeln!(out, "| {what} | {most} |");
+    for (limit, maximum) in rows {
+        let _ = writeln!(out, "| {limit} | {maximum} |");
     }
     out
 }

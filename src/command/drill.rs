@@ -14,7 +14,7 @@ const MAX_RUNS: usize = 1_000_000;
 
 pub fn drill(args: &DrillArgs) -> u8 {
     try_drill(args).unwrap_or_else(|problem| {
-        complain_line!("{}", problem.trim_end());
+        errln!("{}", problem.trim_end());
         2
     })
 }
@@ -38,7 +38,8 @@ fn try_drill(args: &DrillArgs) -> Result<u8, String> {
     }
     let fixed_seed = drill.experiments.iter().find_map(Experiment::fixed_seed);
     if fixed_seed.is_none() && !args.only.is_empty() {
-        if let Some(name) = args.only.iter().find(|name| !drill.experiments.iter().any(|it| it.name.starts_with(*name)))
+        if let Some(name) =
+            args.only.iter().find(|name| !drill.experiments.iter().any(|candidate| candidate.name.starts_with(*name)))
         {
             return Err(unknown_experiment(&drill, name));
         }
@@ -51,11 +52,11 @@ fn try_drill(args: &DrillArgs) -> Result<u8, String> {
     let workers = Workers::new(args.jobs, args.quiet);
     let report = run(&drill, &fixed_seed.map_or_else(|| args.seeds.of_shard(None), |seed| vec![seed]), args, &workers)?;
     if workers.interrupted() {
-        complain_line!("interrupted: no report was written");
+        errln!("interrupted: no report was written");
         return Ok(INTERRUPTED);
     }
     if !destinations.paths().any(is_stdout) {
-        say!("{}", if args.quiet { report.to_quiet_text() } else { report.to_text() });
+        out!("{}", if args.quiet { report.to_quiet_text() } else { report.to_text() });
     }
     let written =
         destinations.write(&|| format!("{}\n", report.to_json()), &|| report.to_junit(), &|| report.to_html());
@@ -120,8 +121,11 @@ fn export(drill: &Drill, folder: &Path, inputs: &[PathBuf]) -> Result<(), String
 }
 
 fn play(drill: &Drill, name: &str, seed: Option<u64>) -> Result<u8, String> {
-    let experiment =
-        drill.experiments.iter().find(|it| it.name == name).ok_or_else(|| unknown_experiment(drill, name))?;
+    let experiment = drill
+        .experiments
+        .iter()
+        .find(|candidate| candidate.name == name)
+        .ok_or_else(|| unknown_experiment(drill, name))?;
     let folder = tempfile::tempdir().map_err(|error| format!("cannot create a temporary folder: {error}"))?;
     export(drill, folder.path(), &[])?;
     Ok(super::play::play(&PlayArgs {
@@ -129,7 +133,7 @@ fn play(drill: &Drill, name: &str, seed: Option<u64>) -> Result<u8, String> {
         seed,
         overrides: OverrideArgs { set: Vec::new() },
         at: Some(experiment.start),
-        plain: !super::play::is_possible(),
+        plain: !super::play::is_tui_available(),
         theme: None,
         panic: false,
     }))
@@ -141,7 +145,8 @@ fn play_command(args: &DrillArgs, experiment: &Experiment, seed: u64) -> String 
         return format!("swarmlab play {file} --seed {seed} --at {}", experiment.start);
     }
     let mut words: Vec<String> = args.files.iter().map(|file| shell_word(file)).collect();
-    let (managers, workers) = (args.managers.map(|it| it.to_string()), args.workers.map(|it| it.to_string()));
+    let (managers, workers) =
+        (args.managers.map(|count| count.to_string()), args.workers.map(|count| count.to_string()));
     for (flag, values) in [
         ("from", args.from.as_slice()),
         ("name", args.name.as_slice()),

@@ -15,13 +15,13 @@ pub fn is_active() -> bool {
 pub fn annotate(commands: &dyn Fn() -> String, on_stderr: bool) {
     match (is_active(), on_stderr) {
         (false, _) => {}
-        (true, false) => super::said(std::io::stdout().write_all(commands().as_bytes())),
+        (true, false) => super::exit_on_write_error(std::io::stdout().write_all(commands().as_bytes())),
         (true, true) => drop(std::io::stderr().write_all(commands().as_bytes())),
     }
 }
 
 /// Keeps the runner from executing anything in `text`, which may quote a user's file.
-pub fn inert(text: &str) -> Cow<'_, str> {
+pub fn escape_workflow_commands(text: &str) -> Cow<'_, str> {
     let starts_command = |line: &str| line.trim_start().starts_with("::");
     if !(text.contains("##[") || text.lines().any(starts_command)) || !is_active() {
         return text.into();

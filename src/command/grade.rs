@@ -17,10 +17,10 @@ pub fn grade(args: &GradeArgs) -> u8 {
     if args.worker {
         return worker::serve(args);
     }
-    let (shown, sources) = course_files(args, "");
-    let (course, errors) = TranslatedCourse::read(&shown, &sources);
+    let (course_name, sources) = course_files(args, "");
+    let (course, errors) = TranslatedCourse::read(&course_name, &sources);
     if course.lessons.is_empty() {
-        errors.iter().for_each(|errors| complain!("{}", errors.render()));
+        errors.iter().for_each(|errors| err!("{}", errors.render()));
         return 2;
     }
     let mut files: Vec<PathBuf> = Vec::new();
@@ -32,7 +32,7 @@ pub fn grade(args: &GradeArgs) -> u8 {
             files.push(path.clone())
         }
         if files.len() == before {
-            complain_line!("{}: no recordings (*.rec) in this folder", path.display());
+            errln!("{}: no recordings (*.rec) in this folder", path.display());
             return 2;
         }
     }
@@ -80,7 +80,7 @@ fn write_results(args: &GradeArgs, course: &TranslatedCourse, attempts: &[Attemp
     for (path, text) in outputs {
         match path {
             // Each format does its own escaping.
-            Some(path) if path == stdout => say_styled!("{text}"),
+            Some(path) if path == stdout => out_styled!("{text}"),
             Some(path) => written &= write(&path, &text),
             None => {}
         }
@@ -90,18 +90,18 @@ fn write_results(args: &GradeArgs, course: &TranslatedCourse, attempts: &[Attemp
 
 /// Collects the recordings below a folder in name order, and names every file that it skips.
 fn collect(folder: &Path, depth: usize, files: &mut Vec<PathBuf>) {
-    let entries = std::fs::read_dir(folder).map_err(|error| complain_line!("{}: skipped: {error}", folder.display()));
+    let entries = std::fs::read_dir(folder).map_err(|error| errln!("{}: skipped: {error}", folder.display()));
     let mut paths: Vec<PathBuf> = entries.into_iter().flatten().flatten().map(|entry| entry.path()).collect();
     paths.sort();
     for path in paths {
         if path.is_dir() && depth < MAX_DEPTH {
             collect(&path, depth + 1, files);
         } else if path.is_dir() {
-            complain_line!("{}: skipped: more than {MAX_DEPTH} folders deep", path.display());
+            errln!("{}: skipped: more than {MAX_DEPTH} folders deep", path.display());
         } else if path.is_file() && path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("rec")) {
             files.push(path);
         } else {
-            complain_line!("{}: skipped: not a .rec file", path.display());
+            errln!("{}: skipped: not a .rec file", path.display());
         }
     }
 }

@@ -4,7 +4,7 @@ use std::io::Read as _;
 use std::path::Path;
 use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
 use swarmlab::scenario::MAX_FILES;
-use swarmlab::session::{MAX_RECORDING_BYTES, Recording, Session, Want};
+use swarmlab::session::{FileRequest, MAX_RECORDING_BYTES, Recording, Session};
 
 /// Reads at most `limit` bytes, so that an endless device is an error too.
 pub fn read(path: &Path, limit: u64) -> Result<Vec<u8>, String> {
@@ -32,12 +32,12 @@ pub fn read_recording(path: &Path) -> Result<Recording, String> {
 }
 
 /// Reads the file of a `put`, provided that the user typed the command.
-pub fn read_wanted(session: &Session, want: &Want) -> Result<Vec<u8>, String> {
+pub fn read_wanted(session: &Session, want: &FileRequest) -> Result<Vec<u8>, String> {
     if !session.terminal(want.terminal).may_access_real_files() {
         return Err("replayed commands cannot read real files; type the `put` command yourself".into());
     }
     let path = Path::new(&want.local);
-    if path.is_dir() { Ok(Want::pack_folder(&read_folder(path)?)) } else { read(path, SCENARIO_FILE_BYTES) }
+    if path.is_dir() { Ok(FileRequest::pack_folder(&read_folder(path)?)) } else { read(path, SCENARIO_FILE_BYTES) }
 }
 
 /// Maximum size of all files in an imported folder.

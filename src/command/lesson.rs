@@ -4,7 +4,7 @@ use super::read_text;
 use include_dir::{Dir, include_dir};
 use std::path::{Path, PathBuf};
 use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
-use swarmlab::lesson::trial::prove;
+use swarmlab::lesson::trial::validate;
 use swarmlab::lesson::{Course, FileErrors, Sources};
 
 /// The file that makes a folder a course.
@@ -26,7 +26,7 @@ pub fn course_of(path: &Path) -> Option<(PathBuf, Option<String>)> {
 }
 
 /// The built-in lessons.
-static SHIPPED: Dir = include_dir!("$CARGO_MANIFEST_DIR/lessons");
+static BUILT_IN: Dir = include_dir!("$CARGO_MANIFEST_DIR/lessons");
 
 /// Whether the working directory has a course in `lessons`.
 fn has_local_course() -> bool {
@@ -40,21 +40,21 @@ pub fn shipped() -> (String, Sources) {
 
 /// Like [`shipped`], but falls back to the built-in course if only that has a lesson with this id or number.
 pub fn containing(name: &str) -> (String, Sources) {
-    let (shown, sources) = shipped();
+    let (display_path, sources) = shipped();
     // A broken course.toml must be reported, not hidden behind a built-in lesson.
     let lacks = |sources: &Sources| {
         let index = sources.get_key_value(COURSE).map(|(path, text)| (path.clone(), text.clone()));
-        let (course, errors) = Course::read(&shown, &index.into_iter().collect());
+        let (course, errors) = Course::read(&display_path, &index.into_iter().collect());
         errors.is_empty() && course.find(name).is_none()
     };
     let sources = lacks(&sources).then(built_in).filter(|built_in| !lacks(built_in)).unwrap_or(sources);
-    (shown, sources)
+    (display_path, sources)
 }
 
 /// The files of the built-in course.
 pub fn built_in() -> Sources {
     let mut texts = Sources::new();
-    let mut folders = vec![&SHIPPED];
+    let mut folders = vec![&BUILT_IN];
     while let Some(folder) = folders.pop() {
         folders.extend(folder.dirs());
         for file in folder.files() {
@@ -77,17 +77,19 @@ fn collect(course: &Path, folder: &Path, prefix: &str, sources: &mut Sources, un
     let Ok(entries) = std::fs::read_dir(folder) else { return };
     for entry in entries.flatten() {
         let Ok(name) = entry.file_name().into_string() else { continue };
-        let (path, shown) = (entry.path(), format!("{prefix}{name}"));
+        let (path, display_path) = (entry.path(), format!("{prefix}{name}"));
         if super::input::escapes(course, &path) {
-            complain_line!("{}: skipped, because it links outside the course folder", path.display());
+            errln!("{}: skipped, because it links outside the course folder", path.display());
         } else if path.is_dir() {
             if prefix.matches('/').count() < 4 && !name.starts_with('.') {
-                collect(course, &path, &format!("{shown}/"), sources, unreadable);
+                collect(course, &path, &format!("{display_path}/"), sources, unreadable);
             }
         } else {
             match read_text(&path, SCENARIO_FILE_BYTES) {
-                Ok(text) => drop(sources.insert(shown, text)),
-                Err(problem) if name.ends_with(".toml") && !name.starts_with('.') => unreadable.push((shown, problem)),
+                Ok(text) => drop(sources.insert(display_path, text)),
+                Err(problem) if name.ends_with(".toml") && !name.starts_with('.') => {
+                    unreadable.push((display_path, problem))
+                }
                 Err(_) => {}
             }
         }
@@ -96,22 +98,22 @@ fn collect(course: &Path, folder: &Path, prefix: &str, sources: &mut Sources, un
 
 /// Validates a course, or one lesson, by playing it. Returns 2 if a file is invalid and 1 if a lesson fails.
 pub fn check(folder: &Path, only: Option<&str>) -> u8 {
-    let (shown, mut sources, mut unreadable) = (folder.display().to_string(), Sources::new(), Vec::new());
+    let (display_path, mut sources, mut unreadable) = (folder.display().to_string(), Sources::new(), Vec::new());
     collect(folder, folder, "", &mut sources, &mut unreadable);
     // Most files are optional, so an unreadable one would otherwise be skipped silently.
     unreadable.retain(|(path, _)| only.is_none_or(|only| !is_of_other_lesson(path, "", only)));
     if !unreadable.is_empty() {
         unreadable.sort();
-        unreadable.iter().for_each(|(path, problem)| complain_line!("{shown}/{path}: {problem}"));
+        unreadable.iter().for_each(|(path, problem)| errln!("{display_path}/{path}: {problem}"));
         return 2;
     }
-    let (course, errors) = Course::read(&shown, &sources);
-    let own = |errors: &&FileErrors| match only {
-        Some(only) => !errors.path.contains('/') || !is_of_other_lesson(&errors.path, &shown, only),
+    let (course, errors) = Course::read(&display_path, &sources);
+    let is_relevant = |errors: &&FileErrors| match only {
+        Some(only) => !errors.path.contains('/') || !is_of_other_lesson(&errors.path, &display_path, only),
         None => true,
     };
-    let errors: Vec<&FileErrors> = errors.iter().filter(own).collect();
-    errors.iter().for_each(|errors| complain!("{}", errors.render()));
+    let errors: Vec<&FileErrors> = errors.iter().filter(is_relevant).collect();
+    errors.iter().for_each(|errors| err!("{}", errors.render()));
     let mut status = if errors.is_empty() { 0 } else { 2 };
     let mut missing = Vec::new();
     for entry in course.lessons.iter().filter(|entry| only.is_none_or(|only| entry.folder == only)) {
@@ -122,29 +124,29 @@ pub fn check(folder: &Path, only: Option<&str>) -> u8 {
             }
             continue;
         };
-        let problems = prove(lesson);
+        let problems = validate(lesson);
         if problems.is_empty() {
             if errors.iter().any(|errors| errors.path.contains(&format!("{}/", entry.folder))) {
                 continue;
             }
             let predictions: usize = lesson.steps.iter().map(|step| step.predictions.len()).sum();
-            say_line!("{shown}/{}: ok ({} steps, {predictions} predictions)", entry.folder, lesson.steps.len());
+            outln!("{display_path}/{}: ok ({} steps, {predictions} predictions)", entry.folder, lesson.steps.len());
             continue;
         }
         status = status.max(1);
         let text = sources.get(&path).map_or("", String::as_str);
-        complain!("{}", FileErrors::of(&format!("{shown}/{path}"), text, problems).render());
+        err!("{}", FileErrors::of(&format!("{display_path}/{path}"), text, problems).render());
     }
     if let Some(only) = only
         && !course.lessons.iter().any(|entry| entry.folder == only)
     {
-        complain_line!(
-            "{shown}/{only}: not listed in course.toml (a lesson folder is named NUMBER-ID, such as 01-intro)"
+        errln!(
+            "{display_path}/{only}: not listed in course.toml (a lesson folder is named NUMBER-ID, such as 01-intro)"
         );
         return 2;
     }
     if !missing.is_empty() {
-        complain_line!("warning: listed in course.toml but not found: {}", missing.join(", "));
+        errln!("warning: listed in course.toml but not found: {}", missing.join(", "));
     }
     status
 }

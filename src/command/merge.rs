@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use swarmlab::report::Summary;
-use swarmlab::report::sweep::Asked;
+use swarmlab::report::sweep::SeedSelection;
 use swarmlab::scenario::sweep::{Seeds, Shard};
 use swarmlab::scenario::{Override, Plan};
 
@@ -24,7 +24,7 @@ pub struct Part {
 impl Part {
     /// Results that were written without `--shard` count as the only shard.
     fn coverage(&self) -> Option<(Seeds, Shard, u64)> {
-        let Asked { seeds, shard } = Asked::from_json(&self.json)?;
+        let SeedSelection { seeds, shard } = SeedSelection::from_json(&self.json)?;
         Some((seeds, shard.unwrap_or(Shard { index: 1, count: 1 }), self.json["runs"].as_u64()?))
     }
 
@@ -40,7 +40,7 @@ impl Part {
 pub fn merge(args: &MergeArgs) -> u8 {
     let destinations = Destinations { json: &args.json, junit: &args.junit, report: &args.report, quiet: args.quiet };
     let merged = destinations.check(&args.csv, &args.files).map(|()| try_merge(args, &destinations));
-    merged.and_then(|merged| merged.map_err(|problem| complain_line!("{problem}")).ok()).unwrap_or(2)
+    merged.and_then(|merged| merged.map_err(|problem| errln!("{problem}")).ok()).unwrap_or(2)
 }
 
 fn try_merge(args: &MergeArgs, destinations: &Destinations) -> Result<u8, String> {
@@ -83,7 +83,7 @@ fn read_parts(files: &[PathBuf]) -> Result<Vec<Vec<Part>>, String> {
         let text = read_text(path, MAX_SHARD_BYTES).map_err(|problem| format!("{file}: {problem}"))?;
         let reports = match serde_json::from_str(text.trim_start_matches('\u{feff}')) {
             Ok(Value::Array(several)) if !several.is_empty() => several,
-            Ok(one) => vec![one],
+            Ok(single) => vec![single],
             Err(error) => return Err(format!("{file}: invalid JSON: {error}; pass the files that --json wrote")),
         };
         if scenarios.is_empty() {
@@ -120,9 +120,9 @@ fn check_shards(parts: &[Part]) -> Result<(), String> {
             (*total.get_or_insert(shard.count) != shard.count, "shard counts"),
             (differs("digest"), "scenario contents, options or model versions"),
         ];
-        if let Some((_, what)) = differences.iter().find(|(differs, _)| *differs) {
+        if let Some((_, setting)) = differences.iter().find(|(differs, _)| *differs) {
             return Err(format!(
-                "{} and {file} have different {what}; run every shard with the same command",
+                "{} and {file} have different {setting}; run every shard with the same command",
                 first.file
             ));
         }

@@ -14,18 +14,18 @@ const STARTER: &str = include_str!("new/starter.toml");
 pub fn new(args: &NewArgs) -> u8 {
     let Some(name) = &args.name else {
         for name in names() {
-            say_line!("{name:<28} {}", Source::find(Path::new(name)).map(|source| source.about()).unwrap_or_default());
+            outln!("{name:<28} {}", Source::find(Path::new(name)).map(|source| source.about()).unwrap_or_default());
         }
         return 0;
     };
     let path = PathBuf::from(format!("{}.toml", name.strip_suffix(".toml").unwrap_or(name)));
     match create(&path, args.from.as_deref()) {
         Ok(()) => {
-            say_line!("Run it with `swarmlab run {}`.", output::shell_word(&path.to_string_lossy()));
+            outln!("Run it with `swarmlab run {}`.", output::shell_word(&path.to_string_lossy()));
             0
         }
         Err(problem) => {
-            complain_line!("{}", problem.trim_end());
+            errln!("{}", problem.trim_end());
             2
         }
     }
@@ -62,7 +62,7 @@ fn create(path: &Path, from: Option<&Path>) -> Result<(), String> {
         output::create_parent(path)
             .and_then(|()| output::replace(path, text))
             .map_err(|problem| format!("{}: {problem}", path.display()))?;
-        say_line!("Created {}", path.display());
+        outln!("Created {}", path.display());
     }
     Ok(())
 }

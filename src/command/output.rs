@@ -91,7 +91,7 @@ pub fn check_reports(outputs: &[&Option<PathBuf>], inputs: &[PathBuf]) -> bool {
             used.push(resolve(path));
             continue;
         };
-        complain_line!("swarmlab: {}: {problem}; choose another output file", path.display());
+        errln!("swarmlab: {}: {problem}; choose another output file", path.display());
         return false;
     }
     files.into_iter().all(|path| announce(path, prepare_folder(path).map(|()| None)))
@@ -119,7 +119,7 @@ pub fn write_report(path: &Path, text: &str) -> Result<Option<PathBuf>, String> 
 
 /// Writes a report, or prints why it cannot.
 pub fn write(path: &Path, text: &str) -> bool {
-    let written = write_report(path, text).map_err(|problem| complain_line!("{}: {problem}", path.display()));
+    let written = write_report(path, text).map_err(|problem| errln!("{}: {problem}", path.display()));
     written.is_ok_and(|backup| announce(path, Ok(backup)))
 }
 
@@ -128,9 +128,9 @@ pub fn announce(path: &Path, written: Result<Option<PathBuf>, String>) -> bool {
     match &written {
         Ok(None) => {}
         Ok(Some(backup)) => {
-            complain_line!("swarmlab: {}: previous content saved as {}", path.display(), backup.display())
+            errln!("swarmlab: {}: previous content saved as {}", path.display(), backup.display())
         }
-        Err(problem) => complain_line!("swarmlab: {}: {problem}", path.display()),
+        Err(problem) => errln!("swarmlab: {}: {problem}", path.display()),
     }
     written.is_ok()
 }

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use swarmlab::docker::TERMINAL;
 use swarmlab::engine::{Duration, Time, limits};
 use swarmlab::i18n::Locale;
-use swarmlab::lesson::Teller;
+use swarmlab::lesson::LessonPresenter;
 use swarmlab::scenario::Override;
 use swarmlab::scenario::run::Options;
 use swarmlab::session::Timeline;
@@ -22,7 +22,7 @@ use swarmlab::tui::keymap::{self, Action};
 use swarmlab::tui::messages::Messages;
 use swarmlab::tui::terminal::{Screen, theme};
 use swarmlab::tui::theme::Theme;
-use swarmlab::tui::{Choice, Lab, MenuItem, Sandbox, Shelf, Welcome, export};
+use swarmlab::tui::{Choice, Lab, MenuEntries, MenuItem, Sandbox, Welcome, export};
 
 /// Maximum size of the settings file.
 const CONFIG_BYTES: u64 = 64 << 10;
@@ -31,7 +31,7 @@ const CONFIG_BYTES: u64 = 64 << 10;
 const SCENARIOS: &str = "scenarios";
 
 /// Whether stdin and stdout are a terminal that can show the UI.
-pub fn is_possible() -> bool {
+pub fn is_tui_available() -> bool {
     std::io::stdin().is_terminal() && std::io::stdout().is_terminal() && !super::is_dumb_terminal()
 }
 
@@ -45,7 +45,7 @@ fn config(theme: Theme) -> Option<Config> {
     match text.and_then(|text| Config::parse(&text, theme)) {
         Ok(config) => Some(Config { words, ..config }),
         Err(problems) => {
-            problems.iter().for_each(|problem| complain_line!("{}: {problem}", path.display()));
+            problems.iter().for_each(|problem| errln!("{}: {problem}", path.display()));
             None
         }
     }
@@ -56,13 +56,13 @@ pub fn welcome() -> u8 {
     let Some(config) = config(theme()) else { return 2 };
     let mut screen = match Screen::open() {
         Ok(screen) => screen,
-        Err(error) => return no_screen(&error),
+        Err(error) => return terminal_error(&error),
     };
-    let choice = match screen.menu(&Welcome::new(&config, shelf())) {
+    let choice = match screen.menu(&Welcome::new(&config, menu_entries())) {
         Ok(Some(MenuItem::Open(choice))) => choice,
         Ok(Some(MenuItem::PolicyLab)) => return policy_lab(screen, config),
         Ok(_) => return 0,
-        Err(error) => return no_screen(&error),
+        Err(error) => return terminal_error(&error),
     };
     let timeline = match &choice {
         Choice::Sandbox => Some((Sandbox::Swarm.start(), None)),
@@ -78,12 +78,12 @@ pub fn welcome() -> u8 {
             match Screen::open() {
                 Ok(again) if timeline.is_some() => screen = again,
                 Ok(_) => return 2,
-                Err(error) => return no_screen(&error),
+                Err(error) => return terminal_error(&error),
             }
             timeline
         }
     };
-    timeline.map_or(2, |(timeline, teller)| show(screen, timeline, teller, config))
+    timeline.map_or(2, |(timeline, presenter)| show(screen, timeline, presenter, config))
 }
 
 /// Opens the Scheduler view on six nodes in three zones.
@@ -95,7 +95,7 @@ fn policy_lab(screen: Screen, config: Config) -> u8 {
 }
 
 /// The start menu's entries other than new labs.
-fn shelf() -> Shelf {
+fn menu_entries() -> MenuEntries {
     let about = |path: PathBuf| {
         let about = Source::find(&path).map(|source| source.about()).unwrap_or_default();
         (path, about)
@@ -103,7 +103,7 @@ fn shelf() -> Shelf {
     let local = files(Path::new(SCENARIOS), "toml");
     let is_local = |name: &&str| local.iter().any(|path| path.file_stem().is_some_and(|stem| stem == *name));
     let built_in = scenarios::names().filter(|name| !is_local(name)).map(PathBuf::from);
-    Shelf {
+    MenuEntries {
         last: last_lab().filter(|path| path.exists()),
         lessons: learn::titles(),
         recordings: files(Path::new("."), "rec"),
@@ -118,7 +118,7 @@ pub fn plain() -> u8 {
 
 /// Opens a scenario or recording in the terminal UI.
 pub fn play(args: &PlayArgs) -> u8 {
-    let Some((mut timeline, teller)) = open(&args.file, args.seed, &args.overrides.set, learn::locale(None)) else {
+    let Some((mut timeline, presenter)) = open(&args.file, args.seed, &args.overrides.set, learn::locale(None)) else {
         return 2;
     };
     if !go_to(&mut timeline, args.at) {
@@ -127,24 +127,25 @@ pub fn play(args: &PlayArgs) -> u8 {
     if args.plain {
         return super::shell::plain(timeline);
     }
-    if !is_possible() {
-        complain_line!("swarmlab: the terminal UI needs an interactive terminal; use --plain for line mode");
+    if !is_tui_available() {
+        errln!("swarmlab: the terminal UI needs an interactive terminal; use --plain for line mode");
         return 2;
     }
     let Some(mut config) = config(theme()) else { return 2 };
     config.theme.palette = args.theme.unwrap_or(config.theme.palette);
     match Screen::open() {
         Ok(_screen) if args.panic => panic!("panic requested by --panic"),
-        Ok(screen) => show(screen, timeline, teller, config),
-        Err(error) => no_screen(&error),
+        Ok(screen) => show(screen, timeline, presenter, config),
+        Err(error) => terminal_error(&error),
     }
 }
 
 /// Renders the terminal UI to a file or to stdout.
 pub fn shot(args: &ShotArgs) -> u8 {
-    let form = args.out.as_ref().and_then(|path| path.extension()).map(|form| form.to_string_lossy().into_owned());
-    if let Some(form) = form.filter(|form| !["svg", "ans", "cast", "txt"].contains(&form.as_str())) {
-        complain_line!("swarmlab: unsupported output format .{form}; use .svg, .ans, .cast or .txt");
+    let format =
+        args.out.as_ref().and_then(|path| path.extension()).map(|format| format.to_string_lossy().into_owned());
+    if let Some(format) = format.filter(|format| !["svg", "ans", "cast", "txt"].contains(&format.as_str())) {
+        errln!("swarmlab: unsupported output format .{format}; use .svg, .ans, .cast or .txt");
         return 2;
     }
     if !output::check_reports(&[&args.out], args.file.as_slice()) {
@@ -156,50 +157,48 @@ pub fn shot(args: &ShotArgs) -> u8 {
     let area = Rect { x: 0, y: 0, width: args.size.0, height: args.size.1 };
     let Some(file) = &args.file else {
         let mut buffer = Buffer::empty(area);
-        Welcome::new(&config, Shelf { last: None, ..shelf() }).draw(&mut buffer);
-        return picture(args, &buffer);
+        Welcome::new(&config, MenuEntries { last: None, ..menu_entries() }).draw(&mut buffer);
+        return write_screenshot(args, &buffer);
     };
-    let Some((mut timeline, teller)) = open(file, args.seed, &[], locale) else { return 2 };
+    let Some((mut timeline, presenter)) = open(file, args.seed, &[], locale) else { return 2 };
     timeline.seek_present();
     if !go_to(&mut timeline, args.at) {
         return 2;
     }
     let mut lab = Lab::new(timeline, config, Vec::new());
     lab.resize(args.size.0, args.size.1);
-    if let Some(teller) = teller {
-        lab.watch(teller);
+    if let Some(presenter) = presenter {
+        lab.watch(presenter);
     }
     lab.act(Action::Back);
     for name in args.keys.split_whitespace() {
         match keymap::key(name) {
             Some(key) => drop(lab.key(&key)),
             None => {
-                complain_line!("--keys: unknown key `{name}`; use names such as 2, down, enter or ctrl-l");
+                errln!("--keys: unknown key `{name}`; use names such as 2, down, enter or ctrl-l");
                 return 2;
             }
         }
     }
-    if let Some(path) = args.out.as_ref().filter(|path| path.extension().is_some_and(|own| own == "cast")) {
+    if let Some(path) = args.out.as_ref().filter(|path| path.extension().is_some_and(|actual| actual == "cast")) {
         let until = args.until.map(|until| Time::ZERO + until);
         let span = until.unwrap_or(lab.timeline().present().world().now()) - lab.timeline().now();
         if span > limits::MAX_CAST_DURATION * i64::from(args.speed) {
             let limit = limits::MAX_CAST_DURATION.as_secs();
-            complain_line!(
-                "an asciinema recording is limited to {limit} s of playback; raise --speed or lower --until"
-            );
+            errln!("an asciinema recording is limited to {limit} s of playback; raise --speed or lower --until");
             return 2;
         }
-        return if write(path, &export::film(&mut lab, area, until, args.speed)) { 0 } else { 2 };
+        return if write(path, &export::asciicast(&mut lab, area, until, args.speed)) { 0 } else { 2 };
     }
     let mut buffer = Buffer::empty(area);
     lab.show(&mut buffer);
-    picture(args, &buffer)
+    write_screenshot(args, &buffer)
 }
 
 /// Writes a screenshot in the format of the output file's extension.
-fn picture(args: &ShotArgs, buffer: &Buffer) -> u8 {
+fn write_screenshot(args: &ShotArgs, buffer: &Buffer) -> u8 {
     let Some(path) = &args.out else {
-        say!("{}", export::text(buffer));
+        out!("{}", export::text(buffer));
         return 0;
     };
     let drawn = match path.extension().and_then(|extension| extension.to_str()) {
@@ -215,56 +214,62 @@ fn go_to(timeline: &mut Timeline, at: Option<Duration>) -> bool {
     let Some(at) = at else { return true };
     let (at, end) = (Time::ZERO + at, timeline.present().world().now());
     if at > end {
-        complain_line!("--at {at} is past the end of the run ({end})");
+        errln!("--at {at} is past the end of the run ({end})");
         return false;
     }
-    let gone = timeline.seek(at);
-    if let Err(error) = &gone {
-        complain_line!("swarmlab: {error}");
+    let result = timeline.seek(at);
+    if let Err(error) = &result {
+        errln!("swarmlab: {error}");
     }
-    gone.is_ok()
+    result.is_ok()
 }
 
-fn no_screen(error: &std::io::Error) -> u8 {
-    complain_line!("swarmlab: cannot use the terminal: {error}");
+fn terminal_error(error: &std::io::Error) -> u8 {
+    errln!("swarmlab: cannot use the terminal: {error}");
     2
 }
 
 /// The sorted paths of a folder's files with this extension.
 fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
-    let mut files: Vec<PathBuf> = entries.filter(|path| path.extension().is_some_and(|own| own == extension)).collect();
+    let mut files: Vec<PathBuf> =
+        entries.filter(|path| path.extension().is_some_and(|actual| actual == extension)).collect();
     files.sort();
     files
 }
 
 /// Loads a scenario or recording, with its lesson if it has one. On failure, prints an error and returns `None`.
-fn open(path: &Path, seed: Option<u64>, overrides: &[Override], locale: Locale) -> Option<(Timeline, Option<Teller>)> {
+fn open(
+    path: &Path,
+    seed: Option<u64>,
+    overrides: &[Override],
+    locale: Locale,
+) -> Option<(Timeline, Option<LessonPresenter>)> {
     let scenario = super::is_scenario(path);
     let recording = if scenario {
         scenarios::load_with(path, overrides)?.run(&Options { seed, ..Options::default() }).session.recording()
     } else if !overrides.is_empty() {
-        complain_line!("--set applies only to scenarios");
+        errln!("--set applies only to scenarios");
         return None;
     } else if seed.is_some() {
-        complain_line!("--seed applies only to scenarios: a recording has a fixed seed");
+        errln!("--seed applies only to scenarios: a recording has a fixed seed");
         return None;
     } else {
         match read_recording(path) {
             Ok(recording) => recording,
             Err(problem) => {
-                complain_line!("{}: {problem}", path.display());
+                errln!("{}: {problem}", path.display());
                 return None;
             }
         }
     };
-    if let Some((timeline, teller)) = learn::recorded(&recording, locale) {
-        return Some((timeline, Some(teller)));
+    if let Some((timeline, presenter)) = learn::recorded(&recording, locale) {
+        return Some((timeline, Some(presenter)));
     }
     match Timeline::replay(&recording) {
         Ok((mut timeline, warning)) => {
             if let Some(warning) = warning {
-                complain_line!("swarmlab: {warning}");
+                errln!("swarmlab: {warning}");
             }
             if scenario {
                 // Start a scenario's playback at the beginning.
@@ -273,7 +278,7 @@ fn open(path: &Path, seed: Option<u64>, overrides: &[Override], locale: Locale) 
             Some((timeline, None))
         }
         Err(error) => {
-            complain_line!("{}: {error}", path.display());
+            errln!("{}: {error}", path.display());
             None
         }
     }
@@ -283,30 +288,30 @@ fn open(path: &Path, seed: Option<u64>, overrides: &[Override], locale: Locale) 
 /// status and the final state of the lesson, or `None` if the UI cannot start.
 pub fn teach(
     timeline: Timeline,
-    teller: Teller,
+    presenter: LessonPresenter,
     locale: Locale,
     notes: Option<&Path>,
     autosave: Autosave,
-) -> Option<(u8, Teller)> {
+) -> Option<(u8, LessonPresenter)> {
     let config = Config { words: Messages::for_locale(locale), ..config(theme())? };
-    let screen = Screen::open().map_err(|error| no_screen(&error)).ok()?;
+    let screen = Screen::open().map_err(|error| terminal_error(&error)).ok()?;
     let (history, typed) = HistoryFile::open();
     let mut lab = Lab::new(timeline, config, typed);
     if notes.is_some() {
-        lab.present(teller)
+        lab.present(presenter)
     } else {
-        lab.teach(teller)
+        lab.teach(presenter)
     }
     let status = interact(screen, &mut lab, &history, autosave, notes);
     Some((status, lab.take_lesson()?))
 }
 
 /// Runs a sandbox, a scenario or a recording in the terminal UI.
-fn show(screen: Screen, timeline: Timeline, teller: Option<Teller>, config: Config) -> u8 {
+fn show(screen: Screen, timeline: Timeline, presenter: Option<LessonPresenter>, config: Config) -> u8 {
     let (history, typed) = HistoryFile::open();
     let mut lab = Lab::new(timeline, config, typed);
-    if let Some(teller) = teller {
-        lab.watch(teller);
+    if let Some(presenter) = presenter {
+        lab.watch(presenter);
     }
     interact(screen, &mut lab, &history, Autosave::default().with_last_lab(), None)
 }
@@ -321,9 +326,10 @@ fn interact(
 ) -> u8 {
     let mut shown_note = None;
     let mut sync_files = |lab: &mut Lab| {
-        serve(lab);
+        perform_file_io(lab);
         lab.take_typed().iter().for_each(|line| history.add(line));
-        if let Some(warning) = autosave.update(lab.timeline().present(), lab.lesson().map(|teller| &teller.guide.flow))
+        if let Some(warning) =
+            autosave.update(lab.timeline().present(), lab.lesson().map(|presenter| &presenter.guide.flow))
         {
             lab.say(warning);
         }
@@ -338,16 +344,16 @@ fn interact(
     let ended = screen.run(lab, &mut sync_files);
     sync_files(lab);
     drop(screen);
-    let saved = autosave.finish(lab.timeline().present(), lab.lesson().map(|teller| &teller.guide.flow));
+    let saved = autosave.finish(lab.timeline().present(), lab.lesson().map(|presenter| &presenter.guide.flow));
     match ended {
         Ok(_) if !saved => 2,
         Ok(signal) => signal.map_or(0, |signal| 128 + signal),
-        Err(error) => no_screen(&error),
+        Err(error) => terminal_error(&error),
     }
 }
 
 /// Performs the file I/O that the lab has requested.
-fn serve(lab: &mut Lab) {
+fn perform_file_io(lab: &mut Lab) {
     if let Some(text) = lab.take_copied()
         && let Some(path) = last_copy()
     {

@@ -34,7 +34,7 @@ impl Destinations<'_> {
     /// Checks the report paths and one `other` output before any work is done. Prints the problem if there is one.
     pub fn check(&self, other: &Option<PathBuf>, inputs: &[PathBuf]) -> Option<()> {
         if self.paths().filter(|path| is_stdout(path)).count() > 1 {
-            complain_line!("only one report can go to stdout (`-`); give the others a file name");
+            errln!("only one report can go to stdout (`-`); give the others a file name");
             return None;
         }
         output::check_reports(&[self.json, self.junit, self.report, other], inputs).then_some(())
@@ -44,16 +44,16 @@ impl Destinations<'_> {
     pub fn print(&self, summary: &Summary, is_first: bool, text: &dyn Fn() -> String) {
         let stdout_is_taken = self.paths().any(is_stdout);
         if !is_first && !stdout_is_taken && !self.quiet {
-            say_line!();
+            outln!();
         }
         github::annotate(&|| ci::github_annotations(summary), stdout_is_taken);
         if stdout_is_taken {
             return;
         }
         if self.quiet {
-            say!("{}", summary.to_quiet_text());
+            out!("{}", summary.to_quiet_text());
         } else {
-            say_styled!("{}", text());
+            out_styled!("{}", text());
         }
     }
 
@@ -66,11 +66,11 @@ impl Destinations<'_> {
         let names = |status| {
             summaries.iter().filter(|summary| summary.exit_status() == status).map(Summary::name).collect::<Vec<_>>()
         };
-        say_line!("\nScenarios passed: {} of {}", names(0).len(), summaries.len());
+        outln!("\nScenarios passed: {} of {}", names(0).len(), summaries.len());
         let warned = summaries.iter().filter(|summary| summary.has_warnings()).map(Summary::name).collect();
         for (label, names) in [("Failed", names(1)), ("Inconclusive", names(3)), ("With warnings", warned)] {
             if !names.is_empty() {
-                say_line!("{label}: {}", names.join(", "));
+                outln!("{label}: {}", names.join(", "));
             }
         }
     }
@@ -79,7 +79,7 @@ impl Destinations<'_> {
     pub fn write(&self, json: &dyn Fn() -> String, junit: &dyn Fn() -> String, html: &dyn Fn() -> String) -> bool {
         let write = |path: &Option<PathBuf>, text: &dyn Fn() -> String| match path {
             Some(path) if is_stdout(path) => {
-                say_styled!("{}", text());
+                out_styled!("{}", text());
                 true
             }
             Some(path) => output::write(path, &text()),
@@ -96,7 +96,7 @@ impl Destinations<'_> {
         {
             let file = std::fs::File::options().create(true).append(true).open(&path);
             if let Err(error) = file.and_then(|mut file| file.write_all(ci::github_summary(summaries).as_bytes())) {
-                complain_line!("warning: the step summary {} {}", path.display(), write_error(error));
+                errln!("warning: the step summary {} {}", path.display(), write_error(error));
             }
         }
         let statuses = summaries.iter().map(Summary::exit_status);
@@ -108,7 +108,7 @@ impl Destinations<'_> {
 /// One scenario's JSON, or an array for several.
 pub fn json_document(reports: &[String]) -> String {
     match reports {
-        [one] => format!("{one}\n"),
+        [only] => format!("{only}\n"),
         several => format!("[{}]\n", several.join(",\n")),
     }
 }

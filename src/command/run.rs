@@ -29,7 +29,7 @@ fn try_run(args: &RunArgs) -> Option<u8> {
             artifacts::set_aside(folder, plan, &report.summary, &|seed| seed == outcome.seed)?;
             if report.summary.failing().next().is_some() {
                 let written = artifacts::write_seed(folder, plan, &overrides, outcome.seed);
-                written.map_err(|problem| complain_line!("{problem}")).ok()?;
+                written.map_err(|problem| errln!("{problem}")).ok()?;
             }
             if *shrink {
                 artifacts::write_shrunk(folder, plan, &mut report.summary, &|| false)?;

@@ -117,7 +117,7 @@ pub fn load(path: &Path) -> Option<Plan> {
 
 /// Like [`load`], with `--set` arguments.
 pub fn load_with(path: &Path, overrides: &[Override]) -> Option<Plan> {
-    read(path, overrides).map_err(|problem| complain!("{problem}")).ok()
+    read(path, overrides).map_err(|problem| err!("{problem}")).ok()
 }
 
 /// A built-in scenario takes precedence over a folder with its name.
@@ -151,9 +151,9 @@ pub fn load_tests(args: &TestArgs, trace: &Option<PathBuf>) -> Option<Vec<Plan>>
     let mut files = Vec::new();
     for path in &args.files {
         let found = if is_folder(path) { find_in(path, args.out.as_deref()) } else { Ok(vec![path.clone()]) };
-        let found = found.map_err(|problem| complain_line!("{problem}")).ok()?;
+        let found = found.map_err(|problem| errln!("{problem}")).ok()?;
         if found.is_empty() {
-            complain_line!("{}: this folder contains no scenario files (*.toml)", path.display());
+            errln!("{}: this folder contains no scenario files (*.toml)", path.display());
             return None;
         }
         files.extend(found);

@@ -33,13 +33,13 @@ const PORT_VARIABLE: &str = "SWARMLAB_PORT";
 
 pub fn serve(args: &ServeArgs) -> u8 {
     run(args).unwrap_or_else(|problem| {
-        complain_line!("swarmlab serve: {problem}");
+        errln!("swarmlab serve: {problem}");
         2
     })
 }
 
 fn run(args: &ServeArgs) -> Result<u8, String> {
-    let centre = args.cluster.data_centre()?;
+    let config = args.cluster.world_config()?;
     let failed = |error: std::io::Error| format!("cannot start the server: {error}");
     let interrupted = Arc::new(AtomicBool::new(false));
     for signal in [SIGINT, SIGTERM] {
@@ -47,17 +47,17 @@ fn run(args: &ServeArgs) -> Result<u8, String> {
     }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;
     let (jobs, inbox) = mpsc::channel();
-    let names: Vec<&str> = centre.hosts.iter().map(|host| host.name.as_str()).collect();
+    let names: Vec<&str> = config.hosts.iter().map(|host| host.name.as_str()).collect();
     let endpoints = runtime.block_on(Endpoints::open(args, &names, handler::Server::new(jobs)))?;
     let Some(autosave) = Autosave::recording_to(args.record.as_deref()) else { return Ok(2) };
-    let mut simulation = Simulation::new(Session::new(&centre), args.speed, args.record.as_ref().map(|_| autosave));
+    let mut simulation = Simulation::new(Session::new(&config), args.speed, args.record.as_ref().map(|_| autosave));
     std::thread::spawn(move || runtime.block_on(std::future::pending::<()>()));
 
     let mut child = start_command(args, &endpoints)?;
     let mut stopping: Option<Instant> = None;
     let status = loop {
         if let Err(problem) = simulation.turn(&inbox) {
-            complain_line!("swarmlab serve: the simulation stopped: {problem}");
+            errln!("swarmlab serve: the simulation stopped: {problem}");
             break 1;
         }
         if interrupted.load(Ordering::Relaxed) {
@@ -80,11 +80,11 @@ fn run(args: &ServeArgs) -> Result<u8, String> {
 fn start_command(args: &ServeArgs, endpoints: &Endpoints) -> Result<Option<Child>, String> {
     let Some((program, arguments)) = args.command.split_first() else {
         for (host, address) in &endpoints.addresses {
-            complain_line!("{host:<4} {address}");
+            errln!("{host:<4} {address}");
         }
-        complain_line!("\nServing the Docker Engine API; press Ctrl-C to stop. In another terminal, run:");
+        errln!("\nServing the Docker Engine API; press Ctrl-C to stop. In another terminal, run:");
         let variables = endpoints.variables.iter().map(|(name, value)| format!("{name}={}", shell_word(value)));
-        say_line!("export {}", variables.collect::<Vec<_>>().join(" "));
+        outln!("export {}", variables.collect::<Vec<_>>().join(" "));
         return Ok(None);
     };
     let mut command = Command::new(program);

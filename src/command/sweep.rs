@@ -8,7 +8,7 @@ use super::{artifacts, scenarios};
 use crate::args::SweepArgs;
 use journal::Journal;
 use swarmlab::report::Summary;
-use swarmlab::report::sweep::Asked;
+use swarmlab::report::sweep::SeedSelection;
 use swarmlab::scenario::Plan;
 use swarmlab::scenario::sweep::Trial;
 
@@ -24,15 +24,14 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
     let workers = Workers::new(args.jobs, args.test.quiet);
     let mut summaries = Vec::new();
     for plan in &plans {
-        let mut summary =
-            run_seeds(plan, args, &workers, &mut journal).map_err(|problem| complain_line!("{problem}")).ok()?;
+        let mut summary = run_seeds(plan, args, &workers, &mut journal).map_err(|problem| errln!("{problem}")).ok()?;
         // If explaining a failure panics, report the results without the explanation.
         let _ = catch_panic(|| summary.explain(plan));
         if let Some(folder) = &args.test.out {
-            let (all, own) = (args.seeds.first..=args.seeds.last, args.seeds.of_shard(args.shard));
+            let (all_seeds, shard_seeds) = (args.seeds.first..=args.seeds.last, args.seeds.of_shard(args.shard));
             // The other shards of this sweep may write to the same folder.
             artifacts::set_aside(folder, plan, &summary, &|seed| {
-                !all.contains(&seed) || own.binary_search(&seed).is_ok()
+                !all_seeds.contains(&seed) || shard_seeds.binary_search(&seed).is_ok()
             })?;
         }
         destinations.print(&summary, summaries.is_empty(), &|| summary.to_text());
@@ -52,7 +51,7 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
     let status = destinations.finish(&summaries, &plans, &|| sweep_json(&summaries))?;
     if workers.interrupted() {
         let resume = if journal.is_open() { "; run the same command to resume" } else { "" };
-        complain_line!("interrupted: the results cover only the seeds that finished{resume}");
+        errln!("interrupted: the results cover only the seeds that finished{resume}");
         return Some(INTERRUPTED);
     }
     journal.remove();
@@ -61,7 +60,7 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
 
 fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Journal) -> Result<Summary, String> {
     let overrides = &args.test.settings();
-    let mut summary = Summary::of_sweep(plan, overrides, Asked { seeds: args.seeds, shard: args.shard });
+    let mut summary = Summary::of_sweep(plan, overrides, SeedSelection { seeds: args.seeds, shard: args.shard });
     let folder_for = |trial: &Trial| args.test.out.as_ref().filter(|_| trial.ending.is_failure());
     let add = |summary: &mut Summary, trial: Trial| {
         let next = match trial.ending.is_failure() {
@@ -83,7 +82,7 @@ fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Jou
         resumed += 1;
     }
     if resumed > 0 && !args.test.quiet {
-        complain_line!("{}: resuming after {resumed} of {} seeds", plan.name, seeds.len());
+        errln!("{}: resuming after {resumed} of {} seeds", plan.name, seeds.len());
     }
     let work = |seed| {
         let trial = catch_panic(|| Trial::run(plan, seed)).unwrap_or_else(|panic| Trial::panicked(plan, seed, panic));

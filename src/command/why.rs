@@ -15,22 +15,22 @@ pub fn why(args: &WhyArgs) -> u8 {
         let Some(plan) = load_with(&args.file, &args.overrides.set) else { return 2 };
         let session = plan.run(&Options { seed: args.seed, ..Options::default() }).run.session;
         if args.at.is_none() {
-            return told(&session.explain(&args.subject));
+            return print_explanation(&session.explain(&args.subject));
         }
         session.recording()
     } else {
-        match recording(&args.file) {
+        match read_recording(&args.file) {
             Ok(_) if !args.overrides.set.is_empty() => {
-                complain_line!("--set applies only to scenarios");
+                errln!("--set applies only to scenarios");
                 return 2;
             }
             Ok(recording) if args.seed.is_none() => recording,
             Ok(_) => {
-                complain_line!("--seed applies only to scenarios; a recording has a fixed seed");
+                errln!("--seed applies only to scenarios; a recording has a fixed seed");
                 return 2;
             }
             Err(problem) => {
-                complain_line!("{}: {problem}", args.file.display());
+                errln!("{}: {problem}", args.file.display());
                 return 2;
             }
         }
@@ -38,46 +38,46 @@ pub fn why(args: &WhyArgs) -> u8 {
     let mut timeline = match Timeline::replay(&recording) {
         Ok((timeline, warning)) => {
             if let Some(warning) = warning {
-                complain_line!("swarmlab: {warning}");
+                errln!("swarmlab: {warning}");
             }
             timeline
         }
         Err(error) => {
-            complain_line!("{}: {error}", args.file.display());
+            errln!("{}: {error}", args.file.display());
             return 2;
         }
     };
     if let Some(at) = args.at {
         let (at, end) = (Time::ZERO + at, timeline.now());
         if at > end {
-            complain_line!("--at {at} is past the end of the run; use a time up to {end}");
+            errln!("--at {at} is past the end of the run; use a time up to {end}");
             return 2;
         }
         if let Err(error) = timeline.seek(at) {
-            complain_line!("swarmlab: {error}");
+            errln!("swarmlab: {error}");
             return 2;
         }
     }
-    told(&timeline.session().explain(&args.subject))
+    print_explanation(&timeline.session().explain(&args.subject))
 }
 
 /// Prints the explanation or the error, and returns the exit status.
-fn told(found: &Result<Explanation, Error>) -> u8 {
+fn print_explanation(result: &Result<Explanation, Error>) -> u8 {
     let locale = super::learn::locale(None);
-    match found {
+    match result {
         Ok(text) => {
-            say!("{}", text.render(locale));
+            out!("{}", text.render(locale));
             0
         }
         Err(problem) => {
-            complain_line!("swarmlab: {}", problem.render(locale));
+            errln!("swarmlab: {}", problem.render(locale));
             1
         }
     }
 }
 
-fn recording(path: &Path) -> Result<Recording, String> {
+fn read_recording(path: &Path) -> Result<Recording, String> {
     let text = super::read_text(path, MAX_RECORDING_BYTES as u64)?;
-    let about = "help: specify a scenario (a .toml file) or a recording (from `swarmlab shell --record FILE`)";
-    Recording::parse(&text).map_err(|error| format!("{}\n{about}", error.to_string().trim_end()))
+    let help = "help: specify a scenario (a .toml file) or a recording (from `swarmlab shell --record FILE`)";
+    Recording::parse(&text).map_err(|error| format!("{}\n{help}", error.to_string().trim_end()))
 }

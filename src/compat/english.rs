@@ -2,10 +2,10 @@
 
 use crate::engine::{EventId, Time};
 use crate::observe::decision::{Placement, Table, of_global_service, of_placement};
-use crate::observe::why::Stopped;
+use crate::observe::why::RejectedNode;
 use crate::observe::why::event::{Cause, causes};
-use crate::observe::why::request::{of_trouble, of_unresolved_name};
-use crate::swarm::network::path::Trouble;
+use crate::observe::why::request::{failure_explanation, unresolved_name_explanation};
+use crate::swarm::network::path::DropCause;
 use crate::swarm::world::World;
 
 /// One event in a chain of causes.
@@ -35,14 +35,14 @@ pub fn way_back(world: &World, event: EventId, most: usize) -> Vec<Step> {
 
 /// Explains why a request failed at time `at`. Empty if the cause is unknown.
 #[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
-pub fn origin(world: &World, trouble: Trouble, at: Time) -> String {
-    of_trouble(world, trouble, at).to_string()
+pub fn origin(world: &World, trouble: DropCause, at: Time) -> String {
+    failure_explanation(world, trouble, at).to_string()
 }
 
 /// Explains why a name did not resolve at time `at`.
 #[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
 pub fn nameless(world: &World, name: &str, at: Time) -> String {
-    of_unresolved_name(world, name, at).to_string()
+    unresolved_name_explanation(world, name, at).to_string()
 }
 
 /// A scheduling decision in English.
@@ -51,7 +51,7 @@ pub struct Told {
     /// The table of nodes and its legend.
     pub text: String,
     /// The nodes that a filter rejected.
-    pub stopped: Vec<Stopped>,
+    pub stopped: Vec<RejectedNode>,
 }
 
 fn in_english(table: Table) -> Told {

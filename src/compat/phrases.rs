@@ -1,7 +1,7 @@
 //! The released table of lesson messages, filled from `locales/*/lesson.ftl`.
 
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::{Language, Teller, field_labels};
+use crate::lesson::{Language, LessonPresenter, field_labels};
 #[cfg(doc)]
 use crate::predicate::Relation;
 use std::sync::OnceLock;
@@ -186,7 +186,7 @@ fn render(locale: Locale) -> Phrases {
     }
 }
 
-impl Teller {
+impl LessonPresenter {
     /// The table of lesson messages; English for a locale that is not a [`Language`].
     #[deprecated(note = "`Teller` renders these messages in every locale")]
     pub fn phrases(&self) -> &'static Phrases {

@@ -6,12 +6,12 @@ use crate::observe::events::{self, TaskEvent};
 use crate::observe::words::mention;
 use crate::swarm::object::Mode;
 use crate::swarm::world::World;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 
 /// Describes a task transition as a verb, the task's name and a reason.
 #[deprecated(note = "the wording is that of release 0.1.0; use `report::story`")]
-pub fn task_words(what: &What) -> Option<(&'static str, String, Option<String>)> {
-    let What::Task { service, slot, by_node, node, from, .. } = what else { return None };
+pub fn task_words(what: &TraceEvent) -> Option<(&'static str, String, Option<String>)> {
+    let TraceEvent::Task { service, slot, by_node, node, from, .. } = what else { return None };
     let event = TaskEvent::of(what)?;
     let mut name = mention(service, *slot, *by_node, node.as_deref());
     if let Some(node) = node.as_ref().filter(|_| from.is_some() && event != TaskEvent::Pending) {
@@ -29,8 +29,8 @@ pub fn wanted(mode: Mode, image: &str) -> String {
 
 /// Describes a record and its reason. Minor records and task transitions give `None`.
 #[deprecated(note = "the wording is that of release 0.1.0; use `report::story`")]
-pub fn words(world: &World, record: &Record<What>) -> Option<(String, Option<String>)> {
-    if matches!(record.what, What::Task { .. } | What::Left { .. }) {
+pub fn words(world: &World, record: &Record<TraceEvent>) -> Option<(String, Option<String>)> {
+    if matches!(record.what, TraceEvent::Task { .. } | TraceEvent::Left { .. }) {
         return None;
     }
     let line = events::describe(world, record)?;

@@ -1,6 +1,6 @@
 //! Tab completion for `docker`, driven by the command table: commands, flags, flag values and object names.
 //!
-//! Completion is a pure function. For object names, an [`Offer`] lists the kinds of [`Objects`] that fit, and the
+//! Completion is a pure function. For object names, an [`CompletionSet`] lists the kinds of [`Objects`] that fit, and the
 //! session queries the daemon for them.
 
 mod objects;
@@ -29,7 +29,7 @@ impl Completion {
 
 /// The completions for one position in a command line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Offer {
+pub struct CompletionSet {
     /// Static candidates, which need no daemon.
     pub words: Vec<Completion>,
     /// Kinds of objects whose names are also candidates.
@@ -42,7 +42,7 @@ pub struct Offer {
 
 /// Completes the last of `words`, which exclude `docker`; it may be empty. Static candidates are filtered by that
 /// prefix and sorted. The caller filters object names.
-pub fn complete(words: &[String]) -> Offer {
+pub fn complete(words: &[String]) -> CompletionSet {
     let (last, before) = match words.split_last() {
         Some((last, before)) => (last.as_str(), before),
         None => ("", words),
@@ -54,30 +54,30 @@ pub fn complete(words: &[String]) -> Offer {
     offer
 }
 
-fn candidates(before: &[String], last: &str) -> Offer {
-    let words = |words: Vec<Completion>| Offer { words, ..Offer::default() };
+fn candidates(before: &[String], last: &str) -> CompletionSet {
+    let words = |words: Vec<Completion>| CompletionSet { words, ..CompletionSet::default() };
     let Some(first) = before.first() else {
         let groups = GROUPS.iter().map(|group| Completion::new(group.name, group.summary));
-        let single = COMMANDS.iter().filter(|command| !command.path.contains(' '));
-        return words(groups.chain(single.map(|command| Completion::new(command.path, command.summary))).collect());
+        let top_level = COMMANDS.iter().filter(|command| !command.path.contains(' '));
+        return words(groups.chain(top_level.map(|command| Completion::new(command.path, command.summary))).collect());
     };
     let is_group = GROUPS.iter().any(|group| group.name == first);
     if is_group && before.len() == 1 {
-        let inside = COMMANDS.iter().filter_map(|command| {
+        let subcommands = COMMANDS.iter().filter_map(|command| {
             let (group, word) = command.path.split_once(' ')?;
             (group == first).then(|| Completion::new(word, command.summary))
         });
-        return words(inside.collect());
+        return words(subcommands.collect());
     }
     let path = if is_group { format!("{first} {}", before[1]) } else { first.clone() };
     match find(&path) {
-        Some(command) => inside(command, &before[if is_group { 2 } else { 1 }..], last),
-        None => Offer::default(),
+        Some(command) => complete_in_command(command, &before[if is_group { 2 } else { 1 }..], last),
+        None => CompletionSet::default(),
     }
 }
 
 /// The role of the word being completed.
-enum Place {
+enum WordPosition {
     /// The value of a flag.
     Value(Flag),
     /// The positional argument with index `number`. `flags` is whether flags are still allowed.
@@ -85,57 +85,59 @@ enum Place {
 }
 
 /// Parses the preceding words as the client would.
-fn place(command: &Command, flags: &[Flag], before: &[String]) -> Place {
+fn word_position(command: &Command, flags: &[Flag], before: &[String]) -> WordPosition {
     let mut number = 0;
     let mut words = before.iter();
     while let Some(word) = words.next() {
-        let takes = match (word.strip_prefix("--"), word.strip_prefix('-')) {
-            (Some(""), _) => return Place::Argument { number: number + words.count(), flags: false },
+        let value_flag = match (word.strip_prefix("--"), word.strip_prefix('-')) {
+            (Some(""), _) => return WordPosition::Argument { number: number + words.count(), flags: false },
             (Some(long), _) => flags.iter().find(|flag| flag.long == long && flag.kind != Kind::Bool),
             (None, Some(group)) => {
                 // In a group of short flags, the first one that takes a value consumes the rest.
-                let taker = |letter| flags.iter().find(|flag| flag.short == Some(letter) && flag.kind != Kind::Bool);
-                let found =
-                    group.char_indices().find_map(|(at, letter)| Some((at + letter.len_utf8(), taker(letter)?)));
+                let find_value_flag =
+                    |letter| flags.iter().find(|flag| flag.short == Some(letter) && flag.kind != Kind::Bool);
+                let found = group
+                    .char_indices()
+                    .find_map(|(at, letter)| Some((at + letter.len_utf8(), find_value_flag(letter)?)));
                 found.filter(|(end, _)| *end == group.len()).map(|(_, flag)| flag)
             }
             (None, None) => {
                 number += 1;
                 if !command.interspersed {
-                    return Place::Argument { number: number + words.count(), flags: false };
+                    return WordPosition::Argument { number: number + words.count(), flags: false };
                 }
                 None
             }
         };
-        if let Some(flag) = takes
+        if let Some(flag) = value_flag
             && words.next().is_none()
         {
-            return Place::Value(*flag);
+            return WordPosition::Value(*flag);
         }
     }
-    Place::Argument { number, flags: true }
+    WordPosition::Argument { number, flags: true }
 }
 
-fn inside(command: &Command, before: &[String], last: &str) -> Offer {
+fn complete_in_command(command: &Command, before: &[String], last: &str) -> CompletionSet {
     let flags = command.flags();
-    match place(command, &flags, before) {
-        Place::Value(flag) => values::of(command, &flag, last),
-        Place::Argument { flags: true, .. } if last.starts_with('-') => {
+    match word_position(command, &flags, before) {
+        WordPosition::Value(flag) => values::complete_value(command, &flag, last),
+        WordPosition::Argument { flags: true, .. } if last.starts_with('-') => {
             let long = last.strip_prefix("--").and_then(|text| text.split_once('='));
             match long.and_then(|(name, value)| Some((flags.iter().find(|flag| flag.long == name)?, value))) {
                 Some((flag, value)) => {
-                    let mut offer = values::of(command, flag, value);
+                    let mut offer = values::complete_value(command, flag, value);
                     offer.before = format!("--{}=", flag.long);
                     offer.words.iter_mut().for_each(|c| c.word.insert_str(0, &offer.before));
                     offer
                 }
-                None => Offer { words: names(&flags, before), ..Offer::default() },
+                None => CompletionSet { words: flag_names(&flags, before), ..CompletionSet::default() },
             }
         }
-        Place::Argument { number, flags: more } => {
+        WordPosition::Argument { number, flags: flags_allowed } => {
             let offer = objects::argument(command, number);
-            match offer == Offer::default() && more {
-                true => Offer { words: names(&flags, before), ..offer },
+            match offer == CompletionSet::default() && flags_allowed {
+                true => CompletionSet { words: flag_names(&flags, before), ..offer },
                 false => offer,
             }
         }
@@ -143,15 +145,15 @@ fn inside(command: &Command, before: &[String], last: &str) -> Offer {
 }
 
 /// The flags that can still be given, excluding those that have no effect in the model.
-fn names(flags: &[Flag], before: &[String]) -> Vec<Completion> {
+fn flag_names(flags: &[Flag], before: &[String]) -> Vec<Completion> {
     let given = |flag: &&Flag| {
-        let known =
+        let names_flag =
             |word: &String| word.strip_prefix("--").is_some_and(|word| word.split('=').next() == Some(flag.long));
-        !flag.kind.is_list() && before.iter().any(known)
+        !flag.kind.is_list() && before.iter().any(names_flag)
     };
-    let about = |flag: &Flag| if flag.long == "help" { "Show usage, arguments and flags" } else { flag.help };
+    let description = |flag: &Flag| if flag.long == "help" { "Show usage, arguments and flags" } else { flag.help };
     let offered = flags.iter().filter(|flag| flag.modelled && !given(flag));
-    offered.map(|flag| Completion::new(format!("--{}", flag.long), about(flag))).collect()
+    offered.map(|flag| Completion::new(format!("--{}", flag.long), description(flag))).collect()
 }
 
 #[cfg(test)]

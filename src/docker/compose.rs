@@ -1,7 +1,7 @@
 //! The Compose file loader of `docker stack` (format version 3).
 //!
 //! Each file passes through `yaml` (parsing), `interpolate` (variables), `schema` (validation against `keys`) and
-//! `normal` (normalisation); `merge` then combines the files. The resulting [`Project`] is written back as YAML by
+//! `normalize` (normalisation); `merge` then combines the files. The resulting [`Project`] is written back as YAML by
 //! `print` (`stack config`), or turned into Engine API types by `convert`.
 //!
 //! Source: cli.md §10. Where Docker iterates over a Go map, the order here is alphabetical.
@@ -11,7 +11,7 @@ mod inert;
 mod interpolate;
 mod keys;
 mod merge;
-mod normal;
+mod normalize;
 mod print;
 mod scalar;
 mod schema;
@@ -61,7 +61,7 @@ pub struct Loaded {
 
 /// An error from [`load`].
 #[derive(Debug)]
-pub enum Trouble {
+pub enum LoadError {
     /// A file read is pending, or the command must exit.
     Stop(Stop),
     /// Forbidden keys, each with Docker's advice.
@@ -70,20 +70,20 @@ pub enum Trouble {
     Text(String),
 }
 
-impl From<Stop> for Trouble {
+impl From<Stop> for LoadError {
     fn from(stop: Stop) -> Self {
-        Trouble::Stop(stop)
+        LoadError::Stop(stop)
     }
 }
 
-impl From<String> for Trouble {
+impl From<String> for LoadError {
     fn from(text: String) -> Self {
-        Trouble::Text(text)
+        LoadError::Text(text)
     }
 }
 
 /// The context in which files are loaded.
-pub struct Place<'a> {
+pub struct LoadContext<'a> {
     /// The directory of the first file.
     pub directory: &'a str,
     /// The client's environment.
@@ -98,7 +98,7 @@ pub struct Place<'a> {
 pub type Content = Result<Arc<[u8]>, String>;
 
 /// The total number of ports in all services, with ranges expanded.
-fn ports(config: &Map<String, Value>) -> usize {
+fn port_count(config: &Map<String, Value>) -> usize {
     let services = config.get("services").and_then(Value::as_object).into_iter().flatten();
     let lists = services.filter_map(|(_, service)| service.get("ports")?.as_array());
     lists.flatten().map(|item| item.as_str().map_or(1, port::count)).sum()
@@ -109,7 +109,7 @@ fn ports(config: &Map<String, Value>) -> usize {
 /// # Errors
 ///
 /// Returns the first error found.
-pub fn load(documents: &[Document], place: &mut Place) -> Result<Loaded, Trouble> {
+pub fn load(documents: &[Document], cx: &mut LoadContext) -> Result<Loaded, LoadError> {
     let mut loaded: Option<Loaded> = None;
     for document in documents {
         let version = version(&document.config);
@@ -118,27 +118,27 @@ pub fn load(documents: &[Document], place: &mut Place) -> Result<Loaded, Trouble
         }
         let forbidden = properties(document, &FORBIDDEN);
         if !forbidden.is_empty() {
-            return Err(Trouble::Forbidden(forbidden));
+            return Err(LoadError::Forbidden(forbidden));
         }
-        let interpolated = match place.skip_interpolation {
+        let interpolated = match cx.skip_interpolation {
             true => document.config.clone(),
-            false => interpolate(&document.config, place.variables)?,
+            false => interpolate(&document.config, cx.variables)?,
         };
         let minor = minor(&version).ok_or_else(|| format!("unsupported Compose file version: {version}"))?;
-        if document.odd_key {
+        if document.has_non_string_key {
             return Err(String::from("json: unsupported type: map[interface {}]interface {}").into());
         }
-        schema::check(&interpolated, &keys::TOP, minor)?;
-        if ports(&interpolated) > port::MOST {
-            return Err(format!("swarmlab: the compose file asks for more than {} ports", port::MOST).into());
+        schema::check(&interpolated, &keys::ROOT, minor)?;
+        if port_count(&interpolated) > port::MAX_PORTS {
+            return Err(format!("swarmlab: the compose file asks for more than {} ports", port::MAX_PORTS).into());
         }
-        let one = sections(&interpolated, version, minor, place)?;
+        let parsed = sections(&interpolated, version, minor, cx)?;
         match &mut loaded {
             Some(loaded) => {
-                merge::merge(&mut loaded.project, one.project);
-                loaded.warnings.extend(one.warnings);
+                merge::merge(&mut loaded.project, parsed.project);
+                loaded.warnings.extend(parsed.warnings);
             }
-            None => loaded = Some(one),
+            None => loaded = Some(parsed),
         }
     }
     loaded.ok_or_else(|| String::from("no files specified").into())
@@ -162,24 +162,29 @@ fn section<'a>(config: &'a Map<String, Value>, name: &str) -> impl Iterator<Item
     members.map(|(name, value)| (name, value.as_object().cloned().unwrap_or_default()))
 }
 
-fn sections(config: &Map<String, Value>, version: String, minor: u32, place: &mut Place) -> Result<Loaded, Trouble> {
+fn sections(
+    config: &Map<String, Value>,
+    version: String,
+    minor: u32,
+    cx: &mut LoadContext,
+) -> Result<Loaded, LoadError> {
     let mut loaded = Loaded::default();
-    for (name, given) in section(config, "services") {
-        let (mut service, warnings) = normal::table(&given, &keys::SERVICE)?;
+    for (name, raw) in section(config, "services") {
+        let (mut service, warnings) = normalize::table(&raw, &keys::SERVICE)?;
         loaded.warnings.extend(warnings);
-        environment(&mut service, place)?;
+        environment(&mut service, cx)?;
         if let Some(Value::Array(mounts)) = service.get_mut("volumes") {
-            mounts.iter_mut().try_for_each(|mount| bind_source(mount, place))?;
+            mounts.iter_mut().try_for_each(|mount| bind_source(mount, cx))?;
         }
         loaded.project.services.insert(name.clone(), service);
     }
-    for (name, given) in section(config, "networks") {
-        let (mut network, _) = normal::table(&given, &keys::NETWORK)?;
+    for (name, raw) in section(config, "networks") {
+        let (mut network, _) = normalize::table(&raw, &keys::NETWORK)?;
         external("network", name, &mut network, &keys::NETWORK, minor >= 5, &mut loaded.warnings)?;
         loaded.project.networks.insert(name.clone(), network);
     }
-    for (name, given) in section(config, "volumes") {
-        let (mut volume, _) = normal::table(&given, &keys::VOLUME)?;
+    for (name, raw) in section(config, "volumes") {
+        let (mut volume, _) = normalize::table(&raw, &keys::VOLUME)?;
         if volume.contains_key("external")
             && let Some(key) = ["driver", "driver_opts", "labels"].into_iter().find(|key| volume.contains_key(*key))
         {
@@ -190,8 +195,8 @@ fn sections(config: &Map<String, Value>, version: String, minor: u32, place: &mu
         loaded.project.volumes.insert(name.clone(), volume);
     }
     for (kind, plural, keys) in [("secret", "secrets", &keys::SECRET), ("config", "configs", &keys::CONFIG)] {
-        for (name, given) in section(config, plural) {
-            let (mut file, _) = normal::table(&given, keys)?;
+        for (name, raw) in section(config, plural) {
+            let (mut file, _) = normalize::table(&raw, keys)?;
             if file.contains_key("external") {
                 external(kind, name, &mut file, keys, minor >= 5, &mut loaded.warnings)?;
             } else if file.contains_key("driver") {
@@ -201,7 +206,7 @@ fn sections(config: &Map<String, Value>, version: String, minor: u32, place: &mu
                 }
             } else {
                 let path = file.get("file").map(scalar::text).unwrap_or_default();
-                file.insert("file".into(), absolute(place.directory, &path).into());
+                file.insert("file".into(), absolute(cx.directory, &path).into());
                 file = ordered(file, keys);
             }
             let section = if kind == "secret" { &mut loaded.project.secrets } else { &mut loaded.project.configs };
@@ -216,21 +221,21 @@ fn sections(config: &Map<String, Value>, version: String, minor: u32, place: &mu
 
 /// Merges `env_file` and `environment`, which takes precedence. A variable without a value is taken from the client's
 /// environment.
-fn environment(service: &mut Map<String, Value>, place: &mut Place) -> Result<(), Trouble> {
+fn environment(service: &mut Map<String, Value>, cx: &mut LoadContext) -> Result<(), LoadError> {
     let mut all: BTreeMap<String, Value> = BTreeMap::new();
     let mut set = |name: String, value: Option<String>| {
-        let own = place.variables.get(&name).filter(|_| value.as_ref().is_none_or(String::is_empty));
-        let value = own.cloned().or(value).map_or(Value::Null, Value::from);
+        let inherited = cx.variables.get(&name).filter(|_| value.as_ref().is_none_or(String::is_empty));
+        let value = inherited.cloned().or(value).map_or(Value::Null, Value::from);
         all.insert(name, value);
     };
     for file in service.get("env_file").and_then(Value::as_array).into_iter().flatten() {
-        let path = absolute(place.directory, &scalar::text(file));
-        let content = (place.read)(&path)?.map_err(|error| format!("open {path}: {error}"))?;
+        let path = absolute(cx.directory, &scalar::text(file));
+        let content = (cx.read)(&path)?.map_err(|error| format!("open {path}: {error}"))?;
         for line in environment_file(&path, &content)? {
             match line.split_once('=') {
                 Some((name, value)) => set(name.to_owned(), Some(value.to_owned())),
                 // A bare name is dropped unless the client's environment sets it.
-                None if place.variables.contains_key(&line) => set(line, None),
+                None if cx.variables.contains_key(&line) => set(line, None),
                 None => {}
             }
         }
@@ -246,7 +251,7 @@ fn environment(service: &mut Map<String, Value>, place: &mut Place) -> Result<()
 }
 
 /// Makes the source of a bind mount absolute.
-fn bind_source(mount: &mut Value, place: &mut Place) -> Result<(), Trouble> {
+fn bind_source(mount: &mut Value, cx: &mut LoadContext) -> Result<(), LoadError> {
     if mount["type"] != "bind" {
         return Ok(());
     }
@@ -254,12 +259,12 @@ fn bind_source(mount: &mut Value, place: &mut Place) -> Result<(), Trouble> {
     if source.is_empty() {
         return Err(String::from("invalid mount config for type \"bind\": field Source must not be empty").into());
     }
-    let source = match (source.strip_prefix('~'), place.variables.get("HOME")) {
+    let source = match (source.strip_prefix('~'), cx.variables.get("HOME")) {
         (Some(rest), Some(home)) => format!("{home}{rest}"),
         _ => source,
     };
     let windows = source.get(1..3).is_some_and(|part| matches!(part, ":\\" | ":/")) || source.starts_with('\\');
-    mount["source"] = if windows { source } else { absolute(place.directory, &source) }.into();
+    mount["source"] = if windows { source } else { absolute(cx.directory, &source) }.into();
     Ok(())
 }
 
@@ -271,7 +276,7 @@ fn external(
     keys: &keys::Keys,
     deprecated: bool,
     warnings: &mut Vec<String>,
-) -> Result<(), Trouble> {
+) -> Result<(), LoadError> {
     let Some(external) = object.insert("external".into(), true.into()) else {
         object.shift_remove("external");
         return Ok(());
@@ -363,8 +368,8 @@ fn services(document: &Document) -> impl Iterator<Item = &Map<String, Value>> {
     services.into_iter().flat_map(|services| services.values().filter_map(Value::as_object))
 }
 
-fn properties(document: &Document, known: &[(&'static str, &'static str)]) -> BTreeMap<&'static str, &'static str> {
-    let found = services(document).flat_map(|service| known.iter().filter(|(key, _)| service.contains_key(*key)));
+fn properties(document: &Document, keys: &[(&'static str, &'static str)]) -> BTreeMap<&'static str, &'static str> {
+    let found = services(document).flat_map(|service| keys.iter().filter(|(key, _)| service.contains_key(*key)));
     found.copied().collect()
 }
 
@@ -411,6 +416,6 @@ impl Project {
 }
 
 /// Deserialises a mapping, falling back to the default value.
-fn read<T: serde::de::DeserializeOwned + Default>(map: &Map<String, Value>) -> T {
+fn deserialize<T: serde::de::DeserializeOwned + Default>(map: &Map<String, Value>) -> T {
     serde_json::from_value(json!(map)).unwrap_or_default()
 }

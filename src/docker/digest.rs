@@ -12,7 +12,7 @@ mod tests {
     use super::sha256;
 
     #[test]
-    fn the_standards_own_examples() {
+    fn matches_the_nist_test_vectors() {
         assert_eq!(sha256(""), "sha256:e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
         assert_eq!(sha256("abc"), "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
         assert_eq!(

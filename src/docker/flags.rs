@@ -122,7 +122,7 @@ impl Kind {
             Kind::Bool => value::boolean(text).map(drop),
             Kind::Text | Kind::List | Kind::Map | Kind::Gpus | Kind::PemFile => Ok(()),
             Kind::Strings if text.is_empty() => Ok(()),
-            Kind::Strings => value::record(text).map(drop),
+            Kind::Strings => value::csv_record(text).map(drop),
             Kind::NodeAddress => value::node_address(text).map(drop),
             Kind::ExternalCa => value::external_ca(text).map(drop),
             Kind::Uint => value::unsigned(text, 64).map(drop),
@@ -168,9 +168,9 @@ impl Kind {
             Kind::Networks if text.is_empty() => Ok(()),
             Kind::Networks => text.split(',').try_for_each(|net| {
                 let ok = net.trim().split_once('/').is_some_and(|(address, length)| {
-                    let most =
+                    let max_length =
                         address.parse().map(|address: std::net::IpAddr| if address.is_ipv4() { 32 } else { 128 });
-                    length.parse::<u8>().is_ok_and(|length| most.is_ok_and(|most| length <= most))
+                    length.parse::<u8>().is_ok_and(|length| max_length.is_ok_and(|max_length| length <= max_length))
                 });
                 if ok { Ok(()) } else { Err(format!("invalid string being converted to CIDR: {net}")) }
             }),
@@ -227,7 +227,7 @@ impl Flag {
 
 /// A parsed command line: flags in order of appearance, and positional arguments.
 #[derive(Clone, Debug, Default)]
-pub struct Parsed {
+pub struct ParsedFlags {
     given: Vec<(&'static str, String)>,
     /// The positional arguments.
     pub arguments: Vec<String>,
@@ -236,11 +236,12 @@ pub struct Parsed {
 }
 
 /// Hidden legacy flag names that Docker still accepts, and their current names.
-const OLDER: [(&str, &str); 3] = [("net", "network"), ("net-alias", "network-alias"), ("dns-opt", "dns-option")];
+const LEGACY_ALIASES: [(&str, &str); 3] =
+    [("net", "network"), ("net-alias", "network-alias"), ("dns-opt", "dns-option")];
 
 /// Parses the arguments after the command name. Unless `interspersed`, the first positional argument ends the flags.
-pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<Parsed, String> {
-    let mut parsed = Parsed::default();
+pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<ParsedFlags, String> {
+    let mut parsed = ParsedFlags::default();
     let mut words = words.iter();
     while let Some(word) = words.next() {
         if word == "--" {
@@ -252,9 +253,10 @@ pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<Par
             if name.is_empty() || name.starts_with('-') {
                 return Err(format!("bad flag syntax: {word}"));
             }
-            let known = |name: &str| flags.iter().find(|flag| flag.long == name);
-            let older = || OLDER.iter().find(|(old, _)| *old == name).and_then(|(_, new)| known(new));
-            let flag = known(name).or_else(older).ok_or(format!("unknown flag: --{name}"))?;
+            let find_flag = |name: &str| flags.iter().find(|flag| flag.long == name);
+            let find_legacy =
+                || LEGACY_ALIASES.iter().find(|(old, _)| *old == name).and_then(|(_, new)| find_flag(new));
+            let flag = find_flag(name).or_else(find_legacy).ok_or(format!("unknown flag: --{name}"))?;
             let value = match value {
                 Some(value) => value.to_owned(),
                 None if flag.kind == Kind::Bool => "true".into(),
@@ -299,14 +301,18 @@ pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<Par
     Ok(parsed)
 }
 
-impl Parsed {
+impl ParsedFlags {
     fn set(&mut self, flag: &Flag, value: String) -> Result<(), String> {
         flag.kind.check(&value).map_err(|error| {
             format!("invalid argument {} for {} flag: {error}", format::quote(&value), format::quote(&flag.names()))
         })?;
         self.given.push((flag.long, value));
-        if flag.kind == Kind::Port && self.all(flag.long).map(port::count).sum::<usize>() > port::MOST {
-            return Err(format!("swarmlab: {} asks for more than {} ports", format::quote(&flag.names()), port::MOST));
+        if flag.kind == Kind::Port && self.all(flag.long).map(port::count).sum::<usize>() > port::MAX_PORTS {
+            return Err(format!(
+                "swarmlab: {} asks for more than {} ports",
+                format::quote(&flag.names()),
+                port::MAX_PORTS
+            ));
         }
         Ok(())
     }

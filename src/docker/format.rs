@@ -23,9 +23,9 @@ pub fn bytes_size(bytes: i64) -> String {
 
 /// Go's `%.Ng`, for the sizes that occur here (no exponents).
 fn significant(value: f64, digits: usize) -> String {
-    let whole = value.abs().trunc();
-    let before = if whole < 1.0 { 1 } else { format!("{whole}").len() };
-    let text = format!("{value:.*}", digits.saturating_sub(before));
+    let integer = value.abs().trunc();
+    let integer_digits = if integer < 1.0 { 1 } else { format!("{integer}").len() };
+    let text = format!("{value:.*}", digits.saturating_sub(integer_digits));
     if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.').to_owned() } else { text }
 }
 
@@ -91,8 +91,8 @@ pub fn pretty(text: &str) -> String {
         first.make_ascii_uppercase();
         return lower;
     }
-    let mut letters = lower.chars();
-    letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
+    let mut chars = lower.chars();
+    chars.next().map(|first| first.to_uppercase().chain(chars).collect()).unwrap_or_default()
 }
 
 /// Parses an image reference, or returns `None` if it is invalid.
@@ -130,7 +130,7 @@ pub fn image_cell(image: &str) -> String {
 }
 
 /// Natural order: runs of digits compare as numbers, a digit comes before any other character.
-pub fn natural(left: &str, right: &str) -> Ordering {
+pub fn natural_cmp(left: &str, right: &str) -> Ordering {
     let (left, right) = (left.as_bytes(), right.as_bytes());
     let (mut i, mut j) = (0, 0);
     while i < left.len() && j < right.len() {
@@ -174,7 +174,7 @@ mod tests {
     const NANOS: i64 = 1_000_000_000;
 
     #[test]
-    fn human_durations_are_those_of_the_table() {
+    fn human_durations_match_docker() {
         let seconds = |s: i64| human_duration(s * NANOS);
         let minutes = |m: i64| seconds(m * 60);
         assert_eq!(human_duration(999_999_999), "Less than a second");
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn texts() {
+    fn string_helpers() {
         assert_eq!(ellipsis("no suitable node (scheduling constraints", 30), "no suitable node (scheduling …");
         assert_eq!(ellipsis("task: non-zero exit (137)", 30), "task: non-zero exit (137)");
         assert_eq!(quote(&ellipsis("sh -c 'trap 'exit 0' TERM", 20)), "\"sh -c 'trap 'exit 0…\"");
@@ -250,7 +250,7 @@ mod tests {
     #[test]
     fn natural_order() {
         let mut names = ["x.1", "web10", "x2.1", "web2", "a", "web02", "x"];
-        names.sort_by(|a, b| natural(a, b));
+        names.sort_by(|a, b| natural_cmp(a, b));
         assert_eq!(names, ["a", "web2", "web02", "web10", "x", "x2.1", "x.1"]);
     }
 }

@@ -9,7 +9,7 @@ use super::table::{COMMANDS, Command, GROUPS, UNMODELLED};
 
 const COLUMNS: usize = 79;
 /// Minimum width of the command name column.
-const NAMES: usize = 11;
+const MIN_NAME_WIDTH: usize = 11;
 
 /// Docker's "Common Commands", in its order.
 const COMMON: [&str; 13] =
@@ -20,11 +20,11 @@ pub fn root() -> String {
     let mut text =
         String::from("Usage:  docker [OPTIONS] COMMAND\n\nCommand-line client for this host's Docker Engine\n");
     let entry = |command: &Command| (command.path, command.summary);
-    let single = || COMMANDS.iter().filter(|command| !command.path.contains(' '));
-    let common = COMMON.iter().filter_map(|name| single().find(|command| command.path == *name));
+    let top_level = || COMMANDS.iter().filter(|command| !command.path.contains(' '));
+    let common = COMMON.iter().filter_map(|name| top_level().find(|command| command.path == *name));
     let groups =
         |swarm: bool| GROUPS.iter().filter(move |group| group.swarm == swarm).map(|group| (group.name, group.summary));
-    let mut others: Vec<_> = single().filter(|command| !COMMON.contains(&command.path)).map(entry).collect();
+    let mut others: Vec<_> = top_level().filter(|command| !COMMON.contains(&command.path)).map(entry).collect();
     others.sort_unstable();
     list(&mut text, "Common Commands", common.map(entry));
     list(&mut text, "Management Commands", groups(false));
@@ -39,10 +39,10 @@ pub fn root() -> String {
 pub fn group(name: &str) -> String {
     let summary = GROUPS.iter().find(|group| group.name == name).map_or("", |group| group.summary);
     let mut text = format!("Usage:  docker {name} COMMAND\n\n{summary}\n");
-    let inside = COMMANDS.iter().filter_map(|command| {
+    let subcommands = COMMANDS.iter().filter_map(|command| {
         command.path.split_once(' ').filter(|(group, _)| *group == name).map(|(_, word)| (word, command.summary))
     });
-    list(&mut text, "Commands", inside);
+    list(&mut text, "Commands", subcommands);
     text.push_str(&format!("\nRun 'docker {name} COMMAND --help' for more information on a command.\n"));
     text
 }
@@ -68,7 +68,7 @@ pub fn documentation() -> String {
 
 fn list<'a>(text: &mut String, title: &str, entries: impl Iterator<Item = (&'a str, &'a str)>) {
     let entries: Vec<_> = entries.collect();
-    let width = entries.iter().map(|(name, _)| name.len()).max().unwrap_or(0).max(NAMES) + 1;
+    let width = entries.iter().map(|(name, _)| name.len()).max().unwrap_or(0).max(MIN_NAME_WIDTH) + 1;
     text.push_str(&format!("\n{title}:\n"));
     for (name, summary) in entries {
         text.push_str(&format!("  {name:width$}{summary}\n"));
@@ -96,25 +96,25 @@ pub fn command(command: &Command) -> String {
 
 fn options(text: &mut String, title: &str, mut flags: Vec<Flag>) {
     // `--help` is listed only if `-h` belongs to another flag.
-    let taken = flags.iter().any(|flag| flag.short == Some('h'));
-    flags.retain(|flag| flag.long != "help" || taken);
+    let short_h_taken = flags.iter().any(|flag| flag.short == Some('h'));
+    flags.retain(|flag| flag.long != "help" || short_h_taken);
     flags.iter_mut().filter(|flag| flag.long == "help").for_each(|flag| flag.help = "Show this help");
     flags.sort_by_key(|flag| flag.long);
     if flags.is_empty() {
         return;
     }
     text.push_str(&format!("\n{title}:\n"));
-    let heads: Vec<String> = flags.iter().map(head).collect();
-    let indent = heads.iter().map(String::len).max().unwrap_or(0) + 3;
-    for (flag, head) in flags.iter().zip(heads) {
+    let synopses: Vec<String> = flags.iter().map(flag_synopsis).collect();
+    let indent = synopses.iter().map(String::len).max().unwrap_or(0) + 3;
+    for (flag, synopsis) in flags.iter().zip(synopses) {
         let default = if flag.default.is_empty() { String::new() } else { format!(" (default {})", flag.default) };
         let note = if flag.modelled { "" } else { " (not modelled yet)" };
         let lines = wrap(&format!("{}{note}{default}", flag.help), COLUMNS.saturating_sub(indent));
-        text.push_str(&format!("{head:indent$}{}\n", lines.join(&format!("\n{}", " ".repeat(indent)))));
+        text.push_str(&format!("{synopsis:indent$}{}\n", lines.join(&format!("\n{}", " ".repeat(indent)))));
     }
 }
 
-fn head(flag: &Flag) -> String {
+fn flag_synopsis(flag: &Flag) -> String {
     let short = flag.short.map_or("    ".to_owned(), |short| format!("-{short}, "));
     let space = if flag.kind.name().is_empty() { "" } else { " " };
     format!("  {short}--{}{space}{}", flag.long, flag.kind.name())

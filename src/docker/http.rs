@@ -23,8 +23,8 @@ const SHIFT_VARIABLE: &str = "SWARMLAB_CALENDAR_SHIFT";
 
 const SECOND: i64 = 1_000_000_000;
 
-fn not_modelled(what: &str) -> ApiError {
-    ApiError::new(501, format!("swarmlab: {what} is not modelled; see `swarmlab docs serve`"))
+fn not_modelled(feature: &str) -> ApiError {
+    ApiError::new(501, format!("swarmlab: {feature} is not modelled; see `swarmlab docs serve`"))
 }
 
 /// An addition to the response, and the next request to the daemon.
@@ -118,15 +118,15 @@ impl Exchange {
     fn respond(&mut self, response: &Response, clock: i64) -> Step {
         let log_format = |tty| if tty { BodyFormat::Raw } else { BodyFormat::Multiplexed };
         let (format, follow) = match (&mut self.request, response) {
-            (Request::Events(wanted), Response::Events(part)) => {
-                wanted.after = wanted.since.is_none().then_some(part.last);
-                (BodyFormat::Json, wanted.until.is_none())
+            (Request::Events(events_request), Response::Events(part)) => {
+                events_request.after = events_request.since.is_none().then_some(part.last);
+                (BodyFormat::Json, events_request.until.is_none())
             }
             (Request::ServiceLogs { id, options, .. } | Request::ContainerLogs { id, options }, _) => {
                 (*id, self.tty) = match response {
-                    Response::Service(it) => (it.id.clone(), it.spec.task_template.container_spec.tty),
-                    Response::Task(it) => (it.id.clone(), it.spec.container_spec.tty),
-                    Response::Container(it) => (it.id.clone(), it.config.tty),
+                    Response::Service(object) => (object.id.clone(), object.spec.task_template.container_spec.tty),
+                    Response::Task(object) => (object.id.clone(), object.spec.container_spec.tty),
+                    Response::Container(object) => (object.id.clone(), object.config.tty),
                     _ => (id.clone(), false),
                 };
                 (log_format(self.tty), options.follow)
@@ -152,9 +152,10 @@ impl Exchange {
         let expired = self.query.until.is_some_and(|until| until <= clock);
         let attach = |id: &String, seen| Request::ContainerAttach { id: id.clone(), seen, start: false };
         let (frames, next) = match (&self.request, response) {
-            (Request::Events(wanted), Response::Events(part)) => (
+            (Request::Events(events_request), Response::Events(part)) => (
                 vec![(0, self.json_lines(part.events.iter().map(super::command::events::value).collect()))],
-                (!part.over).then(|| Request::Events(EventsRequest { after: Some(part.last), ..wanted.clone() })),
+                (!part.over)
+                    .then(|| Request::Events(EventsRequest { after: Some(part.last), ..events_request.clone() })),
             ),
             (_, Response::LogPart(part)) => {
                 self.subscription = Some(part.stream);

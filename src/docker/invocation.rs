@@ -2,10 +2,10 @@
 //!
 //! cli.md §3.1 to §3.3. Docker commands and flags that are not modelled are rejected here by name.
 
-use super::flags::{self, Flag, Kind, Parsed};
+use super::flags::{self, Flag, Kind, ParsedFlags};
 use super::help;
 use super::table::{Arguments, COMMANDS, Command, GROUPS, UNMODELLED};
-use crate::memo::{LONGEST_TEXT, Memo};
+use crate::memo::{MAX_TEXT_BYTES, Memo};
 use std::sync::Arc;
 
 /// A command with its flags and arguments.
@@ -14,7 +14,7 @@ pub struct Invocation {
     /// The entry in the command table.
     pub command: &'static Command,
     /// The parsed flags and arguments.
-    pub flags: Parsed,
+    pub flags: ParsedFlags,
 }
 
 impl std::fmt::Debug for Invocation {
@@ -83,13 +83,13 @@ pub fn resolve(words: &[String]) -> Resolved {
         // Sweeps and loops repeat the same commands, so cache the results.
         static RESOLVED: Memo<Vec<String>, Resolved> = const { Memo::new() };
     }
-    if words.iter().map(|word| word.len() + 1).sum::<usize>() > LONGEST_TEXT {
-        return read_words(words);
+    if words.iter().map(|word| word.len() + 1).sum::<usize>() > MAX_TEXT_BYTES {
+        return resolve_uncached(words);
     }
-    RESOLVED.with(|memo| memo.get(words, || read_words(words)))
+    RESOLVED.with(|memo| memo.get(words, || resolve_uncached(words)))
 }
 
-fn read_words(words: &[String]) -> Resolved {
+fn resolve_uncached(words: &[String]) -> Resolved {
     let global = match flags::parse(GLOBAL, false, words) {
         Ok(global) => global,
         Err(problem) => return error(usage(&problem, "docker", "docker [OPTIONS] COMMAND [ARG...]", "Run"), 125),
@@ -111,13 +111,13 @@ fn read_words(words: &[String]) -> Resolved {
     let Some((first, rest)) = global.arguments.split_first() else { return error(help::root(), 0) };
     if first == "help" {
         let topic: Vec<String> = rest.iter().skip_while(|word| *word == "help").cloned().collect();
-        return help_on(&topic);
+        return help_topic(&topic);
     }
     if let Some(group) = GROUPS.iter().find(|group| group.name == first) {
-        return in_group(group.name, rest);
+        return resolve_in_group(group.name, rest);
     }
     match find(first) {
-        Some(command) => read(command, rest),
+        Some(command) => parse_command(command, rest),
         None if UNMODELLED.contains(&first.as_str()) => error(unmodelled(&format!("docker {first}")) + "\n", 1),
         None => {
             error(format!("docker: unknown command: docker {first}\n\nRun 'docker --help' for more information\n"), 1)
@@ -126,7 +126,7 @@ fn read_words(words: &[String]) -> Resolved {
 }
 
 /// Handles `docker help TOPIC...`.
-fn help_on(topic: &[String]) -> Resolved {
+fn help_topic(topic: &[String]) -> Resolved {
     let unknown = |words: &[String]| error(format!("unknown help topic: {}\n", words.join(" ")), 1);
     let Some((first, rest)) = topic.split_first() else { return out(help::root()) };
     if let Some(group) = GROUPS.iter().find(|group| group.name == first) {
@@ -144,7 +144,7 @@ fn help_on(topic: &[String]) -> Resolved {
     }
 }
 
-fn in_group(group: &'static str, words: &[String]) -> Resolved {
+fn resolve_in_group(group: &'static str, words: &[String]) -> Resolved {
     let path = format!("docker {group}");
     // These two groups have their own usage lines.
     let line = match group {
@@ -162,7 +162,7 @@ fn in_group(group: &'static str, words: &[String]) -> Resolved {
         && word.starts_with('-')
         && let Some(at) = words.iter().position(is_command)
     {
-        return in_group(group, &[&words[at..=at], &words[..at], &words[at + 1..]].concat());
+        return resolve_in_group(group, &[&words[at..=at], &words[..at], &words[at + 1..]].concat());
     }
     if word.starts_with('-') {
         return match flags::parse(&[Flag::new("help", Kind::Bool, "")], true, words) {
@@ -173,7 +173,7 @@ fn in_group(group: &'static str, words: &[String]) -> Resolved {
     }
     let full = format!("{group} {word}");
     match find(&full) {
-        Some(command) => read(command, rest),
+        Some(command) => parse_command(command, rest),
         None if UNMODELLED.contains(&full.as_str()) => error(unmodelled(&format!("docker {full}")) + "\n", 1),
         None if rest.iter().any(|word| word == "--help") => out(help::group(group)),
         None => error(usage(&format!("docker: unknown command: docker {full}"), &path, line, "Run"), 1),
@@ -183,14 +183,17 @@ fn in_group(group: &'static str, words: &[String]) -> Resolved {
 /// Looks up a command by its path or an alias.
 pub fn find(path: &str) -> Option<&'static Command> {
     let (group, word) = path.rsplit_once(' ').unwrap_or(("", path));
-    let in_group = |command: &Command| command.path.rsplit_once(' ').map_or("", |(own, _)| own) == group;
-    COMMANDS.iter().find(|command| command.path == path || (command.aliases.contains(&word) && in_group(command)))
+    let resolve_in_group =
+        |command: &Command| command.path.rsplit_once(' ').map_or("", |(command_group, _)| command_group) == group;
+    COMMANDS
+        .iter()
+        .find(|command| command.path == path || (command.aliases.contains(&word) && resolve_in_group(command)))
 }
 
-fn read(command: &'static Command, words: &[String]) -> Resolved {
+fn parse_command(command: &'static Command, words: &[String]) -> Resolved {
     let path = format!("docker {}", command.path);
-    let known = command.flags();
-    let parsed = match flags::parse(&known, command.interspersed, words) {
+    let flag_specs = command.flags();
+    let parsed = match flags::parse(&flag_specs, command.interspersed, words) {
         Ok(parsed) => parsed,
         Err(problem) => return error(usage(&problem, &path, &command.usage_line(), "Run"), 125),
     };
@@ -198,30 +201,31 @@ fn read(command: &'static Command, words: &[String]) -> Resolved {
         let warning = if parsed.short_help { DEPRECATED_HELP } else { "" };
         return out(warning.to_owned() + &help::command(command));
     }
-    if let Some((problem, see)) = arguments(command.arguments, parsed.arguments.len()) {
-        return error(usage(&format!("docker: '{path}' {problem}"), &path, &command.usage_line(), see), 1);
+    if let Some((problem, hint_verb)) = argument_count_error(command.arguments, parsed.arguments.len()) {
+        return error(usage(&format!("docker: '{path}' {problem}"), &path, &command.usage_line(), hint_verb), 1);
     }
-    let health = known.iter().any(|flag| flag.long.starts_with("health-") && parsed.changed(flag.long));
+    let health = flag_specs.iter().any(|flag| flag.long.starts_with("health-") && parsed.changed(flag.long));
     if health && parsed.is_set("no-healthcheck") {
         return error("--no-healthcheck conflicts with --health-* options\n".into(), 1);
     }
-    let unknown = parsed.given().find(|name| known.iter().any(|flag| flag.long == *name && !flag.modelled));
-    if let Some(name) = unknown {
+    let unmodelled_flag =
+        parsed.given().find(|name| flag_specs.iter().any(|flag| flag.long == *name && !flag.modelled));
+    if let Some(name) = unmodelled_flag {
         return error(unmodelled(&format!("--{name}")) + "\n", 1);
     }
     Resolved::Run(Arc::new(Invocation { command, flags: parsed }))
 }
 
-fn arguments(wanted: Arguments, count: usize) -> Option<(String, &'static str)> {
+fn argument_count_error(expected: Arguments, count: usize) -> Option<(String, &'static str)> {
     let plural = |n: usize| if n == 1 { "" } else { "s" };
-    match wanted {
+    match expected {
         Arguments::Exactly(n) if n == count => None,
         Arguments::Exactly(0) => Some(("accepts no arguments".into(), "Run")),
         Arguments::Exactly(n) => Some((format!("requires {n} argument{}", plural(n)), "Run")),
-        Arguments::Between(least, most) if (least..=most).contains(&count) => None,
-        Arguments::Between(0, most) => Some((format!("requires at most {most} argument{}", plural(most)), "Run")),
-        Arguments::Between(least, most) => {
-            Some((format!("requires at least {least} and at most {most} argument{}", plural(most)), "Run"))
+        Arguments::Between(min, max) if (min..=max).contains(&count) => None,
+        Arguments::Between(0, max) => Some((format!("requires at most {max} argument{}", plural(max)), "Run")),
+        Arguments::Between(min, max) => {
+            Some((format!("requires at least {min} and at most {max} argument{}", plural(max)), "Run"))
         }
         Arguments::AtLeast(n) if n <= count => None,
         Arguments::AtLeast(n) => Some((format!("requires at least {n} argument{}", plural(n)), "See")),
@@ -234,6 +238,6 @@ pub fn usage_error(command: &Command, problem: &str) -> String {
 }
 
 /// Formats a usage error.
-fn usage(problem: &str, path: &str, line: &str, see: &str) -> String {
-    format!("{problem}\n\nUsage:  {line}\n\n{see} '{path} --help' for more information\n")
+fn usage(problem: &str, path: &str, line: &str, hint_verb: &str) -> String {
+    format!("{problem}\n\nUsage:  {line}\n\n{hint_verb} '{path} --help' for more information\n")
 }

@@ -2,27 +2,27 @@
 //!
 //! cli.md §5.2, §9. As in Docker, results are cached for the duration of a command.
 
-use super::script::{Asked, Context, Refusal, Stop};
+use super::script::{ApiResult, Context, RequestError, Stop};
 use crate::swarm::api::Filters;
 use std::collections::BTreeMap;
 
 /// Resolves `self` to the local node's ID. Other references are returned unchanged.
-pub fn node_reference(context: &mut Context, reference: &str) -> Asked<String> {
+pub fn node_reference(context: &mut Context, reference: &str) -> ApiResult<String> {
     if reference != "self" {
         return Ok(Ok(reference.to_owned()));
     }
     let info = match context.info()? {
         Ok(info) => info,
-        Err(refusal) => return Ok(Err(refusal)),
+        Err(error) => return Ok(Err(error)),
     };
     if !info.swarm.node_id.is_empty() {
         return Ok(Ok(info.swarm.node_id.clone()));
     }
     // Outside a swarm, listing nodes gives a more helpful error.
-    if let Err(refusal) = context.nodes(Filters::default())? {
-        return Ok(Err(refusal));
+    if let Err(error) = context.nodes(Filters::default())? {
+        return Ok(Err(error));
     }
-    Ok(Err(Refusal { text: "node ID not found in /info".into(), status: 0 }))
+    Ok(Err(RequestError { text: "node ID not found in /info".into(), status: 0 }))
 }
 
 /// The `--filter` values, with `node=self` resolved to an ID.
@@ -38,21 +38,21 @@ pub fn task_filters(context: &mut Context) -> Result<Filters, Stop> {
 }
 
 /// A caching resolver from IDs to names.
-pub struct Names {
-    off: bool,
+pub struct NameResolver {
+    no_resolve: bool,
     nodes: BTreeMap<String, String>,
     services: BTreeMap<String, String>,
 }
 
-impl Names {
+impl NameResolver {
     /// Creates a resolver. With `--no-resolve`, it returns IDs unchanged.
-    pub fn new(off: bool) -> Names {
-        Names { off, nodes: BTreeMap::new(), services: BTreeMap::new() }
+    pub fn new(no_resolve: bool) -> NameResolver {
+        NameResolver { no_resolve, nodes: BTreeMap::new(), services: BTreeMap::new() }
     }
 
     /// A node's name, falling back to its hostname and then its ID.
     pub fn node(&mut self, context: &mut Context, id: &str) -> Result<String, Stop> {
-        if self.off || id.is_empty() {
+        if self.no_resolve || id.is_empty() {
             return Ok(id.to_owned());
         }
         if let Some(name) = self.nodes.get(id) {
@@ -71,7 +71,7 @@ impl Names {
 
     /// A service's name, or its ID if the lookup fails.
     pub fn service(&mut self, context: &mut Context, id: &str) -> Result<String, Stop> {
-        if self.off || id.is_empty() {
+        if self.no_resolve || id.is_empty() {
             return Ok(id.to_owned());
         }
         if let Some(name) = self.services.get(id) {

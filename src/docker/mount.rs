@@ -3,11 +3,11 @@
 //! cli.md §7.3. Errors are the text that follows `invalid argument "V" for "--mount" flag: `.
 
 use super::format::quote;
-use super::value::{bytes, record};
+use super::value::{bytes, csv_record};
 use crate::swarm::api::{BindOptions, Driver, Mount, TmpfsOptions, VolumeOptions};
 
 /// Keys that are valid without a value.
-const SWITCHES: [&str; 5] = ["readonly", "ro", "volume-nocopy", "bind-nonrecursive", "bind-create-src"];
+const BOOLEAN_KEYS: [&str; 5] = ["readonly", "ro", "volume-nocopy", "bind-nonrecursive", "bind-create-src"];
 
 /// Bind propagation modes.
 pub const PROPAGATIONS: [&str; 6] = ["rprivate", "private", "rshared", "shared", "rslave", "slave"];
@@ -19,8 +19,8 @@ pub fn parse(text: &str, directory: &str) -> Result<Mount, String> {
         return Err("value is empty".into());
     }
     let mut mount = Mount { kind: "volume".into(), ..Mount::default() };
-    for field in record(text)? {
-        set(&mut mount, &field, directory)?;
+    for field in csv_record(text)? {
+        apply_field(&mut mount, &field, directory)?;
     }
     let kind = mount.kind.clone();
     let mixed = |options: &str| Err(format!("cannot mix '{options}-*' options with mount type '{kind}'"));
@@ -44,14 +44,14 @@ pub fn parse(text: &str, directory: &str) -> Result<Mount, String> {
     Ok(mount)
 }
 
-fn set(mount: &mut Mount, field: &str, directory: &str) -> Result<(), String> {
+fn apply_field(mount: &mut Mount, field: &str, directory: &str) -> Result<(), String> {
     let (key, given) = field.split_once('=').map_or((field, None), |(key, value)| (key, Some(value)));
     let lower = key.to_lowercase();
     if key.trim() != key {
         return Err(format!("invalid option '{}' in '{field}': option should not have whitespace", key.trim()));
     }
     let value = match given {
-        None if SWITCHES.contains(&lower.as_str()) => "true",
+        None if BOOLEAN_KEYS.contains(&lower.as_str()) => "true",
         None => return Err(format!("invalid field '{field}' must be a key=value pair")),
         Some(value) if value.trim().is_empty() => return Err(format!("invalid value for '{key}': value is empty")),
         Some(value) if value.trim() != value => {
@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_reach_their_places() {
+    fn parses_mount_options() {
         let mount = parse("type=bind,src=./site,dst=/usr/share,ro,bind-propagation=rslave", "/home/lab").unwrap();
         assert_eq!((mount.kind.as_str(), mount.source.as_str()), ("bind", "/home/lab/site"));
         assert!(mount.read_only);
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn refusals() {
+    fn rejects_invalid_values() {
         for (text, error) in [
             ("", "value is empty"),
             ("bogus", "invalid field 'bogus' must be a key=value pair"),

@@ -2,24 +2,24 @@
 //!
 //! cli.md §7.2. Errors are the text that follows `invalid argument "V" for "-p, --publish" flag: `.
 
-use super::value::{NumberError, decimal_digits, record};
+use super::value::{NumberError, csv_record, decimal_digits};
 use crate::swarm::api::PortConfig;
 
 /// Parses one `--publish` value. A range expands to several ports in ascending order.
 pub fn publish(text: &str) -> Result<Vec<PortConfig>, String> {
-    if is_long(text) { long(text).map(|port| vec![port]) } else { short(text) }
+    if is_long(text) { parse_long(text).map(|port| vec![port]) } else { parse_short(text) }
 }
 
 /// Maximum number of ports in one command line or Compose file, which bounds the expansion of repeated ranges. Slightly
 /// more than every port of every protocol.
-pub const MOST: usize = 200_000;
+pub const MAX_PORTS: usize = 200_000;
 
 /// The number of ports that a `--publish` value expands to. An invalid range counts as one.
 pub fn count(text: &str) -> usize {
     let (_, host, container) = split(text);
     let bare = container.split('/').next().unwrap_or_default();
-    let of = |part: &str| range(part).map_or(1, |(from, to)| (to - from) as usize + 1);
-    of(host).max(of(bare))
+    let range_len = |part: &str| range(part).map_or(1, |(from, to)| (to - from) as usize + 1);
+    range_len(host).max(range_len(bare))
 }
 
 /// Docker's test for the long syntax: `\w+=\w+(,\w+=\w+)*` matches anywhere.
@@ -29,9 +29,9 @@ fn is_long(text: &str) -> bool {
     (1..bytes.len().saturating_sub(1)).any(|i| bytes[i] == b'=' && word(&bytes[i - 1]) && word(&bytes[i + 1]))
 }
 
-fn long(text: &str) -> Result<PortConfig, String> {
+fn parse_long(text: &str) -> Result<PortConfig, String> {
     let mut port = PortConfig { protocol: "tcp".into(), publish_mode: "ingress".into(), ..PortConfig::default() };
-    for field in record(text)? {
+    for field in csv_record(text)? {
         let lower = field.to_lowercase();
         let Some((key, value)) = lower.split_once('=').filter(|(key, _)| !key.is_empty()) else {
             return Err(format!("invalid field: {field}"));
@@ -65,20 +65,20 @@ fn long(text: &str) -> Result<PortConfig, String> {
 /// Parses a short-syntax port in a Compose file. Returns the ports in Docker's order, and warnings if a host address is
 /// ignored.
 pub fn compose(text: &str) -> Result<(Vec<PortConfig>, Vec<String>), String> {
-    let (address, mut ports) = ranges(text)?;
+    let (address, mut ports) = expand(text)?;
     ports.sort_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
     let ignored = |port: &PortConfig| {
         let published = if port.published_port == 0 { String::new() } else { port.published_port.to_string() };
         let (target, protocol) = (port.target_port, &port.protocol);
         format!("ignoring IP-address ({address}:{published}:{target}/{protocol}) service will listen on '0.0.0.0'")
     };
-    let warned = !matches!(address, "" | "0.0.0.0");
-    let warnings = ports.iter().filter(|_| warned).map(ignored).collect();
+    let has_address = !matches!(address, "" | "0.0.0.0");
+    let warnings = ports.iter().filter(|_| has_address).map(ignored).collect();
     Ok((ports, warnings))
 }
 
-fn short(text: &str) -> Result<Vec<PortConfig>, String> {
-    match ranges(text)? {
+fn parse_short(text: &str) -> Result<Vec<PortConfig>, String> {
+    match expand(text)? {
         ("", ports) => Ok(ports),
         _ => Err("hostip is not supported".into()),
     }
@@ -94,11 +94,11 @@ struct Spec<'a> {
 
 /// Whether `text` is valid short syntax. Does not expand ranges.
 pub fn is_short(text: &str) -> bool {
-    spec(text).is_ok()
+    parse_spec(text).is_ok()
 }
 
 /// Parses `[address:][published:]target[/protocol]`.
-fn spec(text: &str) -> Result<Spec<'_>, String> {
+fn parse_spec(text: &str) -> Result<Spec<'_>, String> {
     let (address, host, container) = split(text);
     let (container, protocol) = match container.split_once('/') {
         Some((port, protocol)) => (port, protocol.to_lowercase()),
@@ -129,8 +129,8 @@ fn spec(text: &str) -> Result<Spec<'_>, String> {
 }
 
 /// Returns the host address and the expanded ports.
-fn ranges(text: &str) -> Result<(&str, Vec<PortConfig>), String> {
-    let Spec { address, published, target: (from, to), protocol } = spec(text)?;
+fn expand(text: &str) -> Result<(&str, Vec<PortConfig>), String> {
+    let Spec { address, published, target: (from, to), protocol } = parse_spec(text)?;
     let port = |target_port, published_port| PortConfig {
         protocol: protocol.clone(),
         target_port,
@@ -192,16 +192,16 @@ mod tests {
     }
 
     #[test]
-    fn ports_are_counted_without_being_made() {
+    fn count_matches_expansion() {
         for text in ["80", "8080:80", "8080-8082:80", "1-65535:1-65535/udp", "1.2.3.4:1-9:1-9"] {
-            let made = ranges(text).map_or(0, |(_, ports)| ports.len());
-            assert_eq!(count(text), made, "{text}");
+            let expanded = expand(text).map_or(0, |(_, ports)| ports.len());
+            assert_eq!(count(text), expanded, "{text}");
         }
         assert_eq!(count("nonsense"), 1);
     }
 
     #[test]
-    fn refusals() {
+    fn rejects_invalid_values() {
         for (text, error) in [
             ("foo", "invalid containerPort: foo"),
             ("99999:80", "invalid hostPort: 99999"),

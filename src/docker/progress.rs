@@ -10,19 +10,19 @@ mod screen;
 mod stack;
 mod updater;
 
-use super::script::{Wait, refusal};
+use super::script::{Wait, request_error};
 use crate::swarm::api::distribution::ApiCall;
 use crate::swarm::api::{Answer, Filters, Node, Request, Response, Service, Task};
 use rotation::Rotation;
 pub use rotation::trust_root;
 use screen::Screen;
-use stack::Ending;
+use stack::StackRemoval;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use updater::Updater;
 
-const TICK: i64 = 200_000_000;
-const MONITOR: i64 = 5_000_000_000;
+const POLL_INTERVAL: i64 = 200_000_000;
+const DEFAULT_MONITOR: i64 = 5_000_000_000;
 const SECOND: i64 = 1_000_000_000;
 
 /// An input to the progress state machine.
@@ -36,9 +36,9 @@ pub enum Event {
 }
 
 /// The next action of the progress state machine.
-pub enum Then {
+pub enum NextAction {
     /// Send this request.
-    Ask(Request),
+    Request(Request),
     /// Sleep for this many nanoseconds.
     Sleep(i64),
     /// Finish with this result.
@@ -47,7 +47,7 @@ pub enum Then {
 
 /// A polling loop: sends requests, draws the progress, sleeps for one interval and repeats.
 #[derive(Clone, Debug)]
-pub struct Machine {
+pub struct ProgressPoller {
     quiet: bool,
     screen: Screen,
     asleep: bool,
@@ -58,71 +58,73 @@ pub struct Machine {
 #[derive(Clone, Debug)]
 enum Subject {
     /// Convergence of a service.
-    Service(Progress),
+    Service(ServiceProgress),
     /// A root CA rotation.
     Rotation(Rotation),
     /// Termination of a removed stack's tasks.
-    Stack(Ending),
+    Stack(StackRemoval),
 }
 
-impl Machine {
+impl ProgressPoller {
     /// Creates a poller. `terminal_width` is `None` if stdout is not a terminal.
-    pub fn new(wait: &Wait, terminal_width: Option<u16>) -> Machine {
+    pub fn new(wait: &Wait, terminal_width: Option<u16>) -> ProgressPoller {
         let mut screen = Screen::new(terminal_width);
         let (quiet, subject) = match wait {
-            Wait::Service { service, quiet, .. } => (*quiet, Subject::Service(Progress::new(service))),
-            Wait::Stack { name } => (true, Subject::Stack(Ending::new(name))),
+            Wait::Service { service, quiet, .. } => (*quiet, Subject::Service(ServiceProgress::new(service))),
+            Wait::Stack { name } => (true, Subject::Stack(StackRemoval::new(name))),
             Wait::Rotation { quiet } => (*quiet, Subject::Rotation(Rotation::new(*quiet, &mut screen))),
         };
-        Machine { quiet, screen, asleep: false, subject }
+        ProgressPoller { quiet, screen, asleep: false, subject }
     }
 
     /// Whether the poller is waiting for a response rather than a timer.
-    pub fn asks(&self) -> bool {
+    pub fn awaits_response(&self) -> bool {
         !self.asleep
     }
 
     /// Handles Ctrl-C and returns the text to print. The command then exits with status 0.
     pub fn interrupt(&mut self) -> String {
-        let advice = match &self.subject {
-            Subject::Service(progress) => progress.advice(),
-            Subject::Rotation(rotation) => rotation.advice(),
+        let hint = match &self.subject {
+            Subject::Service(progress) => progress.interrupt_hint(),
+            Subject::Rotation(rotation) => rotation.interrupt_hint(),
             Subject::Stack(_) => None,
         };
-        if let Some(advice) = advice {
+        if let Some(hint) = hint {
             self.screen.message("Operation continuing in background.");
-            self.screen.message(&advice);
+            self.screen.message(&hint);
         }
         self.output()
     }
 
     /// Handles an event. Returns the text to print and the next action.
-    pub fn step(&mut self, event: Event, now: i64) -> (String, Then) {
-        let then = match event {
+    pub fn step(&mut self, event: Event, now: i64) -> (String, NextAction) {
+        let next = match event {
             Event::Begin | Event::Timer => {
                 match &mut self.subject {
                     Subject::Service(progress) => progress.phase = Phase::Service,
                     Subject::Rotation(rotation) => rotation.begin(),
                     Subject::Stack(_) => {}
                 }
-                Then::Ask(self.request())
+                NextAction::Request(self.request())
             }
-            Event::Answer(Err(failure)) => Then::Done(Err(refusal(&failure, &ApiCall::Engine(&self.request())).text)),
+            Event::Answer(Err(failure)) => {
+                NextAction::Done(Err(request_error(&failure, &ApiCall::Engine(&self.request())).text))
+            }
             Event::Answer(Ok(response)) => match &mut self.subject {
-                Subject::Service(progress) => progress.answer(response, &mut self.screen, now),
-                Subject::Rotation(rotation) => rotation.answer(response, &mut self.screen),
-                Subject::Stack(ending) => ending.answer(response),
+                Subject::Service(progress) => progress.on_response(response, &mut self.screen, now),
+                Subject::Rotation(rotation) => rotation.on_response(response, &mut self.screen),
+                Subject::Stack(removal) => removal.answer(response),
             },
         };
-        self.asleep = matches!(then, Then::Sleep(_));
-        (self.output(), then)
+        self.asleep = matches!(next, NextAction::Sleep(_));
+        (self.output(), next)
     }
 
     fn request(&self) -> Request {
         match &self.subject {
             Subject::Service(progress) => progress.request(),
             Subject::Rotation(rotation) => rotation.request(),
-            Subject::Stack(ending) => ending.request(),
+            Subject::Stack(removal) => removal.request(),
         }
     }
 
@@ -133,8 +135,8 @@ impl Machine {
 }
 
 /// Fails on a response of the wrong type.
-fn out_of_place() -> Then {
-    Then::Done(Err("swarmlab: unexpected response type from the daemon".into()))
+fn unexpected_response() -> NextAction {
+    NextAction::Done(Err("swarmlab: unexpected response type from the daemon".into()))
 }
 
 #[derive(Clone, Debug)]
@@ -146,7 +148,7 @@ enum Phase {
 
 /// Tracks the convergence of one service.
 #[derive(Clone, Debug)]
-struct Progress {
+struct ServiceProgress {
     service: String,
     updater: Option<Updater>,
     phase: Phase,
@@ -157,23 +159,23 @@ struct Progress {
     message: Option<String>,
 }
 
-impl Progress {
+impl ServiceProgress {
     /// `service` is the name or ID as the user gave it.
-    fn new(service: &str) -> Progress {
-        Progress {
+    fn new(service: &str) -> ServiceProgress {
+        ServiceProgress {
             service: service.to_owned(),
             updater: None,
             phase: Phase::Service,
             converged: false,
             converged_at: None,
-            monitor: MONITOR,
+            monitor: DEFAULT_MONITOR,
             rollback: false,
             message: None,
         }
     }
 
     /// The hint to print on Ctrl-C, or `None` once the service has converged.
-    fn advice(&self) -> Option<String> {
+    fn interrupt_hint(&self) -> Option<String> {
         (!self.converged).then(|| format!("Use `docker service ps {}` to check progress.", self.service))
     }
 
@@ -190,29 +192,29 @@ impl Progress {
         }
     }
 
-    fn answer(&mut self, response: Response, screen: &mut Screen, now: i64) -> Then {
+    fn on_response(&mut self, response: Response, screen: &mut Screen, now: i64) -> NextAction {
         match (self.phase.clone(), response) {
             (Phase::Service, Response::Service(service)) => {
-                if let Some(end) = self.status(&service, screen, now) {
-                    return Then::Done(end);
+                if let Some(result) = self.check_finished(&service, screen, now) {
+                    return NextAction::Done(result);
                 }
                 self.phase = Phase::Tasks(service);
-                Then::Ask(self.request())
+                NextAction::Request(self.request())
             }
             (Phase::Tasks(service), Response::Tasks(tasks)) => {
                 self.phase = Phase::Nodes(service, tasks);
-                Then::Ask(self.request())
+                NextAction::Request(self.request())
             }
             (Phase::Nodes(service, tasks), Response::Nodes(nodes)) => {
-                let end = self.draw(screen, &service, &tasks, &nodes, now);
-                end.map_or(Then::Sleep(TICK), Then::Done)
+                let result = self.draw(screen, &service, &tasks, &nodes, now);
+                result.map_or(NextAction::Sleep(POLL_INTERVAL), NextAction::Done)
             }
-            _ => out_of_place(),
+            _ => unexpected_response(),
         }
     }
 
     /// Checks the update status and the monitor period. Returns the result if the wait is over.
-    fn status(&mut self, service: &Service, screen: &mut Screen, now: i64) -> Option<Result<(), String>> {
+    fn check_finished(&mut self, service: &Service, screen: &mut Screen, now: i64) -> Option<Result<(), String>> {
         let monitor = service.spec.update_config.as_ref().map_or(0, |config| config.monitor);
         if monitor != 0 {
             self.monitor = monitor;

@@ -10,12 +10,12 @@ use serde_json::{Map, Value};
 use std::sync::Arc;
 
 /// Go type of the header row. Being a map, it prints a missing field as `<no value>`.
-const HEADER: &str = "map[string]string";
+const HEADER_GO_TYPE: &str = "map[string]string";
 
 /// The output formats of one list command.
 pub struct Listing {
     /// Go type name of a row, used in template errors.
-    pub kind: &'static str,
+    pub go_type: &'static str,
     /// Fields and their headers.
     pub headers: &'static [(&'static str, &'static str)],
     /// The template of `table`.
@@ -68,10 +68,10 @@ pub fn print(context: &mut Context, listing: &Listing, rows: &[Row], quiet: bool
 
 fn render(listing: &Listing, rows: &[Row], format: &str, quiet: bool) -> Result<String, String> {
     let format = format.trim();
-    let mut headed = is_table(format);
+    let mut has_header = is_table(format);
     let template = match format {
         "" | "table" if quiet => {
-            headed = false;
+            has_header = false;
             listing.quiet.to_owned()
         }
         "" | "table" => listing.table.to_owned(),
@@ -92,13 +92,13 @@ fn render(listing: &Listing, rows: &[Row], format: &str, quiet: bool) -> Result<
     let template = TEMPLATES.with(|memo| memo.parsed(source, || Template::parse(source).map(Arc::new)))?;
     let mut body = String::with_capacity(128 * rows.len());
     for row in rows {
-        row.print(&template, listing.kind, &mut body)?;
+        row.print(&template, listing.go_type, &mut body)?;
     }
-    if !headed {
+    if !has_header {
         return Ok(body);
     }
     let headers = row(listing.headers.iter().map(|(field, header)| (*field, Value::from(*header))));
     let mut table = String::with_capacity(128 + body.len());
-    headers.print(&template, HEADER, &mut table)?;
+    headers.print(&template, HEADER_GO_TYPE, &mut table)?;
     Ok(tabwriter::layout(&(table + &body)))
 }

@@ -12,15 +12,15 @@ mod loops;
 pub use loops::Checkpoint;
 
 use super::Environment;
-use super::flags::Parsed;
+use super::flags::ParsedFlags;
 use super::invocation::Invocation;
 use super::table::Command;
 use crate::i18n::Text;
 use crate::swarm::api::distribution::{ApiCall, Operation};
 use crate::swarm::api::{
-    Answer, Attached, ContainerInspect, ContainerSummary, Events, EventsRequest, ExecRequest, Executed, Failure, File,
-    FileKind, Filters, ImageInspect, ImageSummary, Info, LogLine, LogPart, Network, NoAnswer, Node, Pruned, Request,
-    Response, Service, Swarm, Task, Top, Version, Volume, VolumeCreate,
+    Answer, AttachChunk, ContainerInspect, ContainerSummary, Events, EventsRequest, ExecRequest, ExecResult, Failure,
+    File, FileKind, Filters, ImageInspect, ImageSummary, Info, LogLine, LogPart, Network, NoAnswer, Node, Pruned,
+    Request, Response, Service, Swarm, Task, Top, Version, Volume, VolumeCreate,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -36,16 +36,16 @@ pub enum Output {
 
 /// An input that a command received, with its arrival time.
 #[derive(Clone, Debug)]
-pub struct Recorded {
+pub struct RecordedInput {
     /// Virtual time.
     pub at: i64,
     /// The input.
-    pub fact: Fact,
+    pub input: CommandInput,
 }
 
 /// An input to a command.
 #[derive(Clone, Debug)]
-pub enum Fact {
+pub enum CommandInput {
     /// The daemon's response.
     Answer(Answer),
     /// The contents of a file, or the read error.
@@ -54,7 +54,7 @@ pub enum Fact {
 
 /// The input that a command is waiting for.
 #[derive(Clone, Debug)]
-pub enum Wanted {
+pub enum PendingInput {
     /// The response to this request.
     Request(Request),
     /// The contents of the file at this path.
@@ -120,23 +120,23 @@ pub const DETACH_KEYS: &[u8] = b"\x10\x11";
 
 /// An API error or a connection failure.
 #[derive(Clone, Debug)]
-pub struct Refusal {
+pub struct RequestError {
     /// The error message that the Docker CLI prints.
     pub text: String,
     /// The HTTP status, or 0 if there was no response.
     pub status: u16,
 }
 
-impl Refusal {
+impl RequestError {
     /// Whether the status is 404 Not Found.
     pub fn is_not_found(&self) -> bool {
         self.status == 404
     }
 }
 
-impl From<Refusal> for Stop {
-    fn from(refusal: Refusal) -> Self {
-        Stop::Failed(refusal.text)
+impl From<RequestError> for Stop {
+    fn from(request_error: RequestError) -> Self {
+        Stop::Failed(request_error.text)
     }
 }
 
@@ -147,7 +147,7 @@ impl From<String> for Stop {
 }
 
 /// The result of an API call. The outer error suspends or aborts the command; the inner one is a failed request.
-pub type Asked<T> = Result<Result<T, Refusal>, Stop>;
+pub type ApiResult<T> = Result<Result<T, RequestError>, Stop>;
 
 /// The arguments, recorded inputs and output of one run of a command.
 pub struct Context<'a> {
@@ -156,8 +156,8 @@ pub struct Context<'a> {
     /// The command's definition, for usage messages.
     pub command: &'static Command,
     /// Flags and arguments.
-    pub flags: &'a Parsed,
-    history: &'a [Recorded],
+    pub flags: &'a ParsedFlags,
+    history: &'a [RecordedInput],
     next: usize,
     now: i64,
     output: Vec<Output>,
@@ -167,7 +167,7 @@ pub struct Context<'a> {
     resumable: VecDeque<Checkpoint>,
     /// This run's checkpoints, in the order of its loops.
     pub(super) checkpoints: VecDeque<Checkpoint>,
-    wanted: Option<Wanted>,
+    pending: Option<PendingInput>,
     interrupt: Option<OnInterrupt>,
     pub(super) assumptions: Vec<Text>,
 }
@@ -176,9 +176,9 @@ pub struct Context<'a> {
 #[derive(Clone, Debug)]
 pub enum OnInterrupt {
     /// Send the request and keep waiting for the response.
-    Stay(Request),
+    KeepWaiting(Request),
     /// Send the request and exit.
-    Leave(Request),
+    Exit(Request),
 }
 
 impl<'a> Context<'a> {
@@ -186,7 +186,7 @@ impl<'a> Context<'a> {
     pub fn new(
         environment: &'a Environment,
         invocation: &'a Invocation,
-        history: &'a [Recorded],
+        history: &'a [RecordedInput],
         started: i64,
         resumable: VecDeque<Checkpoint>,
     ) -> Context<'a> {
@@ -202,7 +202,7 @@ impl<'a> Context<'a> {
             skipped_outputs: 0,
             resumable,
             checkpoints: VecDeque::new(),
-            wanted: None,
+            pending: None,
             interrupt: None,
             assumptions: if history.is_empty() {
                 super::flags::inert::assumptions(command.path, flags)
@@ -213,18 +213,18 @@ impl<'a> Context<'a> {
     }
 
     /// Ends the run. Returns its output, the pending input and the Ctrl-C action.
-    pub fn close(self) -> (Vec<Output>, Option<Wanted>, Option<OnInterrupt>) {
-        (self.output, self.wanted, self.interrupt)
+    pub fn close(self) -> (Vec<Output>, Option<PendingInput>, Option<OnInterrupt>) {
+        (self.output, self.pending, self.interrupt)
     }
 
     /// Makes Ctrl-C send `request` to the daemon instead of terminating the client.
     pub fn on_interrupt(&mut self, request: Request) {
-        self.interrupt = Some(OnInterrupt::Stay(request));
+        self.interrupt = Some(OnInterrupt::KeepWaiting(request));
     }
 
     /// Makes Ctrl-C send `request` to the daemon before terminating the client.
     pub fn on_leave(&mut self, request: Request) {
-        self.interrupt = Some(OnInterrupt::Leave(request));
+        self.interrupt = Some(OnInterrupt::Exit(request));
     }
 
     /// The positional arguments.
@@ -257,15 +257,15 @@ impl<'a> Context<'a> {
         self.assumptions.push(message);
     }
 
-    fn told(&mut self, wanted: impl FnOnce() -> Wanted) -> Result<&'a Fact, Stop> {
+    fn next_input(&mut self, pending: impl FnOnce() -> PendingInput) -> Result<&'a CommandInput, Stop> {
         match self.history.get(self.next) {
             Some(recorded) => {
                 self.next += 1;
                 self.now = recorded.at;
-                Ok(&recorded.fact)
+                Ok(&recorded.input)
             }
             None => {
-                self.wanted = Some(wanted());
+                self.pending = Some(pending());
                 Err(Stop::Pending)
             }
         }
@@ -273,36 +273,38 @@ impl<'a> Context<'a> {
 
     /// Reads a file on the host.
     pub fn file(&mut self, path: &str) -> Result<Result<Arc<[u8]>, String>, Stop> {
-        match self.told(|| Wanted::File(path.to_owned()))? {
-            Fact::File(content) => Ok(content.clone()),
-            Fact::Answer(_) => {
+        match self.next_input(|| PendingInput::File(path.to_owned()))? {
+            CommandInput::File(content) => Ok(content.clone()),
+            CommandInput::Answer(_) => {
                 Err(Stop::Failed("swarmlab: internal error: expected a file, got an API response".into()))
             }
         }
     }
 
     /// Sends a request to the daemon.
-    pub fn ask(&mut self, request: &Request) -> Asked<Response> {
+    pub fn request(&mut self, request: &Request) -> ApiResult<Response> {
         self.call(&ApiCall::Engine(request))
     }
 
     /// Asks the daemon to build or distribute an image or a plugin.
-    pub fn distribute(&mut self, operation: Operation) -> Asked<Response> {
+    pub fn distribute(&mut self, operation: Operation) -> ApiResult<Response> {
         self.call(&ApiCall::Distribution(operation))
     }
 
-    fn call(&mut self, call: &ApiCall<'_>) -> Asked<Response> {
-        match self.told(|| Wanted::Request(call.encode()))? {
-            Fact::Answer(Ok(response)) => Ok(Ok(response.clone())),
-            Fact::Answer(Err(failure)) => Ok(Err(refusal(failure, call))),
-            Fact::File(_) => Err(Stop::Failed("swarmlab: internal error: expected an API response, got a file".into())),
+    fn call(&mut self, call: &ApiCall<'_>) -> ApiResult<Response> {
+        match self.next_input(|| PendingInput::Request(call.encode()))? {
+            CommandInput::Answer(Ok(response)) => Ok(Ok(response.clone())),
+            CommandInput::Answer(Err(failure)) => Ok(Err(request_error(failure, call))),
+            CommandInput::File(_) => {
+                Err(Stop::Failed("swarmlab: internal error: expected an API response, got a file".into()))
+            }
         }
     }
 
-    fn expect<T>(&mut self, request: &Request, pick: impl FnOnce(Response) -> Option<T>) -> Asked<T> {
-        match self.ask(request)? {
-            Err(refusal) => Ok(Err(refusal)),
-            Ok(response) => match pick(response) {
+    fn expect<T>(&mut self, request: &Request, extract: impl FnOnce(Response) -> Option<T>) -> ApiResult<T> {
+        match self.request(request)? {
+            Err(request_error) => Ok(Err(request_error)),
+            Ok(response) => match extract(response) {
                 Some(value) => Ok(Ok(value)),
                 None => Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
             },
@@ -310,7 +312,7 @@ impl<'a> Context<'a> {
     }
 
     /// Sends a request and discards the response body.
-    pub fn order(&mut self, request: &Request) -> Asked<()> {
+    pub fn order(&mut self, request: &Request) -> ApiResult<()> {
         self.expect(request, |_| Some(()))
     }
 }
@@ -318,7 +320,7 @@ impl<'a> Context<'a> {
 macro_rules! requests {
     ($($(#[$doc:meta])* $name:ident($($argument:ident: $type:ty),*) -> $answer:ty { $request:expr => $pattern:pat => $value:expr })*) => {
         impl Context<'_> {
-            $($(#[$doc])* pub fn $name(&mut self, $($argument: $type),*) -> Asked<$answer> {
+            $($(#[$doc])* pub fn $name(&mut self, $($argument: $type),*) -> ApiResult<$answer> {
                 self.expect(&$request, |response| match response { $pattern => Some($value), _ => None })
             })*
         }
@@ -359,7 +361,7 @@ requests! {
         Request::ContainerInspect(id.to_owned()) => Response::Container(container) => container
     }
     /// Reads the next chunk of a container's output, starting the container first if `start` is set.
-    attached(id: &str, seen: u64, start: bool) -> Attached {
+    attached(id: &str, seen: u64, start: bool) -> AttachChunk {
         Request::ContainerAttach { id: id.to_owned(), seen, start } => Response::Attached(part) => part
     }
     /// Waits for a container to exit or be removed, and returns its exit status.
@@ -367,7 +369,7 @@ requests! {
         Request::ContainerWait { id: id.to_owned(), removed } => Response::ContainerEnded(status) => status
     }
     /// Runs a command in a container, and returns its output and exit status.
-    executed(request: ExecRequest) -> Arc<Executed> {
+    executed(request: ExecRequest) -> Arc<ExecResult> {
         Request::ContainerExec(Box::new(request)) => Response::Executed(result) => result
     }
     /// Lists a container's processes.
@@ -427,26 +429,26 @@ requests! {
 }
 
 /// Converts a failed call to the error that the Docker CLI prints.
-pub fn refusal(failure: &Failure, call: &ApiCall<'_>) -> Refusal {
+pub fn request_error(failure: &Failure, call: &ApiCall<'_>) -> RequestError {
     match failure {
         Failure::Api(error) => {
-            Refusal { text: format!("Error response from daemon: {}", error.message.trim()), status: error.status }
+            RequestError { text: format!("Error response from daemon: {}", error.message.trim()), status: error.status }
         }
-        Failure::NoAnswer(NoAnswer::NoSocket) => Refusal {
+        Failure::NoAnswer(NoAnswer::NoSocket) => RequestError {
             text:
                 "failed to connect to the docker API at unix:///var/run/docker.sock; check if the path is correct and \
                    if the daemon is running: dial unix /var/run/docker.sock: connect: no such file or directory"
                     .into(),
             status: 0,
         },
-        Failure::NoAnswer(NoAnswer::Refused) => Refusal {
+        Failure::NoAnswer(NoAnswer::Refused) => RequestError {
             text: "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?"
                 .into(),
             status: 0,
         },
         // Go's error for a connection closed during the response. Not verified against a recording.
         Failure::NoAnswer(NoAnswer::Died) if matches!(call, ApiCall::Engine(Request::ServiceLogsNext(_))) => {
-            Refusal { text: "unexpected EOF".into(), status: 0 }
+            RequestError { text: "unexpected EOF".into(), status: 0 }
         }
         // Go's error for a connection closed before the response. Not verified against a recording.
         Failure::NoAnswer(NoAnswer::Died) => {
@@ -456,7 +458,7 @@ pub fn refusal(failure: &Failure, call: &ApiCall<'_>) -> Refusal {
             };
             let text =
                 format!(r#"error during connect: {method} "http://%2Fvar%2Frun%2Fdocker.sock/v1.55{path}": EOF"#);
-            Refusal { text, status: 0 }
+            RequestError { text, status: 0 }
         }
     }
 }
@@ -519,9 +521,9 @@ fn endpoint(request: &Request) -> (&'static str, String) {
             ("Post", format!("/containers/{id}/kill?signal={}", signal.as_deref().unwrap_or("KILL")))
         }
         Request::ContainerLogs { id, .. } => ("Get", format!("/containers/{id}/logs")),
-        Request::ContainerCreate(order) => (
+        Request::ContainerCreate(create) => (
             "Post",
-            match order.name.as_str() {
+            match create.name.as_str() {
                 "" => "/containers/create".into(),
                 name => format!("/containers/create?name={name}"),
             },

@@ -58,8 +58,8 @@ impl Command {
 
     /// All flags, including `--help`.
     pub fn flags(&self) -> Vec<Flag> {
-        let own = self.flags.iter().flat_map(|group| group.iter().copied());
-        own.chain([Flag::new("help", Kind::Bool, "")]).collect()
+        let declared = self.flags.iter().flat_map(|group| group.iter().copied());
+        declared.chain([Flag::new("help", Kind::Bool, "")]).collect()
     }
 }
 
@@ -106,8 +106,8 @@ const fn command(
     Command { path, aliases: &[], elsewhere: &[], usage, arguments, interspersed: true, summary, flags, body }
 }
 
-const fn aliased(command: Command, aliases: &'static [&'static str], elsewhere: &'static [&'static str]) -> Command {
-    Command { aliases, elsewhere, ..command }
+const fn aliased(command: Command, aliases: &'static [&'static str], equivalents: &'static [&'static str]) -> Command {
+    Command { aliases, elsewhere: equivalents, ..command }
 }
 
 const OPTIONS: &str = "[OPTIONS]";

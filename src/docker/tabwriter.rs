@@ -4,16 +4,16 @@
 
 use std::ops::Range;
 
-const MINIMUM: usize = 10;
+const MIN_WIDTH: usize = 10;
 const PADDING: usize = 3;
 
 /// Lays out rows (cells separated by TAB, each row ended by a newline).
 pub fn layout(text: &str) -> String {
-    spread(text, MINIMUM, PADDING)
+    layout_with(text, MIN_WIDTH, PADDING)
 }
 
 /// Like [`layout`], with a custom minimum width and padding.
-pub fn spread(text: &str, minimum: usize, padding: usize) -> String {
+pub fn layout_with(text: &str, minimum: usize, padding: usize) -> String {
     // Each tab-terminated cell, with its length in characters and the width of its column.
     let mut cells: Vec<(&str, usize, usize)> = Vec::new();
     // For each line: its range in `cells`, and the text after its last tab.
@@ -55,7 +55,7 @@ mod tests {
     use super::layout;
 
     #[test]
-    fn check_values_of_the_reference() {
+    fn matches_docker_headers() {
         assert_eq!(
             layout("ID\tNAME\tMODE\tREPLICAS\tIMAGE\tPORTS\n"),
             "ID        NAME      MODE      REPLICAS   IMAGE     PORTS\n"

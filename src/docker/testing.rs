@@ -14,7 +14,7 @@ pub const SECOND: i64 = 1_000_000_000;
 
 /// The result of running a command.
 #[derive(Debug, Default)]
-pub struct Ran {
+pub struct RunResult {
     /// All of stdout.
     pub stdout: String,
     /// All of stderr.
@@ -27,7 +27,7 @@ pub struct Ran {
     pub took: i64,
 }
 
-impl Ran {
+impl RunResult {
     /// Returns `(stdout, stderr, status)`.
     pub fn all(&self) -> (&str, &str, Option<i32>) {
         (&self.stdout, &self.stderr, self.status)
@@ -40,34 +40,38 @@ pub fn words(line: &str) -> Vec<String> {
 }
 
 /// Runs `docker LINE` against the fixed cluster, without a terminal.
-pub fn run(line: &str) -> Ran {
+pub fn run(line: &str) -> RunResult {
     run_with(line, |request, _| cluster(request))
 }
 
 /// Runs `docker LINE` against a daemon that responds instantly.
-pub fn run_with(line: &str, daemon: impl FnMut(&Request, i64) -> Answer) -> Ran {
+pub fn run_with(line: &str, daemon: impl FnMut(&Request, i64) -> Answer) -> RunResult {
     run_in(&words(line), Environment { host: "node1".into(), ..Environment::default() }, daemon)
 }
 
 /// Like [`run_with`], with a custom environment. Stops after 100,000 steps.
-pub fn run_in(words: &[String], environment: Environment, mut daemon: impl FnMut(&Request, i64) -> Answer) -> Ran {
-    let mut ran = Ran::default();
+pub fn run_in(
+    words: &[String],
+    environment: Environment,
+    mut daemon: impl FnMut(&Request, i64) -> Answer,
+) -> RunResult {
+    let mut result = RunResult::default();
     let mut now = NOW;
     let (mut client, mut effects) = Client::start(words, environment, now);
     for _ in 0..100_000 {
         let mut input = None;
         for effect in effects {
             match effect {
-                Effect::Stdout(text) => ran.stdout.push_str(&text),
-                Effect::Stderr(text) => ran.stderr.push_str(&text),
-                Effect::Exit(status) => ran.status = Some(status),
+                Effect::Stdout(text) => result.stdout.push_str(&text),
+                Effect::Stderr(text) => result.stderr.push_str(&text),
+                Effect::Exit(status) => result.status = Some(status),
                 Effect::Timer { after } => {
                     now += after;
                     input = Some(Input::Timer);
                 }
                 Effect::ReadFile { path } => {
                     let content = match path.as_str() {
-                        "-" => Ok(Arc::from(format!("{KEY}\n").as_bytes())),
+                        "-" => Ok(Arc::from(format!("{UNLOCK_KEY}\n").as_bytes())),
                         "ca.pem" => Ok(Arc::from(tls_info().trust_root.as_bytes())),
                         "env" => Ok(Arc::from(&b"# a comment\nA=1\nB=2\n"[..])),
                         _ => Err("no such file or directory".to_owned()),
@@ -76,21 +80,21 @@ pub fn run_in(words: &[String], environment: Environment, mut daemon: impl FnMut
                 }
                 Effect::Request { request, body } => {
                     input = Some(Input::Answer { request, answer: daemon(&body, now) });
-                    ran.requests.push(body);
+                    result.requests.push(body);
                 }
             }
         }
         match input {
-            Some(input) if ran.status.is_none() => effects = client.step(input, now),
+            Some(input) if result.status.is_none() => effects = client.step(input, now),
             _ => break,
         }
     }
-    ran.took = now - NOW;
-    ran
+    result.took = now - NOW;
+    result
 }
 
 /// Builds an API error response.
-pub fn refuse(status: u16, message: &str) -> Answer {
+pub fn api_error(status: u16, message: &str) -> Answer {
     Err(ApiError::new(status, message).into())
 }
 
@@ -113,16 +117,16 @@ pub fn cluster(request: &Request) -> Answer {
                 manager: format!("{TOKEN}-124qyco6mcjhyv7dypf4qmk5l"),
             },
         })),
-        Request::SwarmUnlockKey => Response::UnlockKey(KEY.into()),
+        Request::SwarmUnlockKey => Response::UnlockKey(UNLOCK_KEY.into()),
         Request::NodeList(_) => Response::Nodes(Arc::new(nodes())),
         Request::NodeInspect(id) => match node(id) {
             Some(node) => Response::Node(Arc::new(node)),
-            None => return refuse(404, &format!("node {id} not found")),
+            None => return api_error(404, &format!("node {id} not found")),
         },
         Request::ServiceList { .. } => Response::Services(Arc::new(services())),
         Request::ServiceInspect { id, .. } => match service(id) {
             Some(service) => Response::Service(Arc::new(service)),
-            None => return refuse(404, &format!("service {id} not found")),
+            None => return api_error(404, &format!("service {id} not found")),
         },
         Request::ServiceCreate { .. } => {
             Response::ServiceCreated { id: "qh8oh4a2z50v5cbvu0icl51j0".into(), warnings: vec![] }
@@ -130,12 +134,12 @@ pub fn cluster(request: &Request) -> Answer {
         Request::ServiceUpdate { .. } => Response::ServiceUpdated { warnings: vec![] },
         Request::ServiceRemove(id) | Request::ContainerRemove { id, .. } if id == "nope" => {
             let kind = if matches!(request, Request::ServiceRemove(_)) { "service nope not found" } else { "" };
-            return refuse(404, if kind.is_empty() { "No such container: nope" } else { kind });
+            return api_error(404, if kind.is_empty() { "No such container: nope" } else { kind });
         }
         Request::TaskList(_) => Response::Tasks(Arc::new(tasks())),
         Request::TaskInspect(id) => match tasks().into_iter().find(|task| task.id == *id) {
             Some(task) => Response::Task(Arc::new(task)),
-            None => return refuse(404, &format!("task {id} not found")),
+            None => return api_error(404, &format!("task {id} not found")),
         },
         Request::ContainerList { limit, .. } => {
             Response::Containers(Arc::new(containers().into_iter().take(limit.unwrap_or(9)).collect()))
@@ -143,7 +147,7 @@ pub fn cluster(request: &Request) -> Answer {
         Request::ContainerInspect(id) | Request::ContainerKill { id, .. } | Request::ContainerStop { id, .. }
             if id == "nope" =>
         {
-            return refuse(404, "No such container: nope");
+            return api_error(404, "No such container: nope");
         }
         Request::ContainerInspect(id) => Response::Container(Arc::new(ContainerInspect {
             id: id.clone(),
@@ -158,7 +162,7 @@ pub fn cluster(request: &Request) -> Answer {
         Request::NetworkList(_) => Response::Networks(Arc::new(networks())),
         Request::NetworkInspect { id, .. } => match networks().into_iter().find(|n| n.id == *id || n.name == *id) {
             Some(network) => Response::Network(Arc::new(network)),
-            None => return refuse(404, &format!("network {id} not found")),
+            None => return api_error(404, &format!("network {id} not found")),
         },
         Request::NetworkCreate(_) => Response::Created("e633vug6u678dugyxnnomevv9".into()),
         Request::NetworkPrune(_) => Response::Deleted(vec!["iotd-net".into()]),
@@ -166,7 +170,7 @@ pub fn cluster(request: &Request) -> Answer {
         Request::FileList { kind, .. } => Response::Files(Arc::new(files(*kind))),
         Request::FileInspect { kind, id } => match files(*kind).into_iter().find(|file| file.spec.name == *id) {
             Some(file) => Response::File(Arc::new(file)),
-            None => return refuse(404, &format!("{} {id} not found", kind.noun())),
+            None => return api_error(404, &format!("{} {id} not found", kind.noun())),
         },
         Request::FileRemove { kind, id }
             if files(*kind).iter().any(|f| f.spec.name == *id && f.spec.labels.is_empty()) =>
@@ -179,7 +183,7 @@ pub fn cluster(request: &Request) -> Answer {
 }
 
 /// The cluster's unlock key.
-pub const KEY: &str = "SWMKEY-1-j77HE8cHqbwpLrbvJYBtwdmxTIlP48/FOJZ6X9sXfhs";
+pub const UNLOCK_KEY: &str = "SWMKEY-1-j77HE8cHqbwpLrbvJYBtwdmxTIlP48/FOJZ6X9sXfhs";
 
 const TOKEN: &str = "SWMTKN-1-ufatznbce0hlbf0w2f7nyw91kh7exwuvmgsasi2hlwsdixg101";
 

@@ -43,11 +43,11 @@ pub fn cpus(text: &str) -> Result<i64, String> {
         None => {
             let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
             let exponent: i32 = exponent.parse().map_err(|_| failed())?;
-            let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+            let (go_int64, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
             if !fraction.bytes().all(|b| b.is_ascii_digit()) || fraction.len() > 15 || !(-15..=15).contains(&exponent) {
                 return Err(failed());
             }
-            let digits: i128 = format!("{whole}{fraction}").parse().map_err(|_| failed())?;
+            let digits: i128 = format!("{go_int64}{fraction}").parse().map_err(|_| failed())?;
             let shift = exponent - i32::try_from(fraction.len()).unwrap_or(0);
             let power = 10_i128.pow(shift.unsigned_abs());
             if shift >= 0 { (digits.checked_mul(power).ok_or_else(failed)?, 1) } else { (digits, power) }
@@ -77,8 +77,8 @@ pub fn bytes(text: &str) -> Result<i64, String> {
     }
     let lower = suffix.to_ascii_lowercase();
     let bad = || format!("invalid suffix: '{suffix}'");
-    let mut letters = lower.chars();
-    let power = match letters.next() {
+    let mut chars = lower.chars();
+    let power = match chars.next() {
         None | Some('b') => 0,
         Some('k') => 1,
         Some('m') => 2,
@@ -87,14 +87,14 @@ pub fn bytes(text: &str) -> Result<i64, String> {
         Some('p') => 5,
         Some(_) => return Err(bad()),
     };
-    match (letters.as_str(), lower.starts_with('b')) {
-        ("", _) | ("b" | "ib", false) => Ok(whole(value * 1024_f64.powi(power))),
+    match (chars.as_str(), lower.starts_with('b')) {
+        ("", _) | ("b" | "ib", false) => Ok(go_int64(value * 1024_f64.powi(power))),
         _ => Err(bad()),
     }
 }
 
 /// Converts like Go's `int64(f)` on amd64, where overflow yields `i64::MIN`.
-fn whole(value: f64) -> i64 {
+fn go_int64(value: f64) -> i64 {
     if value >= 9_223_372_036_854_775_808.0 { i64::MIN } else { value as i64 }
 }
 
@@ -146,13 +146,13 @@ pub fn domain(text: &str) -> Result<&str, String> {
     let name = text.trim_matches(' ');
     let bare = name.strip_suffix('.').unwrap_or(name);
     let label = |part: &str| {
-        let good = part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
-        good && !part.is_empty() && !part.starts_with('-') && !part.ends_with('-')
+        let valid_chars = part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+        valid_chars && !part.is_empty() && !part.starts_with('-') && !part.ends_with('-')
     };
-    let letter = bare.bytes().any(|b| b.is_ascii_alphabetic());
+    let has_letter = bare.bytes().any(|b| b.is_ascii_alphabetic());
     match () {
         () if name == "." => Ok(name),
-        () if letter && bare.len() < 255 && bare.split('.').all(label) => Ok(bare),
+        () if has_letter && bare.len() < 255 && bare.split('.').all(label) => Ok(bare),
         () => Err(format!("{text} is not a valid domain")),
     }
 }
@@ -204,11 +204,11 @@ pub fn ulimit(text: &str) -> Result<Ulimit, String> {
     }
     let number = |text: &str| {
         text.parse::<i64>().map_err(|error| {
-            let why = match error.kind() {
+            let reason = match error.kind() {
                 std::num::IntErrorKind::PosOverflow | std::num::IntErrorKind::NegOverflow => NumberError::Range,
                 _ => NumberError::Syntax,
             };
-            format!("strconv.ParseInt: parsing {}: {}", format::quote(text), why.text())
+            format!("strconv.ParseInt: parsing {}: {}", format::quote(text), reason.text())
         })
     };
     let (soft, hard) = match values.split(':').collect::<Vec<_>>()[..] {
@@ -221,11 +221,11 @@ pub fn ulimit(text: &str) -> Result<Ulimit, String> {
             return Err(format!("too many limit value arguments - {values}, can only have up to two, `soft[:hard]`"));
         }
     };
-    let wrong = "ulimit soft limit must be less than or equal to hard limit";
+    let message = "ulimit soft limit must be less than or equal to hard limit";
     match (soft, hard) {
         (_, -1) => {}
-        (-1, hard) => return Err(format!("{wrong}: soft: -1 (unlimited), hard: {hard}")),
-        (soft, hard) if soft > hard => return Err(format!("{wrong}: {soft} > {hard}")),
+        (-1, hard) => return Err(format!("{message}: soft: -1 (unlimited), hard: {hard}")),
+        (soft, hard) if soft > hard => return Err(format!("{message}: {soft} > {hard}")),
         _ => {}
     }
     Ok(Ulimit { name: name.to_owned(), hard, soft })
@@ -233,7 +233,7 @@ pub fn ulimit(text: &str) -> Result<Ulimit, String> {
 
 /// Parses a CSV record of `key=value` fields.
 pub fn key_values(text: &str) -> Result<Vec<(String, String)>, String> {
-    record(text)?
+    csv_record(text)?
         .into_iter()
         .map(|field| match field.split_once('=') {
             Some((key, value)) => Ok((key.to_lowercase(), value.to_owned())),
@@ -243,12 +243,13 @@ pub fn key_values(text: &str) -> Result<Vec<(String, String)>, String> {
 }
 
 /// Parses the first CSV record like Go's `encoding/csv`. Quotes are allowed only in fields that are entirely quoted.
-pub fn record(text: &str) -> Result<Vec<String>, String> {
+pub fn csv_record(text: &str) -> Result<Vec<String>, String> {
     let text = text.trim_start_matches(['\r', '\n']);
     if text.is_empty() {
         return Err("EOF".into());
     }
-    let wrong = |column: usize, what: &str| Err(format!("parse error on line 1, column {}: {what}", column + 1));
+    let parse_error =
+        |column: usize, problem: &str| Err(format!("parse error on line 1, column {}: {problem}", column + 1));
     const MISSING: &str = r#"extraneous or missing " in quoted-field"#;
     let mut fields = Vec::new();
     let mut at = 0;
@@ -257,7 +258,7 @@ pub fn record(text: &str) -> Result<Vec<String>, String> {
         if !rest.starts_with('"') {
             let end = rest.find([',', '\n']).unwrap_or(rest.len());
             if let Some(quote) = rest[..end].find('"') {
-                return wrong(at + quote, r#"bare " in non-quoted-field"#);
+                return parse_error(at + quote, r#"bare " in non-quoted-field"#);
             }
             fields.push(rest[..end].trim_end_matches('\r').to_owned());
             at += end;
@@ -265,7 +266,7 @@ pub fn record(text: &str) -> Result<Vec<String>, String> {
             let mut field = String::new();
             at += 1;
             loop {
-                let Some(quote) = text[at..].find('"') else { return wrong(text.len(), MISSING) };
+                let Some(quote) = text[at..].find('"') else { return parse_error(text.len(), MISSING) };
                 field.push_str(&text[at..at + quote]);
                 at += quote + 1;
                 if !text[at..].starts_with('"') {
@@ -275,7 +276,7 @@ pub fn record(text: &str) -> Result<Vec<String>, String> {
                 at += 1;
             }
             if !(text[at..].is_empty() || text[at..].starts_with([',', '\n', '\r'])) {
-                return wrong(at - 1, MISSING);
+                return parse_error(at - 1, MISSING);
             }
             fields.push(field);
         }
@@ -286,14 +287,14 @@ pub fn record(text: &str) -> Result<Vec<String>, String> {
     }
 }
 
-/// Like [`record`], for a value that has already been validated.
+/// Like [`csv_record`], for a value that has already been validated.
 pub fn csv(text: &str) -> Vec<String> {
-    record(text).unwrap_or_default()
+    csv_record(text).unwrap_or_default()
 }
 
 /// Validates `--secret` or `--config`: a name, or `key=value` fields.
 pub fn file_reference(text: &str, kind: &str) -> Result<(), String> {
-    if matches!(&record(text)?[..], [name] if !name.contains('=')) {
+    if matches!(&csv_record(text)?[..], [name] if !name.contains('=')) {
         return Ok(());
     }
     let mut source = false;
@@ -316,17 +317,17 @@ pub fn network(text: &str) -> Result<(), String> {
     if !text.contains('=') {
         return Ok(());
     }
-    let mut named = false;
+    let mut has_name = false;
     for (key, value) in key_values(text)? {
         match key.as_str() {
-            "name" => named = !value.is_empty(),
+            "name" => has_name = !value.is_empty(),
             "alias" | "ip" | "ip6" | "mac-address" | "link-local-ip" | "gw-priority" => {}
             "driver-opt" if value.contains('=') => {}
             "driver-opt" => return Err("invalid key value pair format in driver options".into()),
             key => return Err(format!("invalid field key {key}")),
         }
     }
-    if named { Ok(()) } else { Err("network name/id is not specified".into()) }
+    if has_name { Ok(()) } else { Err("network name/id is not specified".into()) }
 }
 
 /// Splits a command line into shell words. Handles only quotes and backslashes.
@@ -334,12 +335,12 @@ pub fn shell_words(text: &str) -> Result<Vec<String>, String> {
     let mut words: Vec<String> = Vec::new();
     let mut word: Option<String> = None;
     let mut quote: Option<char> = None;
-    let mut letters = text.chars();
-    while let Some(c) = letters.next() {
+    let mut chars = text.chars();
+    while let Some(c) = chars.next() {
         match (quote, c) {
             (Some(open), c) if c == open => quote = None,
             (Some('\''), c) => word.get_or_insert_default().push(c),
-            (_, '\\') => match letters.next() {
+            (_, '\\') => match chars.next() {
                 Some(next) => word.get_or_insert_default().push(next),
                 None => return Err("EOF found after escape character".into()),
             },
@@ -369,14 +370,14 @@ pub fn node_address(text: &str) -> Result<String, String> {
         return Err(format!("invalid proto, expected tcp: {text}"));
     }
     // Errors of Go's `url.Parse`.
-    let refused = |why: String| Err(format!("parse {}: {why}", format::quote(&format!("tcp://{bare}"))));
-    if let Some(blank) = bare.chars().find(|c| " <>\"^`{|}".contains(*c)) {
-        return refused(format!("invalid character {} in host name", format::quote(&blank.to_string())));
+    let url_error = |reason: String| Err(format!("parse {}: {reason}", format::quote(&format!("tcp://{bare}"))));
+    if let Some(invalid) = bare.chars().find(|c| " <>\"^`{|}".contains(*c)) {
+        return url_error(format!("invalid character {} in host name", format::quote(&invalid.to_string())));
     }
     if let Some(port) = bare.rsplit_once(':').map(|(_, port)| port).filter(|port| !port.ends_with(']'))
         && !port.split('/').next().unwrap_or_default().bytes().all(|b| b.is_ascii_digit())
     {
-        return refused(format!("invalid port {} after host", format::quote(&format!(":{port}"))));
+        return url_error(format!("invalid port {} after host", format::quote(&format!(":{port}"))));
     }
     // Several colons without brackets mean an IPv6 address with no port.
     let (host, port) = match bare.rsplit_once(':') {
@@ -392,7 +393,7 @@ pub fn node_address(text: &str) -> Result<String, String> {
 pub fn external_ca(text: &str) -> Result<(ExternalCa, Option<String>), String> {
     let (mut ca, mut file) = (ExternalCa::default(), None);
     let (mut protocol, mut url) = (false, false);
-    for field in record(text)? {
+    for field in csv_record(text)? {
         let (key, value) = field.split_once('=').ok_or(format!("invalid field '{field}' must be a key=value pair"))?;
         match key.to_lowercase().as_str() {
             "protocol" if value.to_lowercase() == "cfssl" => (protocol, ca.protocol) = (true, "cfssl".into()),
@@ -440,19 +441,23 @@ mod tests {
 
     #[test]
     fn fields_are_read_as_go_reads_csv() {
-        assert_eq!(record(r#"a=1,"b=2,3","c=""4""",d"#).unwrap(), ["a=1", "b=2,3", "c=\"4\"", "d"]);
-        assert_eq!(record("").unwrap_err(), "EOF");
-        for (text, column, what) in [
+        assert_eq!(csv_record(r#"a=1,"b=2,3","c=""4""",d"#).unwrap(), ["a=1", "b=2,3", "c=\"4\"", "d"]);
+        assert_eq!(csv_record("").unwrap_err(), "EOF");
+        for (text, column, problem) in [
             (r#"type=volume,"src=a"#, 19, r#"extraneous or missing " in quoted-field"#),
             (r#""a"b,c=d"#, 3, r#"extraneous or missing " in quoted-field"#),
             (r#"a"b,c=d"#, 2, r#"bare " in non-quoted-field"#),
         ] {
-            assert_eq!(record(text).unwrap_err(), format!("parse error on line 1, column {column}: {what}"), "{text}");
+            assert_eq!(
+                csv_record(text).unwrap_err(),
+                format!("parse error on line 1, column {column}: {problem}"),
+                "{text}"
+            );
         }
     }
 
     #[test]
-    fn a_domain_has_a_letter() {
+    fn domain_requires_a_letter() {
         for (text, name) in [("a-b.c", "a-b.c"), ("1a", "1a"), ("a.", "a"), (".", ".")] {
             assert_eq!(domain(text), Ok(name));
         }
@@ -462,7 +467,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_to_listen_on_are_read_as_urls() {
+    fn listen_addresses_are_parsed_as_urls() {
         let port = |text: &str, port: &str| format!(r#"parse "tcp://{text}": invalid port ":{port}" after host"#);
         assert_eq!(node_address("foo:bar:baz").unwrap_err(), port("foo:bar:baz", "baz"));
         assert_eq!(node_address("a:-1").unwrap_err(), port("a:-1", "-1"));
@@ -474,7 +479,7 @@ mod tests {
     }
 
     #[test]
-    fn words_of_an_entrypoint() {
+    fn splits_shell_words() {
         assert_eq!(
             shell_words(r#"sh -c "sleep 1; exit 0" 'a b' c\ d"#).unwrap(),
             ["sh", "-c", "sleep 1; exit 0", "a b", "c d"]

@@ -6,7 +6,7 @@ use super::measure::ServiceResult;
 use super::stack::{Service, Stack};
 use crate::engine::Duration;
 use crate::net::HostId;
-use crate::observe::{Observed, View};
+use crate::observe::{View, WorldView};
 use crate::session::Session;
 
 /// The stack must be stable throughout the second half of one of these periods.
@@ -57,7 +57,7 @@ impl Baseline {
         let (measurement, mut session) = experiment.observe(SEED);
         let converged = measurement.error.is_none() && measurement.services.iter().all(|result| result.converged);
         let (mut profiles, mut assumptions) = (Vec::new(), session.world().assumptions());
-        let published = Observed(session.world()).services().unwrap_or_default();
+        let published = WorldView(session.world()).services().unwrap_or_default();
         for (service, result) in stack.services.iter().zip(&measurement.services).filter(|_| converged) {
             let name = &service.name;
             let Some(host) = result.hosts.first().filter(|_| !result.one_shot) else {
@@ -78,7 +78,7 @@ impl Baseline {
             let startup = result.recovery.unwrap_or(period);
             profiles.push(Profile { service: service.clone(), startup, tasks: result.hosts.len(), port });
         }
-        let leader = Observed(session.world()).raft().leader.to_string();
+        let leader = WorldView(session.world()).raft().leader.to_string();
         Ok(Self { experiment, converged, leader, profiles, assumptions, results: measurement.services })
     }
 }

@@ -4,7 +4,7 @@ use super::experiment::{BROKEN_IMAGE, Experiment, Kind, traffic_step};
 use super::stack::Service;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::observe::{Observed, Root, Task, View};
+use crate::observe::{Root, Task, View, WorldView};
 use crate::scenario::run::{Options, Run};
 use crate::session::Session;
 use crate::swarm::daemon::Container;
@@ -90,7 +90,7 @@ fn has_unhealthy_container(world: &World, service: &Service) -> bool {
 
 /// Total and failed requests so far.
 fn requests(world: &World, service: &Service) -> (u64, u64) {
-    Observed(world).requests(Some(&traffic_step(service))).map_or((0, 0), |stats| (stats.total, stats.failed))
+    WorldView(world).requests(Some(&traffic_step(service))).map_or((0, 0), |stats| (stats.total, stats.failed))
 }
 
 impl Experiment {
@@ -105,7 +105,7 @@ impl Experiment {
         let mut observer = |session: &Session| {
             let world = session.world();
             let elapsed = world.now() - start;
-            let stamps = [Root::Containers, Root::Hosts].map(|root| Observed(world).stamp(root));
+            let stamps = [Root::Containers, Root::Hosts].map(|root| WorldView(world).stamp(root));
             let stamp = Some((stamps, elapsed.is_negative()));
             if stamp == last_stamp {
                 return;
@@ -127,7 +127,7 @@ impl Experiment {
             .run_observed(&Options { seed: Some(seed), trace: false, ..Options::default() }, &mut observer)
             .run;
         let world = run.session.world();
-        let tasks = Observed(world).tasks().unwrap_or_default();
+        let tasks = WorldView(world).tasks().unwrap_or_default();
         let results = self.services.iter().zip(&trackers).map(|(service, it)| self.result(service, it, world, &tasks));
         (Measurement { seed, services: results.collect(), error: self.error(&run) }, run.session)
     }
@@ -156,7 +156,7 @@ impl Experiment {
 
     fn result(&self, service: &Service, tracker: &Tracker, world: &World, tasks: &[Task]) -> ServiceResult {
         let elapsed = world.now() - (Time::ZERO + self.start);
-        let reported = Observed(world).services().unwrap_or_default();
+        let reported = WorldView(world).services().unwrap_or_default();
         let reported = reported.iter().find(|it| *it.name == service.spec.name).cloned().unwrap_or_default();
         let tasks = || tasks.iter().filter(|task| *task.service == service.spec.name);
         let pending = tasks().find(|task| &*task.state == "pending" && !task.error.is_empty());

@@ -3,10 +3,10 @@
 use super::positions::Positions;
 use super::redact::{Redactor, References};
 use super::{Options, ReadFile, cluster};
-use crate::docker::compose::{self, Place, Project, Trouble, convert};
+use crate::docker::compose::{self, LoadContext, LoadError, Project, convert};
 use crate::report::shell_word;
 use crate::swarm::api::{Mount, Placement, Reference, RestartPolicy, ServiceMode, ServiceSpec, UpdateConfig};
-use crate::swarm::daemon::mounts::Paths;
+use crate::swarm::daemon::mounts::HostFileSystem;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -90,7 +90,7 @@ fn uses_bind_mount(service: &Map<String, Value>) -> bool {
     service.get("volumes").and_then(Value::as_array).into_iter().flatten().any(|mount| {
         let [source, target] = ["source", "target"].map(|key| mount[key].as_str().unwrap_or_default());
         let is_used = settings.contains(target) || target.contains("/etc/") || target.contains("/bin/");
-        mount["type"] == "bind" && !Paths::default().has(source) && is_used
+        mount["type"] == "bind" && !HostFileSystem::default().has(source) && is_used
     })
 }
 
@@ -139,7 +139,7 @@ impl<'a> Loader<'a> {
             let spec = convert::service(&stack.name, name, service, &project, vec![], vec![]).map_err(invalid)?;
             let (mut local_volume, mut stateful) = (None, false);
             for Mount { kind, source, read_only, .. } in &spec.task_template.container_spec.mounts {
-                if kind == "bind" && source.starts_with('/') && !Paths::default().has(source) {
+                if kind == "bind" && source.starts_with('/') && !HostFileSystem::default().has(source) {
                     self.assume(format!(
                         "bind mount source {source} exists on every node; its content is not simulated"
                     ));
@@ -197,21 +197,21 @@ impl<'a> Loader<'a> {
             env_file = path.to_owned();
             Ok(read(path).map(Into::into))
         };
-        let mut place = Place { directory, variables: &variables, skip_interpolation: false, read: &mut read };
+        let mut place = LoadContext { directory, variables: &variables, skip_interpolation: false, read: &mut read };
         let problem = match compose::load(&documents, &mut place) {
             Ok(loaded) => return Ok(loaded.project),
-            Err(Trouble::Forbidden(keys)) => {
+            Err(LoadError::Forbidden(keys)) => {
                 let reasons: Vec<_> = keys.iter().map(|(key, reason)| format!("{key}: {reason}")).collect();
                 format!("compose file contains unsupported options:\n{}", reasons.join("\n"))
             }
             // Docker's messages for this and for env files quote the offending text, which may be a secret.
-            Err(Trouble::Text(text))
+            Err(LoadError::Text(text))
                 if text.starts_with("invalid interpolation") && !text.contains("required variable") =>
             {
                 format!("{}; you may need to escape any $ with another $", text.split(": ").next().unwrap_or_default())
             }
-            Err(Trouble::Text(text)) => text,
-            Err(Trouble::Stop(_)) => format!("invalid env file ({env_file}): expected NAME=VALUE lines in UTF-8"),
+            Err(LoadError::Text(text)) => text,
+            Err(LoadError::Stop(_)) => format!("invalid env file ({env_file}): expected NAME=VALUE lines in UTF-8"),
         };
         let key = problem.split([' ', ':', ';']).find(|word| word.starts_with("services."));
         Err(match key.map(|key| positions.find(key)) {

@@ -37,7 +37,7 @@ struct Checkpoint<W> {
 pub struct Checkpoints<W> {
     budget: usize,
     spacing: u64,
-    kept: Vec<Checkpoint<W>>,
+    entries: Vec<Checkpoint<W>>,
     weight: usize,
 }
 
@@ -45,7 +45,7 @@ impl<W: Replay> Checkpoints<W> {
     /// Creates an empty set. Checkpoints take at most `budget` bytes in total (but the first and the last are always
     /// kept) and are at least `spacing` events apart.
     pub fn new(budget: usize, spacing: u64) -> Checkpoints<W> {
-        Checkpoints { budget, spacing: spacing.max(1), kept: Vec::new(), weight: 0 }
+        Checkpoints { budget, spacing: spacing.max(1), entries: Vec::new(), weight: 0 }
     }
 
     /// Takes a checkpoint of `world` if there is none in the preceding `spacing` events.
@@ -58,39 +58,39 @@ impl<W: Replay> Checkpoints<W> {
         }
         let weight = world.weight();
         // If the last checkpoint and the new one exceed the budget, free the last one first to limit peak memory.
-        if let [_, .., last] = &self.kept[..]
+        if let [_, .., last] = &self.entries[..]
             && last.number < number
             && last.weight + weight > self.budget
         {
-            self.remove(self.kept.len() - 1);
+            self.remove(self.entries.len() - 1);
         }
-        let at = self.kept.partition_point(|c| c.number <= number);
-        self.kept.insert(at, Checkpoint { number, weight, world: world.clone() });
+        let at = self.entries.partition_point(|c| c.number <= number);
+        self.entries.insert(at, Checkpoint { number, weight, world: world.clone() });
         self.weight += weight;
         self.thin(number);
     }
 
     /// Whether [`Checkpoints::offer`] would take a checkpoint at this event number. Cheap to call.
     pub fn due(&self, number: u64) -> bool {
-        let at = self.kept.partition_point(|c| c.number <= number);
-        self.kept[..at]
+        let at = self.entries.partition_point(|c| c.number <= number);
+        self.entries[..at]
             .last()
             .is_none_or(|c| number - c.number >= self.spacing.max((c.weight / BYTES_PER_EVENT) as u64))
     }
 
     fn remove(&mut self, i: usize) {
-        self.weight -= self.kept.remove(i).weight;
+        self.weight -= self.entries.remove(i).weight;
     }
 
     /// Removes checkpoints that are too dense for their distance from `focus` and from the end, then the least useful
     /// ones until the budget is met.
     fn thin(&mut self, focus: u64) {
-        let Some(end) = self.kept.last().map(|c| c.number) else { return };
+        let Some(end) = self.entries.last().map(|c| c.number) else { return };
         let gap = |kept: &[Checkpoint<W>], i: usize| kept[i + 1].number - kept[i - 1].number;
         let distance = |c: &Checkpoint<W>| c.number.abs_diff(focus).min(end - c.number);
         let mut i = 1;
-        while i + 1 < self.kept.len() {
-            if gap(&self.kept, i) <= distance(&self.kept[i]) / DENSITY {
+        while i + 1 < self.entries.len() {
+            if gap(&self.entries, i) <= distance(&self.entries[i]) / DENSITY {
                 self.remove(i);
             } else {
                 i += 1;
@@ -99,11 +99,11 @@ impl<W: Replay> Checkpoints<W> {
         while self.weight > self.budget {
             // Evict the checkpoint with the lowest ratio of resulting gap to distance; on a tie, the oldest.
             let loss = |i: usize| {
-                (u128::from(gap(&self.kept, i)), u128::from(distance(&self.kept[i])) + u128::from(self.spacing))
+                (u128::from(gap(&self.entries, i)), u128::from(distance(&self.entries[i])) + u128::from(self.spacing))
             };
-            let least = (1..self.kept.len().saturating_sub(1)).reduce(|a, b| {
-                let ((gap_a, far_a), (gap_b, far_b)) = (loss(a), loss(b));
-                if gap_b * far_a < gap_a * far_b { b } else { a }
+            let least = (1..self.entries.len().saturating_sub(1)).reduce(|a, b| {
+                let ((gap_a, distance_a), (gap_b, distance_b)) = (loss(a), loss(b));
+                if gap_b * distance_a < gap_a * distance_b { b } else { a }
             });
             let Some(least) = least else { return };
             self.remove(least);
@@ -112,14 +112,14 @@ impl<W: Replay> Checkpoints<W> {
 
     /// The last checkpoint at or before that event number.
     pub fn nearest(&self, number: u64) -> Option<&W> {
-        let at = self.kept.partition_point(|c| c.number <= number);
-        at.checked_sub(1).map(|i| &self.kept[i].world)
+        let at = self.entries.partition_point(|c| c.number <= number);
+        at.checked_sub(1).map(|i| &self.entries[i].world)
     }
 
     /// The last checkpoint at or before time `t`.
     pub fn nearest_time(&self, t: Time) -> Option<&W> {
-        let at = self.kept.partition_point(|c| c.world.now() <= t);
-        at.checked_sub(1).map(|i| &self.kept[i].world)
+        let at = self.entries.partition_point(|c| c.world.now() <= t);
+        at.checked_sub(1).map(|i| &self.entries[i].world)
     }
 
     /// Returns the world after `number` events, or at its end if that is earlier, by replaying from the nearest
@@ -132,13 +132,13 @@ impl<W: Replay> Checkpoints<W> {
 
     /// Returns the world after all events up to and including time `t`, or `None` if no checkpoint is old enough.
     pub fn seek_time(&self, t: Time) -> Option<W> {
-        let at = self.kept.partition_point(|c| c.world.now() <= t);
-        let nearest = &self.kept[at.checked_sub(1)?];
+        let at = self.entries.partition_point(|c| c.world.now() <= t);
+        let nearest = &self.entries[at.checked_sub(1)?];
         // An event's time is known only after it is handled, so replay twice: first to count the events, then to stop
         // in time.
-        let (mut scout, mut number) = (nearest.world.clone(), nearest.number);
-        while scout.step() && scout.now() <= t {
-            number = scout.number();
+        let (mut probe, mut number) = (nearest.world.clone(), nearest.number);
+        while probe.step() && probe.now() <= t {
+            number = probe.number();
         }
         let mut world = nearest.world.clone();
         while world.number() < number && world.step() {}
@@ -147,23 +147,23 @@ impl<W: Replay> Checkpoints<W> {
 
     /// Discards the checkpoints after this event number.
     pub fn truncate_after(&mut self, number: u64) {
-        self.kept.truncate(self.kept.partition_point(|c| c.number <= number));
-        self.weight = self.kept.iter().map(|c| c.weight).sum();
+        self.entries.truncate(self.entries.partition_point(|c| c.number <= number));
+        self.weight = self.entries.iter().map(|c| c.weight).sum();
     }
 
     /// The event numbers of the checkpoints.
     pub fn numbers(&self) -> impl Iterator<Item = u64> {
-        self.kept.iter().map(|c| c.number)
+        self.entries.iter().map(|c| c.number)
     }
 
     /// Number of checkpoints.
     pub fn len(&self) -> usize {
-        self.kept.len()
+        self.entries.len()
     }
 
     /// Whether there are no checkpoints.
     pub fn is_empty(&self) -> bool {
-        self.kept.is_empty()
+        self.entries.is_empty()
     }
 
     /// Total size in bytes.
@@ -181,7 +181,7 @@ mod tests {
     #[derive(Clone)]
     struct Toy {
         kernel: Kernel<u32>,
-        chance: Stream,
+        rng: Stream,
         end: u64,
     }
 
@@ -191,7 +191,7 @@ mod tests {
             (0..10).for_each(|i| {
                 kernel.schedule(Time::from_nanos(i64::from(i)), i);
             });
-            Toy { kernel, chance: Seed(3).stream("toy", &()), end }
+            Toy { kernel, rng: Seed(3).stream("toy", &()), end }
         }
 
         fn state(&self) -> (u64, Time, Fingerprint) {
@@ -204,8 +204,8 @@ mod tests {
             if self.kernel.handled() >= self.end {
                 return false;
             }
-            let Some(happening) = self.kernel.pop() else { return false };
-            self.kernel.schedule_in(Duration::from_nanos(self.chance.below(50) as i64), happening.event);
+            let Some(fired) = self.kernel.pop() else { return false };
+            self.kernel.schedule_in(Duration::from_nanos(self.rng.below(50) as i64), fired.event);
             true
         }
         fn number(&self) -> u64 {
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn old_ones_are_few_and_recent_ones_dense() {
+    fn old_checkpoints_are_sparse_and_recent_ones_dense() {
         let (checkpoints, _) = run(100_000, usize::MAX, 100);
         assert!(checkpoints.len() < 150, "{}", checkpoints.len());
         let numbers: Vec<_> = checkpoints.numbers().collect();
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn beyond_the_end_is_the_end_and_before_the_beginning_is_nothing() {
+    fn seek_clamps_to_the_end_and_fails_before_the_start() {
         let (checkpoints, states) = run(500, usize::MAX, 50);
         assert_eq!(checkpoints.seek(9_999).unwrap().state(), *states.last().unwrap());
         assert!(checkpoints.seek_time(Time::from_nanos(-1)).is_none());
@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dropped_future_is_forgotten_and_the_past_can_be_refilled() {
+    fn truncated_checkpoints_are_dropped_and_earlier_ones_can_be_added() {
         let (mut checkpoints, states) = run(50_000, usize::MAX, 50);
         checkpoints.truncate_after(30_000);
         assert!(checkpoints.numbers().all(|n| n <= 30_000));

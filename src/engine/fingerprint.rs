@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_back() {
+    fn round_trips_through_text() {
         let f = of(&"x");
         assert_eq!(f.to_string().parse(), Ok(f));
         assert!("+7037ed1a0b428db".parse::<Fingerprint>().is_err());

@@ -65,8 +65,8 @@ impl EventQueue for Heap {
         self.entries.first().map(|entry| entry.at)
     }
 
-    fn each(&self, look: impl FnMut(Entry)) {
-        self.entries.iter().copied().for_each(look);
+    fn each(&self, visit: impl FnMut(Entry)) {
+        self.entries.iter().copied().for_each(visit);
     }
 
     #[inline]

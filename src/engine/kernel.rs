@@ -28,7 +28,7 @@ impl fmt::Display for EventId {
 
 /// An event that was popped from the queue.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Happening<E> {
+pub struct FiredEvent<E> {
     /// The event's id.
     pub id: EventId,
     /// The event that was being handled when this one was scheduled.
@@ -69,7 +69,7 @@ pub struct Kernel<E> {
     payloads: Vec<Payload<E>>,
     free: Vec<u32>,
     /// The sequence number of the last event scheduled.
-    last: u64,
+    last_sequence: u64,
     current: EventId,
     cause: EventId,
     landmark: EventId,
@@ -87,7 +87,7 @@ impl<E> Kernel<E> {
             queue: Queue::new(queue),
             payloads: Vec::new(),
             free: Vec::new(),
-            last: EventId::ROOT.0,
+            last_sequence: EventId::ROOT.0,
             current: EventId::ROOT,
             cause: EventId::ROOT,
             landmark: EventId::ROOT,
@@ -131,7 +131,7 @@ impl<E> Kernel<E> {
     #[inline]
     pub fn schedule(&mut self, at: Time, event: E) -> EventId {
         assert!(at >= self.now, "an event scheduled for {at}, which is past: it is {}", self.now);
-        self.last += 1;
+        self.last_sequence += 1;
         let landmark = if self.notable { self.current } else { self.landmark };
         let payload = Payload { event: Some(event), cause: self.current, landmark };
         let slot = if let Some(slot) = self.free.pop() {
@@ -141,8 +141,8 @@ impl<E> Kernel<E> {
             self.payloads.push(payload);
             u32::try_from(self.payloads.len() - 1).expect("fewer than 2^32 events wait; Limits::pending is far below")
         };
-        self.queue.push(Entry { at, sequence: self.last, slot });
-        EventId(self.last)
+        self.queue.push(Entry { at, sequence: self.last_sequence, slot });
+        EventId(self.last_sequence)
     }
 
     /// Schedules `event` after a delay. A negative delay counts as zero, as in Go's timers.
@@ -154,8 +154,8 @@ impl<E> Kernel<E> {
     /// Starts an event for an external input at the current time. It gets an id, counts as handled, is folded into the
     /// fingerprint, and is the cause of everything scheduled until the next event.
     pub fn begin(&mut self, event: &(impl Hash + ?Sized)) -> EventId {
-        self.last += 1;
-        self.enter(EventId(self.last), EventId::ROOT, EventId::ROOT);
+        self.last_sequence += 1;
+        self.enter(EventId(self.last_sequence), EventId::ROOT, EventId::ROOT);
         self.fingerprint.fold_hash(event);
         self.current
     }
@@ -169,9 +169,9 @@ impl<E> Kernel<E> {
     /// Sets the nearest notable cause of everything scheduled until the next event: `landmark`, or the current event if
     /// the flag is set. Returns the previous setting. Affects only the causes in the trace, not the run or its
     /// fingerprint.
-    pub fn follow(&mut self, (landmark, itself): (EventId, bool)) -> (EventId, bool) {
+    pub fn follow(&mut self, (landmark, notable): (EventId, bool)) -> (EventId, bool) {
         let before = (self.landmark, self.notable);
-        (self.landmark, self.notable) = (landmark, itself);
+        (self.landmark, self.notable) = (landmark, notable);
         before
     }
 
@@ -183,7 +183,7 @@ impl<E> Kernel<E> {
 
     /// Pops the next event, advances the clock to its time and makes it the [current](Kernel::current) event.
     #[inline]
-    pub fn pop(&mut self) -> Option<Happening<E>>
+    pub fn pop(&mut self) -> Option<FiredEvent<E>>
     where
         E: Hash,
     {
@@ -196,7 +196,7 @@ impl<E> Kernel<E> {
         let id = EventId(entry.sequence);
         self.enter(id, cause, landmark);
         event.hash(&mut self.fingerprint);
-        Some(Happening { id, cause, at: entry.at, event })
+        Some(FiredEvent { id, cause, at: entry.at, event })
     }
 
     #[inline]
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn equal_moments_keep_the_order_of_scheduling() {
+    fn simultaneous_events_keep_scheduling_order() {
         let mut k = kernel();
         for event in ["a", "b", "c"] {
             k.schedule(Time::ZERO, event);
@@ -322,16 +322,16 @@ mod tests {
     fn the_fingerprint_does_not_depend_on_the_queue_nor_on_marks() {
         let run = |kind, mark: bool, seed: u64| {
             let mut k = Kernel::new(Time::ZERO, kind, Limits::default());
-            let mut chance = super::super::Seed(seed).stream("test", &());
+            let mut rng = super::super::Seed(seed).stream("test", &());
             for i in 0..500u64 {
-                k.schedule_in(Duration::from_nanos(chance.below(1 << 33) as i64), i);
+                k.schedule_in(Duration::from_nanos(rng.below(1 << 33) as i64), i);
             }
             while k.handled() < 20_000 {
-                let happening = k.pop().unwrap();
-                if mark && happening.event % 7 == 0 {
+                let fired = k.pop().unwrap();
+                if mark && fired.event % 7 == 0 {
                     k.mark_notable();
                 }
-                k.schedule_in(Duration::from_nanos(chance.below(1 << 33) as i64), happening.event);
+                k.schedule_in(Duration::from_nanos(rng.below(1 << 33) as i64), fired.event);
             }
             k.fingerprint()
         };
@@ -342,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_goes_on_the_same() {
+    fn clone_continues_identically() {
         let mut k = kernel();
         k.schedule_in(Duration::from_secs(1), "a");
         k.schedule_in(Duration::from_secs(2), "b");
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_say_what_was_reached() {
+    fn reports_the_limit_reached() {
         let limits = Limits { events: 1, pending: 1, until: Time::ZERO };
         let mut k = Kernel::new(Time::from_nanos(-5), QueueKind::Heap, limits);
         assert_eq!(k.limit_reached(), None);
@@ -368,13 +368,13 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "which is past")]
-    fn the_past_is_closed() {
+    fn scheduling_in_the_past_panics() {
         kernel().schedule(Time::from_nanos(-6), "too late");
     }
 
     #[test]
     #[should_panic(expected = "an event is due")]
-    fn the_clock_passes_no_event() {
+    fn advancing_past_a_pending_event_panics() {
         let mut k = kernel();
         k.schedule(Time::ZERO, "due");
         k.advance_to(Time::from_nanos(1));

@@ -49,7 +49,7 @@ pub trait EventQueue: Clone {
     /// The time of the first entry. Takes `&mut self` only so that the result can be cached.
     fn peek(&mut self) -> Option<Time>;
     /// Visits every entry, in arbitrary order.
-    fn each(&self, look: impl FnMut(Entry));
+    fn each(&self, visit: impl FnMut(Entry));
     /// Number of entries.
     fn len(&self) -> usize;
     /// Whether the queue is empty.
@@ -114,8 +114,8 @@ impl EventQueue for Queue {
         either!(self, queue => queue.peek())
     }
 
-    fn each(&self, look: impl FnMut(Entry)) {
-        either!(self, queue => queue.each(look));
+    fn each(&self, visit: impl FnMut(Entry)) {
+        either!(self, queue => queue.each(visit));
     }
 
     #[inline]
@@ -136,29 +136,29 @@ mod tests {
 
     /// A queue operation. `Push` takes an offset from the current time and `PushAt` an absolute time.
     #[derive(Clone, Debug)]
-    enum Act {
+    enum Op {
         Push(i64),
         PushAt(i64),
         Peek,
         Pop,
     }
 
-    fn act() -> impl Strategy<Value = Act> {
+    fn any_op() -> impl Strategy<Value = Op> {
         prop_oneof![
-            2 => Just(Act::Push(0)),
-            3 => (0i64..5).prop_map(Act::Push),
-            3 => (0i64..2_000_000).prop_map(Act::Push),
-            3 => (0i64..10_000_000_000).prop_map(Act::Push),
-            2 => (0i64..40_000_000_000_000).prop_map(Act::Push),
-            1 => (1u32..62).prop_map(|bit| Act::Push(1 << bit)),
-            1 => (1u32..62).prop_map(|bit| Act::Push((1 << bit) - 1)),
-            1 => prop::sample::select(vec![i64::MAX, i64::MAX - 1, 0, i64::MIN, i64::MIN + 1]).prop_map(Act::PushAt),
-            3 => Just(Act::Peek),
-            9 => Just(Act::Pop),
+            2 => Just(Op::Push(0)),
+            3 => (0i64..5).prop_map(Op::Push),
+            3 => (0i64..2_000_000).prop_map(Op::Push),
+            3 => (0i64..10_000_000_000).prop_map(Op::Push),
+            2 => (0i64..40_000_000_000_000).prop_map(Op::Push),
+            1 => (1u32..62).prop_map(|bit| Op::Push(1 << bit)),
+            1 => (1u32..62).prop_map(|bit| Op::Push((1 << bit) - 1)),
+            1 => prop::sample::select(vec![i64::MAX, i64::MAX - 1, 0, i64::MIN, i64::MIN + 1]).prop_map(Op::PushAt),
+            3 => Just(Op::Peek),
+            9 => Just(Op::Pop),
         ]
     }
 
-    fn agree(start: i64, acts: &[Act]) {
+    fn assert_queues_agree(start: i64, ops: &[Op]) {
         let (mut heap, mut wheel) = (Queue::new(QueueKind::Heap), Queue::new(QueueKind::Wheel));
         // The reference model.
         let mut model = BTreeMap::new();
@@ -170,16 +170,16 @@ mod tests {
             assert_eq!(wheel.pop(), expected);
             *now = expected.map_or(*now, |e| e.at.nanos());
         };
-        for act in acts {
-            let at = match act {
-                Act::Push(ahead) => now.saturating_add(*ahead),
-                Act::PushAt(at) => now.max(*at),
-                Act::Peek => {
+        for any_op in ops {
+            let at = match any_op {
+                Op::Push(ahead) => now.saturating_add(*ahead),
+                Op::PushAt(at) => now.max(*at),
+                Op::Peek => {
                     let expected = model.first_key_value().map(|((at, _), _)| Time::from_nanos(*at));
                     assert_eq!((heap.peek(), wheel.peek()), (expected, expected));
                     continue;
                 }
-                Act::Pop => {
+                Op::Pop => {
                     pop(&mut heap, &mut wheel, &mut model, &mut now);
                     continue;
                 }
@@ -206,27 +206,27 @@ mod tests {
 
     proptest! {
         #[test]
-        fn heap_and_wheel_agree_with_a_sorted_map(acts in prop::collection::vec(act(), 0..400)) {
-            agree(0, &acts);
+        fn heap_and_wheel_agree_with_a_sorted_map(ops in prop::collection::vec(any_op(), 0..400)) {
+            assert_queues_agree(0, &ops);
         }
 
         #[test]
-        fn they_agree_from_any_start(start: i64, acts in prop::collection::vec(act(), 0..100)) {
-            agree(start, &acts);
+        fn queues_agree_from_any_start_time(start: i64, ops in prop::collection::vec(any_op(), 0..100)) {
+            assert_queues_agree(start, &ops);
         }
     }
 
     /// More entries than the wheel's sorted list holds, with many ties.
     #[test]
-    fn they_agree_on_long_queues() {
+    fn long_queues_agree() {
         let mut random = crate::engine::Seed(1).stream("test", &());
         for spread in [1, 20, 1 << 40] {
-            let mut act = |step: u64| match random.below(10) {
-                0 => Act::Peek,
-                pick if pick < [3, 8][(step / 1_000 % 2) as usize] => Act::Pop,
-                _ => Act::Push(random.below(spread) as i64),
+            let mut any_op = |step: u64| match random.below(10) {
+                0 => Op::Peek,
+                pick if pick < [3, 8][(step / 1_000 % 2) as usize] => Op::Pop,
+                _ => Op::Push(random.below(spread) as i64),
             };
-            agree(0, &(0..6_000).map(&mut act).collect::<Vec<_>>());
+            assert_queues_agree(0, &(0..6_000).map(&mut any_op).collect::<Vec<_>>());
         }
     }
 
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn looking_far_ahead_does_not_forbid_the_near() {
+    fn earlier_entry_can_be_pushed_after_peek() {
         for kind in [QueueKind::Heap, QueueKind::Wheel] {
             let mut queue = Queue::new(kind);
             let entry = |at, sequence| Entry { at: Time::from_nanos(at), sequence, slot: 0 };

@@ -49,7 +49,7 @@ struct KeyHasher {
     b: Fingerprint,
 }
 
-macro_rules! both {
+macro_rules! forward_writes {
     ($($write:ident: $int:ty),*) => {
         $(#[inline]
         fn $write(&mut self, n: $int) {
@@ -69,7 +69,7 @@ impl Hasher for KeyHasher {
         self.b.write(bytes);
     }
 
-    both!(write_u8: u8, write_u16: u16, write_u32: u32, write_u64: u64, write_u128: u128, write_usize: usize,
+    forward_writes!(write_u8: u8, write_u16: u16, write_u32: u32, write_u64: u64, write_u128: u128, write_usize: usize,
           write_i8: i8, write_i16: i16, write_i32: i32, write_i64: i64, write_i128: i128, write_isize: isize);
 }
 
@@ -147,8 +147,8 @@ impl Stream {
         let mut product = u128::from(self.next_u64()) * u128::from(n);
         if (product as u64) < n {
             // Reject the 2^64 mod n draws that would bias the result.
-            let favoured = n.wrapping_neg() % n;
-            while (product as u64) < favoured {
+            let threshold = n.wrapping_neg() % n;
+            while (product as u64) < threshold {
                 product = u128::from(self.next_u64()) * u128::from(n);
             }
         }
@@ -199,7 +199,7 @@ mod tests {
     const GOLDEN_NAME: u64 = 3_975_705_762_445_819_218;
 
     #[test]
-    fn a_draw_in_one_stream_moves_no_other() {
+    fn streams_are_independent() {
         let first = |extra: bool| {
             let (mut a, mut b) = (Seed(1).stream("raft", &1u16), Seed(1).stream("raft", &2u16));
             if extra {
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn draws_are_even() {
+    fn draws_are_uniform() {
         let (mut stream, key) = (Seed(7).stream("even", &()), Seed(7).key("even", &()));
         let (mut by_stream, mut by_key) = ([0u32; 10], [0u32; 10]);
         for i in 0..100_000 {
@@ -252,7 +252,7 @@ mod tests {
         }
 
         #[test]
-        fn shuffling_loses_nothing(seed: u64, n in 0usize..50) {
+        fn shuffle_is_a_permutation(seed: u64, n in 0usize..50) {
             let mut items: Vec<usize> = (0..n).collect();
             Seed(seed).stream("shuffle", &()).shuffle(&mut items);
             items.sort_unstable();

@@ -222,7 +222,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tells_a_moment_as_a_story() {
+    fn formats_times() {
         for (nanos, text) in [
             (0, "0.000s"),
             (12_345_678_901, "12.345s"),

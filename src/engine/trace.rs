@@ -85,7 +85,7 @@ pub struct Trace<R> {
     /// Chunks in the window.
     window: usize,
     notable: fn(&R) -> bool,
-    on: bool,
+    enabled: bool,
     pushed: u64,
     len: usize,
 }
@@ -100,7 +100,7 @@ impl<R: Clone> Trace<R> {
             tail: Arc::new(Chunk::new(0, 0)),
             window: window.div_ceil(CHUNK),
             notable,
-            on: true,
+            enabled: true,
             pushed: 0,
             len: 0,
         }
@@ -108,13 +108,13 @@ impl<R: Clone> Trace<R> {
 
     /// Enables or disables recording. Existing records are kept.
     pub fn switch(&mut self, on: bool) {
-        self.on = on;
+        self.enabled = on;
     }
 
     /// Whether recording is enabled. Check this before building an expensive record.
     #[inline]
     pub fn is_on(&self) -> bool {
-        self.on
+        self.enabled
     }
 
     /// Appends a record for `origin` (see [`super::Kernel::origin`]). Does nothing while disabled.
@@ -123,7 +123,7 @@ impl<R: Clone> Trace<R> {
     /// trace.push(kernel.origin(), what) { kernel.mark_notable() }`.
     #[inline]
     pub fn push(&mut self, origin: Origin, what: R) -> bool {
-        if !self.on {
+        if !self.enabled {
             return false;
         }
         let notable = (self.notable)(&what);
@@ -249,8 +249,8 @@ impl<R: Clone> Trace<R> {
     /// record is replaced by the nearest notable cause.
     pub fn causes(&self, event: EventId) -> impl Iterator<Item = &Record<R>> {
         std::iter::successors(self.get(event), |record| {
-            let known = |id: EventId| if id == EventId::ROOT { None } else { self.get(id) };
-            known(record.cause).or_else(|| known(record.landmark))
+            let lookup = |id: EventId| if id == EventId::ROOT { None } else { self.get(id) };
+            lookup(record.cause).or_else(|| lookup(record.landmark))
         })
     }
 
@@ -271,26 +271,26 @@ mod tests {
         let mut kernel = Kernel::new(Time::ZERO, QueueKind::Wheel, Limits::default());
         let mut trace = Trace::new(window, |n: &u64| *n != 0);
         kernel.schedule(Time::ZERO, 1u64);
-        while let Some(happening) = kernel.pop() {
+        while let Some(fired) = kernel.pop() {
             for _ in 0..records {
-                let notable = happening.event % every == 0;
-                if trace.push(kernel.origin(), if notable { happening.event } else { 0 }) {
+                let notable = fired.event % every == 0;
+                if trace.push(kernel.origin(), if notable { fired.event } else { 0 }) {
                     kernel.mark_notable();
                 }
             }
-            if happening.event < events {
-                kernel.schedule_in(Duration::from_millis(1), happening.event + 1);
+            if fired.event < events {
+                kernel.schedule_in(Duration::from_millis(1), fired.event + 1);
             }
         }
         trace
     }
 
     #[test]
-    fn a_window_stays_whole_and_older_records_thin_to_the_notable() {
+    fn only_notable_records_outlive_the_window() {
         let trace = chain(20_000, 10, 1, 2048);
         assert_eq!(trace.pushed(), 20_000);
-        let whole = trace.iter().rev().take(2048).filter(|r| r.what == 0).count();
-        assert!(whole >= 1800, "{whole}");
+        let routine = trace.iter().rev().take(2048).filter(|r| r.what == 0).count();
+        assert!(routine >= 1800, "{routine}");
         let old: Vec<_> = trace.iter().take_while(|r| r.what != 0).collect();
         assert!(old.len() > 1_500);
         for pair in old.windows(2) {
@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn a_walk_of_causes_reaches_the_beginning() {
+    fn cause_chain_reaches_the_root() {
         let trace = chain(20_000, 10, 2, 2048);
         let walk: Vec<_> = trace.causes(EventId(20_000)).map(|r| r.event.0).collect();
         assert_eq!(walk.first(), Some(&20_000));
@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mark_gives_what_came_after() {
+    fn since_returns_records_after_the_mark() {
         let mut trace = chain(10_000, 3, 1, 3000);
         let mark = trace.mark();
         assert_eq!(trace.since(mark).count(), 0);
@@ -326,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn off_stores_nothing() {
+    fn disabled_trace_stores_nothing() {
         let mut trace = Trace::new(10, |_: &u8| true);
         trace.switch(false);
         let origin = Origin { event: EventId(1), cause: EventId::ROOT, landmark: EventId::ROOT, at: Time::ZERO };
@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_is_apart() {
+    fn clone_is_independent() {
         let mut trace = chain(3_000, 2, 1, 1024);
         let copy = trace.clone();
         let origin = Origin { event: EventId(9), cause: EventId::ROOT, landmark: EventId::ROOT, at: Time::ZERO };

@@ -19,7 +19,7 @@ const DIGIT_BITS: u32 = 6;
 const SLOTS: usize = 1 << DIGIT_BITS;
 const LEVELS: usize = 64_usize.div_ceil(DIGIT_BITS as usize);
 /// Capacity of the sorted list.
-const NEAR: usize = 64;
+const NEAR_CAPACITY: usize = 64;
 /// The end of a list.
 const NONE: u32 = u32::MAX;
 
@@ -61,7 +61,7 @@ impl EventQueue for Wheel {
     fn push(&mut self, entry: Entry) {
         if self.slots.peek().is_some_and(|first| first <= entry.at) {
             self.slots.push(entry);
-        } else if self.near.len() == NEAR {
+        } else if self.near.len() == NEAR_CAPACITY {
             self.spill(entry);
         } else {
             // Most entries are due soon, so a scan from the end beats a binary search.
@@ -86,9 +86,9 @@ impl EventQueue for Wheel {
         self.near.last().map(|first| first.at).or_else(|| self.slots.peek())
     }
 
-    fn each(&self, mut look: impl FnMut(Entry)) {
-        self.near.iter().copied().for_each(&mut look);
-        self.slots.each(look);
+    fn each(&self, mut visit: impl FnMut(Entry)) {
+        self.near.iter().copied().for_each(&mut visit);
+        self.slots.each(visit);
     }
 
     #[inline]
@@ -171,14 +171,14 @@ impl Slots {
     }
 
     /// The smallest key in the list that starts at `head`.
-    fn least(&self, head: u32) -> u64 {
-        let (mut least, mut next) = (u64::MAX, head);
+    fn min_key(&self, head: u32) -> u64 {
+        let (mut min_key, mut next) = (u64::MAX, head);
         while next != NONE {
             let node = &self.nodes[next as usize];
-            least = least.min(node.key);
+            min_key = min_key.min(node.key);
             next = node.next;
         }
-        least
+        min_key
     }
 
     /// Caches the smallest key without cascading: `current` must not advance, because an earlier entry may still be
@@ -186,12 +186,12 @@ impl Slots {
     #[inline(never)]
     fn find_first(&mut self) {
         let (level, slot) = self.front();
-        self.first = Some(self.least(self.lists[level * SLOTS + slot].head));
+        self.first = Some(self.min_key(self.lists[level * SLOTS + slot].head));
     }
 
     /// Advances `current` to `to`, the smallest key in the slot, and redistributes the slot's entries to the lower
     /// levels.
-    fn deal(&mut self, level: usize, slot: usize, to: u64) {
+    fn cascade(&mut self, level: usize, slot: usize, to: u64) {
         let mut next = self.lists[level * SLOTS + slot].head;
         self.vacate(level, slot);
         self.current = to;
@@ -238,8 +238,8 @@ impl EventQueue for Slots {
             let list = self.lists[level * SLOTS + slot];
             // A single entry can be popped without cascading.
             if list.head != list.tail {
-                let to = self.first.unwrap_or_else(|| self.least(list.head));
-                self.deal(level, slot, to);
+                let to = self.first.unwrap_or_else(|| self.min_key(list.head));
+                self.cascade(level, slot, to);
                 (level, slot) = (0, to as usize % SLOTS);
             }
         }
@@ -271,12 +271,12 @@ impl EventQueue for Slots {
         self.first.map(time)
     }
 
-    fn each(&self, mut look: impl FnMut(Entry)) {
+    fn each(&self, mut visit: impl FnMut(Entry)) {
         for list in &self.lists {
             let mut next = list.head;
             while next != NONE {
                 let node = &self.nodes[next as usize];
-                look(Entry { at: time(node.key), sequence: node.sequence, slot: node.slot });
+                visit(Entry { at: time(node.key), sequence: node.sequence, slot: node.slot });
                 next = node.next;
             }
         }

@@ -37,9 +37,9 @@ impl Attempt {
     /// Replays a recording of the lesson in `entry`, using its original revision if the current texts still cover it.
     pub fn reopen(recording: &Recording, entry: &Entry, sources: &Sources, locale: Locale) -> Option<Self> {
         let current = entry.lesson.as_ref()?;
-        let known = ids(current);
+        let current_ids = ids(current);
         let original = revision(entry, sources, Claim::of(recording)?.1.revision)
-            .filter(|old| ids(old).iter().all(|id| known.contains(id)));
+            .filter(|old| ids(old).iter().all(|id| current_ids.contains(id)));
         let lesson = original.as_ref().unwrap_or(current);
         let restored = Restored::replay(recording, lesson).ok()?;
         let mut recording = restored.session.recording();

@@ -2,9 +2,9 @@
 //!
 //! A listed lesson that has no folder yet is skipped without an error.
 
-use super::read::{format, id, lesson, whole};
+use super::read::{check_format, id, lesson, parse_file};
 use super::translated::{TranslatedCourse, Translations, by_language, closest};
-use super::{FileErrors, Language, Lesson, Problem, Sources, Words, words};
+use super::{FileErrors, Language, Lesson, LessonText, Problem, Sources, text};
 use crate::docker;
 use crate::i18n::Locale;
 use crate::observe::nearest;
@@ -41,7 +41,7 @@ pub struct Entry {
     /// The lesson, or `None` if it is missing or invalid.
     pub lesson: Option<Arc<Lesson>>,
     /// Its text in each language.
-    pub words: BTreeMap<Language, Arc<Words>>,
+    pub words: BTreeMap<Language, Arc<LessonText>>,
 }
 
 /// A learning path: a subset of the lessons.
@@ -101,12 +101,12 @@ impl Course {
     pub fn find(&self, name: &str) -> Option<(usize, &Entry)> {
         let number = name.parse::<usize>().ok();
         let mut lessons = self.lessons.iter().enumerate();
-        lessons.find(|(place, entry)| entry.id == name || entry.folder == name || number == Some(place + 1))
+        lessons.find(|(index, entry)| entry.id == name || entry.folder == name || number == Some(index + 1))
     }
 
     /// The Docker commands introduced up to and including this lesson.
-    fn known(&self, place: usize) -> BTreeSet<String> {
-        let lessons = self.lessons[..=place].iter().filter_map(|entry| entry.lesson.as_ref());
+    fn introduced_commands(&self, index: usize) -> BTreeSet<String> {
+        let lessons = self.lessons[..=index].iter().filter_map(|entry| entry.lesson.as_ref());
         lessons.flat_map(|lesson| lesson.commands.iter().cloned()).collect()
     }
 }
@@ -118,13 +118,13 @@ impl TranslatedCourse {
         let mut reader =
             Reader { folder, sources, errors: Vec::new(), glossary: Glossary::new(), words: BTreeMap::new() };
         let mut course = reader.file("course.toml", course).unwrap_or_default();
-        let beliefs = reader.optional_file("misconceptions.toml", |_, top| named(top, languages));
+        let beliefs = reader.optional_file("misconceptions.toml", |_, top| tables_by_name(top, languages));
         course.misconceptions =
             beliefs.iter().map(|(id, texts)| (id.clone(), Misconception { belief: by_language(texts) })).collect();
         reader.glossary = reader.optional_file("glossary.toml", glossary);
         course.glossary = reader.glossary.iter().map(|(id, (term, _))| (id.clone(), term.clone())).collect();
-        for place in 0..course.lessons.len() {
-            reader.lesson(&mut course, place);
+        for index in 0..course.lessons.len() {
+            reader.lesson(&mut course, index);
         }
         (Self { course, words: reader.words, beliefs }, reader.errors)
     }
@@ -135,11 +135,11 @@ struct Reader<'s> {
     sources: &'s Sources,
     errors: Vec<FileErrors>,
     glossary: Glossary,
-    words: BTreeMap<String, Translations<Arc<Words>>>,
+    words: BTreeMap<String, Translations<Arc<LessonText>>>,
 }
 
 impl Reader<'_> {
-    fn shown(&self, path: &str) -> String {
+    fn display_path(&self, path: &str) -> String {
         if self.folder.is_empty() { path.to_owned() } else { format!("{}/{path}", self.folder) }
     }
 
@@ -148,14 +148,14 @@ impl Reader<'_> {
         let text = self.sources.get(path).cloned();
         if text.is_none() {
             let problem = Problem::new((0, 0), "this file is missing or is not valid UTF-8");
-            self.errors.push(FileErrors::new(&self.shown(path), "", vec![problem]));
+            self.errors.push(FileErrors::new(&self.display_path(path), "", vec![problem]));
         }
         text
     }
 
     fn file<T>(&mut self, path: &str, read: impl FnOnce(&File, &Table) -> T) -> Option<T> {
         let text = self.source(path)?;
-        self.keep(whole(&self.shown(path), &text, read))
+        self.ok_or_report(parse_file(&self.display_path(path), &text, read))
     }
 
     fn optional_file<T: Default>(&mut self, path: &str, read: impl FnOnce(&File, &Table) -> T) -> T {
@@ -163,19 +163,19 @@ impl Reader<'_> {
     }
 
     /// Reads every translation of a lesson. At least one must exist.
-    fn translations(&mut self, folder: &str, lesson: &Lesson) -> Translations<Arc<Words>> {
+    fn translations(&mut self, folder: &str, lesson: &Lesson) -> Translations<Arc<LessonText>> {
         let path = |locale: Locale| format!("{folder}/{}.toml", locale.code());
         let mut locales: Vec<Locale> =
             Locale::all().filter(|locale| self.sources.contains_key(&path(*locale))).collect();
         if locales.is_empty() {
             locales.push(Locale::ENGLISH);
         }
-        let mut translations = Translations::<Arc<Words>>::new();
+        let mut translations = Translations::<Arc<LessonText>>::new();
         for locale in locales {
             let Some(text) = self.source(&path(locale)) else { continue };
-            let shown = self.shown(&path(locale));
-            let mut problems = avoided(&text, locale, &self.glossary);
-            if let Some(words) = self.keep(words::words(&shown, &text, lesson, locale)) {
+            let display_path = self.display_path(&path(locale));
+            let mut problems = check_glossary(&text, locale, &self.glossary);
+            if let Some(words) = self.ok_or_report(text::words(&display_path, &text, lesson, locale)) {
                 // A recording counts hints, and it can be resumed in another language.
                 if let Some((first, reference)) = translations.first_key_value() {
                     for ((id, step), other) in words.steps.iter().zip(reference.steps.values()) {
@@ -191,29 +191,29 @@ impl Reader<'_> {
                 translations.insert(locale, Arc::new(words));
             }
             if !problems.is_empty() {
-                self.errors.push(FileErrors::new(&shown, &text, problems));
+                self.errors.push(FileErrors::new(&display_path, &text, problems));
             }
         }
         translations
     }
 
-    fn keep<T>(&mut self, read: Result<T, FileErrors>) -> Option<T> {
+    fn ok_or_report<T>(&mut self, read: Result<T, FileErrors>) -> Option<T> {
         read.map_err(|errors| self.errors.push(errors)).ok()
     }
 
-    fn lesson(&mut self, course: &mut Course, place: usize) {
-        let entry = &course.lessons[place];
-        let (folder, own) = (entry.folder.clone(), entry.id.clone());
+    fn lesson(&mut self, course: &mut Course, index: usize) {
+        let entry = &course.lessons[index];
+        let (folder, entry_id) = (entry.folder.clone(), entry.id.clone());
         if !self.sources.keys().any(|path| path.starts_with(&format!("{folder}/"))) {
             return;
         }
         let path = format!("{folder}/lesson.toml");
         let Some(text) = self.source(&path) else { return };
-        let Some(mut lesson) = self.keep(lesson(&self.shown(&path), &text)) else { return };
+        let Some(mut lesson) = self.ok_or_report(lesson(&self.display_path(&path), &text)) else { return };
         let mut problems = Vec::new();
-        if lesson.id != own {
+        if lesson.id != entry_id {
             let at = text.find("id").map_or((0, 0), |at| (at, at + 2));
-            let message = format!("the lesson id is {:?} here but {own:?} in course.toml", lesson.id);
+            let message = format!("the lesson id is {:?} here but {entry_id:?} in course.toml", lesson.id);
             problems.push(Problem::new(at, message));
         }
         for (on_host, local) in std::mem::take(&mut lesson.start.files) {
@@ -224,17 +224,17 @@ impl Reader<'_> {
             }
             lesson.start.files.extend(files);
         }
-        options(&lesson, &course.misconceptions, &mut problems);
+        check_options(&lesson, &course.misconceptions, &mut problems);
         if !problems.is_empty() {
-            self.errors.push(FileErrors::new(&self.shown(&path), &text, problems));
+            self.errors.push(FileErrors::new(&self.display_path(&path), &text, problems));
         }
         let words = self.translations(&folder, &lesson);
-        course.lessons[place].words = by_language(&words);
-        self.words.insert(own, words);
-        course.lessons[place].lesson = Some(Arc::new(lesson));
-        let untaught = untaught(course, place);
+        course.lessons[index].words = by_language(&words);
+        self.words.insert(entry_id, words);
+        course.lessons[index].lesson = Some(Arc::new(lesson));
+        let untaught = check_introduced(course, index);
         if !untaught.is_empty() {
-            self.errors.push(FileErrors::new(&self.shown(&path), &text, untaught));
+            self.errors.push(FileErrors::new(&self.display_path(&path), &text, untaught));
         }
     }
 }
@@ -249,18 +249,18 @@ pub(super) fn imported(sources: &Sources, path: &str, on_host: &str) -> Vec<(Str
 }
 
 /// Checks that every option of a prediction except the correct one names a defined misconception.
-fn options(lesson: &Lesson, known: &BTreeMap<String, Misconception>, problems: &mut Vec<Problem>) {
+fn check_options(lesson: &Lesson, misconceptions: &BTreeMap<String, Misconception>, problems: &mut Vec<Problem>) {
     for prediction in lesson.steps.iter().flat_map(|step| &step.predictions) {
-        let without = prediction.options.iter().filter(|option| option.misconception.is_none()).count();
-        if without != 1 {
+        let correct = prediction.options.iter().filter(|option| option.misconception.is_none()).count();
+        if correct != 1 {
             let message =
-                format!("`{}` must have exactly one option without a `misconception`, found {without}", prediction.id);
+                format!("`{}` must have exactly one option without a `misconception`, found {correct}", prediction.id);
             problems.push(Problem::new(prediction.span, message).label("in this prediction"));
         }
         for name in prediction.options.iter().filter_map(|option| option.misconception.as_ref()) {
-            if !known.contains_key(name) {
+            if !misconceptions.contains_key(name) {
                 let problem = Problem::new(prediction.span, format!("misconceptions.toml has no `{name}`"));
-                problems.push(match nearest(name, known.keys().map(String::as_str)) {
+                problems.push(match nearest(name, misconceptions.keys().map(String::as_str)) {
                     Some(near) => problem.label("not defined").help(format!("did you mean `{near}`?")),
                     None => problem
                         .label("not defined")
@@ -272,17 +272,17 @@ fn options(lesson: &Lesson, known: &BTreeMap<String, Misconception>, problems: &
 }
 
 /// Reports commands that a step uses before any lesson has introduced them.
-fn untaught(course: &Course, place: usize) -> Vec<Problem> {
-    let (known, mut problems) = (course.known(place), Vec::new());
-    let Some(lesson) = &course.lessons[place].lesson else { return problems };
+fn check_introduced(course: &Course, index: usize) -> Vec<Problem> {
+    let (introduced, mut problems) = (course.introduced_commands(index), Vec::new());
+    let Some(lesson) = &course.lessons[index].lesson else { return problems };
     for step in &lesson.steps {
         let mut used = BTreeSet::new();
         for line in step.suggested.iter().chain(&step.solution) {
             if let Ok(list) = parse_script(&line.filled_with("m1")) {
-                commands(&list, &mut used);
+                collect_commands(&list, &mut used);
             }
         }
-        for command in used.iter().filter(|command| !known.contains(**command)) {
+        for command in used.iter().filter(|command| !introduced.contains(**command)) {
             let message = format!("step `{}` uses `docker {command}`, which has not been introduced", step.id);
             let problem = Problem::new(step.span, message).label("in this step");
             problems.push(problem.help(format!("add \"docker {command}\" to this lesson's `commands`")));
@@ -292,9 +292,9 @@ fn untaught(course: &Course, place: usize) -> Vec<Problem> {
 }
 
 /// Collects the Docker commands used in `list`.
-fn commands(list: &List, used: &mut BTreeSet<&'static str>) {
+fn collect_commands(list: &List, used: &mut BTreeSet<&'static str>) {
     for command in list.top_level().filter(|command| !command.is_compound()) {
-        command.substitutions().into_iter().for_each(|list| commands(list, used));
+        command.substitutions().into_iter().for_each(|list| collect_commands(list, used));
         used.extend(docker_command(command));
     }
 }
@@ -307,21 +307,22 @@ pub(super) fn docker_command(command: &Command) -> Option<&'static str> {
 }
 
 /// Reports words in `text` that the glossary disallows.
-fn avoided(text: &str, locale: Locale, glossary: &Glossary) -> Vec<Problem> {
-    let (small, mut problems) = (text.to_lowercase(), Vec::new());
+fn check_glossary(text: &str, locale: Locale, glossary: &Glossary) -> Vec<Problem> {
+    let (lowercase, mut problems) = (text.to_lowercase(), Vec::new());
     // Spans assume that lowercasing preserves byte offsets, as it does for English and Russian.
-    if small.len() != text.len() {
+    if lowercase.len() != text.len() {
         return problems;
     }
     for (term, names) in glossary.values() {
-        let own = closest(names, locale).map_or("", String::as_str);
-        for avoided in term.avoid.iter().filter(|word| !word.is_empty()) {
-            let word = avoided.trim_end_matches('*');
-            for (at, _) in small.match_indices(word) {
-                let ends = avoided.ends_with('*') || !small[at + word.len()..].starts_with(char::is_alphanumeric);
-                if ends && !small[..at].ends_with(char::is_alphanumeric) {
+        let preferred = closest(names, locale).map_or("", String::as_str);
+        for check_glossary in term.avoid.iter().filter(|word| !word.is_empty()) {
+            let word = check_glossary.trim_end_matches('*');
+            for (at, _) in lowercase.match_indices(word) {
+                let ends =
+                    check_glossary.ends_with('*') || !lowercase[at + word.len()..].starts_with(char::is_alphanumeric);
+                if ends && !lowercase[..at].ends_with(char::is_alphanumeric) {
                     let problem = Problem::new((at, at + word.len()), format!("glossary.toml disallows `{word}`"));
-                    problems.push(problem.help(format!("use `{own}`")));
+                    problems.push(problem.help(format!("use `{preferred}`")));
                 }
             }
         }
@@ -330,7 +331,7 @@ fn avoided(text: &str, locale: Locale, glossary: &Glossary) -> Vec<Problem> {
 }
 
 fn course(file: &File, top: &Table) -> Course {
-    format(file, top);
+    check_format(file, top);
     let mut course = Course::default();
     for table in top.tables("lesson") {
         let needs = table.list_of_texts("needs");
@@ -364,12 +365,13 @@ fn course(file: &File, top: &Table) -> Course {
         table.done();
     }
     if let Some(table) = top.table("points") {
-        let of = |key, own| table.number(key, 0, 1_000).and_then(|points| u32::try_from(points).ok()).unwrap_or(own);
-        let own = Points::default();
+        let points_for =
+            |key, default| table.number(key, 0, 1_000).and_then(|points| u32::try_from(points).ok()).unwrap_or(default);
+        let default = Points::default();
         course.points = Points {
-            step: of("step", own.step),
-            assisted: of("assisted", own.assisted),
-            prediction: of("prediction", own.prediction),
+            step: points_for("step", default.step),
+            assisted: points_for("assisted", default.assisted),
+            prediction: points_for("prediction", default.prediction),
         };
         table.done();
     }
@@ -385,7 +387,7 @@ fn languages(table: &Table) -> Translations<String> {
 }
 
 /// Reads each top-level table, keyed by its name.
-fn named<T>(top: &Table, mut read: impl FnMut(&Table) -> T) -> BTreeMap<String, T> {
+fn tables_by_name<T>(top: &Table, mut read: impl FnMut(&Table) -> T) -> BTreeMap<String, T> {
     let mut out = BTreeMap::new();
     for name in top.names() {
         if let Some(table) = top.table(&name) {
@@ -401,7 +403,7 @@ fn named<T>(top: &Table, mut read: impl FnMut(&Table) -> T) -> BTreeMap<String, 
 type Glossary = BTreeMap<String, (Term, Translations<String>)>;
 
 fn glossary(_: &File, top: &Table) -> Glossary {
-    named(top, |table| {
+    tables_by_name(top, |table| {
         let name = languages(table);
         let about = table.table("about").map(|about| {
             let texts = languages(&about);

@@ -2,11 +2,13 @@
 //!
 //! A derived step only checks that the same command was run. The author adds checks of the cluster state.
 
+#[doc(hidden)]
+pub use self::from_recording as of_recording;
 use super::course::docker_command;
 use super::{Language, Lesson};
 use crate::i18n::{Locale, Text, t};
 use crate::session::shell::parse_script;
-use crate::session::{Input, Recording, is_reading_line};
+use crate::session::{Input, Recording, is_read_only_line};
 use crate::shell::syntax::List;
 use crate::swarm::object::Role;
 use std::fmt::Write;
@@ -61,7 +63,7 @@ pub fn placeholders(lesson: &Lesson, locale: Locale) -> String {
 /// # Errors
 ///
 /// Fails if the recording contains no commands.
-pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
+pub fn from_recording(recording: &Recording, id: &str) -> Result<String, String> {
     let hosts = |role: Option<Role>| recording.start.hosts.iter().filter(|host| host.role == role).count();
     let mut cluster = String::new();
     for (key, role) in [("managers", Some(Role::Manager)), ("workers", Some(Role::Worker)), ("hosts", None)] {
@@ -75,12 +77,12 @@ pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
     for entry in recording.inputs.iter() {
         let Input::Typed { text, .. } = &entry.input else { continue };
         let Ok(list) = parse_script(text) else { continue };
-        let known = names(&list);
-        let fault = known.is_empty() && !is_reading_line(text);
-        commands.extend(known.into_iter().filter(|name| !commands.contains(name)).collect::<Vec<_>>());
+        let used = docker_commands(&list);
+        let fault = used.is_empty() && !is_read_only_line(text);
+        commands.extend(used.into_iter().filter(|name| !commands.contains(name)).collect::<Vec<_>>());
         match steps.last_mut() {
             _ if fault => steps.push((Some(text.trim()), Vec::new())),
-            Some((_, lines)) if is_reading_line(text) || lines.is_empty() => lines.push(text.trim()),
+            Some((_, lines)) if is_read_only_line(text) || lines.is_empty() => lines.push(text.trim()),
             _ => steps.push((None, vec![text.trim()])),
         }
     }
@@ -102,7 +104,7 @@ pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
         }
         let typed = lines.iter().rev().find_map(|line| {
             let list = parse_script(line).ok()?;
-            names(&list).pop().map(|name| format!("docker {name}"))
+            docker_commands(&list).pop().map(|name| format!("docker {name}"))
         });
         let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
         let lines = if lines.is_empty() { vec!["wait 30s".to_owned()] } else { lines };
@@ -115,6 +117,6 @@ pub fn of_recording(recording: &Recording, id: &str) -> Result<String, String> {
 }
 
 /// The names of the Docker commands in `list`.
-fn names(list: &List) -> Vec<String> {
+fn docker_commands(list: &List) -> Vec<String> {
     list.top_level().filter_map(docker_command).map(str::to_owned).collect()
 }

@@ -4,14 +4,14 @@
 //! lesson's own terminal. Replaying a recording therefore reproduces the student's progress. A flow only reads the
 //! session; [`Guide`](super::Guide) types the notes.
 
-use super::{Judging, Lesson, Resolved, Step};
+use super::{Lesson, PredictionOutcome, Step, StepEvaluator};
 use crate::engine::Time;
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::session::{Input, Session, TerminalId};
 use std::sync::Arc;
 
 /// The prefix of the notes that record lesson actions.
-pub const MARK: &str = "note lesson:";
+pub const NOTE_PREFIX: &str = "note lesson:";
 
 /// The student's current phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub struct StepRecord {
     /// The answer to each prediction.
     pub answers: Vec<Option<Answer>>,
     /// The outcome of each prediction.
-    pub resolved: Vec<Option<Resolved>>,
+    pub resolved: Vec<Option<PredictionOutcome>>,
     /// Hints that were opened before the step was done.
     pub hints: usize,
     /// Hints opened after the step was done, which do not count as help.
@@ -72,13 +72,13 @@ pub struct Flow {
     /// The lesson's own terminal.
     teacher: TerminalId,
     /// Number of session inputs processed.
-    read: usize,
+    inputs_read: usize,
     /// The current step's index, or the number of steps when all are done.
-    at: usize,
+    step_index: usize,
     phase: Phase,
-    judging: Option<Judging>,
+    evaluator: Option<StepEvaluator>,
     /// The fault that the lesson must type next.
-    due: Option<String>,
+    pending_fault: Option<String>,
     /// The first unexpected input at the lesson's terminal, which indicates tampering.
     pub foul: Option<String>,
     /// The results of each step.
@@ -95,7 +95,17 @@ impl Flow {
         };
         let records = lesson.steps.iter().map(record).collect();
         let read = session.inputs().len();
-        Self { lesson, teacher, read, at: 0, phase: Phase::Intro, judging: None, due: None, foul: None, records }
+        Self {
+            lesson,
+            teacher,
+            inputs_read: read,
+            step_index: 0,
+            phase: Phase::Intro,
+            evaluator: None,
+            pending_fault: None,
+            foul: None,
+            records,
+        }
     }
 
     /// The current phase.
@@ -104,13 +114,13 @@ impl Flow {
     }
 
     /// Whether a fault was requested but not yet typed.
-    pub(super) fn is_due(&self) -> bool {
-        self.due.is_some()
+    pub(super) fn has_pending_fault(&self) -> bool {
+        self.pending_fault.is_some()
     }
 
     /// The requested fault, which must be typed next.
     pub(super) fn due_fault(&self) -> Option<&str> {
-        self.due.as_deref()
+        self.pending_fault.as_deref()
     }
 
     /// The lesson's own terminal.
@@ -118,42 +128,44 @@ impl Flow {
         self.teacher
     }
 
-    pub(super) fn read(&self) -> usize {
-        self.read
+    pub(super) fn inputs_read(&self) -> usize {
+        self.inputs_read
     }
 
     /// The current step's index, or `None` when all are done.
     pub fn place(&self) -> Option<usize> {
-        (self.at < self.lesson.steps.len()).then_some(self.at)
+        (self.step_index < self.lesson.steps.len()).then_some(self.step_index)
     }
 
     /// The current step.
     pub fn step(&self) -> Option<&Arc<Step>> {
-        self.lesson.steps.get(self.at)
+        self.lesson.steps.get(self.step_index)
     }
 
     /// The results of the current step.
     pub fn record(&self) -> Option<&StepRecord> {
-        self.records.get(self.at)
+        self.records.get(self.step_index)
     }
 
     /// The evaluator of the current step, once it has begun.
-    pub fn judging(&self) -> Option<&Judging> {
-        self.judging.as_ref()
+    pub fn judging(&self) -> Option<&StepEvaluator> {
+        self.evaluator.as_ref()
     }
 
     /// Updates the progress. Call this after every event and input.
     pub fn follow(&mut self, session: &Session) {
-        while let Some(entry) = session.inputs().get(self.read) {
-            self.read += 1;
+        while let Some(entry) = session.inputs().get(self.inputs_read) {
+            self.inputs_read += 1;
             if let Input::Typed { terminal, text } = &entry.input
                 && *terminal == self.teacher
             {
                 // Evaluate the state so far before applying this input.
-                self.judge(session);
-                let due = self.due.take();
-                match text.strip_prefix(MARK) {
-                    Some(words) if due.is_none() => self.remark(&words.split_whitespace().collect::<Vec<_>>(), session),
+                self.evaluate(session);
+                let due = self.pending_fault.take();
+                match text.strip_prefix(NOTE_PREFIX) {
+                    Some(words) if due.is_none() => {
+                        self.apply_note(&words.split_whitespace().collect::<Vec<_>>(), session)
+                    }
                     None if due.as_deref() == Some(text) => {}
                     _ => {
                         self.foul.get_or_insert_with(|| text.clone());
@@ -161,14 +173,16 @@ impl Flow {
                 }
             }
         }
-        self.judge(session);
+        self.evaluate(session);
     }
 
-    fn judge(&mut self, session: &Session) {
+    fn evaluate(&mut self, session: &Session) {
         if self.phase != Phase::Works {
             return;
         }
-        let (Some(judging), Some(record)) = (&mut self.judging, self.records.get_mut(self.at)) else { return };
+        let (Some(judging), Some(record)) = (&mut self.evaluator, self.records.get_mut(self.step_index)) else {
+            return;
+        };
         judging.look(session);
         record.resolved.clone_from(&judging.resolved);
         if judging.broken.is_some() {
@@ -177,43 +191,45 @@ impl Flow {
         } else if judging.done.is_some() {
             record.done = judging.done;
             let typed = session.done_since(judging.start().done()).iter();
-            let own = typed.filter(|done| done.terminal != self.teacher && done.words[0] == "docker");
-            record.commands = own.count();
+            let docker_commands = typed.filter(|done| done.terminal != self.teacher && done.words[0] == "docker");
+            record.commands = docker_commands.count();
             self.phase = Phase::Done;
         }
     }
 
-    fn remark(&mut self, words: &[&str], session: &Session) {
+    fn apply_note(&mut self, words: &[&str], session: &Session) {
         match (words, self.phase) {
             (["next", ..], Phase::Intro) => self.enter(0, session),
-            (["next", ..], Phase::Done) => self.enter(self.at + 1, session),
-            (["answer", id, option, sure], Phase::Asks(place)) => self.answer(place, id, option, sure, session),
+            (["next", ..], Phase::Done) => self.enter(self.step_index + 1, session),
+            (["answer", id, option, sure], Phase::Asks(index)) => self.answer(index, id, option, sure, session),
             (["release", ..], Phase::Ready) => {
-                self.due =
-                    self.lesson.steps[self.at].fault.as_ref().map(|fault| fault.filled(&Observed(session.world())));
+                self.pending_fault = self.lesson.steps[self.step_index]
+                    .fault
+                    .as_ref()
+                    .map(|fault| fault.filled(&WorldView(session.world())));
                 self.begin(session);
             }
-            (["hint", ..], Phase::Done) => self.records[self.at].late += 1,
-            (["hint", ..], _) => self.records.get_mut(self.at).into_iter().for_each(|record| record.hints += 1),
+            (["hint", ..], Phase::Done) => self.records[self.step_index].late += 1,
+            (["hint", ..], _) => self.records.get_mut(self.step_index).into_iter().for_each(|record| record.hints += 1),
             (["solution", ..], Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken) => {
-                self.records.get_mut(self.at).into_iter().for_each(|record| record.assisted = true);
+                self.records.get_mut(self.step_index).into_iter().for_each(|record| record.assisted = true);
             }
             _ => {}
         }
     }
 
-    fn answer(&mut self, place: usize, id: &str, option: &str, sure: &str, session: &Session) {
-        let Some(prediction) = self.step().and_then(|step| step.predictions.get(place)) else { return };
-        let option = prediction.options.iter().position(|own| own.id == option);
-        let sure = sure.parse().ok().filter(|sure| (1..=3).contains(sure));
-        if let (true, Some(option), Some(sure)) = (prediction.id == id, option, sure) {
-            self.records[self.at].answers[place] = Some(Answer { option, sure });
+    fn answer(&mut self, index: usize, id: &str, option: &str, confidence: &str, session: &Session) {
+        let Some(prediction) = self.step().and_then(|step| step.predictions.get(index)) else { return };
+        let option = prediction.options.iter().position(|choice| choice.id == option);
+        let confidence = confidence.parse().ok().filter(|confidence| (1..=3).contains(confidence));
+        if let (true, Some(option), Some(confidence)) = (prediction.id == id, option, confidence) {
+            self.records[self.step_index].answers[index] = Some(Answer { option, sure: confidence });
             self.prepare(session);
         }
     }
 
     fn enter(&mut self, step: usize, session: &Session) {
-        (self.at, self.judging) = (step, None);
+        (self.step_index, self.evaluator) = (step, None);
         if step >= self.lesson.steps.len() {
             self.phase = Phase::Over;
             return;
@@ -224,16 +240,16 @@ impl Flow {
 
     /// Moves to the next unanswered prediction, else waits for the fault, else begins the step.
     fn prepare(&mut self, session: &Session) {
-        let record = &self.records[self.at];
+        let record = &self.records[self.step_index];
         match record.answers.iter().position(Option::is_none) {
             Some(open) => self.phase = Phase::Asks(open),
-            None if self.lesson.steps[self.at].fault.is_some() => self.phase = Phase::Ready,
+            None if self.lesson.steps[self.step_index].fault.is_some() => self.phase = Phase::Ready,
             None => self.begin(session),
         }
     }
 
     fn begin(&mut self, session: &Session) {
-        self.judging = Some(Judging::begin(self.lesson.steps[self.at].clone(), session));
+        self.evaluator = Some(StepEvaluator::begin(self.lesson.steps[self.step_index].clone(), session));
         self.phase = Phase::Works;
     }
 }

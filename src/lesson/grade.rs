@@ -11,6 +11,8 @@ use super::{Answer, Course, Flow, Lesson, Phase, Sources};
 use crate::engine::{Fingerprint, Time};
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use self::personal_seed as own_seed;
 pub use attempt::{Attempt, Grader};
 
 /// How a recording was graded.
@@ -103,7 +105,7 @@ pub struct Grade {
 }
 
 /// A student's personal seed for a lesson, which gives each student different ids and timings.
-pub fn own_seed(student: &str, lesson: &str) -> u64 {
+pub fn personal_seed(student: &str, lesson: &str) -> u64 {
     let bytes = student.bytes().chain([0]).chain(lesson.bytes());
     // FNV-1a, shifted to fit a TOML integer.
     bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)) >> 2
@@ -114,13 +116,13 @@ pub fn own_seed(student: &str, lesson: &str) -> u64 {
 pub fn grade_all(course: &Course, recordings: &[(String, Result<String, String>)], personal: bool) -> Vec<Grade> {
     let graded = recordings.iter().map(|(student, text)| match text {
         Ok(text) => grade(course, student, text, personal),
-        Err(problem) => Grade::without(student, "", Outcome::Unknown(problem.clone())),
+        Err(problem) => Grade::ungraded(student, "", Outcome::Unknown(problem.clone())),
     });
     graded.collect()
 }
 
 impl Grade {
-    fn without(student: &str, lesson: &str, outcome: Outcome) -> Self {
+    fn ungraded(student: &str, lesson: &str, outcome: Outcome) -> Self {
         let (student, lesson) = (student.to_owned(), lesson.to_owned());
         Self { student, lesson, outcome, points: 0, most: 0, steps: Vec::new(), fingerprint: None }
     }
@@ -132,9 +134,9 @@ pub fn grade(course: &Course, student: &str, text: &str, personal: bool) -> Grad
 }
 
 /// Scores a student's progress through a lesson.
-fn worth(course: &Course, lesson: &Lesson, flow: &Flow) -> Grade {
+fn score(course: &Course, lesson: &Lesson, flow: &Flow) -> Grade {
     let points = course.points;
-    let mut grade = Grade::without("", &lesson.id, Outcome::Open);
+    let mut grade = Grade::ungraded("", &lesson.id, Outcome::Open);
     for (step, record) in lesson.steps.iter().zip(&flow.records) {
         let answered = step.predictions.iter().zip(record.answers.iter().zip(&record.resolved));
         let predictions: Vec<Predicted> = answered
@@ -150,27 +152,27 @@ fn worth(course: &Course, lesson: &Lesson, flow: &Flow) -> Grade {
                 })
             })
             .collect();
-        let asked = u32::try_from(step.predictions.len()).unwrap_or(0);
-        grade.most += points.step + points.prediction * asked;
+        let question_count = u32::try_from(step.predictions.len()).unwrap_or(0);
+        grade.most += points.step + points.prediction * question_count;
         grade.points += points.prediction * u32::try_from(predictions.len()).unwrap_or(0);
         grade.points += match (record.done, record.assisted) {
             (None, _) => 0,
             (Some(_), true) => points.assisted,
             (Some(_), false) => points.step,
         };
-        let lasted = |(from, to): (Time, Time)| (to - from).as_millis() / 1_000;
+        let seconds_between = |(from, to): (Time, Time)| (to - from).as_millis() / 1_000;
         grade.steps.push(StepGrade {
             id: step.id.clone(),
             done: record.done.is_some(),
             assisted: record.assisted,
             hints: record.hints,
             commands: record.commands,
-            seconds: record.reached.zip(record.done).map(lasted),
+            seconds: record.reached.zip(record.done).map(seconds_between),
             predictions,
         });
     }
-    let last = flow.phase() == Phase::Over || grade.steps.iter().all(|step| step.done);
-    if last {
+    let complete = flow.phase() == Phase::Over || grade.steps.iter().all(|step| step.done);
+    if complete {
         grade.outcome = Outcome::Passed;
     }
     grade

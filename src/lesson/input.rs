@@ -46,7 +46,9 @@ pub fn other_layout(line: &str) -> Option<String> {
     if !first.chars().any(|c| CYRILLIC.contains(c) && c.is_alphabetic()) {
         return None;
     }
-    let key = |c: char| CYRILLIC.chars().position(|own| own == c).and_then(|at| LATIN.chars().nth(at)).unwrap_or(c);
+    let key = |c: char| {
+        CYRILLIC.chars().position(|candidate| candidate == c).and_then(|at| LATIN.chars().nth(at)).unwrap_or(c)
+    };
     Some(line.chars().map(key).collect())
 }
 

@@ -28,7 +28,7 @@ impl Line {
         let (mut parts, mut at) = (Vec::new(), 0);
         while let Some(open) = source[at..].find("@{").map(|found| at + found) {
             let from = open + 2;
-            let Some(close) = closing(&source[from..]).map(|found| from + found) else {
+            let Some(close) = closing_brace(&source[from..]).map(|found| from + found) else {
                 let message = "`@{` is never closed".to_owned();
                 return Err(ConditionError { span: (open, from), message, help: Some("use @{raft.leader}".into()) });
             };
@@ -67,7 +67,7 @@ impl Line {
 }
 
 /// The offset of the `}` that closes a brace opened just before `text`.
-fn closing(text: &str) -> Option<usize> {
+fn closing_brace(text: &str) -> Option<usize> {
     let (mut depth, mut quote) = (1, None);
     for (at, c) in text.char_indices() {
         match (quote, c) {

@@ -83,7 +83,9 @@ impl Progress {
 
     /// A lesson's state, and whether its checks have changed since it was recorded.
     pub fn of(&self, lesson: &Lesson) -> (State, bool) {
-        self.lessons.get(&lesson.id).map_or((State::New, false), |own| (own.state, own.revision < lesson.revision))
+        self.lessons
+            .get(&lesson.id)
+            .map_or((State::New, false), |saved| (saved.state, saved.revision < lesson.revision))
     }
 
     /// Records the progress when a student leaves a lesson.
@@ -95,30 +97,30 @@ impl Progress {
             true => State::Assisted,
             false => State::Done,
         };
-        let own = self.lessons.entry(flow.lesson.id.clone()).or_default();
+        let saved = self.lessons.entry(flow.lesson.id.clone()).or_default();
         let commands: usize = flow.records.iter().map(|record| record.commands).sum();
         // Keep the older revision until this attempt reaches the same state or completes the lesson.
-        if state >= own.state || done {
-            own.revision = flow.lesson.revision;
+        if state >= saved.state || done {
+            saved.revision = flow.lesson.revision;
         }
-        own.state = own.state.max(state);
-        own.model = MODEL.into();
-        own.steps = flow.records.iter().filter(|record| record.done.is_some()).count();
-        own.hints = flow.records.iter().map(|record| record.hints).sum();
+        saved.state = saved.state.max(state);
+        saved.model = MODEL.into();
+        saved.steps = flow.records.iter().filter(|record| record.done.is_some()).count();
+        saved.hints = flow.records.iter().map(|record| record.hints).sum();
         let answered = || flow.records.iter().flat_map(|record| record.answers.iter().zip(&record.resolved));
-        own.predictions = answered().filter(|(answer, _)| answer.is_some()).count();
-        own.right = answered().filter(|(answer, resolved)| is_right(answer, resolved)).count();
-        if done && (own.commands == 0 || commands < own.commands) {
-            own.commands = commands;
+        saved.predictions = answered().filter(|(answer, _)| answer.is_some()).count();
+        saved.right = answered().filter(|(answer, resolved)| is_right(answer, resolved)).count();
+        if done && (saved.commands == 0 || commands < saved.commands) {
+            saved.commands = commands;
         }
     }
 
     /// Merges `other`, keeping the further progress for each lesson.
     pub fn merge(&mut self, other: Self) {
         for (id, theirs) in other.lessons {
-            let own = self.lessons.entry(id).or_default();
-            if (theirs.revision, theirs.state, theirs.steps) > (own.revision, own.state, own.steps) {
-                *own = theirs;
+            let saved = self.lessons.entry(id).or_default();
+            if (theirs.revision, theirs.state, theirs.steps) > (saved.revision, saved.state, saved.steps) {
+                *saved = theirs;
             }
         }
         for (key, value) in other.other {
@@ -128,7 +130,7 @@ impl Progress {
 }
 
 /// Whether an answer is the one option that came true.
-pub fn is_right(answer: &Option<super::Answer>, resolved: &Option<super::Resolved>) -> bool {
+pub fn is_right(answer: &Option<super::Answer>, resolved: &Option<super::PredictionOutcome>) -> bool {
     match (answer, resolved) {
         (Some(answer), Some(resolved)) => resolved.right == [answer.option],
         _ => false,
@@ -140,7 +142,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_not_known_is_kept() {
+    fn unknown_keys_are_preserved() {
         let text = "theme = \"dark\"\n\n[lessons.later]\nrevision = 9\nstate = \"done\"\nstars = 3\n";
         let mut progress = Progress::parse(text).expect("it is one");
         assert_eq!(progress.lessons["later"].state, State::Done);

@@ -8,16 +8,16 @@ use crate::predicate::{Condition, ConditionError};
 use crate::scenario::Cluster;
 use crate::scenario::check;
 use crate::scenario::read::{File, Table};
-use crate::scenario::text::Placed;
+use crate::scenario::text::SpannedText;
 use std::sync::Arc;
 
 /// The default of a step's `stable`.
-const STABLE: Duration = Duration::from_secs(1);
+const DEFAULT_STABLE: Duration = Duration::from_secs(1);
 /// The default of a step's `within`.
-const WITHIN: Duration = Duration::from_minutes(2);
+const DEFAULT_WITHIN: Duration = Duration::from_minutes(2);
 
 /// Parses a TOML file with `read` and returns all problems found, including unknown keys.
-pub(super) fn whole<T>(path: &str, text: &str, read: impl FnOnce(&File, &Table) -> T) -> Result<T, FileErrors> {
+pub(super) fn parse_file<T>(path: &str, text: &str, read: impl FnOnce(&File, &Table) -> T) -> Result<T, FileErrors> {
     if text.len() as u64 > SCENARIO_FILE_BYTES {
         let message = format!("the file has {} bytes; the limit is {SCENARIO_FILE_BYTES}", text.len());
         return Err(FileErrors::new(path, "", vec![Problem::new((0, 0), message)]));
@@ -34,14 +34,14 @@ pub(super) fn whole<T>(path: &str, text: &str, read: impl FnOnce(&File, &Table) 
 }
 
 pub(super) fn lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
-    whole(path, text, |file, top| Reader { file, cluster: Cluster::default() }.lesson(path, top))
+    parse_file(path, text, |file, top| Reader { file, cluster: Cluster::default() }.lesson(path, top))
 }
 
-/// Checks that `format` is present and supported.
-pub(super) fn format(file: &File, top: &Table) {
+/// Checks that `check_format` is present and supported.
+pub(super) fn check_format(file: &File, top: &Table) {
     match top.number("format", i64::MIN, i64::MAX) {
-        Some(format) if format != FORMAT => {
-            let problem = Problem::new(top.span_of("format"), format!("unsupported format version {format}"));
+        Some(check_format) if check_format != FORMAT => {
+            let problem = Problem::new(top.span_of("format"), format!("unsupported format version {check_format}"));
             file.problem(
                 problem.label("unsupported").help(format!("this version of swarmlab supports format = {FORMAT}")),
             );
@@ -52,15 +52,15 @@ pub(super) fn format(file: &File, top: &Table) {
 }
 
 /// Reads an id of lowercase letters, digits and hyphens.
-pub(super) fn id(file: &File, table: &Table, example: &str) -> Option<Placed> {
+pub(super) fn id(file: &File, table: &Table, example: &str) -> Option<SpannedText> {
     let Some(id) = table.text("id") else {
         if !table.has("id") {
             table.missing("id", example);
         }
         return None;
     };
-    let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-    if id.text.is_empty() || id.text.len() > 40 || !id.text.chars().all(plain) {
+    let is_valid = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+    if id.text.is_empty() || id.text.len() > 40 || !id.text.chars().all(is_valid) {
         let problem = Problem::new(id.span, format!("invalid id {:?}", id.text)).label("expected an id");
         file.problem(problem.help("use up to 40 lowercase letters, digits and hyphens"));
     }
@@ -68,7 +68,7 @@ pub(super) fn id(file: &File, table: &Table, example: &str) -> Option<Placed> {
 }
 
 /// Converts an error in a condition to a problem with a span in the file.
-pub(super) fn misread(text: &Placed, error: ConditionError) -> Problem {
+pub(super) fn condition_problem(text: &SpannedText, error: ConditionError) -> Problem {
     let problem = Problem::new(text.range(error.span.0, error.span.1), error.message).label("in this condition");
     match error.help {
         Some(help) => problem.help(help),
@@ -83,9 +83,9 @@ struct Reader<'f, 'a> {
 
 impl Reader<'_, '_> {
     fn lesson(&mut self, path: &str, top: &Table) -> Lesson {
-        format(self.file, top);
+        check_format(self.file, top);
         let id = id(self.file, top, "id = \"node-failure\"").map(|id| id.text).unwrap_or_default();
-        let start = check::situation(path, self.file, top);
+        let start = check::initial_state(path, self.file, top);
         self.cluster = start.cluster.clone();
         let first = start.cluster.hosts.first().map(|host| host.name.clone());
         let on = top.text("on");
@@ -94,8 +94,8 @@ impl Reader<'_, '_> {
         {
             self.file.problem(check::unknown_host(&start.cluster.hosts, &on.text, on.span));
         }
-        let small = |key, most| top.number(key, 1, most).and_then(|number| u32::try_from(number).ok());
-        let (revision, minutes) = (small("revision", 1_000_000), small("minutes", 600));
+        let positive = |key, max| top.number(key, 1, max).and_then(|number| u32::try_from(number).ok());
+        let (revision, minutes) = (positive("revision", 1_000_000), positive("minutes", 600));
         for (key, read) in [("revision", revision), ("minutes", minutes)] {
             if read.is_none() && !top.has(key) {
                 top.missing(key, &format!("{key} = 1"));
@@ -136,17 +136,17 @@ impl Reader<'_, '_> {
     }
 
     /// Parses a shell command template, and validates it with a host name in place of each expression.
-    fn line(&self, text: &Placed) -> Option<Line> {
+    fn line(&self, text: &SpannedText) -> Option<Line> {
         match Line::parse(&text.text) {
             Ok(line) => {
                 let host = self.cluster.hosts.first().map_or("m1", |host| host.name.as_str());
                 let filled = line.filled_with(host);
-                let checked = if filled == text.text { text.clone() } else { text.with(filled) };
+                let checked = if filled == text.text { text.clone() } else { text.with_text(filled) };
                 check::lines(self.file, &self.cluster, &checked);
                 Some(line)
             }
             Err(error) => {
-                self.file.problem(misread(text, error));
+                self.file.problem(condition_problem(text, error));
                 None
             }
         }
@@ -156,8 +156,8 @@ impl Reader<'_, '_> {
         table.list_of_texts(key).iter().filter_map(|text| self.line(text)).collect()
     }
 
-    fn condition(&self, text: &Placed) -> Option<Condition> {
-        Condition::of_step(&text.text).map_err(|error| self.file.problem(misread(text, error))).ok()
+    fn condition(&self, text: &SpannedText) -> Option<Condition> {
+        Condition::of_step(&text.text).map_err(|error| self.file.problem(condition_problem(text, error))).ok()
     }
 
     fn steps(&self, top: &Table) -> Vec<Arc<Step>> {
@@ -170,21 +170,21 @@ impl Reader<'_, '_> {
             self.file.problem(Problem::new(table.span, message).label("over the limit"));
         }
         let mut steps: Vec<Arc<Step>> = Vec::new();
-        let mut asked: Vec<String> = Vec::new();
+        let mut prediction_ids: Vec<String> = Vec::new();
         for table in tables.into_iter().take(MAX_STEPS) {
             let id = id(self.file, &table, "id = \"look\"");
             if let Some(id) = id.as_ref().filter(|id| steps.iter().any(|step| step.id == id.text)) {
                 let problem = Problem::new(id.span, format!("duplicate step id {:?}", id.text));
                 self.file.problem(problem.label("already used"));
             }
-            if let Some(step) = self.step(table, id, &mut asked) {
+            if let Some(step) = self.step(table, id, &mut prediction_ids) {
                 steps.push(Arc::new(step));
             }
         }
         steps
     }
 
-    fn step(&self, table: Table, id: Option<Placed>, asked: &mut Vec<String>) -> Option<Step> {
+    fn step(&self, table: Table, id: Option<SpannedText>, prediction_ids: &mut Vec<String>) -> Option<Step> {
         let check = table.text("check");
         if check.is_none() && !table.has("check") {
             table.missing("check", "check = 'services[\"web\"].running == 6'");
@@ -198,7 +198,7 @@ impl Reader<'_, '_> {
         }
         let fault = table.text("fault").and_then(|text| self.line(&text));
         let predictions =
-            table.tables("predict").into_iter().filter_map(|table| self.prediction(table, asked)).collect();
+            table.tables("predict").into_iter().filter_map(|table| self.prediction(table, prediction_ids)).collect();
         // The solution defaults to the suggested commands.
         let suggested = self.lines(&table, "do");
         let solution = if table.has("solution") { self.lines(&table, "solution") } else { suggested.clone() };
@@ -208,8 +208,8 @@ impl Reader<'_, '_> {
             suggested,
             fault,
             check: check.unwrap_or(Condition::of_step("true").ok()?),
-            stable: table.duration("stable").map_or(STABLE, |(stable, _)| stable),
-            within: table.duration("within").map_or(WITHIN, |(within, _)| within),
+            stable: table.duration("stable").map_or(DEFAULT_STABLE, |(stable, _)| stable),
+            within: table.duration("within").map_or(DEFAULT_WITHIN, |(within, _)| within),
             rules,
             solution,
             wrong: self.lines(&table, "wrong"),
@@ -233,14 +233,14 @@ impl Reader<'_, '_> {
         Some(step)
     }
 
-    fn prediction(&self, table: Table, asked: &mut Vec<String>) -> Option<Prediction> {
+    fn prediction(&self, table: Table, prediction_ids: &mut Vec<String>) -> Option<Prediction> {
         let id = id(self.file, &table, "id = \"after-return\"");
         if let Some(id) = &id {
-            if asked.contains(&id.text) {
+            if prediction_ids.contains(&id.text) {
                 let problem = Problem::new(id.span, format!("duplicate prediction id {:?}", id.text));
                 self.file.problem(problem.label("already used"));
             }
-            asked.push(id.text.clone());
+            prediction_ids.push(id.text.clone());
         }
         let when = table.text("when").and_then(|text| self.condition(&text));
         let mut options: Vec<Choice> = Vec::new();

@@ -1,6 +1,6 @@
 //! Tracks a student's progress while a lesson recording is replayed.
 
-use super::flow::MARK;
+use super::flow::NOTE_PREFIX;
 use super::{Flow, Lesson};
 use crate::session::{Input, Session, TerminalId};
 use std::sync::Arc;
@@ -17,11 +17,11 @@ pub struct Claim {
 impl Claim {
     /// Finds the claim and its index among the inputs.
     pub fn find<'a>(inputs: impl IntoIterator<Item = &'a Input>) -> Option<(usize, Self)> {
-        inputs.into_iter().enumerate().find_map(|(place, input)| {
+        inputs.into_iter().enumerate().find_map(|(index, input)| {
             let Input::Typed { text, .. } = input else { return None };
-            let words: Vec<&str> = text.strip_prefix(MARK)?.split_whitespace().collect();
+            let words: Vec<&str> = text.strip_prefix(NOTE_PREFIX)?.split_whitespace().collect();
             let [id, "revision", revision] = words.as_slice() else { return None };
-            Some((place, Self { id: (*id).to_owned(), revision: revision.parse().ok()? }))
+            Some((index, Self { id: (*id).to_owned(), revision: revision.parse().ok()? }))
         })
     }
 }
@@ -31,13 +31,13 @@ impl Claim {
 pub struct Follower {
     lesson: Arc<Lesson>,
     /// The index of the input that starts the lesson.
-    begins: usize,
+    start_index: usize,
     /// The student's progress, or `None` before the lesson starts.
     pub flow: Option<Flow>,
     /// Snapshots of the flow before each input, by position.
-    pub(super) kept: Vec<(u64, Flow)>,
+    pub(super) snapshots: Vec<(u64, Flow)>,
     /// The position after the last lesson action, from which the step restarts.
-    pub(super) from: u64,
+    pub(super) restart_position: u64,
     /// The student's terminal.
     pub learner: TerminalId,
 }
@@ -45,32 +45,39 @@ pub struct Follower {
 impl Follower {
     /// Creates an observer for a lesson that starts at the input with index `begins`.
     pub fn new(lesson: Arc<Lesson>, begins: usize) -> Self {
-        Self { lesson, begins, flow: None, kept: Vec::new(), from: 0, learner: TerminalId(0) }
+        Self {
+            lesson,
+            start_index: begins,
+            flow: None,
+            snapshots: Vec::new(),
+            restart_position: 0,
+            learner: TerminalId(0),
+        }
     }
 
     /// Updates the progress. Call this after every input and event.
     pub fn follow(&mut self, session: &Session) {
         let Some(flow) = &mut self.flow else {
-            if session.inputs().len() > self.begins
-                && let Input::Typed { terminal, .. } = session.inputs()[self.begins].input
+            if session.inputs().len() > self.start_index
+                && let Input::Typed { terminal, .. } = session.inputs()[self.start_index].input
             {
                 let flow = Flow::new(self.lesson.clone(), terminal, session);
-                self.kept.push((session.position(), flow.clone()));
-                self.from = session.position();
+                self.snapshots.push((session.position(), flow.clone()));
+                self.restart_position = session.position();
                 // The student's terminal is the last one opened before the lesson starts.
                 self.learner = session.terminals().last().map_or(terminal, |last| last.id);
                 self.flow = Some(flow);
             }
             return;
         };
-        if session.inputs().len() > flow.read() {
-            self.kept.push((session.position() - 1, flow.clone()));
-            let helps = |text: &str| [" hint", " solution"].iter().any(|word| text.ends_with(word));
+        if session.inputs().len() > flow.inputs_read() {
+            self.snapshots.push((session.position() - 1, flow.clone()));
+            let is_help_note = |text: &str| [" hint", " solution"].iter().any(|word| text.ends_with(word));
             if let Some(Input::Typed { terminal, text }) = session.inputs().last().map(|entry| &entry.input)
                 && *terminal == flow.teacher()
-                && !helps(text)
+                && !is_help_note(text)
             {
-                self.from = session.position();
+                self.restart_position = session.position();
             }
         }
         flow.follow(session);

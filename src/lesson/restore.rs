@@ -5,11 +5,11 @@
 //! an old version therefore gains nothing: points come only from checks that pass.
 
 use super::grade::Outcome;
-use super::{Claim, Entry, Flow, Follower, Guide, Lesson, MARK, Phase, Sources, lesson_of};
+use super::{Claim, Entry, Flow, Follower, Guide, Lesson, NOTE_PREFIX, Phase, Sources, parse_lesson};
 use crate::engine::Duration;
 use crate::engine::limits::MAX_GRADED_EVENTS;
 use crate::i18n::{Locale, Text, t};
-use crate::session::{self, Input, MODEL, Pacer, Recording, Session, TerminalId, is_reading_line};
+use crate::session::{self, Input, MODEL, Pacer, Recording, Session, TerminalId, is_read_only_line};
 use std::sync::Arc;
 
 /// How often a query is repeated while a step waits for a slower model.
@@ -22,7 +22,7 @@ pub fn revision(entry: &Entry, sources: &Sources, number: u32) -> Option<Arc<Les
     }
     let folder = &entry.folder;
     let path = format!("{folder}/revisions/{number}.toml");
-    let mut lesson = lesson_of(&path, sources.get(&path)?).ok()?;
+    let mut lesson = parse_lesson(&path, sources.get(&path)?).ok()?;
     for (on_host, local) in std::mem::take(&mut lesson.start.files) {
         let places = [format!("{folder}/revisions/{number}/{local}"), format!("{folder}/{local}")];
         let mut found = places.iter().map(|path| super::course::imported(sources, path, &on_host));
@@ -105,7 +105,7 @@ impl Restored {
             let mut entry = entry.clone();
             match &mut entry.input {
                 Input::Typed { terminal, text } if *terminal == self.flow.teacher() => {
-                    if text.strip_prefix(MARK).is_some_and(|remark| remark.starts_with(" next")) {
+                    if text.strip_prefix(NOTE_PREFIX).is_some_and(|remark| remark.starts_with(" next")) {
                         if !self.finish_step(&mut pacer, &entry, last_query.take()).map_err(Outcome::Unknown)? {
                             return Ok(());
                         }
@@ -114,11 +114,11 @@ impl Restored {
                         if !same_revision || fault.split_whitespace().next() == text.split_whitespace().next() {
                             fault.clone_into(text);
                         }
-                    } else if !same_revision && !text.starts_with(MARK) {
+                    } else if !same_revision && !text.starts_with(NOTE_PREFIX) {
                         continue;
                     }
                 }
-                Input::Typed { text, .. } if !is_reading_line(text) => last_query = None,
+                Input::Typed { text, .. } if !is_read_only_line(text) => last_query = None,
                 Input::Typed { text, .. } if !is_navigation(text) => last_query = Some(entry.input.clone()),
                 _ => {}
             }
@@ -213,7 +213,7 @@ fn replay_exactly(
 ) -> Result<(Session, Option<Flow>), session::ReplayError> {
     let mut follower = Follower::new(lesson.clone(), begins);
     let session = Session::replay_exactly(recording, &mut |session| {
-        session.forget_output();
+        session.discard_output();
         follower.follow(session);
     })?;
     // Time may have passed since the last event.

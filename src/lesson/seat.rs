@@ -8,15 +8,15 @@ use std::sync::Arc;
 /// Stands for a host that is known only at run time.
 const UNKNOWN_HOST: &str = "somewhere";
 
-fn list(line: &Line) -> Option<Arc<List>> {
+fn parse_line(line: &Line) -> Option<Arc<List>> {
     parse_script(&line.filled_with(UNKNOWN_HOST)).ok()
 }
 
 /// The host that a learner is on at this step after following the solutions of the earlier ones.
 ///
 /// Returns `None` if `lines` can run on any host, or start by choosing one.
-pub(super) fn of(lesson: &Lesson, step: usize, lines: &[Line]) -> Option<String> {
-    let lists: Vec<_> = lines.iter().filter_map(list).collect();
+pub(super) fn expected_host(lesson: &Lesson, step: usize, lines: &[Line]) -> Option<String> {
+    let lists: Vec<_> = lines.iter().filter_map(parse_line).collect();
     let uses_host = |command: &&Command| {
         command.kind != Kind::Raw || matches!(lab_verb(command), Some(Verb::On { .. } | Verb::Put { .. }))
     };
@@ -24,7 +24,7 @@ pub(super) fn of(lesson: &Lesson, step: usize, lines: &[Line]) -> Option<String>
         return None;
     }
     let mut current = lesson.on.clone();
-    for list in lesson.steps[..step].iter().flat_map(|step| &step.solution).filter_map(list) {
+    for list in lesson.steps[..step].iter().flat_map(|step| &step.solution).filter_map(parse_line) {
         for command in list.commands() {
             if let Some(Verb::On { host }) = lab_verb(command) {
                 current = host;

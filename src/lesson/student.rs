@@ -1,11 +1,11 @@
 //! The student id of a lesson recording. It is stored as a note, so the file format does not change.
 
-use super::MARK;
-use super::grade::own_seed;
+use super::NOTE_PREFIX;
+use super::grade::personal_seed;
 use crate::session::{Input, Recording};
 
 /// The note that stores an id. Characters that the shell could interpret are written as `%HEX%`.
-pub(super) fn remark(student: &str) -> String {
+pub(super) fn id_note(student: &str) -> String {
     let encode = |c: char| {
         if c.is_alphanumeric() || "-_.".contains(c) { c.to_string() } else { format!("%{:x}%", u32::from(c)) }
     };
@@ -23,11 +23,11 @@ fn decode(encoded: &str) -> Option<String> {
 /// The student whose personal seed the recording has. Recordings of 0.1.0 store no id, so the file name is tried too.
 pub(super) fn owner(recording: &Recording, lesson: &str, file_stem: &str) -> Option<String> {
     let stored = recording.inputs.iter().find_map(|entry| match &entry.input {
-        Input::Typed { text, .. } => decode(text.strip_prefix(MARK)?.strip_prefix(" student ")?),
+        Input::Typed { text, .. } => decode(text.strip_prefix(NOTE_PREFIX)?.strip_prefix(" student ")?),
         _ => None,
     });
     let named = name_parts(file_stem).into_iter().flat_map(|part| [part.to_owned(), part.to_lowercase()]);
-    stored.into_iter().chain(named).find(|id| own_seed(id, lesson) == recording.start.seed.0)
+    stored.into_iter().chain(named).find(|id| personal_seed(id, lesson) == recording.start.seed.0)
 }
 
 /// Whether a file name such as `S1_lab9` contains the id.
@@ -50,7 +50,7 @@ mod tests {
     #[test]
     fn any_id_survives_encoding() {
         for id in ["s1", "студент 7", "a'b; kill m1\n%41%"] {
-            let remark = remark(id);
+            let remark = id_note(id);
             assert_eq!(remark.split([' ', ';', '\n', '\'']).count(), 2);
             assert_eq!(decode(remark.strip_prefix("student ").unwrap()).as_deref(), Some(id));
         }

@@ -1,6 +1,6 @@
 //! A course with its text in every locale. [`Course`] itself can hold only the two [`Language`]s.
 
-use super::{Course, Entry, Language, Words};
+use super::{Course, Entry, Language, LessonText};
 use crate::i18n::Locale;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,14 +13,14 @@ pub(super) type Translations<T> = BTreeMap<Locale, T>;
 pub struct TranslatedCourse {
     pub(super) course: Course,
     /// By lesson id.
-    pub(super) words: BTreeMap<String, Translations<Arc<Words>>>,
+    pub(super) words: BTreeMap<String, Translations<Arc<LessonText>>>,
     /// By misconception id.
     pub(super) beliefs: BTreeMap<String, Translations<String>>,
 }
 
 impl TranslatedCourse {
     /// The text of a lesson.
-    pub fn words(&self, entry: &Entry, locale: Locale) -> Option<&Arc<Words>> {
+    pub fn words(&self, entry: &Entry, locale: Locale) -> Option<&Arc<LessonText>> {
         closest(self.words.get(&entry.id)?, locale)
     }
 
@@ -42,7 +42,11 @@ impl From<&Course> for TranslatedCourse {
     fn from(course: &Course) -> Self {
         Self {
             words: course.lessons.iter().map(|entry| (entry.id.clone(), by_locale(&entry.words))).collect(),
-            beliefs: course.misconceptions.iter().map(|(id, known)| (id.clone(), by_locale(&known.belief))).collect(),
+            beliefs: course
+                .misconceptions
+                .iter()
+                .map(|(id, misconception)| (id.clone(), by_locale(&misconception.belief)))
+                .collect(),
             course: course.clone(),
         }
     }

@@ -1,19 +1,21 @@
 //! Validates a lesson by playing it with several seeds. Each step must start incomplete, be completed by its solution
 //! and not by its `wrong` commands, and each prediction must have exactly one true option.
 
+#[doc(hidden)]
+pub use self::validate as prove;
 use super::{Guide, Lesson, Line, Phase, Problem, Step};
 use crate::engine::{Duration, Time};
-use crate::session::{Entered, Stop, Timeline};
+use crate::session::{EnterOutcome, Stop, Timeline};
 use std::sync::Arc;
 
 /// Number of additional seeds that a lesson must pass with.
 pub const SEEDS: u64 = 5;
 
 /// Timeout for each command.
-const PATIENCE: Duration = Duration::from_minutes(30);
+const COMMAND_TIMEOUT: Duration = Duration::from_minutes(30);
 
 /// Plays a lesson and returns its problems.
-pub fn prove(lesson: &Arc<Lesson>) -> Vec<Problem> {
+pub fn validate(lesson: &Arc<Lesson>) -> Vec<Problem> {
     let mut problems = play(lesson, None, true);
     for seed in 1..=SEEDS {
         // Stop at the first seed that fails.
@@ -34,7 +36,7 @@ fn problem(span: (usize, usize), message: String, help: &str) -> Problem {
     if help.is_empty() { problem } else { problem.help(help) }
 }
 
-fn play(lesson: &Arc<Lesson>, seed: Option<u64>, wrong: bool) -> Vec<Problem> {
+fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool) -> Vec<Problem> {
     let (mut timeline, mut guide) = match Guide::open(lesson, seed, None) {
         Ok(open) => open,
         Err(error) => return vec![Problem::new((0, 0), error)],
@@ -45,15 +47,17 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, wrong: bool) -> Vec<Problem> {
         while let Phase::Asks(_) = guide.flow.phase() {
             guide.answer(&mut timeline, 0, 1);
         }
-        if let Some(text) = solved_before(&guide, step, &timeline) {
+        if let Some(text) = check_not_already_done(&guide, step, &timeline) {
             problems.push(text);
             return problems;
         }
         guide.release(&mut timeline);
-        if wrong {
-            problems.extend(step.wrong.iter().filter_map(|line| passes(step, line, timeline.clone(), guide.clone())));
+        if try_wrong {
+            problems.extend(
+                step.wrong.iter().filter_map(|line| check_wrong_command(step, line, timeline.clone(), guide.clone())),
+            );
         }
-        let printed = match work(&mut timeline, &mut guide, step, &step.solution) {
+        let printed = match run_commands(&mut timeline, &mut guide, step, &step.solution) {
             Ok(printed) => printed,
             Err(problem) => {
                 problems.push(problem);
@@ -61,7 +65,7 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, wrong: bool) -> Vec<Problem> {
             }
         };
         match guide.flow.phase() {
-            Phase::Done => problems.extend(predictions(step, &guide)),
+            Phase::Done => problems.extend(check_predictions(step, &guide)),
             Phase::Broken => {
                 let broken = guide.flow.judging().and_then(|judging| judging.broken.clone());
                 let (at, _, seen) = broken.unwrap_or((timeline.now(), 0, String::new()));
@@ -70,7 +74,8 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, wrong: bool) -> Vec<Problem> {
                 return problems;
             }
             _ => {
-                let missing = guide.flow.judging().map_or_else(String::new, |own| own.missing(timeline.present()));
+                let missing =
+                    guide.flow.judging().map_or_else(String::new, |evaluator| evaluator.missing(timeline.present()));
                 let message =
                     format!("the solution of `{}` does not pass the check within {}: {missing}", step.id, step.within);
                 let printed = printed.trim();
@@ -84,8 +89,8 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, wrong: bool) -> Vec<Problem> {
 }
 
 /// Reports a step whose check already passes when it starts.
-fn solved_before(guide: &Guide, step: &Step, timeline: &Timeline) -> Option<Problem> {
-    let view = super::judging::StepView::new(timeline.present(), timeline.present());
+fn check_not_already_done(guide: &Guide, step: &Step, timeline: &Timeline) -> Option<Problem> {
+    let view = super::evaluation::StepView::new(timeline.present(), timeline.present());
     let done = step.check.judge(&view) == crate::predicate::Verdict::True;
     (done && guide.flow.place().is_some()).then(|| {
         let message = format!("the check of `{}` already passes when the step starts", step.id);
@@ -94,24 +99,24 @@ fn solved_before(guide: &Guide, step: &Step, timeline: &Timeline) -> Option<Prob
 }
 
 /// Types commands as a student would, then waits up to the step's time limit. Returns their output.
-fn work(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: &[Line]) -> Result<String, Problem> {
-    let began = guide.flow.judging().map_or(timeline.now(), super::Judging::began);
+fn run_commands(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: &[Line]) -> Result<String, Problem> {
+    let began = guide.flow.judging().map_or(timeline.now(), super::StepEvaluator::began);
     let mut printed = String::new();
     for line in lines {
         let text = guide.text(timeline, line);
         match guide.enter(timeline, guide.learner, &text) {
-            Ok(Entered::Begun) => {}
+            Ok(EnterOutcome::Begun) => {}
             Ok(_) => return Err(problem(step.span, format!("`{text}`: a solution cannot use time travel"), "")),
             Err(error) => return Err(problem(step.span, format!("`{text}`: {error}"), "")),
         }
-        let until = timeline.now() + PATIENCE;
+        let until = timeline.now() + COMMAND_TIMEOUT;
         let stop = guide.run_terminal(timeline, guide.learner, until);
         printed.extend(timeline.take_output(guide.learner).into_iter().map(|chunk| chunk.text));
         match stop {
             Stop::Idle => {}
             Stop::Broken(text) => return Err(problem(step.span, text, "")),
             Stop::Reached | Stop::Wants => {
-                return Err(problem(step.span, format!("`{text}` does not finish within {PATIENCE}"), ""));
+                return Err(problem(step.span, format!("`{text}` does not finish within {COMMAND_TIMEOUT}"), ""));
             }
         }
     }
@@ -130,8 +135,8 @@ fn work(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: &[Line])
 }
 
 /// Reports a `wrong` command that completes the step.
-fn passes(step: &Step, line: &Line, mut timeline: Timeline, mut guide: Guide) -> Option<Problem> {
-    match work(&mut timeline, &mut guide, step, std::slice::from_ref(line)) {
+fn check_wrong_command(step: &Step, line: &Line, mut timeline: Timeline, mut guide: Guide) -> Option<Problem> {
+    match run_commands(&mut timeline, &mut guide, step, std::slice::from_ref(line)) {
         Ok(_) if guide.flow.phase() == Phase::Done => {
             let message = format!("`{}` is listed in `wrong` but completes step `{}`", line.source(), step.id);
             Some(problem(step.span, message, "make `check` stricter, or remove the line from `wrong`"))
@@ -141,14 +146,14 @@ fn passes(step: &Step, line: &Line, mut timeline: Timeline, mut guide: Guide) ->
 }
 
 /// Reports predictions for which the expected option is not the only true one.
-fn predictions(step: &Step, guide: &Guide) -> Vec<Problem> {
+fn check_predictions(step: &Step, guide: &Guide) -> Vec<Problem> {
     let record = guide.flow.record();
     let mut problems = Vec::new();
-    for (place, prediction) in step.predictions.iter().enumerate() {
-        let Some(resolved) = record.and_then(|record| record.resolved[place].as_ref()) else { continue };
+    for (index, prediction) in step.predictions.iter().enumerate() {
+        let Some(resolved) = record.and_then(|record| record.resolved[index].as_ref()) else { continue };
         let names: Vec<&str> = resolved.right.iter().map(|right| prediction.options[*right].id.as_str()).collect();
         let message = match resolved.right.as_slice() {
-            [one] if prediction.options[*one].misconception.is_none() => continue,
+            [only] if prediction.options[*only].misconception.is_none() => continue,
             [_] => format!("prediction `{}`: option `{}` is true but has a `misconception`", prediction.id, names[0]),
             [] => format!("prediction `{}`: no option is true", prediction.id),
             _ => format!("prediction `{}`: more than one option is true: {}", prediction.id, names.join(", ")),

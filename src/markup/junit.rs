@@ -49,10 +49,10 @@ impl Case {
 fn unique<'a>(names: impl Iterator<Item = &'a String>) -> impl Iterator<Item = String> {
     let mut used = BTreeSet::new();
     names.map(move |name| {
-        // A parser sees line breaks in an attribute as spaces.
-        let name = super::xml_characters(name).split_whitespace().collect::<Vec<_>>().join(" ");
+        // Compare names as a parser reads them: it sees line breaks in an attribute as spaces.
+        let parsed = |name: &str| super::xml_characters(name).replace(['\n', '\t'], " ");
         let mut candidates = [name.clone()].into_iter().chain((2..).map(|number: u64| format!("{name} ({number})")));
-        candidates.find(|candidate| used.insert(candidate.clone())).expect("the candidates are endless")
+        candidates.find(|candidate| used.insert(parsed(candidate))).expect("the candidates are endless")
     })
 }
 

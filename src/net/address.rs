@@ -35,7 +35,7 @@ pub(crate) struct Interface {
 
 impl Interface {
     pub(crate) fn has(&self, address: Ipv4Addr) -> bool {
-        self.addresses.iter().any(|(own, _)| *own == address)
+        self.addresses.iter().any(|(assigned, _)| *assigned == address)
     }
 
     /// The advertised address, if the host does not have it.

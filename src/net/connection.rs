@@ -46,17 +46,17 @@ impl Connections {
     #[inline]
     pub(super) fn get(&self, client: HostId, server: HostId) -> Option<Ends> {
         let servers = self.ends.get(client.index())?;
-        servers.iter().find(|(known, _)| *known == server).map(|(_, ends)| *ends)
+        servers.iter().find(|(peer, _)| *peer == server).map(|(_, ends)| *ends)
     }
 
     fn get_mut(&mut self, client: HostId, server: HostId) -> Option<&mut Ends> {
         let servers = self.ends.get_mut(client.index())?;
-        servers.iter_mut().find(|(known, _)| *known == server).map(|(_, ends)| ends)
+        servers.iter_mut().find(|(peer, _)| *peer == server).map(|(_, ends)| ends)
     }
 
     pub(super) fn close(&mut self, client: HostId, server: HostId) {
         if let Some(servers) = self.ends.get_mut(client.index()) {
-            servers.retain(|(known, _)| *known != server);
+            servers.retain(|(peer, _)| *peer != server);
         }
         self.by_server.remove(&(server, client));
     }
@@ -82,7 +82,7 @@ impl Connections {
     }
 
     /// The (client, server) pairs in which `host` holds a live end, outgoing connections first.
-    pub(super) fn of(&self, host: HostId) -> Vec<(HostId, HostId)> {
+    pub(super) fn held_by(&self, host: HostId) -> Vec<(HostId, HostId)> {
         let all = (host, HostId(0))..=(host, HostId(u16::MAX));
         let outgoing = self.ends.get(host.index()).into_iter().flatten();
         let outgoing = outgoing.filter(|(_, ends)| ends.client.is_some()).map(|(server, _)| (host, *server));

@@ -48,7 +48,7 @@ impl Cuts {
             && self.bits[a.index() * self.stride + b.index() / 64] >> (b.index() % 64) & 1 == 1
     }
 
-    fn mend(&mut self, a: HostId, b: HostId) {
+    fn clear(&mut self, a: HostId, b: HostId) {
         if self.has(a, b) {
             self.row(a)[b.index() / 64] &= !(1 << (b.index() % 64));
         }
@@ -88,15 +88,15 @@ impl Faults {
         groups.iter().flatten().for_each(|host| set(&mut named, *host));
         let members: BTreeSet<HostId> = groups.iter().flatten().copied().collect();
         for host in members {
-            let mut friends = vec![0; cuts.stride];
+            let mut reachable = vec![0; cuts.stride];
             for group in groups.iter().filter(|group| group.contains(&host)) {
-                group.iter().for_each(|friend| set(&mut friends, *friend));
+                group.iter().for_each(|peer| set(&mut reachable, *peer));
             }
-            for ((word, named), friends) in cuts.row(host).iter_mut().zip(&named).zip(&friends) {
-                *word |= named & !friends;
+            for ((word, named), reachable) in cuts.row(host).iter_mut().zip(&named).zip(&reachable) {
+                *word |= named & !reachable;
             }
         }
-        self.forget_if_whole();
+        self.drop_matrix_if_empty();
     }
 
     pub(super) fn cut(&mut self, hosts: usize, a: HostId, b: HostId) {
@@ -109,26 +109,26 @@ impl Faults {
         self.cuts = None;
     }
 
-    pub(super) fn mend(&mut self, a: HostId, b: HostId) {
+    pub(super) fn heal_link(&mut self, a: HostId, b: HostId) {
         if let Some(cuts) = &mut self.cuts {
-            Arc::make_mut(cuts).mend(a, b);
-            self.forget_if_whole();
+            Arc::make_mut(cuts).clear(a, b);
+            self.drop_matrix_if_empty();
         }
     }
 
-    pub(super) fn mend_host(&mut self, host: HostId) {
+    pub(super) fn heal_host(&mut self, host: HostId) {
         if let Some(cuts) = &mut self.cuts {
             let cuts = Arc::make_mut(cuts);
             for other in (0..cuts.hosts as u16).map(HostId) {
-                cuts.mend(host, other);
-                cuts.mend(other, host);
+                cuts.clear(host, other);
+                cuts.clear(other, host);
             }
-            self.forget_if_whole();
+            self.drop_matrix_if_empty();
         }
     }
 
     /// Drops the matrix if no cut is left, which re-enables the fast path.
-    fn forget_if_whole(&mut self) {
+    fn drop_matrix_if_empty(&mut self) {
         if self.cuts.as_ref().is_some_and(|cuts| cuts.bits.iter().all(|word| *word == 0)) {
             self.cuts = None;
         }

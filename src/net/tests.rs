@@ -49,7 +49,7 @@ proptest! {
     }
 
     #[test]
-    fn partitions_cut_just_between_the_groups(
+    fn partition_cuts_only_between_groups(
         groups in prop::collection::vec(prop::collection::vec(0u16..100, 0..6), 0..5),
     ) {
         let groups: Vec<Vec<HostId>> = groups.into_iter().map(|g| g.into_iter().map(HostId).collect()).collect();
@@ -83,7 +83,7 @@ fn latency_lies_between_its_bounds_and_follows_the_seed() {
 }
 
 #[test]
-fn traffic_on_one_link_moves_no_other() {
+fn links_are_independent() {
     let arrivals = |extra: bool| {
         let mut net = net(spec(1_000, 200, 10_000, 0));
         (0..100)
@@ -119,7 +119,7 @@ fn loss_on_a_stream_is_retransmission() {
 }
 
 #[test]
-fn datagrams_are_lost_and_doubled_as_often_as_said() {
+fn datagram_loss_and_duplication_match_the_spec() {
     let mut net = net(spec(1_000, 200, 250_000, 100_000));
     let (mut lost, mut twice) = (0, 0);
     for i in 0..10_000 {
@@ -137,7 +137,7 @@ fn datagrams_are_lost_and_doubled_as_often_as_said() {
 }
 
 #[test]
-fn a_host_reaches_itself_whatever_happens_to_wires() {
+fn loopback_ignores_link_faults() {
     let mut net = net(spec(1_000, 200, 1_000_000, 0));
     net.partition(&[vec![A], vec![B, C]]);
     net.block_port(A, PORT);
@@ -165,7 +165,7 @@ fn a_cut_is_one_way() {
 }
 
 #[test]
-fn a_new_host_is_not_cut_and_can_be() {
+fn new_host_is_outside_existing_partitions() {
     let mut net = net(LinkSpec::default());
     net.partition(&[vec![A], vec![B]]);
     let new = net.add_host();
@@ -208,7 +208,7 @@ fn a_link_can_differ_and_be_reset() {
 }
 
 #[test]
-fn a_dead_process_is_told_of_and_a_dead_host_is_not() {
+fn process_death_resets_connections_but_host_failure_does_not() {
     let mut net = net(LinkSpec::default());
     net.open(A, 1, B, 1);
     net.open(C, 1, B, 1);
@@ -242,7 +242,7 @@ fn a_reset_does_not_cross_a_partition() {
 }
 
 #[test]
-fn an_end_that_is_gone_hears_no_reset() {
+fn dead_end_receives_no_reset() {
     let mut net = net(LinkSpec::default());
     net.open(A, 1, B, 1);
     net.host_vanished(A);
@@ -252,7 +252,7 @@ fn an_end_that_is_gone_hears_no_reset() {
 }
 
 #[test]
-fn addresses_lead_both_ways() {
+fn address_lookup_works_in_both_directions() {
     let mut net = net(LinkSpec::default());
     let address = Ipv4Addr::new(10, 0, 0, 11);
     assert_eq!((net.address(A), net.host_at(Ipv4Addr::UNSPECIFIED)), (Ipv4Addr::UNSPECIFIED, None));
@@ -263,7 +263,7 @@ fn addresses_lead_both_ways() {
 }
 
 #[test]
-fn a_copy_is_apart() {
+fn clone_is_independent() {
     let mut net = net(spec(1_000, 200, 0, 0));
     let copy = net.clone();
     let first = net.stream(Time::ZERO, A, B, PORT);

@@ -26,12 +26,12 @@ pub struct LinkSpec {
 impl LinkSpec {
     /// The effective MTU in bytes.
     pub fn mtu(&self) -> u16 {
-        if self.mtu == 0 { USUAL_MTU } else { self.mtu }
+        if self.mtu == 0 { DEFAULT_MTU } else { self.mtu }
     }
 }
 
 /// The Ethernet MTU.
-pub const USUAL_MTU: u16 = 1_500;
+pub const DEFAULT_MTU: u16 = 1_500;
 
 const MILLION: u64 = 1_000_000;
 /// Linux's TCP_RTO_MIN: the first retransmission of a segment on a quick link.
@@ -41,26 +41,26 @@ const RETRANSMISSION_MAX: Duration = Duration::from_secs(120);
 /// Linux's net.ipv4.tcp_retries2.
 const RETRIES: u64 = 15;
 /// Counter values reserved per packet, so that an extra draw for one packet does not affect the next.
-const DRAWS: u64 = 32;
+const DRAWS_PER_PACKET: u64 = 32;
 
 /// The default link quality and its per-pair overrides.
 #[derive(Clone, Debug)]
 pub(super) struct Links {
     default: LinkSpec,
-    special: Arc<BTreeMap<(HostId, HostId), LinkSpec>>,
+    overrides: Arc<BTreeMap<(HostId, HostId), LinkSpec>>,
 }
 
 impl Links {
     pub(super) fn new(default: LinkSpec) -> Links {
-        Links { default, special: Arc::default() }
+        Links { default, overrides: Arc::default() }
     }
 
     pub(super) fn default_link(&self) -> LinkSpec {
         self.default
     }
 
-    pub(super) fn own(&self) -> impl Iterator<Item = (HostId, HostId, LinkSpec)> {
-        self.special.iter().map(|(&(a, b), &spec)| (a, b, spec))
+    pub(super) fn overridden(&self) -> impl Iterator<Item = (HostId, HostId, LinkSpec)> {
+        self.overrides.iter().map(|(&(a, b), &spec)| (a, b, spec))
     }
 
     pub(super) fn set_default(&mut self, spec: LinkSpec) {
@@ -68,68 +68,68 @@ impl Links {
     }
 
     pub(super) fn set(&mut self, a: HostId, b: HostId, spec: LinkSpec) {
-        let special = Arc::make_mut(&mut self.special);
-        special.insert((a, b), spec);
-        special.insert((b, a), spec);
+        let overrides = Arc::make_mut(&mut self.overrides);
+        overrides.insert((a, b), spec);
+        overrides.insert((b, a), spec);
     }
 
     pub(super) fn reset(&mut self, a: HostId, b: HostId) {
-        let special = Arc::make_mut(&mut self.special);
-        special.remove(&(a, b));
-        special.remove(&(b, a));
+        let overrides = Arc::make_mut(&mut self.overrides);
+        overrides.remove(&(a, b));
+        overrides.remove(&(b, a));
     }
 
     #[inline]
     pub(super) fn get(&self, a: HostId, b: HostId) -> LinkSpec {
-        if self.special.is_empty() {
+        if self.overrides.is_empty() {
             return self.default;
         }
-        self.special.get(&(a, b)).copied().unwrap_or(self.default)
+        self.overrides.get(&(a, b)).copied().unwrap_or(self.default)
     }
 }
 
 /// The state of the links between one host and lower-numbered hosts. A direction is added on first use.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Wires {
-    /// Twice the peer's index, plus one for the outgoing direction. Sorted, and stored apart from `wires` so that a
+pub(super) struct LinkStates {
+    /// Twice the peer's index, plus one for the outgoing direction. Sorted, and stored apart from `states` so that a
     /// search touches few cache lines.
     routes: Vec<u32>,
-    wires: Vec<Wire>,
+    states: Vec<LinkState>,
 }
 
-impl Wires {
+impl LinkStates {
     #[inline]
-    pub(super) fn get(&mut self, peer: HostId, outgoing: bool, key: impl FnOnce() -> Key) -> &mut Wire {
+    pub(super) fn get(&mut self, peer: HostId, outgoing: bool, key: impl FnOnce() -> Key) -> &mut LinkState {
         let route = u32::from(peer.0) * 2 + u32::from(outgoing);
         let at = self.routes.binary_search(&route).unwrap_or_else(|at| self.insert(at, route, key()));
-        &mut self.wires[at]
+        &mut self.states[at]
     }
 
     #[cold]
     fn insert(&mut self, at: usize, route: u32, key: Key) -> usize {
         self.routes.insert(at, route);
-        self.wires.insert(at, Wire { segments: 0, datagrams: 0, last: Time::MIN, key });
+        self.states.insert(at, LinkState { segments: 0, datagrams: 0, last_arrival: Time::MIN, key });
         at
     }
 
     pub(super) fn weight(&self) -> usize {
-        self.wires.len() * (size_of::<Wire>() + size_of::<u32>())
+        self.states.len() * (size_of::<LinkState>() + size_of::<u32>())
     }
 }
 
 /// One direction between two hosts.
 #[derive(Clone, Debug)]
-pub(super) struct Wire {
+pub(super) struct LinkState {
     segments: u64,
     datagrams: u64,
     /// When the last segment sent arrives.
-    last: Time,
+    last_arrival: Time,
     /// The random key for segments.
     key: Key,
 }
 
 #[inline]
-fn one_in_a_million(key: &Key, counter: u64, per_million: u32) -> bool {
+fn occurs(key: &Key, counter: u64, per_million: u32) -> bool {
     per_million > 0 && key.below(counter, MILLION) < u64::from(per_million)
 }
 
@@ -139,44 +139,44 @@ fn latency(key: &Key, counter: u64, spec: &LinkSpec) -> Duration {
     spec.latency + Duration::from_nanos(key.below(counter, jitter) as i64)
 }
 
-impl Wire {
+impl LinkState {
     /// Sends a segment, retransmitting it on loss.
     #[inline]
     pub(super) fn stream(&mut self, now: Time, spec: &LinkSpec) -> Transit {
-        let draw = self.segments * DRAWS;
+        let draw = self.segments * DRAWS_PER_PACKET;
         self.segments += 1;
         let mut delay = spec.latency;
         if spec.jitter > Duration::ZERO || spec.loss_per_million > 0 {
             let key = self.key;
             delay = latency(&key, draw, spec);
-            let (mut again, mut tries) = (RETRANSMISSION, 0);
-            while one_in_a_million(&key, draw + 1 + tries, spec.loss_per_million) {
-                delay += again;
-                again = (again * 2).min(RETRANSMISSION_MAX);
+            let (mut rto, mut tries) = (RETRANSMISSION, 0);
+            while occurs(&key, draw + 1 + tries, spec.loss_per_million) {
+                delay += rto;
+                rto = (rto * 2).min(RETRANSMISSION_MAX);
                 tries += 1;
                 if tries > RETRIES {
                     return Transit::Vanishes;
                 }
             }
         }
-        self.last = self.last.max(now + delay);
-        Transit::Arrives(self.last)
+        self.last_arrival = self.last_arrival.max(now + delay);
+        Transit::Arrives(self.last_arrival)
     }
 
     /// Sends a datagram. `key` is called only if the link has jitter, loss or duplication.
     #[inline]
     pub(super) fn datagram(&mut self, now: Time, spec: &LinkSpec, key: impl FnOnce() -> Key) -> Datagram {
-        let draw = self.datagrams * DRAWS;
+        let draw = self.datagrams * DRAWS_PER_PACKET;
         self.datagrams += 1;
         if spec.jitter <= Duration::ZERO && spec.loss_per_million == 0 && spec.duplicate_per_million == 0 {
             return Datagram::Arrives(now + spec.latency);
         }
         let key = key();
-        if one_in_a_million(&key, draw + 1, spec.loss_per_million) {
+        if occurs(&key, draw + 1, spec.loss_per_million) {
             return Datagram::Lost;
         }
         let at = now + latency(&key, draw, spec);
-        if one_in_a_million(&key, draw + 2, spec.duplicate_per_million) {
+        if occurs(&key, draw + 2, spec.duplicate_per_million) {
             return Datagram::Twice(at, now + latency(&key, draw + 3, spec));
         }
         Datagram::Arrives(at)

@@ -13,12 +13,14 @@ pub(crate) use scores::NodeScores;
 #[allow(deprecated)]
 pub use crate::compat::english::{Told, everywhere, explain};
 
-use super::Observed;
+use super::WorldView;
 use crate::i18n::{Text, ToText, t};
 use crate::observe::why::explanation::{Explanation, Line};
 use std::collections::BTreeMap;
 
-use super::why::{Named, Stopped};
+#[doc(hidden)]
+pub use self::{PlacementDecision as Made, is_committing as is_made, store_index as stored};
+use super::why::{RejectedNode, TaskSelector};
 use super::words::{docker_name, docker_name_of};
 use crate::engine::Time;
 use crate::net::HostId;
@@ -26,14 +28,14 @@ use crate::swarm::object::{Availability, NodeKey, NodeState, Service, Task, Task
 use crate::swarm::scheduler::{Filter, NodeVerdict, Policy, Scheduler, Strategy, Verdict};
 use crate::swarm::store::{Decision, State, Why};
 use crate::swarm::world::World;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::sync::Arc;
 
 /// The longest service name that is used in a column header.
-const WIDEST: usize = 10;
+const MAX_HEADER_NAME: usize = 10;
 
 /// In larger clusters the table shows only the best nodes and a few rejected by each filter.
-const ROWS: usize = 24;
+const MAX_ROWS: usize = 24;
 
 /// What the trace records about a task's placement.
 #[derive(Clone, Debug)]
@@ -41,12 +43,12 @@ pub struct Placement {
     /// The task.
     pub task: TaskKey,
     /// The decision, or `None` while the task is pending.
-    pub made: Option<Made>,
+    pub made: Option<PlacementDecision>,
 }
 
 /// A completed scheduling decision.
 #[derive(Clone, Debug)]
-pub struct Made {
+pub struct PlacementDecision {
     /// The trace's record of the decision.
     pub decision: Decision,
     /// The selected node's name.
@@ -67,7 +69,7 @@ pub(crate) struct Table {
     /// One row per node, and the legend.
     pub(crate) text: Explanation,
     /// The nodes that a filter rejected.
-    pub(crate) stopped: Vec<Stopped>,
+    pub(crate) stopped: Vec<RejectedNode>,
 }
 
 /// Why each rejected node failed its filter.
@@ -75,23 +77,23 @@ type Obstacles = BTreeMap<NodeKey, Text>;
 
 /// The placement of the newest task of a slot or node, preferring a live task. Returns `None` if the trace no longer
 /// has it.
-pub fn newest(world: &World, named: &Named) -> Option<Placement> {
-    let (_, manager) = Observed(world).leader()?;
+pub fn newest(world: &World, named: &TaskSelector) -> Option<Placement> {
+    let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
-    let on = |task: &Task| Some(world.env.name(state.nodes.get(task.node?)?.host));
+    let node_of = |task: &Task| Some(world.env.name(state.nodes.get(task.node?)?.host));
     let task = manager
         .state
         .tasks
         .values()
         .filter(|task| match named {
-            Named::Slot(service, slot) => *task.service_name == **service && task.slot == *slot,
-            Named::OnNode(service, node) => {
-                *task.service_name == **service && on(task).is_some_and(|own| **own == **node)
+            TaskSelector::Slot(service, slot) => *task.service_name == **service && task.slot == *slot,
+            TaskSelector::OnNode(service, node) => {
+                *task.service_name == **service && node_of(task).is_some_and(|name| **name == **node)
             }
         })
         .max_by_key(|task| (task.desired <= TaskState::Complete, task.key))?;
     // Placement does not explain a task that is being removed, or a global task that was shut down.
-    let by_node = matches!(named, Named::OnNode(..));
+    let by_node = matches!(named, TaskSelector::OnNode(..));
     if task.desired == TaskState::Remove || (by_node && task.desired > TaskState::Complete) {
         return None;
     }
@@ -103,8 +105,8 @@ pub fn newest(world: &World, named: &Named) -> Option<Placement> {
         let waits = task.status.state == TaskState::Pending;
         return waits.then_some(Placement { task: task.key, made: None });
     }
-    let placed = |what: &What| match what {
-        What::Task { task, node: Some(node), why: Why::Placed(decision), service, .. } => {
+    let placed = |what: &TraceEvent| match what {
+        TraceEvent::Task { task, node: Some(node), why: Why::Placed(decision), service, .. } => {
             Some((*task, *decision, node.clone(), service.clone()))
         }
         _ => None,
@@ -117,17 +119,17 @@ pub fn newest(world: &World, named: &Named) -> Option<Placement> {
     let together = decisions.iter().filter(|(_, other, _, of)| other.at == decision.at && *of == service);
     let together = together.map(|(_, _, node, _)| node.clone()).collect();
     let waited = world.env.trace.iter().find_map(|record| match &record.what {
-        What::Task { task, state: TaskState::Pending, err: Some(_), .. } if *task == key => Some(record.at),
+        TraceEvent::Task { task, state: TaskState::Pending, err: Some(_), .. } if *task == key => Some(record.at),
         _ => None,
     });
-    let made = Made { decision, node, key: task.node, waited, earlier, together };
+    let made = PlacementDecision { decision, node, key: task.node, waited, earlier, together };
     Some(Placement { task: key, made: Some(made) })
 }
 
 /// Whether the trace has a later task in the same slot.
 fn has_newer(world: &World, task: &Task) -> bool {
     world.env.trace.iter().any(|record| match &record.what {
-        What::Task { task: key, service, slot, from: None, .. } => {
+        TraceEvent::Task { task: key, service, slot, from: None, .. } => {
             *key > task.key && *service == task.service_name && *slot == task.slot
         }
         _ => false,
@@ -136,19 +138,19 @@ fn has_newer(world: &World, task: &Task) -> bool {
 
 /// Whether a scheduler has just started committing its decisions of time `at`. If so, it decided in the state one event
 /// earlier.
-pub fn is_made(world: &World, at: Time) -> bool {
-    world.hosts().iter().any(|host| leads(world, host.id).is_some_and(|leader| leader.scheduler_writes(at)))
+pub fn is_committing(world: &World, at: Time) -> bool {
+    world.hosts().iter().any(|host| leader_on(world, host.id).is_some_and(|leader| leader.scheduler_writes(at)))
 }
 
 /// The Raft index of the leader's store, or 0 without a leader.
-pub fn stored(world: &World) -> u64 {
-    Observed(world).leader().map_or(0, |(_, manager)| manager.state.index)
+pub fn store_index(world: &World) -> u64 {
+    WorldView(world).leader().map_or(0, |(_, manager)| manager.state.index)
 }
 
 /// Whether a node passes all scheduler filters for a task.
 pub fn passes(world: &World, task: TaskKey, node: &str) -> bool {
     let passes = || {
-        let (_, manager) = Observed(world).leader()?;
+        let (_, manager) = WorldView(world).leader()?;
         let scheduler = manager.leader.as_ref()?.scheduler()?;
         let node = manager.state.nodes.values().find(|other| **world.env.name(other.host) == *node)?;
         Some(scheduler.passes(&manager.state, task, node.key))
@@ -156,7 +158,7 @@ pub fn passes(world: &World, task: TaskKey, node: &str) -> bool {
     passes().unwrap_or(false)
 }
 
-fn leads(world: &World, host: HostId) -> Option<&crate::swarm::manager::Leader> {
+fn leader_on(world: &World, host: HostId) -> Option<&crate::swarm::manager::Leader> {
     world.host(host).manager.as_ref()?.leader.as_deref()
 }
 
@@ -164,15 +166,15 @@ fn leads(world: &World, host: HostId) -> Option<&crate::swarm::manager::Leader> 
 ///
 /// `world` is the state just before the decision, or the current one for a pending task.
 pub(crate) fn of_placement(world: &World, placement: &Placement) -> Option<Table> {
-    let (_, manager) = Observed(world).leader()?;
+    let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
     let task = state.tasks.get(placement.task)?;
     let earlier = earlier_in_turn(world, state, placement);
     let service = state.services.get(task.service);
     match (service.is_some_and(|service| service.spec.mode.is_by_node()), &placement.made) {
-        (true, None) => eligible(world, task, &earlier, None),
-        (true, Some(made)) => eligible(world, task, &earlier, Some(made.decision.at)),
-        (false, _) => ranked(world, task, &earlier, placement.made.as_ref()),
+        (true, None) => eligibility_table(world, task, &earlier, None),
+        (true, Some(made)) => eligibility_table(world, task, &earlier, Some(made.decision.at)),
+        (false, _) => ranking_table(world, task, &earlier, placement.made.as_ref()),
     }
 }
 
@@ -184,7 +186,7 @@ fn earlier_in_turn(world: &World, state: &State, placement: &Placement) -> Vec<(
 
 /// The leader's scheduler as its next turn will find it, since it adopts a new policy only then.
 fn scheduler(world: &World) -> Option<(Scheduler, &State)> {
-    let (_, manager) = Observed(world).leader()?;
+    let (_, manager) = WorldView(world).leader()?;
     let mut scheduler = manager.leader.as_ref()?.scheduler()?.clone();
     scheduler.set_strategy(world.env.strategy());
     Some((scheduler, &manager.state))
@@ -192,7 +194,7 @@ fn scheduler(world: &World) -> Option<(Scheduler, &State)> {
 
 /// The current eligibility of each node for a global service, or `None` for another service.
 pub(crate) fn of_global_service(world: &World, service: &str) -> Option<Table> {
-    let (_, manager) = Observed(world).leader()?;
+    let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
     let service = state.services.values().find(|other| **other.name() == *service)?;
     if !service.spec.mode.is_by_node() {
@@ -200,13 +202,13 @@ pub(crate) fn of_global_service(world: &World, service: &str) -> Option<Table> {
     }
     let current = |task: &&Arc<Task>| task.spec_version == service.spec_version && task.desired <= TaskState::Complete;
     match state.tasks_of_service(service.key).find(current) {
-        Some(task) => eligible(world, task, &[], None),
-        None => eligible(world, &Arc::new(would_be(service, world.now())), &[], None),
+        Some(task) => eligibility_table(world, task, &[], None),
+        None => eligibility_table(world, &Arc::new(hypothetical_task(service, world.now())), &[], None),
     }
 }
 
 /// A hypothetical task for a service that has none.
-fn would_be(service: &Service, now: Time) -> Task {
+fn hypothetical_task(service: &Service, now: Time) -> Task {
     Task {
         key: TaskKey(u32::MAX),
         id: service.id,
@@ -240,37 +242,42 @@ fn would_be(service: &Service, now: Time) -> Task {
 }
 
 /// The table for a global task, where nodes are filtered but not ranked.
-fn eligible(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], when: Option<Time>) -> Option<Table> {
+fn eligibility_table(
+    world: &World,
+    task: &Arc<Task>,
+    earlier: &[(TaskKey, NodeKey)],
+    when: Option<Time>,
+) -> Option<Table> {
     let (verdicts, mut stopped, obstacles) = verdicts(world, task, earlier)?;
     // A node that already has its task does not count as rejected, unless it is not ready.
     stopped.retain(|stopped| {
-        let own = verdicts.iter().find(|verdict| node_name(world, verdict.node) == stopped.node);
-        stopped.filter == Filter::Ready || own.is_none_or(|own| own.of_service == 0)
+        let node_verdict = verdicts.iter().find(|verdict| node_name(world, verdict.node) == stopped.node);
+        stopped.filter == Filter::Ready || node_verdict.is_none_or(|node_verdict| node_verdict.of_service == 0)
     });
     let mut rows = vec![vec![t!(why_column_node), t!(why_column_tasks), t!(why_column_filter), t!(why_column_result)]];
-    let shown = pick(&verdicts, |_| false);
-    let left_out = verdicts.len() - shown.len();
-    let ended = ended(world, task);
+    let shown = rows_to_show(&verdicts, |_| false);
+    let omitted = verdicts.len() - shown.len();
+    let ended = terminated_by_node(world, task);
     for verdict in shown {
         // If the node already has its task, that task is what uses up the replica limit, port or resources.
-        let by_itself = matches!(
+        let occupied = matches!(
             verdict.verdict,
             Verdict::Rank(_) | Verdict::Stopped(Filter::Resource | Filter::HostPort | Filter::MaxReplicas)
         );
-        let (filter, words) = match verdict.verdict {
-            _ if by_itself && verdict.of_service > 0 => ("-".to_text(), t!(why_node_has_task)),
+        let (filter, result) = match verdict.verdict {
+            _ if occupied && verdict.of_service > 0 => ("-".to_text(), t!(why_node_has_task)),
             Verdict::Rank(_) if ended.contains_key(&verdict.node) => {
-                let words = match ended[&verdict.node] {
+                let result = match ended[&verdict.node] {
                     (TaskState::Complete, _) => t!(why_node_task_completed),
                     (_, true) => t!(why_node_task_restarting),
                     _ => t!(why_node_task_failed),
                 };
-                ("-".to_text(), words)
+                ("-".to_text(), result)
             }
             Verdict::Rank(_) => (t!(why_filters_passed), t!(why_node_eligible)),
-            Verdict::Stopped(_) => words(verdict, &obstacles),
+            Verdict::Stopped(_) => verdict_cells(verdict, &obstacles),
         };
-        rows.push(vec![node_name(world, verdict.node).to_text(), verdict.total.to_text(), filter, words]);
+        rows.push(vec![node_name(world, verdict.node).to_text(), verdict.total.to_text(), filter, result]);
     }
     let heading = match when {
         None => t!(why_eligibility_now, service = task.service_name),
@@ -287,34 +294,34 @@ fn eligible(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], whe
         }
     });
     text.extend(legend.into_iter().map(Line::legend));
-    if left_out > 0 {
-        text.detail(t!(why_more_nodes, count = left_out));
+    if omitted > 0 {
+        text.detail(t!(why_more_nodes, count = omitted));
     }
     Some(Table { text, stopped })
 }
 
 /// The nodes whose newest task of this spec has terminated, with its state and whether it will be restarted.
-fn ended(world: &World, task: &Task) -> BTreeMap<NodeKey, (TaskState, bool)> {
-    let Some((_, manager)) = Observed(world).leader() else { return BTreeMap::new() };
+fn terminated_by_node(world: &World, task: &Task) -> BTreeMap<NodeKey, (TaskState, bool)> {
+    let Some((_, manager)) = WorldView(world).leader() else { return BTreeMap::new() };
     let mut newest: BTreeMap<NodeKey, &Arc<Task>> = BTreeMap::new();
-    let own = manager.state.tasks_of_service(task.service);
+    let tasks = manager.state.tasks_of_service(task.service);
     for other in
-        own.filter(|other| other.spec_version == task.spec_version && other.job_iteration == task.job_iteration)
+        tasks.filter(|other| other.spec_version == task.spec_version && other.job_iteration == task.job_iteration)
     {
         let Some(node) = other.node else { continue };
-        let known = newest.entry(node).or_insert(other);
-        if other.key > known.key {
-            *known = other;
+        let latest = newest.entry(node).or_insert(other);
+        if other.key > latest.key {
+            *latest = other;
         }
     }
-    let over = |state| matches!(state, TaskState::Complete | TaskState::Failed | TaskState::Rejected);
-    let ended = newest.into_iter().filter(|(_, task)| over(task.status.state));
-    ended.map(|(node, task)| (node, (task.status.state, task.desired <= TaskState::Running))).collect()
+    let is_terminal = |state| matches!(state, TaskState::Complete | TaskState::Failed | TaskState::Rejected);
+    let terminated_by_node = newest.into_iter().filter(|(_, task)| is_terminal(task.status.state));
+    terminated_by_node.map(|(node, task)| (node, (task.status.state, task.desired <= TaskState::Running))).collect()
 }
 
 fn node_name(world: &World, key: NodeKey) -> Arc<str> {
     let name = || {
-        let (_, manager) = Observed(world).leader()?;
+        let (_, manager) = WorldView(world).leader()?;
         Some(world.env.name(manager.state.nodes.get(key)?.host).clone())
     };
     name().unwrap_or_default()
@@ -325,7 +332,7 @@ fn verdicts(
     world: &World,
     task: &Arc<Task>,
     earlier: &[(TaskKey, NodeKey)],
-) -> Option<(Vec<NodeVerdict>, Vec<Stopped>, Obstacles)> {
+) -> Option<(Vec<NodeVerdict>, Vec<RejectedNode>, Obstacles)> {
     let (scheduler, state) = scheduler(world)?;
     let verdicts = scheduler.explain_after(earlier, state, task, world.now());
     let mut stopped = Vec::new();
@@ -338,7 +345,7 @@ fn verdicts(
         let is_away = filter == Filter::Ready && node.spec.availability == Availability::Active;
         let filter = if is_away && failing.is_some() { Filter::Constraint } else { filter };
         let failing = failing.filter(|_| filter == Filter::Constraint);
-        stopped.push(Stopped {
+        stopped.push(RejectedNode {
             node: world.env.name(node.host).clone(),
             filter,
             unavailable: node.spec.availability != Availability::Active,
@@ -352,25 +359,30 @@ fn verdicts(
 }
 
 /// The table for a replicated task, where nodes are ranked.
-fn ranked(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], made: Option<&Made>) -> Option<Table> {
+fn ranking_table(
+    world: &World,
+    task: &Arc<Task>,
+    earlier: &[(TaskKey, NodeKey)],
+    made: Option<&PlacementDecision>,
+) -> Option<Table> {
     let (mut verdicts, stopped, obstacles) = verdicts(world, task, earlier)?;
     let branches = !task.spec.preferences.is_empty();
     if branches {
         spread::rank_within_branches(&mut verdicts);
     }
-    let called = match made {
+    let task_name = match made {
         Some(made) => docker_name(world, &task.service_name, task.slot, Some(&made.node)),
         None => docker_name_of(task),
     };
     let heading = match made {
-        None => t!(why_decision_pending, task = called),
-        Some(made) => t!(why_decision, task = called, time = made.decision.at),
+        None => t!(why_decision_pending, task = task_name),
+        Some(made) => t!(why_decision, task = task_name, time = made.decision.at),
     };
     let mut head = vec![t!(why_column_node)];
     head.extend(branches.then(|| t!(why_column_group)));
     head.extend([
         match task.service_name.chars().count() {
-            0..=WIDEST => t!(why_column_replicas, service = task.service_name.to_uppercase()),
+            0..=MAX_HEADER_NAME => t!(why_column_replicas, service = task.service_name.to_uppercase()),
             _ => t!(why_column_replicas_unnamed),
         },
         t!(why_column_tasks),
@@ -391,21 +403,21 @@ fn ranked(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], made:
     let is_chosen = |key: NodeKey| {
         made.is_some_and(|made| made.key.map_or_else(|| made.node == node_name(world, key), |chosen| chosen == key))
     };
-    let shown = pick(&verdicts, is_chosen);
-    let left_out = verdicts.len() - shown.len();
+    let shown = rows_to_show(&verdicts, is_chosen);
+    let omitted = verdicts.len() - shown.len();
     for verdict in shown {
         let node = node_name(world, verdict.node);
         let mut cells = vec![node.to_text()];
         cells.extend(branches.then(|| spread::branch_name(&verdict.branch)));
         cells.extend([verdict.of_service, verdict.total, verdict.failures].map(|count| count.to_text()));
-        let (filter, said) = words(verdict, &obstacles);
+        let (filter, result) = verdict_cells(verdict, &obstacles);
         cells.push(filter);
         cells.extend(scored.then(|| match scores.get(&verdict.node) {
             Some(Ok(score)) => score.to_text(),
             Some(Err(_)) => t!(policy_score_error),
             None => "-".to_text(),
         }));
-        cells.push(if is_chosen(verdict.node) { t!(why_node_selected, result = said) } else { said });
+        cells.push(if is_chosen(verdict.node) { t!(why_node_selected, result) } else { result });
         rows.push(cells);
     }
     let mut out = Explanation::default();
@@ -419,7 +431,7 @@ fn ranked(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], made:
         out.detail(t!(rebalance_nominated, node = node_name(world, node)));
     }
     if let Some(made) = made.filter(|_| branches) {
-        spread::tell_branches(world, task, &verdicts, made, &mut out);
+        spread::append_branch_table(world, task, &verdicts, made, &mut out);
     }
     let best = verdicts.iter().filter(|verdict| verdict.verdict == Verdict::Rank(1));
     let tie = best.clone().count() > 1 && best.clone().any(|verdict| is_chosen(verdict.node));
@@ -429,8 +441,8 @@ fn ranked(world: &World, task: &Arc<Task>, earlier: &[(TaskKey, NodeKey)], made:
             false => t!(why_ties_by_name),
         });
     }
-    if left_out > 0 {
-        out.detail(t!(why_more_nodes, count = left_out));
+    if omitted > 0 {
+        out.detail(t!(why_more_nodes, count = omitted));
     }
     Some(Table { text: out, stopped })
 }
@@ -453,7 +465,7 @@ fn legend(verdicts: &[NodeVerdict], task: &Task, world: &World) -> Vec<Text> {
 }
 
 /// A node's filter and result cells.
-fn words(verdict: &NodeVerdict, obstacles: &Obstacles) -> (Text, Text) {
+fn verdict_cells(verdict: &NodeVerdict, obstacles: &Obstacles) -> (Text, Text) {
     match (verdict.verdict, obstacles.get(&verdict.node)) {
         (Verdict::Rank(rank), _) => (t!(why_filters_passed), t!(why_rank, rank)),
         (Verdict::Stopped(filter), detail) => (filter.name().to_text(), detail.cloned().unwrap_or_default()),
@@ -462,8 +474,8 @@ fn words(verdict: &NodeVerdict, obstacles: &Obstacles) -> (Text, Text) {
 
 /// Selects the rows: all nodes of a small cluster, or else the selected node, the best ones and a few rejected by each
 /// filter.
-fn pick(verdicts: &[NodeVerdict], chosen: impl Fn(NodeKey) -> bool) -> Vec<&NodeVerdict> {
-    if verdicts.len() <= ROWS {
+fn rows_to_show(verdicts: &[NodeVerdict], chosen: impl Fn(NodeKey) -> bool) -> Vec<&NodeVerdict> {
+    if verdicts.len() <= MAX_ROWS {
         return verdicts.iter().collect();
     }
     let mut best: Vec<_> = verdicts.iter().collect();
@@ -477,7 +489,7 @@ fn pick(verdicts: &[NodeVerdict], chosen: impl Fn(NodeKey) -> bool) -> Vec<&Node
         let kind = if matches!(verdict.verdict, Verdict::Rank(_)) { 0 } else { class(verdict).0 };
         let count: &mut usize = seen.entry(kind).or_default();
         *count += 1;
-        *count <= if kind == 0 { ROWS / 2 } else { 3 }
+        *count <= if kind == 0 { MAX_ROWS / 2 } else { 3 }
     });
     best
 }

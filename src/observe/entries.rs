@@ -2,6 +2,8 @@
 //!
 //! The log of a stopped manager is read from its disk.
 
+#[doc(hidden)]
+pub use self::{EntryState as Held, details_in_english as told, entry_state as held, summary_in_english as words};
 use crate::i18n::{Text, t};
 use crate::raft::{ConfChangeKind, Entry, EntryKind, Index, Log, Message, MessageKind, Term};
 use crate::swarm::store::{Change, Proposal, ProposalKind};
@@ -9,14 +11,14 @@ use crate::swarm::world::{Host, World};
 use std::sync::Arc;
 
 /// Maximum number of changes in an entry's summary.
-const NAMED: usize = 4;
+const MAX_SUMMARY_CHANGES: usize = 4;
 
 /// Maximum number of changes in an entry's details.
-const LISTED: usize = 200;
+const MAX_DETAIL_CHANGES: usize = 200;
 
 /// The replication state of a log entry on one manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Held {
+pub enum EntryState {
     /// Applied to the store.
     Applied,
     /// Known to be committed.
@@ -34,21 +36,21 @@ pub fn log(host: &Host) -> Option<&Log<Arc<Proposal>>> {
 }
 
 /// An entry's term and state on a host, or `None` if the host lacks it.
-pub fn held(host: &Host, index: Index) -> Option<(Term, Held)> {
+pub fn entry_state(host: &Host, index: Index) -> Option<(Term, EntryState)> {
     let log = log(host)?;
     let (commit, applied) = match &host.manager {
         Some(manager) => (manager.raft.commit(), manager.raft.applied()),
         None => (host.disk.raft.as_ref()?.stored.commit(), 0),
     };
     if index < log.first_index() {
-        return Some((0, Held::Compacted));
+        return Some((0, EntryState::Compacted));
     }
-    let held = match index {
-        _ if index <= applied => Held::Applied,
-        _ if index <= commit => Held::Committed,
-        _ => Held::Written,
+    let state = match index {
+        _ if index <= applied => EntryState::Applied,
+        _ if index <= commit => EntryState::Committed,
+        _ => EntryState::Written,
     };
-    log.term(index).map(|term| (term, held))
+    log.term(index).map(|term| (term, state))
 }
 
 fn change(world: &World, change: &Change) -> Text {
@@ -79,14 +81,14 @@ fn changes(world: &World, entry: &Entry<Arc<Proposal>>, limit: usize) -> Vec<Tex
         EntryKind::Normal(proposal) => {
             let ProposalKind::Changes(changes) = &proposal.kind;
             let rest = (changes.len() > limit).then(|| t!(entry_more, count = changes.len() - limit));
-            changes.iter().take(limit).map(|(own, _)| change(world, own)).chain(rest).collect()
+            changes.iter().take(limit).map(|(item, _)| change(world, item)).chain(rest).collect()
         }
     }
 }
 
 /// An entry's content on one line.
 pub(crate) fn summary(world: &World, entry: &Entry<Arc<Proposal>>) -> Text {
-    Text::join(changes(world, entry, NAMED), ", ")
+    Text::join(changes(world, entry, MAX_SUMMARY_CHANGES), ", ")
 }
 
 /// An entry's content and its replication status on each manager.
@@ -94,15 +96,17 @@ pub(crate) fn details(world: &World, index: Index) -> Text {
     let mut lines = Vec::new();
     if let Some(entry) = world.hosts().iter().filter_map(|host| log(host)).find_map(|log| log.entry(index)) {
         lines.push(t!(entry_heading, term = entry.term, index));
-        lines.extend(changes(world, entry, LISTED).into_iter().map(|part| Text::join(["  ".into(), part], "")));
+        lines.extend(
+            changes(world, entry, MAX_DETAIL_CHANGES).into_iter().map(|part| Text::join(["  ".into(), part], "")),
+        );
         lines.push(Text::default());
     }
     for host in world.hosts().iter().filter(|host| log(host).is_some()) {
-        let status = match held(host, index) {
-            Some((_, Held::Applied)) => t!(entry_applied),
-            Some((_, Held::Committed)) => t!(entry_committed),
-            Some((_, Held::Written)) => t!(entry_written),
-            Some((_, Held::Compacted)) => t!(entry_compacted),
+        let status = match entry_state(host, index) {
+            Some((_, EntryState::Applied)) => t!(entry_applied),
+            Some((_, EntryState::Committed)) => t!(entry_committed),
+            Some((_, EntryState::Written)) => t!(entry_written),
+            Some((_, EntryState::Compacted)) => t!(entry_compacted),
             None => t!(entry_missing),
         };
         let status = if host.manager.is_some() { status } else { t!(entry_on_disk, status) };
@@ -131,12 +135,12 @@ pub(crate) fn message_text(message: &Message<Arc<Proposal>>) -> Text {
 }
 
 /// An entry's content on one line, in English.
-pub fn words(world: &World, entry: &Entry<Arc<Proposal>>) -> String {
+pub fn summary_in_english(world: &World, entry: &Entry<Arc<Proposal>>) -> String {
     summary(world, entry).to_string()
 }
 
 /// An entry's content and its replication status on each manager, in English.
-pub fn told(world: &World, index: Index) -> String {
+pub fn details_in_english(world: &World, index: Index) -> String {
     details(world, index).to_string()
 }
 

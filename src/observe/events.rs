@@ -9,7 +9,7 @@ use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::{Mode, NodeState, UpdateState};
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Fault, World};
 
 /// One line of the event log.
@@ -37,29 +37,32 @@ pub(crate) fn is_repair(fault: &Fault) -> bool {
 }
 
 /// Whether a record is about Raft leadership or membership.
-pub(crate) fn is_raft_event(what: &What) -> bool {
+pub(crate) fn is_raft_event(trace_event: &TraceEvent) -> bool {
     matches!(
-        what,
-        What::Candidate { .. }
-            | What::Elected { .. }
-            | What::Leads { .. }
-            | What::SteppedDown { .. }
-            | What::MemberAdded { .. }
-            | What::MemberRemoved { .. }
-            | What::NewCluster { .. }
+        trace_event,
+        TraceEvent::Candidate { .. }
+            | TraceEvent::Elected { .. }
+            | TraceEvent::Leads { .. }
+            | TraceEvent::SteppedDown { .. }
+            | TraceEvent::MemberAdded { .. }
+            | TraceEvent::MemberRemoved { .. }
+            | TraceEvent::NewCluster { .. }
     )
 }
 
 /// Describes the records of one event. Tasks of a service that share a transition and a reason get one line, after the
 /// other records. Consecutive nodes with the same new status also get one line.
-pub(crate) fn describe_all<'a>(world: &World, records: impl IntoIterator<Item = &'a Record<What>>) -> Vec<Description> {
+pub(crate) fn describe_all<'a>(
+    world: &World,
+    records: impl IntoIterator<Item = &'a Record<TraceEvent>>,
+) -> Vec<Description> {
     let mut lines = Vec::new();
-    let mut groups: Vec<(_, Vec<&What>)> = Vec::new();
+    let mut groups: Vec<(_, Vec<&TraceEvent>)> = Vec::new();
     let mut records = records.into_iter().peekable();
     while let Some(record) = records.next() {
-        if let (What::Task { service, .. }, Some(event)) = (&record.what, TaskEvent::of(&record.what)) {
+        if let (TraceEvent::Task { service, .. }, Some(event)) = (&record.what, TaskEvent::of(&record.what)) {
             let key = (event, service, task_reason(world, record));
-            match groups.iter_mut().find(|(known, _)| *known == key) {
+            match groups.iter_mut().find(|(group_key, _)| *group_key == key) {
                 Some((_, tasks)) => tasks.push(&record.what),
                 None => groups.push((key, vec![&record.what])),
             }
@@ -79,14 +82,14 @@ pub(crate) fn describe_all<'a>(world: &World, records: impl IntoIterator<Item = 
                 }
             }
             // For these states Docker's status message only repeats the text.
-            if let What::Service {
+            if let TraceEvent::Service {
                 update: Some((UpdateState::Updating | UpdateState::Completed | UpdateState::RollbackCompleted, _)),
                 ..
             } = record.what
             {
                 line.reason = None;
             }
-            if let What::Refused { text, .. } | What::NotStarted { text, .. } = &record.what {
+            if let TraceEvent::Refused { text, .. } | TraceEvent::NotStarted { text, .. } = &record.what {
                 line.reason = Some(root_cause(text).to_text());
             }
             lines.push(line);
@@ -107,67 +110,77 @@ fn root_cause(error: &str) -> &str {
 }
 
 /// The node's name, new state and status message, if the record is a plain status change.
-fn node_status(what: &What) -> Option<(&str, (NodeState, &str))> {
-    let What::Node { name, state, message, availability: None, joined: false, .. } = what else { return None };
+fn node_status(trace_event: &TraceEvent) -> Option<(&str, (NodeState, &str))> {
+    let TraceEvent::Node { name, state, message, availability: None, joined: false, .. } = trace_event else {
+        return None;
+    };
     Some((name, (*state, message)))
 }
 
 /// Describes one record, unless it is too minor for the event log.
-pub(crate) fn describe(world: &World, record: &Record<What>) -> Option<Description> {
+pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Description> {
     let name = |host: &HostId| world.env.name(*host);
     let quorum = |members: &usize| Some(t!(event_quorum_size, quorum = members / 2 + 1, members));
     let (text, reason) = match &record.what {
-        what @ What::Task { service, .. } => {
-            (task::headline(TaskEvent::of(what)?, service, &[what]), task_reason(world, record))
+        trace_event @ TraceEvent::Task { service, .. } => {
+            (task::headline(TaskEvent::of(trace_event)?, service, &[trace_event]), task_reason(world, record))
         }
-        What::Typed { host, line } => (format!("{}$ {line}", name(host)).into(), None),
-        What::Note { text } => (format!("# {text}").into(), None),
-        What::DaemonUp { host } => (t!(event_daemon_up, host = name(host)), None),
-        What::SwarmStopped { host, error } => (t!(event_swarm_stopped, host = name(host)), Some(error.to_text())),
-        What::NotStarted { host, text } => (t!(event_swarm_not_started, host = name(host)), Some(text.to_text())),
-        What::Left { host } => (t!(event_left, host = name(host)), None),
-        What::Candidate { host, term } => {
+        TraceEvent::Typed { host, line } => (format!("{}$ {line}", name(host)).into(), None),
+        TraceEvent::Note { text } => (format!("# {text}").into(), None),
+        TraceEvent::DaemonUp { host } => (t!(event_daemon_up, host = name(host)), None),
+        TraceEvent::SwarmStopped { host, error } => (t!(event_swarm_stopped, host = name(host)), Some(error.to_text())),
+        TraceEvent::NotStarted { host, text } => (t!(event_swarm_not_started, host = name(host)), Some(text.to_text())),
+        TraceEvent::Left { host } => (t!(event_left, host = name(host)), None),
+        TraceEvent::Candidate { host, term } => {
             (t!(event_candidate, host = name(host), term), Some(election_reason(world, *host, *term)))
         }
-        What::Elected { host, term } => (t!(event_elected, host = name(host), term), None),
-        What::Leads { host, term } => (t!(event_leads, host = name(host)), Some(t!(event_log_applied, term))),
-        What::SteppedDown { host, no_quorum, .. } => (
+        TraceEvent::Elected { host, term } => (t!(event_elected, host = name(host), term), None),
+        TraceEvent::Leads { host, term } => (t!(event_leads, host = name(host)), Some(t!(event_log_applied, term))),
+        TraceEvent::SteppedDown { host, no_quorum, .. } => (
             t!(event_stepped_down, host = name(host)),
             Some(if *no_quorum { t!(event_no_quorum) } else { t!(event_higher_term) }),
         ),
-        What::Refused { host, peer, text } => {
+        TraceEvent::Refused { host, peer, text } => {
             (t!(event_refused, host = name(host), peer = name(peer)), Some(text.to_text()))
         }
-        What::Certificate { host, role, .. } => (t!(event_certificate, host = name(host), role = role.as_str()), None),
-        What::Certified { host, role } => (t!(event_certified, host = name(host), role = role.as_str()), None),
-        What::RootRotation { done: false } => (t!(event_rotation_started), None),
-        What::RootRotation { done: true } => (t!(event_rotation_completed), None),
-        What::Reachable { host, .. }
+        TraceEvent::Certificate { host, role, .. } => {
+            (t!(event_certificate, host = name(host), role = role.as_str()), None)
+        }
+        TraceEvent::Certified { host, role } => (t!(event_certified, host = name(host), role = role.as_str()), None),
+        TraceEvent::RootRotation { done: false } => (t!(event_rotation_started), None),
+        TraceEvent::RootRotation { done: true } => (t!(event_rotation_completed), None),
+        TraceEvent::Reachable { host, .. }
             if record.at == world.now()
                 && world.host(*host).manager.as_ref().is_none_or(|manager| !manager.leads()) =>
         {
             return None;
         }
-        What::Reachable { host, peer, active: true } => {
+        TraceEvent::Reachable { host, peer, active: true } => {
             (t!(event_reachable, host = name(host), peer = name(peer)), None)
         }
-        What::Reachable { host, peer, active: false } => {
+        TraceEvent::Reachable { host, peer, active: false } => {
             (t!(event_unreachable, host = name(host), peer = name(peer)), None)
         }
-        What::MemberAdded { peer, members, .. } => (t!(event_member_added, peer = name(peer)), quorum(members)),
-        What::MemberRemoved { peer, members, .. } => (t!(event_member_removed, peer = name(peer)), quorum(members)),
-        What::LeftRaft { host } => (t!(event_manager_stopped, host = name(host)), Some(t!(event_raft_state_deleted))),
-        What::NewCluster { host } => (t!(event_new_cluster, host = name(host)), Some(t!(event_new_cluster_state))),
-        What::SnapshotTaken { host, index } => (t!(event_snapshot_taken, host = name(host), index), None),
-        What::SnapshotSent { host, peer, index } => {
+        TraceEvent::MemberAdded { peer, members, .. } => (t!(event_member_added, peer = name(peer)), quorum(members)),
+        TraceEvent::MemberRemoved { peer, members, .. } => {
+            (t!(event_member_removed, peer = name(peer)), quorum(members))
+        }
+        TraceEvent::LeftRaft { host } => {
+            (t!(event_manager_stopped, host = name(host)), Some(t!(event_raft_state_deleted)))
+        }
+        TraceEvent::NewCluster { host } => {
+            (t!(event_new_cluster, host = name(host)), Some(t!(event_new_cluster_state)))
+        }
+        TraceEvent::SnapshotTaken { host, index } => (t!(event_snapshot_taken, host = name(host), index), None),
+        TraceEvent::SnapshotSent { host, peer, index } => {
             (t!(event_snapshot_sent, host = name(host), peer = name(peer), index), Some(t!(event_log_compacted)))
         }
-        What::SnapshotRestored { host, index } => (t!(event_snapshot_restored, host = name(host), index), None),
-        What::Node { name, joined: true, .. } => (t!(event_node_joined, name), None),
-        What::Node { name, availability: Some(availability), .. } => {
+        TraceEvent::SnapshotRestored { host, index } => (t!(event_snapshot_restored, host = name(host), index), None),
+        TraceEvent::Node { name, joined: true, .. } => (t!(event_node_joined, name), None),
+        TraceEvent::Node { name, availability: Some(availability), .. } => {
             (t!(event_node_availability, name, availability), None)
         }
-        What::Node { name, state, message, .. } => {
+        TraceEvent::Node { name, state, message, .. } => {
             let text = match state {
                 NodeState::Down => t!(event_node_down, name),
                 NodeState::Unknown => t!(event_node_unknown, name),
@@ -176,38 +189,40 @@ pub(crate) fn describe(world: &World, record: &Record<What>) -> Option<Descripti
             };
             (text, (!message.is_empty()).then(|| message.to_text()))
         }
-        What::NodeRemoved { name, .. } => (t!(event_node_removed, name), None),
-        What::Service { name, created: true, mode, image, .. } => {
+        TraceEvent::NodeRemoved { name, .. } => (t!(event_node_removed, name), None),
+        TraceEvent::Service { name, created: true, mode, image, .. } => {
             (t!(event_service_created, spec = service_spec(*mode, image), name), None)
         }
-        What::Service { name, update: Some((state, message)), .. } => (update(name, *state), Some(message.to_text())),
-        What::Service { name, spec_changed: true, mode, image, .. } => {
+        TraceEvent::Service { name, update: Some((state, message)), .. } => {
+            (update(name, *state), Some(message.to_text()))
+        }
+        TraceEvent::Service { name, spec_changed: true, mode, image, .. } => {
             (t!(event_service_updated, spec = service_spec(*mode, image), name), None)
         }
-        What::ServiceRemoved { name } => (t!(event_service_removed, name), None),
-        What::Object { name, change: "allocated", detail, .. } if !detail.is_empty() => {
+        TraceEvent::ServiceRemoved { name } => (t!(event_service_removed, name), None),
+        TraceEvent::Object { name, change: "allocated", detail, .. } if !detail.is_empty() => {
             (t!(event_subnet, detail, name), None)
         }
-        What::Object { kind: "network", name, change, .. } => (t!(event_network, name, change), None),
-        What::Object { kind: "secret", name, change, .. } => (t!(event_secret, name, change), None),
-        What::Object { name, change, .. } => (t!(event_config, name, change), None),
-        What::ContainerEnded { host, name: container, code, oom, .. } if *code != 0 => (
+        TraceEvent::Object { kind: "network", name, change, .. } => (t!(event_network, name, change), None),
+        TraceEvent::Object { kind: "secret", name, change, .. } => (t!(event_secret, name, change), None),
+        TraceEvent::Object { name, change, .. } => (t!(event_config, name, change), None),
+        TraceEvent::ContainerEnded { host, name: container, code, oom, .. } if *code != 0 => (
             t!(event_container_exited, host = name(host), name = without_id(container), code),
             oom.then(|| t!(event_oom)),
         ),
-        What::ContainerHealth { host, name: container, healthy } => {
+        TraceEvent::ContainerHealth { host, name: container, healthy } => {
             let health = if *healthy { "healthy" } else { "unhealthy" };
             (t!(event_container_health, host = name(host), name = without_id(container), health), None)
         }
         // Faults and commands already appear as the line that was typed.
-        What::Fault { .. }
-        | What::Command { .. }
-        | What::Service { .. }
-        | What::TaskRemoved { .. }
-        | What::ContainerStarted { .. }
-        | What::ContainerEnded { .. }
-        | What::NodeWanted { .. }
-        | What::Dropped { .. } => return None,
+        TraceEvent::Fault { .. }
+        | TraceEvent::Command { .. }
+        | TraceEvent::Service { .. }
+        | TraceEvent::TaskRemoved { .. }
+        | TraceEvent::ContainerStarted { .. }
+        | TraceEvent::ContainerEnded { .. }
+        | TraceEvent::NodeWanted { .. }
+        | TraceEvent::Dropped { .. } => return None,
     };
     Some(Description { text, reason })
 }

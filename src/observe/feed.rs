@@ -1,7 +1,7 @@
 //! Change feeds: the tasks, nodes or containers that differ from the last time a world was polled.
 
 use super::world::{ContainerStatus, container};
-use super::{Observed, Root, Text, Thing};
+use super::{ObjectRef, Root, Text, WorldView};
 use crate::net::HostId;
 use crate::swarm::object::{ContainerId, NodeKey, TaskKey};
 use crate::swarm::store::State;
@@ -11,7 +11,7 @@ use std::sync::Arc;
 pub(crate) type ElementId = (HostId, u128);
 
 /// Receives an element's new value, or `None` if it was removed. Unchanged elements may be reported too.
-type Sink<'a> = &'a mut dyn FnMut(ElementId, Option<Thing>);
+type Sink<'a> = &'a mut dyn FnMut(ElementId, Option<ObjectRef>);
 
 /// A list, and what it held at the last poll.
 #[derive(Clone, Debug)]
@@ -35,14 +35,15 @@ impl Feed {
     }
 
     /// Reports the changes since the last successful poll. Returns false if the list is unknown for lack of a leader.
-    pub(crate) fn poll(&mut self, view: Observed<'_>, sink: Sink<'_>) -> bool {
+    pub(crate) fn poll(&mut self, view: WorldView<'_>, sink: Sink<'_>) -> bool {
         match (self, view.leader()) {
             (Self::Containers(seen), _) => seen.poll(view, sink),
             (_, None) => return false,
             (Self::Tasks(seen), Some((_, leader))) => {
                 let state = &leader.state;
                 let mut report = |key: TaskKey| {
-                    let task = state.tasks.get(key).map(|task| Thing::Task(Arc::new(vec![view.task(task, state)]), 0));
+                    let task =
+                        state.tasks.get(key).map(|task| ObjectRef::Task(Arc::new(vec![view.task(task, state)]), 0));
                     sink((HostId(0), key.0.into()), task);
                 };
                 state.tasks.diff(&seen.tasks, &mut report);
@@ -60,7 +61,8 @@ impl Feed {
             (Self::Nodes(seen), Some((_, leader))) => {
                 let state = &leader.state;
                 let mut report = |key: NodeKey| {
-                    let node = state.nodes.get(key).map(|node| Thing::Node(Arc::new(vec![view.node(node, leader)]), 0));
+                    let node =
+                        state.nodes.get(key).map(|node| ObjectRef::Node(Arc::new(vec![view.node(node, leader)]), 0));
                     sink((HostId(0), key.0.into()), node);
                 };
                 state.nodes.diff(&seen.nodes, &mut report);
@@ -83,7 +85,7 @@ pub(crate) struct Containers {
 }
 
 impl Containers {
-    fn poll(&mut self, view: Observed<'_>, sink: Sink<'_>) {
+    fn poll(&mut self, view: WorldView<'_>, sink: Sink<'_>) {
         self.hosts.resize_with(view.0.hosts().len(), Vec::new);
         for id in view.0.changed_hosts(&mut self.cursor) {
             let (host, seen) = (view.0.host(id), &mut self.hosts[id.index()]);
@@ -97,7 +99,7 @@ impl Containers {
                     Some(old) => *old = (key, current.name.clone(), status),
                     None => seen.insert(at, (key, current.name.clone(), status)),
                 }
-                sink((id, key.0), Some(Thing::Container(Arc::new(vec![container(host, current, self.files)]), 0)));
+                sink((id, key.0), Some(ObjectRef::Container(Arc::new(vec![container(host, current, self.files)]), 0)));
             }
             for (key, ..) in seen.drain(host.engine.containers.len()..) {
                 sink((id, key.0), None);

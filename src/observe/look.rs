@@ -1,6 +1,6 @@
 //! Output of the `look` verb: the actual state of Raft, the network and the clocks.
 
-use super::{Observed, View};
+use super::{View, WorldView};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::net::{HostId, LinkSpec};
@@ -52,7 +52,7 @@ fn registry(world: &World) -> Text {
 }
 
 pub(crate) fn summary_text(world: &World) -> Text {
-    let (view, net) = (Observed(world), &world.env.net);
+    let (view, net) = (WorldView(world), &world.env.net);
     let raft = view.raft();
     let leader = if raft.leader.is_empty() { t!(look_no_leader) } else { t!(look_leader, host = raft.leader) };
     let up = view.hosts().iter().filter(|host| host.daemon && !host.paused).count();
@@ -80,7 +80,7 @@ pub(crate) fn summary_text(world: &World) -> Text {
 
 /// The Raft members, and the leader's replication progress for each follower.
 pub(crate) fn raft_text(world: &World) -> Text {
-    let view = Observed(world);
+    let view = WorldView(world);
     let raft = view.raft();
     if raft.members.is_empty() {
         return t!(look_no_members).line();
@@ -193,19 +193,19 @@ pub(crate) fn net_text(world: &World) -> Text {
 }
 
 /// A clock's offset and drift: `+30s`, `-1.8ms, 50ppm slow`.
-fn clock(clock: Clock, now: Time) -> Text {
-    if clock.is_right() {
+fn format_clock(format_clock: Clock, now: Time) -> Text {
+    if format_clock.is_right() {
         return t!(look_clock_in_sync);
     }
-    let ahead = clock.wall(now) - now;
+    let ahead = format_clock.wall(now) - now;
     let offset = if ahead < Duration::ZERO { ahead.to_string() } else { format!("+{ahead}") };
-    let parts = clock.drift().unsigned_abs();
+    let parts = format_clock.drift().unsigned_abs();
     let ppm = match (parts / 1000, parts % 1000) {
         (0, 0) => return offset.into(),
         (ppm, 0) => ppm.to_string(),
         (ppm, rest) => format!("{ppm}.{rest:03}").trim_end_matches('0').to_owned(),
     };
-    t!(look_clock_drift, slow = clock.drift() < 0, offset, ppm)
+    t!(look_clock_drift, slow = format_clock.drift() < 0, offset, ppm)
 }
 
 /// Clocks, heartbeat periods and election timers.
@@ -234,7 +234,7 @@ pub(crate) fn time_text(world: &World) -> Text {
         rows.push(vec![
             host.name.to_text(),
             host.boot.to_text(),
-            clock(host.clock, now),
+            format_clock(host.clock, now),
             if host.disk.full { "full".into() } else { host.disk.latency.to_text() },
             timer,
             manager.map_or_else(|| "-".into(), |manager| world.env.name(manager).to_text()),

@@ -10,23 +10,25 @@ use crate::i18n::{Locale, Text, ToText, t};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
-use crate::swarm::network::path::{Fate, Place};
+use crate::swarm::network::path::{PacketOutcome, RequestSource};
 use crate::swarm::network::record::Endpoint;
-use crate::swarm::network::view::Known;
+use crate::swarm::network::view::NetworkView;
 use crate::swarm::world::dataplane::{dns, follow};
 use crate::swarm::world::load::Load;
 use crate::swarm::world::{DaemonState, Host, World};
 
+#[doc(hidden)]
+pub use self::{outcome_in_english as ended, source_in_english as place};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// Maximum number of rows in the load balancer table.
-const MOST_ROWS: usize = 60;
+const MAX_ROWS: usize = 60;
 
 /// An endpoint's task name, such as `web.2`.
-fn called(known: &Known, endpoint: Endpoint) -> String {
-    let served = known.served().find(|(own, _)| *own == endpoint);
-    let name = served.and_then(|(_, served)| served.names.first());
+fn endpoint_name(network_view: &NetworkView, endpoint: Endpoint) -> String {
+    let record = network_view.served().find(|(other, _)| *other == endpoint);
+    let name = record.and_then(|(_, record)| record.names.first());
     // Strip the task id.
     name.map_or_else(|| "?".into(), |name| name.rsplit_once('.').map_or(&**name, |(name, _)| name).to_owned())
 }
@@ -42,9 +44,9 @@ pub(crate) fn networks_text(world: &World) -> Text {
     rows[0].extend([t!(look_column_vip), "PORTS".into(), t!(look_column_backends)]);
     let mut more = 0;
     for host in world.hosts() {
-        for known in host.network.networks() {
-            for balancer in known.balancers() {
-                if rows.len() > MOST_ROWS {
+        for network_view in host.network.networks() {
+            for balancer in network_view.balancers() {
+                if rows.len() > MAX_ROWS {
                     more += 1;
                     continue;
                 }
@@ -53,13 +55,15 @@ pub(crate) fn networks_text(world: &World) -> Text {
                 let backends = balancer.backends();
                 let next = balancer.next().unwrap_or(0);
                 // While a task is being replaced, two backends have the same name.
-                let same = |name: &String| backends.iter().filter(|b| called(known, b.endpoint) == *name).count() > 1;
-                let turns = (next..next + backends.len()).map(|at| &backends[at % backends.len()]).map(|backend| {
-                    let (name, endpoint) = (called(known, backend.endpoint), backend.endpoint);
-                    let name = if same(&name) {
+                let is_ambiguous = |name: &String| {
+                    backends.iter().filter(|b| endpoint_name(network_view, b.endpoint) == *name).count() > 1
+                };
+                let rotation = (next..next + backends.len()).map(|at| &backends[at % backends.len()]).map(|backend| {
+                    let (name, endpoint) = (endpoint_name(network_view, backend.endpoint), backend.endpoint);
+                    let name = if is_ambiguous(&name) {
                         t!(
                             request_backend,
-                            name = format!("{name} {}", short(endpoint)),
+                            name = format!("{name} {}", short_id(endpoint)),
                             host = world.env.name(endpoint.host)
                         )
                     } else {
@@ -69,11 +73,11 @@ pub(crate) fn networks_text(world: &World) -> Text {
                 });
                 rows.push(vec![
                     host.name.to_text(),
-                    known.network.name().to_text(),
+                    network_view.network.name().to_text(),
                     balancer.name.to_text(),
                     balancer.vip.map_or_else(|| "-".into(), |vip| vip.to_text()),
                     if ports.is_empty() { "-".into() } else { ports.join(" ").into() },
-                    Text::join(turns, ", "),
+                    Text::join(rotation, ", "),
                 ]);
             }
         }
@@ -86,21 +90,23 @@ pub(crate) fn networks_text(world: &World) -> Text {
 }
 
 /// The origin of a request, in English.
-pub fn place(world: &World, place: Place) -> String {
-    place_text(world, place).to_string()
+pub fn source_in_english(world: &World, source: RequestSource) -> String {
+    place_text(world, source).to_string()
 }
 
-pub(crate) fn place_text(world: &World, place: Place) -> Text {
-    match place {
-        Place::Outside => t!(request_outside),
-        Place::Host(host) => world.env.name(host).to_text(),
-        Place::Container(endpoint) => container_name(world, endpoint).unwrap_or_else(|| t!(request_removed_container)),
+pub(crate) fn place_text(world: &World, source: RequestSource) -> Text {
+    match source {
+        RequestSource::Outside => t!(request_outside),
+        RequestSource::Host(host) => world.env.name(host).to_text(),
+        RequestSource::Container(endpoint) => {
+            container_name(world, endpoint).unwrap_or_else(|| t!(request_removed_container))
+        }
     }
 }
 
 /// The container that responded, and its host.
 pub fn answered_by(world: &World, endpoint: Endpoint) -> (String, Arc<str>) {
-    (place(world, Place::Container(endpoint)), world.env.name(endpoint.host).clone())
+    (source_in_english(world, RequestSource::Container(endpoint)), world.env.name(endpoint.host).clone())
 }
 
 fn container_name(world: &World, endpoint: Endpoint) -> Option<Text> {
@@ -117,13 +123,13 @@ pub fn readable(span: Duration) -> Duration {
 }
 
 /// The outcome of a request, in English.
-pub fn ended(outcome: &Outcome) -> &'static str {
+pub fn outcome_in_english(outcome: &Outcome) -> &'static str {
     outcome_text(outcome).interned(Locale::ENGLISH)
 }
 
 pub(crate) fn outcome_text(outcome: &Outcome) -> Text {
     match outcome {
-        Outcome::Answered(page) if page.status < 500 => t!(request_succeeded),
+        Outcome::Answered(response) if response.status < 500 => t!(request_succeeded),
         Outcome::Answered(_) => t!(request_server_error),
         Outcome::Refused => "connection refused".into(),
         Outcome::NoRoute => "no route to host".into(),
@@ -147,7 +153,7 @@ pub fn request(world: &World, number: Option<&str>) -> Result<String, String> {
 }
 
 /// A short container id, for telling apart containers with the same name.
-fn short(endpoint: Endpoint) -> String {
+fn short_id(endpoint: Endpoint) -> String {
     endpoint.container.text()[..6].to_owned()
 }
 
@@ -172,7 +178,7 @@ pub(crate) fn load_text(world: &World, load: &Load) -> Text {
     let names: Vec<Text> = load.by().map(|(endpoint, _)| named(endpoint)).collect();
     let backends = load.by().zip(&names).map(|((endpoint, count), name)| {
         let ambiguous = names.iter().filter(|other| *other == name).count() > 1;
-        let id = if ambiguous { format!(" ({})", short(endpoint)) } else { String::new() };
+        let id = if ambiguous { format!(" ({})", short_id(endpoint)) } else { String::new() };
         Text::Joined(vec![name.clone(), format!("{id}: {count}").into()], "")
     });
     if !names.is_empty() {
@@ -198,15 +204,15 @@ pub(crate) fn load_text(world: &World, load: &Load) -> Text {
 pub fn answer(world: &World, host: &str, port: u16) -> Result<Arc<str>, String> {
     let id = world.host_named(host).ok_or_else(|| format!("there is no host {host:?}"))?;
     let to = (world.host(id).interface, port);
-    let (fate, _) = follow(world.hosts(), &world.env, Place::Outside, to, None, false);
-    Ok(match fate {
-        Fate::Taken { .. } => "ok",
-        Fate::Held => "hangs",
-        Fate::Refused | Fate::Echo => "refused",
-        Fate::Silence => "timeout",
-        Fate::NoRoute => "no route",
-        Fate::Reset => "reset",
-        Fate::Unreachable => "unreachable",
+    let (outcome, _) = follow(world.hosts(), &world.env, RequestSource::Outside, to, None, false);
+    Ok(match outcome {
+        PacketOutcome::Taken { .. } => "ok",
+        PacketOutcome::Held => "hangs",
+        PacketOutcome::Refused | PacketOutcome::Echo => "refused",
+        PacketOutcome::Silence => "timeout",
+        PacketOutcome::NoRoute => "no route",
+        PacketOutcome::Reset => "reset",
+        PacketOutcome::Unreachable => "unreachable",
     }
     .into())
 }
@@ -224,7 +230,7 @@ pub fn resolve(world: &World, client: &str, name: &str) -> Result<Arc<str>, Stri
     let mut on = world.hosts().iter().filter(|host| host.daemon != DaemonState::Off);
     let found = on.find_map(|host| Some((host, running(host)?)));
     let (host, container) = found.ok_or_else(|| format!("no running container for {client:?}"))?;
-    Ok(seen_from(world, host, &host.engine.containers[&container], name))
+    Ok(resolve_in(world, host, &host.engine.containers[&container], name))
 }
 
 /// Like [`resolve`], for several names and a task on a given host. Returns `None` if the task is not running there.
@@ -232,12 +238,12 @@ pub fn resolve_on(world: &World, host: &str, client: &str, names: &[String]) -> 
     let host = world.host(world.host_named(host)?);
     let running = |container: &&Container| container.runs() && name_of(container) == client;
     let container = host.engine.containers.values().find(running)?;
-    Some(names.iter().map(|name| seen_from(world, host, container, name)).collect())
+    Some(names.iter().map(|name| resolve_in(world, host, container, name)).collect())
 }
 
-fn seen_from(world: &World, host: &Host, container: &Container, name: &str) -> Arc<str> {
-    let draws = world.env.seed.key("look", &());
-    match dns::resolve(host, container, name, draws, &world.env) {
+fn resolve_in(world: &World, host: &Host, container: &Container, name: &str) -> Arc<str> {
+    let key = world.env.seed.key("look", &());
+    match dns::resolve(host, container, name, key, &world.env) {
         Answer::Addresses(mut found) => {
             found.sort_unstable();
             found.iter().map(Ipv4Addr::to_string).collect::<Vec<_>>().join(" ").into()

@@ -13,7 +13,7 @@ pub(crate) fn settings() -> insta::Settings {
 
 /// A view with fixed contents.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Picture {
+pub(crate) struct FixedView {
     pub now: Time,
     pub services: Option<Arc<Vec<Service>>>,
     pub nodes: Option<Arc<Vec<Node>>>,
@@ -25,7 +25,7 @@ pub(crate) struct Picture {
     pub stamp: u64,
 }
 
-impl View for Picture {
+impl View for FixedView {
     fn now(&self) -> Time {
         self.now
     }
@@ -62,7 +62,7 @@ impl View for Picture {
 }
 
 /// A fixture with three nodes, one of them down, and a service with three replicas, two reported as running.
-pub(crate) fn picture() -> Picture {
+pub(crate) fn sample_view() -> FixedView {
     let port = Port { published: 8080, target: 80, protocol: "tcp".into() };
     let web = Service {
         name: "web".into(),
@@ -107,7 +107,7 @@ pub(crate) fn picture() -> Picture {
     let member =
         |name: &str, role: &str| Member { name: name.into(), role: role.into(), up: true, ..Member::default() };
     let host = |name: &str, up: bool| Host { name: name.into(), up, daemon: up, paused: false, manager: up };
-    Picture {
+    FixedView {
         now: Time::from_nanos(90_500_000_000),
         services: Some(Arc::new(vec![web])),
         nodes: Some(Arc::new(vec![node("w1", "ready", "a"), node("w2", "down", "b"), node("w3", "ready", "a")])),
@@ -127,51 +127,53 @@ pub(crate) fn picture() -> Picture {
 }
 
 #[test]
-fn every_field_of_the_table_is_there() {
-    let picture = picture();
+fn objects_match_the_schema() {
+    let view = sample_view();
     for root in roots() {
-        let things = match root.root {
-            Root::Services => Things::Services(picture.services().unwrap()),
-            Root::Nodes => Things::Nodes(picture.nodes().unwrap()),
-            Root::Tasks => Things::Tasks(picture.tasks().unwrap()),
-            Root::Networks => Things::Networks(picture.networks().unwrap()),
-            Root::Hosts => Things::Hosts(picture.hosts()),
-            Root::Containers => Things::Containers(picture.containers()),
+        let objects = match root.root {
+            Root::Services => ObjectList::Services(view.services().unwrap()),
+            Root::Nodes => ObjectList::Nodes(view.nodes().unwrap()),
+            Root::Tasks => ObjectList::Tasks(view.tasks().unwrap()),
+            Root::Networks => ObjectList::Networks(view.networks().unwrap()),
+            Root::Hosts => ObjectList::Hosts(view.hosts()),
+            Root::Containers => ObjectList::Containers(view.containers()),
             Root::Raft => {
-                check(root.kind, Datum::Thing(Thing::Raft(picture.raft())));
+                assert_kind(root.kind, FieldValue::Thing(ObjectRef::Raft(view.raft())));
                 continue;
             }
             Root::Time | Root::Reach | Root::Typed => continue,
         };
-        check(root.kind, Datum::Things(things));
+        assert_kind(root.kind, FieldValue::Things(objects));
     }
 }
 
 /// Asserts recursively that a value has the type in the schema.
-fn check(kind: Kind, datum: Datum) {
-    match (kind, datum) {
-        (Kind::Bool, Datum::Bool(_))
-        | (Kind::Int, Datum::Int(_))
-        | (Kind::Text, Datum::Text(_))
-        | (Kind::IntOrNull, Datum::Int(_) | Datum::Null)
-        | (Kind::Labels, Datum::Labels(_)) => {}
-        (Kind::Object(object), Datum::Thing(thing)) => fields(object, &thing),
-        (Kind::List(object), Datum::Things(things)) => fields(object, &things.at(0).expect("one is there")),
-        (Kind::Named(object), Datum::Things(things)) => {
-            let thing = things.at(0).expect("one is there");
-            let Some(Datum::Text(name)) = thing.get("name") else { panic!("a {} has a name", object.name) };
-            assert!(things.named(&name).is_some());
-            fields(object, &thing);
+fn assert_kind(kind: Kind, value: FieldValue) {
+    match (kind, value) {
+        (Kind::Bool, FieldValue::Bool(_))
+        | (Kind::Int, FieldValue::Int(_))
+        | (Kind::Text, FieldValue::Text(_))
+        | (Kind::IntOrNull, FieldValue::Int(_) | FieldValue::Null)
+        | (Kind::Labels, FieldValue::Labels(_)) => {}
+        (Kind::Object(object), FieldValue::Thing(object_ref)) => assert_fields(object, &object_ref),
+        (Kind::List(object), FieldValue::Things(objects)) => {
+            assert_fields(object, &objects.at(0).expect("one is there"))
         }
-        (kind, datum) => panic!("{kind:?} was promised, {datum:?} given"),
+        (Kind::Named(object), FieldValue::Things(objects)) => {
+            let object_ref = objects.at(0).expect("one is there");
+            let Some(FieldValue::Text(name)) = object_ref.get("name") else { panic!("a {} has a name", object.name) };
+            assert!(objects.named(&name).is_some());
+            assert_fields(object, &object_ref);
+        }
+        (kind, value) => panic!("{kind:?} was promised, {value:?} given"),
     }
 }
 
-fn fields(object: &Object, thing: &Thing) {
+fn assert_fields(object: &Object, object_ref: &ObjectRef) {
     for field in object.fields {
-        check(field.kind, thing.get(field.name).unwrap_or_else(|| panic!("{}.{}", object.name, field.name)));
+        assert_kind(field.kind, object_ref.get(field.name).unwrap_or_else(|| panic!("{}.{}", object.name, field.name)));
     }
-    assert!(thing.get("nothing").is_none());
+    assert!(object_ref.get("nothing").is_none());
 }
 
 #[test]

@@ -23,12 +23,12 @@ pub fn docker_name(world: &World, service: &str, slot: u32, node: Option<&str>) 
     }
     let Some(node) = node else { return format!("{service}.") };
     let stored = || {
-        let (_, manager) = super::Observed(world).leader()?;
+        let (_, manager) = super::WorldView(world).leader()?;
         let nodes = manager.state.nodes.values().filter(|other| **world.env.name(other.host) == *node);
         nodes.max_by_key(|other| other.key).map(|other| other.id)
     };
-    let own = || world.host(world.host_named(node)?).disk.node.as_ref().map(|node| node.id);
-    own().or_else(stored).map_or_else(|| format!("{service}.{node}"), |id| format!("{service}.{id}"))
+    let id_on_disk = || world.host(world.host_named(node)?).disk.node.as_ref().map(|node| node.id);
+    id_on_disk().or_else(stored).map_or_else(|| format!("{service}.{node}"), |id| format!("{service}.{id}"))
 }
 
 /// Like [`docker_name`] for a stored task. It uses the task's own node id, since a host gets a new one when it rejoins.

@@ -5,14 +5,14 @@
 //! on demand.
 
 use super::reach;
-use super::{Container, Host, Member, Network, Node, Port, Raft, Root, Service, Task, Text, Thing, Update, View};
+use super::{Container, Host, Member, Network, Node, ObjectRef, Port, Raft, Root, Service, Task, Text, Update, View};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::raft::Role;
 use crate::swarm::control;
 use crate::swarm::daemon::ContainerState;
 use crate::swarm::daemon::engine;
-use crate::swarm::daemon::official::ITSELF;
+use crate::swarm::daemon::official::DEFAULT_PAGE_MARKER;
 use crate::swarm::manager::Manager;
 use crate::swarm::object::{self, Attachment, Mode};
 use crate::swarm::store::State;
@@ -23,9 +23,9 @@ use std::sync::Arc;
 
 /// A read-only view of a world.
 #[derive(Clone, Copy)]
-pub struct Observed<'a>(pub &'a World);
+pub struct WorldView<'a>(pub &'a World);
 
-impl<'a> Observed<'a> {
+impl<'a> WorldView<'a> {
     /// The established leader with the highest term, if any.
     pub fn leader(self) -> Option<(HostId, &'a Manager)> {
         self.0.swarm_leader()
@@ -40,18 +40,18 @@ impl<'a> Observed<'a> {
     }
 
     /// Looks up a service or node by name, without building the whole list.
-    pub(crate) fn named(self, list: Root, name: &str) -> Option<Thing> {
+    pub(crate) fn named(self, list: Root, name: &str) -> Option<ObjectRef> {
         let (_, manager) = self.leader()?;
         let state = &manager.state;
         match list {
             Root::Services => {
                 let service = state.services.values().find(|service| &**service.name() == name)?;
-                Some(Thing::Service(Arc::new(vec![Self::service(service, state)]), 0))
+                Some(ObjectRef::Service(Arc::new(vec![Self::service(service, state)]), 0))
             }
             Root::Nodes => {
                 let host = self.0.env.names.iter().position(|host| &**host == name)?;
                 let newest = state.nodes.values().filter(|node| node.host.index() == host).last()?;
-                Some(Thing::Node(Arc::new(vec![self.node(newest, manager)]), 0))
+                Some(ObjectRef::Node(Arc::new(vec![self.node(newest, manager)]), 0))
             }
             _ => None,
         }
@@ -147,16 +147,17 @@ fn text(value: impl Into<Text>) -> Text {
 }
 
 /// The addresses of some attachments, by network name.
-fn addresses(places: &[Attachment]) -> Arc<BTreeMap<Text, Text>> {
-    if places.is_empty() {
+fn addresses(attachments: &[Attachment]) -> Arc<BTreeMap<Text, Text>> {
+    if attachments.is_empty() {
         return Arc::default();
     }
-    let given =
-        places.iter().filter_map(|place| Some((place.network.name().clone(), text(place.address?.to_string()))));
-    Arc::new(given.collect())
+    let by_network = attachments
+        .iter()
+        .filter_map(|attachment| Some((attachment.network.name().clone(), text(attachment.address?.to_string()))));
+    Arc::new(by_network.collect())
 }
 
-impl View for Observed<'_> {
+impl View for WorldView<'_> {
     fn now(&self) -> Time {
         self.0.now()
     }
@@ -192,19 +193,22 @@ impl View for Observed<'_> {
             .values()
             .filter(|network| !network.is_predefined())
             .map(|network| {
-                let given = network.allocated.as_deref();
-                let pool = given.and_then(|given| given.pools.first());
+                let allocation = network.allocated.as_deref();
+                let pool = allocation.and_then(|allocation| allocation.pools.first());
                 let balancers = state.nodes.values().filter_map(|node| {
-                    let place = node.attachments.iter().find(|place| place.network.key == network.key)?;
-                    Some((self.name(node.host), text(place.address?.to_string())))
+                    let attachment =
+                        node.attachments.iter().find(|attachment| attachment.network.key == network.key)?;
+                    Some((self.name(node.host), text(attachment.address?.to_string())))
                 });
                 Network {
                     name: network.name().clone(),
                     id: text(network.id.text()),
-                    driver: given.map_or_else(Text::default, |given| given.driver.clone()),
+                    driver: allocation.map_or_else(Text::default, |allocation| allocation.driver.clone()),
                     subnet: pool.map_or_else(Text::default, |pool| text(pool.subnet.to_string())),
                     gateway: pool.map_or_else(Text::default, |pool| text(pool.gateway.to_string())),
-                    vxlan: given.and_then(|given| given.vxlan_ids.first()).map_or(0, |id| u64::from(*id)),
+                    vxlan: allocation
+                        .and_then(|allocation| allocation.vxlan_ids.first())
+                        .map_or(0, |id| u64::from(*id)),
                     ingress: network.spec.ingress,
                     balancers: Arc::new(balancers.collect()),
                 }
@@ -264,9 +268,9 @@ impl View for Observed<'_> {
         hosts.sort_by(|a, b| a.name.cmp(&b.name));
         let mut containers = Vec::new();
         for host in hosts {
-            let mut own: Vec<_> = host.engine.containers.values().collect();
-            own.sort_by(|a, b| (a.created_at, &a.name).cmp(&(b.created_at, &b.name)));
-            containers.extend(own.into_iter().map(|own| container(host, own, true)));
+            let mut local: Vec<_> = host.engine.containers.values().collect();
+            local.sort_by(|a, b| (a.created_at, &a.name).cmp(&(b.created_at, &b.name)));
+            containers.extend(local.into_iter().map(|local| container(host, local, true)));
         }
         Arc::new(containers)
     }
@@ -345,14 +349,17 @@ pub(super) fn container(host: &world::Host, container: &engine::Container, with_
         state: text(state),
         health: text(health),
         oom_killed,
-        files: if with_files { Arc::new(written(host, container)) } else { Arc::default() },
+        files: if with_files { Arc::new(written_files(host, container)) } else { Arc::default() },
     }
 }
 
 /// The files written in a container and its mounts.
-fn written(host: &world::Host, container: &engine::Container) -> BTreeMap<Text, Text> {
+fn written_files(host: &world::Host, container: &engine::Container) -> BTreeMap<Text, Text> {
     let found = container.written(&host.engine.paths);
-    let said = found.map(|(path, file)| (path, String::from_utf8_lossy(&file.content)));
+    let contents = found.map(|(path, file)| (path, String::from_utf8_lossy(&file.content)));
     // Exclude the image's own files.
-    said.filter(|(_, said)| !said.contains(ITSELF)).map(|(path, said)| (text(path), text(said))).collect()
+    contents
+        .filter(|(_, contents)| !contents.contains(DEFAULT_PAGE_MARKER))
+        .map(|(path, contents)| (text(path), text(contents)))
+        .collect()
 }

@@ -27,24 +27,24 @@ struct Checker<'a> {
 /// take up memory.
 const PARSER_STACK: usize = 64 << 20;
 
-fn parsed(source: &str, scope: Scope, locals: Vec<(String, Type)>) -> Result<(Node, Type), ConditionError> {
+fn parse_and_check(source: &str, scope: Scope, locals: Vec<(String, Type)>) -> Result<(Node, Type), ConditionError> {
     stacker::grow(PARSER_STACK, || {
-        let (tree, ranges) = parse::parsed(source)?;
+        let (tree, ranges) = parse::parse(source)?;
         Checker { ranges: &ranges, source, locals, scope }.expression(&tree)
     })
 }
 
 /// Parses and checks an expression of any type.
-pub(super) fn value(source: &str, scope: Scope) -> Result<Node, ConditionError> {
-    Ok(parsed(source, scope, Vec::new())?.0)
+pub(super) fn check_value(source: &str, scope: Scope) -> Result<Node, ConditionError> {
+    Ok(parse_and_check(source, scope, Vec::new())?.0)
 }
 
 /// Parses and checks a condition. Its type must be bool or dynamic.
-pub(super) fn checked(source: &str, scope: Scope) -> Result<Node, ConditionError> {
-    let (node, kind) = parsed(source, scope, Vec::new())?;
+pub(super) fn check_condition(source: &str, scope: Scope) -> Result<Node, ConditionError> {
+    let (node, kind) = parse_and_check(source, scope, Vec::new())?;
     match kind {
         Type::Bool | Type::Any => Ok(node),
-        kind => Err(fault(
+        kind => Err(error_at(
             node.span,
             format!("the condition must be a bool, but it is {}", kind.noun()),
             Some("compare it with a value, for example with `==`".into()),
@@ -53,38 +53,42 @@ pub(super) fn checked(source: &str, scope: Scope) -> Result<Node, ConditionError
 }
 
 /// Checks an expression over `variables` that must be a number or a list of numbers.
-pub(super) fn number(source: &str, variables: &[(&str, &'static Object)]) -> Result<Node, ConditionError> {
-    let locals = variables.iter().map(|&(name, object)| (name.to_owned(), Type::Thing(object))).collect();
-    let (node, kind) = parsed(source, Scope::Score, locals)?;
+pub(super) fn check_score(source: &str, variables: &[(&str, &'static Object)]) -> Result<Node, ConditionError> {
+    let locals = variables.iter().map(|&(name, object)| (name.to_owned(), Type::Object(object))).collect();
+    let (node, kind) = parse_and_check(source, Scope::Score, locals)?;
     if let Some(span) = first_world_access(&node) {
         let names: Vec<&str> = variables.iter().map(|(name, _)| *name).collect();
         let help = format!("use the fields of `{}`", names.join("` and `"));
-        return Err(fault(span, "a score cannot read the state of the cluster".into(), Some(help)));
+        return Err(error_at(span, "a score cannot read the state of the cluster".into(), Some(help)));
     }
     match if let Type::List(element) = &kind { &**element } else { &kind } {
         Type::Number | Type::Any => Ok(node),
-        other => Err(fault(node.span, format!("expected a number, found {}", other.noun()), None)),
+        other => Err(error_at(node.span, format!("expected a number, found {}", other.noun()), None)),
     }
 }
 
 /// Checks the expression of a numeric measure.
-pub(super) fn quantity(source: &str) -> Result<Node, ConditionError> {
-    match parsed(source, Scope::Scenario, Vec::new())? {
+pub(super) fn check_measure(source: &str) -> Result<Node, ConditionError> {
+    match parse_and_check(source, Scope::Scenario, Vec::new())? {
         (node, Type::Number | Type::Any) => Ok(node),
         (node, other) => {
             let help = "count a list with .size(), or convert a condition with `CONDITION ? 1 : 0`";
-            Err(fault(node.span, format!("the value must be a number, but it is {}", other.noun()), Some(help.into())))
+            Err(error_at(
+                node.span,
+                format!("the value must be a number, but it is {}", other.noun()),
+                Some(help.into()),
+            ))
         }
     }
 }
 
-fn fault(span: Range, message: String, help: Option<String>) -> ConditionError {
+fn error_at(span: Range, message: String, help: Option<String>) -> ConditionError {
     ConditionError { span, message, help }
 }
 
 fn did_you_mean<'b>(name: &str, names: impl IntoIterator<Item = &'b str> + Clone) -> Option<String> {
     match nearest(name, names.clone()) {
-        Some(near) => Some(format!("did you mean `{near}`?")),
+        Some(suggestion) => Some(format!("did you mean `{suggestion}`?")),
         None => Some(format!("expected one of: {}", names.into_iter().collect::<Vec<_>>().join(", "))),
     }
 }
@@ -105,7 +109,7 @@ impl Checker<'_> {
 
     fn expression(&mut self, node: &IdedExpr) -> Checked {
         let span = self.span(node);
-        let (kind, known) = match &node.expr {
+        let (kind, result_type) = match &node.expr {
             Expr::Literal(literal) => self.literal(span, literal)?,
             Expr::Ident(name) => self.name(span, name)?,
             Expr::Select(select) => {
@@ -120,22 +124,22 @@ impl Checker<'_> {
                             let names = roots().iter().filter_map(|root| root.name.strip_prefix("truth."));
                             let message = format!("`truth` has no field `{}`", select.field);
                             let help = did_you_mean(&select.field, names);
-                            Err(fault(self.name_span(node, &select.field), message, help))
+                            Err(error_at(self.name_span(node, &select.field), message, help))
                         }
                     };
                 }
-                let (operand, of) = self.expression(&select.operand)?;
-                let known = self.field(node, &select.field, &of)?;
-                (Kind::Field(Box::new(operand), select.field.as_str().into()), known)
+                let (operand, ty) = self.expression(&select.operand)?;
+                let result_type = self.field(node, &select.field, &ty)?;
+                (Kind::Field(Box::new(operand), select.field.as_str().into()), result_type)
             }
             Expr::List(list) => {
                 let mut nodes = Vec::new();
                 let mut element: Option<Type> = None;
                 for part in &list.elements {
-                    let (node, of) = self.expression(part)?;
+                    let (node, ty) = self.expression(part)?;
                     element = Some(match element {
-                        None => of,
-                        Some(other) if std::mem::discriminant(&other) == std::mem::discriminant(&of) => other,
+                        None => ty,
+                        Some(other) if std::mem::discriminant(&other) == std::mem::discriminant(&ty) => other,
                         Some(_) => Type::Any,
                     });
                     nodes.push(node);
@@ -153,21 +157,21 @@ impl Checker<'_> {
             }
             Expr::Call(call) => return self.call(node, span, call),
             Expr::Struct(message) => {
-                return Err(fault(
+                return Err(error_at(
                     span,
                     format!("message types such as `{}` are not supported", message.type_name),
                     None,
                 ));
             }
             Expr::Comprehension(_) | Expr::Unspecified => {
-                return Err(fault(span, "invalid CEL expression".into(), None));
+                return Err(error_at(span, "invalid CEL expression".into(), None));
             }
         };
-        Ok((Node { kind, span }, known))
+        Ok((Node { kind, span }, result_type))
     }
 
     fn literal(&self, span: Range, literal: &LiteralValue) -> Result<(Kind, Type), ConditionError> {
-        let (value, known) = match literal {
+        let (check_value, result_type) = match literal {
             LiteralValue::Boolean(b) => (Value::Bool(*b.inner()), Type::Bool),
             LiteralValue::Int(n) => (Value::Int(*n.inner()), Type::Number),
             LiteralValue::UInt(n) => (Value::Uint(*n.inner()), Type::Number),
@@ -175,51 +179,51 @@ impl Checker<'_> {
             LiteralValue::String(text) => (Value::Text(text.inner().into()), Type::Text),
             LiteralValue::Null => (Value::Null, Type::Null),
             LiteralValue::Bytes(_) => {
-                return Err(fault(
+                return Err(error_at(
                     span,
                     "bytes literals are not supported".into(),
                     Some("use a string: \"...\"".into()),
                 ));
             }
         };
-        Ok((Kind::Literal(value), known))
+        Ok((Kind::Literal(check_value), result_type))
     }
 
     fn name(&self, span: Range, name: &str) -> Result<(Kind, Type), ConditionError> {
-        if let Some(place) = self.locals.iter().rposition(|(local, _)| local == name) {
-            return Ok((Kind::Local(place), self.locals[place].1.clone()));
+        if let Some(index) = self.locals.iter().rposition(|(local, _)| local == name) {
+            return Ok((Kind::Local(index), self.locals[index].1.clone()));
         }
         if let Some(root) = roots().iter().find(|root| root.name == name) {
             return Ok((Kind::Root(root.root), Type::of(root.kind)));
         }
         if name == "requests" {
-            return Ok((Kind::Call(Function::Requests, Vec::new()), Type::Thing(&REQUESTS)));
+            return Ok((Kind::Call(Function::Requests, Vec::new()), Type::Object(&REQUESTS)));
         }
         if name == "truth" {
             let help = "use truth.hosts or truth.containers".to_string();
-            return Err(fault(span, "`truth` must be followed by a field".into(), Some(help)));
+            return Err(error_at(span, "`truth` must be followed by a field".into(), Some(help)));
         }
         let others = ["truth", "requests"];
         let names = roots().iter().map(|root| root.name).filter(|name| !name.contains('.')).chain(others);
         let locals = self.locals.iter().map(|(local, _)| local.as_str());
-        let known: Vec<&str> = locals.chain(names.filter(|_| self.scope != Scope::Score)).collect();
-        Err(fault(span, format!("unknown name `{name}`"), did_you_mean(name, known.iter().copied())))
+        let candidates: Vec<&str> = locals.chain(names.filter(|_| self.scope != Scope::Score)).collect();
+        Err(error_at(span, format!("unknown name `{name}`"), did_you_mean(name, candidates.iter().copied())))
     }
 
     /// The type of a field. Fails if the operand's type is known not to have it.
-    fn field(&self, node: &IdedExpr, field: &str, of: &Type) -> Result<Type, ConditionError> {
-        match of {
+    fn field(&self, node: &IdedExpr, field: &str, operand_type: &Type) -> Result<Type, ConditionError> {
+        match operand_type {
             Type::Any => Ok(Type::Any),
             Type::Map(element) => Ok((**element).clone()),
-            Type::Thing(object) => match object.field(field) {
+            Type::Object(object) => match object.field(field) {
                 Some(field) => Ok(Type::of(field.kind)),
                 None => {
                     let message = format!("{} has no field `{field}`", with_article(object.name));
                     let help = did_you_mean(field, object.fields.iter().map(|field| field.name));
-                    Err(fault(self.name_span(node, field), message, help))
+                    Err(error_at(self.name_span(node, field), message, help))
                 }
             },
-            Type::Things(object, named) => {
+            Type::ObjectList(object, named) => {
                 let message = format!("a list of {}s has no field `{field}`", object.name);
                 let help = match (named, object.field(field)) {
                     (true, Some(_)) => {
@@ -229,11 +233,11 @@ impl Checker<'_> {
                     (true, None) => format!("select one by name: [\"{field}\"]"),
                     (false, None) => "a function call needs parentheses: .size()".into(),
                 };
-                Err(fault(self.name_span(node, field), message, Some(help)))
+                Err(error_at(self.name_span(node, field), message, Some(help)))
             }
             other => {
                 let message = format!("{} has no field `{field}`", other.noun());
-                Err(fault(self.name_span(node, field), message, None))
+                Err(error_at(self.name_span(node, field), message, None))
             }
         }
     }
@@ -253,16 +257,16 @@ impl Checker<'_> {
             (operators::NEGATE, [a]) => {
                 let (a, of) = self.expression(a)?;
                 if !of.comparable(&Type::Number) {
-                    return Err(fault(a.span, format!("cannot negate {}", of.noun()), None));
+                    return Err(error_at(a.span, format!("cannot negate {}", of.noun()), None));
                 }
                 return Ok((Node { kind: Kind::Negate(Box::new(a)), span }, Type::Number));
             }
             (operators::CONDITIONAL, [condition, then, otherwise]) => {
                 let condition = Box::new(self.boolean(condition)?);
                 let ((then, a), (otherwise, b)) = (self.expression(then)?, self.expression(otherwise)?);
-                let known = if std::mem::discriminant(&a) == std::mem::discriminant(&b) { a } else { Type::Any };
-                let kind = Kind::Choice(condition, Box::new(then), Box::new(otherwise));
-                return Ok((Node { kind, span }, known));
+                let result_type = if std::mem::discriminant(&a) == std::mem::discriminant(&b) { a } else { Type::Any };
+                let kind = Kind::Conditional(condition, Box::new(then), Box::new(otherwise));
+                return Ok((Node { kind, span }, result_type));
             }
             (operators::INDEX, [of, index]) => return self.index(span, of, index),
             _ => {}
@@ -270,10 +274,10 @@ impl Checker<'_> {
         if let (Some(operator), [a, b]) = (operator(name), args.as_slice()) {
             return self.binary(span, operator, a, b);
         }
-        if let Some(which) = macro_named(name)
-            && let Some(over) = &call.target
+        if let Some(macro_kind) = macro_named(name)
+            && let Some(target) = &call.target
         {
-            return self.comprehension(span, which, name, over, args);
+            return self.comprehension(span, macro_kind, name, target, args);
         }
         if name == "has" && call.target.is_none() {
             return match args.as_slice() {
@@ -283,55 +287,57 @@ impl Checker<'_> {
                     let kind = Kind::Has(Box::new(operand), select.field.as_str().into());
                     Ok((Node { kind, span }, Type::Bool))
                 }
-                _ => {
-                    Err(fault(span, "`has` takes exactly one field selection".into(), Some("use has(x.field)".into())))
-                }
+                _ => Err(error_at(
+                    span,
+                    "`has` takes exactly one field selection".into(),
+                    Some("use has(x.field)".into()),
+                )),
             };
         }
         self.function(node, span, call)
     }
 
     fn boolean(&mut self, node: &IdedExpr) -> Result<Node, ConditionError> {
-        let (node, known) = self.expression(node)?;
-        match known {
+        let (node, result_type) = self.expression(node)?;
+        match result_type {
             Type::Bool | Type::Any => Ok(node),
             other => {
                 let message = format!("expected a bool, found {}", other.noun());
-                Err(fault(node.span, message, Some("compare it with a value, for example with `==`".into())))
+                Err(error_at(node.span, message, Some("compare it with a value, for example with `==`".into())))
             }
         }
     }
 
-    fn index(&mut self, span: Range, of: &IdedExpr, index: &IdedExpr) -> Checked {
-        let ((of, list), (index, by)) = (self.expression(of)?, self.expression(index)?);
-        let (known, names) = match &list {
-            Type::Things(object, named) => (Type::Thing(object), *named),
+    fn index(&mut self, span: Range, container: &IdedExpr, index: &IdedExpr) -> Checked {
+        let ((container, list), (index, index_type)) = (self.expression(container)?, self.expression(index)?);
+        let (result_type, names) = match &list {
+            Type::ObjectList(object, named) => (Type::Object(object), *named),
             Type::List(element) => ((**element).clone(), false),
             Type::Map(element) => ((**element).clone(), true),
             Type::Any => (Type::Any, true),
             other => {
                 let message = format!("expected a list or a map, found {}", other.noun());
-                return Err(fault(of.span, message, None));
+                return Err(error_at(container.span, message, None));
             }
         };
-        let wrong = match by {
+        let invalid = match index_type {
             Type::Any | Type::Number => false,
             Type::Text => !names,
-            Type::Bool => !matches!(known, Type::Any) || !names,
+            Type::Bool => !matches!(result_type, Type::Any) || !names,
             _ => true,
         };
-        if wrong {
-            let message = format!("{} cannot be indexed by {}", list.noun(), by.noun());
+        if invalid {
+            let message = format!("{} cannot be indexed by {}", list.noun(), index_type.noun());
             let help = if names { "use [\"NAME\"]" } else { "use [0], or use .filter(x, ...)" };
-            return Err(fault(index.span, message, Some(help.into())));
+            return Err(error_at(index.span, message, Some(help.into())));
         }
-        Ok((Node { kind: Kind::Index(Box::new(of), Box::new(index)), span }, known))
+        Ok((Node { kind: Kind::Index(Box::new(container), Box::new(index)), span }, result_type))
     }
 
     fn binary(&mut self, span: Range, operator: Operator, a: &IdedExpr, b: &IdedExpr) -> Checked {
         let ((a, left), (b, right)) = (self.expression(a)?, self.expression(b)?);
         use Operator::{Add, Equal, Greater, GreaterOrEqual, In, Less, LessOrEqual, NotEqual};
-        let known = match operator {
+        let result_type = match operator {
             Equal | NotEqual | Less | LessOrEqual | Greater | GreaterOrEqual => {
                 let ordered = !matches!(operator, Equal | NotEqual);
                 let null = ordered && matches!((&left, &right), (Type::Null, _) | (_, Type::Null));
@@ -340,18 +346,18 @@ impl Checker<'_> {
                     let help = match (&left, &right) {
                         (Type::Number, Type::Text) => Some("remove the quotes around the number".into()),
                         (Type::Text, Type::Number) => Some("put the value in quotes".into()),
-                        (Type::Things(..) | Type::List(_), Type::Number) => Some("use .size()".into()),
+                        (Type::ObjectList(..) | Type::List(_), Type::Number) => Some("use .size()".into()),
                         _ => None,
                     };
-                    return Err(fault(span, message, help));
+                    return Err(error_at(span, message, help));
                 }
                 Type::Bool
             }
             In => match right {
-                Type::Any | Type::List(_) | Type::Map(_) | Type::Things(..) => Type::Bool,
+                Type::Any | Type::List(_) | Type::Map(_) | Type::ObjectList(..) => Type::Bool,
                 other => {
                     let message = format!("`in` requires a list or a map, found {}", other.noun());
-                    return Err(fault(b.span, message, Some("use \"web\" in services, or x in [..]".into())));
+                    return Err(error_at(b.span, message, Some("use \"web\" in services, or x in [..]".into())));
                 }
             },
             _ => match (left, right) {
@@ -363,54 +369,70 @@ impl Checker<'_> {
                 }
                 (left, right) => {
                     let message = format!("cannot apply this operator to {} and {}", left.noun(), right.noun());
-                    return Err(fault(span, message, None));
+                    return Err(error_at(span, message, None));
                 }
             },
         };
-        Ok((Node { kind: Kind::Binary(operator, Box::new(a), Box::new(b)), span }, known))
+        Ok((Node { kind: Kind::Binary(operator, Box::new(a), Box::new(b)), span }, result_type))
     }
 
-    fn comprehension(&mut self, span: Range, which: Macro, name: &str, over: &IdedExpr, args: &[IdedExpr]) -> Checked {
-        let (over, list) = self.expression(over)?;
+    fn comprehension(
+        &mut self,
+        span: Range,
+        macro_kind: Macro,
+        name: &str,
+        target: &IdedExpr,
+        args: &[IdedExpr],
+    ) -> Checked {
+        let (target, list) = self.expression(target)?;
         let element = match &list {
-            Type::Things(object, _) => Type::Thing(object),
+            Type::ObjectList(object, _) => Type::Object(object),
             Type::List(element) | Type::Map(element) => (**element).clone(),
             Type::Any => Type::Any,
             other => {
                 let message = format!("expected a list or a map, found {}", other.noun());
-                return Err(fault(over.span, message, None));
+                return Err(error_at(target.span, message, None));
             }
         };
         let form = FUNCTIONS.iter().find(|doc| doc.name == name).map(|doc| format!("use {}", doc.form));
         let (variable, filter, body) = match args {
             [variable, body] => (variable, None, body),
-            [variable, filter, body] if which == Macro::Map => (variable, Some(filter), body),
-            _ => return Err(fault(span, format!("`{name}` takes a variable name and an expression"), form)),
+            [variable, filter, body] if macro_kind == Macro::Map => (variable, Some(filter), body),
+            _ => return Err(error_at(span, format!("`{name}` takes a variable name and an expression"), form)),
         };
         let Expr::Ident(variable_name) = &variable.expr else {
-            return Err(fault(
+            return Err(error_at(
                 self.span(variable),
                 format!("the first argument of `{name}` must be a variable name"),
                 form,
             ));
         };
         if self.locals.len() >= 8 {
-            return Err(fault(span, "macros are nested more than 8 levels deep".into(), None));
+            return Err(error_at(span, "macros are nested more than 8 levels deep".into(), None));
         }
         self.locals.push((variable_name.clone(), element));
         let filter = filter.map(|filter| self.boolean(filter)).transpose();
-        let body =
-            if which == Macro::Map { self.expression(body) } else { self.boolean(body).map(|node| (node, Type::Bool)) };
+        let body = if macro_kind == Macro::Map {
+            self.expression(body)
+        } else {
+            self.boolean(body).map(|node| (node, Type::Bool))
+        };
         self.locals.pop();
-        let (filter, (body, of)) = (filter?.map(Box::new), body?);
-        let known = match (which, list) {
-            (Macro::Map, _) => Type::List(Box::new(of)),
-            (Macro::Filter, Type::Things(object, _)) => Type::List(Box::new(Type::Thing(object))),
+        let (filter, (body, body_type)) = (filter?.map(Box::new), body?);
+        let result_type = match (macro_kind, list) {
+            (Macro::Map, _) => Type::List(Box::new(body_type)),
+            (Macro::Filter, Type::ObjectList(object, _)) => Type::List(Box::new(Type::Object(object))),
             (Macro::Filter, Type::Map(key)) => Type::List(key),
             (Macro::Filter, list) => list,
             _ => Type::Bool,
         };
-        Ok((Node { kind: Kind::Macro { which, over: Box::new(over), filter, body: Box::new(body) }, span }, known))
+        Ok((
+            Node {
+                kind: Kind::Macro { kind: macro_kind, target: Box::new(target), filter, body: Box::new(body) },
+                span,
+            },
+            result_type,
+        ))
     }
 
     fn function(&mut self, node: &IdedExpr, span: Range, call: &CallExpr) -> Checked {
@@ -421,7 +443,7 @@ impl Checker<'_> {
                 true => format!("`{name}` is only available in lesson steps"),
                 false if matches!(name, "bytes" | "duration" | "timestamp" | "type") => {
                     let message = format!("the CEL function `{name}` is not supported");
-                    return Err(fault(
+                    return Err(error_at(
                         span,
                         message,
                         Some("`swarmlab docs conditions` lists the supported subset".into()),
@@ -439,30 +461,30 @@ impl Checker<'_> {
             } else if self.source[span.0..].starts_with(name) {
                 at = (span.0, span.0 + name.len());
             }
-            return Err(fault(at, message, did_you_mean(name, FUNCTIONS.iter().chain(step).map(|doc| doc.name))));
+            return Err(error_at(at, message, did_you_mean(name, FUNCTIONS.iter().chain(step).map(|doc| doc.name))));
         };
         let form = || Some(format!("use {}", doc.form));
         let mut args = Vec::new();
         let mut types = Vec::new();
         for arg in call.target.as_deref().into_iter().chain(&call.args) {
-            let (node, of) = self.expression(arg)?;
+            let (node, ty) = self.expression(arg)?;
             args.push(node);
-            types.push(of);
+            types.push(ty);
         }
         let method = call.target.is_some();
         if name == "before" {
             return match (args.pop(), types.pop()) {
-                (Some(node), Some(of)) if args.is_empty() && !method => {
-                    Ok((Node { kind: Kind::Before(Box::new(node)), span }, of))
+                (Some(node), Some(ty)) if args.is_empty() && !method => {
+                    Ok((Node { kind: Kind::Before(Box::new(node)), span }, ty))
                 }
-                _ => Err(fault(span, "`before` takes exactly one argument".into(), form())),
+                _ => Err(error_at(span, "`before` takes exactly one argument".into(), form())),
             };
         }
-        let text = |of: &Type| matches!(of, Type::Text | Type::Any);
+        let text = |ty: &Type| matches!(ty, Type::Text | Type::Any);
         let all_text = |types: &[Type]| types.iter().all(text);
-        let (function, fits, known) = match name {
+        let (function, fits, result_type) = match name {
             "size" => {
-                let sized = |of: &Type| !matches!(of, Type::Bool | Type::Number | Type::Null | Type::Thing(_));
+                let sized = |ty: &Type| !matches!(ty, Type::Bool | Type::Number | Type::Null | Type::Object(_));
                 (Function::Size, types.len() == 1 && types.iter().all(sized), Type::Number)
             }
             "contains" => (Function::Contains, method && types.len() == 2 && all_text(&types), Type::Bool),
@@ -470,55 +492,55 @@ impl Checker<'_> {
             "endsWith" => (Function::EndsWith, method && types.len() == 2 && all_text(&types), Type::Bool),
             "matches" => {
                 if types.len() != 2 || !all_text(&types) {
-                    return Err(fault(span, "invalid arguments for `matches`".into(), form()));
+                    return Err(error_at(span, "invalid arguments for `matches`".into(), form()));
                 }
                 return self.matches(span, args);
             }
             "dyn" => (Function::Dyn, !method && types.len() == 1, Type::Any),
             "bool" | "int" | "uint" | "double" | "string" => {
-                let scalar = |of: &Type| matches!(of, Type::Any | Type::Number | Type::Text | Type::Bool);
-                let (function, known) = match name {
+                let scalar = |ty: &Type| matches!(ty, Type::Any | Type::Number | Type::Text | Type::Bool);
+                let (function, result_type) = match name {
                     "bool" => (Function::Bool, Type::Bool),
                     "int" => (Function::Int, Type::Number),
                     "uint" => (Function::Uint, Type::Number),
                     "double" => (Function::Double, Type::Number),
                     _ => (Function::String, Type::Text),
                 };
-                (function, !method && types.len() == 1 && types.iter().all(scalar), known)
+                (function, !method && types.len() == 1 && types.iter().all(scalar), result_type)
             }
             "spread" => (Function::Spread, !method && types.len() == 1 && all_text(&types), Type::Number),
             "answer" => {
-                let port = types.get(1).is_some_and(|of| matches!(of, Type::Number | Type::Any));
+                let port = types.get(1).is_some_and(|ty| matches!(ty, Type::Number | Type::Any));
                 (Function::Answer, !method && types.len() == 2 && text(&types[0]) && port, Type::Text)
             }
             "resolve" => (Function::Resolve, !method && types.len() == 2 && all_text(&types), Type::Text),
             "load" if self.scope != Scope::Scenario => {
                 let message = "`load` is only available in a scenario's expectations and measures".into();
-                return Err(fault(span, message, Some("use `requests` for the totals of all loads".into())));
+                return Err(error_at(span, message, Some("use `requests` for the totals of all loads".into())));
             }
-            "load" => (Function::Requests, !method && types.len() == 1 && all_text(&types), Type::Thing(&REQUESTS)),
+            "load" => (Function::Requests, !method && types.len() == 1 && all_text(&types), Type::Object(&REQUESTS)),
             "ran" => (Function::Ran, !method && types.len() == 1 && all_text(&types), Type::Bool),
             "refused" => (Function::Refused, !method && types.len() == 2 && all_text(&types), Type::Bool),
             "printed" => (Function::Printed, !method && types.len() == 2 && all_text(&types), Type::Bool),
-            _ => return Err(fault(span, format!("`{name}` is called in the wrong form"), form())),
+            _ => return Err(error_at(span, format!("`{name}` is called in the wrong form"), form())),
         };
         if !fits {
-            return Err(fault(span, format!("invalid arguments for `{name}`"), form()));
+            return Err(error_at(span, format!("invalid arguments for `{name}`"), form()));
         }
-        Ok((Node { kind: Kind::Call(function, args), span }, known))
+        Ok((Node { kind: Kind::Call(function, args), span }, result_type))
     }
 
     fn matches(&self, span: Range, mut args: Vec<Node>) -> Checked {
         let (Some(pattern), Some(text)) = (args.pop(), args.pop()) else {
-            return Err(fault(span, "`matches` takes a string and a pattern".into(), None));
+            return Err(error_at(span, "`matches` takes a string and a pattern".into(), None));
         };
-        let Kind::Literal(Value::Text(written)) = &pattern.kind else {
+        let Kind::Literal(Value::Text(pattern_text)) = &pattern.kind else {
             let help = Some("use text.matches(\"pattern\")".to_string());
-            return Err(fault(pattern.span, "the pattern of `matches` must be a string literal".into(), help));
+            return Err(error_at(pattern.span, "the pattern of `matches` must be a string literal".into(), help));
         };
-        match RegexBuilder::new(written).size_limit(1 << 20).dfa_size_limit(1 << 20).build() {
+        match RegexBuilder::new(pattern_text).size_limit(1 << 20).dfa_size_limit(1 << 20).build() {
             Ok(regex) => Ok((Node { kind: Kind::Matches(Box::new(text), regex), span }, Type::Bool)),
-            Err(_) => Err(fault(pattern.span, "invalid regular expression".into(), None)),
+            Err(_) => Err(error_at(pattern.span, "invalid regular expression".into(), None)),
         }
     }
 }

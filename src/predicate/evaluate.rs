@@ -11,7 +11,7 @@ use super::groups::{Index, operand};
 use super::syntax::{Function, Kind, Macro, Node, Operator};
 use super::value::{Key, Value, arithmetic, double, lookup, objects};
 use super::{MAX_CONDITION_STEPS, Verdict, traffic};
-use crate::observe::{Observed, Root, Thing, Things, View};
+use crate::observe::{ObjectList, ObjectRef, Root, View, WorldView};
 use crate::swarm::world::load::RequestStats;
 
 /// The reason that a value is unknown.
@@ -21,27 +21,27 @@ pub(super) type Result<T> = std::result::Result<T, Unknown>;
 
 /// Evaluates a condition.
 pub(super) fn verdict(tree: &Node, view: &dyn View) -> Verdict {
-    Machine::new(view).verdict(tree)
+    Evaluator::new(view).verdict(tree)
 }
 
 /// Evaluates an expression that reads only its variables.
 pub(super) fn with_variables(tree: &Node, variables: Vec<Value>) -> Result<Value> {
-    Machine { locals: variables, ..Machine::default() }.value(tree)
+    Evaluator { locals: variables, ..Evaluator::default() }.value(tree)
 }
 
 /// The state of one evaluation.
 #[derive(Default)]
-pub(super) struct Machine<'a> {
+pub(super) struct Evaluator<'a> {
     view: Option<&'a dyn View>,
     index: Option<&'a Index>,
-    read: BTreeMap<Root, Result<Value>>,
+    root_cache: BTreeMap<Root, Result<Value>>,
     pub(super) locals: Vec<Value>,
     steps: u64,
     /// The evaluator for the state at the start of the lesson step.
-    past: Option<Box<Machine<'a>>>,
+    step_start: Option<Box<Evaluator<'a>>>,
 }
 
-impl<'a> Machine<'a> {
+impl<'a> Evaluator<'a> {
     pub(super) fn new(view: &'a dyn View) -> Self {
         Self { view: Some(view), ..Self::default() }
     }
@@ -49,7 +49,7 @@ impl<'a> Machine<'a> {
     /// Brings `index` up to date and evaluates aggregates from it, if the view shows a world.
     pub(super) fn indexed(view: &'a dyn View, index: &'a mut Index) -> Self {
         let Some(world) = view.as_world() else { return Self::new(view) };
-        index.update(Observed(world));
+        index.update(WorldView(world));
         Self { view: Some(view), index: Some(index), ..Self::default() }
     }
 
@@ -75,22 +75,23 @@ impl<'a> Machine<'a> {
 
     #[inline(never)]
     fn root(&mut self, root: Root) -> Result<Value> {
-        if let Some(value) = self.read.get(&root) {
+        if let Some(value) = self.root_cache.get(&root) {
             return value.clone();
         }
-        let known = |things: Option<Things>| things.map(Value::Things).ok_or_else(|| "there is no leader".to_string());
+        let require_leader =
+            |things: Option<ObjectList>| things.map(Value::ObjectList).ok_or_else(|| "there is no leader".to_string());
         let value = match root {
-            Root::Services => known(self.view()?.services().map(Things::Services)),
-            Root::Nodes => known(self.view()?.nodes().map(Things::Nodes)),
-            Root::Tasks => known(self.view()?.tasks().map(Things::Tasks)),
-            Root::Networks => known(self.view()?.networks().map(Things::Networks)),
-            Root::Raft => Ok(Value::Thing(Thing::Raft(self.view()?.raft()))),
-            Root::Hosts => known(Some(Things::Hosts(self.view()?.hosts()))),
-            Root::Containers => known(Some(Things::Containers(self.view()?.containers()))),
+            Root::Services => require_leader(self.view()?.services().map(ObjectList::Services)),
+            Root::Nodes => require_leader(self.view()?.nodes().map(ObjectList::Nodes)),
+            Root::Tasks => require_leader(self.view()?.tasks().map(ObjectList::Tasks)),
+            Root::Networks => require_leader(self.view()?.networks().map(ObjectList::Networks)),
+            Root::Raft => Ok(Value::Object(ObjectRef::Raft(self.view()?.raft()))),
+            Root::Hosts => require_leader(Some(ObjectList::Hosts(self.view()?.hosts()))),
+            Root::Containers => require_leader(Some(ObjectList::Containers(self.view()?.containers()))),
             Root::Reach | Root::Typed => Err("this value is only available through a function".into()),
             Root::Time => Ok(Value::Double(self.view()?.now().nanos() as f64 / 1e9)),
         };
-        self.read.insert(root, value.clone());
+        self.root_cache.insert(root, value.clone());
         value
     }
 
@@ -120,12 +121,12 @@ impl<'a> Machine<'a> {
             _ => groups.iter().collect(),
         };
         let quantifier = match &node.kind {
-            Kind::Macro { which, body, .. } => Some((*which, body)),
+            Kind::Macro { kind: macro_kind, body, .. } => Some((*macro_kind, body)),
             _ => None,
         };
         let (mut hits, mut misses, mut unknown) = (0usize, 0usize, false);
         for (example, size) in candidates {
-            self.locals.push(Value::Thing(example.clone()));
+            self.locals.push(Value::Object(example.clone()));
             let passes = self.passes_filters(list);
             if passes == Ok(true) {
                 match quantifier.map_or(Ok(true), |(_, body)| self.bool(body)) {
@@ -161,7 +162,7 @@ impl<'a> Machine<'a> {
             return self.value(list).is_ok_and(|list| length(&list) == Some(0));
         };
         groups.iter().all(|(example, _)| {
-            self.locals.push(Value::Thing(example.clone()));
+            self.locals.push(Value::Object(example.clone()));
             let passes = self.passes_filters(list);
             self.locals.pop();
             passes == Ok(false)
@@ -172,14 +173,14 @@ impl<'a> Machine<'a> {
     pub(super) fn elements(&mut self, list: &Node) -> Vec<Value> {
         match self.value(list) {
             Ok(Value::List(list)) => list.to_vec(),
-            Ok(Value::Things(things)) => objects(&things).collect(),
+            Ok(Value::ObjectList(things)) => objects(&things).collect(),
             _ => Vec::new(),
         }
     }
 
     /// Whether the innermost variable passes a chain of filters.
     fn passes_filters(&mut self, list: &Node) -> Result<bool> {
-        let Kind::Macro { over, body, .. } = &list.kind else { return Ok(true) };
+        let Kind::Macro { target: over, body, .. } = &list.kind else { return Ok(true) };
         Ok(self.passes_filters(over)? && self.bool(body)?)
     }
 
@@ -188,7 +189,7 @@ impl<'a> Machine<'a> {
     fn named(&self, node: &Node) -> Option<Value> {
         let Kind::Index(list, name) = &node.kind else { return None };
         let (Kind::Root(list), Kind::Literal(Value::Text(name))) = (&list.kind, &name.kind) else { return None };
-        Observed(self.view?.as_world()?).named(*list, name).map(Value::Thing)
+        WorldView(self.view?.as_world()?).named(*list, name).map(Value::Object)
     }
 
     fn evaluate(&mut self, node: &Node) -> Result<Value> {
@@ -201,28 +202,28 @@ impl<'a> Machine<'a> {
         match &node.kind {
             Kind::Literal(value) => Ok(value.clone()),
             Kind::Root(root) => self.root(*root),
-            Kind::Local(place) => self.locals.get(*place).cloned().ok_or_else(|| "unbound variable".to_string()),
+            Kind::Local(position) => self.locals.get(*position).cloned().ok_or_else(|| "unbound variable".to_string()),
             Kind::Field(of, field) => {
                 if let Kind::Call(Function::Requests, args) = &of.kind {
                     let step = args.first().map(|step| self.value(step)).transpose()?;
                     return traffic::field(self.requests(step.as_ref())?, field);
                 }
-                if let Kind::Local(place) = of.kind {
+                if let Kind::Local(position) = of.kind {
                     self.step(1)?;
-                    return field_of(self.locals.get(place).ok_or("unbound variable")?, field);
+                    return field_of(self.locals.get(position).ok_or("unbound variable")?, field);
                 }
                 let of = self.value(of)?;
                 field_of(&of, field)
             }
             Kind::Has(of, field) => Ok(Value::Bool(match self.value(of)? {
-                Value::Thing(thing) => thing.get(field).is_some(),
+                Value::Object(thing) => thing.get(field).is_some(),
                 Value::Labels(labels) => labels.contains_key(&**field),
                 Value::Map(map) => map.contains_key(&Key::Text(Arc::clone(field))),
                 other => return Err(format!("{} has no fields", other.noun())),
             })),
             Kind::Index(of, index) => {
                 let (of, index) = (self.value(of)?, self.value(index)?);
-                if let Value::Things(things) = &of {
+                if let Value::ObjectList(things) = &of {
                     self.step(things.len() as u64)?;
                 }
                 element_of(&of, &index)
@@ -233,9 +234,9 @@ impl<'a> Machine<'a> {
                 Value::Double(n) => Ok(Value::Double(-n)),
                 other => Err(format!("cannot negate {}", other.noun())),
             },
-            Kind::And(a, b) => self.either(a, b, false),
-            Kind::Or(a, b) => self.either(a, b, true),
-            Kind::Choice(condition, then, otherwise) => {
+            Kind::And(a, b) => self.logical(a, b, false),
+            Kind::Or(a, b) => self.logical(a, b, true),
+            Kind::Conditional(condition, then, otherwise) => {
                 let chosen = if self.bool(condition)? { then } else { otherwise };
                 self.value(chosen)
             }
@@ -252,7 +253,7 @@ impl<'a> Machine<'a> {
                 for (key, value) in entries {
                     let key = self.value(key)?;
                     if lookup(&map, &key).is_some() {
-                        return Err(format!("duplicate map key {}", key.shown()));
+                        return Err(format!("duplicate map key {}", key.display()));
                     }
                     let key = Key::of(&key).ok_or_else(|| format!("{} cannot be a map key", key.noun()))?;
                     let value = self.value(value)?;
@@ -260,7 +261,9 @@ impl<'a> Machine<'a> {
                 }
                 Ok(Value::Map(Arc::new(map)))
             }
-            Kind::Macro { which, over, filter, body } => self.comprehension(*which, over, filter.as_deref(), body),
+            Kind::Macro { kind: macro_kind, target: over, filter, body } => {
+                self.comprehension(*macro_kind, over, filter.as_deref(), body)
+            }
             Kind::Matches(text, regex) => match self.value(text)? {
                 Value::Text(text) => {
                     self.step(text.len() as u64)?;
@@ -269,14 +272,14 @@ impl<'a> Machine<'a> {
                 other => Err(format!("`matches` requires a string, found {}", other.noun())),
             },
             Kind::Before(of) => {
-                let mut past = match self.past.take() {
+                let mut past = match self.step_start.take() {
                     Some(past) => past,
                     None => Box::new(Self::new(self.view()?.before().ok_or("no lesson step has started")?)),
                 };
                 (past.locals, past.steps) = (self.locals.clone(), self.steps);
                 let value = past.value(of);
                 self.steps = past.steps;
-                self.past = Some(past);
+                self.step_start = Some(past);
                 value
             }
             Kind::Call(function, args) => {
@@ -287,14 +290,14 @@ impl<'a> Machine<'a> {
     }
 
     /// Evaluates `&&` (short-circuits on false) or `||` (short-circuits on true).
-    fn either(&mut self, a: &Node, b: &Node, decides: bool) -> Result<Value> {
+    fn logical(&mut self, a: &Node, b: &Node, short_circuit: bool) -> Result<Value> {
         let left = self.bool(a);
-        if left == Ok(decides) {
-            return Ok(Value::Bool(decides));
+        if left == Ok(short_circuit) {
+            return Ok(Value::Bool(short_circuit));
         }
         let right = self.bool(b);
-        if right == Ok(decides) {
-            return Ok(Value::Bool(decides));
+        if right == Ok(short_circuit) {
+            return Ok(Value::Bool(short_circuit));
         }
         left?;
         right.map(Value::Bool)
@@ -304,11 +307,11 @@ impl<'a> Machine<'a> {
         if let (Value::List(list), _) | (_, Value::List(list)) = (a, b) {
             self.step(list.len() as u64)?;
         }
-        if let (Value::Things(things), _) | (_, Value::Things(things)) = (a, b) {
+        if let (Value::ObjectList(things), _) | (_, Value::ObjectList(things)) = (a, b) {
             self.step(things.len() as u64)?;
         }
-        let ordered = |fits: fn(std::cmp::Ordering) -> bool| match a.order(b) {
-            Some(order) => Ok(Value::Bool(fits(order))),
+        let ordered = |accepts: fn(std::cmp::Ordering) -> bool| match a.order(b) {
+            Some(order) => Ok(Value::Bool(accepts(order))),
             None => Err(format!("cannot compare {} with {}", a.noun(), b.noun())),
         };
         match operator {
@@ -320,11 +323,11 @@ impl<'a> Machine<'a> {
             Operator::GreaterOrEqual => ordered(std::cmp::Ordering::is_ge),
             Operator::In => Ok(Value::Bool(match (a, b) {
                 (_, Value::List(list)) => list.iter().any(|element| element.equals(a)),
-                (Value::Text(name), Value::Things(things)) => things.named(name).is_some(),
+                (Value::Text(name), Value::ObjectList(things)) => things.named(name).is_some(),
                 (Value::Text(name), Value::Labels(labels)) => labels.contains_key(name),
                 (_, Value::Map(map)) => lookup(map, a).is_some(),
-                (Value::Thing(_), Value::Things(things)) => objects(things).any(|object| object.equals(a)),
-                (_, Value::Things(_) | Value::Labels(_)) => false,
+                (Value::Object(_), Value::ObjectList(things)) => objects(things).any(|object| object.equals(a)),
+                (_, Value::ObjectList(_) | Value::Labels(_)) => false,
                 (_, other) => return Err(format!("`in` requires a list or a map, found {}", other.noun())),
             })),
             _ => arithmetic(operator, a, b),
@@ -332,9 +335,9 @@ impl<'a> Machine<'a> {
     }
 
     #[inline(never)]
-    fn comprehension(&mut self, which: Macro, over: &Node, filter: Option<&Node>, body: &Node) -> Result<Value> {
+    fn comprehension(&mut self, macro_kind: Macro, over: &Node, filter: Option<&Node>, body: &Node) -> Result<Value> {
         let over = self.value(over)?;
-        let mut taken = Vec::new();
+        let mut results = Vec::new();
         let mut count = 0;
         let mut unknown: Option<Unknown> = None;
         let length = length(&over).ok_or_else(|| format!("expected a list or a map, found {}", over.noun()))?;
@@ -343,22 +346,22 @@ impl<'a> Machine<'a> {
             Value::Labels(labels) => labels.keys().cloned().map(Value::Text).collect(),
             _ => Vec::new(),
         };
-        for place in 0..length {
+        for position in 0..length {
             self.step(1)?;
             let element = match &over {
-                Value::List(list) => list[place].clone(),
-                Value::Things(things) => match things.at(place) {
-                    Some(thing) => Value::Thing(thing),
+                Value::List(list) => list[position].clone(),
+                Value::ObjectList(things) => match things.at(position) {
+                    Some(thing) => Value::Object(thing),
                     None => break,
                 },
-                _ => keys[place].clone(),
+                _ => keys[position].clone(),
             };
             self.locals.push(element);
-            let result = self.one(which, filter, body);
+            let result = self.evaluate_body(macro_kind, filter, body);
             let element = self.locals.pop();
-            match (which, result) {
-                (Macro::All, Ok(One::Bool(false))) => return Ok(Value::Bool(false)),
-                (Macro::Exists, Ok(One::Bool(true))) => return Ok(Value::Bool(true)),
+            match (macro_kind, result) {
+                (Macro::All, Ok(BodyResult::Bool(false))) => return Ok(Value::Bool(false)),
+                (Macro::Exists, Ok(BodyResult::Bool(true))) => return Ok(Value::Bool(true)),
                 (Macro::All | Macro::Exists, Err(reason)) => {
                     // An exhausted step budget aborts immediately. Any other unknown may be overridden by a later
                     // element.
@@ -366,38 +369,38 @@ impl<'a> Machine<'a> {
                     unknown.get_or_insert(reason);
                 }
                 (_, Err(reason)) => return Err(reason),
-                (Macro::Filter, Ok(One::Bool(true))) => taken.extend(element),
-                (_, Ok(One::Bool(hit))) => count += usize::from(hit),
-                (_, Ok(One::Value(value))) => taken.push(value),
-                (_, Ok(One::Skipped)) => {}
+                (Macro::Filter, Ok(BodyResult::Bool(true))) => results.extend(element),
+                (_, Ok(BodyResult::Bool(hit))) => count += usize::from(hit),
+                (_, Ok(BodyResult::Value(value))) => results.push(value),
+                (_, Ok(BodyResult::Skipped)) => {}
             }
         }
         if let Some(reason) = unknown {
             return Err(reason);
         }
-        Ok(match which {
+        Ok(match macro_kind {
             Macro::All => Value::Bool(true),
             Macro::Exists => Value::Bool(false),
             Macro::ExistsOne => Value::Bool(count == 1),
-            Macro::Filter | Macro::Map => Value::List(Arc::new(taken)),
+            Macro::Filter | Macro::Map => Value::List(Arc::new(results)),
         })
     }
 
-    fn one(&mut self, which: Macro, filter: Option<&Node>, body: &Node) -> Result<One> {
-        if which != Macro::Map {
-            return self.bool(body).map(One::Bool);
+    fn evaluate_body(&mut self, macro_kind: Macro, filter: Option<&Node>, body: &Node) -> Result<BodyResult> {
+        if macro_kind != Macro::Map {
+            return self.bool(body).map(BodyResult::Bool);
         }
         if let Some(filter) = filter
             && !self.bool(filter)?
         {
-            return Ok(One::Skipped);
+            return Ok(BodyResult::Skipped);
         }
-        self.value(body).map(One::Value)
+        self.value(body).map(BodyResult::Value)
     }
 
     #[inline(never)]
     fn call(&mut self, node: &Node, function: Function, args: &[Value]) -> Result<Value> {
-        let text = |place: usize| match args.get(place) {
+        let text = |position: usize| match args.get(position) {
             Some(Value::Text(text)) => Ok(text),
             Some(other) => Err(format!("expected a string, found {}", other.noun())),
             None => Err("an argument is missing".to_string()),
@@ -420,21 +423,21 @@ impl<'a> Machine<'a> {
                 Value::Bool(b) => *b,
                 Value::Text(text) if matches!(&**text, "1" | "t" | "T" | "true" | "TRUE" | "True") => true,
                 Value::Text(text) if matches!(&**text, "0" | "f" | "F" | "false" | "FALSE" | "False") => false,
-                other => return Err(format!("cannot convert {} to a bool", other.shown())),
+                other => return Err(format!("cannot convert {} to a bool", other.display())),
             }),
             Function::Int => match first {
                 Value::Int(n) => Value::Int(*n),
                 Value::Uint(n) => Value::Int(i64::try_from(*n).map_err(|_| format!("{n} is too large"))?),
                 Value::Double(n) if n.abs() < i64::MAX as f64 => Value::Int(*n as i64),
                 Value::Text(text) => Value::Int(text.parse().map_err(|_| format!("{text:?} is not a number"))?),
-                other => return Err(format!("cannot convert {} to an integer", other.shown())),
+                other => return Err(format!("cannot convert {} to an integer", other.display())),
             },
             Function::Uint => match first {
                 Value::Uint(n) => Value::Uint(*n),
                 Value::Int(n) => Value::Uint(u64::try_from(*n).map_err(|_| format!("{n} is negative"))?),
                 Value::Double(n) if (0.0..u64::MAX as f64).contains(n) => Value::Uint(*n as u64),
                 Value::Text(text) => Value::Uint(text.parse().map_err(|_| format!("{text:?} is not a number"))?),
-                other => return Err(format!("cannot convert {} to an integer", other.shown())),
+                other => return Err(format!("cannot convert {} to an integer", other.display())),
             },
             Function::Double => match first {
                 Value::Text(text) => Value::Double(text.parse().map_err(|_| format!("{text:?} is not a number"))?),
@@ -444,7 +447,7 @@ impl<'a> Machine<'a> {
             Function::String => match first {
                 Value::Text(text) => Value::Text(Arc::clone(text)),
                 Value::Uint(n) => Value::Text(n.to_string().into()),
-                Value::Bool(_) | Value::Int(_) | Value::Double(_) => Value::Text(first.shown().into()),
+                Value::Bool(_) | Value::Int(_) | Value::Double(_) => Value::Text(first.display().into()),
                 other => return Err(format!("cannot convert {} to a string", other.noun())),
             },
             Function::Spread => self.spread(node, text(0)?)?,
@@ -476,12 +479,12 @@ impl<'a> Machine<'a> {
     fn spread(&mut self, site: &Node, name: &str) -> Result<Value> {
         element_of(&self.root(Root::Services)?, &Value::Text(name.into()))?;
         let mut scanned = Vec::new();
-        let mut elements: Vec<&(Thing, usize)> = Vec::new();
+        let mut elements: Vec<&(ObjectRef, usize)> = Vec::new();
         if let Some(index) = self.index {
             index.at(site).for_each(|(_, groups)| elements.extend(groups.iter()));
         } else {
             for list in [Root::Tasks, Root::Nodes] {
-                if let Value::Things(things) = self.root(list)? {
+                if let Value::ObjectList(things) = self.root(list)? {
                     scanned.extend((0..things.len()).filter_map(|at| Some((things.at(at)?, 1))));
                 }
             }
@@ -492,10 +495,10 @@ impl<'a> Machine<'a> {
         // In reverse, the nodes come before the tasks.
         for (element, size) in elements.into_iter().rev() {
             match element {
-                Thing::Node(list, at) if &*list[*at].status == "ready" && &*list[*at].availability == "active" => {
+                ObjectRef::Node(list, at) if &*list[*at].status == "ready" && &*list[*at].availability == "active" => {
                     counts.insert(&list[*at].name, 0);
                 }
-                Thing::Task(list, at) => {
+                ObjectRef::Task(list, at) => {
                     let task = &list[*at];
                     let runs = &*task.service == name && &*task.state == "running" && &*task.desired == "running";
                     if runs && let Some(count) = counts.get_mut(&*task.node) {
@@ -513,7 +516,7 @@ impl<'a> Machine<'a> {
 }
 
 /// The result of a macro's body for one element.
-enum One {
+enum BodyResult {
     Bool(bool),
     Value(Value),
     Skipped,
@@ -524,14 +527,14 @@ fn length(value: &Value) -> Option<usize> {
         Value::List(list) => Some(list.len()),
         Value::Map(map) => Some(map.len()),
         Value::Labels(labels) => Some(labels.len()),
-        Value::Things(things) => Some(things.len()),
+        Value::ObjectList(things) => Some(things.len()),
         _ => None,
     }
 }
 
 fn field_of(of: &Value, field: &Arc<str>) -> Result<Value> {
     match of {
-        Value::Thing(thing) => {
+        Value::Object(thing) => {
             thing.get(field).map(Value::from).ok_or_else(|| format!("{} has no field `{field}`", thing.title()))
         }
         Value::Labels(labels) => {
@@ -546,19 +549,19 @@ fn field_of(of: &Value, field: &Arc<str>) -> Result<Value> {
 }
 
 fn element_of(of: &Value, index: &Value) -> Result<Value> {
-    let place = index.integral().and_then(|n| usize::try_from(n).ok());
+    let position = index.integral().and_then(|n| usize::try_from(n).ok());
     let found = match (of, index) {
-        (Value::Things(things), Value::Text(name)) => {
+        (Value::ObjectList(things), Value::Text(name)) => {
             return things
                 .named(name)
-                .map(Value::Thing)
+                .map(Value::Object)
                 .ok_or_else(|| format!("there is no {} {name:?}", things.noun()));
         }
-        (Value::Things(things), _) => place.and_then(|place| things.at(place)).map(Value::Thing),
-        (Value::List(list), _) => place.and_then(|place| list.get(place).cloned()),
+        (Value::ObjectList(things), _) => position.and_then(|position| things.at(position)).map(Value::Object),
+        (Value::List(list), _) => position.and_then(|position| list.get(position).cloned()),
         (Value::Labels(labels), Value::Text(name)) => return field_of(&Value::Labels(Arc::clone(labels)), name),
         (Value::Map(map), _) => lookup(map, index).cloned(),
         (other, _) => return Err(format!("expected a list or a map, found {}", other.noun())),
     };
-    found.ok_or_else(|| format!("there is no element {}", index.shown()))
+    found.ok_or_else(|| format!("there is no element {}", index.display()))
 }

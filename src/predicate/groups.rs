@@ -9,10 +9,10 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 use super::evaluate::with_variables;
-use super::syntax::{Function, Kind, Macro, Node, Operator, children};
+use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::{Key, Value};
 use crate::observe::feed::{ElementId, Feed};
-use crate::observe::{Observed, Root, Text, Thing};
+use crate::observe::{ObjectRef, Root, Text, WorldView};
 
 /// An expression whose value does not depend on the order of a list.
 #[derive(Debug)]
@@ -34,22 +34,22 @@ fn address(node: &Node) -> usize {
 pub(super) fn operand(node: &Node) -> Option<&Node> {
     match &node.kind {
         Kind::Call(Function::Size, args) => args.first(),
-        Kind::Macro { which: Macro::All | Macro::Exists | Macro::ExistsOne, over, .. } => Some(over),
+        Kind::Macro { kind: Macro::All | Macro::Exists | Macro::ExistsOne, target: over, .. } => Some(over),
         _ => None,
     }
 }
 
 /// Visits the children of a node, each with the number of variables in its scope.
 fn scoped_children(node: &Node, depth: usize, visit: &mut dyn FnMut(&Node, usize)) {
-    children(node, &mut |child| {
-        let binds = matches!(&node.kind, Kind::Macro { over, .. } if !std::ptr::eq(&**over, child));
+    visit_children(node, &mut |child| {
+        let binds = matches!(&node.kind, Kind::Macro { target: over, .. } if !std::ptr::eq(&**over, child));
         visit(child, depth + usize::from(binds));
     });
 }
 
 pub(super) fn contains(node: &Node, test: &dyn Fn(&Kind) -> bool) -> bool {
     let mut found = test(&node.kind);
-    children(node, &mut |child| found = found || contains(child, test));
+    visit_children(node, &mut |child| found = found || contains(child, test));
     found
 }
 
@@ -66,11 +66,11 @@ pub(super) fn find_aggregates(node: &Node, depth: usize, out: &mut Vec<Aggregate
     } else if let Some(mut source) = operand(node) {
         let mut terms = Vec::new();
         let mut first_test = None;
-        if let Kind::Macro { which, body, .. } = &node.kind {
+        if let Kind::Macro { kind: which, body, .. } = &node.kind {
             first_test = (*which != Macro::All).then_some(body);
             find_terms(body, depth, depth + 1, &mut terms);
         }
-        while let Kind::Macro { which: Macro::Filter, over, body, .. } = &source.kind {
+        while let Kind::Macro { kind: Macro::Filter, target: over, body, .. } = &source.kind {
             find_terms(body, depth, depth + 1, &mut terms);
             first_test = Some(body);
             source = over;
@@ -129,9 +129,9 @@ fn find_terms(node: &Node, element: usize, depth: usize, out: &mut Vec<(Node, us
 type Signature = Arc<[Result<Key, String>]>;
 
 impl Aggregate {
-    fn signature(&self, element: &Thing) -> Signature {
+    fn signature(&self, element: &ObjectRef) -> Signature {
         let values = self.terms.iter().map(|(term, depth)| {
-            let value = with_variables(term, vec![Value::Thing(element.clone()); *depth]);
+            let value = with_variables(term, vec![Value::Object(element.clone()); *depth]);
             value.as_ref().ok().and_then(Key::of).ok_or_else(|| format!("{value:?}"))
         });
         values.collect()
@@ -142,24 +142,24 @@ impl Aggregate {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Groups {
     signatures: BTreeMap<ElementId, Signature>,
-    groups: BTreeMap<Signature, (Thing, usize)>,
+    groups: BTreeMap<Signature, (ObjectRef, usize)>,
 }
 
 impl Groups {
     /// An example of each group, and the group's size. The example may since have changed or left the list.
-    pub(super) fn iter(&self) -> impl Iterator<Item = &(Thing, usize)> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &(ObjectRef, usize)> {
         self.groups.values()
     }
 
     /// The groups whose first term is `text` or may be unknown.
-    pub(super) fn matching(&self, text: Text) -> Vec<&(Thing, usize)> {
+    pub(super) fn matching(&self, text: Text) -> Vec<&(ObjectRef, usize)> {
         let first = [Ok(Key::Text(text))];
         let from = self.groups.range::<[Result<Key, String>], _>((Bound::Included(&first[..]), Bound::Unbounded));
         let unknown = self.groups.iter().rev().take_while(|(signature, _)| signature[0].is_err());
         from.take_while(|(signature, _)| signature.starts_with(&first)).chain(unknown).map(|(_, group)| group).collect()
     }
 
-    fn update(&mut self, aggregate: &Aggregate, id: ElementId, element: Option<&Thing>) {
+    fn update(&mut self, aggregate: &Aggregate, id: ElementId, element: Option<&ObjectRef>) {
         let old = match element {
             Some(element) => {
                 let signature = aggregate.signature(element);
@@ -196,7 +196,7 @@ impl Index {
         }
     }
 
-    pub(super) fn update(&mut self, view: Observed<'_>) {
+    pub(super) fn update(&mut self, view: WorldView<'_>) {
         for (list, feed, known) in &mut self.feeds {
             *known = feed.poll(view, &mut |id, element| {
                 for (aggregate, groups) in self.aggregates.iter().zip(&mut self.groups) {

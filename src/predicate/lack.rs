@@ -2,15 +2,15 @@
 //!
 //! A condition is split into its top-level `&&` operands.
 
-use super::evaluate::Machine;
-use super::syntax::{Function, Kind, Node, Operator, children};
+use super::evaluate::Evaluator;
+use super::syntax::{Function, Kind, Node, Operator, visit_children};
 use super::value::Value;
 use super::{Verdict, evaluate};
 use crate::observe::{Root, View};
 
 /// An unmet part of a condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Lack {
+pub enum UnmetCondition {
     /// No matching command has run with the required result and output.
     Typed {
         /// The command's words.
@@ -69,32 +69,32 @@ pub enum Relation {
 }
 
 /// Collects the top-level `&&` operands.
-fn parts<'a>(node: &'a Node, out: &mut Vec<&'a Node>) {
+fn conjuncts<'a>(node: &'a Node, out: &mut Vec<&'a Node>) {
     match &node.kind {
         Kind::And(a, b) => {
-            parts(a, out);
-            parts(b, out);
+            conjuncts(a, out);
+            conjuncts(b, out);
         }
         _ => out.push(node),
     }
 }
 
 /// The source text of the parts that have no generated description, so that the lesson must supply one.
-pub(super) fn unspoken(tree: &Node, source: &str, riddle: bool) -> Vec<String> {
+pub(super) fn undescribed_parts(tree: &Node, source: &str, challenge: bool) -> Vec<String> {
     let mut all = Vec::new();
-    parts(tree, &mut all);
-    let own = all.into_iter().filter(|part| told(part, riddle).is_none());
-    own.map(|part| super::explain::text(part, source)).collect()
+    conjuncts(tree, &mut all);
+    let undescribed = all.into_iter().filter(|part| describable_form(part, challenge).is_none());
+    undescribed.map(|part| super::explain::text(part, source)).collect()
 }
 
-/// Whether all parts hold, ignoring those that require a command for which `left_out` is true.
-pub(super) fn holds_without(tree: &Node, view: &dyn View, left_out: &dyn Fn(&str) -> bool) -> bool {
+/// Whether all parts hold, ignoring those that require a command for which `is_ignored` is true.
+pub(super) fn holds_without(tree: &Node, view: &dyn View, is_ignored: &dyn Fn(&str) -> bool) -> bool {
     let mut all = Vec::new();
-    parts(tree, &mut all);
+    conjuncts(tree, &mut all);
     all.into_iter().all(|part| {
-        let mut asked = Vec::new();
-        commands(part, &mut asked);
-        asked.into_iter().any(left_out) || evaluate::verdict(part, view) == Verdict::True
+        let mut required = Vec::new();
+        commands(part, &mut required);
+        required.into_iter().any(is_ignored) || evaluate::verdict(part, view) == Verdict::True
     })
 }
 
@@ -110,55 +110,57 @@ fn commands<'a>(node: &'a Node, out: &mut Vec<&'a str>) {
     if let Kind::Call(Function::Ran | Function::Refused | Function::Printed, args) = &node.kind {
         out.extend(args.first().and_then(first));
     }
-    children(node, &mut |child| commands(child, out));
+    visit_children(node, &mut |child| commands(child, out));
 }
 
 /// The part's recognised form, if it can be described automatically. In a challenge, commands are not revealed.
-fn told(part: &Node, riddle: bool) -> Option<Form<'_>> {
-    form(part).filter(|form| !(riddle && matches!(form, Form::Typed { .. })))
+fn describable_form(part: &Node, challenge: bool) -> Option<Form<'_>> {
+    form(part).filter(|form| !(challenge && matches!(form, Form::Command { .. })))
 }
 
 /// The parts that do not hold now.
-pub(super) fn lacks(tree: &Node, source: &str, view: &dyn View, riddle: bool) -> Vec<Lack> {
+pub(super) fn unmet_parts(tree: &Node, source: &str, view: &dyn View, challenge: bool) -> Vec<UnmetCondition> {
     let mut all = Vec::new();
-    parts(tree, &mut all);
-    let (mut others, mut lacks) = (0, Vec::new());
+    conjuncts(tree, &mut all);
+    let (mut others, mut unmet) = (0, Vec::new());
     for part in all {
-        let form = told(part, riddle);
+        let form = describable_form(part, challenge);
         let place = others;
         others += usize::from(form.is_none());
         if evaluate::verdict(part, view) != Verdict::True {
-            lacks.push(match form {
-                Some(form) => form.told(view),
-                None => Lack::Other { place, shown: super::explain::explain(part, source, view) },
+            unmet.push(match form {
+                Some(form) => form.describable_form(view),
+                None => UnmetCondition::Other { place, shown: super::explain::explain(part, source, view) },
             });
         }
     }
-    lacks
+    unmet
 }
 
 /// A recognised form of a part, with the expressions that it compares.
 enum Form<'a> {
-    Typed { command: String, shows: Option<&'a Node>, well: Option<bool> },
-    Value { of: String, seen: &'a Node, relation: Relation, wanted: Option<&'a Node> },
-    Time { since: &'a Node, wanted: f64 },
+    Command { command: String, output: Option<&'a Node>, succeeds: Option<bool> },
+    Value { of: String, actual: &'a Node, relation: Relation, expected: Option<&'a Node> },
+    Time { since: &'a Node, expected: f64 },
 }
 
 impl Form<'_> {
-    fn told(self, view: &dyn View) -> Lack {
-        let plain = |node: &Node| Machine::new(view).value(node).ok().map(|value| value.plain());
+    fn describable_form(self, view: &dyn View) -> UnmetCondition {
+        let plain = |node: &Node| Evaluator::new(view).value(node).ok().map(|value| value.plain());
         match self {
-            Self::Typed { command, shows, well } => Lack::Typed { command, shows: shows.and_then(plain), well },
-            Self::Value { of, seen, relation, wanted } => {
-                let wanted = wanted.map_or_else(|| "true".into(), |node| plain(node).unwrap_or_default());
-                Lack::Value { of, seen: plain(seen), relation, wanted }
+            Self::Command { command, output: shows, succeeds: well } => {
+                UnmetCondition::Typed { command, shows: shows.and_then(plain), well }
             }
-            Self::Time { since, wanted } => {
-                let passed = match Machine::new(view).value(since) {
+            Self::Value { of, actual, relation, expected } => {
+                let expected = expected.map_or_else(|| "true".into(), |node| plain(node).unwrap_or_default());
+                UnmetCondition::Value { of, seen: plain(actual), relation, wanted: expected }
+            }
+            Self::Time { since, expected } => {
+                let passed = match Evaluator::new(view).value(since) {
                     Ok(Value::Double(seconds)) => seconds,
                     _ => 0.0,
                 };
-                Lack::Time { passed: passed as u64, wanted: wanted.ceil() as u64 }
+                UnmetCondition::Time { passed: passed as u64, wanted: expected.ceil() as u64 }
             }
         }
     }
@@ -166,37 +168,44 @@ impl Form<'_> {
 
 fn form(node: &Node) -> Option<Form<'_>> {
     match &node.kind {
-        Kind::Call(function, args) => called(*function, args),
+        Kind::Call(function, args) => call_form(*function, args),
         // For alternative commands, describe the first.
-        Kind::Or(a, _) => form(a).filter(|first| matches!(first, Form::Typed { .. })),
-        Kind::Binary(operator, a, b) => compared(*operator, a, b),
-        Kind::Field(..) => Some(Form::Value { of: subject(node)?, seen: node, relation: Relation::Is, wanted: None }),
+        Kind::Or(a, _) => form(a).filter(|first| matches!(first, Form::Command { .. })),
+        Kind::Binary(operator, a, b) => comparison_form(*operator, a, b),
+        Kind::Field(..) => {
+            Some(Form::Value { of: subject(node)?, actual: node, relation: Relation::Is, expected: None })
+        }
         _ => None,
     }
 }
 
-fn called(function: Function, args: &[Node]) -> Option<Form<'_>> {
+fn call_form(function: Function, args: &[Node]) -> Option<Form<'_>> {
     let well = match function {
         Function::Ran => Some(true),
         Function::Refused => Some(false),
         Function::Printed => None,
         Function::Contains | Function::StartsWith | Function::EndsWith => {
-            let [seen, wanted] = args else { return None };
-            return Some(Form::Value { of: subject(seen)?, seen, relation: Relation::Holds, wanted: Some(wanted) });
+            let [actual, expected] = args else { return None };
+            return Some(Form::Value {
+                of: subject(actual)?,
+                actual,
+                relation: Relation::Holds,
+                expected: Some(expected),
+            });
         }
         _ => return None,
     };
     let Kind::Literal(Value::Text(command)) = &args.first()?.kind else { return None };
     let shows = args.get(1).filter(|text| !matches!(&text.kind, Kind::Literal(Value::Text(text)) if text.is_empty()));
-    Some(Form::Typed { command: command.to_string(), shows, well })
+    Some(Form::Command { command: command.to_string(), output: shows, succeeds: well })
 }
 
-fn compared<'a>(operator: Operator, a: &'a Node, b: &'a Node) -> Option<Form<'a>> {
-    if let (Kind::Binary(Operator::Subtract, now, then), Kind::Literal(Value::Double(wanted))) = (&a.kind, &b.kind)
+fn comparison_form<'a>(operator: Operator, a: &'a Node, b: &'a Node) -> Option<Form<'a>> {
+    if let (Kind::Binary(Operator::Subtract, now, then), Kind::Literal(Value::Double(expected))) = (&a.kind, &b.kind)
         && matches!((&now.kind, &then.kind), (Kind::Root(Root::Time), Kind::Before(_)))
         && matches!(operator, Operator::Greater | Operator::GreaterOrEqual)
     {
-        return Some(Form::Time { since: a, wanted: *wanted });
+        return Some(Form::Time { since: a, expected: *expected });
     }
     let empty = matches!(&b.kind, Kind::Literal(Value::Text(text)) if text.is_empty());
     let relation = match operator {
@@ -209,19 +218,19 @@ fn compared<'a>(operator: Operator, a: &'a Node, b: &'a Node) -> Option<Form<'a>
         Operator::LessOrEqual => Relation::AtMost,
         _ => return None,
     };
-    Some(Form::Value { of: subject(a)?, seen: a, relation, wanted: Some(b) })
+    Some(Form::Value { of: subject(a)?, actual: a, relation, expected: Some(b) })
 }
 
 /// A display name for the value, such as `web running` or `raft leader`.
 fn subject(node: &Node) -> Option<String> {
     match &node.kind {
-        Kind::Field(of, field) => match &of.kind {
+        Kind::Field(operand, field) => match &operand.kind {
             Kind::Root(Root::Raft) => Some(format!("raft {field}")),
             Kind::Index(_, name) => match &name.kind {
                 Kind::Literal(Value::Text(name)) => Some(format!("{name} {field}")),
                 _ => None,
             },
-            Kind::Field(..) => Some(format!("{} {field}", subject(of)?)),
+            Kind::Field(..) => Some(format!("{} {field}", subject(operand)?)),
             _ => None,
         },
         Kind::Call(Function::Size, args) => match args.first()?.kind {

@@ -14,7 +14,7 @@ fn error(span: Range, message: impl Into<String>, help: Option<&str>) -> Conditi
 }
 
 /// Returns the syntax tree and the source range of each node, by ID.
-pub(super) fn parsed(source: &str) -> Result<(IdedExpr, BTreeMap<u64, Range>), ConditionError> {
+pub(super) fn parse(source: &str) -> Result<(IdedExpr, BTreeMap<u64, Range>), ConditionError> {
     if source.len() > MAX_CONDITION_BYTES {
         let message = format!("the condition has {} bytes; at most {MAX_CONDITION_BYTES} are allowed", source.len());
         return Err(error((0, 0), message, None));
@@ -31,9 +31,9 @@ pub(super) fn parsed(source: &str) -> Result<(IdedExpr, BTreeMap<u64, Range>), C
         return Err(error((0, source.len()), message, None));
     }
     let parser = cel::Env::default().with_optional_support(false).parser().max_recursion_depth(60);
-    let (tree, info) = parser.parse_with_source_info(source).map_err(|errors| first(source, &errors))?;
+    let (tree, info) = parser.parse_with_source_info(source).map_err(|errors| first_error(source, &errors))?;
     let mut ranges = BTreeMap::new();
-    range(source, &tree, &info, &mut ranges);
+    compute_range(source, &tree, &info, &mut ranges);
     Ok((tree, ranges))
 }
 
@@ -64,17 +64,17 @@ fn outside_strings(source: &str) -> impl Iterator<Item = (usize, char)> {
 }
 
 /// Converts the parser's first error to a user-facing one.
-fn first(source: &str, errors: &cel::ParseErrors) -> ConditionError {
-    let Some(first) = errors.errors.first() else {
+fn first_error(source: &str, errors: &cel::ParseErrors) -> ConditionError {
+    let Some(first_error) = errors.errors.first() else {
         return error((0, source.len()), "invalid CEL expression", None);
     };
-    let line = usize::try_from(first.pos.0).unwrap_or(1).max(1);
-    let column = usize::try_from(first.pos.1).unwrap_or(1).max(1);
+    let line = usize::try_from(first_error.pos.0).unwrap_or(1).max(1);
+    let column = usize::try_from(first_error.pos.1).unwrap_or(1).max(1);
     let before: usize = source.split_inclusive('\n').take(line - 1).map(str::len).sum();
     let rest = source.get(before..).unwrap_or("");
     let at = before + rest.char_indices().nth(column - 1).map_or(rest.trim_end_matches('\n').len(), |(at, _)| at);
     let width = source.get(at..).and_then(|rest| rest.chars().next()).map_or(0, char::len_utf8);
-    let quoted = first.msg.split('\'').nth(1).unwrap_or("");
+    let quoted = first_error.msg.split('\'').nth(1).unwrap_or("");
     let end = at + width.max(if source[at..].starts_with(quoted) { quoted.len() } else { 0 });
     let span = (at, end);
     if source[at..].starts_with('=') || source[..at].ends_with('=') {
@@ -86,11 +86,11 @@ fn first(source: &str, errors: &cel::ParseErrors) -> ConditionError {
     }
     let letters = source[at..].bytes().take_while(|byte| byte.is_ascii_alphanumeric() || *byte == b'_').count();
     let word = (at, at + letters.max(width));
-    if first.msg.contains("reserved identifier") {
+    if first_error.msg.contains("reserved identifier") {
         let message = format!("`{}` is a reserved word in CEL", &source[word.0..word.1]);
         return error(word, message, Some("use a conditional as CONDITION ? A : B"));
     }
-    if first.msg.contains("literal") {
+    if first_error.msg.contains("literal") {
         return error(word, "invalid or out-of-range literal", None);
     }
     if source[at..].starts_with(['"', '\'']) {
@@ -103,7 +103,7 @@ fn first(source: &str, errors: &cel::ParseErrors) -> ConditionError {
         "`" | "?" => None,
         _ => Some("expected a CEL expression, such as services[\"web\"].running == 6 && raft.quorum"),
     };
-    if first.msg.contains("recursion") || first.msg.contains("Recursion") || first.msg == "UNKNOWN" {
+    if first_error.msg.contains("recursion") || first_error.msg.contains("Recursion") || first_error.msg == "UNKNOWN" {
         return error(
             (0, source.len()),
             "the condition is nested too deeply",
@@ -115,25 +115,25 @@ fn first(source: &str, errors: &cel::ParseErrors) -> ConditionError {
 }
 
 /// Computes a node's full source range from its own token, which is all that the crate keeps, and its children.
-fn range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTreeMap<u64, Range>) -> Range {
+fn compute_range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTreeMap<u64, Range>) -> Range {
     let token = info.offset_for(node.id).map(|(start, stop)| {
-        let start = boundary(source, start as usize);
-        (start, boundary(source, (stop as usize).saturating_add(1)).max(start))
+        let start = floor_char_boundary(source, start as usize);
+        (start, floor_char_boundary(source, (stop as usize).saturating_add(1)).max(start))
     });
     let mut parts: Vec<Range> = Vec::new();
     let mut all = token;
     match &node.expr {
         Expr::Call(call) => {
-            parts.extend(call.target.iter().map(|target| range(source, target, info, out)));
-            parts.extend(call.args.iter().map(|arg| range(source, arg, info, out)));
+            parts.extend(call.target.iter().map(|target| compute_range(source, target, info, out)));
+            parts.extend(call.args.iter().map(|arg| compute_range(source, arg, info, out)));
         }
-        Expr::Select(select) => parts.push(range(source, &select.operand, info, out)),
-        Expr::List(list) => parts.extend(list.elements.iter().map(|element| range(source, element, info, out))),
+        Expr::Select(select) => parts.push(compute_range(source, &select.operand, info, out)),
+        Expr::List(list) => parts.extend(list.elements.iter().map(|element| compute_range(source, element, info, out))),
         Expr::Map(map) => {
             for entry in &map.entries {
                 if let EntryExpr::MapEntry(entry) = &entry.expr {
-                    parts.push(range(source, &entry.key, info, out));
-                    parts.push(range(source, &entry.value, info, out));
+                    parts.push(compute_range(source, &entry.key, info, out));
+                    parts.push(compute_range(source, &entry.value, info, out));
                 }
             }
         }
@@ -153,18 +153,18 @@ fn range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTreeMap<u6
             }
             (Expr::Call(call), Some('(')) if call.target.is_none() => {
                 start = start.min(source[..at].rfind(call.func_name.as_str()).unwrap_or(at));
-                end = end.max(closing(source, at));
+                end = end.max(closing_bracket(source, at));
             }
-            (_, Some('(' | '[' | '{')) => end = end.max(closing(source, at)),
+            (_, Some('(' | '[' | '{')) => end = end.max(closing_bracket(source, at)),
             _ => {}
         }
     }
-    let range = balanced(source, (start, end));
-    out.insert(node.id, range);
-    range
+    let compute_range = balanced(source, (start, end));
+    out.insert(node.id, compute_range);
+    compute_range
 }
 
-fn boundary(source: &str, at: usize) -> usize {
+fn floor_char_boundary(source: &str, at: usize) -> usize {
     let mut at = at.min(source.len());
     while !source.is_char_boundary(at) {
         at -= 1;
@@ -173,7 +173,7 @@ fn boundary(source: &str, at: usize) -> usize {
 }
 
 /// The offset just past the bracket that closes the one at `open`.
-fn closing(source: &str, open: usize) -> usize {
+fn closing_bracket(source: &str, open: usize) -> usize {
     let mut depth = 0;
     for (at, c) in outside_strings(&source[open..]) {
         match c {

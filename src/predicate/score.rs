@@ -3,7 +3,7 @@
 //! Only checked integer arithmetic and the four basic IEEE 754 operations are available, so a score is the same on every
 //! machine. Resources are doubles, so that `node.cpu_reserved / node.cpu` is not truncated to zero.
 
-use super::syntax::{Kind, Node, children};
+use super::syntax::{Kind, Node, visit_children};
 use super::value::{Key, Value, double};
 use super::{ConditionError, check, evaluate};
 use crate::observe::Kind::{Double, Int, Labels, Text};
@@ -82,7 +82,7 @@ pub(crate) struct Score {
 
 impl Score {
     pub(crate) fn parse(source: &str) -> Result<Self, ConditionError> {
-        let tree = check::number(source, &[(NODE.name, &NODE), (TASK.name, &TASK)]).map_err(reworded)?;
+        let tree = check::check_score(source, &[(NODE.name, &NODE), (TASK.name, &TASK)]).map_err(reworded)?;
         check_parts(&tree)?;
         if matches!(&tree.kind, Kind::List(terms) if !(1..=MAX_SCORE_TERMS).contains(&terms.len())) {
             return Err(ConditionError { span: tree.span, message: wrong_length(), help: None });
@@ -120,7 +120,7 @@ fn check_parts(node: &Node) -> Result<bool, ConditionError> {
         });
     }
     let mut parts = Vec::new();
-    children(node, &mut |part| parts.push(part));
+    visit_children(node, &mut |part| parts.push(part));
     let mut constant = !matches!(node.kind, Kind::Local(_));
     for part in parts {
         constant &= check_parts(part)?;
@@ -147,7 +147,7 @@ impl Scorer for Score {
         });
         let finite = |value: &Value| match double(value) {
             number if number.is_finite() => Ok(number),
-            _ => Err(format!("{} is not a finite number", value.shown())),
+            _ => Err(format!("{} is not a finite number", value.display())),
         };
         match evaluate::with_variables(&self.tree, variables.collect())? {
             Value::List(terms) if (1..=MAX_SCORE_TERMS).contains(&terms.len()) => terms.iter().map(finite).collect(),

@@ -1,9 +1,9 @@
 //! Finds the objects that a false condition is about, so that a report can ask `why` about them.
 
-use super::evaluate::Machine;
-use super::syntax::{Function, Kind, Macro, Node, Operator, children};
+use super::evaluate::Evaluator;
+use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::Value;
-use crate::observe::{Datum, Root, Thing, View};
+use crate::observe::{FieldValue, ObjectRef, Root, View};
 
 /// Something that `why` can explain.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,13 +15,13 @@ pub(crate) enum Subject {
 }
 
 pub(super) fn subjects(tree: &Node, view: &dyn View) -> Vec<Subject> {
-    let mut search = Search { machine: Machine::new(view), found: Vec::new() };
-    search.unmet(tree);
+    let mut search = Search { machine: Evaluator::new(view), found: Vec::new() };
+    search.visit_unmet(tree);
     search.found
 }
 
 struct Search<'a> {
-    machine: Machine<'a>,
+    machine: Evaluator<'a>,
     found: Vec<Subject>,
 }
 
@@ -32,18 +32,20 @@ impl Search<'_> {
         }
     }
 
-    fn unmet(&mut self, node: &Node) {
+    fn visit_unmet(&mut self, node: &Node) {
         if self.machine.bool(node) == Ok(true) {
             return;
         }
         match &node.kind {
-            Kind::And(a, b) | Kind::Or(a, b) => [a, b].into_iter().for_each(|side| self.unmet(side)),
-            Kind::Macro { which: Macro::All, over, body, .. } => self.counterexample(node, over, body, false),
+            Kind::And(a, b) | Kind::Or(a, b) => [a, b].into_iter().for_each(|side| self.visit_unmet(side)),
+            Kind::Macro { kind: Macro::All, target: over, body, .. } => self.counterexample(node, over, body, false),
             Kind::Not(inner) => match &inner.kind {
-                Kind::Macro { which: Macro::Exists, over, body, .. } => self.counterexample(node, over, body, true),
-                _ => self.mentioned(node),
+                Kind::Macro { kind: Macro::Exists, target: over, body, .. } => {
+                    self.counterexample(node, over, body, true)
+                }
+                _ => self.add_mentioned(node),
             },
-            _ => self.mentioned(node),
+            _ => self.add_mentioned(node),
         }
     }
 
@@ -55,16 +57,16 @@ impl Search<'_> {
             self.machine.locals.pop();
             found
         });
-        if let Some(Value::Thing(thing)) = element
-            && let Some(Datum::Text(name)) =
-                thing.get(if matches!(thing, Thing::Container(..)) { "task" } else { "name" })
+        if let Some(Value::Object(thing)) = element
+            && let Some(FieldValue::Text(name)) =
+                thing.get(if matches!(thing, ObjectRef::Container(..)) { "task" } else { "name" })
         {
             self.add(Subject::Named(name.to_string()));
         }
-        self.mentioned(quantifier);
+        self.add_mentioned(quantifier);
     }
 
-    fn mentioned(&mut self, node: &Node) {
+    fn add_mentioned(&mut self, node: &Node) {
         let is_name = |node: &Node| matches!(&node.kind, Kind::Field(_, field) if ["name", "service", "node", "host", "task"].contains(&&**field));
         let name = match &node.kind {
             Kind::Root(Root::Raft) => return self.add(Subject::Leader),
@@ -78,6 +80,6 @@ impl Search<'_> {
         if let Some(Node { kind: Kind::Literal(Value::Text(name)), .. }) = name {
             self.add(Subject::Named(name.to_string()));
         }
-        children(node, &mut |child| self.mentioned(child));
+        visit_children(node, &mut |child| self.add_mentioned(child));
     }
 }

@@ -47,13 +47,13 @@ pub(super) enum Kind {
     And(Box<Node>, Box<Node>),
     Or(Box<Node>, Box<Node>),
     /// `condition ? then : otherwise`
-    Choice(Box<Node>, Box<Node>, Box<Node>),
+    Conditional(Box<Node>, Box<Node>, Box<Node>),
     Binary(Operator, Box<Node>, Box<Node>),
     List(Vec<Node>),
     Map(Vec<(Node, Node)>),
     Macro {
-        which: Macro,
-        over: Box<Node>,
+        kind: Macro,
+        target: Box<Node>,
         /// The filter of a three-argument `map`.
         filter: Option<Box<Node>>,
         body: Box<Node>,
@@ -212,7 +212,7 @@ pub fn documentation() -> String {
 }
 
 /// Collects the roots that an expression reads.
-pub(super) fn roots(node: &Node, out: &mut BTreeSet<Root>) {
+pub(super) fn collect_roots(node: &Node, out: &mut BTreeSet<Root>) {
     if let Kind::Root(root) = node.kind {
         out.insert(root);
     }
@@ -225,11 +225,11 @@ pub(super) fn roots(node: &Node, out: &mut BTreeSet<Root>) {
     if let Kind::Call(Function::Ran | Function::Refused | Function::Printed, _) = node.kind {
         out.insert(Root::Typed);
     }
-    children(node, &mut |child| roots(child, out));
+    visit_children(node, &mut |child| collect_roots(child, out));
 }
 
 /// Visits a node's children from left to right.
-pub(super) fn children<'a>(node: &'a Node, visit: &mut dyn FnMut(&'a Node)) {
+pub(super) fn visit_children<'a>(node: &'a Node, visit: &mut dyn FnMut(&'a Node)) {
     match &node.kind {
         Kind::Literal(_) | Kind::Root(_) | Kind::Local(_) => {}
         Kind::Field(a, _)
@@ -244,7 +244,7 @@ pub(super) fn children<'a>(node: &'a Node, visit: &mut dyn FnMut(&'a Node)) {
             visit(a);
             visit(b);
         }
-        Kind::Choice(a, b, c) => {
+        Kind::Conditional(a, b, c) => {
             visit(a);
             visit(b);
             visit(c);
@@ -254,8 +254,8 @@ pub(super) fn children<'a>(node: &'a Node, visit: &mut dyn FnMut(&'a Node)) {
             visit(key);
             visit(value);
         }),
-        Kind::Macro { over, filter, body, .. } => {
-            visit(over);
+        Kind::Macro { target, filter, body, .. } => {
+            visit(target);
             if let Some(filter) = filter {
                 visit(filter);
             }
@@ -296,7 +296,7 @@ pub(super) fn macro_named(name: &str) -> Option<Macro> {
 /// Whether a tree reads `requests` or `load(STEP)`.
 pub(super) fn reads_requests(node: &Node) -> bool {
     let mut found = matches!(node.kind, Kind::Call(Function::Requests, _));
-    children(node, &mut |child| found |= reads_requests(child));
+    visit_children(node, &mut |child| found |= reads_requests(child));
     found
 }
 
@@ -305,6 +305,6 @@ pub(super) fn first_world_access(node: &Node) -> Option<Range> {
     use Function::{Answer, Requests, Resolve, Spread};
     let reads = matches!(node.kind, Kind::Root(_) | Kind::Call(Spread | Answer | Resolve | Requests, _));
     let mut found = reads.then_some(node.span);
-    children(node, &mut |child| found = found.or_else(|| first_world_access(child)));
+    visit_children(node, &mut |child| found = found.or_else(|| first_world_access(child)));
     found
 }

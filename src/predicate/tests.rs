@@ -5,15 +5,15 @@ use std::sync::Arc;
 use super::*;
 use crate::observe::Task;
 use crate::observe::tests::settings;
-use crate::observe::tests::{Picture, picture};
+use crate::observe::tests::{FixedView, sample_view};
 
-fn judge(source: &str, view: &Picture) -> Verdict {
+fn evaluate(source: &str, view: &FixedView) -> Verdict {
     Condition::parse(source).unwrap_or_else(|error| panic!("{source}: {error} at {:?}", error.span)).judge(view)
 }
 
 #[test]
-fn what_holds_in_the_picture() {
-    let picture = picture();
+fn conditions_evaluate_against_a_snapshot() {
+    let snapshot = sample_view();
     for source in [
         r#"services["web"].running == 2 && nodes["w2"].status == "down""#,
         r#"raft.leader != "m2" && raft.term > 1 && raft.quorum"#,
@@ -45,17 +45,17 @@ fn what_holds_in_the_picture() {
         r#"string(raft.term) + "" == "2" && int("5") == 5 && double(1) == 1.0"#,
         "1 < 2 || nosuch.size() > 1 == false ? true : true".split(" || ").next().unwrap(),
     ] {
-        assert_eq!(judge(source, &picture), Verdict::True, "{source}");
+        assert_eq!(evaluate(source, &snapshot), Verdict::True, "{source}");
         let negated = format!("!({source})");
-        assert_eq!(judge(&negated, &picture), Verdict::False, "{negated}");
+        assert_eq!(evaluate(&negated, &snapshot), Verdict::False, "{negated}");
     }
 }
 
 #[test]
-fn what_cannot_be_known_is_unknown() {
-    let full = picture();
-    let leaderless = Picture { services: None, nodes: None, tasks: None, ..full.clone() };
-    let unknown = |source: &str, view: &Picture| match judge(source, view) {
+fn missing_data_gives_an_unknown_result() {
+    let full = sample_view();
+    let leaderless = FixedView { services: None, nodes: None, tasks: None, ..full.clone() };
+    let unknown = |source: &str, view: &FixedView| match evaluate(source, view) {
         Verdict::Unknown { reason } => reason,
         verdict => panic!("{source} is {verdict}"),
     };
@@ -85,14 +85,14 @@ fn what_cannot_be_known_is_unknown() {
         (r#"["zz", "m1"].exists(x, raft.members[x].role == "leader")"#, Verdict::True),
         (r#"["zz", "m2"].all(x, raft.members[x].role == "leader")"#, Verdict::False),
     ] {
-        assert_eq!(judge(source, &leaderless), verdict, "{source}");
+        assert_eq!(evaluate(source, &leaderless), verdict, "{source}");
     }
 }
 
 #[test]
-fn an_explanation_shows_what_it_saw() {
-    let picture = picture();
-    let mut shown = String::new();
+fn explanations_show_the_observed_values() {
+    let snapshot = sample_view();
+    let mut output = String::new();
     for source in [
         r#"services["web"].running == 6 && nodes["w1"].status == "down" || !raft.quorum"#,
         r#"truth.containers.filter(c, c.service == "web" && c.running).size() >= 2"#,
@@ -107,14 +107,14 @@ fn an_explanation_shows_what_it_saw() {
         r#"raft.leader == "é" && time > 100"#,
     ] {
         let condition = Condition::parse(source).unwrap_or_else(|error| panic!("{source}: {error}"));
-        shown += &format!("{source}\n  {}: {}\n", condition.judge(&picture), condition.explain(&picture));
+        output += &format!("{source}\n  {}: {}\n", condition.judge(&snapshot), condition.explain(&snapshot));
     }
-    settings().bind(|| insta::assert_snapshot!("condition_explanations", shown));
+    settings().bind(|| insta::assert_snapshot!("condition_explanations", output));
 }
 
 #[test]
-fn a_wrong_condition_says_where_and_what() {
-    let mut shown = String::new();
+fn errors_have_a_span_and_a_message() {
+    let mut output = String::new();
     for source in [
         "",
         "service[\"web\"].running == 6",
@@ -160,32 +160,35 @@ fn a_wrong_condition_says_where_and_what() {
         let error = Condition::parse(source).expect_err(source);
         let text = source.get(error.span.0..error.span.1).expect("a span in the text");
         let help = error.help.map(|help| format!("\n    help: {help}")).unwrap_or_default();
-        shown += &format!("{source}\n  at {} {text:?}: {}{help}\n", error.span.0 + 1, error.message);
+        output += &format!("{source}\n  at {} {text:?}: {}{help}\n", error.span.0 + 1, error.message);
     }
-    settings().bind(|| insta::assert_snapshot!("condition_errors", shown));
+    settings().bind(|| insta::assert_snapshot!("condition_errors", output));
 }
 
 #[test]
-fn limits_end_it() {
+fn size_and_step_limits_are_enforced() {
     let long = format!("raft.leader == \"{}\"", "x".repeat(MAX_CONDITION_BYTES));
     assert!(Condition::parse(&long).unwrap_err().message.contains("at most 4096"));
     for deep in ["(".repeat(5_000), format!("raft{}", ".a".repeat(1_000)), "!(".repeat(390), "[".repeat(200)] {
         assert!(Condition::parse(&deep).is_err());
     }
     for wide in [vec!["1"; 390].join("+") + " == 390", vec!["raft.quorum"; 130].join(" && ")] {
-        assert_eq!(judge(&wide, &picture()), Verdict::True);
+        assert_eq!(evaluate(&wide, &sample_view()), Verdict::True);
     }
     let tasks = Some(Arc::new(vec![Task::default(); 1_000]));
-    let large = Picture { tasks, ..picture() };
+    let large = FixedView { tasks, ..sample_view() };
     let nested = "tasks.all(a, tasks.all(b, tasks.all(c, a.slot == b.slot && b.slot == c.slot)))";
-    assert_eq!(judge(nested, &large), Verdict::Unknown { reason: "evaluation takes more than 2000000 steps".into() });
+    assert_eq!(
+        evaluate(nested, &large),
+        Verdict::Unknown { reason: "evaluation takes more than 2000000 steps".into() }
+    );
 }
 
 /// Test threads have 2 MB of stack.
 #[test]
 fn the_deepest_conditions_fit_a_thread_stack() {
     let nested = |open: &str, inner: &str, close: &str| format!("{}{inner}{}", open.repeat(58), close.repeat(58));
-    let picture = picture();
+    let snapshot = sample_view();
     for source in [
         nested("(", "true", ")"),
         nested("[", "1", "]") + " == []",
@@ -196,8 +199,8 @@ fn the_deepest_conditions_fit_a_thread_stack() {
         format!("[1]{} == []", format!(".map(x, {})", nested("[", "x", "]")).repeat(6)),
     ] {
         let condition = Condition::parse(&source).unwrap_or_else(|error| panic!("{source}: {error}"));
-        assert_eq!(condition.lacks(&picture, false).is_empty(), condition.judge(&picture) == Verdict::True);
-        assert!(!condition.explain(&picture).is_empty());
+        assert_eq!(condition.lacks(&snapshot, false).is_empty(), condition.judge(&snapshot) == Verdict::True);
+        assert!(!condition.explain(&snapshot).is_empty());
     }
     for source in ["(".repeat(400), "true ? true : ".repeat(199) + "true", "size(".repeat(400), "{1:".repeat(200)] {
         assert!(Condition::parse(&source).is_err(), "{source}");
@@ -206,7 +209,7 @@ fn the_deepest_conditions_fit_a_thread_stack() {
 
 #[test]
 fn keys_equality_and_conversions_follow_cel() {
-    let picture = picture();
+    let snapshot = sample_view();
     for source in [
         "3.0 in {3u: 3} && 3u in {3: 3} && !(3.1 in {3: 3})",
         "{3u: 3.0}[3.0] == 3.0 && {true: 5}[true] == 5 && [7, 8][dyn(1.0)] == 8",
@@ -217,10 +220,10 @@ fn keys_equality_and_conversions_follow_cel() {
         "nodes == nodes && nodes == nodes.filter(n, true) && nodes != [] && nodes['w1'] in nodes",
         "!!true && --1 == 1",
     ] {
-        assert_eq!(judge(source, &picture), Verdict::True, "{source}");
+        assert_eq!(evaluate(source, &snapshot), Verdict::True, "{source}");
     }
     for source in ["bool('yes')", "{1: true, 1u: true}[1]", "{1.0: true}[1]", "[true][0.5]", "int(1e19) > 0"] {
-        assert!(matches!(judge(source, &picture), Verdict::Unknown { .. }), "{source}");
+        assert!(matches!(evaluate(source, &snapshot), Verdict::Unknown { .. }), "{source}");
     }
     for source in ["type(1) == int", "duration('1s') > duration('0s')", "b'a' == b'a'"] {
         assert!(Condition::parse(source).unwrap_err().message.contains("not supported"), "{source}");
@@ -228,56 +231,57 @@ fn keys_equality_and_conversions_follow_cel() {
 }
 
 #[test]
-fn a_watcher_judges_only_what_changed() {
-    let mut picture = picture();
+fn a_watcher_reevaluates_only_after_a_change() {
+    let mut snapshot = sample_view();
     let mut watcher = Watcher::new(Condition::parse("raft.quorum && tasks.size() == 3").unwrap());
     assert_eq!(watcher.condition().roots().iter().copied().collect::<Vec<_>>(), [Root::Tasks, Root::Raft]);
-    assert_eq!(watcher.judge(&picture), (&Verdict::True, true));
-    picture.tasks = Some(Arc::default());
-    assert_eq!(watcher.judge(&picture), (&Verdict::True, false));
-    picture.stamp += 1;
-    assert_eq!(watcher.judge(&picture), (&Verdict::False, true));
+    assert_eq!(watcher.judge(&snapshot), (&Verdict::True, true));
+    snapshot.tasks = Some(Arc::default());
+    assert_eq!(watcher.judge(&snapshot), (&Verdict::True, false));
+    snapshot.stamp += 1;
+    assert_eq!(watcher.judge(&snapshot), (&Verdict::False, true));
 }
 
 proptest::proptest! {
     #[test]
     fn arbitrary_text_never_panics(source in "(?s).{0,40}") {
         if let Ok(condition) = Condition::parse(&source) {
-            condition.explain(&picture());
+            condition.explain(&sample_view());
         }
     }
 
     #[test]
     fn texts_of_cel_words_never_panic(words in proptest::collection::vec(0usize..40, 0..14)) {
-        let known = [
+        let vocabulary = [
             "raft", ".", "term", "tasks", "services", "[", "]", "\"web\"", "(", ")", "exists", "all", "t", ",", "==", "&&", "||",
             "!", "-", "1", "0x7fffffffffffffff", "+", "*", "/", "%", "size", "filter", "map", "?", ":", "in", "{", "}", "null", "true", "é",
             "has", "time", "'a'", ".running",
         ];
-        let source: String = words.iter().map(|&word| known[word]).collect();
+        let source: String = words.iter().map(|&word| vocabulary[word]).collect();
         match Condition::parse(&source) {
-            Ok(condition) => { condition.explain(&picture()); }
+            Ok(condition) => { condition.explain(&sample_view()); }
             Err(error) => assert!(source.get(error.span.0..error.span.1).is_some()),
         }
     }
 }
 
 #[test]
-fn what_is_lacking_can_be_told_in_any_language() {
+fn unmet_parts_are_reported_in_structured_form() {
     let condition = Condition::of_step(
         r#"services["web"].replicas == 6 && raft.quorum && !nodes.exists(n, n.name == "x") && ran("docker ps")
            && time - before(time) >= 30.0 && tasks.all(t, t.state == "new")"#,
     )
     .expect("it can be read");
     assert_eq!(condition.unspoken(false), [r#"!nodes.exists(n, n.name == "x")"#, r#"tasks.all(t, t.state == "new")"#]);
-    let lacks = condition.lacks(&picture(), false);
+    let unmet = condition.lacks(&sample_view(), false);
     let (of, wanted) = ("web replicas".to_owned(), "6".to_owned());
-    let Some(Lack::Value { of: own, relation: Relation::Is, wanted: six, seen: Some(_) }) = lacks.first() else {
-        panic!("{lacks:?}")
+    let Some(UnmetCondition::Value { of: own, relation: Relation::Is, wanted: six, seen: Some(_) }) = unmet.first()
+    else {
+        panic!("{unmet:?}")
     };
     assert_eq!((own, six), (&of, &wanted));
-    assert!(lacks.iter().any(|lack| matches!(lack, Lack::Other { place: 1, .. })), "{lacks:?}");
+    assert!(unmet.iter().any(|lack| matches!(lack, UnmetCondition::Other { place: 1, .. })), "{unmet:?}");
     // A challenge does not reveal the required command.
     assert!(condition.unspoken(true).contains(&r#"ran("docker ps")"#.to_owned()));
-    assert!(!condition.lacks(&picture(), true).iter().any(|lack| matches!(lack, Lack::Typed { .. })));
+    assert!(!condition.lacks(&sample_view(), true).iter().any(|lack| matches!(lack, UnmetCondition::Typed { .. })));
 }

@@ -13,8 +13,8 @@ pub(super) enum Type {
     List(Box<Type>),
     /// The type of both keys and values: `Text` for labels, `Any` for a map literal.
     Map(Box<Type>),
-    Thing(&'static Object),
-    Things(&'static Object, bool),
+    Object(&'static Object),
+    ObjectList(&'static Object, bool),
 }
 
 impl Type {
@@ -25,9 +25,9 @@ impl Type {
             observe::Kind::Text => Self::Text,
             observe::Kind::IntOrNull => Self::Any,
             observe::Kind::Labels => Self::Map(Box::new(Self::Text)),
-            observe::Kind::Object(object) => Self::Thing(object),
-            observe::Kind::List(object) => Self::Things(object, false),
-            observe::Kind::Named(object) => Self::Things(object, true),
+            observe::Kind::Object(object) => Self::Object(object),
+            observe::Kind::List(object) => Self::ObjectList(object, false),
+            observe::Kind::Named(object) => Self::ObjectList(object, true),
         }
     }
 
@@ -41,8 +41,8 @@ impl Type {
             Self::Text => "a string".into(),
             Self::List(_) => "a list".into(),
             Self::Map(_) => "a map".into(),
-            Self::Thing(object) => with_article(object.name),
-            Self::Things(object, _) => format!("a list of {}s", object.name),
+            Self::Object(object) => with_article(object.name),
+            Self::ObjectList(object, _) => format!("a list of {}s", object.name),
         }
     }
 
@@ -50,7 +50,7 @@ impl Type {
     pub(super) fn comparable(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Any, _) | (_, Self::Any) | (Self::Null, _) | (_, Self::Null) => true,
-            (Self::List(_) | Self::Things(..), Self::List(_) | Self::Things(..)) => true,
+            (Self::List(_) | Self::ObjectList(..), Self::List(_) | Self::ObjectList(..)) => true,
             (a, b) => std::mem::discriminant(a) == std::mem::discriminant(b),
         }
     }

@@ -1,9 +1,9 @@
 //! Detects a condition that is vacuously true: it holds only because there is nothing to check.
 
-use super::evaluate::Machine;
+use super::evaluate::Evaluator;
 use super::explain::text;
 use super::groups::contains;
-use super::syntax::{Function, Kind, Macro, Node, Operator, children};
+use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::Value;
 
 /// Fields whose values are in lower case, although Docker prints them capitalised.
@@ -32,12 +32,12 @@ pub(super) fn impossible_comparison(node: &Node, source: &str) -> Option<String>
         ));
     }
     let mut found = None;
-    children(node, &mut |child| found = found.take().or_else(|| impossible_comparison(child, source)));
+    visit_children(node, &mut |child| found = found.take().or_else(|| impossible_comparison(child, source)));
     found
 }
 
 pub(super) struct Vacuity<'a> {
-    pub(super) machine: Machine<'a>,
+    pub(super) machine: Evaluator<'a>,
     pub(super) source: &'a str,
     /// Whether a search of an empty list of the cluster's objects counts, as in `!tasks.exists(..)`. At a single moment
     /// that is an ordinary way to check a removal.
@@ -46,48 +46,48 @@ pub(super) struct Vacuity<'a> {
 
 impl Vacuity<'_> {
     /// Returns the reason if `node` evaluates to `value` only because data is missing.
-    pub(super) fn of(&mut self, node: &Node, value: bool) -> Option<String> {
+    pub(super) fn reason(&mut self, node: &Node, value: bool) -> Option<String> {
         match &node.kind {
-            Kind::Not(inner) => self.of(inner, !value),
+            Kind::Not(inner) => self.reason(inner, !value),
             // Both operands determine the result, so it is vacuous if either is.
             Kind::And(a, b) | Kind::Or(a, b) if value == matches!(node.kind, Kind::And(..)) => {
-                self.of(a, value).or_else(|| self.of(b, value))
+                self.reason(a, value).or_else(|| self.reason(b, value))
             }
             // One operand suffices, so the result is vacuous only if every deciding operand is.
             Kind::And(a, b) | Kind::Or(a, b) => {
                 let mut reason = None;
                 for side in [a, b] {
                     if self.machine.bool(side) == Ok(value) {
-                        reason = Some(self.of(side, value)?);
+                        reason = Some(self.reason(side, value)?);
                     }
                 }
                 reason
             }
-            Kind::Choice(condition, then, otherwise) => {
+            Kind::Conditional(condition, then, otherwise) => {
                 let chosen = if self.machine.bool(condition).ok()? { then } else { otherwise };
-                self.of(chosen, value)
+                self.reason(chosen, value)
             }
-            Kind::Macro { which: which @ (Macro::All | Macro::Exists), over, body, .. } => {
+            Kind::Macro { kind: which @ (Macro::All | Macro::Exists), target: over, body, .. } => {
                 if self.machine.ranges_over_nothing(node) {
                     // `!all` and `exists` cannot hold for an empty list, so this is `all` or `!exists`.
                     let counts = *which == Macro::All || self.absence || !matches!(over.kind, Kind::Root(_));
-                    return counts.then(|| self.is_empty(over));
+                    return counts.then(|| self.describe_empty(over));
                 }
-                self.of_each(over, body, value)
+                self.quantifier_reason(over, body, value)
             }
-            _ => self.of_operands(node),
+            _ => self.operand_reason(node),
         }
     }
 
     /// A quantifier is vacuous if its body is for every element that supports its value.
-    fn of_each(&mut self, list: &Node, body: &Node, value: bool) -> Option<String> {
+    fn quantifier_reason(&mut self, list: &Node, body: &Node, value: bool) -> Option<String> {
         if !contains(body, &|kind| matches!(kind, Kind::Macro { .. } | Kind::Call(Function::Requests, _))) {
             return None;
         }
         let mut reason = None;
         for element in self.machine.elements(list) {
             self.machine.locals.push(element);
-            let found = (self.machine.bool(body) == Ok(value)).then(|| self.of(body, value));
+            let found = (self.machine.bool(body) == Ok(value)).then(|| self.reason(body, value));
             self.machine.locals.pop();
             if let Some(found) = found {
                 reason = Some(found?);
@@ -97,7 +97,7 @@ impl Vacuity<'_> {
     }
 
     /// Looks among a comparison's operands for a statistic over zero requests, or a count over an empty list.
-    fn of_operands(&mut self, node: &Node) -> Option<String> {
+    fn operand_reason(&mut self, node: &Node) -> Option<String> {
         match &node.kind {
             Kind::Field(of, field) if matches!(of.kind, Kind::Call(Function::Requests, _)) => {
                 let idle = &**field != "total" && self.machine.requests(None).is_ok_and(|stats| stats.total == 0);
@@ -105,28 +105,28 @@ impl Vacuity<'_> {
             }
             Kind::Call(Function::Size, args) if self.absence => {
                 let mut list = args.first()?;
-                while let Kind::Macro { over, .. } = &list.kind {
+                while let Kind::Macro { target: over, .. } = &list.kind {
                     list = over;
                 }
                 let searches = matches!(list.kind, Kind::Root(_)) && !std::ptr::eq(list, &args[0]);
                 // The first test uses the index, which avoids scanning a list that has matches.
                 let empty =
                     searches && self.machine.ranges_over_nothing(node) && self.machine.elements(list).is_empty();
-                empty.then(|| self.is_empty(list))
+                empty.then(|| self.describe_empty(list))
             }
-            Kind::Macro { which: Macro::All, over, .. } => {
-                self.machine.ranges_over_nothing(node).then(|| self.is_empty(over))
+            Kind::Macro { kind: Macro::All, target: over, .. } => {
+                self.machine.ranges_over_nothing(node).then(|| self.describe_empty(over))
             }
             Kind::Macro { .. } => None,
             _ => {
                 let mut reason = None;
-                children(node, &mut |child| reason = reason.take().or_else(|| self.of_operands(child)));
+                visit_children(node, &mut |child| reason = reason.take().or_else(|| self.operand_reason(child)));
                 reason
             }
         }
     }
 
-    fn is_empty(&self, list: &Node) -> String {
+    fn describe_empty(&self, list: &Node) -> String {
         format!("{} was empty", text(list, self.source))
     }
 }

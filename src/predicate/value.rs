@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::syntax::Operator;
-use crate::observe::{Datum, Text, Thing, Things};
+use crate::observe::{FieldValue, ObjectList, ObjectRef, Text};
 
 /// A runtime value.
 #[derive(Clone, Debug)]
@@ -22,8 +22,8 @@ pub(super) enum Value {
     List(Arc<Vec<Value>>),
     Map(Arc<BTreeMap<Key, Value>>),
     Labels(Arc<BTreeMap<Text, Text>>),
-    Thing(Thing),
-    Things(Things),
+    Object(ObjectRef),
+    ObjectList(ObjectList),
 }
 
 /// A key of a map.
@@ -64,20 +64,20 @@ pub(super) fn lookup<'a>(map: &'a BTreeMap<Key, Value>, key: &Value) -> Option<&
 }
 
 /// The elements of a list of objects.
-pub(super) fn objects(things: &Things) -> impl Iterator<Item = Value> {
-    (0..things.len()).filter_map(|index| things.at(index)).map(Value::Thing)
+pub(super) fn objects(list_value: &ObjectList) -> impl Iterator<Item = Value> {
+    (0..list_value.len()).filter_map(|index| list_value.at(index)).map(Value::Object)
 }
 
-impl From<Datum> for Value {
-    fn from(datum: Datum) -> Self {
+impl From<FieldValue> for Value {
+    fn from(datum: FieldValue) -> Self {
         match datum {
-            Datum::Bool(b) => Self::Bool(b),
-            Datum::Int(n) => Self::Int(n),
-            Datum::Text(text) => Self::Text(text),
-            Datum::Null => Self::Null,
-            Datum::Labels(labels) => Self::Labels(labels),
-            Datum::Thing(thing) => Self::Thing(thing),
-            Datum::Things(things) => Self::Things(things),
+            FieldValue::Bool(b) => Self::Bool(b),
+            FieldValue::Int(n) => Self::Int(n),
+            FieldValue::Text(text) => Self::Text(text),
+            FieldValue::Null => Self::Null,
+            FieldValue::Labels(labels) => Self::Labels(labels),
+            FieldValue::Thing(object) => Self::Object(object),
+            FieldValue::Things(list_value) => Self::ObjectList(list_value),
         }
     }
 }
@@ -91,9 +91,9 @@ impl Value {
             Self::Int(_) | Self::Uint(_) => "an integer",
             Self::Double(_) => "a number",
             Self::Text(_) => "a string",
-            Self::List(_) | Self::Things(_) => "a list",
+            Self::List(_) | Self::ObjectList(_) => "a list",
             Self::Map(_) | Self::Labels(_) => "a map",
-            Self::Thing(_) => "an object",
+            Self::Object(_) => "an object",
         }
     }
 
@@ -102,21 +102,21 @@ impl Value {
         match self {
             Self::Text(text) => text.to_string(),
             Self::List(list) => list.iter().map(Self::plain).collect::<Vec<_>>().join(", "),
-            other => other.shown(),
+            other => other.display(),
         }
     }
 
     /// Formats the value for an explanation, abbreviating long ones.
-    pub(super) fn shown(&self) -> String {
+    pub(super) fn display(&self) -> String {
         match self {
             Self::Null => "null".into(),
             Self::Bool(b) => b.to_string(),
             Self::Int(n) => n.to_string(),
             Self::Uint(n) => format!("{n}u"),
             Self::Double(n) => n.to_string(),
-            Self::Text(text) => format!("{:?}", clipped(text, 80)),
+            Self::Text(text) => format!("{:?}", truncate(text, 80)),
             Self::List(list) => {
-                let mut parts: Vec<String> = list.iter().take(5).map(Self::shown).collect();
+                let mut parts: Vec<String> = list.iter().take(5).map(Self::display).collect();
                 if list.len() > 5 {
                     parts.push(format!("and {} more", list.len() - 5));
                 }
@@ -127,8 +127,8 @@ impl Value {
                 let parts: Vec<String> = labels.iter().take(5).map(|(key, value)| format!("{key}={value}")).collect();
                 format!("{{{}}}", parts.join(", "))
             }
-            Self::Thing(thing) => thing.title(),
-            Self::Things(things) => format!("{} {}s", things.len(), things.noun()),
+            Self::Object(object) => object.title(),
+            Self::ObjectList(list_value) => format!("{} {}s", list_value.len(), list_value.noun()),
         }
     }
 
@@ -145,14 +145,14 @@ impl Value {
             (Self::Labels(a), Self::Labels(b)) => a == b,
             (Self::Labels(labels), Self::Map(map)) | (Self::Map(map), Self::Labels(labels)) => {
                 labels.len() == map.len()
-                    && labels.iter().zip(&**map).all(|((key, value), (other, of))| {
-                        matches!((other, of), (Key::Text(other), Self::Text(of)) if key == other && value == of)
+                    && labels.iter().zip(&**map).all(|((key, value), (other, map_value))| {
+                        matches!((other, map_value), (Key::Text(other), Self::Text(map_value)) if key == other && value == map_value)
                     })
             }
-            (Self::Things(things), other) | (other, Self::Things(things)) => {
-                Self::List(Arc::new(objects(things).collect())).equals(other)
+            (Self::ObjectList(list_value), other) | (other, Self::ObjectList(list_value)) => {
+                Self::List(Arc::new(objects(list_value).collect())).equals(other)
             }
-            (Self::Thing(a), Self::Thing(b)) => a.title() == b.title(),
+            (Self::Object(a), Self::Object(b)) => a.title() == b.title(),
             _ => self.order(other) == Some(Ordering::Equal),
         }
     }
@@ -163,9 +163,9 @@ impl Value {
             (Self::Bool(a), Self::Bool(b)) => a.cmp(b),
             (Self::Text(a), Self::Text(b)) => a.cmp(b),
             (Self::Double(a), Self::Double(b)) => return a.partial_cmp(b),
-            (Self::Double(a), b) => return b.whole().and_then(|b| of_double(*a, b)),
-            (a, Self::Double(b)) => return a.whole().and_then(|a| of_double(*b, a)).map(Ordering::reverse),
-            (a, b) => a.whole()?.cmp(&b.whole()?),
+            (Self::Double(a), b) => return b.as_integer().and_then(|b| compare_double(*a, b)),
+            (a, Self::Double(b)) => return a.as_integer().and_then(|a| compare_double(*b, a)).map(Ordering::reverse),
+            (a, b) => a.as_integer()?.cmp(&b.as_integer()?),
         })
     }
 
@@ -173,11 +173,11 @@ impl Value {
     pub(super) fn integral(&self) -> Option<i128> {
         match self {
             Self::Double(n) if n.fract() == 0.0 => Some(*n as i128),
-            other => other.whole(),
+            other => other.as_integer(),
         }
     }
 
-    fn whole(&self) -> Option<i128> {
+    fn as_integer(&self) -> Option<i128> {
         match self {
             Self::Int(n) => Some((*n).into()),
             Self::Uint(n) => Some((*n).into()),
@@ -187,18 +187,18 @@ impl Value {
 }
 
 /// Compares a double with an integer exactly.
-fn of_double(a: f64, b: i128) -> Option<Ordering> {
+fn compare_double(a: f64, b: i128) -> Option<Ordering> {
     if a.is_nan() {
         return None;
     }
     // The cast saturates beyond the range of `i128`, which preserves the order.
-    let whole = a.trunc() as i128;
-    Some(whole.cmp(&b).then_with(|| a.partial_cmp(&a.trunc()).unwrap_or(Ordering::Equal)))
+    let truncated = a.trunc() as i128;
+    Some(truncated.cmp(&b).then_with(|| a.partial_cmp(&a.trunc()).unwrap_or(Ordering::Equal)))
 }
 
-/// Truncates a text to `most` characters and appends an ellipsis.
-pub(super) fn clipped(text: &str, most: usize) -> String {
-    match text.char_indices().nth(most) {
+/// Truncates a text to `max_chars` characters and appends an ellipsis.
+pub(super) fn truncate(text: &str, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
         Some((at, _)) => format!("{}...", &text[..at]),
         None => text.to_string(),
     }
@@ -207,7 +207,7 @@ pub(super) fn clipped(text: &str, most: usize) -> String {
 /// Applies an arithmetic operator. The error explains why there is no result.
 pub(super) fn arithmetic(operator: Operator, a: &Value, b: &Value) -> Result<Value, String> {
     use Operator::{Add, Divide, Modulo, Multiply, Subtract};
-    let overflow = || format!("integer overflow with operands {} and {}", a.shown(), b.shown());
+    let overflow = || format!("integer overflow with operands {} and {}", a.display(), b.display());
     let zero = || "division by zero".to_string();
     Ok(match (operator, a, b) {
         (Divide | Modulo, Value::Int(_), Value::Int(0)) | (Divide | Modulo, Value::Uint(_), Value::Uint(0)) => {

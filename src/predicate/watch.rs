@@ -2,7 +2,7 @@
 //!
 //! It relies on the view's stamps, so a watcher must follow one run forwards.
 
-use super::evaluate::Machine;
+use super::evaluate::Evaluator;
 use super::groups::Index;
 use super::vacuity::Vacuity;
 use super::{Condition, ConditionError, Verdict, check, value};
@@ -34,11 +34,14 @@ impl Watcher {
 
     /// Returns the current verdict, and whether the condition was re-evaluated.
     pub fn judge(&mut self, view: &dyn View) -> (&Verdict, bool) {
-        let again = self.changed(view);
-        if again {
+        let changed = self.changed(view);
+        if changed {
             self.last = None;
         }
-        (self.last.get_or_insert_with(|| Machine::indexed(view, &mut self.index).verdict(&self.condition.tree)), again)
+        (
+            self.last.get_or_insert_with(|| Evaluator::indexed(view, &mut self.index).verdict(&self.condition.tree)),
+            changed,
+        )
     }
 
     /// Describes the missing data if the condition, which must currently be true, holds only vacuously.
@@ -46,8 +49,8 @@ impl Watcher {
     /// With `absence`, a claim that nothing in the cluster matches also counts when the cluster has nothing to match.
     pub(crate) fn missing_data(&mut self, view: &dyn View, absence: bool) -> Option<String> {
         let Condition { tree, source, .. } = &self.condition;
-        let machine = Machine::indexed(view, &mut self.index);
-        Vacuity { machine, source, absence }.of(tree, true)
+        let machine = Evaluator::indexed(view, &mut self.index);
+        Vacuity { machine, source, absence }.reason(tree, true)
     }
 
     fn changed(&mut self, view: &dyn View) -> bool {
@@ -68,7 +71,7 @@ pub(crate) struct Quantity(Watcher);
 
 impl Quantity {
     pub(crate) fn parse(source: &str) -> Result<Self, ConditionError> {
-        Ok(Self(Watcher::new(Condition::new(source, check::quantity(source)?))))
+        Ok(Self(Watcher::new(Condition::new(source, check::check_measure(source)?))))
     }
 
     pub(crate) fn reads_requests(&self) -> bool {
@@ -82,7 +85,7 @@ impl Quantity {
 
     /// The current value, unless it is unknown or not a finite number.
     pub(crate) fn value(&mut self, view: &dyn View) -> Option<f64> {
-        let number = value::double(&Machine::indexed(view, &mut self.0.index).value(&self.0.condition.tree).ok()?);
+        let number = value::double(&Evaluator::indexed(view, &mut self.0.index).value(&self.0.condition.tree).ok()?);
         number.is_finite().then_some(number)
     }
 }

@@ -6,7 +6,7 @@ mod timeline;
 
 use super::summary::{CheckResult, Summary, label};
 use super::sweep::{FAULT_COLUMNS, MEASURE_COLUMNS, number};
-use super::text::{rounded, under};
+use super::text::{hanging_indent, rounded};
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
 use crate::markup::{self, junit::Status};
@@ -127,7 +127,7 @@ fn event_log(run: &Run, failure: Option<Time>) -> Value {
     let shown = &entries[end.saturating_sub(LOG_ENTRIES)..end];
     let lines = shown.iter().map(|entry| {
         let cause = entry.cause.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
-        under(&format!("{:>10}  ", entry.at.to_string()), &format!("{}{cause}", entry.text))
+        hanging_indent(&format!("{:>10}  ", entry.at.to_string()), &format!("{}{cause}", entry.text))
     });
     json!({"text": lines.collect::<String>(), "shown": shown.len(), "total": entries.len()})
 }

@@ -4,13 +4,13 @@
 
 use serde_json::{Value, json};
 
-use super::{Outcome, Report, StoryLine};
+use super::{LogEntry, Outcome, Report};
 use crate::scenario::{Judgement, Measured};
 
 /// The version of the JSON format.
 const FORMAT: u32 = 1;
 
-fn story(lines: &[StoryLine]) -> Vec<Value> {
+fn log_entries(lines: &[LogEntry]) -> Vec<Value> {
     lines.iter().map(|line| json!({"at": line.at.nanos(), "text": line.text, "cause": line.cause})).collect()
 }
 
@@ -58,11 +58,11 @@ pub(super) fn json(report: &Report) -> Value {
         "about": report.about,
         "seed": report.seed,
         "outcome": outcome,
-        "story": story(&report.story),
+        "story": log_entries(&report.story),
         "expectations": expectations,
         "outputs": outputs,
         "measures": measures,
-        "violations": story(&report.violations),
+        "violations": log_entries(&report.violations),
         "events": report.events,
         "ended_at": report.ended_at.nanos(),
         "fingerprint": report.fingerprint,

@@ -2,8 +2,8 @@
 //!
 //! A summary does not refer to the scenario, so that shards can be merged on a machine that lacks the file.
 
-use super::sweep::Asked;
-use super::text::under;
+use super::sweep::SeedSelection;
+use super::text::hanging_indent;
 use super::warnings::WarningReport;
 use crate::engine::Time;
 use crate::markup::junit::Status;
@@ -37,7 +37,7 @@ pub(super) struct Subject {
 #[non_exhaustive]
 pub struct Summary {
     pub(super) subject: Subject,
-    pub(super) asked: Asked,
+    pub(super) selection: SeedSelection,
     /// False for `run`, which does not judge thresholds or `sometimes`.
     pub(super) is_sweep: bool,
     /// In the order of their seeds.
@@ -75,7 +75,7 @@ impl CheckResult {
 
     pub(super) fn to_text(&self) -> String {
         let details = if self.is_problem() { self.details.as_str() } else { "" };
-        under(&format!("  {:<9}", self.label()), &format!("{}: {}\n{details}", self.name, self.message))
+        hanging_indent(&format!("  {:<9}", self.label()), &format!("{}: {}\n{details}", self.name, self.message))
     }
 }
 
@@ -101,7 +101,7 @@ pub(super) fn command(subcommand: &str, file: &str, seed: u64, set: &[String]) -
 
 impl Summary {
     /// A sweep without results yet. `overrides` are those that `plan` was loaded with.
-    pub fn of_sweep(plan: &Plan, overrides: &[Override], asked: Asked) -> Self {
+    pub fn of_sweep(plan: &Plan, overrides: &[Override], selection: SeedSelection) -> Self {
         let mut lines = plan.lines.expectations.iter().chain(&plan.lines.outputs).copied();
         let subject = Subject {
             name: plan.name.clone(),
@@ -115,13 +115,13 @@ impl Summary {
             rules: plan.sweep_rules(),
             strict: plan.strict,
         };
-        Self { subject, asked, is_sweep: true, trials: Vec::new(), shrunk: None }
+        Self { subject, selection, is_sweep: true, trials: Vec::new(), shrunk: None }
     }
 
     /// The summary of a single run.
     pub fn of_run(plan: &Plan, overrides: &[Override], trial: Trial) -> Self {
-        let asked = Asked { seeds: Seeds { first: trial.seed, last: trial.seed }, shard: None };
-        Self { is_sweep: false, trials: vec![trial], ..Self::of_sweep(plan, overrides, asked) }
+        let selection = SeedSelection { seeds: Seeds { first: trial.seed, last: trial.seed }, shard: None };
+        Self { is_sweep: false, trials: vec![trial], ..Self::of_sweep(plan, overrides, selection) }
     }
 
     /// Adds the result of a seed.
@@ -204,8 +204,8 @@ impl Summary {
 
     /// "seed 7" or "seeds 1..200, shard 1/2".
     pub(super) fn scope(&self) -> String {
-        let Seeds { first, last } = self.asked.seeds;
-        match self.asked.shard {
+        let Seeds { first, last } = self.selection.seeds;
+        match self.selection.shard {
             Some(shard) => format!("seeds {first}..{last}, shard {}/{}", shard.index, shard.count),
             None if self.is_sweep => format!("seeds {first}..{last}"),
             None => format!("seed {first}"),
@@ -280,7 +280,7 @@ impl Summary {
     pub(super) fn checks(&self) -> Vec<CheckResult> {
         let mut checks: Vec<_> = (0..self.subject.checks.len()).map(|index| self.check(index)).collect();
         checks.extend(self.sweep_checks());
-        let (done, wanted) = (self.trials.len(), self.asked.seeds.of_shard(self.asked.shard).len());
+        let (done, wanted) = (self.trials.len(), self.selection.seeds.of_shard(self.selection.shard).len());
         if done < wanted {
             let status = if self.failing().next().is_some() { Status::Skipped } else { Status::Error };
             let (name, message) = ("remaining seeds".to_owned(), format!("stopped after {done} of {wanted} seeds"));
@@ -312,9 +312,9 @@ impl Summary {
     /// Thresholds and `sometimes` expectations. They are skipped unless every seed of the sweep is present.
     pub(super) fn sweep_checks(&self) -> Vec<CheckResult> {
         let runs: Vec<_> = self.trials.iter().map(|trial| (trial.measured.as_slice(), &trial.observations)).collect();
-        let skipped = match self.asked.shard {
+        let skipped = match self.selection.shard {
             _ if !self.is_sweep => Some("only `swarmlab sweep` checks this"),
-            _ if runs.len() as u64 == self.asked.seeds.count() => None,
+            _ if runs.len() as u64 == self.selection.seeds.count() => None,
             Some(_) => Some("`swarmlab merge` checks this"),
             None => Some("the sweep is incomplete"),
         };

@@ -2,8 +2,10 @@
 
 mod json;
 
+#[doc(hidden)]
+pub use self::SeedSelection as Asked;
 use super::summary::{CheckResult, Summary, command};
-use super::text::{assumptions, escaped, rounded, under};
+use super::text::{assumptions, escaped, hanging_indent, rounded};
 use crate::scenario::Scenario;
 use crate::scenario::sweep::{Ending, Seeds, Shard, Sweep, Trial, percentile};
 use serde_json::Value;
@@ -19,7 +21,7 @@ pub(super) const FAULT_COLUMNS: [&str; 3] = ["random fault", "fired", "seeds"];
 
 /// The seeds that a sweep was asked to run.
 #[derive(Clone, Copy, Debug)]
-pub struct Asked {
+pub struct SeedSelection {
     /// The whole range.
     pub seeds: Seeds,
     /// The shard of the range that this process runs.
@@ -32,18 +34,18 @@ pub fn replay(scenario: &Scenario, seed: u64) -> String {
 }
 
 /// [`Summary::to_text`] for a [`Sweep`].
-pub fn text(scenario: &Scenario, asked: Asked, sweep: &Sweep) -> String {
-    summarise(scenario, asked, sweep).to_text()
+pub fn text(scenario: &Scenario, selection: SeedSelection, sweep: &Sweep) -> String {
+    summarise(scenario, selection, sweep).to_text()
 }
 
 /// [`Summary::to_json`] for a [`Sweep`].
-pub fn json(scenario: &Scenario, asked: Asked, sweep: &Sweep) -> Value {
-    summarise(scenario, asked, sweep).results_json()
+pub fn json(scenario: &Scenario, selection: SeedSelection, sweep: &Sweep) -> Value {
+    summarise(scenario, selection, sweep).results_json()
 }
 
-fn summarise(scenario: &Scenario, asked: Asked, sweep: &Sweep) -> Summary {
+fn summarise(scenario: &Scenario, selection: SeedSelection, sweep: &Sweep) -> Summary {
     let trials = sweep.results().iter().map(|result| Trial::from_result(scenario, result.clone())).collect();
-    Summary { trials, ..Summary::of_sweep(&scenario.clone().into(), &[], asked) }
+    Summary { trials, ..Summary::of_sweep(&scenario.clone().into(), &[], selection) }
 }
 
 /// A number with at most six decimals.
@@ -69,7 +71,7 @@ impl Summary {
         let counts = self.failure_counts();
         if counts.values().map(|(count, _)| count).sum::<u64>() > 1 {
             for (name, (count, first)) in counts {
-                out += &under("  ", &format!("failed in {count} of the runs (first seed {first}): {name}"));
+                out += &hanging_indent("  ", &format!("failed in {count} of the runs (first seed {first}): {name}"));
             }
         }
         out + &self.warnings().to_text() + &assumptions(&self.assumptions())
@@ -105,8 +107,13 @@ impl Summary {
             [name.to_owned(), known.to_string(), missing.to_string()].into_iter().chain(quantiles).collect()
         };
         let durations = self.subject.measures.iter().enumerate().map(|(index, name)| {
-            let of = self.distribution(index);
-            row(name, of.count(), of.not_reached + of.not_begun, PERCENTILES.map(|at| of.percentile(at).map(rounded)))
+            let distribution = self.distribution(index);
+            row(
+                name,
+                distribution.count(),
+                distribution.not_reached + distribution.not_begun,
+                PERCENTILES.map(|at| distribution.percentile(at).map(rounded)),
+            )
         });
         let numbers = self.subject.values.iter().enumerate().map(|(index, name)| {
             let values = self.values(index);
@@ -129,7 +136,8 @@ impl Summary {
         for finding in first.decisive().filter(|finding| !finding.is_warning()) {
             let at = finding.detail.at.map(|at| format!(" (at {at})")).unwrap_or_default();
             let head = if finding.failed { "    FAILED   " } else { "    unknown  " };
-            out += &under(head, &format!("{}{at}\n{}", finding.detail.name, self.details(first.seed, finding)));
+            out +=
+                &hanging_indent(head, &format!("{}{at}\n{}", finding.detail.name, self.details(first.seed, finding)));
         }
         if !others.is_empty() {
             let listed: Vec<String> = others.iter().take(LISTED_SEEDS).map(|trial| trial.seed.to_string()).collect();

@@ -6,7 +6,7 @@ use crate::observe::tests::settings;
 
 fn report() -> Report {
     let at = |millis| Time::ZERO + Duration::from_millis(millis);
-    let line = |millis, text: &str, cause: Option<&str>| StoryLine {
+    let line = |millis, text: &str, cause: Option<&str>| LogEntry {
         at: at(millis),
         text: text.into(),
         cause: cause.map(str::to_string),
@@ -42,7 +42,7 @@ fn report() -> Report {
             MeasureResult { name: "time to three".into(), measured: Measured::NotBegun },
         ],
         violations: Vec::new(),
-        blame: Blame::default(),
+        blame: AbortCause::default(),
         fingerprint: "0123456789abcdef".into(),
         events: 1234,
         ended_at: at(300_000),
@@ -50,17 +50,17 @@ fn report() -> Report {
 }
 
 #[test]
-fn for_people() {
+fn text_snapshot() {
     settings().bind(|| insta::assert_snapshot!("report_text", report().to_text()));
 }
 
 #[test]
-fn for_machines() {
+fn json_snapshot() {
     settings().bind(|| insta::assert_snapshot!("report_json", report().to_json()));
 }
 
 #[test]
-fn the_worst_part_decides() {
+fn the_worst_result_decides_the_exit_status() {
     let mut report = report();
     assert_eq!(report.outcome().exit_status(), 1);
     report.expectations.remove(1);
@@ -68,10 +68,10 @@ fn the_worst_part_decides() {
     assert_eq!(report.outcome().exit_status(), 3);
     report.expectations.pop();
     assert_eq!(report.outcome().exit_status(), 0);
-    report.violations.push(StoryLine { at: Time::ZERO, text: "two leaders in term 3".into(), cause: None });
+    report.violations.push(LogEntry { at: Time::ZERO, text: "two leaders in term 3".into(), cause: None });
     assert_eq!(report.outcome().exit_status(), 1);
     assert!(report.to_text().contains("two leaders in term 3"));
-    let headings: Vec<String> = [Blame::Model, Blame::Restore, Blame::Limit]
+    let headings: Vec<String> = [AbortCause::Model, AbortCause::Restore, AbortCause::Limit]
         .into_iter()
         .map(|blame| Report { blame, ..report.clone() }.to_text())
         .map(|text| text.lines().rev().nth(4).unwrap_or_default().to_owned())
@@ -84,7 +84,7 @@ fn the_worst_part_decides() {
 
 proptest::proptest! {
     #[test]
-    fn nothing_commands_the_terminal(text in "(?s).{0,40}") {
+    fn escaped_text_has_no_control_characters(text in "(?s).{0,40}") {
         assert!(escaped(&text).chars().all(|c| c == '\n' || !c.is_control()));
     }
 }

@@ -5,7 +5,7 @@
 use super::story::Tone;
 use super::summary::{CheckResult, Summary};
 use super::sweep::number;
-use super::{Outcome, Report, StoryLine};
+use super::{LogEntry, Outcome, Report};
 use crate::engine::Duration;
 use crate::scenario::{Judgement, Measured};
 use nu_ansi_term::{Color, Style};
@@ -34,7 +34,7 @@ pub fn escaped(text: &str) -> String {
 }
 
 /// Escapes `text` and formats it with a hanging indent: the first line follows `head`, and the others align with it.
-pub(super) fn under(head: &str, text: &str) -> String {
+pub(super) fn hanging_indent(head: &str, text: &str) -> String {
     let indent = " ".repeat(head.chars().count());
     let mut out = String::new();
     for (index, line) in escaped(text.trim_end_matches('\n')).split('\n').enumerate() {
@@ -72,17 +72,17 @@ impl Painter {
     }
 }
 
-fn event_log(lines: &[StoryLine], tones: &[Tone], painter: Painter) -> String {
+fn event_log(lines: &[LogEntry], tones: &[Tone], painter: Painter) -> String {
     let width = lines.iter().map(|line| line.at.to_string().len()).max().unwrap_or(0).max(8);
     let indent = " ".repeat(width + 2);
     let mut out = String::new();
     for (index, line) in lines.iter().enumerate() {
         out += &painter.paint(Tone::Detail, &format!("{:>width$}", line.at.to_string()));
-        let text = under(&indent, &line.text);
+        let text = hanging_indent(&indent, &line.text);
         let text = text.strip_prefix(&indent[..width]).unwrap_or(&text).trim_end();
         out += &painter.paint(tones.get(index).copied().unwrap_or(Tone::Plain), text);
         if let Some(cause) = &line.cause {
-            out += &painter.paint(Tone::Detail, &format!(" ({})", under(&indent, cause).trim()));
+            out += &painter.paint(Tone::Detail, &format!(" ({})", hanging_indent(&indent, cause).trim()));
         }
         out.push('\n');
     }
@@ -129,13 +129,13 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
     let directions = |check: usize| {
         let summary = summary?;
         let finding = summary.trials.first()?.decisive().find(|finding| finding.check == check)?;
-        Some(under("           ", &summary.directions(report.seed, finding)))
+        Some(hanging_indent("           ", &summary.directions(report.seed, finding)))
     };
     let painter = Painter(tones.is_some());
-    let check = |tone: Tone, label: &str, name: &str| painter.paint(tone, &under(label, name));
+    let check = |tone: Tone, label: &str, name: &str| painter.paint(tone, &hanging_indent(label, name));
     let mut out = format!("{}, seed {}\n", escaped(&report.scenario), report.seed);
     if !report.about.is_empty() {
-        out += &under("", &report.about);
+        out += &hanging_indent("", &report.about);
     }
     if !report.story.is_empty() {
         out.push('\n');
@@ -149,11 +149,11 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
             Judgement::Held => out += &check(Tone::Good, "  passed   ", &expectation.name),
             Judgement::Failed { at, explanation } => {
                 out += &check(Tone::Bad, "  FAILED   ", &format!("{} (at {at})", expectation.name));
-                out += &under("           ", explanation);
+                out += &hanging_indent("           ", explanation);
             }
             Judgement::Unknown { reason } => {
                 out += &check(Tone::Warning, "  unknown  ", &expectation.name);
-                out += &under("           ", reason);
+                out += &hanging_indent("           ", reason);
             }
         }
         out.extend(directions(index));
@@ -165,7 +165,7 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
         let head = if output.faults.is_empty() { "  passed   step " } else { "  FAILED   step " };
         out += &check(if output.faults.is_empty() { Tone::Good } else { Tone::Bad }, head, &output.step);
         for fault in &output.faults {
-            out += &under("           ", fault);
+            out += &hanging_indent("           ", fault);
         }
         out.extend(directions(report.expectations.len() + index));
     }
@@ -178,7 +178,7 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
             Measured::NotReached { .. } => ("-".into(), " (not reached)"),
             Measured::NotBegun => ("-".into(), " (never started)"),
         };
-        out += &under(&format!("  {took:>9}  "), &format!("{}{note}", measure.name));
+        out += &hanging_indent(&format!("  {took:>9}  "), &format!("{}{note}", measure.name));
     }
     out.extend(summary.map(observations));
     if !report.violations.is_empty() {
@@ -196,7 +196,7 @@ fn observations(summary: &Summary) -> String {
     let mut out = String::new();
     for (index, name) in summary.subject.values.iter().enumerate() {
         let value = summary.values(index).pop().map_or_else(|| "-".into(), number);
-        out += &under(&format!("  {value:>9}  "), name);
+        out += &hanging_indent(&format!("  {value:>9}  "), name);
     }
     let faults: Vec<String> = summary.injected().iter().map(|(kind, (fired, _))| format!("{kind} {fired}")).collect();
     if !faults.is_empty() {
@@ -211,6 +211,6 @@ fn observations(summary: &Summary) -> String {
 
 /// The section that lists assumptions; empty if there are none.
 pub(super) fn assumptions(assumptions: &[&str]) -> String {
-    let items: String = assumptions.iter().map(|assumption| under("  - ", assumption)).collect();
+    let items: String = assumptions.iter().map(|assumption| hanging_indent("  - ", assumption)).collect();
     if items.is_empty() { items } else { format!("\nAssumptions:\n{items}") }
 }

@@ -13,7 +13,7 @@ use crate::swarm::object::Mode;
 use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{Decision, Why};
 use crate::swarm::world::World;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use serde_json::{Value, json};
 use std::fmt::Write;
 
@@ -41,73 +41,80 @@ pub fn trace_lines(run: &Run) -> String {
     text
 }
 
-fn fields(world: &World, what: &What) -> Value {
+fn fields(world: &World, event: &TraceEvent) -> Value {
     let host = |host: &crate::net::HostId| world.env.name(*host).to_string();
-    match what {
-        What::Typed { host: on, line } | What::Command { host: on, line } => json!({"host": host(on), "line": &**line}),
-        What::Fault { text, .. } | What::Note { text } => json!({"text": &**text}),
-        What::DaemonUp { host: on } => json!({"host": host(on)}),
-        What::SwarmStopped { host: on, error } => json!({"host": host(on), "error": &**error}),
-        What::Candidate { host: who, term } | What::Elected { host: who, term } | What::Leads { host: who, term } => {
-            json!({"host": host(who), "term": term})
+    match event {
+        TraceEvent::Typed { host: on, line } | TraceEvent::Command { host: on, line } => {
+            json!({"host": host(on), "line": &**line})
         }
-        What::SteppedDown { host: who, term, no_quorum } => {
-            json!({"host": host(who), "term": term, "no_quorum": no_quorum})
+        TraceEvent::Fault { text, .. } | TraceEvent::Note { text } => json!({"text": &**text}),
+        TraceEvent::DaemonUp { host: on } => json!({"host": host(on)}),
+        TraceEvent::SwarmStopped { host: on, error } => json!({"host": host(on), "error": &**error}),
+        TraceEvent::Candidate { host: host_id, term }
+        | TraceEvent::Elected { host: host_id, term }
+        | TraceEvent::Leads { host: host_id, term } => {
+            json!({"host": host(host_id), "term": term})
         }
-        What::Refused { host: who, peer, text } => {
-            json!({"host": host(who), "peer": host(peer), "text": &**text})
+        TraceEvent::SteppedDown { host: host_id, term, no_quorum } => {
+            json!({"host": host(host_id), "term": term, "no_quorum": no_quorum})
         }
-        What::NotStarted { host: on, text } => json!({"host": host(on), "text": &**text}),
-        What::Certificate { host: on, role, until } => {
+        TraceEvent::Refused { host: host_id, peer, text } => {
+            json!({"host": host(host_id), "peer": host(peer), "text": &**text})
+        }
+        TraceEvent::NotStarted { host: on, text } => json!({"host": host(on), "text": &**text}),
+        TraceEvent::Certificate { host: on, role, until } => {
             json!({"host": host(on), "role": role.as_str(), "until": rfc3339(until.nanos())})
         }
-        What::RootRotation { done } => json!({"done": done}),
-        What::Object { kind, name, change, detail } => {
+        TraceEvent::RootRotation { done } => json!({"done": done}),
+        TraceEvent::Object { kind, name, change, detail } => {
             json!({"object": kind, "name": &**name, "change": change, "detail": &**detail})
         }
-        What::Reachable { host: who, peer, active } => {
-            json!({"host": host(who), "peer": host(peer), "active": active})
+        TraceEvent::Reachable { host: host_id, peer, active } => {
+            json!({"host": host(host_id), "peer": host(peer), "active": active})
         }
-        What::MemberAdded { host: who, peer, members } | What::MemberRemoved { host: who, peer, members } => {
-            json!({"host": host(who), "peer": host(peer), "members": members})
+        TraceEvent::MemberAdded { host: host_id, peer, members }
+        | TraceEvent::MemberRemoved { host: host_id, peer, members } => {
+            json!({"host": host(host_id), "peer": host(peer), "members": members})
         }
-        What::LeftRaft { host: who } | What::Left { host: who } | What::NewCluster { host: who } => {
-            json!({"host": host(who)})
+        TraceEvent::LeftRaft { host: host_id }
+        | TraceEvent::Left { host: host_id }
+        | TraceEvent::NewCluster { host: host_id } => {
+            json!({"host": host(host_id)})
         }
-        What::Certified { host: who, role } => json!({"host": host(who), "role": role.as_str()}),
-        What::SnapshotTaken { host: who, index } | What::SnapshotRestored { host: who, index } => {
-            json!({"host": host(who), "index": index})
+        TraceEvent::Certified { host: host_id, role } => json!({"host": host(host_id), "role": role.as_str()}),
+        TraceEvent::SnapshotTaken { host: host_id, index } | TraceEvent::SnapshotRestored { host: host_id, index } => {
+            json!({"host": host(host_id), "index": index})
         }
-        What::SnapshotSent { host: who, peer, index } => {
-            json!({"host": host(who), "peer": host(peer), "index": index})
+        TraceEvent::SnapshotSent { host: host_id, peer, index } => {
+            json!({"host": host(host_id), "peer": host(peer), "index": index})
         }
-        What::Node { name, state, message, availability, joined, .. } => json!({
+        TraceEvent::Node { name, state, message, availability, joined, .. } => json!({
             "node": &**name, "state": state.as_str(), "message": message, "availability": availability, "joined": joined,
         }),
-        What::NodeWanted { name, change } => json!({"node": &**name, "change": &**change}),
-        What::NodeRemoved { name, .. } => json!({"node": &**name}),
-        What::Service { name, created, mode, image, spec_changed, update, .. } => json!({
+        TraceEvent::NodeWanted { name, change } => json!({"node": &**name, "change": &**change}),
+        TraceEvent::NodeRemoved { name, .. } => json!({"node": &**name}),
+        TraceEvent::Service { name, created, mode, image, spec_changed, update, .. } => json!({
             "service": &**name, "created": created, "mode": mode.as_str(), "replicas": replicas(*mode), "image": &**image,
             "spec_changed": spec_changed,
             "update": update.as_ref().map(|(state, message)| json!({"state": state.as_str(), "message": &**message})),
         }),
-        What::ServiceRemoved { name } => json!({"service": &**name}),
-        What::Task { service, slot, node, from, state, desired, err, why, .. } => json!({
+        TraceEvent::ServiceRemoved { name } => json!({"service": &**name}),
+        TraceEvent::Task { service, slot, node, from, state, desired, err, why, .. } => json!({
             "service": &**service, "slot": slot, "node": node.as_deref(),
             "from": from.map(|(state, desired)| json!({"state": state.as_str(), "desired": desired.as_str()})),
             "state": state.as_str(), "desired": desired.as_str(), "error": err.as_deref(), "why": reason(*why),
         }),
-        What::TaskRemoved { service, slot, why } => {
+        TraceEvent::TaskRemoved { service, slot, why } => {
             json!({"service": &**service, "slot": slot, "why": reason(*why)})
         }
-        What::ContainerStarted { host: on, name, .. } => json!({"host": host(on), "container": &**name}),
-        What::ContainerEnded { host: on, name, code, oom, .. } => {
+        TraceEvent::ContainerStarted { host: on, name, .. } => json!({"host": host(on), "container": &**name}),
+        TraceEvent::ContainerEnded { host: on, name, code, oom, .. } => {
             json!({"host": host(on), "container": &**name, "exit_code": code, "oom_killed": oom})
         }
-        What::ContainerHealth { host: on, name, healthy } => {
+        TraceEvent::ContainerHealth { host: on, name, healthy } => {
             json!({"host": host(on), "container": &**name, "healthy": healthy})
         }
-        What::Dropped { from, to } => json!({"from": host(from), "to": host(to)}),
+        TraceEvent::Dropped { from, to } => json!({"from": host(from), "to": host(to)}),
     }
 }
 

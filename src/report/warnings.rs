@@ -1,7 +1,7 @@
 //! The warnings of many runs, grouped by kind and line, as every report shows them.
 
 use super::summary::CheckResult;
-use super::text::under;
+use super::text::hanging_indent;
 use crate::engine::Time;
 use crate::markup::junit::Status;
 use crate::scenario::Warning;
@@ -88,7 +88,7 @@ impl<'a> WarningReport<'a> {
         let mut out = format!("\nWarnings ({effect}):\n");
         out.extend(self.checks().iter().take(LISTED).map(CheckResult::to_text));
         if self.len() > LISTED {
-            out += &under("  ", &format!("... and {} more; --json lists them all", self.len() - LISTED));
+            out += &hanging_indent("  ", &format!("... and {} more; --json lists them all", self.len() - LISTED));
         }
         out
     }

@@ -15,9 +15,11 @@ use crate::observe::nearest;
 use kinds::KILL_LABEL;
 use std::collections::BTreeMap;
 
+#[doc(hidden)]
+pub use self::TimedCommand as Typed;
 pub(super) use kinds::all_kinds;
 pub use kinds::{KINDS, Kind};
-pub use plan::{Injection, Typed, plan};
+pub use plan::{Injection, TimedCommand, plan};
 pub(super) use plan::{commands, draw};
 
 /// The parsed `[chaos]` section.
@@ -75,14 +77,16 @@ pub(super) fn read(
     };
     let every = positive("every", Duration::from_secs(30));
     let lasts = positive("lasts", Duration::from_secs(30));
-    let most = (until - from).as_nanos() / (every / 2).as_nanos().max(1);
-    if duration < Duration::MAX && most > MAX_FAULTS {
-        let message =
-            format!("this could inject {most} faults between {from} and {until}; at most {MAX_FAULTS} are allowed");
+    let max_faults = (until - from).as_nanos() / (every / 2).as_nanos().max(1);
+    if duration < Duration::MAX && max_faults > MAX_FAULTS {
+        let message = format!(
+            "this could inject {max_faults} faults between {from} and {until}; at most {MAX_FAULTS} are allowed"
+        );
         file.problem(Problem::new(table.span_of("every"), message).label("too frequent").help("increase `every`"));
     }
     let targets = targets(file, &table, cluster);
-    let at_most = table.number("at_most", 1, 1_000).and_then(|most| usize::try_from(most).ok()).unwrap_or(1);
+    let at_most =
+        table.number("at_most", 1, 1_000).and_then(|max_faults| usize::try_from(max_faults).ok()).unwrap_or(1);
     // An empty target list has already been reported.
     if at_most > targets.len() && !targets.is_empty() {
         let hosts = if targets.len() == 1 { "only 1 host" } else { &format!("{} hosts", targets.len()) };
@@ -119,16 +123,16 @@ fn groups(file: &File, table: &Table, cluster: Option<&Cluster>, targets: &[Stri
 }
 
 fn faults(file: &File, table: &Table) -> Vec<&'static str> {
-    let written = table.list_of_texts("faults");
+    let entries = table.list_of_texts("faults");
     if !table.has("faults") {
         return KINDS.iter().map(|kind| kind.word).collect();
     }
-    if written.is_empty() {
+    if entries.is_empty() {
         let problem = Problem::new(table.span_of("faults"), "`faults` is empty").label("empty");
         file.problem(problem.help("omit `faults` to use the default kinds, or remove [chaos] to inject none"));
     }
     let mut faults = Vec::new();
-    for text in written {
+    for text in entries {
         match all_kinds().find(|kind| kind.word == text.text) {
             Some(kind) => faults.push(kind.word),
             None => {
@@ -146,20 +150,20 @@ fn faults(file: &File, table: &Table) -> Vec<&'static str> {
 
 fn targets(file: &File, table: &Table, cluster: Option<&Cluster>) -> Vec<String> {
     let hosts = cluster.map_or(&[][..], |cluster| &cluster.hosts);
-    let of = |wanted: &dyn Fn(HostRole) -> bool| -> Vec<String> {
-        hosts.iter().filter(|host| wanted(host.role)).map(|host| host.name.clone()).collect()
+    let hosts_where = |matches_role: &dyn Fn(HostRole) -> bool| -> Vec<String> {
+        hosts.iter().filter(|host| matches_role(host.role)).map(|host| host.name.clone()).collect()
     };
-    let written = table.list_of_texts("targets");
+    let entries = table.list_of_texts("targets");
     let mut targets: Vec<String> = Vec::new();
-    if written.is_empty() && table.has("targets") {
+    if entries.is_empty() && table.has("targets") {
         let problem = Problem::new(table.span_of("targets"), "`targets` is empty").label("empty");
         file.problem(problem.help("use \"managers\", \"workers\", \"all\", or a list of hosts"));
     }
-    for text in &written {
-        let more = match text.text.as_str() {
-            "all" => of(&|_| true),
-            "managers" => of(&|role| role == HostRole::Manager),
-            "workers" => of(&|role| role == HostRole::Worker),
+    for text in &entries {
+        let selected = match text.text.as_str() {
+            "all" => hosts_where(&|_| true),
+            "managers" => hosts_where(&|role| role == HostRole::Manager),
+            "workers" => hosts_where(&|role| role == HostRole::Worker),
             name if cluster.is_none() || hosts.iter().any(|host| host.name == name) => vec![name.to_owned()],
             name => {
                 let words = hosts.iter().map(|host| host.name.as_str()).chain(["all", "managers", "workers"]);
@@ -171,15 +175,15 @@ fn targets(file: &File, table: &Table, cluster: Option<&Cluster>) -> Vec<String>
                 continue;
             }
         };
-        if more.is_empty() {
+        if selected.is_empty() {
             let problem =
                 Problem::new(text.span, format!("the cluster has no {}", text.text)).label("matches no hosts");
             file.problem(problem);
         }
-        targets.extend(more);
+        targets.extend(selected);
     }
     if !table.has("targets") {
-        targets = of(&|_| true);
+        targets = hosts_where(&|_| true);
     }
     // Deduplicate and use cluster order, so that the order in the file does not affect the faults.
     hosts.iter().map(|host| host.name.clone()).filter(|name| targets.contains(name)).collect()

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::problem::{Problem, ScenarioErrors};
 use super::read::{File, Table};
-use super::text::Placed;
+use super::text::SpannedText;
 use super::{Cluster, FORMAT, HostSpec, MAX_FILES, MAX_REPEATS, Repeat, Scenario, Step, Ties};
 use super::{Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, workload};
 use crate::compat::shell::released_list;
@@ -48,7 +48,7 @@ pub(super) fn plan(
         setting.apply(&file, parsed.get_mut());
     }
     let top = Table::new(&file, parsed.get_ref(), (0, text.find('\n').unwrap_or(text.len())), "the file");
-    let mut plan = whole(path, &file, &top, read);
+    let mut plan = read_plan(path, &file, &top, read);
     plan.lines = SourceLines::read(&file, &top, text.len());
     top.done();
     let plan_only = file.plan_only.take();
@@ -68,7 +68,7 @@ pub(super) fn plan(
     Err(ScenarioErrors::new(path, &source, problems))
 }
 
-fn whole(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
+fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
     match top.number("format", i64::MIN, i64::MAX) {
         Some(format) if format != FORMAT => {
             let problem = Problem::new(top.span_of("format"), format!("unsupported format version {format}"));
@@ -170,7 +170,7 @@ fn whole(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
 }
 
 /// Reads the initial state of a lesson, in scenario syntax: the hosts, image behaviour and files.
-pub(crate) fn situation(path: &str, file: &File, top: &Table) -> Scenario {
+pub(crate) fn initial_state(path: &str, file: &File, top: &Table) -> Scenario {
     let cluster = top.table("cluster").map(|table| cluster::read(file, table));
     if cluster.is_none() && !top.has("cluster") {
         top.missing("cluster", "[cluster] with managers = 1 and workers = 2");
@@ -195,8 +195,8 @@ pub(crate) fn situation(path: &str, file: &File, top: &Table) -> Scenario {
 }
 
 /// Checks the commands of a lesson like those of a scenario step.
-pub(crate) fn lines(file: &File, cluster: &Cluster, run: &Placed) {
-    Hosts { file, cluster: Some(cluster) }.lines(run);
+pub(crate) fn lines(file: &File, cluster: &Cluster, run: &SpannedText) {
+    CommandChecker { file, cluster: Some(cluster) }.lines(run);
 }
 
 fn files(file: &File, top: &Table) -> BTreeMap<String, String> {
@@ -236,9 +236,9 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             table.missing("at", "at = \"10s\"");
         }
         let on = table.text("on");
-        let hosts = Hosts { file, cluster };
+        let hosts = CommandChecker { file, cluster };
         if let Some(on) = &on {
-            hosts.known(&on.text, on.span);
+            hosts.check_host(&on.text, on.span);
         }
         let run = table.text("run");
         if run.is_none() && !table.has("run") {
@@ -306,32 +306,32 @@ fn repeat(file: &File, table: &Table, at: Duration, duration: Duration) -> Optio
 }
 
 /// Validates commands against the hosts of a cluster.
-struct Hosts<'f, 'a> {
+struct CommandChecker<'f, 'a> {
     file: &'f File<'a>,
     cluster: Option<&'f Cluster>,
 }
 
-impl Hosts<'_, '_> {
+impl CommandChecker<'_, '_> {
     fn is_host(&self, name: &str) -> bool {
         // A missing cluster is reported elsewhere.
         self.cluster.is_none_or(|cluster| cluster.host(name).is_some())
     }
 
-    fn unknown(&self, name: &str, span: (usize, usize)) -> Problem {
+    fn unknown_host(&self, name: &str, span: (usize, usize)) -> Problem {
         unknown_host(self.cluster.map_or(&[][..], |cluster| &cluster.hosts), name, span)
     }
 
-    fn known(&self, name: &str, span: (usize, usize)) {
+    fn check_host(&self, name: &str, span: (usize, usize)) {
         if !self.is_host(name) {
-            self.file.problem(self.unknown(name, span));
+            self.file.problem(self.unknown_host(name, span));
         }
     }
 
     /// Parses and checks the commands of a step.
-    fn lines(&self, run: &Placed) -> Option<Arc<List>> {
+    fn lines(&self, run: &SpannedText) -> Option<Arc<List>> {
         match shell::parse_script(&run.text) {
             Ok(list) => {
-                self.list(run, &list);
+                self.check_list(run, &list);
                 if list.items.is_empty() {
                     let problem = Problem::new(run.span, "this step does nothing").label("no command");
                     self.file.problem(problem.help("add at least one command"));
@@ -349,35 +349,38 @@ impl Hosts<'_, '_> {
         }
     }
 
-    fn list(&self, run: &Placed, list: &List) {
+    fn check_list(&self, run: &SpannedText, list: &List) {
         for command in list.commands() {
             match shell::lab_verb(command) {
-                Some(verb) => self.verb(run, &verb, &command.text, command.span),
+                Some(verb) => self.check_verb(run, &verb, &command.text, command.span),
                 None if command.is_compound() => {}
-                None => self.simple(run, command),
+                None => self.check_simple(run, command),
             }
         }
     }
 
-    fn verb(&self, run: &Placed, verb: &Verb, text: &str, span: Span) {
-        let whole = run.range(span.start, span.end);
+    fn check_verb(&self, run: &SpannedText, verb: &Verb, text: &str, span: Span) {
+        let command_span = run.range(span.start, span.end);
         if !verb.in_scenarios() {
             let word = text.split_whitespace().next().unwrap_or("");
-            let problem = Problem::new(whole, format!("the time-travel command `{word}` cannot be used in a scenario"));
+            let problem =
+                Problem::new(command_span, format!("the time-travel command `{word}` cannot be used in a scenario"));
             self.file.problem(problem.label("interactive use only"));
         }
         let has_variables = |text: &str| variables(text).next().is_some();
         let check_host = |name: &str| {
-            let edge = |c: Option<char>| c.is_none_or(|c| !c.is_ascii_alphanumeric() && !"-_.$".contains(c));
+            let is_boundary = |c: Option<char>| c.is_none_or(|c| !c.is_ascii_alphanumeric() && !"-_.$".contains(c));
             let literal = text.match_indices(name).map(|(at, _)| at).find(|at| {
-                *at > 0 && edge(text[..*at].chars().next_back()) && edge(text[at + name.len()..].chars().next())
+                *at > 0
+                    && is_boundary(text[..*at].chars().next_back())
+                    && is_boundary(text[at + name.len()..].chars().next())
             });
             // A name that comes from a variable is checked when the step runs.
             match literal {
                 _ if has_variables(name) => {}
-                Some(at) => self.known(name, run.range(span.start + at, span.start + at + name.len())),
+                Some(at) => self.check_host(name, run.range(span.start + at, span.start + at + name.len())),
                 None if has_variables(text) => {}
-                None => self.known(name, whole),
+                None => self.check_host(name, command_span),
             }
         };
         verb.hosts().into_iter().for_each(check_host);
@@ -404,7 +407,7 @@ impl Hosts<'_, '_> {
     }
 
     /// Reports a command that no host provides.
-    fn program(&self, run: &Placed, name: &str, span: Span) {
+    fn check_program(&self, run: &SpannedText, name: &str, span: Span) {
         let known = || crate::shell::commands().chain(crate::session::host_programs());
         if known().any(|other| other == name) || shell::may_define(&run.text, name) {
             return;
@@ -421,37 +424,37 @@ impl Hosts<'_, '_> {
     }
 
     /// Reports errors that the Docker CLI would raise before contacting the daemon, if all arguments are literals.
-    fn docker(&self, run: &Placed, command: &Command) {
+    fn check_docker(&self, run: &SpannedText, command: &Command) {
         let words: Option<Vec<String>> = command.words[1..].iter().map(|w| w.literal().map(str::to_owned)).collect();
-        if let Some(complaint) = words.and_then(|words| docker::refusal(&words)) {
-            let problem = Problem::new(run.range(command.span.start, command.span.end), complaint);
+        if let Some(error) = words.and_then(|words| docker::usage_error(&words)) {
+            let problem = Problem::new(run.range(command.span.start, command.span.end), error);
             let help = "see `docker COMMAND --help`; to demonstrate the error on purpose, pass one argument through a shell \
              variable";
             self.file.problem(problem.label("invalid docker command").help(help));
         }
     }
 
-    fn simple(&self, run: &Placed, command: &Command) {
-        command.substitutions().into_iter().for_each(|list| self.list(run, list));
+    fn check_simple(&self, run: &SpannedText, command: &Command) {
+        command.substitutions().into_iter().for_each(|list| self.check_list(run, list));
         match command.name() {
-            Some("docker") => self.docker(run, command),
-            Some(name) => return self.program(run, name, command.words[0].span),
+            Some("docker") => self.check_docker(run, command),
+            Some(name) => return self.check_program(run, name, command.words[0].span),
             None => return,
         }
         let scale = command.words.iter().any(|word| word.literal() == Some("scale"));
-        let mut flag = false;
+        let mut after_replicas_flag = false;
         for word in &command.words {
             let Some(text) = word.literal() else {
-                flag = false;
+                after_replicas_flag = false;
                 continue;
             };
             let value = match text.split_once('=') {
                 Some(("--replicas", value)) => Some(value),
                 Some((_, value)) if scale && !text.starts_with('-') => Some(value),
-                _ if flag => Some(text),
+                _ if after_replicas_flag => Some(text),
                 _ => None,
             };
-            flag = text == "--replicas";
+            after_replicas_flag = text == "--replicas";
             let digits = value.filter(|value| !value.is_empty() && value.bytes().all(|byte| byte.is_ascii_digit()));
             if let Some(digits) = digits
                 && digits.parse::<u64>().map_or(true, |count| count > MAX_REPLICAS)

@@ -151,13 +151,13 @@ impl Cluster {
 pub(super) fn read(file: &File, table: Table) -> Cluster {
     let mut cluster = Cluster::default();
     // An invalid count is reported once, and not again as a missing host.
-    let mut unread = false;
+    let mut invalid_count = false;
     for (key, prefix, role) in
         [("managers", 'm', HostRole::Manager), ("workers", 'w', HostRole::Worker), ("hosts", 'h', HostRole::Alone)]
     {
-        let most = if role == HostRole::Manager { MAX_MANAGERS } else { HOSTS };
-        let count = table.number(key, 0, most as i64);
-        unread |= count.is_none() && table.has(key);
+        let maximum = if role == HostRole::Manager { MAX_MANAGERS } else { HOSTS };
+        let count = table.number(key, 0, maximum as i64);
+        invalid_count |= count.is_none() && table.has(key);
         let count = count.unwrap_or(0);
         let name = |number| HostSpec { name: format!("{prefix}{number}"), role, ..HostSpec::default() };
         cluster.hosts.extend((1..=count).map(name));
@@ -179,7 +179,7 @@ pub(super) fn read(file: &File, table: Table) -> Cluster {
         let message = format!("the cluster has {managers} managers; at most {MAX_MANAGERS} are simulated");
         file.problem(Problem::new(table.span, message).label("too many managers"));
     }
-    if unread {
+    if invalid_count {
         // The invalid count may have been meant to supply the missing hosts.
     } else if cluster.hosts.is_empty() {
         let problem = Problem::new(table.span, "the cluster has no hosts").label("empty");
@@ -248,10 +248,10 @@ fn settings(file: &File, table: Table) -> DaemonSettings {
 /// Reads `task_log_driver`. It must be built in, because an unknown driver would fail only later, on the nodes.
 fn log_driver(file: &File, table: &Table) -> Option<String> {
     let driver = table.text("task_log_driver")?;
-    let known: Vec<&str> = LOG_PLUGINS.into_iter().chain(["none"]).collect();
-    if !known.contains(&driver.text.as_str()) {
+    let supported: Vec<&str> = LOG_PLUGINS.into_iter().chain(["none"]).collect();
+    if !supported.contains(&driver.text.as_str()) {
         let problem = Problem::new(driver.span, format!("unknown logging driver {:?}", driver.text));
-        file.problem(problem.label("expected a driver").help(format!("use one of {}", known.join(", "))));
+        file.problem(problem.label("expected a driver").help(format!("use one of {}", supported.join(", "))));
         return None;
     }
     Some(driver.text)

@@ -7,7 +7,7 @@ use regex::{Regex, RegexBuilder};
 
 use super::problem::Problem;
 use super::read::{File, Range, Table};
-use super::text::Placed;
+use super::text::SpannedText;
 use super::{MAX_EXPECTATIONS, MAX_OUTPUTS, Step};
 use crate::engine::Duration;
 use crate::observe::nearest;
@@ -115,17 +115,17 @@ impl OutputCheck {
         self.mismatches(&output.to_owned().into(), status)
     }
 
-    /// Like [`Self::faults`], but a rule also passes if it matches the legacy wording.
+    /// Like [`Self::mismatches`], but a rule also passes if it matches the legacy wording.
     pub(super) fn mismatches(&self, transcript: &Transcript, status: i32) -> Vec<String> {
         let output = &transcript.text;
-        let mut faults: Vec<String> = Vec::new();
+        let mut mismatches: Vec<String> = Vec::new();
         for rule in self.rules.iter().filter(|rule| !transcript.satisfies(|text| rule.fits(text))) {
-            faults.push(format!("expected output that {}, got {output:?}", rule.expected()));
+            mismatches.push(format!("expected output that {}, got {output:?}", rule.expected()));
         }
         if let Some(expected) = self.status.filter(|expected| *expected != status) {
-            faults.push(format!("expected exit status {expected}, got {status}"));
+            mismatches.push(format!("expected exit status {expected}, got {status}"));
         }
-        faults
+        mismatches
     }
 }
 
@@ -163,15 +163,15 @@ fn expectation(file: &File, table: Table, duration: Duration) -> Option<Expectat
     let at = moment(file, &table, "at", duration);
     let kinds = KINDS.map(|kind| (kind, table.text(kind)));
     let name = table.text("name");
-    let refuse = |span: Range, message: &str, help: &str| {
+    let reject = |span: Range, message: &str, help: &str| {
         file.problem(Problem::new(span, message).label("not allowed here").help(help));
     };
     let written: Vec<_> = kinds.into_iter().filter_map(|(kind, text)| text.map(|text| (kind, text))).collect();
-    let some_kind = KINDS.iter().any(|kind| table.has(kind));
+    let has_kind = KINDS.iter().any(|kind| table.has(kind));
     let (kind, text) = match written.as_slice() {
         [(kind, text)] => (*kind, text.clone()),
         [] => {
-            if !some_kind {
+            if !has_kind {
                 let problem = Problem::new(table.span, "[[expect]] has no condition").label("in this table");
                 file.problem(problem.help("add always = '...', eventually = '...', or at = \"1m\" with check = '...'"));
             }
@@ -180,26 +180,26 @@ fn expectation(file: &File, table: Table, duration: Duration) -> Option<Expectat
         }
         [_, (kind, text), ..] => {
             let message = format!("[[expect]] has a second condition, `{kind}`");
-            refuse(text.span, &message, "use a separate [[expect]] for each condition");
+            reject(text.span, &message, "use a separate [[expect]] for each condition");
             table.done();
             return None;
         }
     };
     if let (Some((_, span)), true) = (at, kind != "check") {
-        refuse(
+        reject(
             span,
             "`at` can only be used with `check`",
             "use `from` and `until`, or change the condition to check = '...'",
         );
     }
     if let (Some((_, span)), true) = (within, matches!(kind, "always" | "check")) {
-        refuse(span, "`within` can only be used with `eventually` or `sometimes`", "use until = \"...\"");
+        reject(span, "`within` can only be used with `eventually` or `sometimes`", "use until = \"...\"");
     }
     if let (Some(_), Some((_, span))) = (within, until) {
-        refuse(span, "`within` and `until` cannot be used together", "remove one of them");
+        reject(span, "`within` and `until` cannot be used together", "remove one of them");
     }
     if let (Some((_, span)), true) = (from.or(until), kind == "check") {
-        refuse(span, "a `check` is evaluated at a single point in time", "use at = \"...\"");
+        reject(span, "a `check` is evaluated at a single point in time", "use at = \"...\"");
     }
     let start = from.map_or(Duration::ZERO, |(from, _)| from);
     let end = match (within, until) {
@@ -238,12 +238,12 @@ fn expectation(file: &File, table: Table, duration: Duration) -> Option<Expectat
 }
 
 /// Parses a condition, or reports its error.
-pub(super) fn condition(file: &File, text: &Placed) -> Option<Condition> {
+pub(super) fn condition(file: &File, text: &SpannedText) -> Option<Condition> {
     reported(file, text, Condition::of_scenario(&text.text))
 }
 
 /// Returns a parsed expression, or reports its error at the right position in the file.
-pub(super) fn reported<T>(file: &File, text: &Placed, parsed: Result<T, ConditionError>) -> Option<T> {
+pub(super) fn reported<T>(file: &File, text: &SpannedText, parsed: Result<T, ConditionError>) -> Option<T> {
     match parsed {
         Ok(expression) => Some(expression),
         Err(error) => {
@@ -321,7 +321,7 @@ pub(super) fn step_of(file: &File, table: &Table, steps: &[Step]) -> Option<Step
     if index.is_none() {
         let problem = Problem::new(name.span, format!("no step named {:?}", name.text)).label("unknown step");
         file.problem(match nearest(&name.text, steps.iter().filter_map(|step| step.name.as_deref())) {
-            Some(near) => problem.help(format!("did you mean {near:?}?")),
+            Some(suggestion) => problem.help(format!("did you mean {suggestion:?}?")),
             None => problem.help("add a `name` to the step, or refer to it by number, starting at 1"),
         });
     }

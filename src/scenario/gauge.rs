@@ -4,7 +4,7 @@
 //! holds, and ends when its end condition first holds, which may be the same instant. An unknown verdict counts as
 //! false.
 
-use super::{Finish, Measure, Of};
+use super::{EndCondition, Measure, MeasuredInterval};
 use crate::engine::{Duration, Time};
 use crate::predicate::Verdict;
 
@@ -68,14 +68,14 @@ pub struct Gauge {
     began: Option<Time>,
     took: Option<Duration>,
     /// The measure has completed or timed out.
-    over: bool,
+    finished: bool,
 }
 
 impl Gauge {
     /// Creates a gauge with no observations.
     pub fn new(measure: Measure) -> Self {
         let began = measure.from_when.is_none().then_some(Time::ZERO + measure.from);
-        Self { measure, began, took: None, over: false }
+        Self { measure, began, took: None, finished: false }
     }
 
     /// The earliest start time. The caller must also evaluate the awaited condition at this time.
@@ -87,16 +87,16 @@ impl Gauge {
     pub fn wants(&self, now: Time) -> Option<Side> {
         let early = now < self.first();
         match self.began {
-            _ if self.over || early => None,
+            _ if self.finished || early => None,
             None => Some(Side::Begin),
-            Some(_) => matches!(self.measure.until, Finish::Holds(_)).then_some(Side::End),
+            Some(_) => matches!(self.measure.until, EndCondition::Holds(_)).then_some(Side::End),
         }
     }
 
     /// Records a verdict for the [awaited](Self::wants) condition. Returns true if the measure has just started, so
     /// that the end condition must be evaluated next.
     pub fn observe(&mut self, now: Time, verdict: &Verdict) -> bool {
-        if self.late(now) || *verdict != Verdict::True {
+        if self.check_timeout(now) || *verdict != Verdict::True {
             return false;
         }
         match self.wants(now) {
@@ -114,30 +114,30 @@ impl Gauge {
 
     /// Whether it is still waiting for a matching run of this step.
     pub(super) fn awaits_step(&self, step: usize) -> bool {
-        !self.over && matches!(&self.measure.until, Finish::Ran(rule) if rule.step.index == step)
+        !self.finished && matches!(&self.measure.until, EndCondition::Ran(rule) if rule.step.index == step)
     }
 
     /// Records a completed run of a step.
     pub fn ran(&mut self, run: &StepRun) {
-        let (Finish::Ran(rule), Some(began)) = (&self.measure.until, self.began) else { return };
+        let (EndCondition::Ran(rule), Some(began)) = (&self.measure.until, self.began) else { return };
         let took = run.ended.since(run.begun);
-        let ours = run.step == rule.step.index && run.begun >= began;
-        if self.over || !ours || self.measure.within.is_some_and(|within| run.ended.since(began) > within) {
+        let is_relevant = run.step == rule.step.index && run.begun >= began;
+        if self.finished || !is_relevant || self.measure.within.is_some_and(|within| run.ended.since(began) > within) {
             return;
         }
         if rule.fits(run.output, run.status, took) {
             self.took = Some(match rule.of {
-                Of::End => run.ended.since(began),
-                Of::Begin => run.begun.since(began),
-                Of::Duration => took,
+                MeasuredInterval::End => run.ended.since(began),
+                MeasuredInterval::Begin => run.begun.since(began),
+                MeasuredInterval::Duration => took,
             });
-            self.over = true;
+            self.finished = true;
         }
     }
 
     /// Records that the tracked expectation first held at `at`.
     pub fn held(&mut self, at: Time) {
-        if !self.over {
+        if !self.finished {
             self.end(at);
         }
     }
@@ -153,15 +153,15 @@ impl Gauge {
 
     fn end(&mut self, at: Time) {
         self.took = self.began.map(|began| at.since(began));
-        self.over = true;
+        self.finished = true;
     }
 
     /// Finishes the measure if `within` has elapsed, and returns whether it is finished.
-    fn late(&mut self, now: Time) -> bool {
+    fn check_timeout(&mut self, now: Time) -> bool {
         if let (Some(began), Some(within)) = (self.began, self.measure.within) {
-            self.over |= now.since(began) > within;
+            self.finished |= now.since(began) > within;
         }
-        self.over
+        self.finished
     }
 }
 

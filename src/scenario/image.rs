@@ -6,7 +6,7 @@
 use super::cluster::Cluster;
 use super::problem::{Problem, ScenarioErrors};
 use super::read::{File, Table};
-use super::text::Placed;
+use super::text::SpannedText;
 use super::{MAX_IMAGES, check};
 use crate::engine::Duration;
 use crate::swarm::api::HealthConfig;
@@ -206,10 +206,10 @@ fn size(file: &File, table: &Table, key: &'static str) -> i64 {
 }
 
 /// Resolves `["m1", "w1"]`, `"all"` or `"none"`.
-fn named_hosts(file: &File, names: Vec<Placed>, cluster: Option<&Cluster>) -> Hosts {
+fn named_hosts(file: &File, names: Vec<SpannedText>, cluster: Option<&Cluster>) -> Hosts {
     match names.as_slice() {
-        [one] if one.text == "all" => return Hosts::All,
-        [one] if one.text == "none" => return Hosts::None,
+        [name] if name.text == "all" => return Hosts::All,
+        [name] if name.text == "none" => return Hosts::None,
         _ => {}
     }
     for name in &names {

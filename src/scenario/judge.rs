@@ -66,11 +66,11 @@ impl Judge {
         if self.last.as_ref().is_some_and(|(since, ..)| *since < now) {
             self.count_until(now);
         }
-        let shown = match (verdict, self.when) {
+        let details = match (verdict, self.when) {
             (Verdict::False, When::Always(..) | When::At(_)) => explanation(),
             _ => String::new(),
         };
-        self.last = Some((now, verdict.clone(), shown));
+        self.last = Some((now, verdict.clone(), details));
         // An `eventually` is settled by the first true verdict in its window.
         if matches!(self.when, When::Eventually(..)) && *verdict == Verdict::True && now >= self.span().0 {
             self.settled = Some(Judgement::Held);
@@ -177,9 +177,9 @@ mod tests {
     }
 
     /// Feeds the judge (second, verdict) pairs and finishes at `end`.
-    fn run(when: When, told: &[(i64, Verdict)], end: i64) -> Judgement {
+    fn run(when: When, observations: &[(i64, Verdict)], end: i64) -> Judgement {
         let mut judge = Judge::new(when);
-        for (seconds, verdict) in told {
+        for (seconds, verdict) in observations {
             judge.observe(at(*seconds), verdict, || format!("seen at {seconds}"));
         }
         judge.finish(at(end), || "seen at the end".into())
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn a_check_looks_once() {
+    fn check_uses_a_single_instant() {
         let when = When::At(Duration::from_secs(10));
         assert_eq!(run(when, &[(0, F), (10, T), (11, F)], 30), Judgement::Held);
         assert_eq!(run(when, &[(0, T), (9, F)], 30), failed(10, "seen at 9"));
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_certain_is_settled_at_once() {
+    fn certain_outcomes_settle_early() {
         let mut judge = Judge::new(When::Eventually(Duration::from_secs(1), Duration::from_secs(9)));
         judge.observe(at(0), &T, String::new);
         assert_eq!(judge.settled(), None);
@@ -255,7 +255,7 @@ mod tests {
                 1 => F,
                 _ => unknown(),
             };
-            let told: Vec<(i64, Verdict)> = (0..verdicts.len() as i64)
+            let observations: Vec<(i64, Verdict)> = (0..verdicts.len() as i64)
                 .filter(|&second| second == 0 || value(second) != value(second - 1))
                 .map(|second| (second, value(second)))
                 .collect();
@@ -263,10 +263,10 @@ mod tests {
             let window: Vec<Verdict> = (from..=until).map(value).collect();
             let (any_true, any_false) = (window.contains(&T), window.contains(&F));
             let span = (Duration::from_secs(from), Duration::from_secs(until));
-            let always = run(When::Always(span.0, span.1), &told, 40);
+            let always = run(When::Always(span.0, span.1), &observations, 40);
             assert_eq!(matches!(always, Judgement::Failed { .. }), any_false);
             assert_eq!(always == Judgement::Held, any_true && !any_false);
-            let eventually = run(When::Eventually(span.0, span.1), &told, 40);
+            let eventually = run(When::Eventually(span.0, span.1), &observations, 40);
             assert_eq!(eventually == Judgement::Held, any_true);
             assert_eq!(matches!(eventually, Judgement::Failed { .. }), any_false && !any_true);
             let first_false = (from..=until).find(|&second| value(second) == F);

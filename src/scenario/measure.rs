@@ -20,14 +20,14 @@ pub struct Measure {
     /// The start condition; without one, the measure starts at `from`.
     pub from_when: Option<Condition>,
     /// What ends the measure.
-    pub until: Finish,
+    pub until: EndCondition,
     /// The timeout, counted from the start; without one, the measure lasts until the run ends.
     pub within: Option<Duration>,
 }
 
 /// What ends a measure.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Finish {
+pub enum EndCondition {
     /// The first moment at which this condition holds.
     Holds(Condition),
     /// The first run of a step that matches this rule.
@@ -50,12 +50,12 @@ pub struct RunRule {
     /// The run must take at least this.
     pub slower_than: Option<Duration>,
     /// The interval to measure.
-    pub of: Of,
+    pub of: MeasuredInterval,
 }
 
 /// The interval that is measured for a step's run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Of {
+pub enum MeasuredInterval {
     /// From the start of the measure to the end of the run.
     #[default]
     End,
@@ -120,7 +120,7 @@ pub(super) fn measures(
                 name: expectation.name.clone(),
                 from,
                 from_when: None,
-                until: Finish::Expectation(index),
+                until: EndCondition::Expectation(index),
                 within: Some(until - from),
             });
         }
@@ -148,44 +148,44 @@ pub(super) fn period(file: &File, table: &Table, duration: Duration) -> (Duratio
 
 /// Reads one `[[measure]]`, except for its name.
 fn measure(file: &File, table: Table, duration: Duration, steps: &[Step]) -> Option<Measure> {
-    let refuse = |span: Range, message: &str, help: &str| {
+    let reject = |span: Range, message: &str, help: &str| {
         file.problem(Problem::new(span, message).label("not allowed here").help(help));
     };
     let (from, within) = period(file, &table, duration);
     let from_when = table.text("from_when");
     let until = table.text("until");
-    let of_step = ["contains", "matches", "equals", "status", "faster_than", "slower_than", "of"];
+    let step_keys = ["contains", "matches", "equals", "status", "faster_than", "slower_than", "of"];
     let (rules, status) = rules(file, &table);
     let faster_than = table.duration("faster_than").map(|(limit, _)| limit);
     let slower_than = table.duration("slower_than").map(|(limit, _)| limit);
-    let of = table.text("of").map_or(Of::End, |of| match of.text.as_str() {
-        "end" => Of::End,
-        "begin" => Of::Begin,
-        "duration" => Of::Duration,
+    let of = table.text("of").map_or(MeasuredInterval::End, |of| match of.text.as_str() {
+        "end" => MeasuredInterval::End,
+        "begin" => MeasuredInterval::Begin,
+        "duration" => MeasuredInterval::Duration,
         other => {
             let problem = Problem::new(of.span, format!("unknown value {other:?} for `of`")).label("not recognised");
             file.problem(problem.help("use \"end\", \"begin\" or \"duration\""));
-            Of::End
+            MeasuredInterval::End
         }
     });
     let step = if table.has("step") { Some(step_of(file, &table, steps)) } else { None };
     // Mark the key as known, so that it is not also reported as unknown.
     let _ = table.value("step");
     if step.is_none()
-        && let Some(key) = of_step.into_iter().find(|key| table.has(key))
+        && let Some(key) = step_keys.into_iter().find(|key| table.has(key))
     {
         let message = format!("`{key}` requires `step`");
-        refuse(table.span_of(key), &message, "add `step` with a step's name or number, such as step = 1");
+        reject(table.span_of(key), &message, "add `step` with a step's name or number, such as step = 1");
     }
     let from_when = from_when.and_then(|text| condition(file, &text));
     let finish = match (step, until) {
         (Some(_), Some(until)) => {
             let help = "use one [[measure]] with `step` and one with `until`";
-            refuse(until.span, "a measure cannot have both `step` and `until`", help);
+            reject(until.span, "a measure cannot have both `step` and `until`", help);
             None
         }
         (Some(step), None) => {
-            step.map(|step| Finish::Ran(RunRule { step, rules, status, faster_than, slower_than, of }))
+            step.map(|step| EndCondition::Ran(RunRule { step, rules, status, faster_than, slower_than, of }))
         }
         (None, Some(until)) if Duration::parse(&until.text).is_ok() => {
             let problem = Problem::new(until.span, "in a measure, `until` must be a condition, not a time");
@@ -193,7 +193,7 @@ fn measure(file: &File, table: Table, duration: Duration, steps: &[Step]) -> Opt
             file.problem(problem.label("expected a condition").help(help));
             None
         }
-        (None, Some(until)) => condition(file, &until).map(Finish::Holds),
+        (None, Some(until)) => condition(file, &until).map(EndCondition::Holds),
         (None, None) => {
             if !table.has("until") {
                 let problem =

@@ -124,8 +124,8 @@ impl Plan {
 
     /// Every step of a run with this seed: the file's own, then those of chaos, the workload and [`Self::setup`].
     pub fn schedule(&self, seed: u64) -> Vec<Step> {
-        let centre = self.data_centre(seed);
-        self.schedule_in(&centre, &self.faults_in(&centre)).into_iter().map(|(_, step)| step).collect()
+        let config = self.data_centre(seed);
+        self.schedule_in(&config, &self.faults_in(&config)).into_iter().map(|(_, step)| step).collect()
     }
 
     /// Runs the scenario to its end.
@@ -142,16 +142,16 @@ impl Plan {
         run::data_centre(self, &Options { seed: Some(seed), ..Options::default() })
     }
 
-    pub(super) fn faults_in(&self, centre: &DataCentre) -> Vec<Injection> {
+    pub(super) fn faults_in(&self, config: &DataCentre) -> Vec<Injection> {
         let Some(chaos) = &self.chaos else { return Vec::new() };
         let hosts: Vec<&str> = self.cluster.hosts.iter().map(|host| host.name.as_str()).collect();
-        chaos::draw(chaos, &self.chaos_options, centre.seed, &hosts, centre.link)
+        chaos::draw(chaos, &self.chaos_options, config.seed, &hosts, config.link)
     }
 
-    pub(super) fn schedule_in(&self, centre: &DataCentre, faults: &[Injection]) -> Vec<(Origin, Step)> {
+    pub(super) fn schedule_in(&self, config: &DataCentre, faults: &[Injection]) -> Vec<(Origin, Step)> {
         let mut steps = self.steps.clone();
         for (number, step) in steps.iter_mut().enumerate().filter(|(_, step)| step.jitter != Duration::ZERO) {
-            let delay = centre.seed.stream("step", &number).between(Duration::ZERO, step.jitter);
+            let delay = config.seed.stream("step", &number).between(Duration::ZERO, step.jitter);
             step.at += Duration::from_millis(delay.as_millis());
             step.jitter = Duration::ZERO;
         }
@@ -159,7 +159,7 @@ impl Plan {
         let mut steps: Vec<_> = steps.into_iter().map(|step| (Origin::File, step)).collect();
         let faults = chaos::commands(faults);
         steps.extend(faults.iter().map(|(typed, _)| (Origin::Chaos, Step::generated(typed.at, host, &typed.line))));
-        let arrivals = self.workload.steps(self, centre.seed);
+        let arrivals = self.workload.steps(self, config.seed);
         steps.extend(arrivals.into_iter().map(|(line, step)| (Origin::Workload { line }, step)));
         steps.extend(self.setup.iter().map(|line| (Origin::Setup, Step::generated(Duration::ZERO, host, line))));
         steps

@@ -2,7 +2,7 @@
 
 use super::problem::Problem;
 use super::read::{File, Table};
-use super::text::Placed;
+use super::text::SpannedText;
 use crate::session::scheduling::{POLICIES, check_name, score_line};
 use crate::session::shell::verb::parse_command;
 use crate::swarm::scheduler::Policy;
@@ -28,7 +28,7 @@ pub(super) fn read(file: &File, top: &Table) -> (Policy, Vec<String>) {
     (policy.unwrap_or_default(), lines)
 }
 
-fn built_in(name: Placed) -> Result<String, Problem> {
+fn built_in(name: SpannedText) -> Result<String, Problem> {
     if POLICIES.contains(&name.text.as_str()) {
         return Ok(format!("policy {}", name.text));
     }
@@ -36,7 +36,7 @@ fn built_in(name: Placed) -> Result<String, Problem> {
     Err(Problem::new(name.span, format!("unknown placement policy {:?}", name.text)).label("not recognised").help(help))
 }
 
-fn custom(name: Option<Placed>, score: &Placed) -> Result<String, Problem> {
+fn custom(name: Option<SpannedText>, score: &SpannedText) -> Result<String, Problem> {
     if let Some(name) = &name {
         check_name(&name.text).map_err(|message| Problem::new(name.range(0, name.text.len()), message))?;
     }
@@ -46,7 +46,7 @@ fn custom(name: Option<Placed>, score: &Placed) -> Result<String, Problem> {
     })
 }
 
-fn rebalancer(arguments: &Placed) -> Result<String, Problem> {
+fn rebalancer(arguments: &SpannedText) -> Result<String, Problem> {
     const COMMAND: &str = "rebalance ";
     let line = COMMAND.to_owned() + &arguments.text.replace(['\n', '\r'], " ");
     parse_command(&line).map(|_| line).map_err(|error| {

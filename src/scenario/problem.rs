@@ -63,8 +63,8 @@ impl ScenarioErrors {
     pub(crate) fn new(path: &str, source: &str, mut problems: Vec<Problem>) -> Self {
         for problem in &mut problems {
             let (start, end) = problem.span;
-            let start = boundary(source, start);
-            problem.span = (start, boundary(source, end).max(start));
+            let start = floor_boundary(source, start);
+            problem.span = (start, floor_boundary(source, end).max(start));
         }
         problems.sort_by_key(|problem| problem.span);
         problems.dedup();
@@ -73,20 +73,20 @@ impl ScenarioErrors {
 
     /// Renders the diagnostics for a terminal, without colours.
     pub fn render(&self) -> String {
-        self.rendered(GraphicalTheme::unicode_nocolor())
+        self.render_with(GraphicalTheme::unicode_nocolor())
     }
 
     /// Renders the diagnostics for a terminal, with colours.
     pub fn render_coloured(&self) -> String {
-        self.rendered(GraphicalTheme::unicode())
+        self.render_with(GraphicalTheme::unicode())
     }
 
-    fn rendered(&self, theme: GraphicalTheme) -> String {
+    fn render_with(&self, theme: GraphicalTheme) -> String {
         let handler = GraphicalReportHandler::new_themed(theme).with_width(120).with_links(false).with_context_lines(1);
         let mut out = String::new();
         for problem in self.problems.iter().take(MAX_PROBLEMS_SHOWN) {
-            let shown = Shown { problem, source: NamedSource::new(&self.path, self.source.clone()) };
-            if handler.render_report(&mut out, &shown).is_err() {
+            let diagnostic = ProblemDiagnostic { problem, source: NamedSource::new(&self.path, self.source.clone()) };
+            if handler.render_report(&mut out, &diagnostic).is_err() {
                 out += &format!("{}: {}\n", self.path, problem.message);
             }
             out.push('\n');
@@ -99,7 +99,7 @@ impl ScenarioErrors {
     }
 }
 
-fn boundary(source: &str, at: usize) -> usize {
+fn floor_boundary(source: &str, at: usize) -> usize {
     let mut at = at.min(source.len());
     while !source.is_char_boundary(at) {
         at -= 1;
@@ -123,20 +123,20 @@ impl std::error::Error for ScenarioErrors {}
 
 /// Adapts a problem and its source to miette's `Diagnostic`.
 #[derive(Debug)]
-struct Shown<'a> {
+struct ProblemDiagnostic<'a> {
     problem: &'a Problem,
     source: NamedSource<String>,
 }
 
-impl fmt::Display for Shown<'_> {
+impl fmt::Display for ProblemDiagnostic<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.problem.message)
     }
 }
 
-impl std::error::Error for Shown<'_> {}
+impl std::error::Error for ProblemDiagnostic<'_> {}
 
-impl Diagnostic for Shown<'_> {
+impl Diagnostic for ProblemDiagnostic<'_> {
     fn severity(&self) -> Option<Severity> {
         Some(Severity::Error)
     }

@@ -8,7 +8,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::problem::Problem;
-use super::text::Placed;
+use super::text::SpannedText;
 use crate::engine::limits::MAX_DURATION;
 use crate::engine::{Duration, ParseDurationError};
 use crate::observe::nearest;
@@ -18,14 +18,14 @@ pub(crate) struct File<'a> {
     pub(crate) source: &'a str,
     problems: RefCell<Vec<Problem>>,
     /// False if the TOML syntax is invalid, which suppresses all further problems.
-    sound: Cell<bool>,
+    is_valid_toml: Cell<bool>,
     /// Keys that are errors if the file is read as a `Scenario` instead of a `Plan`.
     pub(super) plan_only: RefCell<Vec<Problem>>,
     /// The position of each newline, computed on first use.
     newlines: OnceCell<Vec<usize>>,
     /// The keys that each table accepts, which tests compare with the reference page and the schema.
     #[cfg(test)]
-    pub(super) asked: RefCell<Vec<Vec<String>>>,
+    pub(super) accepted_keys: RefCell<Vec<Vec<String>>>,
 }
 
 /// A byte range in a file.
@@ -36,17 +36,17 @@ impl<'a> File<'a> {
         Self {
             source,
             problems: RefCell::default(),
-            sound: Cell::new(true),
+            is_valid_toml: Cell::new(true),
             plan_only: RefCell::default(),
             newlines: OnceCell::new(),
             #[cfg(test)]
-            asked: RefCell::default(),
+            accepted_keys: RefCell::default(),
         }
     }
 
     /// Records a problem, unless the file has TOML syntax errors, which would make it a follow-up error.
     pub(crate) fn problem(&self, problem: Problem) {
-        if !self.sound.get() {
+        if !self.is_valid_toml.get() {
             return;
         }
         self.problems.borrow_mut().push(problem);
@@ -73,20 +73,20 @@ impl<'a> File<'a> {
         for error in errors {
             let span = error.span().unwrap_or(0..0);
             let message = error.message().trim().replace('\n', "; ");
-            let what = match message.split_once(", expected ") {
-                Some((what, expected)) => Problem::new((span.start, span.end), format!("invalid TOML: {what}"))
+            let problem = match message.split_once(", expected ") {
+                Some((problem, expected)) => Problem::new((span.start, span.end), format!("invalid TOML: {problem}"))
                     .help(format!("expected {expected}")),
                 None => Problem::new((span.start, span.end), format!("invalid TOML: {message}")),
             };
-            self.problem(what);
+            self.problem(problem);
         }
-        self.sound.set(self.problems.borrow().is_empty());
+        self.is_valid_toml.set(self.problems.borrow().is_empty());
         table
     }
 }
 
 /// The type of a value, with its article, for error messages.
-fn noun(value: &DeValue) -> &'static str {
+fn type_name(value: &DeValue) -> &'static str {
     match value {
         DeValue::String(_) => "a string",
         DeValue::Integer(_) => "an integer",
@@ -99,7 +99,7 @@ fn noun(value: &DeValue) -> &'static str {
 }
 
 /// Whether `text` has the syntax of a duration, even if it overflows.
-fn magnitude(text: &str) -> bool {
+fn has_duration_syntax(text: &str) -> bool {
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
     digits > 0 && Duration::parse(&format!("1{}", &text[digits..])).is_ok()
 }
@@ -128,7 +128,7 @@ impl<'t, 'a> Table<'t, 'a> {
     pub(crate) fn done(self) {
         let known = self.known.into_inner();
         #[cfg(test)]
-        self.file.asked.borrow_mut().push(known.clone());
+        self.file.accepted_keys.borrow_mut().push(known.clone());
         for key in self.table.keys() {
             let name: &str = key.get_ref();
             if known.iter().any(|known| known == name) {
@@ -136,7 +136,7 @@ impl<'t, 'a> Table<'t, 'a> {
             }
             let problem = Problem::new(range(key), format!("unknown key `{name}` in {}", self.name));
             let help = match nearest(name, known.iter().map(String::as_str)) {
-                Some(near) => format!("did you mean `{near}`?"),
+                Some(suggestion) => format!("did you mean `{suggestion}`?"),
                 None => format!("expected one of: {}", known.join(", ")),
             };
             self.file.problem(problem.label("not recognised").help(help));
@@ -186,8 +186,8 @@ impl<'t, 'a> Table<'t, 'a> {
         self.table.get(key).map_or(self.span, range)
     }
 
-    fn wrong(&self, key: &str, value: &Spanned<DeValue<'a>>, expected: &str) {
-        let message = format!("`{key}` must be {}, not {}", expected, noun(value.get_ref()));
+    fn report_wrong_type(&self, key: &str, value: &Spanned<DeValue<'a>>, expected: &str) {
+        let message = format!("`{key}` must be {}, not {}", expected, type_name(value.get_ref()));
         self.file.problem(Problem::new(range(value), message).label(format!("expected {expected}")));
     }
 
@@ -197,12 +197,12 @@ impl<'t, 'a> Table<'t, 'a> {
         self.file.problem(problem.label("in this table").help(format!("add {example}")));
     }
 
-    pub(crate) fn text(&self, key: &'static str) -> Option<Placed> {
+    pub(crate) fn text(&self, key: &'static str) -> Option<SpannedText> {
         let value = self.value(key)?;
         match value.get_ref() {
-            DeValue::String(text) => Some(Placed::new(self.file.source, range(value), text)),
+            DeValue::String(text) => Some(SpannedText::new(self.file.source, range(value), text)),
             _ => {
-                self.wrong(key, value, "a string");
+                self.report_wrong_type(key, value, "a string");
                 None
             }
         }
@@ -213,7 +213,7 @@ impl<'t, 'a> Table<'t, 'a> {
         match value.get_ref() {
             DeValue::Boolean(b) => Some(*b),
             _ => {
-                self.wrong(key, value, "true or false");
+                self.report_wrong_type(key, value, "true or false");
                 None
             }
         }
@@ -227,7 +227,7 @@ impl<'t, 'a> Table<'t, 'a> {
 
     fn number_of(&self, key: &str, value: &Spanned<DeValue<'a>>, least: i64, most: i64) -> Option<i64> {
         let DeValue::Integer(written) = value.get_ref() else {
-            self.wrong(key, value, "an integer");
+            self.report_wrong_type(key, value, "an integer");
             return None;
         };
         let number = i64::from_str_radix(&written.as_str().replace('_', ""), written.radix()).ok();
@@ -249,15 +249,15 @@ impl<'t, 'a> Table<'t, 'a> {
             DeValue::Float(number) => number.as_str().to_string(),
             DeValue::String(text) => text.to_string(),
             _ => {
-                self.wrong(key, value, "a number");
+                self.report_wrong_type(key, value, "a number");
                 return None;
             }
         };
         let text = written.replace('_', "");
         let (whole, fraction) = text.split_once('.').unwrap_or((text.as_str(), ""));
         let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-        let sound = !whole.is_empty() && digits(whole) && digits(fraction) && fraction.len() <= places;
-        let number = if sound { format!("{whole}{fraction:0<places$}").parse().ok() } else { None };
+        let is_valid = !whole.is_empty() && digits(whole) && digits(fraction) && fraction.len() <= places;
+        let number = if is_valid { format!("{whole}{fraction:0<places$}").parse().ok() } else { None };
         if number.is_none() {
             let message = format!("`{key}` is {written}, not a number such as 2 or 1.5");
             self.file.problem(Problem::new(range(value), message).label("expected a number"));
@@ -278,7 +278,7 @@ impl<'t, 'a> Table<'t, 'a> {
                 return None;
             }
             _ => {
-                self.wrong(key, value, "a duration such as \"1m30s\"");
+                self.report_wrong_type(key, value, "a duration such as \"1m30s\"");
                 return None;
             }
         };
@@ -294,7 +294,7 @@ impl<'t, 'a> Table<'t, 'a> {
                 None
             }
             Err(error) => {
-                let problem = match (error, magnitude(text)) {
+                let problem = match (error, has_duration_syntax(text)) {
                     (ParseDurationError::Invalid(_), true) => {
                         let message = format!("`{key}` is {text}; a scenario lasts at most {MAX_DURATION}");
                         Problem::new(at, message).label("out of range")
@@ -321,7 +321,7 @@ impl<'t, 'a> Table<'t, 'a> {
                 Some(Table::new(self.file, table, range(value), format!("[{}{key}]", self.prefix())))
             }
             _ => {
-                self.wrong(key, value, "a table");
+                self.report_wrong_type(key, value, "a table");
                 None
             }
         }
@@ -347,7 +347,7 @@ impl<'t, 'a> Table<'t, 'a> {
         for element in array.iter() {
             match element.get_ref() {
                 DeValue::Table(table) => tables.push(Table::new(self.file, table, range(element), name.clone())),
-                _ => self.wrong(key, element, "a table"),
+                _ => self.report_wrong_type(key, element, "a table"),
             }
         }
         tables
@@ -357,7 +357,7 @@ impl<'t, 'a> Table<'t, 'a> {
     pub(crate) fn entries(&self, key: &'static str) -> Vec<(String, Range, &'t Spanned<DeValue<'a>>)> {
         let Some(value) = self.value(key) else { return Vec::new() };
         let DeValue::Table(table) = value.get_ref() else {
-            self.wrong(key, value, "a table");
+            self.report_wrong_type(key, value, "a table");
             return Vec::new();
         };
         // Use file order rather than alphabetical order.
@@ -367,30 +367,30 @@ impl<'t, 'a> Table<'t, 'a> {
     }
 
     /// Reads a table of strings, such as labels.
-    pub(crate) fn texts(&self, key: &'static str) -> Vec<(String, Placed)> {
+    pub(crate) fn texts(&self, key: &'static str) -> Vec<(String, SpannedText)> {
         let mut texts = Vec::new();
         for (name, _, value) in self.entries(key) {
             match value.get_ref() {
-                DeValue::String(text) => texts.push((name, Placed::new(self.file.source, range(value), text))),
-                _ => self.wrong(&name, value, "a string"),
+                DeValue::String(text) => texts.push((name, SpannedText::new(self.file.source, range(value), text))),
+                _ => self.report_wrong_type(&name, value, "a string"),
             }
         }
         texts
     }
 
     /// Reads a list of strings. A single string counts as a list of one.
-    pub(crate) fn list_of_texts(&self, key: &'static str) -> Vec<Placed> {
+    pub(crate) fn list_of_texts(&self, key: &'static str) -> Vec<SpannedText> {
         let Some(value) = self.value(key) else { return Vec::new() };
-        let placed = |value: &Spanned<DeValue<'a>>| match value.get_ref() {
-            DeValue::String(text) => Some(Placed::new(self.file.source, range(value), text)),
+        let read_string = |value: &Spanned<DeValue<'a>>| match value.get_ref() {
+            DeValue::String(text) => Some(SpannedText::new(self.file.source, range(value), text)),
             _ => {
-                self.wrong(key, value, "a string");
+                self.report_wrong_type(key, value, "a string");
                 None
             }
         };
         match value.get_ref() {
-            DeValue::Array(array) => array.iter().filter_map(placed).collect(),
-            _ => placed(value).into_iter().collect(),
+            DeValue::Array(array) => array.iter().filter_map(read_string).collect(),
+            _ => read_string(value).into_iter().collect(),
         }
     }
 
@@ -402,7 +402,7 @@ impl<'t, 'a> Table<'t, 'a> {
                 Some(array.iter().filter_map(|element| self.number_of(key, element, least, most)).collect())
             }
             _ => {
-                self.wrong(key, value, "a list of integers");
+                self.report_wrong_type(key, value, "a list of integers");
                 None
             }
         }

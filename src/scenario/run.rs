@@ -131,17 +131,17 @@ pub struct Printed {
 
 /// The cluster configuration that a scenario describes.
 pub fn data_centre(scenario: &Scenario, options: &Options) -> DataCentre {
-    let mut centre = DataCentre::of(options.seed.unwrap_or(scenario.seed), hosts(scenario));
+    let mut config = DataCentre::of(options.seed.unwrap_or(scenario.seed), hosts(scenario));
     let network = &scenario.cluster.network;
-    centre.link = LinkSpec {
-        latency: network.latency.unwrap_or(centre.link.latency),
-        jitter: network.jitter.unwrap_or(centre.link.jitter),
+    config.link = LinkSpec {
+        latency: network.latency.unwrap_or(config.link.latency),
+        jitter: network.jitter.unwrap_or(config.link.jitter),
         loss_per_million: network.loss.map_or(0, |share| share.0),
         duplicate_per_million: 0,
         mtu: 0,
     };
     let daemon = &scenario.cluster.daemon;
-    let settings = &mut centre.settings;
+    let settings = &mut config.settings;
     settings.heartbeat_period = daemon.heartbeat_period.unwrap_or(settings.heartbeat_period);
     settings.election_tick = daemon.election_tick.unwrap_or(settings.election_tick);
     settings.heartbeat_tick = daemon.heartbeat_tick.unwrap_or(settings.heartbeat_tick);
@@ -157,13 +157,13 @@ pub fn data_centre(scenario: &Scenario, options: &Options) -> DataCentre {
     {
         settings.mutants = options.mutants;
     }
-    centre.catalogue = built_in_images();
+    config.catalogue = built_in_images();
     for (name, behaviour) in &scenario.images {
-        centre.catalogue.add(name, behaviour.clone());
+        config.catalogue.add(name, behaviour.clone());
     }
-    centre.queue = options.queue;
-    centre.trace_window = options.trace_window;
-    centre
+    config.queue = options.queue;
+    config.trace_window = options.trace_window;
+    config
 }
 
 fn hosts(scenario: &Scenario) -> Vec<HostSpec> {
@@ -199,9 +199,9 @@ fn hosts(scenario: &Scenario) -> Vec<HostSpec> {
 pub use super::built_in_images;
 
 /// The steps of a run with this seed: the file's, then the commands drawn by `[chaos]`.
-pub fn typed(scenario: &Scenario, centre: &DataCentre) -> Vec<Step> {
+pub fn typed(scenario: &Scenario, config: &DataCentre) -> Vec<Step> {
     let plan = Plan::from(scenario.clone());
-    plan.schedule_in(centre, &plan.faults_in(centre)).into_iter().map(|(_, step)| step).collect()
+    plan.schedule_in(config, &plan.faults_in(config)).into_iter().map(|(_, step)| step).collect()
 }
 
 /// Runs a scenario to its end. For a [`Plan`], call [`Plan::run`]: this function sees only its [`Scenario`].
@@ -213,14 +213,14 @@ pub fn run(scenario: &Scenario, options: &Options) -> Run {
 mod tests {
     use super::*;
     use crate::engine::Duration;
-    use crate::observe::{Observed, Root, View};
+    use crate::observe::{Root, View, WorldView};
 
     /// Conditions are re-evaluated only when a stamp changes, so it must change whenever its view does.
     #[test]
-    fn a_stamp_moves_whenever_its_picture_does() {
-        let mut centre = DataCentre::swarm(5, 3, 3);
-        centre.catalogue = built_in_images();
-        let mut session = Session::new(&centre);
+    fn a_stamp_changes_whenever_its_view_does() {
+        let mut config = DataCentre::swarm(5, 3, 3);
+        config.catalogue = built_in_images();
+        let mut session = Session::new(&config);
         let mut last: Vec<(Root, u64, String)> = Vec::new();
         let lines = [
             ("m1", "docker service create --name web --replicas 6 --detach nginx"),
@@ -239,7 +239,7 @@ mod tests {
             session.type_lines(terminal, line).expect("the line is of the shell's grammar");
             let until = Time::ZERO + Duration::from_secs(30) * (number as i64 + 1);
             session.run(until, |session| {
-                let view = Observed(session.world());
+                let view = WorldView(session.world());
                 let now = [
                     (Root::Services, format!("{:?}", view.services())),
                     (Root::Nodes, format!("{:?}", view.nodes())),
@@ -249,7 +249,7 @@ mod tests {
                     (Root::Hosts, format!("{:?}", view.hosts())),
                     (Root::Containers, format!("{:?}", view.containers())),
                 ];
-                let now: Vec<_> = now.into_iter().map(|(root, shown)| (root, view.stamp(root), shown)).collect();
+                let now: Vec<_> = now.into_iter().map(|(root, rendered)| (root, view.stamp(root), rendered)).collect();
                 for (before, now) in last.iter().zip(&now) {
                     let at = session.world().now();
                     assert!(before.1 != now.1 || before.2 == now.2, "{line}, {at}: {}\nbecame {}", before.2, now.2);

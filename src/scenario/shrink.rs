@@ -81,7 +81,7 @@ pub fn shrink(plan: &Plan, options: &Options, cancelled: &dyn Fn() -> bool) -> R
     let check = outcome.session.world().violation().map_or(&*finding.detail.name, |violation| violation.invariant);
     let original = Original::new(plan, trial.seed, finding.check);
     let mut oracle = Oracle::new(&original, options);
-    let best = original.whole();
+    let best = original.full_draft();
     let symptom =
         oracle.symptom(&best).ok_or("the failure does not recur when the run is written as explicit steps")?;
     let before = original.size(&best);

@@ -185,8 +185,8 @@ impl SeedResult {
     }
 
     /// The result of a run that panicked with this message.
-    pub fn panicked(seed: u64, words: String) -> Self {
-        let fault = Fault { name: "the model panicked; please report this".into(), at: None, explanation: words };
+    pub fn panicked(seed: u64, message: String) -> Self {
+        let fault = Fault { name: "the model panicked; please report this".into(), at: None, explanation: message };
         Self { seed, ending: Ending::Panicked, faults: vec![fault], measured: Vec::new(), fingerprint: None }
     }
 }
@@ -201,8 +201,8 @@ pub struct Sweep {
 impl Sweep {
     /// Adds a result. The order of calls does not matter.
     pub fn add(&mut self, result: SeedResult) {
-        let place = self.results.partition_point(|other| other.seed < result.seed);
-        self.results.insert(place, result);
+        let index = self.results.partition_point(|other| other.seed < result.seed);
+        self.results.insert(index, result);
     }
 
     /// The results, sorted by seed.
@@ -281,8 +281,8 @@ impl Distribution {
     }
 
     /// The nearest-rank percentile, if there are any durations.
-    pub fn percentile(&self, hundredths: u32) -> Option<Duration> {
-        percentile(&self.durations, hundredths)
+    pub fn percentile(&self, percent: u32) -> Option<Duration> {
+        percentile(&self.durations, percent)
     }
 }
 

@@ -104,52 +104,52 @@ fn a_full_scenario_is_parsed() {
 }
 
 /// A valid scenario with `head` inserted before `[cluster]` and `tail` after it.
-fn with(head: &str, tail: &str) -> String {
+fn scenario_with(head: &str, tail: &str) -> String {
     format!("format = 1\nname = \"x\"\nduration = \"5m\"\n{head}[cluster]\nmanagers = 3\nworkers = 2\n{tail}")
 }
 
 fn step(line: &str) -> String {
-    with("", &format!("[[step]]\nat = \"10s\"\nrun = '''\ndocker node ls\n{line}'''\n"))
+    scenario_with("", &format!("[[step]]\nat = \"10s\"\nrun = '''\ndocker node ls\n{line}'''\n"))
 }
 
 fn expect(lines: &str) -> String {
-    with("", &format!("[[expect]]\n{lines}\n"))
+    scenario_with("", &format!("[[expect]]\n{lines}\n"))
 }
 
 #[test]
-fn every_kind_of_bad_input_is_shown_with_its_place() {
+fn invalid_input_is_reported_with_its_location() {
     let cases: Vec<(&str, String)> = vec![
         ("an empty file", String::new()),
-        ("not TOML", with("seed = \n", "")),
-        ("not TOML, a quote", with("about = \"x\n", "")),
-        ("an unknown key", with("durations = \"5m\"\n", "")),
-        ("an unknown key of a step", with("", "[[step]]\nat = \"1s\"\nrn = \"hosts\"\n")),
-        ("an unknown key of the daemon", with("", "[cluster.daemon]\nhartbeat_period = \"5s\"\n")),
-        ("an unknown host", with("", "[[step]]\nat = \"1s\"\non = \"m4\"\nrun = \"hosts\"\n")),
+        ("not TOML", scenario_with("seed = \n", "")),
+        ("not TOML, a quote", scenario_with("about = \"x\n", "")),
+        ("an unknown key", scenario_with("durations = \"5m\"\n", "")),
+        ("an unknown key of a step", scenario_with("", "[[step]]\nat = \"1s\"\nrn = \"hosts\"\n")),
+        ("an unknown key of the daemon", scenario_with("", "[cluster.daemon]\nhartbeat_period = \"5s\"\n")),
+        ("an unknown host", scenario_with("", "[[step]]\nat = \"1s\"\non = \"m4\"\nrun = \"hosts\"\n")),
         ("an unknown host in a verb", step("partition m1 m2 | m3 w9")),
         ("an unknown host that is killed", step("kill w3")),
         ("a malformed command", step("docker ps | | grep web")),
         ("a malformed verb", step("link m1 m2 latency=fast")),
-        ("a quote in a basic string", with("", "[[step]]\nat = \"1s\"\nrun = \"echo \\\"é\\\" 'x\"\n")),
+        ("a quote in a basic string", scenario_with("", "[[step]]\nat = \"1s\"\nrun = \"echo \\\"é\\\" 'x\"\n")),
         ("a condition over an unknown name", expect("always = 'service[\"web\"].running == 1'")),
         ("a condition over an unknown field", expect("always = \"services[\\\"web\\\"].runing == 1\"")),
         ("a condition of a wait", step("wait until raft.leder != \"\" for up to 1m")),
-        ("a step in the past", with("", "[[step]]\nat = \"-5s\"\nrun = \"hosts\"\n")),
-        ("a step after the end", with("", "[[step]]\nat = \"6m\"\nrun = \"hosts\"\n")),
-        ("a thousand years", with("", "").replace("\"5m\"", "\"8760000h\"")),
-        ("two months", with("", "").replace("\"5m\"", "\"1440h\"")),
-        ("a duration without a unit", with("", "").replace("\"5m\"", "300")),
+        ("a step in the past", scenario_with("", "[[step]]\nat = \"-5s\"\nrun = \"hosts\"\n")),
+        ("a step after the end", scenario_with("", "[[step]]\nat = \"6m\"\nrun = \"hosts\"\n")),
+        ("a thousand years", scenario_with("", "").replace("\"5m\"", "\"8760000h\"")),
+        ("two months", scenario_with("", "").replace("\"5m\"", "\"1440h\"")),
+        ("a duration without a unit", scenario_with("", "").replace("\"5m\"", "300")),
         ("a million replicas", step("docker service create --replicas 1000000 nginx")),
         ("a million replicas by scale", step("docker service scale db=2 web=1000000")),
-        ("too many hosts", with("", "").replace("workers = 2", "workers = 1000000")),
+        ("too many hosts", scenario_with("", "").replace("workers = 2", "workers = 1000000")),
         ("time travel", step("undo")),
-        ("no hosts", with("", "").replace("managers = 3\nworkers = 2", "")),
-        ("no manager", with("", "").replace("managers = 3", "")),
-        ("a host twice", with("", "[[cluster.host]]\nname = \"w1\"\n[[cluster.host]]\nrole = \"boss\"\n")),
-        ("an image", with("", "[images.\"a b\"]\nlisten = [0]\nexits = { after = \"1s\" }\nmising = true\n")),
+        ("no hosts", scenario_with("", "").replace("managers = 3\nworkers = 2", "")),
+        ("no manager", scenario_with("", "").replace("managers = 3", "")),
+        ("a host twice", scenario_with("", "[[cluster.host]]\nname = \"w1\"\n[[cluster.host]]\nrole = \"boss\"\n")),
+        ("an image", scenario_with("", "[images.\"a b\"]\nlisten = [0]\nexits = { after = \"1s\" }\nmising = true\n")),
         (
             "an image's health and hosts",
-            with(
+            scenario_with(
                 "",
                 "[images.\"a\"]\nhealthcheck = { interval = \"10us\", retry = 3 }\nmemory = \"much\"\npreloaded = [\"w9\"]\nreachable_from = 3\nunhealthy_after = 30\n",
             ),
@@ -158,68 +158,80 @@ fn every_kind_of_bad_input_is_shown_with_its_place() {
         ("two conditions", expect("always = 'raft.quorum'\neventually = 'raft.quorum'")),
         ("a window the wrong way round", expect("from = \"2m\"\nuntil = \"1m\"\nalways = 'raft.quorum'")),
         ("a window after the end", expect("from = \"4m\"\nwithin = \"2m\"\neventually = 'raft.quorum'")),
-        ("a measure without an end", with("", "[[measure]]\nfrom = \"1m\"\n")),
-        ("a measure until a time", with("", "[[measure]]\nname = \"a\"\nuntil = \"2m\"\n")),
+        ("a measure without an end", scenario_with("", "[[measure]]\nfrom = \"1m\"\n")),
+        ("a measure until a time", scenario_with("", "[[measure]]\nname = \"a\"\nuntil = \"2m\"\n")),
         (
             "a measure with two ends",
-            with(
+            scenario_with(
                 "",
                 "[[step]]\nat = \"1s\"\nrun = \"hosts\"\n[[measure]]\nname = \"a\"\nstep = 1\nof = \"start\"\nuntil = 'raft.quorum'\n",
             ),
         ),
         (
             "a measure of a step's run without a step",
-            with("", "[[measure]]\nname = \"a\"\nfaster_than = \"1s\"\nuntil = 'raft.qorum'\n"),
+            scenario_with("", "[[measure]]\nname = \"a\"\nfaster_than = \"1s\"\nuntil = 'raft.qorum'\n"),
         ),
         (
             "a measure after the end",
-            with("", "[[measure]]\nname = \"a\"\nfrom = \"4m\"\nwithin = \"2m\"\nuntil = 'raft.quorum'\n"),
+            scenario_with("", "[[measure]]\nname = \"a\"\nfrom = \"4m\"\nwithin = \"2m\"\nuntil = 'raft.quorum'\n"),
         ),
-        ("two measures of a name", with("", &"[[measure]]\nname = \"a\"\nuntil = 'raft.quorum'\n".repeat(2))),
-        ("a step typed too often", with("", "[[step]]\nat = \"1s\"\nevery = \"1us\"\nrun = \"hosts\"\n")),
-        ("a step that may be too late", with("", "[[step]]\nat = \"4m\"\njitter = \"2m\"\nrun = \"hosts\"\n")),
-        ("a step with an end and no repetition", with("", "[[step]]\nat = \"1s\"\nuntil = \"2s\"\nrun = \"hosts\"\n")),
-        ("chaos of no kind", with("", "[chaos]\nfaults = [\"kil\", \"flood\"]\ntargets = [\"m4\", \"wrkers\"]\n")),
-        ("chaos too often", with("", "[chaos]\nfrom = \"2m\"\nuntil = \"4m\"\nevery = \"1ms\"\nlasts = \"0s\"\n")),
-        ("chaos backwards", with("", "[chaos]\nfrom = \"2m\"\nuntil = \"1m\"\nat_most = 0\nfaults = []\n")),
-        ("chaos for nobody", with("", "[chaos]\ntargets = []\nat_most = 99\n")),
-        ("chaos for more than there are", with("", "[chaos]\ntargets = \"managers\"\nat_most = 99\n")),
-        ("chaos for more than the one", with("", "[chaos]\ntargets = [\"m1\"]\nat_most = 2\n")),
-        ("an output of no step", with("", "[[output]]\nstep = \"craete\"\n[[output]]\nstep = 3\nstatus = 0\n")),
-        ("a file outside", with("", "[files]\n\"a\" = \"../../etc/passwd\"\n")),
-        ("another format", with("", "").replace("format = 1", "format = 2")),
+        ("two measures of a name", scenario_with("", &"[[measure]]\nname = \"a\"\nuntil = 'raft.quorum'\n".repeat(2))),
+        ("a step typed too often", scenario_with("", "[[step]]\nat = \"1s\"\nevery = \"1us\"\nrun = \"hosts\"\n")),
+        ("a step that may be too late", scenario_with("", "[[step]]\nat = \"4m\"\njitter = \"2m\"\nrun = \"hosts\"\n")),
+        (
+            "a step with an end and no repetition",
+            scenario_with("", "[[step]]\nat = \"1s\"\nuntil = \"2s\"\nrun = \"hosts\"\n"),
+        ),
+        (
+            "chaos of no kind",
+            scenario_with("", "[chaos]\nfaults = [\"kil\", \"flood\"]\ntargets = [\"m4\", \"wrkers\"]\n"),
+        ),
+        (
+            "chaos too often",
+            scenario_with("", "[chaos]\nfrom = \"2m\"\nuntil = \"4m\"\nevery = \"1ms\"\nlasts = \"0s\"\n"),
+        ),
+        ("chaos backwards", scenario_with("", "[chaos]\nfrom = \"2m\"\nuntil = \"1m\"\nat_most = 0\nfaults = []\n")),
+        ("chaos for nobody", scenario_with("", "[chaos]\ntargets = []\nat_most = 99\n")),
+        ("chaos for more than there are", scenario_with("", "[chaos]\ntargets = \"managers\"\nat_most = 99\n")),
+        ("chaos for more than the one", scenario_with("", "[chaos]\ntargets = [\"m1\"]\nat_most = 2\n")),
+        (
+            "an output of no step",
+            scenario_with("", "[[output]]\nstep = \"craete\"\n[[output]]\nstep = 3\nstatus = 0\n"),
+        ),
+        ("a file outside", scenario_with("", "[files]\n\"a\" = \"../../etc/passwd\"\n")),
+        ("another format", scenario_with("", "").replace("format = 1", "format = 2")),
     ];
-    let mut shown = String::new();
+    let mut rendered = String::new();
     for (name, text) in cases {
         let errors = Scenario::parse("bad.toml", &text).expect_err(name);
-        shown += &format!("## {name}\n\n{}", errors.render());
+        rendered += &format!("## {name}\n\n{}", errors.render());
     }
-    settings().bind(|| insta::assert_snapshot!("scenario_errors", shown));
+    settings().bind(|| insta::assert_snapshot!("scenario_errors", rendered));
 }
 
 #[test]
-fn limits_are_messages() {
+fn exceeded_limits_are_reported() {
     let steps = "[[step]]\nat = \"1s\"\nrun = \"hosts\"\n".repeat(10_001);
-    let errors = Scenario::parse("x.toml", &with("", &steps)).unwrap_err();
+    let errors = Scenario::parse("x.toml", &scenario_with("", &steps)).unwrap_err();
     assert_eq!(errors.problems[0].message, "the scenario has 10001 steps; at most 10000 are allowed");
     let errors = Scenario::parse("x.toml", &" ".repeat(2 << 20)).unwrap_err();
     assert_eq!(errors.problems[0].message, "the file has 2097152 bytes; at most 1048576 are allowed");
-    let many = with("", &"[[step]]\n".repeat(50));
+    let many = scenario_with("", &"[[step]]\n".repeat(50));
     let errors = Scenario::parse("x.toml", &many).unwrap_err();
     assert_eq!(errors.problems.len(), 100);
     assert!(errors.render().ends_with("x.toml: and 80 more problems\n"));
 }
 
 #[test]
-fn one_line_a_problem_for_machines() {
-    let text = with("colour = 1\n", "[[step]]\nat = \"1s\"\nrun = \"kill w3\"\n");
+fn display_prints_one_line_per_problem() {
+    let text = scenario_with("colour = 1\n", "[[step]]\nat = \"1s\"\nrun = \"kill w3\"\n");
     let errors = Scenario::parse("a.toml", &text).unwrap_err();
     let expected = "a.toml:4:1: unknown key `colour` in the file\na.toml:10:13: there is no host `w3`";
     assert_eq!(errors.to_string(), expected);
 }
 
 #[test]
-fn the_built_in_catalogue_is_right() {
+fn built_in_catalogue_is_valid() {
     let text = include_str!("../swarm/daemon/catalogue.toml");
     let text = regex::Regex::new(r"\n(layers = \d+|tags = \[[^\]]*\])").unwrap().replace_all(text, "");
     let catalogue = parse_images("catalogue.toml", &text).unwrap_or_else(|errors| panic!("{}", errors.render()));
@@ -264,5 +276,5 @@ fn a_filter_in_a_step_matches_the_wording_of_the_first_release() {
          [[step]]\nat = '0s'\nrun = 'kill m2; kill m3; wait 30s; (look) | grep nobody && kill w1'";
     let outcome = Plan::parse("old.toml", file).unwrap().run(&Default::default());
     let condition = crate::predicate::Condition::parse("!truth.hosts['w1'].up").unwrap();
-    assert_eq!(condition.judge(&crate::observe::Observed(outcome.session.world())), crate::predicate::Verdict::True);
+    assert_eq!(condition.judge(&crate::observe::WorldView(outcome.session.world())), crate::predicate::Verdict::True);
 }

@@ -9,7 +9,7 @@ mod trace;
 
 use super::problem::Problem;
 use super::read::{File, Table};
-use super::text::Placed;
+use super::text::SpannedText;
 use super::{HostRole, Scenario, Step, expect};
 use crate::docker;
 use crate::engine::limits::{LINE_BYTES, STEPS};
@@ -210,7 +210,7 @@ fn section(file: &File, table: &Table, duration: Duration, read: ReadFile) -> Op
     Some(Section { line: table.line(), from, window, image, flags, source })
 }
 
-fn trace_text(file: &File, path: &Placed, read: ReadFile) -> Option<String> {
+fn trace_text(file: &File, path: &SpannedText, read: ReadFile) -> Option<String> {
     let inside =
         Path::new(&path.text).components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir));
     let text = match inside {
@@ -229,7 +229,7 @@ fn flags(file: &File, table: &Table) -> String {
         } else if quoted.len() > LINE_BYTES / 2 {
             Some(format!("the flags are longer than {} bytes", LINE_BYTES / 2))
         } else {
-            docker::refusal(&["service", "create", &flag.text, "nginx"].map(str::to_owned))
+            docker::usage_error(&["service", "create", &flag.text, "nginx"].map(str::to_owned))
         };
         if let Some(message) = refusal {
             let help = "use each flag of `docker service create` as one string: \"--constraint=node.role==worker\"";

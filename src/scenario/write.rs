@@ -6,7 +6,7 @@
 use super::run::{Options, run};
 use super::{Scenario, built_in_images};
 use crate::engine::Time;
-use crate::session::{Input, Recording, Shown, Timeline};
+use crate::session::{Input, JournalItem, Recording, Timeline};
 use crate::swarm::object::Role;
 use crate::swarm::world::{DataCentre, HostSpec};
 use std::fmt::Write;
@@ -23,13 +23,13 @@ pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
     let start = &recording.start;
     let seed =
         i64::try_from(start.seed.0).map_err(|_| format!("the seed {} is too large for a scenario", start.seed))?;
-    if !is_plain(start) {
+    if !is_default_config(start) {
         return Err("the lab did not begin as a sandbox; save it as a recording instead".into());
     }
     let hosts = |role: Option<Role>| start.hosts.iter().filter(|host| host.role == role).count();
     let mut out = format!(
         "format = 1\nname = {name:?}\n{ABOUT}\nseed = {seed}\nduration = \"{}\"\n\n[cluster]\n",
-        since(recording.end.at)
+        format_offset(recording.end.at)
     );
     for (key, role) in [("managers", Some(Role::Manager)), ("workers", Some(Role::Worker)), ("hosts", None)] {
         if hosts(role) > 0 {
@@ -39,9 +39,9 @@ pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
     // Only a replay reveals the host on which each command was typed.
     let (timeline, _) = Timeline::replay(recording).map_err(|error| error.to_string())?;
     let head = out;
-    let whole = steps(recording, &timeline, &head, false)?;
-    match leads_there(recording, &whole, name) {
-        Ok(true) => Ok(whole),
+    let complete = steps(recording, &timeline, &head, false)?;
+    match reproduces_fingerprint(recording, &complete, name) {
+        Ok(true) => Ok(complete),
         Ok(false) => {
             Err("replaying these commands as scenario steps gives a different result; save a recording instead (`save \
          lab.rec`)"
@@ -49,39 +49,39 @@ pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
         }
         Err(_) => {
             // Even an invalid command is an event, so omitting it changes the fingerprint but not the final state.
-            let tidy = steps(recording, &timeline, &head, true)?;
-            Scenario::parse(name, &tidy).map_err(|errors| errors.render())?;
+            let cleaned = steps(recording, &timeline, &head, true)?;
+            Scenario::parse(name, &cleaned).map_err(|errors| errors.render())?;
             Ok(format!(
-                "# Invalid commands were omitted, so the fingerprint differs from the original session's.\n{tidy}"
+                "# Invalid commands were omitted, so the fingerprint differs from the original session's.\n{cleaned}"
             ))
         }
     }
 }
 
 /// Whether running the scenario reproduces the recording's fingerprint.
-fn leads_there(recording: &Recording, text: &str, name: &str) -> Result<bool, String> {
+fn reproduces_fingerprint(recording: &Recording, text: &str, name: &str) -> Result<bool, String> {
     let scenario = Scenario::parse(name, text).map_err(|errors| errors.render())?;
     let fingerprint = run(&scenario, &Options::default()).session.fingerprint();
-    Ok(recording.fingerprint.is_none_or(|own| own == fingerprint))
+    Ok(recording.fingerprint.is_none_or(|recorded| recorded == fingerprint))
 }
 
-/// Appends the steps to the scenario's header. With `tidy`, omits commands that are invalid in a scenario, such as
+/// Appends the steps to the scenario's header. With `omit_invalid`, omits commands that are invalid in a scenario, such as
 /// typos and empty lines.
-fn steps(recording: &Recording, timeline: &Timeline, head: &str, tidy: bool) -> Result<String, String> {
-    let mut typed = timeline.journal().filter_map(|(_, shown)| match shown {
-        Shown::Typed(prompt, _) => Some(&prompt.host),
-        Shown::Printed(_) => None,
+fn steps(recording: &Recording, timeline: &Timeline, head: &str, omit_invalid: bool) -> Result<String, String> {
+    let mut hosts = timeline.journal().filter_map(|(_, shown)| match shown {
+        JournalItem::Typed(prompt, _) => Some(&prompt.host),
+        JournalItem::Printed(_) => None,
     });
     let mut out = head.to_owned();
     for entry in recording.inputs.iter() {
         match &entry.input {
             Input::Typed { text, .. } => {
-                let host = typed.next().ok_or("a command refers to an unknown terminal")?;
-                let at = since(entry.at.at);
+                let host = hosts.next().ok_or("a command refers to an unknown terminal")?;
+                let at = format_offset(entry.at.at);
                 let run = toml::Value::from(text.as_str());
                 let step = format!("\n[[step]]\nat = \"{at}\"\non = {host:?}\nrun = {run}\n");
-                let idle = || Scenario::parse("step", &(head.to_owned() + &step)).is_err();
-                if !(tidy && idle()) {
+                let is_invalid = || Scenario::parse("step", &(head.to_owned() + &step)).is_err();
+                if !(omit_invalid && is_invalid()) {
                     out += &step;
                 }
             }
@@ -100,7 +100,7 @@ fn steps(recording: &Recording, timeline: &Timeline, head: &str, tidy: bool) -> 
 }
 
 /// Formats a time as a duration in seconds, with nanosecond precision.
-fn since(at: Time) -> String {
+fn format_offset(at: Time) -> String {
     const SECOND: i64 = 1_000_000_000;
     let nanos = (at - Time::ZERO).as_nanos();
     match (nanos / SECOND, nanos % SECOND) {
@@ -110,15 +110,16 @@ fn since(at: Time) -> String {
 }
 
 /// Whether the `managers`, `workers` and `hosts` counts fully describe the configuration.
-fn is_plain(start: &DataCentre) -> bool {
-    let like = |host: &HostSpec| format!("{host:?}") == format!("{:?}", HostSpec::new(host.name.clone(), host.role));
-    let usual = DataCentre::of(start.seed.0, start.hosts.clone());
+fn is_default_config(start: &DataCentre) -> bool {
+    let is_default_host =
+        |host: &HostSpec| format!("{host:?}") == format!("{:?}", HostSpec::new(host.name.clone(), host.role));
+    let defaults = DataCentre::of(start.seed.0, start.hosts.clone());
     let mut images = built_in_images();
     if start.catalogue.is_closed() {
         // A closed catalogue only matters if an image is missing from it.
         images.close();
     }
-    start.hosts.iter().all(like)
-        && format!("{:?}", (&usual.link, &usual.settings)) == format!("{:?}", (&start.link, &start.settings))
+    start.hosts.iter().all(is_default_host)
+        && format!("{:?}", (&defaults.link, &defaults.settings)) == format!("{:?}", (&start.link, &start.settings))
         && format!("{:?}", start.catalogue) == format!("{images:?}")
 }

@@ -8,15 +8,15 @@ mod verbs;
 
 use super::shell::{AtCursor, FILTERS, at_cursor, verb};
 use super::{HOME, Session, TerminalId, Timeline};
-use crate::docker::{self, Completion, Objects, Offer};
+use crate::docker::{self, Completion, CompletionSet, Objects};
 use crate::engine::Duration;
 use crate::net::HostId;
 
 /// Virtual-time limit for the daemon's reply; after it, no names are offered.
-const PATIENCE: Duration = Duration::from_secs(2);
+const LIST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Maximum number of candidates.
-const MOST: usize = 200;
+const MAX_CANDIDATES: usize = 200;
 
 /// The completion candidates at the cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -39,14 +39,14 @@ impl Session {
     /// Completes `text`, the input up to the cursor, on `host`.
     pub fn complete(&self, host: HostId, text: &str) -> Completions {
         let Some(at) = at_cursor(text) else { return Completions { start: text.len(), found: Vec::new() } };
-        let mut found = self.ways_on(host, &at);
+        let mut found = self.candidates(host, &at);
         found.retain(|completion| completion.word.starts_with(&at.word) && completion.word != at.word);
-        found.truncate(MOST);
-        found.iter_mut().for_each(|completion| completion.word = as_typed(&completion.word));
+        found.truncate(MAX_CANDIDATES);
+        found.iter_mut().for_each(|completion| completion.word = escape_word(&completion.word));
         Completions { start: at.start, found }
     }
 
-    fn ways_on(&self, host: HostId, at: &AtCursor) -> Vec<Completion> {
+    fn candidates(&self, host: HostId, at: &AtCursor) -> Vec<Completion> {
         let Some((first, rest)) = at.words.split_first() else {
             return if at.redirect { self.file_names(host) } else { programs(at.piped) };
         };
@@ -56,7 +56,7 @@ impl Session {
         if first == "docker" {
             let mut words = rest.to_vec();
             words.push(at.word.clone());
-            return self.offered(host, docker::complete(&words));
+            return self.expand_offer(host, docker::complete(&words));
         }
         let first = if first == "ssh" { "on" } else { first };
         match verb::table().iter().find(|doc| doc.name == first && !at.piped) {
@@ -71,13 +71,13 @@ impl Session {
     }
 
     /// Expands an offer into its object names, followed by its fixed words.
-    fn offered(&self, host: HostId, offer: Offer) -> Vec<Completion> {
+    fn expand_offer(&self, host: HostId, offer: CompletionSet) -> Vec<Completion> {
         let mut found: Vec<Completion> = Vec::new();
         for objects in offer.objects {
-            for mut named in self.names(host, objects) {
-                named.word = format!("{}{}{}", offer.before, named.word, offer.behind);
-                if !found.iter().any(|known| known.word == named.word) {
-                    found.push(named);
+            for mut candidate in self.names(host, objects) {
+                candidate.word = format!("{}{}{}", offer.before, candidate.word, offer.behind);
+                if !found.iter().any(|existing| existing.word == candidate.word) {
+                    found.push(candidate);
                 }
             }
         }
@@ -88,14 +88,14 @@ impl Session {
     /// Lists object names by querying the daemon on `host`.
     pub(super) fn names(&self, host: HostId, objects: Objects) -> Vec<Completion> {
         let Some(listing) = objects.listing() else { return self.file_names(host) };
-        let mut aside = self.clone();
-        let terminal = aside.open(host, None);
-        if aside.type_lines(terminal, listing).is_err() {
+        let mut copy = self.clone();
+        let terminal = copy.open(host, None);
+        if copy.type_lines(terminal, listing).is_err() {
             return Vec::new();
         }
-        aside.run_terminal(terminal, self.world.now() + PATIENCE);
+        copy.run_terminal(terminal, self.world.now() + LIST_TIMEOUT);
         let printed: String =
-            aside.take_output(terminal).into_iter().filter(|chunk| !chunk.stderr).map(|chunk| chunk.text).collect();
+            copy.take_output(terminal).into_iter().filter(|chunk| !chunk.stderr).map(|chunk| chunk.text).collect();
         let named = printed.lines().map(|line| {
             let (name, about) = line.split_once('\t').unwrap_or((line, ""));
             Completion::new(name, about.trim())
@@ -116,7 +116,7 @@ impl Session {
 
 /// The commands that can start a line, or with `piped` those that read stdin.
 fn programs(piped: bool) -> Vec<Completion> {
-    const BEHIND_PIPES: &[(&str, &str)] = &[
+    const PIPE_COMMANDS: &[(&str, &str)] = &[
         ("awk", "Select columns: awk '{print $1}'"),
         ("cat", "Print the input unchanged"),
         ("base64", "Encode as Base64, or decode with -d"),
@@ -150,27 +150,27 @@ fn programs(piped: bool) -> Vec<Completion> {
         ("watch", "Run a command every two seconds, until Ctrl-C"),
         ("while", "Loop while a command succeeds: while ...; do ...; done"),
     ];
-    let of = |known: &[(&str, &str)]| -> Vec<Completion> {
-        known.iter().map(|(word, about)| Completion::new(*word, *about)).collect()
+    let to_completions = |table: &[(&str, &str)]| -> Vec<Completion> {
+        table.iter().map(|(word, about)| Completion::new(*word, *about)).collect()
     };
     if piped {
-        return of(BEHIND_PIPES);
+        return to_completions(PIPE_COMMANDS);
     }
     let mut all = vec![Completion::new("docker", "The Docker CLI; see docker --help")];
     all.extend(verb::table().iter().map(|doc| Completion::new(doc.name, doc.about)));
-    all.extend(of(PROGRAMS));
+    all.extend(to_completions(PROGRAMS));
     all
 }
 
 /// Escapes shell metacharacters with backslashes.
-fn as_typed(word: &str) -> String {
+fn escape_word(word: &str) -> String {
     let special = |letter: char| letter.is_whitespace() || "'\"\\$`;&|<>()#".contains(letter);
-    let mut typed = String::new();
+    let mut escaped = String::new();
     for letter in word.chars() {
         if special(letter) && !matches!(word, "|" | "->") {
-            typed.push('\\');
+            escaped.push('\\');
         }
-        typed.push(letter);
+        escaped.push(letter);
     }
-    typed
+    escaped
 }

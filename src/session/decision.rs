@@ -11,16 +11,16 @@ use crate::observe::decision::{self, NodeScores, Placement, Table};
 use crate::shell::syntax::List;
 
 use crate::i18n::{Locale, Text};
-use crate::observe::why::{self, Explanation, Unlocked};
+use crate::observe::why::{self, Explanation, UnblockingEvent};
 use crate::swarm::world::World;
 use std::sync::Arc;
 
 /// The result of replaying to a scheduling decision.
-struct Past {
+struct DecisionReplay {
     /// The world just before the decision.
     before: World,
     /// For a task that was pending, the event after which its node passed all filters.
-    unlocked: Option<EventId>,
+    unblocked_by: Option<EventId>,
 }
 
 impl Session {
@@ -50,73 +50,82 @@ impl Session {
         }
         let placement = why::task_named(&self.world, subject).and_then(|named| decision::newest(&self.world, &named));
         let Some(placement) = placement else {
-            let told = why::service_named(&self.world, subject)
+            let table = why::service_named(&self.world, subject)
                 .and_then(|service| decision::of_global_service(&self.world, &service));
-            return self.tell_why(subject, why::Found::default(), told);
+            return self.explain_with_table(subject, why::SchedulingDetails::default(), table);
         };
-        let past = placement.made.as_ref().and_then(|_| self.go_back(&placement));
-        let unlocked = past.as_ref().and_then(|past| past.unlocked);
-        let unlocked = unlocked.map(|event| Unlocked { task: placement.task, event });
-        let told = match (&placement.made, &past) {
+        let past = placement.made.as_ref().and_then(|_| self.replay_to_decision(&placement));
+        let unlocked = past.as_ref().and_then(|past| past.unblocked_by);
+        let unlocked = unlocked.map(|event| UnblockingEvent { task: placement.task, event });
+        let table = match (&placement.made, &past) {
             (None, _) => decision::of_placement(&self.world, &placement),
             (Some(_), Some(past)) => decision::of_placement(&past.before, &placement),
             (Some(_), None) => None,
         };
         let decided = placement.made.as_ref().map(|made| made.decision.at);
-        self.tell_why(subject, why::Found { unlocked, decided, ..why::Found::default() }, told)
+        self.explain_with_table(
+            subject,
+            why::SchedulingDetails { unlocked, decided, ..why::SchedulingDetails::default() },
+            table,
+        )
     }
 
-    /// The scores behind the placement of a task. `known` is returned if it already describes that decision.
-    pub(crate) fn node_scores(&self, task: &str, known: Option<NodeScores>) -> Option<NodeScores> {
+    /// The scores behind the placement of a task. `cached` is returned if it already describes that decision.
+    pub(crate) fn node_scores(&self, task: &str, cached: Option<NodeScores>) -> Option<NodeScores> {
         let placement = decision::newest(&self.world, &why::task_named(&self.world, task)?)?;
         let Some(made) = &placement.made else { return NodeScores::of(&self.world, &placement) };
-        let known = known.filter(|known| (known.task, known.decided) == (placement.task, Some(made.decision.at)));
-        known.or_else(|| NodeScores::of(&self.go_back(&placement)?.before, &placement))
+        let cached = cached.filter(|cached| (cached.task, cached.decided) == (placement.task, Some(made.decision.at)));
+        cached.or_else(|| NodeScores::of(&self.replay_to_decision(&placement)?.before, &placement))
     }
 
     /// The chain of causes, followed by the scheduler's table.
-    fn tell_why(&self, subject: &str, found: why::Found, table: Option<Table>) -> Result<Explanation, why::Error> {
+    fn explain_with_table(
+        &self,
+        subject: &str,
+        found: why::SchedulingDetails,
+        table: Option<Table>,
+    ) -> Result<Explanation, why::Error> {
         let Table { text, stopped } = table.unwrap_or_default();
-        let mut explanation = Explanation::of(&self.world, subject, &why::Found { stopped, ..found })?;
+        let mut explanation = Explanation::of(&self.world, subject, &why::SchedulingDetails { stopped, ..found })?;
         explanation.verify(&self.world, subject, &mut self.fault_replayer());
         explanation.append(text);
         Ok(explanation)
     }
 
     /// The earliest time from which the `why` commands in `list` must replay, if any.
-    pub(super) fn asked_of(&self, list: &List) -> Option<Time> {
-        let moments = list.commands().into_iter().filter_map(|command| {
+    pub(super) fn replay_start_for(&self, list: &List) -> Option<Time> {
+        let times = list.commands().into_iter().filter_map(|command| {
             let Verb::Why { subject } = &lab_verb(command)? else { return None };
             let named = why::task_named(&self.world, subject)?;
             let made = decision::newest(&self.world, &named)?.made?;
             Some(made.waited.unwrap_or(made.decision.at))
         });
-        moments.min()
+        times.min()
     }
 
     /// Keeps an earlier copy of the session as the starting point for `why` replays.
-    pub(super) fn keep_near(&mut self, past: &Self) {
+    pub(super) fn keep_replay_base(&mut self, past: &Self) {
         let mut past = past.clone();
-        past.near = None;
-        self.near = Some(Arc::new(past));
+        past.nearby_checkpoint = None;
+        self.nearby_checkpoint = Some(Arc::new(past));
     }
 
     /// Replays to just before a decision, and finds the event that unblocked the task.
-    fn go_back(&self, placement: &Placement) -> Option<Past> {
+    fn replay_to_decision(&self, placement: &Placement) -> Option<DecisionReplay> {
         let made = placement.made.as_ref()?;
         let at = made.decision.at;
         let recording = self.recording();
         let script = Script { inputs: recording.inputs, end: recording.end };
         let since = made.waited.unwrap_or(at);
-        let near = self.near.as_ref().filter(|near| near.world.now() < since);
-        let mut session = near.map_or_else(|| Self::new(&recording.start), |near| (**near).clone());
+        let base = self.nearby_checkpoint.as_ref().filter(|base| base.world.now() < since);
+        let mut session = base.map_or_else(|| Self::new(&recording.start), |base| (**base).clone());
         session.keep_trace(false);
         let (mut unlocked, mut passed, mut stored) = (None, false, 0);
         while script.next_at(&mut session)? < at {
             script.step(&mut session).ok()?;
-            session.forget_output();
+            session.discard_output();
             if made.waited.is_some_and(|since| session.world.now() >= since) {
-                let state = decision::stored(&session.world);
+                let state = decision::store_index(&session.world);
                 if state != stored {
                     stored = state;
                     let passes = decision::passes(&session.world, placement.task, &made.node);
@@ -131,8 +140,8 @@ impl Session {
         while script.next_at(&mut session)? == at {
             let before = session.world.clone();
             script.step(&mut session).ok()?;
-            if decision::is_made(&session.world, at) {
-                return Some(Past { before, unlocked });
+            if decision::is_committing(&session.world, at) {
+                return Some(DecisionReplay { before, unblocked_by: unlocked });
             }
         }
         None

@@ -1,7 +1,7 @@
 //! Commands that failed or did not get to run, for the warnings of a scenario.
 
 use super::terminal::Process;
-use super::{Done, Session, TerminalId};
+use super::{CompletedCommand, Session, TerminalId};
 use crate::shell;
 
 /// Maximum number of failures that are buffered.
@@ -58,7 +58,7 @@ impl Session {
     }
 
     /// The latest commands of a terminal, newest first.
-    fn recent_commands(&self, terminal: TerminalId) -> impl Iterator<Item = &Done> {
+    fn recent_commands(&self, terminal: TerminalId) -> impl Iterator<Item = &CompletedCommand> {
         let recent = self.done_since(self.done().saturating_sub(SEARCH_DEPTH));
         recent.iter().rev().map(|done| &**done).filter(move |done| done.terminal == terminal)
     }
@@ -92,6 +92,6 @@ impl Session {
 }
 
 /// `load` exits with 1 if a request failed. That is its result, not a failure to run.
-fn is_completed_load(done: &Done) -> bool {
+fn is_completed_load(done: &CompletedCommand) -> bool {
     done.words.first().is_some_and(|word| word == "load") && done.status <= 1 && !done.text.starts_with("swarmlab: ")
 }

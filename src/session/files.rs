@@ -1,27 +1,27 @@
 //! A terminal's access to the files on the hosts' simulated disks.
 
-use super::{HOME, Session, TerminalId, Want};
+use super::{FileRequest, HOME, Session, TerminalId};
 use crate::net::HostId;
 use crate::swarm::daemon::tree::{self, Change};
 use std::sync::Arc;
 
 /// Maximum total size of files written from terminals. A script could otherwise double a file repeatedly.
-const MOST_BYTES: usize = 64 << 20;
+const MAX_TOTAL_BYTES: usize = 64 << 20;
 
 /// Resolves a path relative to `dir`, expanding `~`.
-pub(super) fn from(dir: &str, path: &str) -> String {
-    let whole = match path.strip_prefix('~') {
+pub(super) fn resolve_path(dir: &str, path: &str) -> String {
+    let absolute = match path.strip_prefix('~') {
         Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{}{rest}", HOME.trim_end_matches('/')),
         _ if path.starts_with('/') => path.to_owned(),
         _ => format!("{dir}/{path}"),
     };
-    tree::whole(&whole)
+    tree::normalize_path(&absolute)
 }
 
 /// Starts a packed folder. Each entry follows as a line `LENGTH PATH` and that many bytes.
 const FOLDER_HEADER: &[u8] = b"\0swarmlab folder\n";
 
-impl Want {
+impl FileRequest {
     /// Packs a folder for [`Session::hand_in`]. Paths are relative and have no line breaks; those of subfolders end in `/`.
     pub fn pack_folder(entries: &[(String, Vec<u8>)]) -> Vec<u8> {
         let mut packed = FOLDER_HEADER.to_vec();
@@ -49,7 +49,7 @@ fn unpack_folder(packed: &[u8]) -> Option<Vec<(&str, &[u8])>> {
 impl Session {
     /// Resolves a path relative to a terminal's working directory.
     pub(super) fn path_at(&self, id: TerminalId, path: &str) -> String {
-        from(&self.terminals[id.0].dir, path)
+        resolve_path(&self.terminals[id.0].dir, path)
     }
 
     /// Writes or appends to a file on a host, given its absolute path.
@@ -62,19 +62,19 @@ impl Session {
             return Ok(());
         }
         let paths = &self.world.host(host).engine.paths;
-        let stored = match (paths.has_folder(tree::above(path)), paths.has_folder(path)) {
+        let stored = match (paths.has_folder(tree::parent_dir(path)), paths.has_folder(path)) {
             (false, _) => Err(crate::shell::NOT_FOUND.to_owned()),
             (_, true) => Err("Is a directory".to_owned()),
             _ => self.store_file(host, path, append, text.as_bytes()),
         };
-        stored.map_err(|why| format!("bash: {path}: {why}\n"))
+        stored.map_err(|reason| format!("bash: {path}: {reason}\n"))
     }
 
     /// Writes to a path that has been checked. Fails if the disks are full.
     pub(super) fn store_file(&mut self, host: HostId, path: &str, append: bool, content: &[u8]) -> Result<(), String> {
         let disks = self.world.hosts().iter().map(|host| host.engine.paths.written().bytes());
-        if !content.is_empty() && disks.sum::<usize>() + content.len() > MOST_BYTES {
-            return Err(format!("No space left on device (the limit for all hosts is {MOST_BYTES} bytes)"));
+        if !content.is_empty() && disks.sum::<usize>() + content.len() > MAX_TOTAL_BYTES {
+            return Err(format!("No space left on device (the limit for all hosts is {MAX_TOTAL_BYTES} bytes)"));
         }
         let at = self.world.host(host).wall(self.world.now());
         let change = Change::Write { path: path.to_owned(), content: content.into(), append };
@@ -99,7 +99,7 @@ impl Session {
         let paths = self.world.paths_of(host);
         let Some(entries) = unpack_folder(&content) else { return paths.put_file(path, content, at) };
         for (name, content) in [("/", &[][..])].into_iter().chain(entries) {
-            let target = tree::whole(&format!("{path}/{name}"));
+            let target = tree::normalize_path(&format!("{path}/{name}"));
             if !name.ends_with('/') {
                 paths.put_file(&target, content.into(), at);
             } else if !paths.has_folder(&target) {
@@ -111,15 +111,15 @@ impl Session {
     /// Removes a file, or a folder recursively. Returns whether it existed.
     pub(super) fn remove_path(&mut self, host: HostId, path: &str) -> bool {
         let written = self.world.host(host).engine.paths.written();
-        let gone = written.get(path).is_some() || written.has_folder(path);
-        if gone {
+        let exists = written.get(path).is_some() || written.has_folder(path);
+        if exists {
             self.world.paths_of(host).remove(path);
         }
-        gone
+        exists
     }
 
     /// The content of a file on a host, given its absolute path.
-    pub(super) fn file_of(&self, host: HostId, path: &str) -> Option<Arc<[u8]>> {
+    pub(super) fn read_host_file(&self, host: HostId, path: &str) -> Option<Arc<[u8]>> {
         match (path, self.world.host(host).engine.paths.written().file(path)) {
             (_, Some(file)) => Some(file.content.clone()),
             ("/dev/null", None) => Some(Arc::default()),
@@ -129,7 +129,7 @@ impl Session {
     }
 
     /// The sorted entries written in a host's folder, as (name, is a folder).
-    pub(super) fn names_in(&self, host: HostId, folder: &str) -> Vec<(String, bool)> {
+    pub(super) fn list_folder(&self, host: HostId, folder: &str) -> Vec<(String, bool)> {
         self.world.host(host).engine.paths.written().names(folder).into_iter().collect()
     }
 }

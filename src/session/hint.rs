@@ -10,7 +10,7 @@ use crate::i18n::{Text, t};
 use crate::observe::nearest;
 
 /// Commands that users expect but that do not exist, with their replacements.
-const ELSEWHERE: [(&str, &str); 5] = [
+const REPLACEMENTS: [(&str, &str); 5] = [
     ("compose", "the Compose plugin is not installed; deploy a Compose file with `docker stack deploy -c FILE NAME`"),
     ("node info", "`docker node ls` lists the nodes, `docker node inspect --pretty NODE` describes one"),
     (
@@ -22,14 +22,14 @@ const ELSEWHERE: [(&str, &str); 5] = [
 ];
 
 /// "Not found" errors, as (prefix, suffix, kinds of object).
-const NAMED: [(&str, &str, &[Objects]); 12] = [
+const NOT_FOUND_ERRORS: [(&str, &str, &[Objects]); 12] = [
     ("no such service: ", "", &[Objects::Services]),
     ("no such task or service: ", "", &[Objects::Services]),
     ("Error response from daemon: service ", " not found", &[Objects::Services]),
     ("Error response from daemon: node ", " not found", &[Objects::Nodes]),
     ("Error response from daemon: network ", " not found", &[Objects::Networks]),
     ("Error response from daemon: No such container: ", "", &[Objects::Containers]),
-    ("error: no such object: ", "", ANY),
+    ("error: no such object: ", "", INSPECTABLE),
     ("secret not found: ", "", &[Objects::Secrets]),
     ("config not found: ", "", &[Objects::Configs]),
     ("Error response from daemon: secret ", " not found", &[Objects::Secrets]),
@@ -38,7 +38,7 @@ const NAMED: [(&str, &str, &[Objects]); 12] = [
 ];
 
 /// The kinds of object that `docker inspect` accepts.
-const ANY: &[Objects] = &[
+const INSPECTABLE: &[Objects] = &[
     Objects::Containers,
     Objects::Nodes,
     Objects::Services,
@@ -60,7 +60,7 @@ const NOT_SIMULATED: &str = "\
     ufw umount unzip uptime useradd usermod uuidgen vagrant vmstat w whereis who xxd xz yq yum zcat zip";
 
 /// Explains that a common program is not simulated, and names the lab's equivalent if there is one.
-pub(super) fn instead(program: &str) -> Option<Text> {
+pub(super) fn not_simulated_hint(program: &str) -> Option<Text> {
     let advice = match program {
         "docker-compose" => t!(shell_use_stack),
         "nano" | "vi" | "vim" => t!(shell_use_cat),
@@ -69,8 +69,8 @@ pub(super) fn instead(program: &str) -> Option<Text> {
         "shutdown" => t!(shell_use_stop),
         "top" => t!(shell_use_ps),
         _ => {
-            let known = NOT_SIMULATED.split_whitespace().any(|name| name == program);
-            return known.then(|| t!(shell_not_simulated, program));
+            let is_common = NOT_SIMULATED.split_whitespace().any(|name_hint| name_hint == program);
+            return is_common.then(|| t!(shell_not_simulated, program));
         }
     };
     Some(t!(shell_use_instead, program, advice))
@@ -88,12 +88,12 @@ impl Session {
     }
 }
 
-fn hint(args: &[String], said: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<String> {
-    said.lines().find_map(|line| {
-        command(args, line)
-            .or_else(|| flag(args, line))
-            .or_else(|| dashes(args, line))
-            .or_else(|| name(args, line, names))
+fn hint(args: &[String], stderr: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<String> {
+    stderr.lines().find_map(|line| {
+        command_hint(args, line)
+            .or_else(|| flag_hint(args, line))
+            .or_else(|| missing_dashes_hint(args, line))
+            .or_else(|| name_hint(args, line, names))
     })
 }
 
@@ -103,7 +103,7 @@ fn candidates(before: &[&str], last: &str) -> Vec<String> {
 }
 
 /// Suggests the command line with one word replaced.
-fn with(args: &[String], wrong: &str, right: &str) -> String {
+fn suggest_replacement(args: &[String], wrong: &str, right: &str) -> String {
     let words = args.iter().map(|word| match word {
         word if word == wrong => right.to_owned(),
         word if word.is_empty() || word.contains([' ', '"', '$', '|', ';']) => format!("'{word}'"),
@@ -112,15 +112,16 @@ fn with(args: &[String], wrong: &str, right: &str) -> String {
     format!("did you mean `docker {}`?", words.collect::<Vec<_>>().join(" "))
 }
 
-fn command(args: &[String], line: &str) -> Option<String> {
-    let path = line.strip_prefix("docker: unknown command: docker ")?;
-    if let Some((_, text)) = ELSEWHERE.iter().find(|(old, _)| *old == path) {
+fn command_hint(args: &[String], line: &str) -> Option<String> {
+    let command_path = line.strip_prefix("docker: unknown command: docker ")?;
+    if let Some((_, text)) = REPLACEMENTS.iter().find(|(old, _)| *old == command_path) {
         return Some((*text).to_owned());
     }
-    let (before, wrong) = path.rsplit_once(' ').map_or((None, path), |(group, word)| (Some(group), word));
-    let known = candidates(before.as_slice(), "");
-    if let Some(near) = nearest(wrong, known.iter().map(String::as_str)) {
-        return Some(with(args, wrong, near));
+    let (before, wrong) =
+        command_path.rsplit_once(' ').map_or((None, command_path), |(group, word)| (Some(group), word));
+    let commands = candidates(before.as_slice(), "");
+    if let Some(near) = nearest(wrong, commands.iter().map(String::as_str)) {
+        return Some(suggest_replacement(args, wrong, near));
     }
     // Try the word as a subcommand: `docker deploy`, `docker scale`.
     let groups = ["service", "stack", "swarm", "node", "network", "secret", "config"];
@@ -129,7 +130,7 @@ fn command(args: &[String], line: &str) -> Option<String> {
 }
 
 /// The subcommand words, without their arguments.
-fn path(args: &[String]) -> Vec<&str> {
+fn command_path(args: &[String]) -> Vec<&str> {
     let words: Vec<&str> = args.iter().take(2).map(String::as_str).take_while(|word| !word.starts_with('-')).collect();
     match words.as_slice() {
         [first, _] if candidates(&[first], "").iter().any(|word| word.starts_with("--")) => vec![first],
@@ -137,58 +138,58 @@ fn path(args: &[String]) -> Vec<&str> {
     }
 }
 
-fn flag(args: &[String], line: &str) -> Option<String> {
+fn flag_hint(args: &[String], line: &str) -> Option<String> {
     let wrong = match line.strip_prefix("unknown flag: ") {
-        Some(flag) => flag,
+        Some(flag_hint) => flag_hint,
         // A long flag with one dash, such as `-replicas 3`.
         None => line.strip_prefix("unknown shorthand flag: ")?.split_once(" in ")?.1.split('=').next()?,
     };
-    let known = candidates(&path(args), "--");
+    let flags = candidates(&command_path(args), "--");
     let long = format!("--{}", wrong.trim_start_matches('-'));
-    let near = nearest(&long, known.iter().map(String::as_str))?;
+    let near = nearest(&long, flags.iter().map(String::as_str))?;
     let typed = args.iter().find(|word| word.split('=').next() == Some(wrong))?;
-    Some(with(args, typed, &typed.replacen(wrong, near, 1)))
+    Some(suggest_replacement(args, typed, &typed.replacen(wrong, near, 1)))
 }
 
 /// Suggests the missing dashes of flags, as in `docker network create driver overlay web`.
-fn dashes(args: &[String], line: &str) -> Option<String> {
+fn missing_dashes_hint(args: &[String], line: &str) -> Option<String> {
     if !line.starts_with("docker: '") || !line.contains("' requires ") {
         return None;
     }
-    let path = path(args);
-    let known = candidates(&path, "--");
-    let bare = |word: &String| known.iter().any(|flag| flag.strip_prefix("--") == Some(word));
+    let path = command_path(args);
+    let flags = candidates(&path, "--");
+    let bare = |word: &String| flags.iter().any(|flag_hint| flag_hint.strip_prefix("--") == Some(word));
     let rest = &args[path.len()..];
     let words = rest.iter().map(|word| if bare(word) { format!("--{word}") } else { word.clone() });
     let line = path.iter().map(|&word| word.to_owned()).chain(words).collect::<Vec<_>>().join(" ");
     rest.iter().any(bare).then(|| format!("did you mean `docker {line}`?"))
 }
 
-fn name(args: &[String], line: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<String> {
-    let (wrong, kind) = NAMED.iter().find_map(|(begin, end, kind)| {
-        let name = line.strip_prefix(begin)?.strip_suffix(end)?;
-        (!name.contains(' ')).then_some((name, *kind))
+fn name_hint(args: &[String], line: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<String> {
+    let (wrong, kind) = NOT_FOUND_ERRORS.iter().find_map(|(begin, end, kind)| {
+        let name_hint = line.strip_prefix(begin)?.strip_suffix(end)?;
+        (!name_hint.contains(' ')).then_some((name_hint, *kind))
     })?;
-    let known = names(kind);
-    let near = nearest(wrong, known.iter().map(String::as_str).filter(|name| *name != wrong))?;
-    Some(with(args, wrong, near))
+    let existing = names(kind);
+    let near = nearest(wrong, existing.iter().map(String::as_str).filter(|name_hint| *name_hint != wrong))?;
+    Some(suggest_replacement(args, wrong, near))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn of(line: &str, said: &str) -> Option<String> {
+    fn hint_for(line: &str, stderr: &str) -> Option<String> {
         let args: Vec<String> = line.split(' ').map(str::to_owned).collect();
-        hint(&args, said, &|kinds| match kinds {
+        hint(&args, stderr, &|kinds| match kinds {
             [Objects::Services] => vec!["timecheck".into(), "web".into()],
             _ => Vec::new(),
         })
     }
 
     #[test]
-    fn the_nearest_command_flag_and_name() {
-        for (line, said, meant) in [
+    fn suggests_the_nearest_command_flag_and_name() {
+        for (line, stderr, meant) in [
             ("serivce ls", "docker: unknown command: docker serivce", "docker service ls"),
             ("service lss", "docker: unknown command: docker service lss", "docker service ls"),
             ("scale web=3", "docker: unknown command: docker scale", "docker service scale"),
@@ -205,12 +206,13 @@ mod tests {
             ),
             ("service ps timechek", "no such service: timechek", "docker service ps timecheck"),
         ] {
-            assert_eq!(of(line, said), Some(format!("did you mean `{meant}`?")), "{line}");
+            assert_eq!(hint_for(line, stderr), Some(format!("did you mean `{meant}`?")), "{line}");
         }
         assert!(
-            of("node info", "docker: unknown command: docker node info").is_some_and(|text| text.contains("node ls"))
+            hint_for("node info", "docker: unknown command: docker node info")
+                .is_some_and(|text| text.contains("node ls"))
         );
-        assert_eq!(of("service ps zzzzzz", "no such service: zzzzzz"), None);
-        assert_eq!(of("service ls", "Error response from daemon: whatever"), None);
+        assert_eq!(hint_for("service ps zzzzzz", "no such service: zzzzzz"), None);
+        assert_eq!(hint_for("service ls", "Error response from daemon: whatever"), None);
     }
 }

@@ -3,16 +3,19 @@
 //! This module handles only the text format; [`path`](super::path) locates the file. The history is not part of a
 //! session or a recording.
 
+#[doc(hidden)]
+pub use self::MAX_ENTRIES as MOST_ENTRIES;
+
 /// Maximum number of entries. The oldest are dropped first.
-pub const MOST_ENTRIES: usize = 1_000;
+pub const MAX_ENTRIES: usize = 1_000;
 
 /// Maximum size of an entry, in bytes.
-const LONGEST: usize = 16 << 10;
+const MAX_ENTRY_BYTES: usize = 16 << 10;
 
 /// Whether an entry is saved. Empty and oversized entries are not, nor are those with a leading space, which marks them
 /// as private.
 pub fn is_kept(entry: &str) -> bool {
-    !entry.starts_with(char::is_whitespace) && !entry.trim().is_empty() && entry.len() <= LONGEST
+    !entry.starts_with(char::is_whitespace) && !entry.trim().is_empty() && entry.len() <= MAX_ENTRY_BYTES
 }
 
 /// Encodes an entry as one line of the file, escaping newlines.
@@ -23,10 +26,10 @@ pub fn to_line(entry: &str) -> String {
 /// Parses the file into entries, oldest first. Drops consecutive duplicates, entries over the limit and an unterminated
 /// last line.
 pub fn read(text: &str) -> Vec<String> {
-    let whole = text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n'));
-    let mut entries: Vec<String> = whole.map(from_line).filter(|entry| is_kept(entry)).collect();
+    let complete_lines = text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n'));
+    let mut entries: Vec<String> = complete_lines.map(from_line).filter(|entry| is_kept(entry)).collect();
     entries.dedup();
-    entries.split_off(entries.len().saturating_sub(MOST_ENTRIES))
+    entries.split_off(entries.len().saturating_sub(MAX_ENTRIES))
 }
 
 fn from_line(line: &str) -> String {
@@ -50,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn entries_come_back_as_they_were() {
+    fn entries_round_trip() {
         let entries = ["docker ps", "cat > f <<EOF\na\\nb\nEOF", "docker ps \\\n  -a", "echo 'привет'"];
         let text: String = entries.iter().map(|entry| to_line(entry)).collect();
         assert_eq!(text.lines().count(), entries.len());
@@ -58,10 +61,10 @@ mod tests {
     }
 
     #[test]
-    fn bounded_without_repetitions_and_without_what_was_cut_off() {
-        let text: String = (0..MOST_ENTRIES + 5).map(|n| format!("wait {n}s\nwait {n}s\n")).collect();
+    fn read_drops_excess_duplicate_and_truncated_entries() {
+        let text: String = (0..MAX_ENTRIES + 5).map(|n| format!("wait {n}s\nwait {n}s\n")).collect();
         let entries = read(&format!("{text}docker serv"));
-        assert_eq!((entries.len(), entries[0].as_str()), (MOST_ENTRIES, "wait 5s"));
+        assert_eq!((entries.len(), entries[0].as_str()), (MAX_ENTRIES, "wait 5s"));
         assert_eq!(entries.last().map(String::as_str), Some("wait 1004s"));
     }
 
@@ -70,6 +73,6 @@ mod tests {
         assert!(is_kept("docker ps"));
         assert!(!is_kept(" docker swarm unlock"));
         assert!(!is_kept(""));
-        assert!(!is_kept(&"x".repeat(LONGEST + 1)));
+        assert!(!is_kept(&"x".repeat(MAX_ENTRY_BYTES + 1)));
     }
 }

@@ -6,10 +6,10 @@ mod watch;
 
 pub(super) use host::login;
 
-use super::hint::instead;
+use super::hint::not_simulated_hint;
 use super::machine::selected_machine;
-use super::shell::verb::filled_in;
-use super::shell::{ASKERS, join_lines};
+use super::shell::verb::expand_variables;
+use super::shell::{NETWORK_CLIENTS, join_lines};
 use super::terminal::Process;
 use super::{Session, TerminalId};
 use crate::engine::Duration;
@@ -17,7 +17,7 @@ use crate::i18n::t;
 use crate::net::HostId;
 use crate::shell::{Effect, Environment, Exec, Pid, limits};
 use crate::swarm::api::time::rfc3339;
-use crate::swarm::world::Told;
+use crate::swarm::world::ClientEvent;
 use crate::swarm::world::event::ClientId;
 use host::HostSystem;
 use std::sync::Arc;
@@ -30,7 +30,9 @@ const SIGINT: i32 = 2;
 
 /// The programs that a host has besides the shell's own.
 pub(crate) fn host_programs() -> impl Iterator<Item = &'static str> {
-    ["clear", "docker", "docker-machine", "ip", "ssh", "sudo", "watch", "why"].into_iter().chain(ASKERS.iter().copied())
+    ["clear", "docker", "docker-machine", "ip", "ssh", "sudo", "watch", "why"]
+        .into_iter()
+        .chain(NETWORK_CLIENTS.iter().copied())
 }
 
 fn program_name(word: &str) -> &str {
@@ -40,7 +42,7 @@ fn program_name(word: &str) -> &str {
 /// Whether a terminal can take another step at once.
 enum Progress {
     More,
-    Waits,
+    Blocked,
 }
 
 impl Session {
@@ -52,7 +54,7 @@ impl Session {
             let terminal = &self.terminals[id.0];
             let waits = match terminal.process {
                 Some(Process::Until { .. }) => false,
-                Some(_) => terminal.told.is_empty(),
+                Some(_) => terminal.client_events.is_empty(),
                 None => terminal.foreground.is_none(),
             };
             if !(waits && terminal.blocked) {
@@ -74,10 +76,10 @@ impl Session {
     }
 
     /// Passes a reply or a timer to the terminal that owns the client.
-    pub(super) fn deliver(&mut self, id: TerminalId, client: ClientId, told: Told) {
+    pub(super) fn deliver(&mut self, id: TerminalId, client: ClientId, reply: ClientEvent) {
         let terminal = &mut self.terminals[id.0];
         let Some(index) = terminal.sleepers.iter().position(|(sleeper, _)| *sleeper == client) else {
-            return terminal.told.push_back(told);
+            return terminal.client_events.push_back(reply);
         };
         terminal.shell.finish(terminal.sleepers.remove(index).1, 0);
         terminal.blocked = false;
@@ -87,7 +89,7 @@ impl Session {
     #[inline(never)]
     fn advance(&mut self, id: TerminalId) -> Progress {
         let terminal = &mut self.terminals[id.0];
-        let Some(input) = terminal.inputs.front_mut() else { return Progress::Waits };
+        let Some(input) = terminal.inputs.front_mut() else { return Progress::Blocked };
         if let Some(list) = input.list.take() {
             terminal.shell.start(list, terminal.width.is_some());
             let now = self.world.host(terminal.host).wall(self.world.now());
@@ -113,7 +115,7 @@ impl Session {
     /// Runs the shell up to its next effect, and carries that out.
     fn run_shell(&mut self, id: TerminalId) {
         let (terminal, now) = (&mut self.terminals[id.0], self.world.now());
-        if std::mem::replace(&mut terminal.refuelled, now) != now {
+        if std::mem::replace(&mut terminal.limits_reset_at, now) != now {
             terminal.shell.refuel();
         }
         let (mut shell, host) = (std::mem::take(&mut terminal.shell), terminal.host);
@@ -167,7 +169,7 @@ impl Session {
             Effect::Exec(exec) => self.run_program(id, *exec),
             Effect::RawLine { text, .. } => {
                 let text = join_lines(&text);
-                let expanded = filled_in(&text, |name| env.parameter(name).map(str::to_owned));
+                let expanded = expand_variables(&text, |name| env.parameter(name).map(str::to_owned));
                 self.run_verb(id, &expanded.unwrap_or(text));
             }
             _ => {}
@@ -176,7 +178,7 @@ impl Session {
 
     /// Gives the shell the status of the command that has ended, and the host that it may have moved to.
     fn finish_command(&mut self, id: TerminalId) {
-        self.note_done(id);
+        self.log_completion(id);
         let terminal = &mut self.terminals[id.0];
         terminal.blocked = false;
         let Some(pid) = terminal.foreground.take() else { return };
@@ -190,11 +192,11 @@ impl Session {
 
     fn run_program(&mut self, id: TerminalId, mut exec: Exec) {
         exec.argv[0] = program_name(&exec.argv[0]).to_owned();
-        self.note_begun(id, exec.argv.clone());
+        self.log_start(id, exec.argv.clone());
         let (terminal, args) = (&mut self.terminals[id.0], &exec.argv[1..]);
         match exec.argv[0].as_str() {
             "docker" => self.start_docker(id, exec),
-            "docker-machine" | "ssh" => self.other_machine(id, &exec.argv),
+            "docker-machine" | "ssh" => self.run_remote_command(id, &exec.argv),
             "eval" => self.switch_machine(id, selected_machine(&exec.argv).unwrap_or_default()),
             "ip" => self.ip(id, args),
             "watch" => self.watch(id, args),
@@ -212,9 +214,9 @@ impl Session {
                 Some(_) => self.delegate(id, args, exec.text, None),
             },
             program => {
-                if !self.asks(id, &exec.argv, exec.stdin.as_deref().unwrap_or_default()) {
+                if !self.start_network_client(id, &exec.argv, exec.stdin.as_deref().unwrap_or_default()) {
                     let terminal = &mut self.terminals[id.0];
-                    terminal.announce(instead(program).unwrap_or_else(|| t!(shell_not_simulated, program)));
+                    terminal.announce(not_simulated_hint(program).unwrap_or_else(|| t!(shell_not_simulated, program)));
                     terminal.status = 127;
                 }
             }
@@ -243,7 +245,7 @@ impl Session {
         }
         if terminal.foreground.take_if(|other| *other == pid).is_some() {
             self.kill_process(id, 143);
-            self.note_done(id);
+            self.log_completion(id);
         }
         if !self.terminals[id.0].shell.is_looping() {
             self.end_watch(id);

@@ -59,7 +59,7 @@ impl Session {
                 if !interface.has(address) {
                     return Err((2, "RTNETLINK answers: Cannot assign requested address\n".into()));
                 }
-                interface.addresses.retain(|(own, _)| *own != address);
+                interface.addresses.retain(|(assigned, _)| *assigned != address);
                 interface.direct.clear();
             }
             _ => return Err((1, notice(t!(ip_unsupported)))),

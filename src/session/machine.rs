@@ -34,21 +34,21 @@ pub(super) fn selected_machine(argv: &[String]) -> Option<&str> {
 }
 
 /// The text for stdout, or else an error for stderr with exit status 1.
-type Said = Result<String, Text>;
+type MachineResult = Result<String, Text>;
 
 impl Session {
     /// Runs `docker-machine COMMAND ...` or `ssh HOST COMMAND ...`.
-    pub(super) fn other_machine(&mut self, id: TerminalId, argv: &[String]) {
+    pub(super) fn run_remote_command(&mut self, id: TerminalId, argv: &[String]) {
         let words: Vec<&str> = argv.iter().map(String::as_str).collect();
-        let said = match words.as_slice() {
+        let result = match words.as_slice() {
             ["ssh", host, command @ ..] | ["docker-machine", "ssh", host, command @ ..] if !command.is_empty() => {
-                self.run_there(id, host, &command.join(" "))
+                self.run_over_ssh(id, host, &command.join(" "))
             }
             ["docker-machine", rest @ ..] => self.docker_machine(id, rest),
             _ => Err("usage: ssh HOST [COMMAND]\n".into()),
         };
         let terminal = &mut self.terminals[id.0];
-        match said {
+        match result {
             Ok(text) => {
                 terminal.print(&text);
                 terminal.status = 0;
@@ -73,7 +73,7 @@ impl Session {
         })
     }
 
-    fn run_there(&mut self, id: TerminalId, host: &str, command: &str) -> Said {
+    fn run_over_ssh(&mut self, id: TerminalId, host: &str, command: &str) -> MachineResult {
         let host = self.machine(host)?;
         if self.world.host(host).daemon == DaemonState::Off {
             let name = self.world.env.name(host);
@@ -83,19 +83,19 @@ impl Session {
         Ok(String::new())
     }
 
-    fn docker_machine(&self, id: TerminalId, words: &[&str]) -> Said {
-        let here = self.terminals[id.0].host;
+    fn docker_machine(&self, id: TerminalId, words: &[&str]) -> MachineResult {
+        let current = self.terminals[id.0].host;
         let url = |host: HostId| format!("tcp://{}:2376", self.world.host(host).addr);
         let off = |host: HostId| self.world.host(host).daemon == DaemonState::Off;
-        let each = |names: &[&str], tell: &dyn Fn(HostId) -> String| -> Said {
+        let each = |names: &[&str], describe: &dyn Fn(HostId) -> String| -> MachineResult {
             if names.is_empty() {
                 return Err("Error: No machine name(s) specified and no \"default\" machine exists\n".into());
             }
-            names.iter().map(|name| Ok(tell(self.machine(name)?) + "\n")).collect()
+            names.iter().map(|name| Ok(describe(self.machine(name)?) + "\n")).collect()
         };
         match words {
-            ["ls", ..] => Ok(self.machines(here)),
-            ["active"] => Ok(format!("{}\n", self.world.env.name(here))),
+            ["ls", ..] => Ok(self.machine_table(current)),
+            ["active"] => Ok(format!("{}\n", self.world.env.name(current))),
             ["ip", names @ ..] => each(names, &|host| self.world.host(host).addr.to_string()),
             ["url", names @ ..] => each(names, &url),
             ["status", names @ ..] => each(names, &|host| (if off(host) { "Stopped" } else { "Running" }).into()),
@@ -113,11 +113,11 @@ impl Session {
     }
 
     /// The output of `docker-machine ls`.
-    fn machines(&self, here: HostId) -> String {
+    fn machine_table(&self, current: HostId) -> String {
         let header = ["NAME", "ACTIVE", "DRIVER", "STATE", "URL", "SWARM", "DOCKER", "ERRORS"].map(str::to_owned);
         let rows = self.world.hosts().iter().map(|host| {
             let off = host.daemon == DaemonState::Off;
-            let active = if host.id == here { "*" } else { "-" };
+            let active = if host.id == current { "*" } else { "-" };
             let url = if off { String::new() } else { format!("tcp://{}:2376", host.addr) };
             let version = if off { "Unknown".to_owned() } else { format!("v{}", crate::docker::VERSION) };
             let state = if off { "Stopped" } else { "Running" };

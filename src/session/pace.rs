@@ -19,14 +19,14 @@ pub enum Pace {
 }
 
 /// Virtual time that passes without delay. Most commands finish within it.
-const AT_ONCE: Duration = Duration::from_millis(200);
+const INSTANT_TIME: Duration = Duration::from_millis(200);
 
 /// The initial speed of [`Pace::Auto`], the real time for which it is kept, and the interval at which it then doubles.
-const FIRST: i64 = 10;
-const KEPT: Duration = Duration::from_secs(3);
-const DOUBLES: Duration = Duration::from_millis(1_500);
+const INITIAL_SPEED: i64 = 10;
+const INITIAL_PHASE: Duration = Duration::from_secs(3);
+const DOUBLING_INTERVAL: Duration = Duration::from_millis(1_500);
 /// Maximum number of times that the speed doubles.
-const MOST_DOUBLINGS: u32 = 10;
+const MAX_DOUBLINGS: u32 = 10;
 
 impl Pace {
     /// Parses `10x`, `0.5x`, `instant` or `auto`.
@@ -40,11 +40,11 @@ impl Pace {
             "instant" => return Ok(Self::Instant),
             _ => {}
         }
-        let (whole, part) =
+        let (integer, fraction) =
             text.strip_suffix('x').map_or(("", ""), |number| number.split_once('.').unwrap_or((number, "")));
         let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-        let speed = (digits(whole) && digits(part) && part.len() <= 3)
-            .then(|| format!("{whole}{part:0<3}").parse::<u32>().ok())
+        let speed = (digits(integer) && digits(fraction) && fraction.len() <= 3)
+            .then(|| format!("{integer}{fraction:0<3}").parse::<u32>().ok())
             .flatten();
         match speed {
             Some(speed) if (100..=10_000_000).contains(&speed) => Ok(Self::Steady(speed)),
@@ -59,18 +59,19 @@ impl Pace {
         let passed = match self {
             Self::Instant => return None,
             Self::Steady(speed) => watched.saturating_mul(i64::from(speed)) / 1_000,
-            Self::Auto if !urgent => watched.saturating_mul(FIRST),
+            Self::Auto if !urgent => watched.saturating_mul(INITIAL_SPEED),
             Self::Auto => {
-                let (mut left, mut speed, mut length, mut passed) = (watched, FIRST, KEPT.as_nanos(), 0_i64);
-                for _ in 0..MOST_DOUBLINGS {
+                let (mut left, mut speed, mut length, mut passed) =
+                    (watched, INITIAL_SPEED, INITIAL_PHASE.as_nanos(), 0_i64);
+                for _ in 0..MAX_DOUBLINGS {
                     let part = left.min(length);
                     passed = passed.saturating_add(part.saturating_mul(speed));
-                    (left, speed, length) = (left - part, speed * 2, DOUBLES.as_nanos());
+                    (left, speed, length) = (left - part, speed * 2, DOUBLING_INTERVAL.as_nanos());
                 }
                 passed.saturating_add(left.saturating_mul(speed))
             }
         };
-        Some(AT_ONCE + Duration::from_nanos(passed))
+        Some(INSTANT_TIME + Duration::from_nanos(passed))
     }
 }
 
@@ -92,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paces_are_read() {
+    fn parses_paces() {
         assert_eq!(Pace::parse("10x"), Ok(Pace::Steady(10_000)));
         assert_eq!(Pace::parse("0.5x"), Ok(Pace::Steady(500)));
         assert_eq!(Pace::parse("instant"), Ok(Pace::Instant));
@@ -103,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_waits_long() {
+    fn auto_pace_accelerates() {
         let passed = |millis| Pace::Auto.passed(Duration::from_millis(millis), true).expect("it is paced");
         // An attached create takes about seven seconds of virtual time, a long update minutes.
         assert!(passed(700) >= Duration::from_secs(7));
@@ -114,9 +115,9 @@ mod tests {
     }
 
     #[test]
-    fn what_follows_keeps_its_pace() {
+    fn streaming_commands_do_not_accelerate() {
         let passed = Pace::Auto.passed(Duration::from_minutes(1), false);
-        assert_eq!(passed, Some(AT_ONCE + Duration::from_minutes(10)));
+        assert_eq!(passed, Some(INSTANT_TIME + Duration::from_minutes(10)));
         assert_eq!(Pace::Instant.passed(Duration::ZERO, true), None);
     }
 }

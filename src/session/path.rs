@@ -116,7 +116,7 @@ impl HistoryFile {
         let bytes = self.path.as_ref().and_then(|path| std::fs::read(path).ok()).unwrap_or_default();
         let text = String::from_utf8_lossy(&bytes);
         let entries = history::read(&text);
-        if text.lines().count() > 2 * history::MOST_ENTRIES {
+        if text.lines().count() > 2 * history::MAX_ENTRIES {
             self.rewrite(&entries);
         }
         entries

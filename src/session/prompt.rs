@@ -4,7 +4,7 @@ use super::{TerminalId, Timeline};
 use crate::engine::Time;
 use crate::i18n::{Locale, t};
 use crate::net::HostId;
-use crate::observe::{Observed, View};
+use crate::observe::{View, WorldView};
 use crate::swarm::world::World;
 use std::fmt;
 
@@ -60,7 +60,7 @@ pub fn localized_greeting(world: &World, locale: Locale) -> String {
     let hosts = world.hosts();
     let (first, last) = (&hosts[0].name, &hosts[hosts.len() - 1].name);
     let names = if hosts.len() == 1 { first.to_string().into() } else { t!(greeting_range, first, last) };
-    let managers = Observed(world).hosts().iter().filter(|host| host.manager).count();
+    let managers = WorldView(world).hosts().iter().filter(|host| host.manager).count();
     let (lab, command) = match managers {
         0 => (t!(greeting_hosts, hosts = hosts.len(), names), "docker swarm init"),
         _ => (
@@ -75,23 +75,23 @@ pub fn localized_greeting(world: &World, locale: Locale) -> String {
 mod tests {
     use super::*;
     use crate::engine::Duration;
-    use crate::session::{Entered, Session};
+    use crate::session::{EnterOutcome, Session};
     use crate::swarm::world::DataCentre;
 
     #[test]
-    fn the_prompt_says_where_and_when() {
+    fn prompt_shows_host_and_time() {
         let mut timeline = Timeline::new(Session::new(&DataCentre::swarm(1, 1, 1)));
         let id = timeline.open(HostId(0), None);
         assert_eq!(timeline.prompt(id).to_string(), "m1 0s$ ");
-        assert!(matches!(timeline.enter(id, "on w1; wait 65s"), Ok(Entered::Begun)));
+        assert!(matches!(timeline.enter(id, "on w1; wait 65s"), Ok(EnterOutcome::Begun)));
         timeline.run_terminal(id, Time::ZERO + Duration::from_minutes(2));
         assert_eq!(timeline.prompt(id).to_string(), "w1 1m05s$ ");
-        assert!(matches!(timeline.enter(id, "seek 30s"), Ok(Entered::Told(_))));
+        assert!(matches!(timeline.enter(id, "seek 30s"), Ok(EnterOutcome::Told(_))));
         assert_eq!(timeline.prompt(id).to_string(), "w1 30s (past)$ ");
     }
 
     #[test]
-    fn a_newcomer_is_told_what_to_type() {
+    fn greeting_suggests_a_first_command() {
         let swarm = greeting(Session::new(&DataCentre::swarm(0, 3, 3)).world());
         assert_eq!(
             swarm,

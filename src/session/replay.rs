@@ -57,16 +57,16 @@ impl Script {
             return Some(entry.at.at);
         }
         let next = session.world.next_time()?;
-        let over = session.inputs.len() >= self.inputs.len() && session.moment().event >= self.end.event;
-        (!over).then_some(next)
+        let is_finished = session.inputs.len() >= self.inputs.len() && session.moment().event >= self.end.event;
+        (!is_finished).then_some(next)
     }
 
     /// Applies the next input or handles the next event. Returns false at the end.
     pub fn step(&self, session: &mut Session) -> Result<bool, ReplayError> {
         if let Some(entry) = self.due(session) {
             let number = session.inputs.len() + 1;
-            let wrong = |problem: String| ReplayError::Input { number, at: entry.at.at, problem };
-            return session.give(entry).map(|()| true).map_err(wrong);
+            let input_error = |problem: String| ReplayError::Input { number, at: entry.at.at, problem };
+            return session.apply_entry(entry).map(|()| true).map_err(input_error);
         }
         if self.next_at(session).is_none() {
             return Ok(false);
@@ -75,13 +75,13 @@ impl Script {
     }
 
     /// Advances the clock to the recorded end. Fails if the event count or time does not match.
-    pub fn rest(&self, session: &mut Session) -> Result<(), ReplayError> {
-        let lost = |what: &str| Err(ReplayError::End(format!("{what} (expected end: {})", self.end.at)));
+    pub fn advance_to_end(&self, session: &mut Session) -> Result<(), ReplayError> {
+        let mismatch = |what: &str| Err(ReplayError::End(format!("{what} (expected end: {})", self.end.at)));
         if session.moment().event != self.end.event {
-            return lost("the replay has a different number of events");
+            return mismatch("the replay has a different number of events");
         }
         if session.world.now() > self.end.at || session.world.next_time().is_some_and(|next| next < self.end.at) {
-            return lost("the replay ends at a different time");
+            return mismatch("the replay ends at a different time");
         }
         session.world.env.kernel.advance_to(self.end.at);
         Ok(())
@@ -108,7 +108,7 @@ impl Session {
         }
         // Most model changes do not affect a given recording, so event numbers are tried before times.
         let converted =
-            Self::replay_exactly(recording, &mut Self::forget_output).or_else(|_| pacer::replay(recording))?;
+            Self::replay_exactly(recording, &mut Self::discard_output).or_else(|_| pacer::replay(recording))?;
         let session = Self::replay_exactly(&converted.recording(), &mut each)?;
         let warning = crate::i18n::t!(replay_other_model, recorded = recording.model, current = MODEL);
         Ok(Replayed { session, warning: Some(warning.to_string()) })
@@ -125,8 +125,8 @@ impl Session {
             let problem = "is never reached: the replay has a different number of events".into();
             return Err(ReplayError::Input { number: session.inputs.len() + 1, at: entry.at.at, problem });
         }
-        script.rest(&mut session)?;
-        session.forget_output();
+        script.advance_to_end(&mut session)?;
+        session.discard_output();
         session.marks = recording.marks.clone();
         match (recording.fingerprint, session.fingerprint()) {
             (Some(recorded), actual) if recorded != actual => {
@@ -137,7 +137,7 @@ impl Session {
     }
 
     /// Applies a recorded input, which must be due now.
-    fn give(&mut self, entry: &Entry) -> Result<(), String> {
+    fn apply_entry(&mut self, entry: &Entry) -> Result<(), String> {
         let now = self.moment();
         if now.event != entry.at.event {
             return Err(format!("should follow event {}, but the replay is at event {}", entry.at.event, now.event));

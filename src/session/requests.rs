@@ -3,7 +3,7 @@
 //!
 //! Source: docs/architecture.md §4; networking.md §5.
 
-use super::shell::ASKERS;
+use super::shell::NETWORK_CLIENTS;
 use super::shell::amount::Rate;
 use super::terminal::Process;
 use super::{Session, TerminalId};
@@ -11,13 +11,13 @@ use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::reach;
 use crate::swarm::network::connection::Outcome;
-use crate::swarm::network::path::Place;
-use crate::swarm::requests::client::{Heard, Wants};
-use crate::swarm::requests::{Asked, programs};
+use crate::swarm::network::path::RequestSource;
+use crate::swarm::requests::client::{JournalEntry, PendingOperation};
+use crate::swarm::requests::{HttpRequest, programs};
 use crate::swarm::world::dataplane::NetworkAccess;
 use crate::swarm::world::event::ClientId;
-use crate::swarm::world::load::Clients;
-use crate::swarm::world::{Asker, DaemonState, Told};
+use crate::swarm::world::load::LoadParameters;
+use crate::swarm::world::{ClientEvent, DaemonState, RequestOrigin};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -47,15 +47,15 @@ impl Session {
             return Err(t!(open_limit, limit = MAX_PAGES));
         }
         let client = self.new_client(id);
-        let what = Arc::new(Asked { path: path.to_owned(), agent: BROWSER, ..Asked::default() });
-        self.open_page(client, to, &what);
-        self.terminals[id.0].process = Some(Process::Browser { client, to, what, times, failed: false });
+        let http_request = Arc::new(HttpRequest { path: path.to_owned(), agent: BROWSER, ..HttpRequest::default() });
+        self.open_page(client, to, &http_request);
+        self.terminals[id.0].process = Some(Process::Browser { client, to, http_request, times, failed: false });
         Ok(())
     }
 
-    fn open_page(&mut self, client: ClientId, to: (Ipv4Addr, u16), what: &Arc<Asked>) {
-        let number = self.world.ask(Place::Outside, to, Some(BROWSER_TIMEOUT), Asker::Client(client));
-        self.world.env.asking.asks_for(number, what.clone());
+    fn open_page(&mut self, client: ClientId, to: (Ipv4Addr, u16), http_request: &Arc<HttpRequest>) {
+        let number = self.world.ask(RequestSource::Outside, to, Some(BROWSER_TIMEOUT), RequestOrigin::Client(client));
+        self.world.env.asking.asks_for(number, http_request.clone());
     }
 
     /// Counts the requests of a terminal's loads under a step name, for `load(STEP)` in conditions.
@@ -72,19 +72,19 @@ impl Session {
         hosts: &str,
         port: u16,
         rate: Rate,
-        length: Duration,
+        duration: Duration,
     ) -> Result<(), Text> {
         let targets: Vec<Ipv4Addr> = hosts.split(',').map(|host| self.address(host)).collect::<Result<_, _>>()?;
-        let every = rate.per.as_nanos() / i64::from(rate.count);
-        let count = if every > 0 { length.as_nanos() / every } else { i64::MAX };
+        let interval = rate.per.as_nanos() / i64::from(rate.count);
+        let count = if interval > 0 { duration.as_nanos() / interval } else { i64::MAX };
         if count > MAX_LOAD_REQUESTS {
             return Err(t!(load_limit, limit = MAX_LOAD_REQUESTS));
         }
         let client = self.new_client(id);
-        let clients = Clients {
-            from: Place::Outside,
+        let clients = LoadParameters {
+            from: RequestSource::Outside,
             to: (targets[0], port),
-            every: Duration::from_nanos(every),
+            every: Duration::from_nanos(interval),
             count: u64::try_from(count).unwrap_or(0).max(1),
             patience: LOAD_TIMEOUT,
         };
@@ -94,8 +94,8 @@ impl Session {
     }
 
     /// Starts a client program. Returns false if `words` name something else.
-    pub(super) fn asks(&mut self, id: TerminalId, words: &[String], stdin: &[u8]) -> bool {
-        if !ASKERS.contains(&words[0].as_str()) {
+    pub(super) fn start_network_client(&mut self, id: TerminalId, words: &[String], stdin: &[u8]) -> bool {
+        if !NETWORK_CLIENTS.contains(&words[0].as_str()) {
             return false;
         }
         let host = self.terminals[id.0].host;
@@ -104,82 +104,87 @@ impl Session {
             return true;
         }
         let (client, started) = (self.new_client(id), self.world.now());
-        let process = Process::Asks {
+        let process = Process::NetworkClient {
             client,
             words: words.to_vec(),
             input: String::from_utf8_lossy(stdin).into_owned(),
             started,
-            told: Vec::new(),
+            journal: Vec::new(),
         };
         self.terminals[id.0].process = Some(process);
-        self.ask_on(id);
+        self.resume_network_client(id);
         true
     }
 
     /// Delivers a response or a timer to a terminal's process.
-    pub(super) fn heard(&mut self, id: TerminalId, told: Told) {
+    pub(super) fn handle_client_event(&mut self, id: TerminalId, event: ClientEvent) {
         let Some(process) = self.terminals[id.0].process.as_mut() else { return };
-        match (process, told) {
-            (Process::Browser { client, to, what, times, failed }, Told::Heard { outcome, took, .. }) => {
+        match (process, event) {
+            (
+                Process::Browser { client, to, http_request, times, failed },
+                ClientEvent::Heard { outcome, took, .. },
+            ) => {
                 *times -= 1;
                 *failed |= outcome.word() != "ok";
-                let (client, to, what, times, failed) = (*client, *to, what.clone(), *times, *failed);
-                let line = self.shown(&outcome, took);
-                self.terminals[id.0].say(line.line());
+                let (client, to, http_request, times, failed) = (*client, *to, http_request.clone(), *times, *failed);
+                let line = self.response_line(&outcome, took);
+                self.terminals[id.0].print_message(line.line());
                 if times == 0 {
                     return self.end_process(id, client, i32::from(failed));
                 }
-                self.open_page(client, to, &what);
+                self.open_page(client, to, &http_request);
             }
             (Process::Load { client, load }, _) => {
                 let (client, load) = (*client, *load);
                 let Some(load) = self.world.env.asking.end_load(load) else { return };
-                self.terminals[id.0].say(reach::load_text(&self.world, &load));
+                self.terminals[id.0].print_message(reach::load_text(&self.world, &load));
                 self.end_process(id, client, i32::from(load.failed() > 0));
             }
-            (Process::Asks { told: all, .. }, told) => {
-                if let Told::Heard { outcome, took, request, .. } = told {
-                    all.push(Heard::Page(outcome, took, request));
+            (Process::NetworkClient { journal, .. }, event) => {
+                if let ClientEvent::Heard { outcome, took, request, .. } = event {
+                    journal.push(JournalEntry::Page(outcome, took, request));
                 }
-                self.ask_on(id);
+                self.resume_network_client(id);
             }
             _ => {}
         }
     }
 
     /// Runs a client program until it waits or exits.
-    fn ask_on(&mut self, id: TerminalId) {
+    fn resume_network_client(&mut self, id: TerminalId) {
         let terminal = &mut self.terminals[id.0];
         let host = terminal.host;
-        let Some(Process::Asks { client, words, input, started, told }) = terminal.process.as_mut() else {
+        let Some(Process::NetworkClient { client, words, input, started, journal }) = terminal.process.as_mut() else {
             return;
         };
         let (client, started, now) = (*client, *started, self.world.now());
-        let network = NetworkAccess { hosts: self.world.hosts(), env: &self.world.env, place: Place::Host(host) };
-        let Some((left, new, wants)) = programs::run_command(&network, words, input, started, told) else {
+        let network =
+            NetworkAccess { hosts: self.world.hosts(), env: &self.world.env, place: RequestSource::Host(host) };
+        let Some((output, new_entries, pending)) = programs::run_command(&network, words, input, started, journal)
+        else {
             return self.end_process(id, client, 127);
         };
-        told.extend(new.iter().cloned());
-        self.world.names_failed(Place::Host(host), &new);
-        match wants {
-            Some(Wants::Moment(at)) => {
+        journal.extend(new_entries.iter().cloned());
+        self.world.names_failed(RequestSource::Host(host), &new_entries);
+        match pending {
+            Some(PendingOperation::Moment(at)) => {
                 self.world.client_timer(client, 0, at - now);
             }
             Some(request) => {
-                self.world.send_request(Place::Host(host), request, Asker::Client(client));
+                self.world.send_request(RequestSource::Host(host), request, RequestOrigin::Client(client));
             }
             // Trailing pauses, such as those of ping, take time too.
-            None if started + left.took > now => {
-                self.world.client_timer(client, 0, started + left.took - now);
+            None if started + output.took > now => {
+                self.world.client_timer(client, 0, started + output.took - now);
             }
             None => {
-                self.terminals[id.0].print(&left.out);
-                self.terminals[id.0].complain(&left.err);
-                let mut status = left.status;
-                for (path, text) in &left.saved {
-                    let whole = self.path_at(id, path);
-                    if let Err(problem) = self.write_file(host, &whole, false, text) {
-                        self.terminals[id.0].complain(&problem);
+                self.terminals[id.0].print(&output.out);
+                self.terminals[id.0].print_err(&output.err);
+                let mut status = output.status;
+                for (path, text) in &output.saved {
+                    let absolute_path = self.path_at(id, path);
+                    if let Err(error) = self.write_file(host, &absolute_path, false, text) {
+                        self.terminals[id.0].print_err(&error);
                         status = 23;
                     }
                 }
@@ -189,11 +194,11 @@ impl Session {
     }
 
     /// The line that `open` prints for one request.
-    fn shown(&self, outcome: &Outcome, took: Duration) -> Text {
+    fn response_line(&self, outcome: &Outcome, took: Duration) -> Text {
         let took = reach::readable(took);
         let error = match outcome {
             Outcome::Answered(page) => {
-                let name = reach::place_text(&self.world, Place::Container(page.by));
+                let name = reach::place_text(&self.world, RequestSource::Container(page.by));
                 let status = if page.status == 200 { String::new() } else { format!("{} ", page.status) };
                 return t!(
                     open_response,

@@ -53,13 +53,13 @@ pub(crate) struct Rerun {
 }
 
 impl Rerun {
-    pub(crate) fn new(of: &Session, pinned: &Pinned) -> Self {
-        let original = Session::new(&of.start);
+    pub(crate) fn new(source: &Session, pinned: &Pinned) -> Self {
+        let original = Session::new(&source.start);
         let mut variant = original.clone();
         variant.pinned = pinned.clone();
         variant.set_scheduling(original.world.env.strategy(), Rebalancing::default(), "policy");
         // Pinned settings are not inputs, so the search for a past decision must start from here.
-        variant.keep_near(&variant.clone());
+        variant.keep_replay_base(&variant.clone());
         Self { original, variant, terminals: Vec::new() }
     }
 
@@ -74,7 +74,7 @@ impl Rerun {
             }
             if script.step(&mut self.original) != Ok(true) {
                 // This only moves the clock. It cannot fail for a target that the same model produced.
-                let _ = script.rest(&mut self.original);
+                let _ = script.advance_to_end(&mut self.original);
                 self.run_variant(target.world.now(), observe);
                 return true;
             }
@@ -89,8 +89,8 @@ impl Rerun {
             observe(1, session);
             true
         });
-        self.original.forget_output();
-        self.variant.forget_output();
+        self.original.discard_output();
+        self.variant.discard_output();
     }
 
     /// Gives the variant an input that the original is about to get.

@@ -14,6 +14,8 @@ mod cursor;
 mod parser;
 pub mod verb;
 
+#[doc(hidden)]
+pub use self::{NETWORK_CLIENTS as ASKERS, is_complete as is_whole};
 #[allow(deprecated)]
 pub use crate::compat::shell::{Dialect, expand, filter, parse, syntax, syntax::*};
 pub use crate::shell::{ShellError, Span, line_and_column};
@@ -24,7 +26,7 @@ pub use verb::Verb;
 
 /// Whether a text (without its final newline) is complete, valid or not: it has no open quote, substitution or
 /// here-document, and no trailing line continuation.
-pub fn is_whole(text: &str) -> bool {
+pub fn is_complete(text: &str) -> bool {
     !parse_script(text).is_err_and(|error| error.incomplete)
 }
 
@@ -39,7 +41,7 @@ pub fn steps(text: &str) -> Vec<&str> {
     let (mut steps, mut from, mut end) = (Vec::new(), 0, 0);
     for line in text.split_inclusive('\n') {
         end += line.len();
-        if is_whole(text[from..end].trim_end_matches('\n')) || end == text.len() {
+        if is_complete(text[from..end].trim_end_matches('\n')) || end == text.len() {
             steps.push(text[from..end].trim_end_matches('\n'));
             from = end;
         }
@@ -65,7 +67,7 @@ pub const BUILTINS: &[&str] = &[
 ];
 
 /// The network client programs on every host.
-pub const ASKERS: &[&str] = &["curl", "wget", "ping", "nslookup", "getent", "nc"];
+pub const NETWORK_CLIENTS: &[&str] = &["curl", "wget", "ping", "nslookup", "getent", "nc"];
 
 /// The maximum nesting depth of substitutions.
 pub const MAX_SHELL_DEPTH: usize = crate::shell::limits::SYNTAX_DEPTH;

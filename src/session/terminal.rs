@@ -3,18 +3,18 @@
 use super::interpreter::login;
 use super::output::Output;
 use super::shell::ShellError;
-use crate::docker::{Asked, Client};
+use crate::docker::{Client, PromptKind};
 use crate::engine::{EventId, Time};
 use crate::i18n::{Text, t};
 use crate::memo::Memo;
 use crate::net::HostId;
 use crate::predicate::Watcher;
-use crate::session::Done;
+use crate::session::CompletedCommand;
 use crate::shell::syntax::List;
 use crate::shell::{Disposition, Effect, Flavor, Pid, Shell, Stream};
 use crate::swarm::requests;
-use crate::swarm::requests::client::Heard;
-use crate::swarm::world::Told;
+use crate::swarm::requests::client::JournalEntry;
+use crate::swarm::world::ClientEvent;
 use crate::swarm::world::event::ClientId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::Ipv4Addr;
@@ -61,13 +61,13 @@ pub struct Terminal {
     /// Whether the shell has exited.
     pub exited: bool,
     /// The docker command that ran last, if it failed.
-    pub(super) failed: Option<Arc<Failed>>,
+    pub(super) failed: Option<Arc<FailedCommand>>,
     /// The record of the running command, so far.
-    pub(super) running: Option<Box<Done>>,
+    pub(super) running: Option<Box<CompletedCommand>>,
     pub(super) output: Vec<Output>,
     pub(super) shell: Shell,
     /// The running input, followed by any that was typed ahead.
-    pub(super) inputs: VecDeque<Typed>,
+    pub(super) inputs: VecDeque<QueuedInput>,
     /// The shell has nothing to do until a command writes or ends.
     pub(super) blocked: bool,
     /// The shell process whose program or lab command is running. Only one runs at a time.
@@ -81,9 +81,9 @@ pub struct Terminal {
     pub(super) sleepers: Vec<(ClientId, Pid)>,
     /// A running `watch` counts as one client, whatever it shows.
     pub(super) watch: Option<ClientId>,
-    pub(super) told: VecDeque<Told>,
+    pub(super) client_events: VecDeque<ClientEvent>,
     /// When the shell's step limits were last reset.
-    pub(super) refuelled: Time,
+    pub(super) limits_reset_at: Time,
     pub(super) random_draws: u64,
     pub(super) call: Option<super::calls::OpenCall>,
     /// A running or queued line came from a recording or a lesson.
@@ -94,7 +94,7 @@ pub struct Terminal {
 
 /// A failed docker command.
 #[derive(Clone, Debug)]
-pub(super) struct Failed {
+pub(super) struct FailedCommand {
     pub args: Vec<String>,
     /// The end of its stderr output.
     pub said: String,
@@ -102,7 +102,7 @@ pub(super) struct Failed {
 
 /// Lines that were entered together.
 #[derive(Clone, Debug)]
-pub(super) struct Typed {
+pub(super) struct QueuedInput {
     /// The parsed commands, taken when they start running.
     pub list: Option<Arc<List>>,
     /// Where each line ends in the text, and its event in the trace.
@@ -127,11 +127,17 @@ pub(super) enum Process {
     /// `wait until CONDITION`.
     Until { watcher: Box<Watcher>, deadline: Time, client: ClientId },
     /// `open URL --times N`. `times` is the number of remaining requests.
-    Browser { client: ClientId, to: (Ipv4Addr, u16), what: Arc<requests::Asked>, times: u32, failed: bool },
+    Browser {
+        client: ClientId,
+        to: (Ipv4Addr, u16),
+        http_request: Arc<requests::HttpRequest>,
+        times: u32,
+        failed: bool,
+    },
     /// `load URL rate=N/s for=DURATION`
     Load { client: ClientId, load: u32 },
     /// A network client such as curl, with the journal of results that it has received.
-    Asks { client: ClientId, words: Vec<String>, input: String, started: Time, told: Vec<Heard> },
+    NetworkClient { client: ClientId, words: Vec<String>, input: String, started: Time, journal: Vec<JournalEntry> },
     /// `put LOCALFILE as PATH`, waiting for the front end to read the real file.
     Put { local: String, path: String },
 }
@@ -173,8 +179,8 @@ impl Terminal {
             queued: VecDeque::new(),
             sleepers: Vec::new(),
             watch: None,
-            told: VecDeque::new(),
-            refuelled: Time::ZERO,
+            client_events: VecDeque::new(),
+            limits_reset_at: Time::ZERO,
             random_draws: 0,
             call: None,
             untrusted: false,
@@ -220,7 +226,7 @@ impl Terminal {
     }
 
     /// The kind of input that the running command is prompting for, if any.
-    pub fn asks(&self) -> Option<Asked> {
+    pub fn asks(&self) -> Option<PromptKind> {
         match self.process.as_ref() {
             Some(Process::Docker { machine, .. }) => machine.asks(),
             _ => None,
@@ -240,7 +246,7 @@ impl Terminal {
             self.announce(error.render(source).trim_end().into());
             Arc::default()
         });
-        self.inputs.push_back(Typed { list: Some(list), lines });
+        self.inputs.push_back(QueuedInput { list: Some(list), lines });
     }
 
     /// Prints to stdout.
@@ -249,12 +255,12 @@ impl Terminal {
     }
 
     /// Prints to stderr.
-    pub(super) fn complain(&mut self, text: &str) {
+    pub(super) fn print_err(&mut self, text: &str) {
         self.write(Stream::Err, text, None);
     }
 
     /// Prints a message to stdout.
-    pub(super) fn say(&mut self, message: Text) {
+    pub(super) fn print_message(&mut self, message: Text) {
         self.write(Stream::Out, &message.to_string(), Some(message.into()));
     }
 
@@ -278,7 +284,7 @@ impl Terminal {
 
     /// Prints `text` to stderr and sets the exit status to 1.
     pub(super) fn fail(&mut self, text: &str) {
-        self.complain(text);
+        self.print_err(text);
         self.status = 1;
     }
 
@@ -301,8 +307,8 @@ impl Terminal {
     /// Buffers output for the front end.
     pub(super) fn display(&mut self, stream: Stream, text: String, message: Option<Arc<Text>>) {
         // The step limit bounds the number of small pieces, but large files can be printed repeatedly in no time.
-        let held = || self.output.iter().map(|output| output.chunk.text.len()).sum::<usize>();
-        if text.len() >= MAX_OUTPUT / 1_000 && held() + text.len() > MAX_OUTPUT {
+        let buffered = || self.output.iter().map(|output| output.chunk.text.len()).sum::<usize>();
+        if text.len() >= MAX_OUTPUT / 1_000 && buffered() + text.len() > MAX_OUTPUT {
             let lost = t!(session_output_dropped, bytes = text.len(), limit = MAX_OUTPUT);
             if self.output.last().is_none_or(|last| !last.chunk.text.trim_end().ends_with(&lost.to_string())) {
                 self.announce(lost);

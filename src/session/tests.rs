@@ -20,18 +20,18 @@ use crate::engine::Duration;
 
 /// A small swarm and a terminal on its first manager.
 #[derive(Clone)]
-pub(super) struct Lab {
+pub(super) struct TestShell {
     pub session: Session,
     pub terminal: TerminalId,
 }
 
-impl Lab {
+impl TestShell {
     pub fn new() -> Self {
         Self::of(&DataCentre::swarm(7, 1, 2))
     }
 
-    pub fn of(centre: &DataCentre) -> Self {
-        let mut session = Session::new(centre);
+    pub fn of(config: &DataCentre) -> Self {
+        let mut session = Session::new(config);
         let terminal = session.open(HostId(0), None);
         Self { session, terminal }
     }

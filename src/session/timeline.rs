@@ -1,15 +1,15 @@
 //! A session with its history: seeking, undo and forking.
 //!
 //! Past states are rebuilt from checkpoints by deterministic replay, and are read-only. An abandoned future is kept as
-//! a branch. A timeline does no I/O; [`Entered`] tells the front end what to do. See docs/architecture.md §3.
+//! a branch. A timeline does no I/O; [`EnterOutcome`] tells the front end what to do. See docs/architecture.md §3.
 
 mod aside;
 mod journal;
 mod travel;
 
-pub use journal::Shown;
+pub use journal::JournalItem;
 
-use super::reading::is_reading_script;
+use super::read_only::is_reading_script;
 use super::replay::Script;
 use super::shell::{ShellError, Verb, lab_verb, parse_script};
 use super::{Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
@@ -19,25 +19,25 @@ use crate::net::HostId;
 use crate::shell::syntax::List;
 use std::sync::Arc;
 
-/// The base number of events between checkpoints. [`SPACING_PER_HOST`] is added for each host.
+/// The base number of events between checkpoints. [`CHECKPOINT_SPACING_PER_HOST`] is added for each host.
 ///
 /// A checkpoint was measured to cost as much as 400 events plus 20 to 30 per host, mostly in copy-on-write afterwards.
 /// This spacing keeps the overhead below 5 %.
-pub const SPACING: u64 = 8_000;
-/// Additional events between checkpoints for each host. See [`SPACING`].
-pub const SPACING_PER_HOST: u64 = 600;
+pub const CHECKPOINT_SPACING: u64 = 8_000;
+/// Additional events between checkpoints for each host. See [`CHECKPOINT_SPACING`].
+pub const CHECKPOINT_SPACING_PER_HOST: u64 = 600;
 
 /// The name of the present in `seek`.
 pub(super) const NOW: &str = "now";
 
 /// Spacing of the extra snapshots taken close to a seek target, which make the next step back fast.
-const NEAR: u64 = 512;
+const SNAPSHOT_SPACING: u64 = 512;
 
 /// The memory budget for all checkpoints, in bytes.
-pub const BUDGET: usize = 256 << 20;
+pub const CHECKPOINT_BUDGET: usize = 256 << 20;
 
 /// Maximum number of branches. The oldest is dropped first.
-pub const BRANCHES: usize = 64;
+pub const MAX_BRANCHES: usize = 64;
 
 /// A session with its history and branches.
 #[derive(Clone, Debug)]
@@ -51,11 +51,11 @@ pub struct Timeline {
     checkpoints: Checkpoints<Session>,
     spacing: u64,
     /// The position at which the next checkpoint is due.
-    due: u64,
+    next_checkpoint: u64,
     /// The latest snapshot taken close to a seek target.
-    near: Option<Session>,
+    nearby_snapshot: Option<Session>,
     branches: Vec<Branch>,
-    made: usize,
+    branches_created: usize,
     /// The language of displayed output.
     locale: Locale,
     /// Whether `help` lists the lesson commands first.
@@ -86,7 +86,7 @@ impl Branch {
 
 /// The result of a fork.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Forked {
+pub struct ForkOutcome {
     /// The name of the branch that holds the previous future.
     pub kept: String,
     /// The first line of the command that the fork interrupted, if any.
@@ -95,7 +95,7 @@ pub struct Forked {
 
 /// The result of entering a line at the prompt.
 #[derive(Debug)]
-pub enum Entered {
+pub enum EnterOutcome {
     /// The line has started. Run until the terminal is back at its prompt.
     Begun,
     /// The line was a timeline command and has completed. Show this message.
@@ -177,8 +177,8 @@ impl Timeline {
     /// Creates a timeline whose history starts at the current state of `session`.
     pub fn new(session: Session) -> Self {
         let hosts = session.world().hosts().len() as u64;
-        let spacing = SPACING + SPACING_PER_HOST * hosts;
-        let mut checkpoints = Checkpoints::new(BUDGET, spacing);
+        let spacing = CHECKPOINT_SPACING + CHECKPOINT_SPACING_PER_HOST * hosts;
+        let mut checkpoints = Checkpoints::new(CHECKPOINT_BUDGET, spacing);
         checkpoints.offer(&session);
         let due = session.position() + spacing;
         Self {
@@ -190,10 +190,10 @@ impl Timeline {
             past_shell: None,
             checkpoints,
             spacing,
-            due,
-            near: None,
+            next_checkpoint: due,
+            nearby_snapshot: None,
             branches: Vec::new(),
-            made: 0,
+            branches_created: 0,
             journal: Vec::new(),
         }
     }
@@ -218,13 +218,13 @@ impl Timeline {
         mut each: impl FnMut(&Session),
     ) -> Result<(Self, Option<String>), ReplayError> {
         let mut timeline = Self::new(Session::new(&recording.start));
-        let (mut inputs, mut stood) = (0, Vec::new());
+        let (mut inputs, mut terminal_states) = (0, Vec::new());
         let replayed = Session::replay_and(recording, |session| {
             each(session);
-            timeline.follow(session, &mut inputs, &mut stood);
-            if session.position() >= timeline.due {
+            timeline.record_replay_step(session, &mut inputs, &mut terminal_states);
+            if session.position() >= timeline.next_checkpoint {
                 timeline.checkpoints.offer(session);
-                timeline.due = session.position() + timeline.spacing;
+                timeline.next_checkpoint = session.position() + timeline.spacing;
             }
         })?;
         timeline.head = replayed.session;
@@ -282,7 +282,7 @@ impl Timeline {
     /// Gives a terminal the real file that it waits for.
     pub fn hand_in(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         if let (true, Ok(line)) = (journal::echoes(&self.head, id), &content) {
-            self.note_echo(id, line, self.head.position());
+            self.record_echo(id, line, self.head.position());
         }
         self.head.hand_in(id, content);
     }
@@ -312,23 +312,23 @@ impl Timeline {
     /// # Errors
     ///
     /// Fails on a syntax error or an invalid timeline command, leaving the timeline unchanged.
-    pub fn enter(&mut self, id: TerminalId, text: &str) -> Result<Entered, TravelError> {
+    pub fn enter(&mut self, id: TerminalId, text: &str) -> Result<EnterOutcome, TravelError> {
         let list = parse_script(text)?;
         if !self.is_past() {
             self.past_shell = None;
         }
         if let Some(verb) = travel_verb(&list) {
-            return self.travel(id, &verb).map(|text| Entered::Told(text.line().render(self.locale)));
+            return self.travel(id, &verb).map(|text| EnterOutcome::Told(text.line().render(self.locale)));
         }
-        self.keep_near(&list);
+        self.prepare_why(&list);
         let Some(view) = &self.view else {
             let prompt = self.prompt(id);
             self.head.submit(id, text);
-            self.note_typed(id, prompt, text);
-            return Ok(Entered::Begun);
+            self.record_input(id, prompt, text);
+            return Ok(EnterOutcome::Begun);
         };
         if !is_reading_script(&list) {
-            return Ok(Entered::Asks);
+            return Ok(EnterOutcome::Asks);
         }
         match only_verb(&list) {
             Some(Verb::Wait(span)) => {
@@ -342,16 +342,16 @@ impl Timeline {
         }
         let (mut session, terminal) = self.start_aside(id);
         session.submit(terminal, text);
-        Ok(Entered::Aside { session, terminal })
+        Ok(EnterOutcome::Aside { session, terminal })
     }
 
     /// Gives the viewed session a checkpoint from just before the event that a `why` command asks about, to shorten its
     /// replay.
-    fn keep_near(&mut self, list: &List) {
-        let Some(asked) = self.session().asked_of(list) else { return };
-        let before = asked - Duration::from_nanos(1);
+    fn prepare_why(&mut self, list: &List) {
+        let Some(subject_time) = self.session().replay_start_for(list) else { return };
+        let before = subject_time - Duration::from_nanos(1);
         let Some(past) = self.checkpoints.nearest_time(before) else { return };
-        self.view.as_mut().unwrap_or(&mut self.head).keep_near(past);
+        self.view.as_mut().unwrap_or(&mut self.head).keep_replay_base(past);
     }
 
     /// Runs until `until`. While the past is being viewed, replays the recorded history instead.
@@ -367,7 +367,7 @@ impl Timeline {
                 Err(error) => Stop::Broken(error.to_string()),
             };
         }
-        let (checkpoints, due, spacing) = (&mut self.checkpoints, &mut self.due, self.spacing);
+        let (checkpoints, due, spacing) = (&mut self.checkpoints, &mut self.next_checkpoint, self.spacing);
         self.head.run(until, |session| {
             if session.position() >= *due {
                 checkpoints.offer(session);
@@ -384,7 +384,7 @@ impl Timeline {
 
     /// Like [`Self::run_terminal`], and calls `each` after every event.
     pub fn run_terminal_and(&mut self, id: TerminalId, until: Time, mut each: impl FnMut(&Session)) -> Stop {
-        let (checkpoints, due, spacing) = (&mut self.checkpoints, &mut self.due, self.spacing);
+        let (checkpoints, due, spacing) = (&mut self.checkpoints, &mut self.next_checkpoint, self.spacing);
         self.head.run_terminal_and(id, until, |session| {
             each(session);
             if session.position() >= *due {
@@ -405,7 +405,7 @@ impl Timeline {
     }
 }
 
-fn offer(checkpoints: &mut Checkpoints<Session>, session: &Session) {
+fn checkpoint_if_due(checkpoints: &mut Checkpoints<Session>, session: &Session) {
     if checkpoints.due(session.position()) {
         checkpoints.offer(session);
     }

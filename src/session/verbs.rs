@@ -10,30 +10,30 @@ use crate::docker::{Input as ClientInput, TERMINAL};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::net::{HostId, LinkSpec};
-use crate::observe::{Observed, Root, View, look, nearest, reach};
+use crate::observe::{Root, View, WorldView, look, nearest, reach};
 use crate::predicate::{Condition, Verdict, Watcher};
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::ContainerId;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{DaemonState, Fault, SWARM_PORT};
 use std::sync::Arc;
 
 /// The timeout of a `wait until` without `for up to`.
-const LONGEST_HOPE: Duration = Duration::from_hours(24);
+const DEFAULT_WAIT_LIMIT: Duration = Duration::from_hours(24);
 
 impl Session {
     /// Runs a lab command whose variables have been expanded.
     pub(super) fn run_verb(&mut self, id: TerminalId, text: &str) {
-        self.note_begun(id, text.split_whitespace().map(str::to_owned).collect());
-        let done = match parse_command(text) {
+        self.log_start(id, text.split_whitespace().map(str::to_owned).collect());
+        let result = match parse_command(text) {
             Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
             Ok(LabCommand::Scheduling(command)) => Ok(Some(self.run_scheduling(id, command, text).line())),
             Err(error) => Err(format!("{error}: {text}").into()),
         };
-        match done {
+        match result {
             Ok(Some(text)) => {
                 let terminal = &mut self.terminals[id.0];
-                terminal.say(text);
+                terminal.print_message(text);
                 terminal.status = 0;
             }
             Ok(None) => self.terminals[id.0].status = 0,
@@ -51,12 +51,12 @@ impl Session {
         if subjects.is_empty() {
             self.terminals[id.0].warn(t!(verb_why_empty));
         }
-        for (place, subject) in subjects.iter().enumerate() {
-            let told = self.why_text(subject);
+        for (index, subject) in subjects.iter().enumerate() {
+            let explanation = self.why_text(subject);
             let terminal = &mut self.terminals[id.0];
-            match told {
-                Ok(text) if place > 0 => terminal.say(Text::join([Text::default(), text], "\n")),
-                Ok(text) => terminal.say(text),
+            match explanation {
+                Ok(text) if index > 0 => terminal.print_message(Text::join([Text::default(), text], "\n")),
+                Ok(text) => terminal.print_message(text),
                 Err(text) => {
                     terminal.warn(text);
                     status = 1;
@@ -131,20 +131,20 @@ impl Session {
                 return Ok(None);
             }
             Verb::Wait(span) => {
-                if *span > self.left() {
-                    return Err(self.too_long());
+                if *span > self.remaining_time() {
+                    return Err(self.wait_too_long_error());
                 }
                 self.pass_time(id, *span);
                 return Ok(None);
             }
             Verb::WaitUntil { condition, limit, .. } => {
-                if limit.is_some_and(|limit| limit > self.left()) {
-                    return Err(self.too_long());
+                if limit.is_some_and(|limit| limit > self.remaining_time()) {
+                    return Err(self.wait_too_long_error());
                 }
-                let limit = limit.unwrap_or(LONGEST_HOPE);
+                let limit = limit.unwrap_or(DEFAULT_WAIT_LIMIT);
                 let condition = Condition::parse(condition).map_err(|error| error.to_string())?;
-                let of_time = condition.roots().iter().eq([&Root::Time]);
-                if of_time && condition.judge(&Observed(&self.world)) == Verdict::True {
+                let reads_only_time = condition.roots().iter().eq([&Root::Time]);
+                if reads_only_time && condition.judge(&WorldView(&self.world)) == Verdict::True {
                     return Ok(Some(t!(wait_already_passed, now = self.world.now()).line()));
                 }
                 let client = self.new_client(id);
@@ -179,31 +179,31 @@ impl Session {
             Verb::Resume { host } => Fault::Resume(self.host(host)?),
             Verb::Crash { task, exit } => {
                 let (host, container) = self.container(task)?;
-                let own =
+                let default_code =
                     self.world.host(host).engine.containers[&container].program.ends.map_or(1, |ending| ending.code);
-                Fault::Crash { host, container, code: exit.map_or(own, i32::from) }
+                Fault::Crash { host, container, code: exit.map_or(default_code, i32::from) }
             }
             Verb::Partition { groups } => {
                 Fault::Partition(groups.iter().map(|group| self.hosts(group)).collect::<Result<_, _>>()?)
             }
             Verb::Heal { hosts } => {
                 let named = self.hosts(hosts)?;
-                let meant = |host: &HostId| named.is_empty() || named.contains(host);
-                if !self.world.env.net.cuts().iter().any(|(from, to)| meant(from) || meant(to)) {
-                    let told = if hosts.is_empty() {
+                let is_selected = |host: &HostId| named.is_empty() || named.contains(host);
+                if !self.world.env.net.cuts().iter().any(|(from, to)| is_selected(from) || is_selected(to)) {
+                    let message = if hosts.is_empty() {
                         t!(verb_nothing_to_heal).line()
                     } else {
                         t!(verb_nothing_to_heal_for, hosts = hosts.join(", ")).line()
                     };
-                    return self.inject(id, Fault::HealHosts(named), text).map(|_| Some(told));
+                    return self.inject(id, Fault::HealHosts(named), text).map(|_| Some(message));
                 }
                 if named.is_empty() { Fault::Heal } else { Fault::HealHosts(named) }
             }
             Verb::Cut { from, to } => Fault::Cut { from: self.host(from)?, to: self.host(to)? },
             Verb::Block { host, port: SWARM_PORT, out: false } if !self.world.host(self.host(host)?).manages() => {
                 // Workers do not listen on this port, so the rule has no effect.
-                let told = t!(verb_block_worker, port = SWARM_PORT, host);
-                self.terminals[id.0].warn(told);
+                let message = t!(verb_block_worker, port = SWARM_PORT, host);
+                self.terminals[id.0].warn(message);
                 Fault::Block { host: self.host(host)?, port: SWARM_PORT }
             }
             Verb::Block { host, port, out: false } => Fault::Block { host: self.host(host)?, port: *port },
@@ -211,8 +211,8 @@ impl Session {
             Verb::Unblock { host: None, port: None }
                 if self.world.env.net.blocked().chain(self.world.env.net.blocked_out()).next().is_none() =>
             {
-                let told = t!(verb_nothing_to_unblock).line();
-                return self.inject(id, Fault::Unblock(None), text).map(|_| Some(told));
+                let message = t!(verb_nothing_to_unblock).line();
+                return self.inject(id, Fault::Unblock(None), text).map(|_| Some(message));
             }
             Verb::Unblock { host, port: None } => {
                 Fault::Unblock(host.as_ref().map(|host| self.host(host)).transpose()?)
@@ -282,7 +282,7 @@ impl Session {
             }
             Verb::Hosts => return Ok(Some(self.host_table().into())),
             Verb::Note { text } => {
-                self.world.input(What::Note { text: text.as_str().into() });
+                self.world.input(TraceEvent::Note { text: text.as_str().into() });
                 return Ok(None);
             }
             Verb::Help { topic } => return help_text(topic.as_deref()).map(Some),
@@ -324,7 +324,7 @@ impl Session {
                 self.browse(id, to, path, *times)?;
                 return Ok(None);
             }
-            Verb::Load { length, .. } if *length > self.left() => return Err(self.too_long()),
+            Verb::Load { length, .. } if *length > self.remaining_time() => return Err(self.wait_too_long_error()),
             Verb::Load { host, port, rate, length, .. } => {
                 self.start_load(id, host, *port, *rate, *length)?;
                 return Ok(None);
@@ -337,14 +337,14 @@ impl Session {
     }
 
     /// Passes a local file or terminal input, or the error from reading it, to the waiting command.
-    pub(super) fn handed_in(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
+    pub(super) fn on_input_supplied(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         let now = self.world.now().nanos();
         if let Some(Process::Docker { client, machine, .. }) = self.terminals[id.0].process.as_mut()
             && machine.asks_terminal()
         {
             let (client, path) = (*client, TERMINAL.to_owned());
             let effects = machine.step(ClientInput::File { path, content }, now);
-            return self.carry_out(id, client, effects);
+            return self.apply_effects(id, client, effects);
         }
         let terminal = &mut self.terminals[id.0];
         let Some(Process::Put { .. }) = terminal.process.as_ref() else { return };
@@ -353,18 +353,18 @@ impl Session {
             Ok(content) => {
                 terminal.status = 0;
                 let host = terminal.host;
-                let path = files::from(&terminal.dir, &path);
+                let path = files::resolve_path(&terminal.dir, &path);
                 self.keep_file(host, &path, content);
             }
-            Err(why) => {
-                terminal.complain(&format!("swarmlab: {local}: {why}\n"));
+            Err(error) => {
+                terminal.print_err(&format!("swarmlab: {local}: {error}\n"));
                 terminal.status = 1;
             }
         }
     }
 
     fn host_table(&self) -> String {
-        let view = Observed(&self.world);
+        let view = WorldView(&self.world);
         let mut table = format!("{:<12} {:<15} {:<8} {:<9} {}\n", "HOST", "ADDRESS", "POWER", "DAEMON", "CONTAINERS");
         for host in view.hosts().iter() {
             let Some(id) = self.world.host_named(&host.name) else { continue };

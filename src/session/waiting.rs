@@ -10,8 +10,8 @@ use crate::shell::Pid;
 impl Session {
     /// Puts a shell process to sleep. Several can sleep at once.
     pub(super) fn sleep(&mut self, id: TerminalId, pid: Pid, span: Duration) {
-        if span > self.left() {
-            let message = self.too_long();
+        if span > self.remaining_time() {
+            let message = self.wait_too_long_error();
             self.terminals[id.0].announce(message);
             return self.terminals[id.0].shell.finish(pid, 1);
         }
@@ -21,12 +21,12 @@ impl Session {
     }
 
     /// The virtual time that remains before the limit.
-    pub(super) fn left(&self) -> Duration {
+    pub(super) fn remaining_time(&self) -> Duration {
         Time::ZERO.saturating_add(MAX_DURATION).since(self.world.now())
     }
 
     /// The error for a wait that would pass the limit.
-    pub(super) fn too_long(&self) -> Text {
+    pub(super) fn wait_too_long_error(&self) -> Text {
         t!(wait_too_long, limit = MAX_DURATION)
     }
 

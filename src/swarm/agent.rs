@@ -13,8 +13,10 @@ mod task;
 pub use remotes::Remotes;
 pub use task::{Action, AgentTask, Outcome};
 
-use super::dispatcher::protocol::LogOrder;
-use super::dispatcher::{GuestOrder, Refusal, Report, ToAgent, ToDispatcher};
+#[doc(hidden)]
+pub use self::AgentTimer as AgentAlarm;
+use super::dispatcher::protocol::SubscriptionChange;
+use super::dispatcher::{AttachmentRequest, DispatcherError, Report, ToAgent, ToDispatcher};
 use super::object::{Id, NodeDescription, NodeKey, Role, Task, TaskKey};
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
@@ -31,7 +33,7 @@ const BACKOFF_MAX: Duration = Duration::from_secs(8);
 
 /// An agent timer. The number identifies its generation, so that stale timers are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum AgentAlarm {
+pub enum AgentTimer {
     /// Open a session.
     Connect(u32),
     /// The registration timed out.
@@ -50,7 +52,7 @@ pub struct AgentOutbox {
     /// Messages to send, each with the host of its manager.
     pub sends: Vec<(HostId, ToDispatcher)>,
     /// Timers to set.
-    pub alarms: Vec<(Time, AgentAlarm)>,
+    pub alarms: Vec<(Time, AgentTimer)>,
     /// Operations for the engine.
     pub actions: Vec<Action>,
     /// The managers changed (the daemon shows them in `docker info`).
@@ -58,7 +60,7 @@ pub struct AgentOutbox {
     /// The node's desired role, set on each new session and on each change.
     pub desired_role: Option<Role>,
     /// Log subscriptions to start or end.
-    pub logs: Vec<LogOrder>,
+    pub logs: Vec<SubscriptionChange>,
 }
 
 /// A node's agent. It runs as long as the daemon does.
@@ -71,8 +73,8 @@ pub struct Agent {
     description: Arc<NodeDescription>,
     /// The known managers. An agent on a manager node uses only the local one.
     pub remotes: Remotes,
-    own_manager: Option<HostId>,
-    stream: Stream,
+    local_manager: Option<HostId>,
+    rng: Stream,
     session: Session,
     /// Whether it has opened a session since the daemon started.
     registered: bool,
@@ -80,11 +82,11 @@ pub struct Agent {
     /// When a manager last responded. The node's network keys are current as of this time.
     pub heard: Time,
     /// Incremented for each connection attempt, session and heartbeat, to detect stale timers.
-    stamp: u32,
+    generation: u32,
     /// The currently assigned tasks.
     pub tasks: BTreeMap<TaskKey, AgentTask>,
-    news: BTreeMap<TaskKey, Report>,
-    reporting: Option<(u64, Vec<(TaskKey, Report)>)>,
+    pending_reports: BTreeMap<TaskKey, Report>,
+    reports_in_flight: Option<(u64, Vec<(TaskKey, Report)>)>,
     report_number: u64,
     /// The log subscriptions already received. A repeated one is ignored, even if its first stream broke.
     subscriptions: BTreeSet<u64>,
@@ -94,14 +96,14 @@ pub struct Agent {
 enum Session {
     Waiting,
     Registering { manager: HostId },
-    Open { manager: HostId, id: u64, sequence: u64, beating: bool },
+    Open { manager: HostId, id: u64, sequence: u64, heartbeat_in_flight: bool },
 }
 
 impl Agent {
     /// Replaces the random number stream.
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw(&mut self, stream: Stream) {
-        self.stream = stream;
+        self.rng = stream;
     }
 
     /// Starts the agent with the tasks restored from disk.
@@ -112,7 +114,7 @@ impl Agent {
         addr: Ipv4Addr,
         description: Arc<NodeDescription>,
         remotes: Remotes,
-        own_manager: Option<HostId>,
+        local_manager: Option<HostId>,
         stream: Stream,
         tasks: BTreeMap<TaskKey, AgentTask>,
         now: Time,
@@ -124,20 +126,20 @@ impl Agent {
             addr,
             description,
             remotes,
-            own_manager,
-            stream,
+            local_manager,
+            rng: stream,
             session: Session::Waiting,
             registered: false,
             backoff: Duration::ZERO,
             heard: Time::ZERO,
-            stamp: 0,
+            generation: 0,
             tasks,
-            news: BTreeMap::new(),
-            reporting: None,
+            pending_reports: BTreeMap::new(),
+            reports_in_flight: None,
             report_number: 0,
             subscriptions: BTreeSet::new(),
         };
-        out.alarms.push((now, AgentAlarm::Connect(0)));
+        out.alarms.push((now, AgentTimer::Connect(0)));
         let keys: Vec<_> = agent.tasks.keys().copied().collect();
         for key in keys {
             agent.step_task(key, now, out);
@@ -170,9 +172,9 @@ impl Agent {
     }
 
     /// Sets or clears the local manager, which the agent always prefers. Clearing it ends a session that uses it.
-    pub fn set_own_manager(&mut self, own: Option<HostId>, now: Time, out: &mut AgentOutbox) {
-        let before = std::mem::replace(&mut self.own_manager, own);
-        if let (Some(before), None) = (before, own)
+    pub fn set_own_manager(&mut self, local: Option<HostId>, now: Time, out: &mut AgentOutbox) {
+        let before = std::mem::replace(&mut self.local_manager, local);
+        if let (Some(before), None) = (before, local)
             && self.speaks_with(before)
         {
             self.end_session(before, now, out);
@@ -180,7 +182,7 @@ impl Agent {
     }
 
     /// The node's description has changed. As in SwarmKit, the agent reports it by opening a new session.
-    pub(crate) fn describe(&mut self, description: Arc<NodeDescription>, now: Time, out: &mut AgentOutbox) {
+    pub(crate) fn set_description(&mut self, description: Arc<NodeDescription>, now: Time, out: &mut AgentOutbox) {
         self.description = description;
         if let Session::Registering { manager } | Session::Open { manager, .. } = self.session {
             self.end_session(manager, now, out);
@@ -189,32 +191,32 @@ impl Agent {
 
     /// Picks the next manager to try: the local one, or else a known one by weight.
     pub fn choose_manager(&mut self) -> Option<HostId> {
-        self.own_manager.or_else(|| self.remotes.choose(&mut self.stream))
+        self.local_manager.or_else(|| self.remotes.choose(&mut self.rng))
     }
 
     /// Whether the timer is stale. Every acknowledged heartbeat leaves a stale timeout.
-    pub(crate) fn ignores(&self, alarm: AgentAlarm) -> bool {
-        use AgentAlarm::{CallTimeout, Connect, Heartbeat, RegisterTimeout};
-        matches!(alarm, Connect(stamp) | RegisterTimeout(stamp) | Heartbeat(stamp) | CallTimeout(stamp) if stamp != self.stamp)
+    pub(crate) fn is_stale(&self, alarm: AgentTimer) -> bool {
+        use AgentTimer::{CallTimeout, Connect, Heartbeat, RegisterTimeout};
+        matches!(alarm, Connect(generation) | RegisterTimeout(generation) | Heartbeat(generation) | CallTimeout(generation) if generation != self.generation)
     }
 
     /// Handles a timer.
-    pub fn alarm(&mut self, alarm: AgentAlarm, now: Time, out: &mut AgentOutbox) {
+    pub fn alarm(&mut self, alarm: AgentTimer, now: Time, out: &mut AgentOutbox) {
         match alarm {
-            _ if self.ignores(alarm) => {}
-            AgentAlarm::Connect(_) if self.session == Session::Waiting => self.connect(now, out),
-            AgentAlarm::RegisterTimeout(_) => {
+            _ if self.is_stale(alarm) => {}
+            AgentTimer::Connect(_) if self.session == Session::Waiting => self.connect(now, out),
+            AgentTimer::RegisterTimeout(_) => {
                 if let Session::Registering { manager } = self.session {
                     self.end_session(manager, now, out);
                 }
             }
-            AgentAlarm::Heartbeat(_) => self.beat(now, out),
-            AgentAlarm::CallTimeout(_) => {
-                if let Session::Open { manager, beating: true, .. } = self.session {
+            AgentTimer::Heartbeat(_) => self.send_heartbeat(now, out),
+            AgentTimer::CallTimeout(_) => {
+                if let Session::Open { manager, heartbeat_in_flight: true, .. } = self.session {
                     self.end_session(manager, now, out);
                 }
             }
-            AgentAlarm::Task(key, stamp) if self.tasks.get_mut(&key).is_some_and(|task| task.wake(stamp)) => {
+            AgentTimer::Task(key, generation) if self.tasks.get_mut(&key).is_some_and(|task| task.wake(generation)) => {
                 self.step_task(key, now, out);
             }
             _ => {}
@@ -225,9 +227,9 @@ impl Agent {
         let Some(manager) = self.choose_manager() else {
             return self.retry(now, out);
         };
-        self.stamp += 1;
+        self.generation += 1;
         self.session = Session::Registering { manager };
-        out.alarms.push((now + CALL_TIMEOUT, AgentAlarm::RegisterTimeout(self.stamp)));
+        out.alarms.push((now + CALL_TIMEOUT, AgentTimer::RegisterTimeout(self.generation)));
         out.sends.push((
             manager,
             ToDispatcher::Register {
@@ -241,34 +243,34 @@ impl Agent {
     }
 
     fn retry(&mut self, now: Time, out: &mut AgentOutbox) {
-        self.stamp += 1;
+        self.generation += 1;
         self.session = Session::Waiting;
         self.backoff = (BACKOFF_STEP + self.backoff * 2).min(BACKOFF_MAX);
-        let wait = self.stream.between(Duration::ZERO, self.backoff);
-        out.alarms.push((now + wait, AgentAlarm::Connect(self.stamp)));
+        let wait = self.rng.between(Duration::ZERO, self.backoff);
+        out.alarms.push((now + wait, AgentTimer::Connect(self.generation)));
     }
 
     fn end_session(&mut self, manager: HostId, now: Time, out: &mut AgentOutbox) {
         self.remotes.observe(manager, false);
         // Requeue unacknowledged status updates, unless a newer one is already queued.
-        if let Some((_, reports)) = self.reporting.take() {
+        if let Some((_, reports)) = self.reports_in_flight.take() {
             for (key, report) in reports {
-                self.news.entry(key).or_insert(report);
+                self.pending_reports.entry(key).or_insert(report);
             }
         }
         self.retry(now, out);
     }
 
-    fn beat(&mut self, now: Time, out: &mut AgentOutbox) {
-        if let Session::Open { manager, id, ref mut beating, .. } = self.session {
-            *beating = true;
+    fn send_heartbeat(&mut self, now: Time, out: &mut AgentOutbox) {
+        if let Session::Open { manager, id, ref mut heartbeat_in_flight, .. } = self.session {
+            *heartbeat_in_flight = true;
             out.sends.push((manager, ToDispatcher::Heartbeat { node: self.node, session: id }));
-            out.alarms.push((now + CALL_TIMEOUT, AgentAlarm::CallTimeout(self.stamp)));
+            out.alarms.push((now + CALL_TIMEOUT, AgentTimer::CallTimeout(self.generation)));
         }
     }
 
     /// Sends an attachment request for a standalone container. It is dropped if there is no session.
-    pub fn guest(&self, order: GuestOrder, out: &mut AgentOutbox) {
+    pub fn guest(&self, order: AttachmentRequest, out: &mut AgentOutbox) {
         if let Session::Open { manager, id, .. } = self.session {
             out.sends.push((manager, ToDispatcher::Guest { node: self.node, session: id, order }));
         }
@@ -289,9 +291,9 @@ impl Agent {
         match message {
             ToAgent::Registered { session, managers, role, attachments, guests, .. } => {
                 let Session::Registering { manager } = self.session else { return };
-                self.stamp += 1;
+                self.generation += 1;
                 (self.backoff, self.heard) = (Duration::ZERO, now);
-                self.session = Session::Open { manager, id: *session, sequence: 0, beating: false };
+                self.session = Session::Open { manager, id: *session, sequence: 0, heartbeat_in_flight: false };
                 self.registered = true;
                 self.remotes.replace(managers);
                 out.managers_changed = true;
@@ -299,27 +301,27 @@ impl Agent {
                 out.actions.push(Action::Attach(attachments.clone(), guests.clone()));
                 // A new session reports the status of every task.
                 for (&key, task) in &self.tasks {
-                    self.news.insert(key, task.report());
+                    self.pending_reports.insert(key, task.report());
                 }
-                self.beat(now, out);
-                self.report(out);
+                self.send_heartbeat(now, out);
+                self.send_reports(out);
             }
             ToAgent::HeartbeatDone { session, period } => {
-                if let Session::Open { id, ref mut beating, .. } = self.session
+                if let Session::Open { id, ref mut heartbeat_in_flight, .. } = self.session
                     && id == *session
                 {
-                    *beating = false;
+                    *heartbeat_in_flight = false;
                     self.heard = now;
-                    self.stamp += 1;
-                    out.alarms.push((now + *period, AgentAlarm::Heartbeat(self.stamp)));
+                    self.generation += 1;
+                    out.alarms.push((now + *period, AgentTimer::Heartbeat(self.generation)));
                 }
             }
             ToAgent::ReportsDone { session, number } => {
                 if matches!(self.session, Session::Open { id, .. } if id == *session)
-                    && self.reporting.as_ref().is_some_and(|(current, _)| current == number)
+                    && self.reports_in_flight.as_ref().is_some_and(|(current, _)| current == number)
                 {
-                    self.reporting = None;
-                    self.report(out);
+                    self.reports_in_flight = None;
+                    self.send_reports(out);
                 }
             }
             // Handled by the host.
@@ -359,15 +361,15 @@ impl Agent {
                 }
             }
             ToAgent::Logs { session, order } => {
-                let known = match order {
-                    LogOrder::Subscribe(message) => !self.subscriptions.insert(message.id),
-                    LogOrder::Close(id) => !self.subscriptions.remove(id),
+                let is_duplicate = match order {
+                    SubscriptionChange::Subscribe(message) => !self.subscriptions.insert(message.id),
+                    SubscriptionChange::Close(id) => !self.subscriptions.remove(id),
                 };
-                if !known && self.session().is_some_and(|(_, id)| id == *session) {
+                if !is_duplicate && self.session().is_some_and(|(_, id)| id == *session) {
                     out.logs.push(order.clone());
                 }
             }
-            ToAgent::Refused { session, refusal } => self.refused(*session, *refusal, now, out),
+            ToAgent::Refused { session, refusal } => self.on_refused(*session, *refusal, now, out),
             ToAgent::Closed { session } => {
                 if let Session::Open { manager, id, .. } = self.session
                     && id == *session
@@ -381,21 +383,21 @@ impl Agent {
     /// Reopens the session immediately, to send information that only a registration carries.
     pub fn register_again(&mut self, now: Time, out: &mut AgentOutbox) {
         if let Session::Open { .. } = self.session {
-            if let Some((_, reports)) = self.reporting.take() {
+            if let Some((_, reports)) = self.reports_in_flight.take() {
                 for (key, report) in reports {
-                    self.news.entry(key).or_insert(report);
+                    self.pending_reports.entry(key).or_insert(report);
                 }
             }
-            self.stamp += 1;
+            self.generation += 1;
             self.session = Session::Waiting;
-            out.alarms.push((now, AgentAlarm::Connect(self.stamp)));
+            out.alarms.push((now, AgentTimer::Connect(self.generation)));
         }
     }
 
-    fn refused(&mut self, session: u64, refusal: Refusal, now: Time, out: &mut AgentOutbox) {
+    fn on_refused(&mut self, session: u64, refusal: DispatcherError, now: Time, out: &mut AgentOutbox) {
         match self.session {
             Session::Registering { manager } if session == 0 => self.end_session(manager, now, out),
-            Session::Open { manager, id, .. } if session == id || refusal == Refusal::NoLeader => {
+            Session::Open { manager, id, .. } if session == id || refusal == DispatcherError::NoLeader => {
                 self.end_session(manager, now, out);
             }
             _ => {}
@@ -406,15 +408,15 @@ impl Agent {
     fn assign(&mut self, complete: bool, tasks: &[Arc<Task>], removed: &[TaskKey], now: Time, out: &mut AgentOutbox) {
         for task in tasks {
             // After force-new-cluster, the key may belong to a different task.
-            if self.tasks.get(&task.key).is_some_and(|known| known.task().id != task.id)
-                && let Some(known) = self.tasks.remove(&task.key)
+            if self.tasks.get(&task.key).is_some_and(|existing| existing.task().id != task.id)
+                && let Some(existing) = self.tasks.remove(&task.key)
             {
-                self.news.remove(&task.key);
-                known.forget(out);
+                self.pending_reports.remove(&task.key);
+                existing.forget(out);
             }
             match self.tasks.get_mut(&task.key) {
-                Some(known) => {
-                    if known.update(task, now, out) {
+                Some(existing) => {
+                    if existing.update(task, now, out) {
                         self.step_task(task.key, now, out);
                     }
                 }
@@ -422,23 +424,23 @@ impl Agent {
                 None if task.status.state.is_terminal() => {}
                 None => {
                     self.tasks.insert(task.key, AgentTask::new(task.clone(), now));
-                    self.news_of(task.key);
+                    self.queue_report(task.key);
                     self.step_task(task.key, now, out);
                 }
             }
         }
-        let gone: Vec<TaskKey> = if complete {
+        let unassigned: Vec<TaskKey> = if complete {
             self.tasks.keys().filter(|key| !tasks.iter().any(|task| task.key == **key)).copied().collect()
         } else {
             removed.to_vec()
         };
-        for key in gone {
+        for key in unassigned {
             if let Some(task) = self.tasks.remove(&key) {
-                self.news.remove(&key);
+                self.pending_reports.remove(&key);
                 task.forget(out);
             }
         }
-        self.report(out);
+        self.send_reports(out);
     }
 
     /// Handles the result of a container operation, or the container's exit.
@@ -447,35 +449,35 @@ impl Agent {
         if task.outcome(operation, outcome, now, out) {
             self.step_task(key, now, out);
         }
-        self.news_of(key);
-        self.report(out);
+        self.queue_report(key);
+        self.send_reports(out);
     }
 
     fn step_task(&mut self, key: TaskKey, now: Time, out: &mut AgentOutbox) {
         if let Some(task) = self.tasks.get_mut(&key)
             && task.step(now, out)
         {
-            self.news_of(key);
+            self.queue_report(key);
         }
-        self.report(out);
+        self.send_reports(out);
     }
 
-    fn news_of(&mut self, key: TaskKey) {
+    fn queue_report(&mut self, key: TaskKey) {
         if let Some(task) = self.tasks.get_mut(&key)
             && task.take_news()
         {
-            self.news.insert(key, task.report());
+            self.pending_reports.insert(key, task.report());
         }
     }
 
-    fn report(&mut self, out: &mut AgentOutbox) {
+    fn send_reports(&mut self, out: &mut AgentOutbox) {
         let Session::Open { manager, id, .. } = self.session else { return };
-        if self.reporting.is_some() || self.news.is_empty() {
+        if self.reports_in_flight.is_some() || self.pending_reports.is_empty() {
             return;
         }
-        let reports: Vec<_> = std::mem::take(&mut self.news).into_iter().collect();
+        let reports: Vec<_> = std::mem::take(&mut self.pending_reports).into_iter().collect();
         self.report_number += 1;
-        self.reporting = Some((self.report_number, reports.clone()));
+        self.reports_in_flight = Some((self.report_number, reports.clone()));
         out.sends.push((
             manager,
             ToDispatcher::Reports { node: self.node, session: id, number: self.report_number, reports },

@@ -20,18 +20,19 @@ mod tests;
 
 use super::component::{Outbox, Writer};
 use super::object::{
-    Attachment, Guest, Network, NetworkKey, Node, NodeKey, PortConfig, Service, ServiceKey, TaskKey, TaskState,
+    Attachment, ContainerAttachment, Network, NetworkKey, Node, NodeKey, PortConfig, Service, ServiceKey, TaskKey,
+    TaskState,
 };
 use super::store::{Event, State, Transaction, Why};
 use crate::engine::{Duration, Time};
 use network::Networks;
-use node::Users;
+use node::NodeNetworkUsage;
 use port::Ports;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// Interval between retries of failed allocations, if nothing is freed earlier.
-const RETRY: Duration = Duration::from_minutes(5);
+const RETRY_INTERVAL: Duration = Duration::from_minutes(5);
 /// Maximum number of changes per transaction, as in SwarmKit's batches.
 const MAX_CHANGES: usize = 200;
 const MESSAGE_PENDING: &str = "pending task scheduling";
@@ -41,22 +42,22 @@ const MESSAGE_PENDING: &str = "pending task scheduling";
 pub struct Allocator {
     ports: Ports,
     networks: Networks,
-    users: Users,
+    node_usage: NodeNetworkUsage,
     /// The ingress network of the routing mesh.
     ingress: Option<NetworkKey>,
-    /// Objects to allocate, in event order. `waiting` holds the same entries, for deduplication.
+    /// Objects to allocate, in event order. `queued` holds the same entries, for deduplication.
     work: VecDeque<Work>,
-    waiting: BTreeSet<Work>,
+    queued: BTreeSet<Work>,
     /// Networks whose allocation failed.
     unallocated_networks: BTreeSet<NetworkKey>,
     /// Services whose allocation failed.
-    unallocated: BTreeSet<ServiceKey>,
+    unallocated_services: BTreeSet<ServiceKey>,
     /// New tasks to allocate.
     tasks: BTreeSet<TaskKey>,
     /// Blocked tasks, grouped by cause. If the first of a group is still blocked, so are the rest.
-    kept_aside: BTreeMap<Blocker, BTreeSet<TaskKey>>,
+    blocked_tasks: BTreeMap<Blocker, BTreeSet<TaskKey>>,
     /// The cause of each blocked task.
-    kept: BTreeMap<TaskKey, Blocker>,
+    task_blockers: BTreeMap<TaskKey, Blocker>,
     /// A resource was freed since the last retry.
     freed: bool,
     last_retry: Time,
@@ -85,15 +86,15 @@ impl Allocator {
         let mut allocator = Self {
             ports: Ports::default(),
             networks: Networks::default(),
-            users: Users::default(),
+            node_usage: NodeNetworkUsage::default(),
             ingress: state.ingress().map(|network| network.key),
             work: VecDeque::new(),
-            waiting: BTreeSet::new(),
+            queued: BTreeSet::new(),
             unallocated_networks: BTreeSet::new(),
-            unallocated: BTreeSet::new(),
+            unallocated_services: BTreeSet::new(),
             tasks: BTreeSet::new(),
-            kept_aside: BTreeMap::new(),
-            kept: BTreeMap::new(),
+            blocked_tasks: BTreeMap::new(),
+            task_blockers: BTreeMap::new(),
             freed: false,
             last_retry: now,
         };
@@ -106,7 +107,7 @@ impl Allocator {
             allocator.push(Work::Network(network.key));
         }
         for node in state.nodes.values() {
-            if !allocator.users.is_allocated(node, allocator.ingress) {
+            if !allocator.node_usage.is_allocated(node, allocator.ingress) {
                 allocator.push(Work::Node(node.key));
             }
         }
@@ -118,7 +119,7 @@ impl Allocator {
         // Scan all tasks only at startup; events report later ones.
         allocator.tasks =
             state.tasks.values().filter(|task| task.status.state == TaskState::New).map(|task| task.key).collect();
-        allocator.ask(out);
+        allocator.request_turn(out);
         allocator
     }
 
@@ -128,9 +129,9 @@ impl Allocator {
             self.networks.restore(network);
         }
         for node in state.nodes.values() {
-            let guests = node.guests.iter().map(|guest| &guest.place);
-            node.attachments.iter().chain(guests).for_each(|attachment| self.networks.restore_address(attachment));
-            self.users.guests(node);
+            let containers = node.guests.iter().map(|container| &container.place);
+            node.attachments.iter().chain(containers).for_each(|attachment| self.networks.restore_address(attachment));
+            self.node_usage.containers(node);
         }
         for service in state.services.values() {
             service.endpoint.vips.iter().for_each(|vip| self.networks.restore_address(vip));
@@ -140,23 +141,23 @@ impl Allocator {
         }
         for task in state.tasks.values().filter(|task| task.status.state <= TaskState::Running) {
             task.networks.iter().for_each(|attachment| self.networks.restore_address(attachment));
-            self.users.task(None, Some(task));
+            self.node_usage.on_task_change(None, Some(task));
         }
     }
 
     fn push(&mut self, work: Work) {
-        if self.waiting.insert(work) {
+        if self.queued.insert(work) {
             self.work.push_back(work);
         }
     }
 
     fn drop_work(&mut self, work: Work) {
-        if self.waiting.remove(&work) {
-            self.work.retain(|waiting| *waiting != work);
+        if self.queued.remove(&work) {
+            self.work.retain(|queued| *queued != work);
         }
     }
 
-    fn ask(&self, out: &mut Outbox) {
+    fn request_turn(&self, out: &mut Outbox) {
         if !self.work.is_empty() || !self.tasks.is_empty() {
             out.turn(Writer::Allocator);
         }
@@ -168,27 +169,27 @@ impl Allocator {
             Event::Network { old, new } => self.watch_network(old.as_deref(), new.as_ref(), state),
             Event::Node { old, new: Some(node) } => {
                 if let Some(old) = old.as_ref().filter(|old| !Arc::ptr_eq(&old.guests, &node.guests)) {
-                    let stays = |guest: &Guest| node.guests.iter().any(|new| new.is_same(guest));
-                    for guest in old.guests.iter().filter(|guest| !stays(guest)) {
-                        self.freed |= self.networks.detach(&guest.place);
+                    let stays = |container: &ContainerAttachment| node.guests.iter().any(|new| new.is_same(container));
+                    for container in old.guests.iter().filter(|container| !stays(container)) {
+                        self.freed |= self.networks.detach(&container.place);
                     }
                 }
-                self.users.guests(node);
-                if !self.users.is_allocated(node, self.ingress) {
+                self.node_usage.containers(node);
+                if !self.node_usage.is_allocated(node, self.ingress) {
                     self.push(Work::Node(node.key));
                 }
             }
             Event::Node { old: Some(old), new: None } => {
                 self.drop_work(Work::Node(old.key));
-                self.users.forget(old.key);
+                self.node_usage.remove_node(old.key);
                 self.detach(&old.attachments);
-                for guest in old.guests.iter() {
-                    self.freed |= self.networks.detach(&guest.place);
+                for container in old.guests.iter() {
+                    self.freed |= self.networks.detach(&container.place);
                 }
             }
             Event::Service { old: Some(old), new: None } => {
                 self.drop_work(Work::Service(old.key));
-                self.unallocated.remove(&old.key);
+                self.unallocated_services.remove(&old.key);
                 for port in old.endpoint.ports.iter().flat_map(|ports| ports.iter()) {
                     self.freed |= self.ports.free(port);
                 }
@@ -198,7 +199,7 @@ impl Allocator {
                 self.push(Work::Service(service.key));
             }
             Event::Task { old, new } => {
-                if let Some(node) = self.users.task(old.as_deref(), new.as_deref()) {
+                if let Some(node) = self.node_usage.on_task_change(old.as_deref(), new.as_deref()) {
                     self.push(Work::Node(node));
                 }
                 let live = |state: TaskState| state <= TaskState::Running;
@@ -207,7 +208,7 @@ impl Allocator {
                 {
                     self.detach(&old.networks);
                     self.tasks.remove(&old.key);
-                    self.let_go(old.key);
+                    self.unblock(old.key);
                 }
                 match new {
                     Some(new) if old.is_none() && new.status.state == TaskState::New => {
@@ -217,12 +218,12 @@ impl Allocator {
                 }
             }
             Event::Commit => {
-                if self.freed || now - self.last_retry > RETRY {
+                if self.freed || now - self.last_retry > RETRY_INTERVAL {
                     self.last_retry = now;
                     self.freed = false;
                     self.retry();
                 }
-                self.ask(out);
+                self.request_turn(out);
             }
             _ => {}
         }
@@ -237,18 +238,19 @@ impl Allocator {
                     self.ingress = None;
                 }
                 self.networks.remove(old);
-                self.users.forget_network(old.key);
+                self.node_usage.remove_network(old.key);
                 self.freed = true;
                 // Scanning all nodes is acceptable: networks are removed only by user request.
-                let on_it = |node: &&Arc<Node>| node.attachments.iter().any(|place| place.network.key == old.key);
-                let nodes: Vec<NodeKey> = state.nodes.values().filter(on_it).map(|node| node.key).collect();
+                let is_attached =
+                    |node: &&Arc<Node>| node.attachments.iter().any(|attachment| attachment.network.key == old.key);
+                let nodes: Vec<NodeKey> = state.nodes.values().filter(is_attached).map(|node| node.key).collect();
                 for node in nodes {
                     self.push(Work::Node(node));
                 }
             }
             (_, Some(new)) if new.allocated.is_none() => self.push(Work::Network(new.key)),
             (_, Some(new)) => {
-                self.networks.allocated(new);
+                self.networks.on_allocated(new);
                 if new.spec.ingress && self.ingress != Some(new.key) {
                     self.ingress = Some(new.key);
                 }
@@ -269,49 +271,49 @@ impl Allocator {
         for network in std::mem::take(&mut self.unallocated_networks) {
             self.push(Work::Network(network));
         }
-        for service in std::mem::take(&mut self.unallocated) {
+        for service in std::mem::take(&mut self.unallocated_services) {
             self.push(Work::Service(service));
         }
-        for node in self.users.with_waiting_guests() {
+        for node in self.node_usage.take_unallocated_containers() {
             self.push(Work::Node(node));
         }
         // Retry only the first task of each group; its success queues the next.
-        for tasks in self.kept_aside.values() {
+        for tasks in self.blocked_tasks.values() {
             self.tasks.extend(tasks.first());
         }
     }
 
-    fn detach(&mut self, places: &[Attachment]) {
-        for attachment in places {
+    fn detach(&mut self, attached: &[Attachment]) {
+        for attachment in attached {
             self.freed |= self.networks.detach(attachment);
         }
     }
 
     /// Removes a task from the blocked set. Returns the next task with the same cause.
-    fn let_go(&mut self, task: TaskKey) -> Option<TaskKey> {
-        let blocker = self.kept.remove(&task)?;
-        let tasks = self.kept_aside.get_mut(&blocker)?;
+    fn unblock(&mut self, task: TaskKey) -> Option<TaskKey> {
+        let blocker = self.task_blockers.remove(&task)?;
+        let tasks = self.blocked_tasks.get_mut(&blocker)?;
         tasks.remove(&task);
         let next = tasks.first().copied();
         if next.is_none() {
-            self.kept_aside.remove(&blocker);
+            self.blocked_tasks.remove(&blocker);
         }
         next
     }
 
-    fn keep(&mut self, task: TaskKey, blocker: Blocker) {
-        if let Some(known) = self.kept.insert(task, blocker)
-            && known != blocker
-            && let Some(tasks) = self.kept_aside.get_mut(&known)
+    fn block(&mut self, task: TaskKey, blocker: Blocker) {
+        if let Some(previous) = self.task_blockers.insert(task, blocker)
+            && previous != blocker
+            && let Some(tasks) = self.blocked_tasks.get_mut(&previous)
         {
             tasks.remove(&task);
             // The cause may have cleared for the other tasks of its old group too.
             self.tasks.extend(tasks.first());
             if tasks.is_empty() {
-                self.kept_aside.remove(&known);
+                self.blocked_tasks.remove(&previous);
             }
         }
-        self.kept_aside.entry(blocker).or_default().insert(task);
+        self.blocked_tasks.entry(blocker).or_default().insert(task);
     }
 
     /// Allocates one object or a run of nodes into `tx`, or else a batch of tasks.
@@ -325,7 +327,7 @@ impl Allocator {
             }
             nodes_only = matches!(work, Work::Node(_));
             self.work.pop_front();
-            self.waiting.remove(&work);
+            self.queued.remove(&work);
             match work {
                 Work::Network(key) => self.allocate_network(key, tx),
                 Work::Node(key) => self.allocate_node(key, tx),
@@ -364,13 +366,13 @@ impl Allocator {
 
     fn allocate_node(&mut self, key: NodeKey, tx: &mut Transaction) {
         let Some(node) = tx.state().nodes.get(key).cloned() else { return };
-        let (places, freed) = self.users.allocate(&node, self.ingress, &mut self.networks);
+        let (attached, freed) = self.node_usage.allocate(&node, self.ingress, &mut self.networks);
         self.freed |= freed;
-        let guests = self.users.allocate_guests(&node, &mut self.networks);
-        if places.is_some() || guests.is_some() {
-            let attachments = places.unwrap_or_else(|| node.attachments.clone());
-            let guests = guests.unwrap_or_else(|| node.guests.clone());
-            tx.put_node(Node { attachments, guests, ..Node::clone(&node) }, Why::Allocated);
+        let containers = self.node_usage.allocate_containers(&node, &mut self.networks);
+        if attached.is_some() || containers.is_some() {
+            let attachments = attached.unwrap_or_else(|| node.attachments.clone());
+            let containers = containers.unwrap_or_else(|| node.guests.clone());
+            tx.put_node(Node { attachments, guests: containers, ..Node::clone(&node) }, Why::Allocated);
         }
     }
 
@@ -382,13 +384,13 @@ impl Allocator {
         let mut service = Service::clone(service);
         let wanted = port::reconcile(&service);
         // Free the old ports first, because the service may request them again.
-        let had = service.endpoint.ports.clone();
+        let old_ports = service.endpoint.ports.clone();
         let mut freed = false;
-        for port in had.iter().flat_map(|ports| ports.iter()) {
+        for port in old_ports.iter().flat_map(|ports| ports.iter()) {
             freed |= self.ports.free(port);
         }
-        let given = self.ports.take_all(wanted).ok().and_then(|ports| {
-            match service::vips(&service, self.ingress, &mut self.networks) {
+        let allocation = self.ports.take_all(wanted).ok().and_then(|ports| {
+            match service::allocate_vips(&service, self.ingress, &mut self.networks) {
                 Ok(vips) => Some((ports, vips)),
                 Err(()) => {
                     for port in ports.iter() {
@@ -398,10 +400,10 @@ impl Allocator {
                 }
             }
         });
-        match given {
-            Some((ports, (vips, given_back))) => {
+        match allocation {
+            Some((ports, (vips, released))) => {
                 self.freed |= freed;
-                self.detach(&given_back);
+                self.detach(&released);
                 service.endpoint.ports = Some(ports);
                 service.endpoint.freed |= service.is_dnsrr() && !service.endpoint.vips.is_empty();
                 service.endpoint.vips = vips;
@@ -410,10 +412,10 @@ impl Allocator {
             // SwarmKit logs the error and leaves the stored service unchanged. Its old ports stay reserved here;
             // SwarmKit frees them although the store still lists them.
             None => {
-                for port in had.iter().flat_map(|ports| ports.iter()) {
+                for port in old_ports.iter().flat_map(|ports| ports.iter()) {
                     self.ports.take(port);
                 }
-                self.unallocated.insert(key);
+                self.unallocated_services.insert(key);
             }
         }
     }
@@ -422,18 +424,18 @@ impl Allocator {
         let Some(task) = tx.state().tasks.get(key).filter(|task| task.status.state == TaskState::New) else { return };
         let Some(service) = tx.state().services.get(task.service) else { return };
         if !service::is_allocated(service, self.ingress) {
-            return self.keep(key, Blocker::Service(service.key));
+            return self.block(key, Blocker::Service(service.key));
         }
-        let named = &task.spec.uses.networks;
-        let networks = if !service.needs_ingress() && named.is_empty() {
+        let requested = &task.spec.uses.networks;
+        let networks = if !service.needs_ingress() && requested.is_empty() {
             task.networks.clone()
         } else {
             let ingress = self.ingress.filter(|_| service.needs_ingress());
-            let there = named.iter().copied().filter(|key| tx.state().networks.get(*key).is_some());
-            let wanted: Vec<NetworkKey> = ingress.into_iter().chain(there).collect();
+            let existing = requested.iter().copied().filter(|key| tx.state().networks.get(*key).is_some());
+            let wanted: Vec<NetworkKey> = ingress.into_iter().chain(existing).collect();
             match self.networks.attach_all(&wanted) {
-                Ok(places) => places.into(),
-                Err(full) => return self.keep(key, Blocker::Network(full)),
+                Ok(attached) => attached.into(),
+                Err(blocking_network) => return self.block(key, Blocker::Network(blocking_network)),
             }
         };
         let ports: Arc<[PortConfig]> = service.endpoint.ports.clone().unwrap_or_default();
@@ -443,7 +445,7 @@ impl Allocator {
         task.vips = vips;
         task.networks = networks;
         tx.put_task(task, Why::Allocated);
-        let next = self.let_go(key);
+        let next = self.unblock(key);
         self.tasks.extend(next);
     }
 }

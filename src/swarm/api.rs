@@ -413,11 +413,11 @@ pub enum Response {
     /// Response to `ContainerWait`: the exit status.
     ContainerEnded(i32),
     /// Response to `ContainerAttach`.
-    Attached(Attached),
+    Attached(AttachChunk),
     /// Response to `ContainerTop`.
     Top(Arc<Top>),
     /// Response to `ContainerExec`.
-    Executed(Arc<Executed>),
+    Executed(Arc<ExecResult>),
     /// Response to `ContainerPrune` and `VolumePrune`.
     Pruned(Pruned),
     /// Response to `ImageInspect`.

@@ -16,13 +16,15 @@ pub mod renewer;
 pub mod rotation;
 pub mod server;
 
+#[doc(hidden)]
+pub use self::{RenewalResult as Renewed, RenewerTimer as RenewerAlarm};
 pub use super::object::pki::{certificate, key, root, token};
-pub use authority::{CaServer, RenewCall, Renewed};
+pub use authority::{CaServer, RenewCall, RenewalResult};
 pub use authorize::{Blacklist, Denied};
 pub use certificate::{CertStatus, Certificate, LoadError, TlsError};
 pub use credentials::Credentials;
 pub use key::{DiskKeys, Kek, UnlockError, UnlockKey};
-pub use renewer::{Renewer, RenewerAlarm, RenewerOutbox};
+pub use renewer::{Renewer, RenewerOutbox, RenewerTimer};
 pub use root::{RootCa, RootId};
 pub use rotation::{Reconciliation, RootRotation};
 pub use server::{IssuanceState, Signer};

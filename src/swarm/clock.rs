@@ -104,7 +104,7 @@ mod tests {
     const HOUR: Duration = Duration::from_secs(3600);
 
     #[test]
-    fn a_jump_moves_what_is_shown_and_no_timer() {
+    fn jump_moves_wall_time_but_not_timers() {
         let mut clock = Clock::default();
         clock.jump(HOUR);
         clock.jump(Duration::from_secs(-600));
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_drift_gains_with_time_and_keeps_what_it_gained() {
+    fn drift_accumulates_and_is_kept() {
         let mut clock = Clock::default();
         let start = Time::ZERO + HOUR;
         clock.set_drift(50_000, start);
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timer_never_rings_early_by_its_own_clock() {
+    fn timer_never_fires_early() {
         for drift in [1, -1, 50_000, -50_000, 100_000_000, -100_000_000, 333] {
             let mut clock = Clock::default();
             clock.set_drift(drift, Time::ZERO + Duration::from_nanos(12_345));

@@ -7,6 +7,8 @@
 //!
 //! Source: control-plane.md §0, §11.
 
+#[doc(hidden)]
+pub use self::{LeaderTimer as Alarm, OrchestratorKind as Kind};
 use super::object::{ContainerId, FileKind, Id, NodeKey, ServiceKey, TaskKey};
 use crate::engine::{Seed, Time};
 use std::collections::BTreeMap;
@@ -32,9 +34,9 @@ pub enum Writer {
     /// The task reaper's deletions.
     Reaper,
     /// An orchestrator's queued restarts, then its reconciliations.
-    Orchestrator(Kind),
+    Orchestrator(OrchestratorKind),
     /// An orchestrator's delayed starts that are due.
-    Restart(Kind),
+    Restart(OrchestratorKind),
     /// The rolling update of one service.
     Update(ServiceKey),
     /// The constraint enforcer.
@@ -45,7 +47,7 @@ pub enum Writer {
 
 /// The orchestrators, each with its own restart supervisor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Kind {
+pub enum OrchestratorKind {
     /// The replicated service orchestrator.
     Replicated,
     /// The orchestrator of replicated and global jobs.
@@ -56,7 +58,7 @@ pub enum Kind {
 
 /// A timer of the leader's loops. Timers are never cancelled; a stale one has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Alarm {
+pub enum LeaderTimer {
     /// The scheduler's debounce.
     Scheduler,
     /// Check the progress of a root CA rotation.
@@ -91,7 +93,7 @@ pub struct Outbox {
     /// Requested turns, in order. A writer that is already waiting is not queued again.
     pub turns: Vec<Writer>,
     /// Timers to set.
-    pub alarms: Vec<(Time, Alarm)>,
+    pub alarms: Vec<(Time, LeaderTimer)>,
 }
 
 impl Outbox {
@@ -101,8 +103,8 @@ impl Outbox {
     }
 
     /// Sets a timer.
-    pub fn alarm(&mut self, at: Time, alarm: Alarm) {
-        self.alarms.push((at, alarm));
+    pub fn alarm(&mut self, at: Time, timer: LeaderTimer) {
+        self.alarms.push((at, timer));
     }
 }
 
@@ -113,26 +115,26 @@ pub struct Ids {
     seed: Seed,
     /// The number of IDs drawn per owner, split into [`SHARDS`] shards by the top bits of the owner's hash, so that the
     /// first draw after a clone copies only one shard.
-    drawn: Arc<Vec<Option<Arc<Draws>>>>,
+    counts: Arc<Vec<Option<Arc<DrawCounts>>>>,
 }
 
 /// Number of shards of the draw counters.
 const SHARDS: usize = 256;
 
 /// How many ids each owner has drawn, by the hash of the owner.
-type Draws = BTreeMap<u64, u32>;
+type DrawCounts = BTreeMap<u64, u32>;
 
 impl Ids {
     /// Creates a generator for a world's seed.
     pub fn new(seed: Seed) -> Self {
-        Self { seed, drawn: Arc::new(vec![None; SHARDS]) }
+        Self { seed, counts: Arc::new(vec![None; SHARDS]) }
     }
 
     fn draw(&mut self, purpose: &'static str, owner: &impl std::hash::Hash) -> u128 {
         let key = self.seed.key(purpose, owner);
-        let thing = key.at(u64::MAX);
-        let shard = &mut Arc::make_mut(&mut self.drawn)[(thing >> 56) as usize];
-        let count = Arc::make_mut(shard.get_or_insert_default()).entry(thing).or_insert(0);
+        let owner_hash = key.at(u64::MAX);
+        let shard = &mut Arc::make_mut(&mut self.counts)[(owner_hash >> 56) as usize];
+        let count = Arc::make_mut(shard.get_or_insert_default()).entry(owner_hash).or_insert(0);
         let draw = key.at_u128(u64::from(*count));
         *count += 1;
         draw
@@ -175,8 +177,8 @@ impl Ids {
     }
 
     /// A random value for a cluster created on `host`, such as a token secret or root CA ID.
-    pub fn secret(&mut self, what: &'static str, host: &str) -> Id {
-        Id(self.draw(what, &host))
+    pub fn secret(&mut self, purpose: &'static str, host: &str) -> Id {
+        Id(self.draw(purpose, &host))
     }
 
     /// A cluster's 32-byte unlock key.

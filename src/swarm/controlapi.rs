@@ -46,18 +46,18 @@ pub struct MembersView {
 impl MembersView {
     /// The Raft ID of a node, if it is a member.
     pub fn of_node(&self, node: NodeKey) -> Option<MemberId> {
-        self.members.iter().find(|(known, ..)| *known == node).map(|(_, member, _)| *member)
+        self.members.iter().find(|(key, ..)| *key == node).map(|(_, member, _)| *member)
     }
 
     /// Whether the reachable members would still form a quorum without `member` (`CanRemoveMember`).
     pub fn can_remove(&self, member: MemberId) -> bool {
-        let reached = self.members.iter().filter(|(_, known, active)| *known != member && *active).count();
-        reached > (self.members.len().max(1) - 1) / 2
+        let reachable = self.members.iter().filter(|(_, id, active)| *id != member && *active).count();
+        reachable > (self.members.len().max(1) - 1) / 2
     }
 }
 
 /// The inputs of a read: the leader's store and its view of the other managers.
-pub(crate) struct View<'a> {
+pub(crate) struct ReadContext<'a> {
     pub(crate) state: &'a State,
     pub(crate) leader: MemberId,
     pub(crate) is_reachable: &'a dyn Fn(MemberId) -> bool,
@@ -67,7 +67,7 @@ pub(crate) struct View<'a> {
 }
 
 /// Serves a read request. Returns `None` for a write.
-pub(crate) fn read(request: &ControlRequest, view: &View<'_>) -> Option<Answer> {
+pub(crate) fn read(request: &ControlRequest, view: &ReadContext<'_>) -> Option<Answer> {
     let request = match request {
         ControlRequest::Api(request) => request,
         ControlRequest::Info => return Some(Ok(Response::Swarm(Arc::new(present::swarm(view)?)))),
@@ -134,7 +134,7 @@ pub(crate) fn write(
     let ControlRequest::Api(request) = request else {
         return Err(ApiError::new(500, "not a request that writes").into());
     };
-    let done = match request {
+    let result = match request {
         Request::ServiceCreate { spec, .. } => services::create(spec, tx, ids, seed),
         Request::ServiceUpdate { id, version, spec, rollback, .. } => {
             services::update(id, *version, spec, *rollback, tx)
@@ -151,5 +151,5 @@ pub(crate) fn write(
         Request::SwarmUpdate { version, spec, rotate } => cluster::update(*version, spec, *rotate, tx, ids),
         _ => Err(ApiError::new(501, "swarmlab: this request is not modelled yet")),
     };
-    done.map_err(Into::into)
+    result.map_err(Into::into)
 }

@@ -38,12 +38,17 @@ pub mod tree {
 pub use exec as inside;
 
 pub use crate::compat::world::arithmetic;
-pub use crate::compat::world::daemon::{Call, CallAlarm, LogStream, NotStarted, RoleAlarm, RoleChange};
+pub use crate::compat::world::daemon::{Call, CallTimer, LogStream, NotStarted, RoleChange, RoleTimer};
 pub(super) use attachments::AttachCall;
 pub(super) use dispatch::{Handling, SwarmRequest};
-pub use engine::{Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Happened, Surroundings};
+pub use engine::{Container, ContainerEvent, ContainerState, Engine, EngineContext, EngineOutbox, EngineTimer};
 pub use events::EventLog;
 
+#[doc(hidden)]
+pub use self::{
+    CallTimer as CallAlarm, ContainerEvent as Happened, EngineContext as Surroundings, EngineTimer as EngineAlarm,
+    RoleTimer as RoleAlarm,
+};
 use crate::engine::{EventId, Seed, Time};
 use crate::i18n::Text;
 use crate::net::{HostId, Net};
@@ -118,11 +123,11 @@ impl Daemon<'_> {
     pub(super) fn step_engine(
         &mut self,
         out: &mut EngineOutbox,
-        step: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
+        step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox),
     ) {
         self.engine.ahead = self.wall() - self.cx.now;
         let cx = &mut self.cx;
-        let mut around = Surroundings {
+        let mut engine_cx = EngineContext {
             now: cx.now,
             seed: cx.seed,
             ids: cx.ids,
@@ -136,21 +141,21 @@ impl Daemon<'_> {
             daemon: cx.running,
             asked: None,
         };
-        step(self.engine, &mut around, out);
+        step(self.engine, &mut engine_cx, out);
     }
 
-    fn engine_do(&mut self, step: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox)) {
+    fn engine_do(&mut self, step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox)) {
         let mut out = Box::<EngineOutbox>::default();
         self.step_engine(&mut out, step);
         self.outputs.push(Output::Engine(out));
     }
 
     /// Like [`Self::engine_do`], and names the current request as the cause if a container exits.
-    fn engine_do_for_client(&mut self, step: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox)) {
+    fn engine_do_for_client(&mut self, step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox)) {
         let cause = self.cx.cause;
-        self.engine_do(|engine, around, out| {
-            around.asked = Some(cause);
-            step(engine, around, out);
+        self.engine_do(|engine, engine_cx, out| {
+            engine_cx.asked = Some(cause);
+            step(engine, engine_cx, out);
         });
     }
 

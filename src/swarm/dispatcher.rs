@@ -8,17 +8,19 @@
 //!
 //! Source: control-plane.md §7.1-§7.6.
 
+mod attachments;
 mod dependencies;
-mod guests;
 mod outgoing;
 pub(crate) mod protocol;
 #[cfg(test)]
 mod tests;
 
-pub use protocol::{CertificateNews, GuestOrder, Refusal, Report, Route, ToAgent, ToDispatcher};
+pub use protocol::{AttachmentRequest, CertificateUpdate, DispatcherError, Report, Route, ToAgent, ToDispatcher};
 
+#[doc(hidden)]
+pub use self::{AttachmentRequest as GuestOrder, CertificateUpdate as CertificateNews, DispatcherError as Refusal};
 use super::ca::{IssuanceState, RootCa, RootId};
-use super::component::{Alarm, Outbox, Writer};
+use super::component::{LeaderTimer, Outbox, Writer};
 use super::object::{FileKey, Node, NodeDescription, NodeKey, NodeState, Role, Task, TaskKey, TaskState};
 use super::store::{Event, State, Transaction, Why};
 use crate::engine::{Duration, Key, Seed, Time};
@@ -29,13 +31,13 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// Interval between batches of status updates.
-const BATCH: Duration = Duration::from_millis(100);
+const BATCH_INTERVAL: Duration = Duration::from_millis(100);
 /// Debounce delay from a node's latest task change until its assignments are sent.
 const ASSIGNMENT_WAIT: Duration = Duration::from_millis(100);
 /// Number of heartbeat periods without a heartbeat after which a node is down.
-const GRACE: i64 = 3;
+const GRACE_PERIODS: i64 = 3;
 /// The same after a leader change, until the node has registered.
-const UNKNOWN_GRACE: i64 = 6;
+const UNKNOWN_GRACE_PERIODS: i64 = 6;
 /// How long a node must be down before its tasks are orphaned.
 const ORPHAN_AFTER: Duration = Duration::from_hours(24);
 /// Maximum number of re-registrations of a node without a pause of [`RATE_PAUSE`].
@@ -52,9 +54,9 @@ pub struct Dispatcher {
     seed: Seed,
     term: u64,
     period: Duration,
-    /// When this leader started. Batches are flushed at multiples of [`BATCH`] from then.
+    /// When this leader started. Batches are flushed at multiples of [`BATCH_INTERVAL`] from then.
     started_at: Time,
-    flush_armed: bool,
+    flush_scheduled: bool,
     next_session: u64,
     /// Boxed, so that a search among a thousand nodes touches few cache lines.
     sessions: BTreeMap<NodeKey, Box<Session>>,
@@ -69,9 +71,9 @@ pub struct Dispatcher {
     registered: Vec<NodeKey>,
     orphaned: Vec<NodeKey>,
     /// Attach and detach requests for standalone containers, in arrival order.
-    guests: Vec<(NodeKey, GuestOrder)>,
+    attachment_requests: Vec<(NodeKey, AttachmentRequest)>,
     /// When each node went down, or when this leader first saw it down.
-    down: BTreeMap<NodeKey, Time>,
+    down_since: BTreeMap<NodeKey, Time>,
     /// The currently trusted root CA.
     root: RootCa,
     /// Messages to send.
@@ -86,8 +88,8 @@ struct Session {
     /// The node is marked down if no heartbeat arrives by then.
     deadline: Time,
     /// Number of heartbeat periods generated for this node so far.
-    draws: u64,
-    draw_key: Key,
+    jitter_count: u64,
+    jitter_key: Key,
     registrations: u32,
     last_registration: Time,
     /// Assignment changes not yet sent. `None` removes the task.
@@ -95,9 +97,9 @@ struct Session {
     /// The secrets and configs that the agent holds.
     dependencies: Dependencies,
     /// Secrets and configs that the agent must drop.
-    gone: Vec<FileKey>,
-    due: Time,
-    armed: bool,
+    released_files: Vec<FileKey>,
+    assignments_due: Time,
+    assignments_scheduled: bool,
     sequence: u64,
 }
 
@@ -110,21 +112,21 @@ struct NodeUpdate {
 
 impl Session {
     /// The node's next heartbeat period: the cluster's period with ±500 ms of jitter.
-    fn draw_period(&mut self, period: Duration) -> Duration {
+    fn next_period(&mut self, period: Duration) -> Duration {
         let half = Duration::from_millis(500);
-        self.draws += 1;
+        self.jitter_count += 1;
         let spread = (half.as_nanos() * 2) as u64;
-        let drawn = self.draw_key.below(self.draws, spread) as i64;
-        period - half + Duration::from_nanos(drawn)
+        let jitter = self.jitter_key.below(self.jitter_count, spread) as i64;
+        period - half + Duration::from_nanos(jitter)
     }
 
     /// Sets the node's heartbeat deadline to `grace` from now.
-    fn beat(&mut self, node: NodeKey, now: Time, grace: Duration, out: &mut Outbox) {
+    fn reset_deadline(&mut self, node: NodeKey, now: Time, grace: Duration, out: &mut Outbox) {
         // Each node has one pending timer, which rechecks the deadline when it fires.
-        let ringing = self.deadline > now;
+        let timer_pending = self.deadline > now;
         self.deadline = now + grace;
-        if !ringing {
-            out.alarm(self.deadline, Alarm::Heartbeat(node));
+        if !timer_pending {
+            out.alarm(self.deadline, LeaderTimer::Heartbeat(node));
         }
     }
 }
@@ -137,7 +139,7 @@ impl Dispatcher {
             term,
             period: state.cluster.as_ref().map_or(Duration::from_secs(5), |cluster| cluster.heartbeat_period),
             started_at: now,
-            flush_armed: false,
+            flush_scheduled: false,
             next_session: 1,
             sessions: BTreeMap::new(),
             mark_unknown: false,
@@ -146,18 +148,18 @@ impl Dispatcher {
             registering: Vec::new(),
             registered: Vec::new(),
             orphaned: Vec::new(),
-            guests: Vec::new(),
-            down: BTreeMap::new(),
+            attachment_requests: Vec::new(),
+            down_since: BTreeMap::new(),
             root: state.cluster.as_ref().map(|cluster| cluster.root).unwrap_or_default(),
             outgoing: Vec::new(),
         };
         for node in state.nodes.values() {
             if node.status.state == NodeState::Down {
-                dispatcher.down.insert(node.key, now);
-                out.alarm(now + ORPHAN_AFTER, Alarm::Orphan(node.key));
+                dispatcher.down_since.insert(node.key, now);
+                out.alarm(now + ORPHAN_AFTER, LeaderTimer::Orphan(node.key));
             } else {
                 dispatcher.mark_unknown = true;
-                dispatcher.expect(node, now, UNKNOWN_GRACE, out);
+                dispatcher.expect_heartbeat(node, now, UNKNOWN_GRACE_PERIODS, out);
             }
         }
         if dispatcher.mark_unknown {
@@ -167,34 +169,34 @@ impl Dispatcher {
     }
 
     /// Creates the node's session entry if needed, and sets its deadline to `grace` heartbeat periods.
-    fn expect(&mut self, node: &Node, now: Time, grace: i64, out: &mut Outbox) {
-        let draw_key = self.seed.key("dispatcher.heartbeat", &(node.host.0, self.term));
+    fn expect_heartbeat(&mut self, node: &Node, now: Time, grace: i64, out: &mut Outbox) {
+        let jitter_key = self.seed.key("dispatcher.heartbeat", &(node.host.0, self.term));
         let session = self.sessions.entry(node.key).or_insert_with(|| {
             Box::new(Session {
                 id: 0,
                 route: Route { host: node.host, via: None },
                 deadline: now,
-                draws: 0,
-                draw_key,
+                jitter_count: 0,
+                jitter_key,
                 registrations: 0,
                 last_registration: Time::MIN,
                 pending: BTreeMap::new(),
                 dependencies: Dependencies::default(),
-                gone: Vec::new(),
-                due: now,
-                armed: false,
+                released_files: Vec::new(),
+                assignments_due: now,
+                assignments_scheduled: false,
                 sequence: 0,
             })
         });
-        let period = session.draw_period(self.period);
-        session.beat(node.key, now, period * grace, out);
+        let period = session.next_period(self.period);
+        session.reset_deadline(node.key, now, period * grace, out);
     }
 
-    fn arm_flush(&mut self, now: Time, out: &mut Outbox) {
-        if !self.flush_armed {
-            self.flush_armed = true;
-            let batches = (now - self.started_at).as_nanos() / BATCH.as_nanos() + 1;
-            out.alarm(self.started_at + BATCH * batches, Alarm::DispatcherFlush);
+    fn schedule_flush(&mut self, now: Time, out: &mut Outbox) {
+        if !self.flush_scheduled {
+            self.flush_scheduled = true;
+            let batches = (now - self.started_at).as_nanos() / BATCH_INTERVAL.as_nanos() + 1;
+            out.alarm(self.started_at + BATCH_INTERVAL * batches, LeaderTimer::DispatcherFlush);
         }
     }
 
@@ -202,26 +204,26 @@ impl Dispatcher {
     pub fn receive(&mut self, message: &ToDispatcher, route: Route, state: &State, now: Time, out: &mut Outbox) {
         match message {
             ToDispatcher::Register { node, id, addr, description, shown } => {
-                if state.nodes.get(*node).is_some_and(|known| known.id == *id) {
+                if state.nodes.get(*node).is_some_and(|entry| entry.id == *id) {
                     let issuer = shown.map(|shown| shown.issuer);
                     self.register(*node, *addr, description, issuer, route, state, now, out);
                 } else {
-                    self.refuse(route, 0, Refusal::UnknownNode);
+                    self.refuse(route, 0, DispatcherError::UnknownNode);
                 }
             }
             ToDispatcher::Heartbeat { node, session } => match self.sessions.get_mut(node) {
-                Some(known) if known.id == *session && *session != 0 => {
-                    known.route = route;
-                    let period = known.draw_period(self.period);
-                    known.beat(*node, now, period * GRACE, out);
+                Some(entry) if entry.id == *session && *session != 0 => {
+                    entry.route = route;
+                    let period = entry.next_period(self.period);
+                    entry.reset_deadline(*node, now, period * GRACE_PERIODS, out);
                     self.outgoing.push((route, ToAgent::HeartbeatDone { session: *session, period }));
                 }
-                Some(_) => self.refuse(route, *session, Refusal::SessionInvalid),
-                None => self.refuse(route, *session, Refusal::NotRegistered),
+                Some(_) => self.refuse(route, *session, DispatcherError::SessionInvalid),
+                None => self.refuse(route, *session, DispatcherError::NotRegistered),
             },
             ToDispatcher::Reports { node, session, number, reports } => {
-                if !self.sessions.get(node).is_some_and(|known| known.id == *session && *session != 0) {
-                    self.refuse(route, *session, Refusal::NotRegistered);
+                if !self.sessions.get(node).is_some_and(|entry| entry.id == *session && *session != 0) {
+                    self.refuse(route, *session, DispatcherError::NotRegistered);
                     return;
                 }
                 // Unknown tasks are skipped. A task of another node invalidates the whole message.
@@ -230,22 +232,22 @@ impl Dispatcher {
                     let Some(stored) = state.tasks.get(*task).filter(|stored| stored.id == report.id) else { continue };
                     if stored.node != Some(*node) {
                         self.task_updates.truncate(before);
-                        return self.refuse(route, *session, Refusal::OtherNodesTask);
+                        return self.refuse(route, *session, DispatcherError::OtherNodesTask);
                     }
                     self.task_updates.push((*task, report.clone()));
                 }
-                self.arm_flush(now, out);
+                self.schedule_flush(now, out);
                 self.outgoing.push((route, ToAgent::ReportsDone { session: *session, number: *number }));
             }
             ToDispatcher::Guest { node, session, order } => {
-                self.guest_asked(*node, *session, order, route, state, out);
+                self.on_attachment_request(*node, *session, order, route, state, out);
             }
             // Handled by the log broker.
             ToDispatcher::Logs { .. } => {}
         }
     }
 
-    fn refuse(&mut self, route: Route, session: u64, refusal: Refusal) {
+    fn refuse(&mut self, route: Route, session: u64, refusal: DispatcherError) {
         self.outgoing.push((route, ToAgent::Refused { session, refusal }));
     }
 
@@ -263,21 +265,21 @@ impl Dispatcher {
         out: &mut Outbox,
     ) {
         let Some(node) = state.nodes.get(key).cloned() else {
-            return self.refuse(route, 0, Refusal::UnknownNode);
+            return self.refuse(route, 0, DispatcherError::UnknownNode);
         };
-        let known = self.sessions.get(&key).is_some_and(|session| session.id != 0);
-        if known {
+        let has_session = self.sessions.get(&key).is_some_and(|session| session.id != 0);
+        if has_session {
             let session = self.sessions.get_mut(&key).expect("looked up just now");
             if now - session.last_registration > RATE_PAUSE {
                 session.registrations = 0;
             }
             session.registrations += 1;
             if session.registrations > RATE_LIMIT {
-                return self.refuse(route, 0, Refusal::RateLimit);
+                return self.refuse(route, 0, DispatcherError::RateLimit);
             }
         }
-        self.down.remove(&key);
-        self.expect(&node, now, GRACE, out);
+        self.down_since.remove(&key);
+        self.expect_heartbeat(&node, now, GRACE_PERIODS, out);
         let id = self.next_session;
         self.next_session += 1;
         let session = self.sessions.get_mut(&key).expect("expected just now");
@@ -285,7 +287,7 @@ impl Dispatcher {
         session.route = route;
         session.last_registration = now;
         session.pending.clear();
-        session.gone.clear();
+        session.released_files.clear();
         session.dependencies.clear();
         session.sequence = 0;
         self.node_updates.insert(
@@ -299,24 +301,24 @@ impl Dispatcher {
         if !self.registering.contains(&key) {
             self.registering.push(key);
         }
-        self.arm_flush(now, out);
+        self.schedule_flush(now, out);
     }
 
     /// Handles a timer.
-    pub fn alarm(&mut self, alarm: Alarm, state: &State, now: Time, out: &mut Outbox) {
+    pub fn alarm(&mut self, alarm: LeaderTimer, state: &State, now: Time, out: &mut Outbox) {
         match alarm {
-            Alarm::DispatcherFlush => {
-                self.flush_armed = false;
+            LeaderTimer::DispatcherFlush => {
+                self.flush_scheduled = false;
                 if !self.node_updates.is_empty() || !self.task_updates.is_empty() {
                     out.turn(Writer::Dispatcher);
                 }
             }
-            Alarm::Heartbeat(node) => self.heartbeat_due(node, state, now, out),
-            Alarm::Assignments(node) => self.assignments_due(node, state, now, out),
+            LeaderTimer::Heartbeat(node) => self.heartbeat_due(node, state, now, out),
+            LeaderTimer::Assignments(node) => self.assignments_due(node, state, now, out),
             // Ignore timers from an earlier outage of the node.
-            Alarm::Orphan(node)
+            LeaderTimer::Orphan(node)
                 if state.nodes.get(node).is_some_and(|node| node.status.state == NodeState::Down)
-                    && self.down.get(&node).is_some_and(|since| now - *since >= ORPHAN_AFTER) =>
+                    && self.down_since.get(&node).is_some_and(|since| now - *since >= ORPHAN_AFTER) =>
             {
                 self.orphaned.push(node);
                 out.turn(Writer::Dispatcher);
@@ -328,7 +330,7 @@ impl Dispatcher {
     fn heartbeat_due(&mut self, node: NodeKey, state: &State, now: Time, out: &mut Outbox) {
         let Some(session) = self.sessions.get(&node) else { return };
         if session.deadline > now {
-            out.alarm(session.deadline, Alarm::Heartbeat(node));
+            out.alarm(session.deadline, LeaderTimer::Heartbeat(node));
             return;
         }
         let message = if session.id == 0 { MESSAGE_DOWN_FROM_UNKNOWN } else { MESSAGE_DOWN };
@@ -336,9 +338,9 @@ impl Dispatcher {
         self.registering.retain(|&key| key != node);
         if state.nodes.get(node).is_some() {
             self.node_updates.insert(node, NodeUpdate { state: NodeState::Down, message, registration: None });
-            self.arm_flush(now, out);
-            self.down.insert(node, now);
-            out.alarm(now + ORPHAN_AFTER, Alarm::Orphan(node));
+            self.schedule_flush(now, out);
+            self.down_since.insert(node, now);
+            out.alarm(now + ORPHAN_AFTER, LeaderTimer::Orphan(node));
         }
     }
 
@@ -349,18 +351,19 @@ impl Dispatcher {
                 self.period = cluster.heartbeat_period;
                 let changed = std::mem::replace(&mut self.root, cluster.root) != cluster.root;
                 for session in self.sessions.values().filter(|session| changed && session.id != 0) {
-                    let news = CertificateNews { rotate: false, root: cluster.root };
-                    self.outgoing.push((session.route, ToAgent::Certificate { session: session.id, news }));
+                    let certificate_update = CertificateUpdate { rotate: false, root: cluster.root };
+                    self.outgoing
+                        .push((session.route, ToAgent::Certificate { session: session.id, news: certificate_update }));
                 }
             }
             Event::Node { old: Some(old), new: Some(new) }
                 if old.role != new.role || old.certificate.state != new.certificate.state =>
             {
-                self.tell_news(new);
+                self.send_certificate_update(new);
             }
             Event::Node { old: Some(old), new: None } => {
                 self.sessions.remove(&old.key);
-                self.down.remove(&old.key);
+                self.down_since.remove(&old.key);
                 self.registering.retain(|&key| key != old.key);
                 self.node_updates.remove(&old.key);
             }
@@ -374,7 +377,7 @@ impl Dispatcher {
             Event::Node { old: None, new: Some(node) }
                 if node.status.state != NodeState::Down && !self.sessions.contains_key(&node.key) =>
             {
-                self.expect(node, now, GRACE, out);
+                self.expect_heartbeat(node, now, GRACE_PERIODS, out);
             }
             Event::Node { old: Some(old), new: Some(new) }
                 if !Arc::ptr_eq(&old.attachments, &new.attachments) || !Arc::ptr_eq(&old.guests, &new.guests) =>
@@ -459,7 +462,7 @@ impl Dispatcher {
                 }
             }
         }
-        self.write_guests(tx);
+        self.write_attachment_requests(tx);
         self.registered.append(&mut self.registering);
     }
 
@@ -469,7 +472,7 @@ impl Dispatcher {
             let Some(session) = self.sessions.get_mut(&key).filter(|_| !self.registering.contains(&key)) else {
                 continue;
             };
-            let period = session.draw_period(self.period);
+            let period = session.next_period(self.period);
             let managers = managers(state);
             let role = state.nodes.get(key).map_or(Role::Worker, |node| node.spec.role);
             let tasks: Vec<_> =
@@ -477,10 +480,18 @@ impl Dispatcher {
             session.sequence = 1;
             let (route, id) = (session.route, session.id);
             let rotate = state.nodes.get(key).is_some_and(|node| node.certificate.state == IssuanceState::Rotate);
-            let news = CertificateNews { rotate, root: self.root };
-            let places = state.nodes.get(key).map(|node| (node.attachments.clone(), node.guests.clone()));
-            let (attachments, guests) = places.unwrap_or_default();
-            let registered = ToAgent::Registered { session: id, period, managers, role, news, attachments, guests };
+            let certificate_update = CertificateUpdate { rotate, root: self.root };
+            let node_attachments = state.nodes.get(key).map(|node| (node.attachments.clone(), node.guests.clone()));
+            let (attachments, guests) = node_attachments.unwrap_or_default();
+            let registered = ToAgent::Registered {
+                session: id,
+                period,
+                managers,
+                role,
+                news: certificate_update,
+                attachments,
+                guests,
+            };
             let mut files = Vec::new();
             session.dependencies.clear();
             tasks.iter().for_each(|task| session.dependencies.add(task, state, &mut files));
@@ -491,7 +502,7 @@ impl Dispatcher {
             self.outgoing.push((route, assignments));
         }
         if !self.node_updates.is_empty() || !self.task_updates.is_empty() {
-            self.arm_flush(now, out);
+            self.schedule_flush(now, out);
         }
     }
 
@@ -501,7 +512,7 @@ impl Dispatcher {
         self.seed = seed;
         let term = self.term;
         for session in self.sessions.values_mut() {
-            session.draw_key = seed.key("dispatcher.heartbeat", &(session.route.host.0, term));
+            session.jitter_key = seed.key("dispatcher.heartbeat", &(session.route.host.0, term));
         }
     }
 

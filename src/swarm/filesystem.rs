@@ -4,10 +4,10 @@ pub mod tree;
 
 use crate::engine::Time;
 use std::sync::Arc;
-use tree::{Change, Entry, File, Tree, inside, whole};
+use tree::{Change, Entry, File, Tree, dir_prefix, normalize_path};
 
 /// The paths that exist on every host.
-const USUAL: &str = "/ /bin /boot /dev /etc /etc/alternatives /etc/apt /etc/ca-certificates /etc/cron.d /etc/default /etc/docker \
+const STANDARD_PATHS: &str = "/ /bin /boot /dev /etc /etc/alternatives /etc/apt /etc/ca-certificates /etc/cron.d /etc/default /etc/docker \
     /etc/environment /etc/fstab /etc/group /etc/hostname /etc/hosts /etc/localtime /etc/machine-id /etc/nsswitch.conf \
     /etc/os-release /etc/passwd /etc/profile /etc/resolv.conf /etc/security /etc/shadow /etc/shells /etc/ssh /etc/ssl \
     /etc/ssl/certs /etc/sysctl.conf /etc/systemd /etc/systemd/system /etc/timezone /home /home/lab /lib /lib/modules /lib/systemd \
@@ -21,22 +21,24 @@ const USUAL: &str = "/ /bin /boot /dev /etc /etc/alternatives /etc/apt /etc/ca-c
 
 /// A host's disk: the standard paths, plus the files written by users and containers. Volumes are directories on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Paths(Tree);
+pub struct HostFileSystem(Tree);
 
-impl Paths {
+impl HostFileSystem {
     /// Whether a file or directory exists.
     pub fn has(&self, path: &str) -> bool {
-        let path = whole(path);
-        self.0.file(&path).is_some() || self.has_folder(&path) || USUAL.split_whitespace().any(|usual| usual == path)
+        let path = normalize_path(path);
+        self.0.file(&path).is_some()
+            || self.has_folder(&path)
+            || STANDARD_PATHS.split_whitespace().any(|standard| standard == path)
     }
 
     /// Whether a directory exists. A standard path counts as a directory unless it contains a dot.
     pub fn has_folder(&self, path: &str) -> bool {
-        let path = whole(path);
+        let path = normalize_path(path);
         // Everything under the kernel's virtual file systems is assumed to exist.
-        let of_kernel = ["/dev/", "/proc/", "/sys/"].iter().any(|folder| inside(&path).starts_with(folder));
-        let usual = !path.contains('.') && USUAL.split_whitespace().any(|usual| usual == path);
-        of_kernel || usual || self.0.has_folder(&path)
+        let is_virtual = ["/dev/", "/proc/", "/sys/"].iter().any(|folder| dir_prefix(&path).starts_with(folder));
+        let standard = !path.contains('.') && STANDARD_PATHS.split_whitespace().any(|standard| standard == path);
+        is_virtual || standard || self.0.has_folder(&path)
     }
 
     /// The files and directories that were created, excluding the standard paths.
@@ -46,12 +48,12 @@ impl Paths {
 
     /// Writes a file. `at` is the time on the host's clock.
     pub fn put_file(&mut self, path: &str, content: Arc<[u8]>, at: Time) {
-        self.0.put(whole(path), Entry::File(File { content, mode: 0o644, owner: (0, 0), at }));
+        self.0.put(normalize_path(path), Entry::File(File { content, mode: 0o644, owner: (0, 0), at }));
     }
 
     /// Creates a directory.
     pub fn put_folder(&mut self, path: &str, at: Time) {
-        self.0.put(whole(path), Entry::Folder(at));
+        self.0.put(normalize_path(path), Entry::Folder(at));
     }
 
     /// Stores a file with its own mode and owner.
@@ -61,7 +63,7 @@ impl Paths {
 
     /// Removes a file, or a directory recursively.
     pub fn remove(&mut self, path: &str) {
-        self.0.take(&whole(path));
+        self.0.take(&normalize_path(path));
     }
 
     /// Applies a container's file change.

@@ -8,5 +8,5 @@ mod objects;
 mod rest;
 
 pub use leader::LeaderChecks;
-pub(super) use objects::{broken_by, broken_whole};
-pub(super) use rest::{QUIET, broken_at_rest};
+pub(super) use objects::{check_change, check_store};
+pub(super) use rest::{QUIET_PERIOD, check_steady_state};

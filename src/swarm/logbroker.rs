@@ -11,10 +11,12 @@
 //! Source: moby/swarmkit `manager/logbroker` (broker.go, subscription.go), `agent/worker.go`; grpc-go's server
 //! transport, which sets a TCP user timeout of 20 s.
 
+#[doc(hidden)]
+pub use self::SubscriptionChange as LogOrder;
 use super::api::{ApiError, LogLine, LogPart, Request};
-use super::component::{Alarm, Outbox};
+use super::component::{LeaderTimer, Outbox};
 use super::controlapi::{find_service, find_task};
-pub use super::dispatcher::protocol::{LogOrder, LogSelector, SubscriptionMessage};
+pub use super::dispatcher::protocol::{LogSelector, SubscriptionChange, SubscriptionMessage};
 use super::dispatcher::{Route, ToAgent};
 use super::object::{Id, NodeKey, Task, TaskKey, TaskState};
 use super::store::{Event, State};
@@ -41,7 +43,7 @@ pub struct LogBroker {
     /// Nodes whose agents have an open stream.
     listening: BTreeMap<NodeKey, Listener>,
     subscriptions: BTreeMap<u64, Subscription>,
-    last: u64,
+    last_id: u64,
     /// Messages to send to agents.
     pub outgoing: Vec<(Route, ToAgent)>,
     /// Log data to send to subscribers.
@@ -54,11 +56,11 @@ struct Listener {
     session: u64,
     route: Route,
     /// Since when data sent to it may be unacknowledged.
-    doubted: Option<Time>,
+    unacked_since: Option<Time>,
 }
 
 impl Listener {
-    fn next(self) -> HostId {
+    fn next_hop(self) -> HostId {
         self.route.via.unwrap_or(self.route.host)
     }
 }
@@ -91,9 +93,9 @@ impl Subscription {
         self.nodes.insert(node, id).is_none().then_some(node)
     }
 
-    fn fail(&mut self, node: NodeKey, what: &str) {
+    fn fail(&mut self, node: NodeKey, problem: &str) {
         let id = self.nodes.get(&node).copied().unwrap_or_default();
-        self.errors.push(format!("node {} {what}", id.text()));
+        self.errors.push(format!("node {} {problem}", id.text()));
         if !self.follows() {
             self.nodes.remove(&node);
         }
@@ -117,10 +119,11 @@ impl LogBroker {
     /// Registers an agent's stream for a new session, and sends it the subscriptions that involve its node.
     pub fn connect(&mut self, node: NodeKey, session: u64, route: Route) {
         self.disconnect(node);
-        self.listening.insert(node, Listener { session, route, doubted: None });
-        let wanted = self.subscriptions.values().filter(|subscription| subscription.nodes.contains_key(&node));
-        let orders: Vec<_> = wanted.map(|subscription| LogOrder::Subscribe(subscription.message.clone())).collect();
-        orders.into_iter().for_each(|order| self.send(node, order));
+        self.listening.insert(node, Listener { session, route, unacked_since: None });
+        let relevant = self.subscriptions.values().filter(|subscription| subscription.nodes.contains_key(&node));
+        let changes: Vec<_> =
+            relevant.map(|subscription| SubscriptionChange::Subscribe(subscription.message.clone())).collect();
+        changes.into_iter().for_each(|change| self.send(node, change));
     }
 
     /// Handles a broken stream.
@@ -128,7 +131,7 @@ impl LogBroker {
         if self.listening.remove(&node).is_none() {
             return;
         }
-        for subscription in self.subscriptions.values_mut().filter(|known| known.nodes.contains_key(&node)) {
+        for subscription in self.subscriptions.values_mut().filter(|entry| entry.nodes.contains_key(&node)) {
             subscription.fail(node, "disconnected unexpectedly");
         }
         self.complete();
@@ -136,7 +139,7 @@ impl LogBroker {
 
     /// Breaks all streams that use the connection to `host`.
     pub fn reset(&mut self, host: HostId) {
-        let broken = self.listening.iter().filter(|(_, listener)| listener.next() == host);
+        let broken = self.listening.iter().filter(|(_, listener)| listener.next_hop() == host);
         let broken: Vec<_> = broken.map(|(node, _)| *node).collect();
         broken.into_iter().for_each(|node| self.disconnect(node));
     }
@@ -144,20 +147,20 @@ impl LogBroker {
     /// Starts the TCP user timeout after a session close was sent to a node that may be unreachable.
     pub fn doubt(&mut self, node: NodeKey, now: Time) {
         if let Some(listener) = self.listening.get_mut(&node) {
-            listener.doubted.get_or_insert(now);
+            listener.unacked_since.get_or_insert(now);
         }
     }
 
     /// The nodes whose TCP user timeout has elapsed, each with its next hop.
     pub fn overdue(&self, now: Time) -> Vec<(NodeKey, HostId)> {
-        let overdue = |listener: &Listener| listener.doubted.is_some_and(|since| now - since >= USER_TIMEOUT);
+        let overdue = |listener: &Listener| listener.unacked_since.is_some_and(|since| now - since >= USER_TIMEOUT);
         let all = self.listening.iter().filter(|(_, listener)| overdue(listener));
-        all.map(|(node, listener)| (*node, listener.next())).collect()
+        all.map(|(node, listener)| (*node, listener.next_hop())).collect()
     }
 
     /// The next hop to the node, if its stream still belongs to `session`.
     pub fn doubted(&self, node: NodeKey, session: u64) -> Option<HostId> {
-        self.listening.get(&node).filter(|listener| listener.session == session).map(|listener| listener.next())
+        self.listening.get(&node).filter(|listener| listener.session == session).map(|listener| listener.next_hop())
     }
 
     /// Breaks the node's stream after a TCP timeout.
@@ -165,9 +168,9 @@ impl LogBroker {
         self.disconnect(node);
     }
 
-    fn send(&mut self, node: NodeKey, order: LogOrder) {
+    fn send(&mut self, node: NodeKey, change: SubscriptionChange) {
         if let Some(Listener { session, route, .. }) = self.listening.get(&node) {
-            self.outgoing.push((*route, ToAgent::Logs { session: *session, order }));
+            self.outgoing.push((*route, ToAgent::Logs { session: *session, order: change }));
         }
     }
 
@@ -187,8 +190,8 @@ impl LogBroker {
             true => LogSelector::Task(find_task(state, id)?.id),
             false => LogSelector::Service(find_service(state, id)?.id),
         };
-        self.last += 1;
-        let message = Arc::new(SubscriptionMessage { id: self.last, selector, options: options.clone() });
+        self.last_id += 1;
+        let message = Arc::new(SubscriptionMessage { id: self.last_id, selector, options: options.clone() });
         let mut subscription = Subscription {
             message: message.clone(),
             subscriber,
@@ -206,9 +209,9 @@ impl LogBroker {
         let nodes: Vec<_> = subscription.nodes.keys().copied().collect();
         for node in nodes {
             if let Some(listener) = self.listening.get(&node) {
-                let given_up = listener.doubted.unwrap_or(now) + USER_TIMEOUT;
-                out.alarm(given_up.max(now), Alarm::LogStream(node, listener.session));
-                self.send(node, LogOrder::Subscribe(message.clone()));
+                let deadline = listener.unacked_since.unwrap_or(now) + USER_TIMEOUT;
+                out.alarm(deadline.max(now), LeaderTimer::LogStream(node, listener.session));
+                self.send(node, SubscriptionChange::Subscribe(message.clone()));
             } else {
                 subscription.fail(node, "is not available");
             }
@@ -220,9 +223,9 @@ impl LogBroker {
 
     /// Closes the subscriptions of a disconnected client.
     pub fn leave(&mut self, subscriber: Subscriber) {
-        let by = |(_, known): &(&u64, &Subscription)| known.subscriber == subscriber;
-        let left: Vec<u64> = self.subscriptions.iter().filter(by).map(|(id, _)| *id).collect();
-        for id in left {
+        let is_subscribers = |(_, entry): &(&u64, &Subscription)| entry.subscriber == subscriber;
+        let ids: Vec<u64> = self.subscriptions.iter().filter(is_subscribers).map(|(id, _)| *id).collect();
+        for id in ids {
             self.close(id);
         }
     }
@@ -230,13 +233,13 @@ impl LogBroker {
     fn close(&mut self, id: u64) -> Option<Subscription> {
         let subscription = self.subscriptions.remove(&id)?;
         let nodes: Vec<_> = subscription.nodes.keys().copied().collect();
-        nodes.into_iter().for_each(|node| self.send(node, LogOrder::Close(id)));
+        nodes.into_iter().for_each(|node| self.send(node, SubscriptionChange::Close(id)));
         Some(subscription)
     }
 
     /// Ends the subscriptions for which all nodes are done.
     fn complete(&mut self) {
-        let done = |(_, known): &(&u64, &Subscription)| !known.follows() && known.nodes.is_empty();
+        let done = |(_, entry): &(&u64, &Subscription)| !entry.follows() && entry.nodes.is_empty();
         let done: Vec<u64> = self.subscriptions.iter().filter(done).map(|(id, _)| *id).collect();
         for id in done {
             if let Some(subscription) = self.close(id) {
@@ -267,16 +270,16 @@ impl LogBroker {
     /// Handles a store event: extends `follow` subscriptions to the nodes of new tasks.
     pub fn watch(&mut self, event: &Event, state: &State) {
         let Event::Task { new: Some(task), .. } = event else { return };
-        let mut orders = Vec::new();
+        let mut changes = Vec::new();
         for subscription in self.subscriptions.values_mut() {
             if subscription.follows()
                 && subscription.message.selector.selects(task)
                 && let Some(node) = subscription.add(task, state)
             {
-                orders.push((node, LogOrder::Subscribe(subscription.message.clone())));
+                changes.push((node, SubscriptionChange::Subscribe(subscription.message.clone())));
             }
         }
-        orders.into_iter().for_each(|(node, order)| self.send(node, order));
+        changes.into_iter().for_each(|(node, change)| self.send(node, change));
     }
 
     /// Cancels all subscriptions when leadership is lost.

@@ -20,11 +20,15 @@ mod peers;
 mod relay;
 mod roles;
 
-pub use disk::Broken;
-pub use leader::{Leader, LeaderCall, ReplyTo};
+pub use disk::SwarmFailure;
+pub use leader::{Leader, LeaderCall, ReplyTarget};
 pub use members::MembersView;
 pub use peers::{Peer, Peers};
 
+#[doc(hidden)]
+pub use self::{
+    ElectionTimeoutRng as ElectionDraws, ManagerSummary as Outlook, ReplyTarget as ReplyTo, SwarmFailure as Broken,
+};
 use super::store::{LineageId, Proposal, State};
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
@@ -42,9 +46,9 @@ const LEADERLESS_TICKS: u32 = 10;
 
 /// Randomised election timeouts, drawn from the manager's own stream.
 #[derive(Clone, Debug)]
-pub struct ElectionDraws(pub Stream);
+pub struct ElectionTimeoutRng(pub Stream);
 
-impl Timeouts for ElectionDraws {
+impl Timeouts for ElectionTimeoutRng {
     fn draw(&mut self, low: u32, high: u32) -> u32 {
         low + u32::try_from(self.0.below(u64::from(high - low) + 1)).expect("below a 32-bit bound")
     }
@@ -85,7 +89,7 @@ pub enum Input {
 /// A summary of a manager's observable state, used to tell whether cached views are still valid. Peer reachability is
 /// tracked separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Outlook {
+pub struct ManagerSummary {
     /// Whether it is the active leader.
     pub leads: bool,
     role: Role,
@@ -94,7 +98,7 @@ pub struct Outlook {
     applied: (Index, Index),
 }
 
-impl Outlook {
+impl ManagerSummary {
     /// The commit index.
     pub fn commit(&self) -> Index {
         self.commit
@@ -107,7 +111,7 @@ pub struct Manager {
     /// The manager's Raft ID.
     pub member: MemberId,
     /// The Raft state machine.
-    pub raft: Raft<Arc<Proposal>, ElectionDraws>,
+    pub raft: Raft<Arc<Proposal>, ElectionTimeoutRng>,
     /// The lineage that its log belongs to.
     pub lineage: LineageId,
     /// The applied store.
@@ -120,7 +124,7 @@ pub struct Manager {
     pub leader: Option<Box<Leader>>,
     /// The agent sessions that it forwards, from the agent's host to the leader's.
     pub relayed: BTreeMap<HostId, HostId>,
-    writing: Option<Ready<Arc<Proposal>>>,
+    pending_ready: Option<Ready<Arc<Proposal>>>,
     inbox: VecDeque<Input>,
     role: Role,
     known_leader: MemberId,
@@ -130,7 +134,7 @@ pub struct Manager {
     leads_since: u64,
     /// Vote requests waiting for a health check of their sender.
     vote_checks: Vec<VoteCheck>,
-    checks: u64,
+    vote_check_count: u64,
     /// When it last stopped being the leader.
     pub led_until: Option<Time>,
     /// Whether it has learned of its removal from the cluster.
@@ -141,8 +145,8 @@ pub struct Manager {
 
 impl Manager {
     /// Starts a manager from its persistent state.
-    pub fn start(disk: &RaftDisk, draws: ElectionDraws, config: Config) -> Self {
-        let raft = Raft::new(config, draws, disk.stored.clone());
+    pub fn start(disk: &RaftDisk, timeouts: ElectionTimeoutRng, config: Config) -> Self {
+        let raft = Raft::new(config, timeouts, disk.stored.clone());
         let mut manager = Self {
             member: disk.member,
             raft,
@@ -152,7 +156,7 @@ impl Manager {
             leaderless_ticks: 0,
             leader: None,
             relayed: BTreeMap::new(),
-            writing: None,
+            pending_ready: None,
             inbox: VecDeque::new(),
             role: Role::Follower,
             known_leader: crate::raft::NONE,
@@ -160,7 +164,7 @@ impl Manager {
             ticks: 0,
             leads_since: 0,
             vote_checks: Vec::new(),
-            checks: 0,
+            vote_check_count: 0,
             led_until: None,
             removed: false,
             denied: BTreeMap::new(),
@@ -193,8 +197,8 @@ impl Manager {
 
     /// The current summary of its observable state.
     #[inline]
-    pub fn outlook(&self) -> Outlook {
-        Outlook {
+    pub fn outlook(&self) -> ManagerSummary {
+        ManagerSummary {
             leads: self.leads(),
             role: self.raft.role(),
             term: self.raft.term(),
@@ -245,21 +249,21 @@ fn member_of(change: &ConfChange) -> Member {
 impl Manager {
     /// Handles an input, or queues it while a disk write is pending.
     pub(crate) fn input(&mut self, input: Input, cx: &mut Context<'_>) {
-        if self.writing.is_some() {
+        if self.pending_ready.is_some() {
             self.inbox.push_back(input);
             return;
         }
         self.handle(input, cx);
-        self.pass(cx);
+        self.process_ready(cx);
     }
 
     /// A faster equivalent of `input(Input::Tick)`.
     pub(crate) fn tick(&mut self, cx: &mut Context<'_>) {
-        if self.writing.is_some() {
+        if self.pending_ready.is_some() {
             return self.inbox.push_back(Input::Tick);
         }
         self.advance_clock(cx);
-        self.pass(cx);
+        self.process_ready(cx);
     }
 
     fn advance_clock(&mut self, cx: &mut Context<'_>) {
@@ -310,10 +314,10 @@ impl Manager {
     }
 
     /// Completes the pending `Ready` once the disk has flushed it.
-    pub(crate) fn disk_done(&mut self, cx: &mut Context<'_>) {
-        let Some(ready) = self.writing.take() else { return };
+    pub(crate) fn on_disk_flushed(&mut self, cx: &mut Context<'_>) {
+        let Some(ready) = self.pending_ready.take() else { return };
         if cx.storage.full {
-            return cx.emit(Output::Failed(disk::FULL.into()));
+            return cx.emit(Output::Failed(disk::DISK_FULL_ERROR.into()));
         }
         cx.emit(Output::Flushed);
         self.finish(ready, cx);
@@ -321,16 +325,16 @@ impl Manager {
         while let Some(input) = self.inbox.pop_front() {
             self.handle(input, cx);
         }
-        self.pass(cx);
+        self.process_ready(cx);
     }
 
     /// Processes `Ready`s until there are none or a disk flush is pending.
-    pub(crate) fn pass(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn process_ready(&mut self, cx: &mut Context<'_>) {
         loop {
             if self.removed {
                 return cx.emit(Output::Removed);
             }
-            if self.writing.is_some() || !self.raft.has_ready() {
+            if self.pending_ready.is_some() || !self.raft.has_ready() {
                 break;
             }
             let Some(messages) = self.raft.only_messages() else {
@@ -350,7 +354,7 @@ impl Manager {
     fn start_ready(&mut self, cx: &mut Context<'_>) {
         let ready = self.raft.ready();
         if ready.must_sync && (cx.storage.latency > Duration::ZERO || cx.storage.full) {
-            self.writing = Some(ready);
+            self.pending_ready = Some(ready);
             cx.emit(Output::Flush);
         } else {
             self.finish(ready, cx);
@@ -383,7 +387,7 @@ impl Manager {
         if self.raft.role() == Role::Leader && self.leader.is_none() && self.raft.applied() >= self.raft.last_index() {
             self.leader_start(cx);
         }
-        self.snapshot(cx);
+        self.maybe_snapshot(cx);
     }
 
     fn track_role(&mut self, cx: &mut Context<'_>) {

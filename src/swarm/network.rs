@@ -15,8 +15,10 @@ mod lifecycle;
 pub mod names;
 pub mod path;
 
+#[doc(hidden)]
+pub use self::{NetworkTimer as NetworkAlarm, SandboxEvent as Sandbox};
 pub use super::networkdb::{balancer, gossip, ingress, keys, packets, record, spread, view};
-pub use lifecycle::{NetworkAlarm, Sandbox};
+pub use lifecycle::{NetworkTimer, SandboxEvent};
 
 /// The default bridge network.
 pub const BRIDGE: &str = "bridge";

@@ -34,9 +34,11 @@ mod updaters;
 #[cfg(test)]
 mod tests;
 
+#[doc(hidden)]
+pub use self::DelayedStartStatus as Waits;
 pub(crate) use dirty::DirtyTest;
 pub use loops::Orchestrators;
-pub use restart::Waits;
+pub use restart::DelayedStartStatus;
 pub use taskreaper::Reaper;
 pub use update::UpdatePause;
 

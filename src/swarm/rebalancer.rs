@@ -3,7 +3,7 @@
 //! Swarm has no such loop, so it is off by default. A move works like a drain: the old task stops, then its replacement
 //! starts. Global services, jobs and services that are being updated are left alone.
 
-use super::component::{Alarm, Ids, Outbox, Writer};
+use super::component::{Ids, LeaderTimer, Outbox, Writer};
 use super::object::{Mode, Service, ServiceKey, Task, TaskState};
 use super::orchestrator::{DirtyTest, Orchestrators};
 use super::scheduler::{MovePlanner, Scheduler};
@@ -150,7 +150,7 @@ impl Rebalancer {
 /// Sets an alarm. It is the scheduler's, which ignores one that it did not ask for.
 fn wake(now: Time, after: Duration, out: &mut Outbox) -> Time {
     let at = now.saturating_add(after);
-    out.alarm(at, Alarm::Scheduler);
+    out.alarm(at, LeaderTimer::Scheduler);
     at
 }
 
@@ -160,7 +160,7 @@ fn available(service: &Service, state: &State) -> Vec<Arc<Task>> {
     let runs = |task: &&Arc<Task>| {
         (task.desired, task.status.state) == (TaskState::Running, TaskState::Running)
             && task.node.and_then(|node| state.nodes.get(node)).is_some_and(|node| !node.is_invalid())
-            && !outdated.task(task)
+            && !outdated.is_task_dirty(task)
     };
     state.tasks_of_service(service.key).filter(runs).cloned().collect()
 }

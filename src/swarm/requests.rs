@@ -18,7 +18,7 @@ use crate::i18n::{Text, t};
 
 /// An HTTP request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Asked {
+pub struct HttpRequest {
     /// The method, such as `GET`.
     pub method: &'static str,
     /// The path, such as `/`.
@@ -27,7 +27,7 @@ pub struct Asked {
     pub agent: &'static str,
 }
 
-impl Default for Asked {
+impl Default for HttpRequest {
     fn default() -> Self {
         Self { method: "GET", path: "/".into(), agent: "-" }
     }
@@ -38,7 +38,7 @@ pub(crate) const NOTICE: &str = "swarmlab: ";
 
 /// The result of a program.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Left {
+pub struct CommandOutput {
     /// Standard output.
     pub out: String,
     /// Standard error.
@@ -51,8 +51,8 @@ pub struct Left {
     pub saved: Vec<(String, String)>,
 }
 
-impl Left {
-    pub(crate) fn said(out: impl Into<String>) -> Self {
+impl CommandOutput {
+    pub(crate) fn success(out: impl Into<String>) -> Self {
         Self { out: out.into(), ..Self::default() }
     }
 

@@ -1,7 +1,7 @@
 //! The messages that daemons exchange on the cluster management port, 2377.
 
 use super::api::{Answer, Failure, LogPart, Request};
-use super::ca::{Certificate, Credentials, Renewed};
+use super::ca::{Certificate, Credentials, RenewalResult};
 use super::dispatcher::{Route, ToAgent, ToDispatcher};
 use super::object::{Id, Member, NodeDescription, NodeKey, Role};
 use super::store::Proposal;
@@ -75,7 +75,7 @@ pub enum Body {
         /// The node's host.
         host: HostId,
         /// The certificate, or the gRPC error message.
-        result: Arc<Renewed>,
+        result: Arc<RenewalResult>,
     },
     /// A manager's request to join the Raft cluster.
     MemberJoin {
@@ -230,9 +230,9 @@ impl PacketPool {
     pub(crate) fn allocate(&mut self, packet: Packet) -> Arc<Packet> {
         // A checkpoint may still hold the packet.
         if let Some(mut spare) = self.0.pop()
-            && let Some(place) = Arc::get_mut(&mut spare)
+            && let Some(slot) = Arc::get_mut(&mut spare)
         {
-            *place = packet;
+            *slot = packet;
             return spare;
         }
         Arc::new(packet)

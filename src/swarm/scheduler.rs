@@ -40,13 +40,13 @@ pub use policy::Policy;
 pub(crate) use strategy::{MAX_SCORE_TERMS, ScoreInput, Scorer, Strategy};
 pub use ties::Ties;
 
-use super::component::{Alarm, Outbox, Writer};
+use super::component::{LeaderTimer, Outbox, Writer};
 use super::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
 use super::store::{Decision, Event, State, Transaction, Why};
 use crate::engine::{Duration, Stream, Time};
 use filter::Pipeline;
 use mirror::Mirror;
-use natural::natural;
+use natural::natural_cmp;
 use placement::Placement;
 use ranking::Ranking;
 pub(crate) use ranking::ScoreErrors;
@@ -63,7 +63,7 @@ const ASSIGNED: &str = "scheduler assigned task to node";
 const CONFIRMED: &str = "scheduler confirmed task can run on preassigned node";
 
 /// States in which a task holds resources or is waiting for them.
-const ALIVE: RangeInclusive<TaskState> = TaskState::Pending..=TaskState::Running;
+const LIVE_STATES: RangeInclusive<TaskState> = TaskState::Pending..=TaskState::Running;
 
 /// The scheduler's state for one leadership term.
 #[derive(Clone, Debug)]
@@ -74,21 +74,21 @@ pub struct Scheduler {
     score_errors: Option<ScoreErrors>,
     /// The node that the rebalancer chose for each of its replacement tasks.
     nominated: BTreeMap<TaskKey, NodeKey>,
-    draws: Option<Stream>,
+    rng: Option<Stream>,
     mirror: Mirror,
     /// Tasks without a node, in arrival order. Each tick drops duplicates and stale entries.
     unassigned: Vec<TaskKey>,
     /// Whether SwarmKit's map of unassigned tasks has outgrown one Go map group, after which it iterates in hash order.
-    crowded: bool,
+    unassigned_map_grown: bool,
     /// Preassigned tasks awaiting confirmation.
     preassigned: BTreeSet<TaskKey>,
     /// Whether an event since the last tick may have made a task schedulable.
     tick_required: bool,
     /// Whether the requested write turn also schedules unassigned tasks, besides confirming preassigned ones.
-    tick_granted: bool,
+    tick_pending: bool,
     debounce: Option<Debounce>,
     /// Whether a timer is pending. It fires no later than the debounce deadline, which only moves forward.
-    armed: bool,
+    timer_set: bool,
     #[cfg(any(test, feature = "mutants"))]
     mutant: Option<Mutant>,
 }
@@ -101,16 +101,16 @@ struct Debounce {
 }
 
 /// Tasks with the same service and spec version.
-struct Group {
+struct TaskGroup {
     service: ServiceKey,
     spec_version: u64,
     name: Arc<str>,
     tasks: Vec<TaskKey>,
 }
 
-impl Group {
+impl TaskGroup {
     /// Creates an empty group for the task's service and spec version.
-    fn of(task: &Task) -> Self {
+    fn for_task(task: &Task) -> Self {
         let name = task.service_name.clone();
         Self { service: task.service, spec_version: task.spec_version, name, tasks: Vec::new() }
     }
@@ -124,15 +124,15 @@ impl Scheduler {
             strategy: Strategy::Docker(Policy::default()),
             score_errors: None,
             nominated: BTreeMap::new(),
-            draws: None,
+            rng: None,
             mirror: Mirror::default(),
             unassigned: Vec::new(),
-            crowded: false,
+            unassigned_map_grown: false,
             preassigned: BTreeSet::new(),
             tick_required: true,
-            tick_granted: false,
+            tick_pending: false,
             debounce: None,
-            armed: false,
+            timer_set: false,
             #[cfg(any(test, feature = "mutants"))]
             mutant: None,
         };
@@ -146,8 +146,8 @@ impl Scheduler {
             // Skip pending tasks that are already marked for shutdown; the reaper handles them. The watch path does not
             // skip them.
             let abandoned = task.status.state == TaskState::Pending && task.desired > TaskState::Complete;
-            if ALIVE.contains(&task.status.state) && !abandoned {
-                scheduler.accept(task);
+            if LIVE_STATES.contains(&task.status.state) && !abandoned {
+                scheduler.enqueue(task);
             }
         }
         scheduler.schedule(out);
@@ -174,14 +174,14 @@ impl Scheduler {
     }
 
     /// Sets the random stream for randomised policies. Without one, they pick the first node.
-    pub fn set_draws(&mut self, draws: Stream) {
-        self.draws = Some(draws);
+    pub fn set_draws(&mut self, rng: Stream) {
+        self.rng = Some(rng);
     }
 
     /// Handles a store event.
     pub fn watch(&mut self, event: &Event, _state: &State, now: Time, out: &mut Outbox) {
         match event {
-            Event::Task { new: Some(task), .. } => self.task_written(task, now),
+            Event::Task { new: Some(task), .. } => self.on_task_update(task, now),
             Event::Task { old: Some(task), new: None } => {
                 self.preassigned.remove(&task.key);
                 if self.mirror.release(task) {
@@ -195,23 +195,23 @@ impl Scheduler {
             // Deleting a node cannot make a task schedulable, so there is no tick. Pending tasks keep their old error
             // messages.
             Event::Node { old: Some(node), new: None } => self.mirror.remove_node(node.key),
-            Event::Commit => self.committed(now, out),
+            Event::Commit => self.on_commit(now, out),
             _ => {}
         }
     }
 
-    fn task_written(&mut self, task: &Task, now: Time) {
+    fn on_task_update(&mut self, task: &Task, now: Time) {
         let state = task.status.state;
         if state < TaskState::Pending {
             return;
         }
-        if ALIVE.contains(&state) {
-            if self.accept(task) {
+        if LIVE_STATES.contains(&state) {
+            if self.enqueue(task) {
                 self.tick_required = true;
             }
-        } else if self.mirror.knows(task.key) {
+        } else if self.mirror.is_tracked(task.key) {
             if matches!(state, TaskState::Failed | TaskState::Rejected) {
-                self.mirror.failed(task, now);
+                self.mirror.record_failure(task, now);
             }
             self.preassigned.remove(&task.key);
             self.mirror.release(task);
@@ -220,15 +220,15 @@ impl Scheduler {
     }
 
     /// Tracks a live task. Returns true if it needs a node.
-    fn accept(&mut self, task: &Task) -> bool {
+    fn enqueue(&mut self, task: &Task) -> bool {
         match (task.node, task.status.state) {
             (None, _) => {
-                self.mirror.learn(task.key, false);
+                self.mirror.track(task.key, false);
                 self.unassigned.push(task.key);
                 true
             }
             (Some(_), TaskState::Pending) => {
-                self.mirror.learn(task.key, true);
+                self.mirror.track(task.key, true);
                 self.preassigned.insert(task.key);
                 false
             }
@@ -239,12 +239,12 @@ impl Scheduler {
         }
     }
 
-    fn committed(&mut self, now: Time, out: &mut Outbox) {
+    fn on_commit(&mut self, now: Time, out: &mut Outbox) {
         match &mut self.debounce {
             None => {
                 let due = now + DEBOUNCE;
                 self.debounce = Some(Debounce { started_at: now, due });
-                self.arm(due, out);
+                self.set_timer(due, out);
             }
             Some(debounce) if now - debounce.started_at > MAX_LATENCY => {
                 self.debounce = None;
@@ -254,18 +254,18 @@ impl Scheduler {
         }
     }
 
-    fn arm(&mut self, at: Time, out: &mut Outbox) {
-        if !self.armed {
-            self.armed = true;
-            out.alarm(at, Alarm::Scheduler);
+    fn set_timer(&mut self, at: Time, out: &mut Outbox) {
+        if !self.timer_set {
+            self.timer_set = true;
+            out.alarm(at, LeaderTimer::Scheduler);
         }
     }
 
     /// Handles the debounce timer.
     pub fn alarm(&mut self, _state: &State, now: Time, out: &mut Outbox) {
-        self.armed = false;
+        self.timer_set = false;
         match self.debounce {
-            Some(debounce) if debounce.due > now => self.arm(debounce.due, out),
+            Some(debounce) if debounce.due > now => self.set_timer(debounce.due, out),
             Some(_) => {
                 self.debounce = None;
                 self.schedule(out);
@@ -277,31 +277,31 @@ impl Scheduler {
     /// Requests a write turn if there is work to do.
     fn schedule(&mut self, out: &mut Outbox) {
         if std::mem::take(&mut self.tick_required) && !self.unassigned.is_empty() {
-            self.tick_granted = true;
+            self.tick_pending = true;
         }
-        if self.tick_granted || !self.preassigned.is_empty() {
+        if self.tick_pending || !self.preassigned.is_empty() {
             out.turn(Writer::Scheduler);
         }
     }
 
     /// Runs one tick during the scheduler's write turn, starting with the preassigned tasks.
     pub fn write(&mut self, tx: &mut Transaction) {
-        self.confirm(tx);
-        if std::mem::take(&mut self.tick_granted) {
-            let mut groups = self.groups(tx.state());
+        self.process_preassigned(tx);
+        if std::mem::take(&mut self.tick_pending) {
+            let mut groups = self.take_groups(tx.state());
             if !self.nominated.is_empty() {
                 for group in &mut groups {
                     group.tasks.retain(|&task| !self.place_nominated(task, tx));
                 }
             }
             for group in groups {
-                self.place(&group, tx);
+                self.schedule_group(&group, tx);
             }
         }
     }
 
     /// Builds the filter pipeline for a task.
-    fn load(&self, task: Arc<Task>) -> Pipeline {
+    fn pipeline_for(&self, task: Arc<Task>) -> Pipeline {
         #[cfg_attr(not(any(test, feature = "mutants")), allow(unused_mut))]
         let mut pipeline = Pipeline::new(task);
         #[cfg(any(test, feature = "mutants"))]
@@ -312,9 +312,9 @@ impl Scheduler {
     }
 
     /// Assigns each preassigned task whose node passes the filters.
-    fn confirm(&mut self, tx: &mut Transaction) {
+    fn process_preassigned(&mut self, tx: &mut Transaction) {
         let mut tasks: Vec<_> = self.preassigned.iter().copied().collect();
-        self.ties.walk(&mut tasks, false);
+        self.ties.map_order(&mut tasks, false);
         for key in tasks {
             let Some(task) = tx.state().tasks.get(key).cloned() else { continue };
             // A task on an unknown node stays pending, without an error.
@@ -322,7 +322,7 @@ impl Scheduler {
                 continue;
             };
             let Load { of_service, active } = self.mirror.load(task.service, node);
-            let mut pipeline = self.load(task.clone());
+            let mut pipeline = self.pipeline_for(task.clone());
             if pipeline.process(info, of_service) {
                 self.preassigned.remove(&key);
                 let mut confirmed = task.with_state(TaskState::Assigned, CONFIRMED, tx.now());
@@ -346,11 +346,11 @@ impl Scheduler {
 
     /// Drains the unassigned tasks into groups. With natural ties, groups are ordered by service name, and tasks by
     /// slot and then age. Otherwise the order mimics SwarmKit's iteration over Go maps.
-    fn groups(&mut self, state: &State) -> Vec<Group> {
+    fn take_groups(&mut self, state: &State) -> Vec<TaskGroup> {
         let mut waiting: Vec<_> = std::mem::take(&mut self.unassigned)
             .into_iter()
             .filter_map(|key| state.tasks.get(key))
-            .filter(|task| task.node.is_none() && ALIVE.contains(&task.status.state))
+            .filter(|task| task.node.is_none() && LIVE_STATES.contains(&task.status.state))
             .collect();
         if self.ties.are_natural() {
             waiting.sort_unstable_by_key(|task| (task.service, task.spec_version, task.slot, task.key));
@@ -358,24 +358,24 @@ impl Scheduler {
         } else {
             let mut seen = BTreeSet::new();
             waiting.retain(|task| seen.insert(task.key));
-            self.crowded |= waiting.len() > 8;
-            self.ties.walk(&mut waiting, self.crowded);
+            self.unassigned_map_grown |= waiting.len() > 8;
+            self.ties.map_order(&mut waiting, self.unassigned_map_grown);
         }
-        let mut groups: Vec<Group> = Vec::new();
-        let mut places = BTreeMap::new();
+        let mut groups: Vec<TaskGroup> = Vec::new();
+        let mut group_indices = BTreeMap::new();
         for task in waiting {
-            let place = *places.entry((task.service, task.spec_version)).or_insert_with(|| {
-                groups.push(Group::of(task));
+            let index = *group_indices.entry((task.service, task.spec_version)).or_insert_with(|| {
+                groups.push(TaskGroup::for_task(task));
                 groups.len() - 1
             });
-            groups[place].tasks.push(task.key);
+            groups[index].tasks.push(task.key);
         }
         if self.ties.are_natural() {
-            groups.sort_by(|a, b| natural(&a.name, &b.name));
+            groups.sort_by(|a, b| natural_cmp(&a.name, &b.name));
         } else {
-            self.ties.walk(&mut groups, false);
+            self.ties.map_order(&mut groups, false);
             for group in &mut groups {
-                self.ties.walk(&mut group.tasks, false);
+                self.ties.map_order(&mut group.tasks, false);
             }
         }
         groups
@@ -388,18 +388,18 @@ impl Scheduler {
         tx: &'a mut Transaction<'s>,
     ) -> Placement<'a, 'b, 's> {
         Placement {
-            pipeline: self.load(first.clone()),
+            pipeline: self.pipeline_for(first.clone()),
             ranking: Ranking::new(&self.strategy, first, &self.mirror, tx.now()),
             score_errors: &mut self.score_errors,
             mirror: &mut self.mirror,
             tx,
             ties: &mut self.ties,
-            draws: &mut self.draws,
+            rng: &mut self.rng,
             tasks,
             placed: 0,
             service: first.service,
             candidates: 0,
-            stopped: [0; 7],
+            rejections: [0; 7],
         }
     }
 
@@ -416,18 +416,18 @@ impl Scheduler {
     }
 
     /// Schedules one group, and records an error on each task that has no suitable node.
-    fn place(&mut self, group: &Group, tx: &mut Transaction) {
+    fn schedule_group(&mut self, group: &TaskGroup, tx: &mut Transaction) {
         // Like SwarmKit, filter on one task for the whole group, even though the tasks' ports may differ.
         let Some(first) = group.tasks.first().and_then(|&key| tx.state().tasks.get(key)).cloned() else { return };
         let mut placement = self.placement(&first, &group.tasks, tx);
         placement.run(&first);
         let (placed, pipeline) = (placement.placed, placement.pipeline);
-        let rest = &group.tasks[placed..];
+        let unplaced = &group.tasks[placed..];
         // Tasks of a deleted service are not requeued.
-        let Some(service) = tx.state().services.get(group.service).filter(|_| !rest.is_empty()) else { return };
+        let Some(service) = tx.state().services.get(group.service).filter(|_| !unplaced.is_empty()) else { return };
         if service.spec_version > group.spec_version {
             // Tasks of an outdated spec are not requeued. Those marked for shutdown go straight to `Shutdown`.
-            for &key in rest {
+            for &key in unplaced {
                 let Some(task) = tx.state().tasks.get(key) else { continue };
                 if task.status.state == TaskState::Pending && task.desired >= TaskState::Shutdown {
                     let stopped = task.with_state(TaskState::Shutdown, task.status.message, tx.now());
@@ -442,11 +442,11 @@ impl Scheduler {
         } else {
             format!("no suitable node ({explanation})").into()
         };
-        for &key in rest {
+        for &key in unplaced {
             let Some(task) = tx.state().tasks.get(key).cloned() else { continue };
             put_unplaceable(&task, &err, tx);
         }
-        self.unassigned.extend_from_slice(rest);
+        self.unassigned.extend_from_slice(unplaced);
     }
 }
 

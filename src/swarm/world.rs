@@ -17,6 +17,7 @@ pub mod event;
 pub mod fault;
 mod gossip;
 mod host;
+mod links;
 pub mod load;
 mod manager;
 pub(crate) mod quorum;
@@ -26,16 +27,15 @@ mod routing;
 mod scheduling;
 mod setup;
 mod tls;
-mod wires;
 
 pub use super::clock::Clock;
-pub use super::requests::table::{Asker, Asking};
-pub use super::requests::trace::{Story, Target};
+pub use super::requests::table::{RequestOrigin, RequestTable};
+pub use super::requests::trace::{RequestTrace, Target};
 pub use super::rpc::SWARM_PORT;
 #[cfg(any(test, feature = "mutants"))]
 pub use super::settings::Mutants;
 pub use super::settings::Settings;
-pub use check::Violation;
+pub use check::InvariantViolation;
 pub use disk::{Disk, NodeIdentity};
 pub use fault::Flaps;
 pub use fault::{Backup, Fault, FaultError};
@@ -43,6 +43,11 @@ pub use host::{DaemonState, Host};
 pub(crate) use requests::step_process;
 pub use setup::{DataCentre, HostSpec};
 
+#[doc(hidden)]
+pub use self::{
+    ChangeCounters as Changes, ClientEvent as Told, InvariantViolation as Violation, RequestOrigin as Asker,
+    RequestTable as Asking, RequestTrace as Story,
+};
 use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace};
 use crate::i18n::Text;
 use crate::net::{Boot, HostId, Net};
@@ -52,7 +57,7 @@ use crate::swarm::client::RequestId;
 use crate::swarm::component::{Ids, Outbox};
 use crate::swarm::daemon::EngineOutbox;
 use crate::swarm::daemon::image::Catalogue;
-use crate::swarm::daemon::mounts::Paths;
+use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::registry::Registry;
 use crate::swarm::manager::context::Output;
 use crate::swarm::network::connection::Outcome;
@@ -61,7 +66,7 @@ use crate::swarm::scheduler::Policy;
 use crate::swarm::store::Lineage;
 use check::Checks;
 use event::{ClientId, Event, Packet};
-use record::What;
+use record::TraceEvent;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
@@ -86,7 +91,7 @@ pub struct Env {
     /// The physical network.
     pub net: Net,
     /// The trace of past events.
-    pub trace: Trace<What>,
+    pub trace: Trace<TraceEvent>,
     /// The seed of all randomness.
     pub seed: Seed,
     /// The ID generator.
@@ -108,7 +113,7 @@ pub struct Env {
     stalled: BTreeMap<StreamKey, Segments>,
     gossip: gossip::NetworkPlane,
     /// The table of requests between programs.
-    pub asking: Asking,
+    pub asking: RequestTable,
     /// Copies of hosts' swarm directories, by name.
     pub backups: BTreeMap<String, Backup>,
     /// The listen port and advertised port of each host that does not use the default.
@@ -116,9 +121,9 @@ pub struct Env {
     /// Hostnames, indexed by host ID.
     pub names: Arc<[Arc<str>]>,
     /// Pending events for clients. The session drains them after every step.
-    pub told: Vec<Told>,
+    pub told: Vec<ClientEvent>,
     /// Change counters for observers.
-    pub changes: Changes,
+    pub changes: ChangeCounters,
     /// Output buffers. They are empty between events, and kept to reuse their allocations.
     outbox: Outbox,
     manager_outputs: VecDeque<Output>,
@@ -131,7 +136,7 @@ pub struct Env {
     proposals: u64,
     calls: u64,
     /// While a user's write is being applied: the event that caused the request.
-    pub(crate) asked_by: Option<EventId>,
+    pub(crate) request_cause: Option<EventId>,
     /// Candidate and term of each election started by a leadership transfer. Read only by the event log.
     pub(crate) transfer_elections: Vec<(HostId, u64)>,
     /// See [`Env::assume`].
@@ -140,7 +145,7 @@ pub struct Env {
 
 /// Counters that increase whenever part of the world may have changed, so that observers can skip unchanged parts.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Changes {
+pub struct ChangeCounters {
     /// The leader's store, its identity, or its view of manager reachability.
     pub belief: u64,
     /// Terms, roles, commit indexes, reachability of managers.
@@ -153,7 +158,7 @@ pub struct Changes {
     pub network: u64,
 }
 
-impl Changes {
+impl ChangeCounters {
     pub(crate) fn all(&mut self) {
         self.belief += 1;
         self.raft += 1;
@@ -165,7 +170,7 @@ impl Changes {
 
 /// An event delivered to a client.
 #[derive(Clone, Debug)]
-pub enum Told {
+pub enum ClientEvent {
     /// The response to an API request.
     Answer {
         /// The recipient.
@@ -197,30 +202,33 @@ pub enum Told {
 
 impl Env {
     /// Writes a record into the trace and the fingerprint.
-    pub fn record(&mut self, what: What) {
-        self.kernel.fold(&what);
-        self.remark(what);
+    pub fn record(&mut self, trace_event: TraceEvent) {
+        self.kernel.fold(&trace_event);
+        self.remark(trace_event);
     }
 
     /// Writes a record into the trace without changing the fingerprint.
     ///
     /// A record of a user's write is attributed to the user's request, rather than to the writes that it was queued
     /// behind.
-    pub fn remark(&mut self, what: What) {
+    pub fn remark(&mut self, trace_event: TraceEvent) {
         let mut origin = self.kernel.origin();
-        if let Some(asked) = self.asked_by {
-            (origin.cause, origin.landmark) = (asked, asked);
+        if let Some(cause) = self.request_cause {
+            (origin.cause, origin.landmark) = (cause, cause);
         }
-        if self.trace.push(origin, what) {
+        if self.trace.push(origin, trace_event) {
             self.kernel.mark_notable();
         }
     }
 
-    /// Traces the start of a command without changing the fingerprint. `goes_on` is the event that continues the
+    /// Traces the start of a command without changing the fingerprint. `continuation` is the event that continues the
     /// command, either just scheduled or being handled; its effects are attributed to this record.
-    pub fn remark_command(&mut self, goes_on: EventId, host: HostId, line: Arc<str>) {
+    pub fn remark_command(&mut self, continuation: EventId, host: HostId, line: Arc<str>) {
         let Origin { event, at, .. } = self.kernel.origin();
-        self.trace.push(Origin { event: goes_on, cause: event, landmark: event, at }, What::Command { host, line });
+        self.trace.push(
+            Origin { event: continuation, cause: event, landmark: event, at },
+            TraceEvent::Command { host, line },
+        );
     }
 
     /// Allocates a proposal number that is unique in this world.
@@ -249,12 +257,20 @@ impl Env {
     /// The port on which a host's manager listens.
     #[inline]
     pub fn swarm_port(&self, host: HostId) -> u16 {
-        if self.ports.is_empty() { SWARM_PORT } else { self.ports.get(&host).map_or(SWARM_PORT, |(own, _)| *own) }
+        if self.ports.is_empty() {
+            SWARM_PORT
+        } else {
+            self.ports.get(&host).map_or(SWARM_PORT, |(listen_port, _)| *listen_port)
+        }
     }
 
     /// The advertised address of a host's manager, as `ADDRESS:PORT`.
     pub fn swarm_addr(&self, host: HostId) -> String {
-        format!("{}:{}", self.net.address(host), self.ports.get(&host).map_or(SWARM_PORT, |(_, told)| *told))
+        format!(
+            "{}:{}",
+            self.net.address(host),
+            self.ports.get(&host).map_or(SWARM_PORT, |(_, advertised)| *advertised)
+        )
     }
 
     /// Sends a response to a client, after the API latency.
@@ -297,7 +313,7 @@ impl World {
 
     /// The invariant violation, if any. It indicates a bug in the model or an enabled mutant.
     #[inline]
-    pub fn violation(&self) -> Option<&Violation> {
+    pub fn violation(&self) -> Option<&InvariantViolation> {
         self.env.checks.violation.as_ref()
     }
 
@@ -306,7 +322,7 @@ impl World {
     pub fn broken_whole(&self) -> Option<String> {
         let managers = self.hosts().iter().filter_map(|host| host.manager.as_ref());
         let newest = managers.max_by_key(|manager| manager.state.index)?;
-        check::broken_whole(&newest.state)
+        check::store_violation(&newest.state)
     }
 
     /// The limit that has stopped the run, if any.
@@ -323,29 +339,29 @@ impl World {
 
     /// Handles the next event. Returns false if there is none.
     pub fn step(&mut self) -> bool {
-        let Some(happening) = self.env.kernel.pop() else { return false };
-        self.handle(happening.event);
-        if self.env.kernel.handled().is_multiple_of(check::LOOK_SPACING_PER_HOST) {
-            self.look_if_due();
+        let Some(scheduled) = self.env.kernel.pop() else { return false };
+        self.handle(scheduled.event);
+        if self.env.kernel.handled().is_multiple_of(check::FULL_CHECK_INTERVAL_PER_HOST) {
+            self.run_checks_if_due();
         }
         true
     }
 
     #[cold]
-    fn look_if_due(&mut self) {
-        const { assert!(check::LOOK_SPACING.is_multiple_of(check::LOOK_SPACING_PER_HOST)) };
-        let spacing = check::LOOK_SPACING + check::LOOK_SPACING_PER_HOST * self.hosts.len() as u64;
+    fn run_checks_if_due(&mut self) {
+        const { assert!(check::FULL_CHECK_INTERVAL.is_multiple_of(check::FULL_CHECK_INTERVAL_PER_HOST)) };
+        let spacing = check::FULL_CHECK_INTERVAL + check::FULL_CHECK_INTERVAL_PER_HOST * self.hosts.len() as u64;
         if self.env.kernel.handled().is_multiple_of(spacing) {
             // A full check reads every task, so its interval also grows with their number.
             let tasks = self.manager_hosts().filter_map(|host| Some(host.manager.as_ref()?.state.tasks.len())).max();
             if (self.env.kernel.handled() / spacing).is_multiple_of(1 + 2 * tasks.unwrap_or(0) as u64 / spacing) {
-                self.look();
+                self.run_periodic_checks();
             }
         }
     }
 
     /// Runs the periodic invariant checks on the most recent store, and on its leader's loops if they are idle.
-    fn look(&mut self) {
+    fn run_periodic_checks(&mut self) {
         self.check_views();
         self.check_quorum(self.quorum());
         let managers = self.hosts.iter().filter_map(|host| Some((host, host.manager.as_ref()?)));
@@ -353,11 +369,11 @@ impl World {
         let state = manager.state.clone();
         let now = host.clock.monotonic(self.env.kernel.now());
         // A host that was paused recently has not caught up yet.
-        let awake = !host.is_paused() && self.env.kernel.now() - host.resumed >= check::QUIET;
-        let leader = manager.leader.as_ref().filter(|_| awake);
-        let at_rest = leader.and_then(|leader| leader.broken_at_rest(&state, &self.env.ids, now));
+        let caught_up = !host.is_paused() && self.env.kernel.now() - host.resumed_at >= check::QUIET_PERIOD;
+        let leader = manager.leader.as_ref().filter(|_| caught_up);
+        let idle_violation = leader.and_then(|leader| leader.broken_at_rest(&state, &self.env.ids, now));
         self.env.check_whole(&state);
-        self.env.check_found(at_rest);
+        self.env.check_found(idle_violation);
     }
 
     /// Handles all events due by `time` and advances the clock to it. Returns false if it stopped early for a client
@@ -374,15 +390,15 @@ impl World {
     }
 
     /// Takes the pending client events.
-    pub fn take_told(&mut self) -> Vec<Told> {
+    pub fn take_told(&mut self) -> Vec<ClientEvent> {
         std::mem::take(&mut self.env.told)
     }
 
     /// Records an external input as an event of its own, which becomes the cause of what follows.
-    pub fn input(&mut self, what: What) -> EventId {
+    pub fn input(&mut self, trace_event: TraceEvent) -> EventId {
         self.env.changes.all();
-        let id = self.env.kernel.begin(&what);
-        self.env.record(what);
+        let id = self.env.kernel.begin(&trace_event);
+        self.env.record(trace_event);
         id
     }
 
@@ -398,11 +414,11 @@ impl World {
     }
 
     /// Returns a host's files for modification, and notifies the containers that mount them.
-    pub fn paths_of(&mut self, host: HostId) -> &mut Paths {
+    pub fn paths_of(&mut self, host: HostId) -> &mut HostFileSystem {
         self.env.changes.containers += 1;
         let (host, env) = self.host_mut(host);
         if !host.engine.containers.is_empty() {
-            host.engine_do(env, |engine, around, out| engine.disk_changed(around.now, out));
+            host.engine_do(env, |engine, cx, out| engine.disk_changed(cx.now, out));
         }
         &mut host.engine.paths
     }

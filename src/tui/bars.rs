@@ -3,37 +3,37 @@
 use super::canvas::{Canvas, columns};
 use super::keymap::Action;
 use super::lab::{Focus, Lab};
-use super::over;
+use super::popup;
 use super::table::below;
-use super::theme::Ink;
+use super::theme::StyleRole;
 use super::view::{SCHEDULER, VIEWS};
 use crate::i18n::t;
 use crate::session::Pace;
 use ratatui::layout::Rect;
 
 /// Below this width, the seed and the event number are omitted.
-const NARROW: u16 = 60;
+const NARROW_WIDTH: u16 = 60;
 
 /// Columns reserved for the shortest quorum label.
-const QUORUM: u16 = 13;
+const QUORUM_WIDTH: u16 = 13;
 
 /// Maximum height of a status message, in rows.
-const SENTENCE: u16 = 4;
+const MAX_MESSAGE_ROWS: u16 = 4;
 
 /// The label and position of each view's tab.
 pub fn tab_labels(lab: &Lab, area: Rect) -> Vec<(String, Rect)> {
     let mut x = area.x + 1;
-    let full: u16 = VIEWS.iter().map(|view| columns((view.title)(lab.words)) + 4).sum();
+    let full: u16 = VIEWS.iter().map(|view| columns((view.title)(lab.labels)) + 4).sum();
     let mut tabs = Vec::new();
     for (number, view) in (1..).zip(VIEWS) {
-        let label = match (view.title)(lab.words) {
+        let label = match (view.title)(lab.labels) {
             title if number == lab.view + 1 => format!("[{number} {title}]"),
-            _ if area.width < full + QUORUM + 3 => format!(" {number} "),
+            _ if area.width < full + QUORUM_WIDTH + 3 => format!(" {number} "),
             title => format!(" {number} {title} "),
         };
-        let place = Rect { x, width: columns(&label), height: 1, ..area };
-        x = place.right();
-        tabs.push((label, place));
+        let rect = Rect { x, width: columns(&label), height: 1, ..area };
+        x = rect.right();
+        tabs.push((label, rect));
     }
     tabs
 }
@@ -41,57 +41,63 @@ pub fn tab_labels(lab: &Lab, area: Rect) -> Vec<(String, Rect)> {
 /// Draws the tabs, the filter, the quorum state and the seed.
 pub fn tabs(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let (mut x, mut end) = (area.x, area.right() - 1);
-    for (number, (label, place)) in tab_labels(lab, area).iter().enumerate() {
-        x = canvas.text(place.x, area.y, end, label, if number == lab.view { Ink::Focus } else { Ink::Plain });
+    for (number, (label, rect)) in tab_labels(lab, area).iter().enumerate() {
+        x = canvas.text(
+            rect.x,
+            area.y,
+            end,
+            label,
+            if number == lab.view { StyleRole::Focus } else { StyleRole::Plain },
+        );
     }
-    if area.width >= NARROW {
-        let seed = format!("  {} {}", lab.words.seed, lab.timeline.recording().start.seed);
-        end = canvas.text_right(end, area.y, x + QUORUM, &seed, Ink::Quiet).min(end);
+    if area.width >= NARROW_WIDTH {
+        let seed = format!("  {} {}", lab.labels.seed, lab.timeline.recording().start.seed);
+        end = canvas.text_right(end, area.y, x + QUORUM_WIDTH, &seed, StyleRole::Quiet).min(end);
     }
     let filter = lab.filter.as_ref().map_or_else(String::new, |filter| format!(" & {}", filter.text));
     let quorum = lab.quorum();
     if quorum.is_lost() {
-        quorum.draw_banner(lab.words, canvas, below(area, 1));
+        quorum.draw_banner(lab.labels, canvas, below(area, 1));
     } else {
-        let label = quorum.label(lab.words, end.saturating_sub(x + 1).saturating_sub(columns(&filter)));
+        let label = quorum.label(lab.labels, end.saturating_sub(x + 1).saturating_sub(columns(&filter)));
         end = canvas.text_right(end, area.y, x + 1, &label, quorum.ink());
     }
-    canvas.text(x, area.y, end - 1, &filter, Ink::Differs);
+    canvas.text(x, area.y, end - 1, &filter, StyleRole::Differs);
 }
 
 /// Draws the status line: time, leader and key hints.
 pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
-    let (words, picture) = (lab.words, &lab.picture);
+    let (words, snapshot) = (lab.labels, &lab.snapshot);
     let speed = Pace::Steady(lab.speed()).to_string();
     let speed = if speed.contains('.') { speed.replace("00x", "x") } else { speed };
     let speed = if lab.speed() == 0 { String::new() } else { format!(" {speed}") };
     let (state, ink) = match (lab.timeline.is_past(), lab.running, lab.speed() > 0) {
-        (true, ..) => (words.past, Ink::Past),
-        (_, true, _) => (words.runs, Ink::Good),
-        (_, _, true) => (words.command_runs, Ink::Busy),
-        _ => (words.paused, Ink::Waiting),
+        (true, ..) => (words.past, StyleRole::Past),
+        (_, true, _) => (words.runs, StyleRole::Good),
+        (_, _, true) => (words.command_runs, StyleRole::Busy),
+        _ => (words.paused, StyleRole::Waiting),
     };
-    let event = if area.width < NARROW { String::new() } else { format!("{} {}  ", words.event, picture.event) };
-    let time = format!("  t={}  {event}", picture.at);
-    let begin = [(" ", Ink::Plain), (state, ink), (&*speed, ink), (&*time, Ink::Plain)];
+    let event = if area.width < NARROW_WIDTH { String::new() } else { format!("{} {}  ", words.event, snapshot.event) };
+    let time = format!("  t={}  {event}", snapshot.at);
+    let begin = [(" ", StyleRole::Plain), (state, ink), (&*speed, ink), (&*time, StyleRole::Plain)];
     let x = canvas.row(area, 0, &begin);
     if let Some(text) = &lab.flash {
         if text.chars().count() <= usize::from(area.right().saturating_sub(x)) {
-            canvas.text(x, area.y, area.right(), text, Ink::Strong);
+            canvas.text(x, area.y, area.right(), text, StyleRole::Strong);
             return;
         }
         // A message that does not fit beside the time replaces the status line.
-        return sentence(canvas, area, text, Ink::Strong);
+        return message(canvas, area, text, StyleRole::Strong);
     }
-    let leader = if picture.raft.members.is_empty() {
+    let leader = if snapshot.raft.members.is_empty() {
         String::new()
-    } else if picture.raft.leader.is_empty() {
+    } else if snapshot.raft.leader.is_empty() {
         words.no_leader.to_owned()
     } else {
-        format!("{} {}", words.leader, picture.raft.leader)
+        format!("{} {}", words.leader, snapshot.raft.leader)
     };
-    let ink_of_leader = if picture.raft.leader.is_empty() { Ink::Bad } else { Ink::Leader };
-    let x = canvas.text(x, area.y, area.right(), &leader, ink_of_leader);
+    let leader_ink = if snapshot.raft.leader.is_empty() { StyleRole::Bad } else { StyleRole::Leader };
+    let x = canvas.text(x, area.y, area.right(), &leader, leader_ink);
     let hints = match lab.focus {
         Focus::Prompt => {
             let help = if lab.console.line.is_empty() { "?" } else { "F1" };
@@ -100,7 +106,7 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         Focus::View => {
             let hint = |(action, about): &(Action, &str)| format!("{} {about}", lab.keymap.key_of(*action));
             let policy = words.render(&t!(scheduler_hint));
-            let own = match lab.view {
+            let view_hints = match lab.view {
                 0 => [(Action::Faults, words.key_fault), (Action::Open, words.hint_open)],
                 SCHEDULER => [(Action::Faults, words.key_fault), (Action::Compare, &*policy)],
                 3 => [(Action::Go, words.key_go), (Action::Fork, words.key_fork)],
@@ -109,7 +115,7 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
             let pause = if lab.speed() > 0 { words.hint_pause } else { words.hint_run };
             let prompt = words.prompt.to_lowercase();
             let always = [(Action::Pause, pause), (Action::Prompt, &*prompt), (Action::Help, words.key_help)];
-            let mut hints: Vec<String> = own.iter().chain(&always).map(hint).collect();
+            let mut hints: Vec<String> = view_hints.iter().chain(&always).map(hint).collect();
             if lab.view == SCHEDULER {
                 // When space is short, keep the view's main key longer than the pause key.
                 hints.swap(1, 2);
@@ -123,24 +129,24 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     while hints.len() > 1 && hints.iter().map(|hint| hint.chars().count() + 2).sum::<usize>() > room + 2 {
         hints = &hints[1..];
     }
-    canvas.text_right(area.right() - 1, area.y, x + 1, &hints.join("  "), Ink::Quiet);
+    canvas.text_right(area.right() - 1, area.y, x + 1, &hints.join("  "), StyleRole::Quiet);
 }
 
 /// Draws a message on the last row, growing upwards if it wraps.
-pub fn sentence(canvas: &mut Canvas<'_>, area: Rect, text: &str, ink: Ink) {
-    let lines = over::folded(text, usize::from(area.width.saturating_sub(2)));
-    let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(SENTENCE).min(area.bottom());
-    let place = Rect { y: area.bottom() - rows, height: rows, ..area };
-    canvas.clear(place);
+pub fn message(canvas: &mut Canvas<'_>, area: Rect, text: &str, ink: StyleRole) {
+    let lines = popup::wrap_line(text, usize::from(area.width.saturating_sub(2)));
+    let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(MAX_MESSAGE_ROWS).min(area.bottom());
+    let rect = Rect { y: area.bottom() - rows, height: rows, ..area };
+    canvas.clear(rect);
     for (row, line) in (0..rows).zip(&lines) {
-        canvas.row(place, row, &[(" ", Ink::Plain), (line, ink)]);
+        canvas.row(rect, row, &[(" ", StyleRole::Plain), (line, ink)]);
     }
 }
 
 /// Reports that the terminal is too small.
 pub fn too_small(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
-    let text = lab.words.render(&t!(ui_too_small, width = area.width, height = area.height));
-    for (row, line) in (0..area.height).zip(over::folded(&text, usize::from(area.width))) {
-        canvas.row(area, row, &[(&line, Ink::Plain)]);
+    let text = lab.labels.render(&t!(ui_too_small, width = area.width, height = area.height));
+    for (row, line) in (0..area.height).zip(popup::wrap_line(&text, usize::from(area.width))) {
+        canvas.row(area, row, &[(&line, StyleRole::Plain)]);
     }
 }

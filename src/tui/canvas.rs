@@ -1,7 +1,9 @@
 //! Drawing primitives for views: clipped text, panes and scrolling lists. The canvas records the position of each
 //! selectable item for keyboard and mouse navigation.
 
-use super::theme::{Ink, Theme};
+#[doc(hidden)]
+pub use self::{Direction as Way, DrawResult as Drawn, nearest_item as towards};
+use super::theme::{StyleRole, Theme};
 use crate::engine::{Duration, EventId, Time};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -72,15 +74,15 @@ pub struct Ruler {
 impl Ruler {
     /// The column of a time, relative to the area.
     pub fn column(&self, at: Time) -> u16 {
-        let (whole, part) = ((self.end - self.start).as_nanos().max(1), (at - self.start).as_nanos().max(0));
-        let column = i128::from(part) * i128::from(self.area.width) / i128::from(whole);
+        let (total, part) = ((self.end - self.start).as_nanos().max(1), (at - self.start).as_nanos().max(0));
+        let column = i128::from(part) * i128::from(self.area.width) / i128::from(total);
         u16::try_from(column).unwrap_or(u16::MAX).min(self.area.width.saturating_sub(1))
     }
 
     /// The last instant of a column.
     pub fn moment(&self, column: u16) -> Time {
-        let whole = i128::from((self.end - self.start).as_nanos());
-        let nanos = whole * (i128::from(column) + 1) / i128::from(self.area.width.max(1)) - 1;
+        let total = i128::from((self.end - self.start).as_nanos());
+        let nanos = total * (i128::from(column) + 1) / i128::from(self.area.width.max(1)) - 1;
         self.start + Duration::from_nanos(i64::try_from(nanos.max(0)).unwrap_or(i64::MAX))
     }
 }
@@ -94,12 +96,12 @@ pub struct Canvas<'a> {
     hits: Vec<Hit>,
     cursor: Option<Position>,
     ruler: Option<Ruler>,
-    here: Option<Subject>,
+    default_subject: Option<Subject>,
 }
 
 /// Layout information collected while drawing.
 #[derive(Clone, Debug, Default)]
-pub struct Drawn {
+pub struct DrawResult {
     /// The positions of selectable items.
     pub hits: Vec<Hit>,
     /// The terminal cursor's position: in the text being edited, or on the selection.
@@ -113,28 +115,28 @@ pub struct Drawn {
 impl<'a> Canvas<'a> {
     /// A canvas on a buffer.
     pub fn new(buffer: &'a mut Buffer, theme: Theme, selected: Option<&'a Subject>) -> Self {
-        Self { buffer, theme, selected, hits: Vec::new(), cursor: None, ruler: None, here: None }
+        Self { buffer, theme, selected, hits: Vec::new(), cursor: None, ruler: None, default_subject: None }
     }
 
     /// Finishes drawing and returns the layout information.
-    pub fn drawn(self) -> Drawn {
-        Drawn { hits: self.hits, cursor: self.cursor, ruler: self.ruler, here: self.here }
+    pub fn drawn(self) -> DrawResult {
+        DrawResult { hits: self.hits, cursor: self.cursor, ruler: self.ruler, here: self.default_subject }
     }
 
     /// Runs `draw` without making anything selectable.
     pub fn only_shows(&mut self, draw: impl FnOnce(&mut Self)) {
-        let (hits, ruler, here) = (self.hits.len(), self.ruler, self.here.clone());
+        let (hits, ruler, here) = (self.hits.len(), self.ruler, self.default_subject.clone());
         let (selected, cursor) = (self.selected.take(), self.cursor);
         draw(self);
         self.hits.truncate(hits);
-        (self.ruler, self.here, self.selected, self.cursor) = (ruler, here, selected, cursor);
+        (self.ruler, self.default_subject, self.selected, self.cursor) = (ruler, here, selected, cursor);
     }
 
     /// Runs `draw` without changing the item where navigation starts.
     pub fn beside(&mut self, draw: impl FnOnce(&mut Self)) {
-        let here = self.here.clone();
+        let here = self.default_subject.clone();
         draw(self);
-        self.here = here;
+        self.default_subject = here;
     }
 
     /// Registers a clickable time axis.
@@ -148,12 +150,12 @@ impl<'a> Canvas<'a> {
     }
 
     /// Writes text in columns `x..end` of a row, truncating it with an ellipsis. Returns the next column.
-    pub fn text(&mut self, x: u16, y: u16, end: u16, text: &str, ink: Ink) -> u16 {
+    pub fn text(&mut self, x: u16, y: u16, end: u16, text: &str, ink: StyleRole) -> u16 {
         self.styled(x, y, end, text, self.theme.style(ink))
     }
 
     /// Centres text in the first row of an area.
-    pub(super) fn centred(&mut self, area: Rect, text: &str, ink: Ink) {
+    pub(super) fn centred(&mut self, area: Rect, text: &str, ink: StyleRole) {
         if area.height > 0 {
             self.text(area.x + (area.width / 2).saturating_sub(columns(text) / 2), area.y, area.right(), text, ink);
         }
@@ -176,7 +178,7 @@ impl<'a> Canvas<'a> {
     }
 
     /// Writes consecutive spans in a row of an area. Returns the next column.
-    pub fn row(&mut self, area: Rect, row: u16, pieces: &[(&str, Ink)]) -> u16 {
+    pub fn row(&mut self, area: Rect, row: u16, pieces: &[(&str, StyleRole)]) -> u16 {
         let mut x = area.x;
         if row < area.height {
             for (text, ink) in pieces {
@@ -187,7 +189,7 @@ impl<'a> Canvas<'a> {
     }
 
     /// Writes right-aligned text that ends at `end`. Returns its first column.
-    pub fn text_right(&mut self, end: u16, y: u16, start: u16, text: &str, ink: Ink) -> u16 {
+    pub fn text_right(&mut self, end: u16, y: u16, start: u16, text: &str, ink: StyleRole) -> u16 {
         let width = u16::try_from(text.width()).unwrap_or(u16::MAX);
         let x = end.saturating_sub(width).max(start);
         self.text(x, y, end, text, ink);
@@ -207,12 +209,12 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws a border with a title and returns the area inside it.
-    pub fn pane(&mut self, area: Rect, title: &[(&str, Ink)], focused: bool) -> Rect {
-        self.frame(area, title, if focused { Ink::Focus } else { Ink::Line }, false)
+    pub fn pane(&mut self, area: Rect, title: &[(&str, StyleRole)], focused: bool) -> Rect {
+        self.frame(area, title, if focused { StyleRole::Focus } else { StyleRole::Line }, false)
     }
 
     /// Draws a single or double border with a title, and returns the area inside it.
-    pub(super) fn frame(&mut self, area: Rect, title: &[(&str, Ink)], ink: Ink, double: bool) -> Rect {
+    pub(super) fn frame(&mut self, area: Rect, title: &[(&str, StyleRole)], ink: StyleRole, double: bool) -> Rect {
         let area = area.intersection(self.buffer.area);
         if area.width < 2 || area.height < 2 {
             return Rect { width: 0, height: 0, ..area };
@@ -228,15 +230,15 @@ impl<'a> Canvas<'a> {
             self.buffer.set_string(area.x, y, vertical, style);
             self.buffer.set_string(right, y, vertical, style);
         }
-        let places = [(area.x, area.y), (right, area.y), (right, bottom), (area.x, bottom)];
-        for ((x, y), corner) in places.into_iter().zip(corners) {
+        let positions = [(area.x, area.y), (right, area.y), (right, bottom), (area.x, bottom)];
+        for ((x, y), corner) in positions.into_iter().zip(corners) {
             self.buffer.set_string(x, y, corner, style);
         }
         let mut x = area.x + 2;
         if !title.is_empty() {
             x = self.text(x, area.y, right, " ", ink);
-            for (text, own) in title {
-                x = self.text(x, area.y, right, text, if *own == Ink::Plain { ink } else { *own });
+            for (text, span_ink) in title {
+                x = self.text(x, area.y, right, text, if *span_ink == StyleRole::Plain { ink } else { *span_ink });
             }
             self.text(x, area.y, right, " ", ink);
         }
@@ -276,15 +278,15 @@ impl<'a> Canvas<'a> {
         let middle = selected.or(here).unwrap_or(0);
         let first = middle.saturating_sub(height / 2).min(count.saturating_sub(height));
         if let Some(here) = here.filter(|here| *here < count) {
-            self.here = Some(subject(here));
+            self.default_subject = Some(subject(here));
         }
         let near = first.saturating_sub(2 * height)..(first + 3 * height).min(count);
         let ends = |number: usize| (number < count && !near.contains(&number)).then_some(number);
         let rows =
             ends(0).into_iter().chain(near.clone()).chain(ends(count.saturating_sub(1)).filter(|last| *last > 0));
         for number in rows {
-            let place = i32::try_from(number).unwrap_or(i32::MAX) - i32::try_from(first).unwrap_or(i32::MAX);
-            let y = i32::from(area.y) + place;
+            let offset = i32::try_from(number).unwrap_or(i32::MAX) - i32::try_from(first).unwrap_or(i32::MAX);
+            let y = i32::from(area.y) + offset;
             if (first..first + height).contains(&number) {
                 let row = Rect { y: u16::try_from(y).unwrap_or(0), height: 1, ..area };
                 draw(self, row, number);
@@ -316,7 +318,7 @@ pub(super) fn fitting(variants: impl IntoIterator<Item = String>, width: u16) ->
 
 /// A direction in which to move the selection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum Direction {
     /// To the nearest item on the left.
     Left,
     /// To the nearest item on the right.
@@ -336,32 +338,32 @@ pub enum Way {
 }
 
 /// Items per page.
-const PAGE: usize = 10;
+const PAGE_ITEMS: usize = 10;
 
 /// The nearest item in a direction from the selection, preferring the same row or column.
-pub fn towards(hits: &[Hit], selected: Option<&Subject>, way: Way) -> Option<Subject> {
-    if let Way::PageUp | Way::PageDown = way {
-        let way = if way == Way::PageUp { Way::Up } else { Way::Down };
+pub fn nearest_item(hits: &[Hit], selected: Option<&Subject>, direction: Direction) -> Option<Subject> {
+    if let Direction::PageUp | Direction::PageDown = direction {
+        let direction = if direction == Direction::PageUp { Direction::Up } else { Direction::Down };
         let mut found = selected.cloned();
-        for _ in 0..PAGE {
-            found = towards(hits, found.as_ref(), way).or(found);
+        for _ in 0..PAGE_ITEMS {
+            found = nearest_item(hits, found.as_ref(), direction).or(found);
         }
         return found;
     }
-    let here = hits.iter().find(|hit| Some(&hit.subject) == selected);
-    let found = match (way, here) {
-        (Way::Last, _) => hits.last(),
-        (Way::First, _) | (_, None) => hits.first(),
-        (_, Some(here)) => {
+    let current = hits.iter().find(|hit| Some(&hit.subject) == selected);
+    let found = match (direction, current) {
+        (Direction::Last, _) => hits.last(),
+        (Direction::First, _) | (_, None) => hits.first(),
+        (_, Some(current)) => {
             let cost = |hit: &Hit| {
-                let (dx, dy) = (hit.at.0 - here.at.0, hit.at.1 - here.at.1);
-                let (along, aside) = match way {
-                    Way::Left => (-dx, dy.abs() * 4),
-                    Way::Right => (dx, dy.abs() * 4),
-                    Way::Up => (-dy, dx.abs()),
+                let (dx, dy) = (hit.at.0 - current.at.0, hit.at.1 - current.at.1);
+                let (along, across) = match direction {
+                    Direction::Left => (-dx, dy.abs() * 4),
+                    Direction::Right => (dx, dy.abs() * 4),
+                    Direction::Up => (-dy, dx.abs()),
                     _ => (dy, dx.abs()),
                 };
-                (along > 0).then_some(along + 2 * aside)
+                (along > 0).then_some(along + 2 * across)
             };
             let best = hits.iter().filter_map(|hit| Some((cost(hit)?, hit))).min_by_key(|(cost, _)| *cost);
             best.map(|(_, hit)| hit)

@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_told() {
+    fn invalid_settings_are_reported() {
         let wrong = |text: &str| Config::parse(text, Theme::default()).expect_err("it is wrong").join("\n");
         assert!(wrong("them = \"mono\"").contains("unknown field `them`"));
         assert!(wrong("theme = \"red\"").contains("high-contrast"));

@@ -13,23 +13,23 @@ use std::sync::OnceLock;
 const ROWS: u16 = 400;
 
 /// Bytes of raw output kept for reflowing after a resize.
-const MOST_PRINTED: usize = 64 << 10;
+const MAX_OUTPUT_BYTES: usize = 64 << 10;
 
 /// The result of a key press in the line editor.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Edited {
+pub enum EditResult {
     /// The text changed, or the cursor moved.
-    Yes,
+    Changed,
     /// The line was submitted.
     Entered(String),
     /// Ctrl-C.
-    GivenUp,
+    Interrupted,
     /// Ctrl-D on an empty line.
-    Left,
+    Eof,
     /// Tab.
     Complete,
     /// The editor does not handle this key.
-    No,
+    Unhandled,
 }
 
 /// A menu of completions or history entries.
@@ -44,21 +44,21 @@ pub struct Menu {
     /// The index of the highlighted item, if any.
     pub chosen: Option<usize>,
     /// The items are history lines and match by substring rather than by prefix.
-    lines: bool,
+    is_history: bool,
 }
 
 impl Menu {
     /// Creates a completion menu for the word at offset `start`.
     pub fn new(start: usize, all: Vec<(String, String)>) -> Self {
-        Self { start, found: all.clone(), all, chosen: None, lines: false }
+        Self { start, found: all.clone(), all, chosen: None, is_history: false }
     }
 
-    fn narrow(&mut self, line: &str) {
+    fn refilter(&mut self, line: &str) {
         let typed = line.get(self.start..).unwrap_or_default();
-        let fits =
-            |word: &str| if self.lines { word.contains(typed) } else { word.starts_with(typed) && word != typed };
-        self.found = self.all.iter().filter(|(word, _)| fits(word)).cloned().collect();
-        self.chosen = if self.lines { Some(0) } else { None };
+        let matches =
+            |word: &str| if self.is_history { word.contains(typed) } else { word.starts_with(typed) && word != typed };
+        self.found = self.all.iter().filter(|(word, _)| matches(word)).cloned().collect();
+        self.chosen = if self.is_history { Some(0) } else { None };
     }
 }
 
@@ -77,11 +77,11 @@ pub struct Console {
     /// Rows scrolled up from the end.
     pub scrolled: u16,
     /// Lines queued while a command was running.
-    pub ahead: Vec<String>,
+    pub type_ahead: Vec<String>,
     /// New history entries that have not been saved.
-    pub typed: Vec<String>,
+    pub new_history: Vec<String>,
     /// The displayed history entry, counted from the end; 0 is the draft.
-    back: usize,
+    history_offset: usize,
     draft: String,
     /// The open menu, if any.
     pub menu: Option<Menu>,
@@ -102,16 +102,16 @@ impl Console {
             scrollback: OnceLock::new(),
             panned: 0,
             scrolled: 0,
-            ahead: Vec::new(),
-            typed: Vec::new(),
-            back: 0,
+            type_ahead: Vec::new(),
+            new_history: Vec::new(),
+            history_offset: 0,
             draft: String::new(),
             menu: None,
         }
     }
 
     /// The autosuggestion: the rest of the latest history entry that starts with the current line.
-    pub fn ghost(&self) -> Option<&str> {
+    pub fn suggestion(&self) -> Option<&str> {
         let typed = self.line.text();
         let wanted = !typed.is_empty() && self.menu.is_none() && self.line.cursor() == typed.len();
         let line =
@@ -120,20 +120,20 @@ impl Console {
     }
 
     /// Opens a menu of the history, newest first.
-    fn offer_history(&mut self) {
+    fn open_history_menu(&mut self) {
         let mut all: Vec<(String, String)> = Vec::new();
         for line in self.history.iter().rev() {
-            if !all.iter().any(|(known, _)| known == line) {
+            if !all.iter().any(|(existing, _)| existing == line) {
                 all.push((line.clone(), String::new()));
             }
         }
-        let mut menu = Menu { start: 0, found: Vec::new(), all, chosen: Some(0), lines: true };
-        menu.narrow(self.line.text());
+        let mut menu = Menu { start: 0, found: Vec::new(), all, chosen: Some(0), is_history: true };
+        menu.refilter(self.line.text());
         self.menu = Some(menu).filter(|menu| !menu.found.is_empty());
     }
 
     /// Handles a key in the open menu. Returns whether it was consumed.
-    fn key_of_menu(&mut self, key: &KeyEvent) -> bool {
+    fn handle_menu_key(&mut self, key: &KeyEvent) -> bool {
         let Some(menu) = &mut self.menu else { return false };
         let last = menu.found.len().saturating_sub(1);
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
@@ -148,7 +148,7 @@ impl Console {
             (KeyCode::Enter, Some(chosen)) => {
                 if let Some((word, _)) = menu.found.get(chosen) {
                     let (start, cursor) = (menu.start, self.line.cursor());
-                    let (end, gap) = if menu.lines { (self.line.text().len(), "") } else { (cursor, " ") };
+                    let (end, gap) = if menu.is_history { (self.line.text().len(), "") } else { (cursor, " ") };
                     let word = format!("{word}{gap}");
                     self.line.replace_range(start.min(end)..end, &word);
                 }
@@ -186,7 +186,7 @@ impl Console {
     /// Trailing spaces are trimmed, because they would wrap into blank rows in a narrow console.
     pub fn print(&mut self, text: &str) {
         let lines = text.split_inclusive('\n').map(|line| match line.strip_suffix('\n') {
-            Some(whole) => format!("{}\r\n", whole.trim_end_matches(' ')),
+            Some(content) => format!("{}\r\n", content.trim_end_matches(' ')),
             None => line.to_owned(),
         });
         let text: String = lines.collect();
@@ -194,8 +194,8 @@ impl Console {
         self.scrolled = 0;
         self.screen.process(text.as_bytes());
         self.printed += &text;
-        if self.printed.len() > 2 * MOST_PRINTED {
-            let from = self.printed.len() - MOST_PRINTED;
+        if self.printed.len() > 2 * MAX_OUTPUT_BYTES {
+            let from = self.printed.len() - MAX_OUTPUT_BYTES;
             let end = self
                 .printed
                 .bytes()
@@ -222,40 +222,40 @@ impl Console {
     }
 
     /// Handles a key while the console has the focus.
-    pub fn key(&mut self, key: &KeyEvent) -> Edited {
-        if self.key_of_menu(key) {
-            return Edited::Yes;
+    pub fn key(&mut self, key: &KeyEvent) -> EditResult {
+        if self.handle_menu_key(key) {
+            return EditResult::Changed;
         }
-        let edited = self.key_of_line(key);
+        let edited = self.handle_edit_key(key);
         if let Some(menu) = &mut self.menu {
             let typed = self.line.text();
-            menu.narrow(typed);
-            let left = typed.len() < menu.start || (!menu.lines && self.line.cursor() != typed.len());
-            if left || menu.found.is_empty() || !matches!(edited, Edited::Yes) {
+            menu.refilter(typed);
+            let left_word = typed.len() < menu.start || (!menu.is_history && self.line.cursor() != typed.len());
+            if left_word || menu.found.is_empty() || !matches!(edited, EditResult::Changed) {
                 self.menu = None;
             }
         }
         edited
     }
 
-    fn key_of_line(&mut self, key: &KeyEvent) -> Edited {
+    fn handle_edit_key(&mut self, key: &KeyEvent) -> EditResult {
         let to_end = matches!(key.code, KeyCode::Right | KeyCode::End)
             || (matches!(key.code, KeyCode::Char('e' | 'f')) && key.modifiers.contains(KeyModifiers::CONTROL));
-        if let Some(ghost) = self.ghost().filter(|_| to_end).map(str::to_owned) {
-            self.line.insert_str(&ghost);
-            return Edited::Yes;
+        if let Some(suggestion) = self.suggestion().filter(|_| to_end).map(str::to_owned) {
+            self.line.insert_str(&suggestion);
+            return EditResult::Changed;
         }
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
         let alt = key.modifiers.contains(KeyModifiers::ALT);
         let line = &mut self.line;
         match key.code {
             KeyCode::Enter => return self.enter(),
-            KeyCode::Tab => return Edited::Complete,
+            KeyCode::Tab => return EditResult::Complete,
             KeyCode::Char('c') if control => {
                 line.clear();
-                return Edited::GivenUp;
+                return EditResult::Interrupted;
             }
-            KeyCode::Char('d') if control && line.is_empty() => return Edited::Left,
+            KeyCode::Char('d') if control && line.is_empty() => return EditResult::Eof,
             KeyCode::Char('d') if control => line.delete_to(line.right()),
             KeyCode::Char('a') if control => line.move_to(line.line_start()),
             KeyCode::Char('e') if control => line.move_to(line.line_end()),
@@ -264,7 +264,7 @@ impl Console {
             KeyCode::Char('w') if control => line.delete_to(line.word_start()),
             KeyCode::Char('b') if control => line.move_to(line.left()),
             KeyCode::Char('f') if control => line.move_to(line.right()),
-            KeyCode::Char('r') if control => self.offer_history(),
+            KeyCode::Char('r') if control => self.open_history_menu(),
             KeyCode::Char('p') if control => self.recall(true),
             KeyCode::Char('n') if control => self.recall(false),
             KeyCode::Char('b') if alt => line.move_to(line.word_start()),
@@ -278,37 +278,41 @@ impl Console {
             KeyCode::End => line.move_to(line.line_end()),
             KeyCode::Up => self.recall(true),
             KeyCode::Down => self.recall(false),
-            _ => return Edited::No,
+            _ => return EditResult::Unhandled,
         }
-        Edited::Yes
+        EditResult::Changed
     }
 
-    fn enter(&mut self) -> Edited {
+    fn enter(&mut self) -> EditResult {
         let text = self.line.text().to_owned();
-        if !crate::session::shell::is_whole(&text) {
+        if !crate::session::shell::is_complete(&text) {
             self.line.move_to(self.line.text().len());
             self.line.insert_char('\n');
-            return Edited::Yes;
+            return EditResult::Changed;
         }
         self.line.clear();
-        self.back = 0;
+        self.history_offset = 0;
         if history::is_kept(&text) && self.history.last() != Some(&text) {
             self.history.push(text.clone());
-            self.typed.push(text.clone());
+            self.new_history.push(text.clone());
         }
-        Edited::Entered(text)
+        EditResult::Entered(text)
     }
 
     /// Moves to the previous or next history entry.
     fn recall(&mut self, older: bool) {
-        let to = if older { (self.back + 1).min(self.history.len()) } else { self.back.saturating_sub(1) };
-        if to == self.back {
+        let to = if older {
+            (self.history_offset + 1).min(self.history.len())
+        } else {
+            self.history_offset.saturating_sub(1)
+        };
+        if to == self.history_offset {
             return;
         }
-        if self.back == 0 {
+        if self.history_offset == 0 {
             self.draft = self.line.text().to_owned();
         }
-        self.back = to;
+        self.history_offset = to;
         let text = if to == 0 { self.draft.clone() } else { self.history[self.history.len() - to].clone() };
         self.line = text.as_str().into();
     }

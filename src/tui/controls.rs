@@ -33,10 +33,10 @@ impl Lab {
 
     /// Switches the language of the UI and of the scrollback. A lesson also needs [`Lab::translate_lesson`].
     pub fn set_locale(&mut self, locale: Locale) {
-        (self.words, self.flash, self.over) = (Messages::for_locale(locale), None, None);
+        (self.labels, self.flash, self.popup) = (Messages::for_locale(locale), None, None);
         self.timeline.set_locale(locale);
-        self.look();
-        self.rewind();
+        self.refresh();
+        self.reprint_journal();
         self.greet();
     }
 }

@@ -3,15 +3,15 @@
 use super::canvas::Subject;
 use super::events::sentence;
 use super::lab::Lab;
-use super::view::{SCHEDULER, short};
+use super::view::{SCHEDULER, without_digest};
 use crate::engine::{Duration, EventId};
 use crate::i18n::t;
 use crate::observe::entries;
-use crate::observe::why::event::{causes, led_to};
+use crate::observe::why::event::{causes, direct_effects};
 use crate::swarm::world::World;
 
 /// Maximum number of causes, and of effects, shown for an event.
-const STEPS: usize = 12;
+const MAX_STEPS: usize = 12;
 
 /// Number of later events searched for indirect effects.
 const CANDIDATES: usize = 200;
@@ -28,25 +28,25 @@ pub fn round(span: Duration) -> String {
 }
 
 /// Describes an event with its causes and effects.
-fn event(lab: &Lab, event: EventId) -> String {
-    let (words, world) = (lab.words, lab.timeline.present().world());
+fn event_details(lab: &Lab, event_details: EventId) -> String {
+    let (words, world) = (lab.labels, lab.timeline.present().world());
     let trace = &world.env.trace;
-    let Some(record) = trace.get(event) else { return format!("{}\n", words.forgotten) };
-    let (text, why) = sentence(world, event, words).unwrap_or_default();
+    let Some(record) = trace.get(event_details) else { return format!("{}\n", words.forgotten) };
+    let (text, why) = sentence(world, event_details, words).unwrap_or_default();
     let mut out = format!("{:>12}  {text}\n", record.at.to_string());
     out += &why.map_or_else(String::new, |why| format!("{:>12}  ({why})\n", ""));
-    for step in causes(world, event, STEPS).iter().skip(1) {
+    for step in causes(world, event_details, MAX_STEPS).iter().skip(1) {
         let reason = step.reason.as_ref().map_or_else(String::new, |reason| format!(" ({})", words.render(reason)));
         let text = words.render(&t!(ui_caused_by, cause = words.render(&step.text) + &reason));
         out += &format!("{:>12}  {text}\n", step.at.to_string());
     }
-    let after = lab.chronicle.events.iter().skip_while(|other| other.event != event).skip(1);
-    let by_rule = led_to(world, event, after.clone().take(CANDIDATES).map(|other| other.event));
-    let mut effects = after.filter(|other| other.cause == event || by_rule.contains(&other.event)).peekable();
+    let after = lab.history.events.iter().skip_while(|other| other.event != event_details).skip(1);
+    let by_rule = direct_effects(world, event_details, after.clone().take(CANDIDATES).map(|other| other.event));
+    let mut effects = after.filter(|other| other.cause == event_details || by_rule.contains(&other.event)).peekable();
     if effects.peek().is_some() {
         out += &format!("\n{}\n", words.led_to);
     }
-    for effect in effects.by_ref().take(STEPS) {
+    for effect in effects.by_ref().take(MAX_STEPS) {
         let text = sentence(world, effect.event, words).map_or_else(String::new, |(text, _)| text);
         out += &format!("{:>12}  {text}\n", effect.at.to_string());
     }
@@ -58,29 +58,29 @@ fn event(lab: &Lab, event: EventId) -> String {
 }
 
 /// Describes an item's state as reported by the leader. Empty if the item is unknown.
-fn facts(lab: &Lab, subject: &Subject) -> String {
-    let (words, picture) = (lab.words, &lab.picture);
+fn state_details(lab: &Lab, subject: &Subject) -> String {
+    let (words, snapshot) = (lab.labels, &lab.snapshot);
     let mut lines: Vec<String> = Vec::new();
     match subject {
         Subject::Task(id, _) => {
-            let tasks = picture.tasks.as_deref().map_or(&[][..], Vec::as_slice);
+            let tasks = snapshot.tasks.as_deref().map_or(&[][..], Vec::as_slice);
             if let Some(task) = tasks.iter().find(|task| task.id == *id) {
                 let on = if task.node.is_empty() { words.nowhere } else { &task.node };
                 lines.push(words.render(&t!(
                     ui_task_details,
                     id = task.id,
-                    image = short(&task.image),
+                    image = without_digest(&task.image),
                     node = on,
                     state = task.state,
                     desired = task.desired
                 )));
                 // Prefer the error to the status message.
-                let said = [&task.error, &task.message].into_iter().find(|text| !text.is_empty());
-                lines.extend(said.map(|text| text.to_string()));
+                let message = [&task.error, &task.message].into_iter().find(|text| !text.is_empty());
+                lines.extend(message.map(|text| text.to_string()));
             }
         }
         Subject::Node(name) | Subject::Member(name) => {
-            let nodes = picture.nodes.as_deref().map_or(&[][..], Vec::as_slice);
+            let nodes = snapshot.nodes.as_deref().map_or(&[][..], Vec::as_slice);
             if let Some(node) = nodes.iter().find(|node| node.name == *name) {
                 lines.push(words.render(&t!(
                     ui_node_details,
@@ -94,25 +94,26 @@ fn facts(lab: &Lab, subject: &Subject) -> String {
                     lines.push(words.render(&t!(ui_node_labels, labels = labels.join(" "))));
                 }
             }
-            if let Some(host) = picture.hosts.iter().find(|host| host.name == *name) {
-                let here = picture.containers.iter().filter(|container| container.node == *name && container.running);
-                let how = match (host.up, host.daemon, host.paused) {
+            if let Some(host) = snapshot.hosts.iter().find(|host| host.name == *name) {
+                let containers =
+                    snapshot.containers.iter().filter(|container| container.node == *name && container.running);
+                let state = match (host.up, host.daemon, host.paused) {
                     (false, ..) => words.no_power,
                     (_, false, _) => words.no_daemon,
                     (.., true) => words.frozen,
                     _ => words.is_well,
                 };
-                lines.push(words.render(&t!(ui_host_details, state = how, count = here.count())));
+                lines.push(words.render(&t!(ui_host_details, state, count = containers.count())));
             }
         }
         Subject::Service(name) => {
-            let services = picture.services.as_deref().map_or(&[][..], Vec::as_slice);
+            let services = snapshot.services.as_deref().map_or(&[][..], Vec::as_slice);
             if let Some(service) = services.iter().find(|service| service.name == *name) {
                 let (running, desired) = (service.running, service.desired);
                 lines.push(words.render(&t!(
                     ui_service_details,
                     mode = service.mode,
-                    image = short(&service.image),
+                    image = without_digest(&service.image),
                     running,
                     desired
                 )));
@@ -128,23 +129,23 @@ fn facts(lab: &Lab, subject: &Subject) -> String {
 }
 
 /// Describes the link between two hosts and the faults that affected it.
-fn link(lab: &Lab, world: &World, a: &str, b: &str) -> String {
+fn link_details(lab: &Lab, world: &World, a: &str, b: &str) -> String {
     let ids = (world.host_named(a), world.host_named(b));
     let (Some(first), Some(second)) = ids else { return String::new() };
     let mut out = String::new();
     for (from, to) in [(first, second), (second, first)] {
         let ends = format!("{} {} {}", world.env.name(from), lab.theme.glyphs.arrows[0], world.env.name(to));
-        let how = if world.env.net.cuts().binary_search(&(from, to)).is_ok() {
-            lab.words.cut.to_owned()
+        let state = if world.env.net.cuts().binary_search(&(from, to)).is_ok() {
+            lab.labels.cut.to_owned()
         } else {
-            lab.words.render(&crate::observe::look::quality_text(&world.env.net.link(from, to)))
+            lab.labels.render(&crate::observe::look::quality_text(&world.env.net.link(from, to)))
         };
-        out += &format!("{ends}  {how}\n");
+        out += &format!("{ends}  {state}\n");
     }
     out.push('\n');
     let now = world.now();
-    for (at, fault, _) in lab.chronicle.faults.iter().filter(|(at, ..)| *at <= now) {
-        if let Some((text, _)) = sentence(lab.timeline.present().world(), *fault, lab.words) {
+    for (at, fault, _) in lab.history.faults.iter().filter(|(at, ..)| *at <= now) {
+        if let Some((text, _)) = sentence(lab.timeline.present().world(), *fault, lab.labels) {
             let touches = text.split([' ', ',']).any(|word| word == a || word == b);
             if touches || text.contains("heal") {
                 out += &format!("{at}  {text}\n");
@@ -158,30 +159,30 @@ impl Lab {
     /// The full text of an item's details dialog.
     pub(super) fn detail(&mut self, subject: &Subject) -> String {
         match subject {
-            Subject::Event(number) => return event(self, *number),
+            Subject::Event(number) => return event_details(self, *number),
             Subject::Entry(index) => {
-                return self.words.render(&entries::details(self.timeline.session().world(), *index));
+                return self.labels.render(&entries::details(self.timeline.session().world(), *index));
             }
-            Subject::Other(_) if self.view == SCHEDULER => return self.words.render(&t!(scheduler_metric_details)),
-            Subject::Link(a, b) => return link(self, self.timeline.session().world(), a, b),
+            Subject::Other(_) if self.view == SCHEDULER => return self.labels.render(&t!(scheduler_metric_details)),
+            Subject::Link(a, b) => return link_details(self, self.timeline.session().world(), a, b),
             _ => {}
         }
         if let Subject::Task(id, name) = subject
-            && let Some(container) = self.picture.containers.iter().find(|own| own.id == *id && own.service.is_empty())
+            && let Some(container) = self.snapshot.containers.iter().find(|own| own.id == *id && own.service.is_empty())
         {
-            return self.words.render(&t!(
+            return self.labels.render(&t!(
                 ui_unmanaged_details,
                 name,
                 host = container.node,
-                image = short(&container.image)
+                image = without_digest(&container.image)
             ));
         }
-        let facts = facts(self, subject);
-        let asked = match subject {
+        let facts = state_details(self, subject);
+        let query = match subject {
             // For the leader, explain the election rather than the node's history.
-            Subject::Member(name) if *name == self.picture.raft.leader => "leader".to_owned(),
+            Subject::Member(name) if *name == self.snapshot.raft.leader => "leader".to_owned(),
             subject => subject.name(),
         };
-        facts + &self.timeline.why(&asked).unwrap_or_else(|problem| problem + "\n")
+        facts + &self.timeline.why(&query).unwrap_or_else(|problem| problem + "\n")
     }
 }

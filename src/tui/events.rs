@@ -1,15 +1,17 @@
 //! Classifies and describes trace records for the event list and for timeline navigation.
 
+#[doc(hidden)]
+pub use self::describe_record as told;
 use super::canvas::Subject;
 use super::messages::Messages;
 use crate::engine::{EventId, Record};
 use crate::i18n::{Text, ToText, t};
-use crate::lesson::MARK;
+use crate::lesson::NOTE_PREFIX;
 use crate::net::HostId;
 use crate::observe::events::{Description, TaskEvent, describe, describe_all, is_raft_event, is_repair};
 use crate::swarm::object::{NodeState, TaskState};
 use crate::swarm::world::World;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 
 /// An event's category. If several apply, the first in this order wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,95 +37,104 @@ pub enum Kind {
 }
 
 /// Whether the record is a lesson's internal note.
-fn is_aside(what: &What) -> bool {
-    match what {
-        What::Typed { line, .. } => line.starts_with(MARK),
-        What::Note { text } => MARK.strip_prefix("note ").is_some_and(|mark| text.starts_with(mark)),
+fn is_lesson_note(event: &TraceEvent) -> bool {
+    match event {
+        TraceEvent::Typed { line, .. } => line.starts_with(NOTE_PREFIX),
+        TraceEvent::Note { text } => NOTE_PREFIX.strip_prefix("note ").is_some_and(|mark| text.starts_with(mark)),
         _ => false,
     }
 }
 
 /// A record's category, or `None` if it is too minor to be listed.
-pub fn kind_of(what: &What) -> Option<Kind> {
-    Some(match what {
-        what if is_aside(what) => return None,
-        What::Fault { fault, .. } if is_repair(fault) => Kind::Repair,
-        What::Fault { .. } => Kind::Fault,
-        What::Typed { .. } | What::Note { .. } => Kind::Typed,
-        what if is_raft_event(what) => Kind::Election,
-        What::LeftRaft { .. } | What::Reachable { .. } => Kind::Election,
-        What::Node { .. } | What::NodeRemoved { .. } | What::DaemonUp { .. } | What::Certified { .. } => Kind::Node,
-        What::Service { created, spec_changed, update, .. } if *created || *spec_changed || update.is_some() => {
+pub fn kind_of(event: &TraceEvent) -> Option<Kind> {
+    Some(match event {
+        event if is_lesson_note(event) => return None,
+        TraceEvent::Fault { fault, .. } if is_repair(fault) => Kind::Repair,
+        TraceEvent::Fault { .. } => Kind::Fault,
+        TraceEvent::Typed { .. } | TraceEvent::Note { .. } => Kind::Typed,
+        event if is_raft_event(event) => Kind::Election,
+        TraceEvent::LeftRaft { .. } | TraceEvent::Reachable { .. } => Kind::Election,
+        TraceEvent::Node { .. }
+        | TraceEvent::NodeRemoved { .. }
+        | TraceEvent::DaemonUp { .. }
+        | TraceEvent::Certified { .. } => Kind::Node,
+        TraceEvent::Service { created, spec_changed, update, .. } if *created || *spec_changed || update.is_some() => {
             Kind::Service
         }
-        What::ServiceRemoved { .. } => Kind::Service,
-        What::Task { state, from, .. } => {
+        TraceEvent::ServiceRemoved { .. } => Kind::Service,
+        TraceEvent::Task { state, from, .. } => {
             let failed = matches!(state, TaskState::Failed | TaskState::Rejected | TaskState::Orphaned);
-            let news = from.is_none_or(|(before, _)| before != *state);
-            TaskEvent::of(what)?;
-            if failed && news { Kind::Trouble } else { Kind::Task }
+            let changed = from.is_none_or(|(before, _)| before != *state);
+            TaskEvent::of(event)?;
+            if failed && changed { Kind::Trouble } else { Kind::Task }
         }
-        What::ContainerEnded { code, .. } if *code != 0 => Kind::Trouble,
-        What::ContainerHealth { healthy: false, .. } | What::Refused { .. } | What::NotStarted { .. } => Kind::Trouble,
-        What::SwarmStopped { .. } => Kind::Trouble,
-        What::ContainerHealth { .. } => Kind::Task,
-        What::SnapshotSent { .. }
-        | What::SnapshotRestored { .. }
-        | What::RootRotation { .. }
-        | What::Object { .. }
-        | What::Left { .. } => Kind::Other,
+        TraceEvent::ContainerEnded { code, .. } if *code != 0 => Kind::Trouble,
+        TraceEvent::ContainerHealth { healthy: false, .. }
+        | TraceEvent::Refused { .. }
+        | TraceEvent::NotStarted { .. } => Kind::Trouble,
+        TraceEvent::SwarmStopped { .. } => Kind::Trouble,
+        TraceEvent::ContainerHealth { .. } => Kind::Task,
+        TraceEvent::SnapshotSent { .. }
+        | TraceEvent::SnapshotRestored { .. }
+        | TraceEvent::RootRotation { .. }
+        | TraceEvent::Object { .. }
+        | TraceEvent::Left { .. } => Kind::Other,
         _ => return None,
     })
 }
 
 /// Whether a record is a key event, such as a typed line, a fault, an election, a node failure or a task failure.
-pub fn is_turning_point(what: &What) -> bool {
-    match what {
-        What::Task { state, .. } => {
+pub fn is_turning_point(event: &TraceEvent) -> bool {
+    match event {
+        TraceEvent::Task { state, .. } => {
             matches!(state, TaskState::Failed | TaskState::Rejected | TaskState::Orphaned)
         }
-        What::Service { created, spec_changed, update, .. } => *created || *spec_changed || update.is_some(),
+        TraceEvent::Service { created, spec_changed, update, .. } => *created || *spec_changed || update.is_some(),
         // Ignore the brief `unknown` and `ready` states of all nodes after each election.
-        What::Node { state, joined, .. } => *joined || *state == NodeState::Down,
-        What::Command { .. }
-        | What::Dropped { .. }
-        | What::TaskRemoved { .. }
-        | What::ContainerStarted { .. }
-        | What::ContainerEnded { .. }
-        | What::Certificate { .. }
-        | What::Certified { .. }
-        | What::SnapshotTaken { .. }
-        | What::Reachable { .. }
-        | What::Object { .. } => false,
-        what => !is_aside(what),
+        TraceEvent::Node { state, joined, .. } => *joined || *state == NodeState::Down,
+        TraceEvent::Command { .. }
+        | TraceEvent::Dropped { .. }
+        | TraceEvent::TaskRemoved { .. }
+        | TraceEvent::ContainerStarted { .. }
+        | TraceEvent::ContainerEnded { .. }
+        | TraceEvent::Certificate { .. }
+        | TraceEvent::Certified { .. }
+        | TraceEvent::SnapshotTaken { .. }
+        | TraceEvent::Reachable { .. }
+        | TraceEvent::Object { .. } => false,
+        event => !is_lesson_note(event),
     }
 }
 
 /// Describes any record, including those that the event log of `run` leaves out.
-fn description(world: &World, record: &Record<What>) -> Description {
+fn description(world: &World, record: &Record<TraceEvent>) -> Description {
     let name = |host: &HostId| world.env.name(*host);
     describe(world, record).unwrap_or_else(|| {
         let text = match &record.what {
-            What::Fault { text, .. } => text.to_text(),
-            What::Command { host, line } => format!("{}$ {line}", name(host)).into(),
-            What::Reachable { host, peer, active: true } => t!(event_reachable, host = name(host), peer = name(peer)),
-            What::Reachable { host, peer, .. } => t!(event_unreachable, host = name(host), peer = name(peer)),
-            What::Dropped { from, to } => t!(ui_packet_dropped, from = name(from), to = name(to)),
-            What::Task { service, state, .. } => t!(ui_task_updated, service, state = state.as_str()),
-            What::ContainerStarted { host, name: container, .. } => {
+            TraceEvent::Fault { text, .. } => text.to_text(),
+            TraceEvent::Command { host, line } => format!("{}$ {line}", name(host)).into(),
+            TraceEvent::Reachable { host, peer, active: true } => {
+                t!(event_reachable, host = name(host), peer = name(peer))
+            }
+            TraceEvent::Reachable { host, peer, .. } => t!(event_unreachable, host = name(host), peer = name(peer)),
+            TraceEvent::Dropped { from, to } => t!(ui_packet_dropped, from = name(from), to = name(to)),
+            TraceEvent::Task { service, state, .. } => t!(ui_task_updated, service, state = state.as_str()),
+            TraceEvent::ContainerStarted { host, name: container, .. } => {
                 t!(ui_container_started, container, host = name(host))
             }
-            What::ContainerEnded { host, name: container, .. } => t!(ui_container_exited, container, host = name(host)),
-            What::TaskRemoved { service, .. } => t!(ui_task_removed, service),
-            What::NodeWanted { name, change } => t!(ui_node_updated, name, change),
-            what => t!(ui_minor_event, kind = what.kind()),
+            TraceEvent::ContainerEnded { host, name: container, .. } => {
+                t!(ui_container_exited, container, host = name(host))
+            }
+            TraceEvent::TaskRemoved { service, .. } => t!(ui_task_removed, service),
+            TraceEvent::NodeWanted { name, change } => t!(ui_node_updated, name, change),
+            event => t!(ui_minor_event, kind = event.kind()),
         };
         Description { text, reason: None }
     })
 }
 
 /// The description of a record in the labels' locale, and its reason if one is known.
-pub fn told(world: &World, record: &Record<What>, labels: &Messages) -> (String, Option<String>) {
+pub fn describe_record(world: &World, record: &Record<TraceEvent>, labels: &Messages) -> (String, Option<String>) {
     let Description { text, reason } = description(world, record);
     (labels.render(&text), reason.map(|reason| labels.render(&reason)))
 }
@@ -134,7 +145,7 @@ const MAX_RECORDS: usize = 64;
 /// All records of an event as one line, and the first reason among them. `None` if the trace no longer has the event.
 pub fn sentence(world: &World, event: EventId, labels: &Messages) -> Option<(String, Option<String>)> {
     let records = world.env.trace.of(event).filter(|record| kind_of(&record.what).is_some());
-    let (tasks, others): (Vec<_>, Vec<_>) = records.partition(|record| matches!(record.what, What::Task { .. }));
+    let (tasks, others): (Vec<_>, Vec<_>) = records.partition(|record| matches!(record.what, TraceEvent::Task { .. }));
     let mut parts: Vec<Description> =
         others.iter().take(MAX_RECORDS).map(|record| description(world, record)).collect();
     parts.extend(describe_all(world, tasks.iter().copied().take(MAX_RECORDS)));
@@ -149,23 +160,29 @@ pub fn sentence(world: &World, event: EventId, labels: &Messages) -> Option<(Str
 }
 
 /// Whether a record refers to a selectable item.
-pub fn concerns(world: &World, what: &What, subject: &Subject) -> bool {
+pub fn concerns(world: &World, event: &TraceEvent, subject: &Subject) -> bool {
     let is = |host: &HostId, name: &str| &**world.env.name(*host) == name;
     match subject {
-        Subject::Task(id, _) => matches!(what, What::Task { id: own, .. } if *own.text() == **id),
-        Subject::Service(name) => match what {
-            What::Service { name: own, .. } | What::ServiceRemoved { name: own } => own == name,
+        Subject::Task(id, _) => {
+            matches!(event, TraceEvent::Task { id: subject_name, .. } if *subject_name.text() == **id)
+        }
+        Subject::Service(name) => match event {
+            TraceEvent::Service { name: subject_name, .. } | TraceEvent::ServiceRemoved { name: subject_name } => {
+                subject_name == name
+            }
             _ => false,
         },
-        Subject::Node(name) | Subject::Member(name) => match what {
-            What::Node { name: own, .. } | What::NodeRemoved { name: own, .. } => **own == **name,
-            What::DaemonUp { host }
-            | What::Candidate { host, .. }
-            | What::Elected { host, .. }
-            | What::Leads { host, .. }
-            | What::SteppedDown { host, .. }
-            | What::SwarmStopped { host, .. } => is(host, name),
-            What::Fault { text, .. } => text.split(' ').any(|word| word == &**name),
+        Subject::Node(name) | Subject::Member(name) => match event {
+            TraceEvent::Node { name: subject_name, .. } | TraceEvent::NodeRemoved { name: subject_name, .. } => {
+                **subject_name == **name
+            }
+            TraceEvent::DaemonUp { host }
+            | TraceEvent::Candidate { host, .. }
+            | TraceEvent::Elected { host, .. }
+            | TraceEvent::Leads { host, .. }
+            | TraceEvent::SteppedDown { host, .. }
+            | TraceEvent::SwarmStopped { host, .. } => is(host, name),
+            TraceEvent::Fault { text, .. } => text.split(' ').any(|word| word == &**name),
             _ => false,
         },
         Subject::Event(_) | Subject::Entry(_) | Subject::Request(_) | Subject::Link(..) | Subject::Other(_) => false,

@@ -1,5 +1,7 @@
 //! Exports a drawn buffer as plain text, ANSI text, SVG or an asciinema recording.
 
+#[doc(hidden)]
+pub use self::asciicast as film;
 use super::lab::Lab;
 use crate::engine::{Duration, Time};
 use ratatui::buffer::{Buffer, Cell};
@@ -31,19 +33,19 @@ pub fn text(buffer: &Buffer) -> String {
 }
 
 /// Splits a row into runs of one style, as (first column, text, style).
-fn pieces(buffer: &Buffer, y: u16) -> Vec<(u16, String, Style)> {
-    let mut pieces: Vec<(u16, String, Style)> = Vec::new();
+fn style_runs(buffer: &Buffer, y: u16) -> Vec<(u16, String, Style)> {
+    let mut style_runs: Vec<(u16, String, Style)> = Vec::new();
     for (x, cell) in row(buffer, y) {
-        match pieces.last_mut() {
+        match style_runs.last_mut() {
             Some((_, text, style)) if *style == cell.style() => text.push_str(cell.symbol()),
-            _ => pieces.push((x, cell.symbol().to_owned(), cell.style())),
+            _ => style_runs.push((x, cell.symbol().to_owned(), cell.style())),
         }
     }
-    pieces
+    style_runs
 }
 
 /// A colour's index in the 16-colour ANSI palette.
-fn number(colour: Option<Color>) -> Option<usize> {
+fn ansi_index(colour: Option<Color>) -> Option<usize> {
     const COLOURS: [Color; 16] = [
         Color::Black,
         Color::Red,
@@ -62,7 +64,7 @@ fn number(colour: Option<Color>) -> Option<usize> {
         Color::LightCyan,
         Color::White,
     ];
-    colour.and_then(|colour| COLOURS.iter().position(|known| *known == colour))
+    colour.and_then(|colour| COLOURS.iter().position(|candidate| *candidate == colour))
 }
 
 /// The buffer as text with ANSI escape codes.
@@ -72,16 +74,19 @@ pub fn ansi(buffer: &Buffer) -> String {
 
 fn ansi_row(buffer: &Buffer, y: u16) -> String {
     let mut out = String::new();
-    for (_, text, style) in pieces(buffer, y) {
+    for (_, text, style) in style_runs(buffer, y) {
         let mut codes = vec!["0".to_owned()];
-        let marks =
+        let modifiers =
             [(Modifier::BOLD, "1"), (Modifier::DIM, "2"), (Modifier::UNDERLINED, "4"), (Modifier::REVERSED, "7")];
         codes.extend(
-            marks.iter().filter(|(mark, _)| style.add_modifier.contains(*mark)).map(|(_, code)| (*code).to_owned()),
+            modifiers
+                .iter()
+                .filter(|(modifier, _)| style.add_modifier.contains(*modifier))
+                .map(|(_, code)| (*code).to_owned()),
         );
         codes.extend(match style.fg {
             Some(Color::Rgb(red, green, blue)) => Some(format!("38;2;{red};{green};{blue}")),
-            colour => number(colour).map(|own| if own < 8 { 30 + own } else { 82 + own }.to_string()),
+            colour => ansi_index(colour).map(|index| if index < 8 { 30 + index } else { 82 + index }.to_string()),
         });
         let _ = write!(out, "\x1b[{}m{text}", codes.join(";"));
     }
@@ -89,19 +94,19 @@ fn ansi_row(buffer: &Buffer, y: u16) -> String {
 }
 
 /// Frames per second of an asciinema recording.
-const FRAMES: i64 = 10;
-const MOST_FRAMES: usize = (crate::engine::limits::MAX_CAST_DURATION.as_secs() * FRAMES) as usize + 1;
+const FRAME_RATE: i64 = 10;
+const MAX_FRAMES: usize = (crate::engine::limits::MAX_CAST_DURATION.as_secs() * FRAME_RATE) as usize + 1;
 
 /// An asciinema v2 recording from the viewed time to `until`, at `speed` virtual seconds per second. Each frame
 /// contains only the changed rows.
-pub fn film(lab: &mut Lab, area: Rect, until: Option<Time>, speed: u16) -> String {
+pub fn asciicast(lab: &mut Lab, area: Rect, until: Option<Time>, speed: u16) -> String {
     let header = serde_json::json!({ "version": 2, "width": area.width, "height": area.height, "title": "swarmlab" });
     let mut out = format!("{header}\n");
     let end = lab.timeline().present().world().now();
     let until = until.unwrap_or(end);
-    let slice = Duration::from_nanos(1_000_000_000 / FRAMES) * i64::from(speed);
+    let slice = Duration::from_nanos(1_000_000_000 / FRAME_RATE) * i64::from(speed);
     let mut last: Option<Buffer> = None;
-    for frame in 0..MOST_FRAMES {
+    for frame in 0..MAX_FRAMES {
         let mut buffer = Buffer::empty(area);
         lab.show(&mut buffer);
         let mut text = if last.is_none() { "\x1b[?25l\x1b[2J".to_owned() } else { String::new() };
@@ -112,7 +117,7 @@ pub fn film(lab: &mut Lab, area: Rect, until: Option<Time>, speed: u16) -> Strin
             }
         }
         if !text.is_empty() {
-            let tenths = frame as i64 * (10 / FRAMES);
+            let tenths = frame as i64 * (10 / FRAME_RATE);
             let _ = writeln!(out, "[{}.{}, \"o\", {}]", tenths / 10, tenths % 10, serde_json::Value::from(text));
         }
         let now = lab.timeline().now();
@@ -128,7 +133,7 @@ pub fn film(lab: &mut Lab, area: Rect, until: Option<Time>, speed: u16) -> Strin
 /// The width and height of a cell, in SVG units.
 const CELL: (u16, u16) = (10, 19);
 /// The dark and light themes, as (background, foreground, ANSI palette).
-const GROUNDS: [(&str, &str, [&str; 16]); 2] = [
+const THEMES: [(&str, &str, [&str; 16]); 2] = [
     (
         "#16181d",
         "#e6e6e6",
@@ -149,18 +154,18 @@ const GROUNDS: [(&str, &str, [&str; 16]); 2] = [
 
 /// The buffer as an SVG image with a dark or light background.
 pub fn svg(buffer: &Buffer, light: bool) -> String {
-    let (area, (ground, plain, palette)) = (buffer.area, GROUNDS[usize::from(light)]);
+    let (area, (background, foreground, palette)) = (buffer.area, THEMES[usize::from(light)]);
     let (width, height) = (u32::from(area.width) * u32::from(CELL.0), u32::from(area.height) * u32::from(CELL.1));
     let mut out = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" \
          font-family=\"'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"16.6\">\n\
-         <rect width=\"100%\" height=\"100%\" fill=\"{ground}\"/>\n"
+         <rect width=\"100%\" height=\"100%\" fill=\"{background}\"/>\n"
     );
     for y in area.top()..area.bottom() {
-        for (x, text, style) in pieces(buffer, y) {
-            let letters = match style.fg {
+        for (x, text, style) in style_runs(buffer, y) {
+            let colour_code = match style.fg {
                 Some(Color::Rgb(red, green, blue)) => format!("#{red:02x}{green:02x}{blue:02x}"),
-                colour => number(colour).map_or(plain, |own| palette[own]).to_owned(),
+                colour => ansi_index(colour).map_or(foreground, |index| palette[index]).to_owned(),
             };
             let reversed = style.add_modifier.contains(Modifier::REVERSED);
             let (left, top) = (u32::from(x) * u32::from(CELL.0), u32::from(y) * u32::from(CELL.1));
@@ -170,14 +175,14 @@ pub fn svg(buffer: &Buffer, light: bool) -> String {
                 let high = CELL.1;
                 let _ = writeln!(
                     out,
-                    "<rect x=\"{left}\" y=\"{top}\" width=\"{length}\" height=\"{high}\" fill=\"{letters}\"/>"
+                    "<rect x=\"{left}\" y=\"{top}\" width=\"{length}\" height=\"{high}\" fill=\"{colour_code}\"/>"
                 );
             }
             let bold = if style.add_modifier.contains(Modifier::BOLD) { " font-weight=\"bold\"" } else { "" };
             let dim = if style.add_modifier.contains(Modifier::DIM) { " opacity=\"0.55\"" } else { "" };
-            let line =
+            let underline =
                 if style.add_modifier.contains(Modifier::UNDERLINED) { " text-decoration=\"underline\"" } else { "" };
-            let fill = if reversed { ground } else { &letters };
+            let fill = if reversed { background } else { &colour_code };
             // Position each word separately, so that a fallback font cannot shift the rest of the row.
             let mut left = left;
             for word in text.split(' ') {
@@ -186,7 +191,7 @@ pub fn svg(buffer: &Buffer, light: bool) -> String {
                     let word = word.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
                     let _ = writeln!(
                         out,
-                        "<text x=\"{left}\" y=\"{}\" fill=\"{fill}\"{bold}{line}{dim}>{word}</text>",
+                        "<text x=\"{left}\" y=\"{}\" fill=\"{fill}\"{bold}{underline}{dim}>{word}</text>",
                         top + 15
                     );
                 }

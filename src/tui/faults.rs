@@ -27,19 +27,19 @@ pub const FAULTS: [&str; 16] = [
 /// Fills in the templates for the selection, or else for the leader. An entry is `None` if it needs a task or another
 /// host and there is none.
 pub fn lines(lab: &Lab) -> Vec<Option<String>> {
-    let (picture, hosts) = (&lab.picture, &lab.picture.hosts);
+    let (snapshot, hosts) = (&lab.snapshot, &lab.snapshot.hosts);
     let selected = lab.selected[lab.view].as_ref();
-    let tasks = picture.tasks.as_deref();
+    let tasks = snapshot.tasks.as_deref();
     let task_named = |id: &str| tasks.and_then(|tasks| tasks.iter().find(|task| &*task.id == id));
     let host = match selected {
         Some(Subject::Node(name) | Subject::Member(name)) => Some(name.clone()),
         Some(Subject::Task(id, _)) => {
-            let container = || picture.containers.iter().find(|container| container.id == *id);
+            let container = || snapshot.containers.iter().find(|container| container.id == *id);
             task_named(id).map(|task| &task.node).or_else(|| Some(&container()?.node)).cloned()
         }
         _ => None,
     };
-    let leader = Some(&picture.raft.leader).filter(|leader| !leader.is_empty());
+    let leader = Some(&snapshot.raft.leader).filter(|leader| !leader.is_empty());
     let host =
         host.or_else(|| leader.cloned()).or_else(|| hosts.first().map(|host| host.name.clone())).unwrap_or_default();
     let others: Vec<&str> = hosts.iter().map(|host| &*host.name).filter(|name| *name != &*host).collect();
@@ -50,17 +50,19 @@ pub fn lines(lab: &Lab) -> Vec<Option<String>> {
         }),
     };
     // Without a leader there is no task list, so fall back to running containers.
-    let runs = |own: &&Container| own.running && !own.task.is_empty();
-    let here = picture.containers.iter().filter(runs).find(|own| own.node == host);
-    let task = task.or_else(|| here.or_else(|| picture.containers.iter().find(runs)).map(|own| own.task.to_string()));
+    let is_running_task = |item: &&Container| item.running && !item.task.is_empty();
+    let local = snapshot.containers.iter().filter(is_running_task).find(|item| item.node == host);
+    let task = task.or_else(|| {
+        local.or_else(|| snapshot.containers.iter().find(is_running_task)).map(|item| item.task.to_string())
+    });
     // `boot` and `resume` target a host that is off or paused.
-    let asleep = |template: &str| match template.split(' ').next() {
-        Some("boot") => hosts.iter().find(|own| !own.up),
-        Some("resume") => hosts.iter().find(|own| own.paused),
+    let inactive_host = |template: &str| match template.split(' ').next() {
+        Some("boot") => hosts.iter().find(|item| !item.up),
+        Some("resume") => hosts.iter().find(|item| item.paused),
         _ => None,
     };
     let line = |template: &&str| {
-        let host = asleep(template).map_or(&*host, |own| &*own.name);
+        let host = inactive_host(template).map_or(&*host, |item| &*item.name);
         let needs_other = template.contains("OTHER") && others.is_empty();
         if needs_other || (template.contains("TASK") && task.is_none()) {
             return None;

@@ -4,15 +4,15 @@
 //! `service` is bound to each object in turn. It is evaluated like an expectation, over a view that holds only that
 //! object. For events, conditions apply to the object in the record, and keywords to the description.
 
-use super::events::told;
+use super::events::describe_record;
 use super::messages::Messages;
-use super::picture::Picture;
+use super::snapshot::ClusterSnapshot;
 use crate::engine::{Record, Time};
 use crate::i18n::{Locale, t};
-use crate::observe::{Container, Host, Network, Node, Observed, Raft, Root, Service, Task, Text, View, roots};
+use crate::observe::{Container, Host, Network, Node, Raft, Root, Service, Task, Text, View, WorldView, roots};
 use crate::predicate::{Condition, Verdict};
 use crate::swarm::world::World;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -26,21 +26,21 @@ pub struct Filter {
 
 #[derive(Clone, Debug, PartialEq)]
 enum Rule {
-    Words(Vec<String>),
+    Keywords(Vec<String>),
     Tasks(Condition),
     Nodes(Condition),
     Services(Condition),
 }
 
 /// A view in which one collection is replaced by a single object.
-struct One<'a> {
-    world: Observed<'a>,
+struct SingleObjectView<'a> {
+    world: WorldView<'a>,
     tasks: Option<Arc<Vec<Task>>>,
     nodes: Option<Arc<Vec<Node>>>,
     services: Option<Arc<Vec<Service>>>,
 }
 
-impl View for One<'_> {
+impl View for SingleObjectView<'_> {
     fn now(&self) -> Time {
         self.world.now()
     }
@@ -77,7 +77,7 @@ impl View for One<'_> {
 }
 
 /// Whether `text` uses `name` as a variable with a field access.
-fn names(text: &str, name: &str) -> bool {
+fn uses_variable(text: &str, name: &str) -> bool {
     text.match_indices(&format!("{name}.")).any(|(at, _)| {
         !text[..at].ends_with(|before: char| before.is_alphanumeric() || matches!(before, '_' | '.' | '"' | '\''))
     })
@@ -101,47 +101,50 @@ impl Filter {
         let condition = |list: &str, name: &str| {
             Condition::parse(&format!("{list}.exists({name}, {text})")).map_err(|error| error.to_string())
         };
-        let rule = if names(text, "task") {
+        let rule = if uses_variable(text, "task") {
             Rule::Tasks(condition("tasks", "task")?)
-        } else if names(text, "node") {
+        } else if uses_variable(text, "node") {
             Rule::Nodes(condition("nodes", "node")?)
-        } else if names(text, "service") {
+        } else if uses_variable(text, "service") {
             Rule::Services(condition("services", "service")?)
-        } else if text.contains("==") || text.contains("!=") || roots().iter().any(|root| names(text, root.name)) {
+        } else if text.contains("==")
+            || text.contains("!=")
+            || roots().iter().any(|root| uses_variable(text, root.name))
+        {
             return Err(t!(ui_filter_needs_subject).render(locale));
         } else {
-            Rule::Words(text.split_whitespace().map(str::to_lowercase).collect())
+            Rule::Keywords(text.split_whitespace().map(str::to_lowercase).collect())
         };
         Ok(Some(Self { text: text.to_owned(), rule }))
     }
 
     /// Evaluates the condition on a view that the closure fills with one object.
-    fn judge(&self, world: &World, one: impl FnOnce(&mut One<'_>)) -> bool {
+    fn evaluate(&self, world: &World, bind: impl FnOnce(&mut SingleObjectView<'_>)) -> bool {
         let (Rule::Tasks(condition) | Rule::Nodes(condition) | Rule::Services(condition)) = &self.rule else {
             return false;
         };
-        let mut view = One { world: Observed(world), tasks: None, nodes: None, services: None };
-        one(&mut view);
+        let mut view = SingleObjectView { world: WorldView(world), tasks: None, nodes: None, services: None };
+        bind(&mut view);
         condition.judge(&view) == Verdict::True
     }
 
-    fn has_words(&self, text: &str) -> bool {
+    fn matches_keywords(&self, text: &str) -> bool {
         let text = text.to_lowercase();
-        matches!(&self.rule, Rule::Words(words) if words.iter().all(|word| text.contains(word)))
+        matches!(&self.rule, Rule::Keywords(words) if words.iter().all(|word| text.contains(word)))
     }
 
     /// Whether a trace record matches.
-    pub fn lets_event(&self, world: &World, record: &Record<What>) -> bool {
+    pub fn lets_event(&self, world: &World, record: &Record<TraceEvent>) -> bool {
         match (&self.rule, &record.what) {
-            (Rule::Words(_), _) => {
+            (Rule::Keywords(_), _) => {
                 // Keywords match in any language.
-                let said = Locale::all().map(Messages::for_locale).map(|labels| {
-                    let (text, why) = told(world, record, labels);
+                let descriptions = Locale::all().map(Messages::for_locale).map(|labels| {
+                    let (text, why) = describe_record(world, record, labels);
                     text + " " + &why.unwrap_or_default()
                 });
-                self.has_words(&format!("{} {}", said.collect::<Vec<_>>().join(" "), record.what.kind()))
+                self.matches_keywords(&format!("{} {}", descriptions.collect::<Vec<_>>().join(" "), record.what.kind()))
             }
-            (Rule::Tasks(_), What::Task { id, service, slot, node, state, desired, err, .. }) => {
+            (Rule::Tasks(_), TraceEvent::Task { id, service, slot, node, state, desired, err, .. }) => {
                 let task = Task {
                     id: id.text().into(),
                     service: service.clone(),
@@ -153,78 +156,81 @@ impl Filter {
                     error: err.clone().unwrap_or_default(),
                     ..Task::default()
                 };
-                self.judge(world, |view| view.tasks = Some(Arc::new(vec![task])))
+                self.evaluate(world, |view| view.tasks = Some(Arc::new(vec![task])))
             }
-            (Rule::Nodes(_), What::Node { name, state, availability, .. }) => {
+            (Rule::Nodes(_), TraceEvent::Node { name, state, availability, .. }) => {
                 let node = Node {
                     name: name.clone(),
                     status: state.as_str().into(),
                     availability: availability.unwrap_or_default().into(),
                     ..Node::default()
                 };
-                self.judge(world, |view| view.nodes = Some(Arc::new(vec![node])))
+                self.evaluate(world, |view| view.nodes = Some(Arc::new(vec![node])))
             }
-            (Rule::Services(_), What::Service { name, mode, image, .. }) => {
+            (Rule::Services(_), TraceEvent::Service { name, mode, image, .. }) => {
                 let service = Service {
                     name: name.clone(),
                     mode: mode.as_str().into(),
                     image: image.clone(),
                     ..Service::default()
                 };
-                self.judge(world, |view| view.services = Some(Arc::new(vec![service])))
+                self.evaluate(world, |view| view.services = Some(Arc::new(vec![service])))
             }
             _ => false,
         }
     }
 
     /// Returns a copy of the snapshot with only the matching objects.
-    pub fn sift(&self, world: &World, picture: &Picture) -> Picture {
-        let mut seen = picture.clone();
+    pub fn sift(&self, world: &World, snapshot: &ClusterSnapshot) -> ClusterSnapshot {
+        let mut filtered = snapshot.clone();
         match &self.rule {
-            Rule::Words(_) => {
+            Rule::Keywords(_) => {
                 let tasks = |task: &Task| {
-                    self.has_words(&format!("{} {} {} {} {}", task.name, task.node, task.state, task.image, task.error))
+                    self.matches_keywords(&format!(
+                        "{} {} {} {} {}",
+                        task.name, task.node, task.state, task.image, task.error
+                    ))
                 };
-                let services =
-                    |service: &Service| self.has_words(&format!("{} {} {}", service.name, service.mode, service.image));
+                let services = |service: &Service| {
+                    self.matches_keywords(&format!("{} {} {}", service.name, service.mode, service.image))
+                };
                 // A keyword that matches a host name selects that host and everything on it.
-                let named: BTreeSet<Text> = picture
+                let named: BTreeSet<Text> = snapshot
                     .hosts
                     .iter()
-                    .filter(|host| self.has_words(&host.name))
+                    .filter(|host| self.matches_keywords(&host.name))
                     .map(|host| host.name.clone())
                     .collect();
                 if named.is_empty() {
-                    seen.retain_tasks(tasks);
-                    seen.retain_services(services);
+                    filtered.retain_tasks(tasks);
+                    filtered.retain_services(services);
                 } else {
-                    seen.retain_hosts(|host| named.contains(&host.name));
+                    filtered.retain_hosts(|host| named.contains(&host.name));
                 }
             }
-            Rule::Tasks(_) => {
-                seen.retain_tasks(|task| self.judge(world, |view| view.tasks = Some(Arc::new(vec![task.clone()]))))
-            }
+            Rule::Tasks(_) => filtered
+                .retain_tasks(|task| self.evaluate(world, |view| view.tasks = Some(Arc::new(vec![task.clone()])))),
             Rule::Nodes(_) => {
-                let nodes = picture.nodes.as_deref().map_or(&[][..], Vec::as_slice).iter();
+                let nodes = snapshot.nodes.as_deref().map_or(&[][..], Vec::as_slice).iter();
                 let passes =
-                    |node: &&Node| self.judge(world, |view| view.nodes = Some(Arc::new(vec![(*node).clone()])));
+                    |node: &&Node| self.evaluate(world, |view| view.nodes = Some(Arc::new(vec![(*node).clone()])));
                 let named: BTreeSet<Text> = nodes.filter(passes).map(|node| node.name.clone()).collect();
-                seen.retain_hosts(|host| named.contains(&host.name));
+                filtered.retain_hosts(|host| named.contains(&host.name));
             }
             Rule::Services(_) => {
-                seen.retain_services(|service| {
-                    self.judge(world, |view| view.services = Some(Arc::new(vec![service.clone()])))
+                filtered.retain_services(|service| {
+                    self.evaluate(world, |view| view.services = Some(Arc::new(vec![service.clone()])))
                 });
-                let left: BTreeSet<Text> = seen
+                let remaining: BTreeSet<Text> = filtered
                     .services
                     .iter()
                     .flat_map(|services| services.iter())
                     .map(|service| service.name.clone())
                     .collect();
-                seen.retain_tasks(|task| left.contains(&task.service));
+                filtered.retain_tasks(|task| remaining.contains(&task.service));
             }
         }
-        seen
+        filtered
     }
 }
 
@@ -233,12 +239,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_typed_says_what_it_is_about() {
+    fn filter_kind_is_inferred_from_the_text() {
         let rule = |text: &str| Filter::parse(text).map(|filter| filter.map(|filter| filter.rule));
         assert!(matches!(rule("task.state == \"failed\""), Ok(Some(Rule::Tasks(_)))));
         assert!(matches!(rule("service.running < service.desired"), Ok(Some(Rule::Services(_)))));
         assert!(matches!(rule(" node.status != \"ready\" && node.role == \"worker\""), Ok(Some(Rule::Nodes(_)))));
-        assert_eq!(rule("web Failed"), Ok(Some(Rule::Words(vec!["web".into(), "failed".into()]))));
+        assert_eq!(rule("web Failed"), Ok(Some(Rule::Keywords(vec!["web".into(), "failed".into()]))));
         assert_eq!(rule("  "), Ok(None));
         assert!(rule("task.stat == \"failed\"").is_err_and(|error| error.contains("did you mean `state`?")));
         assert!(rule("state == \"failed\"").is_err());

@@ -4,7 +4,7 @@
 //! not handle (such as Esc, F1 and Ctrl-L) trigger actions. Keys in the Russian layout act like the Latin keys in the
 //! same position.
 
-use super::canvas::Way;
+use super::canvas::Direction;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::messages::Messages;
 use super::view::SCHEDULER;
@@ -20,7 +20,7 @@ pub enum Action {
     /// Maximises the focused pane, or restores it.
     Zoom(bool),
     /// Moves the selection.
-    Move(Way),
+    Move(Direction),
     /// Opens what is selected.
     Open,
     /// Closes the current mode or clears the selection.
@@ -97,19 +97,19 @@ pub enum Group {
 }
 
 /// An action's name in the settings file, the action, and its default keys.
-type Own = (&'static str, Action, &'static [&'static str]);
+type ActionEntry = (&'static str, Action, &'static [&'static str]);
 
 /// Related actions that share one row of the key help.
 pub struct Binding {
     /// The section of the help.
     pub group: Group,
     /// The actions.
-    pub actions: &'static [Own],
+    pub actions: &'static [ActionEntry],
     /// Returns their description.
     pub about: fn(&Messages) -> &'static str,
 }
 
-const fn binding(group: Group, actions: &'static [Own], about: fn(&Messages) -> &'static str) -> Binding {
+const fn binding(group: Group, actions: &'static [ActionEntry], about: fn(&Messages) -> &'static str) -> Binding {
     Binding { group, actions, about }
 }
 
@@ -146,23 +146,23 @@ pub const KEYS: &[Binding] = &[
     binding(
         Group::Move,
         &[
-            ("left", Action::Move(Way::Left), &["h", "left"]),
-            ("down", Action::Move(Way::Down), &["j", "down"]),
-            ("up", Action::Move(Way::Up), &["k", "up"]),
-            ("right", Action::Move(Way::Right), &["l", "right"]),
+            ("left", Action::Move(Direction::Left), &["h", "left"]),
+            ("down", Action::Move(Direction::Down), &["j", "down"]),
+            ("up", Action::Move(Direction::Up), &["k", "up"]),
+            ("right", Action::Move(Direction::Right), &["l", "right"]),
         ],
         |m| m.key_move,
     ),
     binding(
         Group::Move,
-        &[("first", Action::Move(Way::First), &["g", "home"]), ("last", Action::Move(Way::Last), &["G"])],
+        &[("first", Action::Move(Direction::First), &["g", "home"]), ("last", Action::Move(Direction::Last), &["G"])],
         |m| m.key_ends,
     ),
     binding(
         Group::Move,
         &[
-            ("page-up", Action::Move(Way::PageUp), &["pageup", "ctrl-u"]),
-            ("page-down", Action::Move(Way::PageDown), &["pagedown", "ctrl-d"]),
+            ("page-up", Action::Move(Direction::PageUp), &["pageup", "ctrl-u"]),
+            ("page-down", Action::Move(Direction::PageDown), &["pagedown", "ctrl-d"]),
         ],
         |m| m.key_pages,
     ),
@@ -224,8 +224,8 @@ pub struct Keymap {
 
 impl Default for Keymap {
     fn default() -> Self {
-        let own = |(_, action, keys): &Own| (*action, keys.iter().map(|key| (*key).to_owned()).collect());
-        Self { keys: KEYS.iter().flat_map(|binding| binding.actions).map(own).collect() }
+        let entry = |(_, action, keys): &ActionEntry| (*action, keys.iter().map(|key| (*key).to_owned()).collect());
+        Self { keys: KEYS.iter().flat_map(|binding| binding.actions).map(entry).collect() }
     }
 }
 
@@ -237,14 +237,14 @@ impl Keymap {
     /// Reports every unknown action, unknown key and conflicting binding.
     pub fn with(changes: &BTreeMap<String, Vec<String>>) -> Result<Self, Vec<String>> {
         let (mut map, mut problems) = (Self::default(), Vec::new());
-        let table: Vec<&Own> = KEYS.iter().flat_map(|binding| binding.actions).collect();
+        let table: Vec<&ActionEntry> = KEYS.iter().flat_map(|binding| binding.actions).collect();
         // A configuration written before the Scheduler view existed may use its key for something else.
         for (_, keys) in map.keys.iter_mut().filter(|(action, _)| *action == Action::View(SCHEDULER)) {
             keys.retain(|key| !changes.values().flatten().any(|taken| taken == key));
         }
         for (word, keys) in changes {
-            let Some(place) = table.iter().position(|(own, ..)| own == word) else {
-                let near = crate::observe::nearest(word, table.iter().map(|(own, ..)| *own));
+            let Some(index) = table.iter().position(|(entry, ..)| entry == word) else {
+                let near = crate::observe::nearest(word, table.iter().map(|(entry, ..)| *entry));
                 let hint = near.map_or_else(String::new, |near| format!("; did you mean {near}?"));
                 problems.push(format!("keys: unknown action `{word}`{hint}"));
                 continue;
@@ -256,7 +256,7 @@ impl Keymap {
                     ));
                 }
             }
-            map.keys[place].1.clone_from(keys);
+            map.keys[index].1.clone_from(keys);
         }
         let mut seen: BTreeMap<&str, &str> = BTreeMap::new();
         for ((word, ..), (_, keys)) in table.iter().zip(&map.keys) {
@@ -277,8 +277,8 @@ impl Keymap {
 
     /// The display name of an action's first key.
     pub fn key_of(&self, action: Action) -> String {
-        let keys = self.keys.iter().find(|(own, _)| *own == action).and_then(|(_, keys)| keys.first());
-        keys.map_or_else(String::new, |key| written(key))
+        let keys = self.keys.iter().find(|(entry, _)| *entry == action).and_then(|(_, keys)| keys.first());
+        keys.map_or_else(String::new, |key| display_name(key))
     }
 
     /// The keys of a help row: the first key of each action, then as many alternatives as fit.
@@ -287,31 +287,31 @@ impl Keymap {
         let keys: Vec<&Vec<String>> = binding
             .actions
             .iter()
-            .filter_map(|(_, action, _)| self.keys.iter().find(|(own, _)| own == action).map(|(_, keys)| keys))
+            .filter_map(|(_, action, _)| self.keys.iter().find(|(entry, _)| entry == action).map(|(_, keys)| keys))
             .collect();
         let mut text = String::new();
-        for place in 0..keys.iter().map(|keys| keys.len()).max().unwrap_or(0) {
-            let round: Vec<&str> = keys.iter().filter_map(|keys| keys.get(place)).map(String::as_str).collect();
-            let round = if round == ["left", "down", "up", "right"] {
+        for index in 0..keys.iter().map(|keys| keys.len()).max().unwrap_or(0) {
+            let column: Vec<&str> = keys.iter().filter_map(|keys| keys.get(index)).map(String::as_str).collect();
+            let column = if column == ["left", "down", "up", "right"] {
                 ARROWS.to_owned()
             } else {
-                let keys: Vec<String> = round.into_iter().map(written).collect();
+                let keys: Vec<String> = column.into_iter().map(display_name).collect();
                 let single = keys.len() > 2
                     && keys.iter().all(|key| key.len() == 1 && key.bytes().all(|letter| letter.is_ascii_lowercase()));
                 keys.join(if single { "" } else { " " })
             };
-            if place > 0 && text.chars().count() + 1 + round.chars().count() > ROOM {
+            if index > 0 && text.chars().count() + 1 + column.chars().count() > ROOM {
                 break;
             }
             let gap = if text.is_empty() { "" } else { " " };
-            text += &format!("{gap}{round}");
+            text += &format!("{gap}{column}");
         }
         text
     }
 }
 
 /// The display name of a key, such as `Ctrl-S` or `PgUp`.
-fn written(name: &str) -> String {
+fn display_name(name: &str) -> String {
     if name.chars().count() == 1 {
         return name.to_owned();
     }
@@ -377,7 +377,7 @@ pub fn key(name: &str) -> Option<KeyEvent> {
         (_, Some(plain)) => (plain, KeyModifiers::SHIFT),
         _ => (name, KeyModifiers::NONE),
     };
-    let named = NAMED.iter().find(|(known, _)| *known == plain).map(|(_, code)| *code);
+    let named = NAMED.iter().find(|(candidate, _)| *candidate == plain).map(|(_, code)| *code);
     let function = || plain.strip_prefix('f')?.parse().ok().filter(|number| (1..=12).contains(number)).map(KeyCode::F);
     let mut letters = plain.chars();
     let letter = letters.next().filter(|_| letters.next().is_none()).map(KeyCode::Char);
@@ -388,37 +388,37 @@ pub fn key(name: &str) -> Option<KeyEvent> {
 pub(super) fn latin(letter: char) -> char {
     const RUSSIAN: &str = "йцукенгшщзхъфывапролджэячсмитьбюёЙЦУКЕНГШЩЗХЪФЫВАПРОЛДЖЭЯЧСМИТЬБЮЁ";
     const LATIN: &str = "qwertyuiop[]asdfghjkl;'zxcvbnm,.`QWERTYUIOP{}ASDFGHJKL:\"ZXCVBNM<>~";
-    let place = RUSSIAN.chars().position(|known| known == letter);
-    place.and_then(|place| LATIN.chars().nth(place)).unwrap_or(letter)
+    let index = RUSSIAN.chars().position(|candidate| candidate == letter);
+    index.and_then(|index| LATIN.chars().nth(index)).unwrap_or(letter)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn changes(own: &[(&str, &[&str])]) -> BTreeMap<String, Vec<String>> {
+    fn changes(entry: &[(&str, &[&str])]) -> BTreeMap<String, Vec<String>> {
         let keys = |keys: &[&str]| keys.iter().map(|key| (*key).to_owned()).collect();
-        own.iter().map(|(word, own)| ((*word).to_owned(), keys(own))).collect()
+        entry.iter().map(|(word, entry)| ((*word).to_owned(), keys(entry))).collect()
     }
 
     #[test]
-    fn no_key_does_two_things() {
+    fn default_bindings_do_not_conflict() {
         assert_eq!(Keymap::with(&BTreeMap::new()), Ok(Keymap::default()));
     }
 
     #[test]
-    fn keys_have_the_names_of_the_table() {
+    fn key_names_round_trip() {
         let map = Keymap::default();
         for (_, action, keys) in KEYS.iter().flat_map(|binding| binding.actions) {
-            for known in *keys {
-                let key = key(known).expect("the name of a key");
-                assert_eq!((name(&key).as_deref(), map.action(&key)), (Some(*known), Some(*action)));
+            for candidate in *keys {
+                let key = key(candidate).expect("the name of a key");
+                assert_eq!((name(&key).as_deref(), map.action(&key)), (Some(*candidate), Some(*action)));
             }
         }
     }
 
     #[test]
-    fn other_keys_are_used_and_shown() {
+    fn custom_bindings_are_used_and_shown() {
         let map = Keymap::with(&changes(&[("pause", &["p", "f5"]), ("fork", &["space"])])).expect("they are free");
         assert_eq!(map.action(&key("p").expect("a key")), Some(Action::Pause));
         assert_eq!(map.action(&key("space").expect("a key")), Some(Action::Fork));
@@ -428,7 +428,7 @@ mod tests {
     }
 
     #[test]
-    fn every_conflict_is_told() {
+    fn all_binding_errors_are_reported() {
         let wrong = changes(&[("pause", &["q"]), ("forc", &["F"]), ("mark", &["hyper-x"])]);
         let problems = Keymap::with(&wrong).expect_err("three things are wrong");
         assert_eq!(problems.len(), 3, "{problems:?}");

@@ -3,26 +3,26 @@
 //! It uses no real terminal or clock: it takes keys and durations and draws to a buffer, so its output is
 //! deterministic.
 
-use super::canvas::{Canvas, Drawn, Subject};
-use super::chronicle::Chronicle;
+use super::branch::ComparedBranch;
+use super::canvas::{Canvas, DrawResult, Subject};
 use super::config::Config;
-use super::console::{Console, Edited};
+use super::console::{Console, EditResult};
 use super::filter::Filter;
+use super::history::EventHistory;
 use super::input::KeyEvent;
 use super::keymap::{self, Action, Keymap};
 use super::layout::{self, Areas};
 use super::lesson::ROWS;
 use super::messages::Messages;
-use super::other::Other;
-use super::over::Over;
-use super::picture::Picture;
 use super::policy_picker::Picker;
+use super::popup::Popup;
 use super::quorum::QuorumIndicator;
 use super::scheduling::Scheduling;
+use super::snapshot::ClusterSnapshot;
 use super::table::indented;
 use super::theme::Theme;
-use super::view::{SCHEDULER, Scene, VIEWS, compare, scheduler};
-use super::{bars, over, prompt, strip};
+use super::view::{SCHEDULER, VIEWS, ViewContext, compare, scheduler};
+use super::{bars, popup, prompt, strip};
 use crate::engine::{Duration, EventId};
 use crate::i18n::t;
 use crate::net::HostId;
@@ -34,20 +34,20 @@ use ratatui::layout::Rect;
 pub(super) const SPEEDS: [u32; 9] = [100, 300, 1_000, 3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000];
 
 /// Index of real-time speed.
-const NORMAL: usize = 2;
+const NORMAL_SPEED: usize = 2;
 
 /// Index of the minimum speed while a command runs.
-const LENT: usize = 4;
+const COMMAND_SPEED: usize = 4;
 
 /// Index of the Time view, where the arrow keys seek.
-const TIME: usize = 3;
+const TIME_VIEW: usize = 3;
 
 /// The least height of a view beside a lesson: enough for the Raft diagram, or for six hosts and a service.
 const MIN_VIEW_ROWS: u16 = 8;
 
 /// A request to the front end that owns the real terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wish {
+pub enum TerminalAction {
     /// Continue.
     Nothing,
     /// Redraw the whole screen.
@@ -71,15 +71,15 @@ pub enum Focus {
 pub struct Lab {
     pub(super) timeline: Timeline,
     pub(super) terminal: TerminalId,
-    pub(super) picture: Picture,
+    pub(super) snapshot: ClusterSnapshot,
     /// The snapshot with the filter applied.
-    sifted: Option<Picture>,
-    pub(super) chronicle: Chronicle,
+    filtered: Option<ClusterSnapshot>,
+    pub(super) history: EventHistory,
     pub(super) filter: Option<Filter>,
     /// The branch being compared with the current one.
-    pub(super) other: Option<Other>,
+    pub(super) compared: Option<ComparedBranch>,
     pub(super) scheduling: Scheduling,
-    pub(super) words: &'static Messages,
+    pub(super) labels: &'static Messages,
     pub(super) theme: Theme,
     pub(super) keymap: Keymap,
     pub(super) view: usize,
@@ -87,24 +87,24 @@ pub struct Lab {
     pub(super) focus: Focus,
     /// The focused pane fills the screen.
     zoomed: bool,
-    pub(super) over: Option<Over>,
+    pub(super) popup: Option<Popup>,
     pub(super) console: Console,
     /// Time is running.
     pub(super) running: bool,
     /// Time runs until the typed command finishes, even while paused.
-    pub(super) lent: bool,
+    pub(super) run_for_command: bool,
     /// Index into [`SPEEDS`].
     pub(super) speed: usize,
     /// A status message, shown until the next key press.
     pub(super) flash: Option<String>,
     /// The last search query.
-    pub(super) sought: String,
+    pub(super) search_query: String,
     /// The last event visited while following a chain of causes.
     pub(super) followed: Option<EventId>,
     /// Number of journal entries printed.
-    pub(super) told: usize,
+    pub(super) journal_printed: usize,
     /// Output from other terminals, deferred until the current command finishes.
-    pub(super) held: String,
+    pub(super) deferred_output: String,
     /// Files for the front end to write, as (name, content).
     pub(super) files: Vec<(String, String)>,
     /// Mouse capture is enabled.
@@ -120,22 +120,22 @@ pub struct Lab {
 
 impl Lab {
     /// Creates the UI for a timeline. It reuses the latest idle interactive terminal, or opens one on the first host.
-    pub fn new(mut timeline: Timeline, config: Config, history: Vec<String>) -> Self {
+    pub fn new(mut timeline: Timeline, config: Config, command_history: Vec<String>) -> Self {
         timeline.set_locale(config.words.locale());
-        let left = timeline.present().terminals().iter().rev().find(|terminal| terminal.width.is_some());
-        let left = left.filter(|terminal| terminal.is_idle() && !terminal.exited).map(|terminal| terminal.id);
-        let terminal = left.unwrap_or_else(|| timeline.open(HostId(0), Some(80)));
-        let (picture, running) = (Picture::of(timeline.session()), !timeline.is_past());
+        let reusable = timeline.present().terminals().iter().rev().find(|terminal| terminal.width.is_some());
+        let reusable = reusable.filter(|terminal| terminal.is_idle() && !terminal.exited).map(|terminal| terminal.id);
+        let terminal = reusable.unwrap_or_else(|| timeline.open(HostId(0), Some(80)));
+        let (snapshot, running) = (ClusterSnapshot::of(timeline.session()), !timeline.is_past());
         let mut lab = Self {
-            picture,
-            sifted: None,
-            chronicle: Chronicle::default(),
+            snapshot,
+            filtered: None,
+            history: EventHistory::default(),
             filter: None,
-            other: None,
+            compared: None,
             scheduling: Scheduling::default(),
             timeline,
             terminal,
-            words: config.words,
+            labels: config.words,
             theme: config.theme,
             keymap: config.keymap,
             view: 0,
@@ -143,16 +143,16 @@ impl Lab {
             // A replay starts with the focus on the view.
             focus: if running { Focus::Prompt } else { Focus::View },
             zoomed: false,
-            over: None,
-            console: Console::new(80, history),
+            popup: None,
+            console: Console::new(80, command_history),
             running,
-            lent: false,
-            speed: NORMAL,
+            run_for_command: false,
+            speed: NORMAL_SPEED,
             flash: None,
-            sought: String::new(),
+            search_query: String::new(),
             followed: None,
-            told: 0,
-            held: String::new(),
+            journal_printed: 0,
+            deferred_output: String::new(),
             files: Vec::new(),
             mouse: config.mouse,
             copied: None,
@@ -160,8 +160,8 @@ impl Lab {
             lesson: None,
             changed: true,
         };
-        lab.look();
-        lab.rewind();
+        lab.refresh();
+        lab.reprint_journal();
         lab.greet();
         lab
     }
@@ -169,7 +169,7 @@ impl Lab {
     /// Prints the greeting of a sandbox in which nothing has been typed yet.
     pub(super) fn greet(&mut self) {
         if self.lesson.is_none() && !self.timeline.is_past() && self.timeline.journal().next().is_none() {
-            self.console.print(&localized_greeting(self.timeline.session().world(), self.words.locale()));
+            self.console.print(&localized_greeting(self.timeline.session().world(), self.labels.locale()));
         }
     }
 
@@ -185,7 +185,7 @@ impl Lab {
 
     /// Takes the new history entries.
     pub fn take_typed(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.console.typed)
+        std::mem::take(&mut self.console.new_history)
     }
 
     /// Takes the files to be written, as (name, content).
@@ -219,23 +219,23 @@ impl Lab {
             Ok(()) => t!(ui_saved, file),
             Err(error) => t!(ui_save_failed, file, error),
         };
-        self.say(self.words.render(&message));
+        self.say(self.labels.render(&message));
     }
 
     /// The effective speed in thousandths of real time; 0 while paused.
     pub fn speed(&self) -> u32 {
-        let waits = || self.lesson_waits() || (self.lent && self.command_runs() && !self.wants_line());
+        let waits = || self.lesson_waits() || (self.run_for_command && self.is_command_running() && !self.wants_line());
         match self.running {
             // Respect a speed below real time even while a command runs.
-            true if self.speed < NORMAL || !waits() => SPEEDS[self.speed],
+            true if self.speed < NORMAL_SPEED || !waits() => SPEEDS[self.speed],
             false if !waits() => 0,
             // Fast-forward while a command or the lesson is waiting.
-            _ => SPEEDS[self.speed.max(LENT)],
+            _ => SPEEDS[self.speed.max(COMMAND_SPEED)],
         }
     }
 
     /// Whether a command is running at the present time.
-    pub(super) fn command_runs(&self) -> bool {
+    pub(super) fn is_command_running(&self) -> bool {
         !self.timeline.is_past() && !self.timeline.present().is_idle(self.terminal)
     }
 
@@ -247,15 +247,16 @@ impl Lab {
     /// Computes the screen layout.
     pub(super) fn areas(&self, area: Rect) -> Option<Areas> {
         // The Time view draws its own lanes. A comparison needs more lanes.
-        let lanes = match (self.view, &self.other) {
-            (TIME, _) => 0,
+        let lanes = match (self.view, &self.compared) {
+            (TIME_VIEW, _) => 0,
             _ if self.shows_rerun() => 0,
             (_, Some(_)) => 5,
             _ => 3,
         };
         let lost = self.quorum().is_lost();
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
-        let zoomed = self.zoomed || (self.shows_rerun() && self.focus == Focus::View && area.height < layout::HIGH);
+        let zoomed =
+            self.zoomed || (self.shows_rerun() && self.focus == Focus::View && area.height < layout::TALL_HEIGHT);
         let divide = |lesson| layout::divide(area, self.focus, zoomed, lanes, lesson, lost);
         let Some(lesson) = &self.lesson else { return divide(None) };
         // A lesson gives up its blank rows when the last table, the prompt line and the border need them.
@@ -265,7 +266,7 @@ impl Lab {
     }
 
     fn shows_rerun(&self) -> bool {
-        self.view == SCHEDULER && self.scheduling.comparison.is_some() && self.other.is_none()
+        self.view == SCHEDULER && self.scheduling.comparison.is_some() && self.compared.is_none()
     }
 
     pub(super) fn quorum(&self) -> QuorumIndicator {
@@ -284,126 +285,126 @@ impl Lab {
                 self.timeline.resize(self.terminal, Some(width));
             }
             // Rewrap the lesson text.
-            self.hear_news();
+            self.update_lesson();
         }
     }
 
     /// Advances virtual time.
     pub fn pass(&mut self, time: Duration) {
         let past = self.timeline.is_past();
-        if let Stop::Broken(text) = self.let_pass(self.timeline.now() + time) {
+        if let Stop::Broken(text) = self.run_until(self.timeline.now() + time) {
             (self.running, self.flash) = (false, Some(text));
         }
         if past && !self.timeline.is_past() {
             // Playback has caught up with the present.
-            self.now();
+            self.seek_present();
         }
-        self.go_on_typing();
-        self.hear_news();
+        self.run_type_ahead();
+        self.update_lesson();
         self.changed = true;
     }
 
     /// Rebuilds the snapshot after a seek or a branch switch.
-    pub(super) fn look(&mut self) {
-        self.hear_news();
-        self.picture = Picture::of(self.timeline.session());
-        (self.sifted, self.changed) = (None, true);
-        self.follow();
+    pub(super) fn refresh(&mut self) {
+        self.update_lesson();
+        self.snapshot = ClusterSnapshot::of(self.timeline.session());
+        (self.filtered, self.changed) = (None, true);
+        self.update_derived();
     }
 
     /// Rebuilds the event history after the past has changed.
-    pub(super) fn look_back(&mut self) {
-        self.sit_down();
+    pub(super) fn rebuild_history(&mut self) {
+        self.ensure_terminal();
         self.scheduling.invalidate();
-        self.chronicle = Chronicle::default();
+        self.history = EventHistory::default();
         let world = self.timeline.present().world();
-        self.chronicle.go_on(world, None);
-        self.chronicle.sift(world, self.filter.as_ref());
+        self.history.go_on(world, None);
+        self.history.sift(world, self.filter.as_ref());
     }
 
     /// Updates the console and the snapshot to the current time.
     pub(super) fn catch_up(&mut self) {
-        self.tell();
-        self.picture.go_on(self.timeline.session());
-        self.follow();
+        self.print_journal();
+        self.snapshot.go_on(self.timeline.session());
+        self.update_derived();
     }
 
     /// Updates the state derived from the snapshot.
-    fn follow(&mut self) {
-        self.chronicle.go_on(self.timeline.present().world(), self.filter.as_ref());
+    fn update_derived(&mut self) {
+        self.history.go_on(self.timeline.present().world(), self.filter.as_ref());
         let world = self.timeline.session().world();
-        let same = self.sifted.as_mut().is_some_and(|sifted| sifted.is_still_of(&self.picture));
+        let same = self.filtered.as_mut().is_some_and(|filtered| filtered.is_still_of(&self.snapshot));
         match &self.filter {
-            None => self.sifted = None,
+            None => self.filtered = None,
             Some(_) if same => {}
-            Some(filter) => self.sifted = Some(filter.sift(world, &self.picture)),
+            Some(filter) => self.filtered = Some(filter.sift(world, &self.snapshot)),
         }
-        if let Some(other) = &mut self.other {
+        if let Some(other) = &mut self.compared {
             other.go(self.timeline.now());
         }
-        self.follow_scheduling();
+        self.update_scheduling();
     }
 
     /// Sets or clears the filter.
     pub(super) fn set_filter(&mut self, filter: Option<Filter>) {
-        (self.filter, self.sifted) = (filter, None);
-        self.chronicle.sift(self.timeline.present().world(), self.filter.as_ref());
-        self.follow();
+        (self.filter, self.filtered) = (filter, None);
+        self.history.sift(self.timeline.present().world(), self.filter.as_ref());
+        self.update_derived();
     }
 
     /// Handles a key press.
-    pub fn key(&mut self, key: &KeyEvent) -> Wish {
+    pub fn key(&mut self, key: &KeyEvent) -> TerminalAction {
         self.catch_up();
         self.changed = true;
-        let said = self.flash.take();
-        if let Some(over) = self.over.take() {
-            return self.key_over(over, key);
+        let previous_flash = self.flash.take();
+        if let Some(popup) = self.popup.take() {
+            return self.handle_popup_key(popup, key);
         }
-        if self.is_vote(key) {
-            return Wish::Nothing;
+        if self.handle_presenter_key(key) {
+            return TerminalAction::Nothing;
         }
         // `?` on an empty line opens the help, since no command starts with it.
-        let asks = self.console.line.is_empty() && keymap::name(key).as_deref() == Some("?");
-        if self.scrolls(key) {
-            return Wish::Nothing;
+        let wants_help = self.console.line.is_empty() && keymap::name(key).as_deref() == Some("?");
+        if self.handle_scroll_key(key) {
+            return TerminalAction::Nothing;
         }
-        if self.focus == Focus::Prompt && !(asks && self.console.menu.is_none()) {
+        if self.focus == Focus::Prompt && !(wants_help && self.console.menu.is_none()) {
             match self.console.key(key) {
-                Edited::Yes => return Wish::Nothing,
-                Edited::Entered(text) => return self.enter(&text),
-                Edited::GivenUp => {
-                    self.console.ahead.clear();
+                EditResult::Changed => return TerminalAction::Nothing,
+                EditResult::Entered(text) => return self.enter(&text),
+                EditResult::Interrupted => {
+                    self.console.type_ahead.clear();
                     // There is nothing to interrupt at an idle prompt.
-                    if self.command_runs() {
+                    if self.is_command_running() {
                         self.timeline.interrupt(self.terminal);
                     }
-                    self.tell();
-                    return Wish::Nothing;
+                    self.print_journal();
+                    return TerminalAction::Nothing;
                 }
-                Edited::Left => return self.act(Action::Quit),
-                Edited::Complete => {
+                EditResult::Eof => return self.act(Action::Quit),
+                EditResult::Complete => {
                     self.complete();
-                    return Wish::Nothing;
+                    return TerminalAction::Nothing;
                 }
-                Edited::No => {}
+                EditResult::Unhandled => {}
             }
         }
         match self.keymap.action(key) {
             Some(action) => self.act(action),
             // Ctrl-C shows how to quit, and quits if pressed again.
             None if keymap::name(key).as_deref() == Some("ctrl-c") => {
-                if said.as_deref() == Some(self.words.how_to_leave) {
+                if previous_flash.as_deref() == Some(self.labels.how_to_leave) {
                     return self.act(Action::Quit);
                 }
-                self.flash = Some(self.words.how_to_leave.to_owned());
-                Wish::Nothing
+                self.flash = Some(self.labels.how_to_leave.to_owned());
+                TerminalAction::Nothing
             }
-            None => Wish::Nothing,
+            None => TerminalAction::Nothing,
         }
     }
 
     /// Performs an action.
-    pub fn act(&mut self, action: Action) -> Wish {
+    pub fn act(&mut self, action: Action) -> TerminalAction {
         if action != Action::Cause {
             self.followed = None;
         }
@@ -413,50 +414,50 @@ impl Lab {
                 self.focus = if self.focus == Focus::View { Focus::Prompt } else { Focus::View };
             }
             Action::Zoom(larger) => self.zoomed = larger,
-            Action::Move(super::canvas::Way::Left) if self.view == TIME => self.shift(-1),
-            Action::Move(super::canvas::Way::Right) if self.view == TIME => self.shift(1),
-            Action::Move(way) => self.go(way),
+            Action::Move(super::canvas::Direction::Left) if self.view == TIME_VIEW => self.shift(-1),
+            Action::Move(super::canvas::Direction::Right) if self.view == TIME_VIEW => self.shift(1),
+            Action::Move(direction) => self.move_selection(direction),
             Action::Open => self.open(),
             Action::Back => self.back(),
             Action::Prompt => self.focus = Focus::Prompt,
-            Action::Help => self.over = Some(Over::Help(0)),
-            Action::Pause => (self.running, self.lent) = (self.speed() == 0, false),
+            Action::Help => self.popup = Some(Popup::Help(0)),
+            Action::Pause => (self.running, self.run_for_command) = (self.speed() == 0, false),
             Action::Slower => self.speed = self.speed.saturating_sub(1),
             Action::Faster => self.speed = (self.speed + 1).min(SPEEDS.len() - 1),
             Action::StepBack => self.step(true),
             Action::StepOn => self.step(false),
-            Action::TurnBack => self.turn(true),
-            Action::TurnOn => self.turn(false),
+            Action::TurnBack => self.seek_key_event(true),
+            Action::TurnOn => self.seek_key_event(false),
             Action::Earlier => self.shift(-10),
             Action::Later => self.shift(10),
-            Action::Now => self.now(),
+            Action::Now => self.seek_present(),
             Action::Go => self.go_to_selected(),
             Action::Undo => self.undo(),
             Action::Fork => self.fork(),
-            Action::Compare if self.view == SCHEDULER => self.over = Some(Over::Policy(Picker::new(self))),
+            Action::Compare if self.view == SCHEDULER => self.popup = Some(Popup::Policy(Picker::new(self))),
             Action::Compare => self.compare(),
             Action::Mark => self.mark(),
-            Action::Cause => self.cause(),
-            Action::Faults => self.over = Some(Over::Faults(0)),
-            Action::Find => self.over = Some(Over::Find(String::new())),
+            Action::Cause => self.seek_cause(),
+            Action::Faults => self.popup = Some(Popup::Faults(0)),
+            Action::Find => self.popup = Some(Popup::Find(String::new())),
             Action::FindNext => self.find(false),
             Action::FindPrevious => self.find(true),
             Action::Filter => {
                 let text = self.filter.as_ref().map_or_else(String::new, |filter| filter.text.clone());
-                self.over = Some(Over::Filter(text, None));
+                self.popup = Some(Popup::Filter(text, None));
             }
             Action::Copy => self.copy(),
             Action::Mouse => {
                 self.mouse = !self.mouse;
-                self.flash = Some(if self.mouse { self.words.mouse_on } else { self.words.mouse_off }.to_owned());
+                self.flash = Some(if self.mouse { self.labels.mouse_on } else { self.labels.mouse_off }.to_owned());
             }
-            Action::Picture => self.picture_file(),
-            Action::Redraw => return Wish::Redraw,
-            Action::Suspend => return Wish::Suspend,
-            Action::Quit if !self.may_leave() => {}
-            Action::Quit => return Wish::Quit,
+            Action::Picture => self.save_screenshot(),
+            Action::Redraw => return TerminalAction::Redraw,
+            Action::Suspend => return TerminalAction::Suspend,
+            Action::Quit if !self.confirm_quit() => {}
+            Action::Quit => return TerminalAction::Quit,
         }
-        Wish::Nothing
+        TerminalAction::Nothing
     }
 
     /// Leaves the innermost mode: prompt, zoom, comparison, selection, then filter.
@@ -467,39 +468,39 @@ impl Lab {
             self.zoomed = false;
         } else if self.shows_rerun() {
             self.scheduling.comparison = None;
-        } else if self.other.is_some() {
-            self.other = None;
+        } else if self.compared.is_some() {
+            self.compared = None;
         } else if self.selected[self.view].take().is_none() && self.filter.is_some() {
             self.set_filter(None);
-            self.flash = Some(self.words.filter_off.to_owned());
+            self.flash = Some(self.labels.filter_off.to_owned());
         }
     }
 
     /// Cycles the comparison through the other branches, newest first, and then turns it off.
     fn compare(&mut self) {
         let branches = self.timeline.branches();
-        let shown = self.other.take().and_then(|other| branches.iter().position(|branch| branch.name == other.name));
+        let shown = self.compared.take().and_then(|other| branches.iter().position(|branch| branch.name == other.name));
         let next = shown.unwrap_or(branches.len()).checked_sub(1);
         let Some(name) = next.map(|next| branches[next].name.clone()) else {
-            self.flash = Some(if branches.is_empty() { self.words.no_branch } else { self.words.alone }.to_owned());
+            self.flash = Some(if branches.is_empty() { self.labels.no_branch } else { self.labels.alone }.to_owned());
             return;
         };
-        self.other = Other::new(&self.timeline, &name, self.timeline.now());
-        self.flash = Some(self.words.render(&t!(ui_comparing, branch = name)));
+        self.compared = ComparedBranch::new(&self.timeline, &name, self.timeline.now());
+        self.flash = Some(self.labels.render(&t!(ui_comparing, branch = name)));
     }
 
     /// The read-only context for drawing views.
-    pub(super) fn scene(&self) -> Scene<'_> {
+    pub(super) fn view_context(&self) -> ViewContext<'_> {
         fn task(selected: &Option<Subject>) -> Option<&str> {
             if let Some(Subject::Task(_, name)) = selected { Some(name) } else { None }
         }
-        Scene {
-            words: self.words,
-            picture: self.sifted.as_ref().unwrap_or(&self.picture),
+        ViewContext {
+            words: self.labels,
+            picture: self.filtered.as_ref().unwrap_or(&self.snapshot),
             world: self.timeline.session().world(),
             timeline: &self.timeline,
-            chronicle: &self.chronicle,
-            other: self.other.as_ref(),
+            chronicle: &self.history,
+            other: self.compared.as_ref(),
             filter: self.filter.as_ref(),
             task: task(&self.selected[self.view]).or_else(|| self.selected.iter().find_map(task)),
             selected: self.selected[self.view].as_ref(),
@@ -508,7 +509,7 @@ impl Lab {
     }
 
     /// Draws the whole screen.
-    pub fn draw(&self, buffer: &mut Buffer) -> Drawn {
+    pub fn draw(&self, buffer: &mut Buffer) -> DrawResult {
         let area = buffer.area;
         let selected = if self.focus == Focus::View { self.selected[self.view].as_ref() } else { None };
         let mut canvas = Canvas::new(buffer, self.theme, selected);
@@ -516,29 +517,29 @@ impl Lab {
             bars::too_small(self, &mut canvas, area);
             return canvas.drawn();
         };
-        let scene = self.scene();
+        let cx = self.view_context();
         bars::tabs(self, &mut canvas, areas.tabs);
         if areas.view.height > 0 {
             let view = super::lesson::draw(self, &mut canvas, areas.view);
-            match &self.other {
-                Some(other) if self.view != TIME => compare::draw(&scene, other, self.view, &mut canvas, view),
-                _ if self.view == SCHEDULER => scheduler::draw_with(&scene, &self.scheduling, &mut canvas, view),
-                _ => (VIEWS[self.view].draw)(&scene, &mut canvas, view),
+            match &self.compared {
+                Some(other) if self.view != TIME_VIEW => compare::draw(&cx, other, self.view, &mut canvas, view),
+                _ if self.view == SCHEDULER => scheduler::draw_with(&cx, &self.scheduling, &mut canvas, view),
+                _ => (VIEWS[self.view].draw)(&cx, &mut canvas, view),
             }
         }
         if areas.prompt.height > 0 {
             prompt::draw(self, &mut canvas, areas.prompt);
         }
         if areas.strip.height > 0 {
-            strip::draw(&scene, &mut canvas, indented(areas.strip), &strip::LANES);
+            strip::draw(&cx, &mut canvas, indented(areas.strip), &strip::LANES);
         }
         bars::status(self, &mut canvas, areas.status);
-        over::draw(self, &mut canvas, area);
+        popup::draw(self, &mut canvas, area);
         canvas.drawn()
     }
 
     /// Catches up with the timeline, draws the screen and clears the redraw flag.
-    pub fn show(&mut self, buffer: &mut Buffer) -> Drawn {
+    pub fn show(&mut self, buffer: &mut Buffer) -> DrawResult {
         self.catch_up();
         self.changed = false;
         self.draw(buffer)

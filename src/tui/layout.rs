@@ -8,10 +8,10 @@ use ratatui::layout::Rect;
 pub const SMALLEST: (u16, u16) = (40, 12);
 
 /// Below this size only the focused pane is shown.
-const BOTH: (u16, u16) = (60, 18);
+const MIN_SPLIT_SIZE: (u16, u16) = (60, 18);
 
 /// From this height, the prompt's size does not depend on the focus.
-pub(super) const HIGH: u16 = 30;
+pub(super) const TALL_HEIGHT: u16 = 30;
 
 /// From this height on the quorum banner has three rows.
 const TALL_BANNER: u16 = 36;
@@ -53,22 +53,24 @@ pub(super) fn divide(
     let (tabs, status) = (Rect { height: 1 + banner, ..area }, Rect { y: area.bottom() - 1, height: 1, ..area });
     let middle = Rect { y: tabs.bottom(), height: status.y - tabs.bottom(), ..area };
     let none = Rect { height: 0, ..middle };
-    if zoomed || area.width < BOTH.0 || area.height < BOTH.1 {
+    if zoomed || area.width < MIN_SPLIT_SIZE.0 || area.height < MIN_SPLIT_SIZE.1 {
         let (view, prompt) = if focus == Focus::View { (middle, none) } else { (none, middle) };
         return Some(Areas { tabs, view, prompt, strip: none, status });
     }
-    let lanes = if area.height >= HIGH && lanes > 0 { RULER + lanes } else { 0 };
+    let lanes = if area.height >= TALL_HEIGHT && lanes > 0 { RULER + lanes } else { 0 };
     let strip = Rect { y: middle.bottom() - lanes, height: lanes, ..middle };
     let middle = Rect { height: middle.height - lanes, ..middle };
     // Place the panes side by side if Docker's tables fit in half the width.
-    let (view, prompt) = if area.width >= 200 && area.height >= HIGH {
+    let (view, prompt) = if area.width >= 200 && area.height >= TALL_HEIGHT {
         let width = area.width / 2;
         (Rect { width, ..middle }, Rect { x: area.x + width, width: area.width - width, ..middle })
     } else {
         let height = match focus {
-            Focus::View if area.height < HIGH => 5,
+            Focus::View if area.height < TALL_HEIGHT => 5,
             // In a lesson, give all spare rows to the command output.
-            _ if let (Some(view), true) = (lesson, area.height < HIGH) => middle.height.saturating_sub(view).max(6),
+            _ if let (Some(view), true) = (lesson, area.height < TALL_HEIGHT) => {
+                middle.height.saturating_sub(view).max(6)
+            }
             _ => (middle.height * 3 / 8).max(6),
         };
         let view = middle.height - height;

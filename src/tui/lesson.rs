@@ -7,11 +7,11 @@ use super::canvas::Canvas;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::keymap::{self, Action};
 use super::lab::{Focus, Lab};
-use super::theme::Ink;
+use super::theme::StyleRole;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
-use crate::lesson::{Heard, PAGE, PATIENCE, Phase, Teller, Words};
-use crate::session::{Entered, Stop, TerminalId, TravelError};
+use crate::lesson::{IDLE_ADVANCE, InputResult, LessonPresenter, LessonText, PAGE, Phase};
+use crate::session::{EnterOutcome, Stop, TerminalId, TravelError};
 use poll::{Vote, histogram, tally};
 use ratatui::layout::Rect;
 use std::sync::Arc;
@@ -19,22 +19,22 @@ use std::sync::Arc;
 /// A lesson and its displayed text.
 #[derive(Debug)]
 pub struct Pane {
-    teller: Teller,
+    presenter: LessonPresenter,
     text: String,
     /// The first line that is shown.
     first: usize,
     /// Time runs until this deadline, or until the step is done.
-    waits: Option<Time>,
+    wait_until: Option<Time>,
     /// The pane shows the unmet conditions and keeps them up to date.
-    goal: bool,
+    shows_goal: bool,
     /// While viewing the past, the heading and footer of that time.
-    looks_back: Option<[String; 2]>,
+    past_frame: Option<[String; 2]>,
     /// When presenting, the votes on the open question.
     votes: Option<Vec<Vote>>,
     /// The vote counts of the questions answered in this step.
     polls: Vec<Vec<usize>>,
     /// Quit was pressed once, and a second press confirms it.
-    leaves: bool,
+    quit_requested: bool,
 }
 
 impl Pane {
@@ -44,13 +44,13 @@ impl Pane {
     }
 
     /// Replaces the text and scrolls to its start.
-    fn say(&mut self, text: String) {
-        (self.text, self.first, self.goal) = (text, 0, false);
+    fn set_text(&mut self, text: String) {
+        (self.text, self.first, self.shows_goal) = (text, 0, false);
     }
 
     /// Rows available for a page that is not the last. Without a frame, one row is reserved for the "more" marker.
-    fn room(&self, height: usize) -> usize {
-        if self.teller.is_framed() { height } else { height.saturating_sub(1).max(1) }
+    fn page_height(&self, height: usize) -> usize {
+        if self.presenter.is_framed() { height } else { height.saturating_sub(1).max(1) }
     }
 }
 
@@ -58,10 +58,10 @@ impl Pane {
 pub(super) const ROWS: u16 = PAGE.1 as u16 + 2;
 
 /// The standard terminal width.
-const COMMON: u16 = 80;
+const STANDARD_WIDTH: u16 = 80;
 
 /// The number of lines on the first page, breaking at a paragraph or list item if possible.
-fn page(lines: &[&str], height: usize) -> usize {
+fn page_len(lines: &[&str], height: usize) -> usize {
     if lines.len() <= height {
         return lines.len();
     }
@@ -69,46 +69,46 @@ fn page(lines: &[&str], height: usize) -> usize {
     // Continuation lines of a list item are indented like commands.
     let in_list =
         |at: usize| lines[..at].iter().rev().take_while(|line| !line.is_empty()).any(|line| line.starts_with("- "));
-    let ends = |at: &usize| {
-        let (before, behind) = (lines[at - 1], lines[*at]);
-        let item = behind.starts_with("- ") || (indent(behind) == 2 && !in_list(*at));
+    let break_quality = |at: &usize| {
+        let (before, after) = (lines[at - 1], lines[*at]);
+        let item = after.starts_with("- ") || (indent(after) == 2 && !in_list(*at));
         if before.trim().is_empty() { 2 } else { u8::from(item) }
     };
     // Take the last of the best break points, but fill at least a quarter of the page.
-    let places = height.div_ceil(4)..=height;
-    places.max_by_key(|at| (ends(at), *at)).filter(|at| ends(at) > 0).unwrap_or(height).max(1)
+    let candidates = height.div_ceil(4)..=height;
+    candidates.max_by_key(|at| (break_quality(at), *at)).filter(|at| break_quality(at) > 0).unwrap_or(height).max(1)
 }
 
 /// Splits an area into the view and the lesson pane.
 fn areas(area: Rect) -> (Rect, Rect) {
     // At this width, suggested commands fit on one line.
-    let least = if area.width >= COMMON { PAGE.0 as u16 + 2 } else { 30 };
-    let width = (area.width * 2 / 5).clamp(least, 60).min(area.width);
+    let min_width = if area.width >= STANDARD_WIDTH { PAGE.0 as u16 + 2 } else { 30 };
+    let width = (area.width * 2 / 5).clamp(min_width, 60).min(area.width);
     let view = area.width - width;
     (Rect { width: view, ..area }, Rect { x: area.x + view, width, ..area })
 }
 
 impl Lab {
     /// Starts a lesson. Time is paused except while a command runs or after an empty line.
-    pub fn teach(&mut self, mut teller: Teller) {
-        self.terminal = teller.guide.learner;
-        self.timeline.set_locale(teller.locale());
+    pub fn teach(&mut self, mut presenter: LessonPresenter) {
+        self.terminal = presenter.guide.learner;
+        self.timeline.set_locale(presenter.locale());
         self.timeline.set_in_lesson(true);
         // The lesson replaces the greeting.
         self.console.clear();
-        teller.resize(WIDTH);
-        teller.live();
-        let text = teller.standing(&self.timeline);
+        presenter.resize(INITIAL_WIDTH);
+        presenter.live();
+        let text = presenter.standing(&self.timeline);
         let pane = Pane {
-            teller,
+            presenter,
             text,
             first: 0,
-            waits: None,
-            goal: false,
-            looks_back: None,
+            wait_until: None,
+            shows_goal: false,
+            past_frame: None,
             votes: None,
             polls: Vec::new(),
-            leaves: false,
+            quit_requested: false,
         };
         self.lesson = Some(pane);
         self.running = false;
@@ -117,15 +117,15 @@ impl Lab {
     }
 
     /// Replays a lesson recording, showing the lesson text of each moment.
-    pub fn watch(&mut self, teller: Teller) {
-        self.teach(teller);
-        self.rewind();
-        self.hear_news();
+    pub fn watch(&mut self, presenter: LessonPresenter) {
+        self.teach(presenter);
+        self.reprint_journal();
+        self.update_lesson();
     }
 
     /// The current lesson, if any.
-    pub fn lesson(&self) -> Option<&Teller> {
-        self.lesson.as_ref().map(|pane| &pane.teller)
+    pub fn lesson(&self) -> Option<&LessonPresenter> {
+        self.lesson.as_ref().map(|pane| &pane.presenter)
     }
 
     /// The whole text of the lesson pane, for screen readers.
@@ -134,17 +134,17 @@ impl Lab {
     }
 
     /// Replaces the text of the lesson. Call it after [`Lab::set_locale`].
-    pub fn translate_lesson(&mut self, words: Arc<Words>) {
+    pub fn translate_lesson(&mut self, words: Arc<LessonText>) {
         let Some(pane) = &mut self.lesson else { return };
-        pane.teller.translate(words, self.words.locale());
-        let text = pane.teller.standing(&self.timeline);
-        pane.say(text);
-        self.look();
+        pane.presenter.translate(words, self.labels.locale());
+        let text = pane.presenter.standing(&self.timeline);
+        pane.set_text(text);
+        self.refresh();
     }
 
     /// Starts a lesson in presenter mode, which counts votes and asks for confirmation before quitting.
-    pub fn present(&mut self, teller: Teller) {
-        self.teach(teller);
+    pub fn present(&mut self, presenter: LessonPresenter) {
+        self.teach(presenter);
         if let Some(pane) = &mut self.lesson {
             pane.votes = Some(Vec::new());
         }
@@ -152,21 +152,21 @@ impl Lab {
 
     /// The presenter's notes with the current votes; `None` unless a lesson is being presented.
     pub fn lesson_note(&self) -> Option<String> {
-        let Pane { teller, votes, polls, .. } = self.lesson.as_ref()?;
-        let (votes, flow) = (votes.as_ref()?, &teller.guide.flow);
+        let Pane { presenter, votes, polls, .. } = self.lesson.as_ref()?;
+        let (votes, flow) = (votes.as_ref()?, &presenter.guide.flow);
         let mut lines: Vec<Text> = polls.iter().map(|counts| t!(lesson_votes, tally = histogram(counts))).collect();
-        if let (Phase::Asks(place), Some(step)) = (flow.phase(), flow.step()) {
-            let counts = tally(votes, step.predictions[place].options.len());
+        if let (Phase::Asks(index), Some(step)) = (flow.phase(), flow.step()) {
+            let counts = tally(votes, step.predictions[index].options.len());
             lines.extend([t!(lesson_votes, tally = histogram(&counts)), t!(lesson_vote_help)]);
         }
         // The notes are shown in another terminal, whose width is not that of the pane.
-        let mut teller = teller.clone();
-        teller.resize(usize::from(COMMON) - 2);
-        Some(format!("{}\n{}\n", teller.note(), Text::join(lines, "\n").render(teller.locale())))
+        let mut presenter = presenter.clone();
+        presenter.resize(usize::from(STANDARD_WIDTH) - 2);
+        Some(format!("{}\n{}\n", presenter.note(), Text::join(lines, "\n").render(presenter.locale())))
     }
 
     /// Handles a presenter key that counts a vote or advances the lesson. Returns whether it was consumed.
-    pub(super) fn is_vote(&mut self, key: &KeyEvent) -> bool {
+    pub(super) fn handle_presenter_key(&mut self, key: &KeyEvent) -> bool {
         // At the prompt, option letters count as votes only while the line is empty.
         let free = self.console.line.is_empty() && self.console.menu.is_none();
         let typing = self.focus == Focus::Prompt;
@@ -174,26 +174,28 @@ impl Lab {
             true => keymap::name(key).as_deref() == Some("ctrl-d"),
             false => self.keymap.action(key) == Some(Action::Quit),
         };
-        let Some(Pane { teller, votes: Some(votes), leaves, .. }) = &mut self.lesson else { return false };
+        let Some(Pane { presenter, votes: Some(votes), quit_requested: leaves, .. }) = &mut self.lesson else {
+            return false;
+        };
         if !leaving {
             *leaves = false;
         }
         if typing && !free {
             return false;
         }
-        let Phase::Asks(place) = teller.guide.flow.phase() else {
+        let Phase::Asks(index) = presenter.guide.flow.phase() else {
             // Presentation remotes send PageDown.
             let enter = key.code == KeyCode::Enter && !typing && self.selected[self.view].is_none();
-            return (enter || key.code == KeyCode::PageDown) && self.is_heard("");
+            return (enter || key.code == KeyCode::PageDown) && self.handle_lesson_input("");
         };
-        let options = teller.guide.flow.step().map_or(0, |step| step.predictions[place].options.len());
+        let options = presenter.guide.flow.step().map_or(0, |step| step.predictions[index].options.len());
         match key.code {
             KeyCode::Char(_) if key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) => return false,
             KeyCode::Char(digit @ '0'..='9') if !votes.is_empty() => {
                 votes.push(Vote::Digit(digit as usize - '0' as usize))
             }
             KeyCode::Char(letter) => {
-                match (0..options).find(|place| keymap::latin(letter) == crate::lesson::letter(*place)) {
+                match (0..options).find(|index| keymap::latin(letter) == crate::lesson::letter(*index)) {
                     Some(option) => votes.push(Vote::Option(option)),
                     None => return false,
                 }
@@ -202,166 +204,168 @@ impl Lab {
             KeyCode::Enter | KeyCode::PageDown if tally(votes, options).iter().any(|count| *count > 0) => {
                 let counts = tally(&std::mem::take(votes), options);
                 let winner = counts.iter().position(|count| Some(count) == counts.iter().max()).unwrap_or(0);
-                let text = teller.answer(&mut self.timeline, winner);
+                let text = presenter.answer(&mut self.timeline, winner);
                 if let Some(pane) = &mut self.lesson {
                     pane.polls.push(counts);
-                    pane.say(text);
+                    pane.set_text(text);
                 }
                 return true;
             }
             _ => return false,
         }
         let counts = t!(lesson_votes, tally = histogram(&tally(votes, options)));
-        let text = Text::join([counts, t!(lesson_vote_keys)], "   ").render(teller.locale());
+        let text = Text::join([counts, t!(lesson_vote_keys)], "   ").render(presenter.locale());
         self.say(text);
         true
     }
 
     /// Whether quitting may proceed. Presenter mode requires a second request.
-    pub(super) fn may_leave(&mut self) -> bool {
-        let Some(pane) = self.lesson.as_mut().filter(|pane| pane.votes.is_some() && !pane.leaves) else { return true };
-        pane.leaves = true;
-        let text = t!(lesson_confirm_quit).render(pane.teller.locale());
+    pub(super) fn confirm_quit(&mut self) -> bool {
+        let Some(pane) = self.lesson.as_mut().filter(|pane| pane.votes.is_some() && !pane.quit_requested) else {
+            return true;
+        };
+        pane.quit_requested = true;
+        let text = t!(lesson_confirm_quit).render(pane.presenter.locale());
         self.say(text);
         false
     }
 
     /// Removes and returns the lesson.
-    pub fn take_lesson(&mut self) -> Option<Teller> {
-        self.lesson.take().map(|pane| pane.teller)
+    pub fn take_lesson(&mut self) -> Option<LessonPresenter> {
+        self.lesson.take().map(|pane| pane.presenter)
     }
 
     /// The lesson pane's inner size, as (rows, columns).
     fn lesson_size(&self) -> (usize, usize) {
-        let pane = self.areas(self.size).map_or(Rect::default(), |own| areas(own.view).1);
+        let pane = self.areas(self.size).map_or(Rect::default(), |layout| areas(layout.view).1);
         (usize::from(pane.height.saturating_sub(2)).max(2), usize::from(pane.width.saturating_sub(2)))
     }
 
     /// Types a line into the lab.
-    pub(super) fn type_line(&mut self, terminal: TerminalId, text: &str) -> Result<Entered, TravelError> {
+    pub(super) fn type_line(&mut self, terminal: TerminalId, text: &str) -> Result<EnterOutcome, TravelError> {
         match &mut self.lesson {
-            Some(pane) => pane.teller.guide.enter(&mut self.timeline, terminal, text),
+            Some(pane) => pane.presenter.guide.enter(&mut self.timeline, terminal, text),
             None => self.timeline.enter(terminal, text),
         }
     }
 
     /// Whether the lesson is advancing time, even while paused.
     pub(super) fn lesson_waits(&self) -> bool {
-        self.lesson.as_ref().is_some_and(|pane| pane.waits.is_some()) && !self.timeline.is_past()
+        self.lesson.as_ref().is_some_and(|pane| pane.wait_until.is_some()) && !self.timeline.is_past()
     }
 
     /// Advances time, keeping the lesson in sync.
-    pub(super) fn let_pass(&mut self, until: Time) -> Stop {
+    pub(super) fn run_until(&mut self, until: Time) -> Stop {
         let Some(pane) = self.lesson.as_mut().filter(|_| !self.timeline.is_past()) else {
             return self.timeline.run(until);
         };
-        let until = pane.waits.map_or(until, |waits| waits.min(until));
-        let stop = pane.teller.guide.run(&mut self.timeline, until);
-        let over = pane.waits.is_some_and(|waits| self.timeline.now() >= waits);
-        if over || pane.teller.guide.flow.phase() != Phase::Works {
-            pane.waits = None;
+        let until = pane.wait_until.map_or(until, |waits| waits.min(until));
+        let stop = pane.presenter.guide.run(&mut self.timeline, until);
+        let expired = pane.wait_until.is_some_and(|waits| self.timeline.now() >= waits);
+        if expired || pane.presenter.guide.flow.phase() != Phase::Works {
+            pane.wait_until = None;
         }
         stop
     }
 
     /// Passes a line to the lesson. Returns whether it was consumed.
-    pub(super) fn is_heard(&mut self, text: &str) -> bool {
+    pub(super) fn handle_lesson_input(&mut self, text: &str) -> bool {
         let (height, _) = self.lesson_size();
         let Some(pane) = &mut self.lesson else { return false };
-        let left: Vec<&str> = pane.text.lines().skip(pane.first).collect();
-        if text.trim().is_empty() && left.len() > height {
-            let read = page(&left, pane.room(height));
+        let remaining: Vec<&str> = pane.text.lines().skip(pane.first).collect();
+        if text.trim().is_empty() && remaining.len() > height {
+            let read = page_len(&remaining, pane.page_height(height));
             // Skip blank lines at the top of the next page.
-            pane.first += read + left[read..].iter().take_while(|line| line.trim().is_empty()).count();
+            pane.first += read + remaining[read..].iter().take_while(|line| line.trim().is_empty()).count();
             return true;
         }
         let position = self.timeline.present().position();
-        let before = pane.teller.guide.flow.phase();
-        let heard = match pane.teller.hear(&mut self.timeline, text) {
-            Heard::Told(told) => {
-                pane.say(told);
-                if pane.teller.guide.flow.phase() == Phase::Works && !self.timeline.is_past() {
-                    let goal = pane.teller.goal(&self.timeline);
+        let before = pane.presenter.guide.flow.phase();
+        let consumed = match pane.presenter.hear(&mut self.timeline, text) {
+            InputResult::Told(response) => {
+                pane.set_text(response);
+                if pane.presenter.guide.flow.phase() == Phase::Works && !self.timeline.is_past() {
+                    let goal = pane.presenter.goal(&self.timeline);
                     match before {
                         // Give the injected fault time to take effect.
-                        Phase::Ready => pane.waits = Some(self.timeline.now() + Duration::from_secs(1)),
+                        Phase::Ready => pane.wait_until = Some(self.timeline.now() + Duration::from_secs(1)),
                         // Show the unmet conditions while waiting.
                         Phase::Works if text.trim().is_empty() => {
-                            pane.waits = Some(self.timeline.now() + PATIENCE);
-                            pane.say(goal.clone());
+                            pane.wait_until = Some(self.timeline.now() + IDLE_ADVANCE);
+                            pane.set_text(goal.clone());
                         }
                         _ => {}
                     }
-                    pane.goal = pane.text == goal;
+                    pane.shows_goal = pane.text == goal;
                 }
                 true
             }
-            Heard::Lab => {
+            InputResult::Lab => {
                 // The lesson commands come first in `help`, so they scroll out of a short prompt.
                 if text.trim() == "help"
                     && before == Phase::Works
-                    && let Heard::Told(help) = pane.teller.hear(&mut self.timeline, "?")
+                    && let InputResult::Told(help) = pane.presenter.hear(&mut self.timeline, "?")
                 {
-                    pane.say(help);
+                    pane.set_text(help);
                 }
                 false
             }
         };
         if self.timeline.present().position() < position {
             // The step was restarted, so discard the later history and output.
-            self.look_back();
-            self.arrive(Ok(()));
+            self.rebuild_history();
+            self.after_seek(Ok(()));
         }
-        heard
+        consumed
     }
 
     /// Updates the lesson pane for the current state.
-    pub(super) fn hear_news(&mut self) {
+    pub(super) fn update_lesson(&mut self) {
         let (_, width) = self.lesson_size();
-        let idle = self.speed() == 0 && !self.command_runs();
+        let idle = self.speed() == 0 && !self.is_command_running();
         let Some(pane) = &mut self.lesson else { return };
         if self.timeline.is_past() {
-            pane.teller.resize(width);
-            let (text, frame) = pane.teller.stood(&self.timeline);
+            pane.presenter.resize(width);
+            let (text, frame) = pane.presenter.stood(&self.timeline);
             if pane.text != text {
-                pane.say(text);
+                pane.set_text(text);
             }
-            pane.looks_back = Some(frame);
+            pane.past_frame = Some(frame);
             return;
         }
-        pane.teller.guide.look(&mut self.timeline);
-        if pane.looks_back.take().is_some() {
-            let text = pane.teller.standing(&self.timeline);
-            pane.say(text);
+        pane.presenter.guide.look(&mut self.timeline);
+        if pane.past_frame.take().is_some() {
+            let text = pane.presenter.standing(&self.timeline);
+            pane.set_text(text);
         }
         if idle {
             // Run through the check's stability period.
-            pane.teller.guide.settle(&mut self.timeline);
+            pane.presenter.guide.settle(&mut self.timeline);
         }
-        let resized = pane.teller.resize(width);
-        if let Some(news) = pane.teller.news(&self.timeline) {
-            let polls = if pane.teller.guide.flow.phase() == Phase::Done {
+        let resized = pane.presenter.resize(width);
+        if let Some(update) = pane.presenter.news(&self.timeline) {
+            let polls = if pane.presenter.guide.flow.phase() == Phase::Done {
                 std::mem::take(&mut pane.polls)
             } else {
                 Vec::new()
             };
             let polls: String = polls
                 .iter()
-                .map(|counts| t!(lesson_votes, tally = histogram(counts)).render(pane.teller.locale()) + "\n")
+                .map(|counts| t!(lesson_votes, tally = histogram(counts)).render(pane.presenter.locale()) + "\n")
                 .collect();
-            pane.say(polls + &news);
-        } else if pane.goal {
-            pane.text = pane.teller.goal(&self.timeline);
+            pane.set_text(polls + &update);
+        } else if pane.shows_goal {
+            pane.text = pane.presenter.goal(&self.timeline);
         } else if resized {
-            let text = pane.teller.standing(&self.timeline);
-            pane.say(text);
+            let text = pane.presenter.standing(&self.timeline);
+            pane.set_text(text);
         }
     }
 
     /// Inserts the next suggested command into an empty line. Returns false if there is no lesson or the line is not
     /// empty.
-    pub(super) fn take_offer(&mut self) -> bool {
-        let offer = self.lesson.as_ref().and_then(|pane| pane.teller.offer(&self.timeline));
+    pub(super) fn insert_suggestion(&mut self) -> bool {
+        let offer = self.lesson.as_ref().and_then(|pane| pane.presenter.offer(&self.timeline));
         if self.lesson.is_none() || !self.console.line.text().is_empty() {
             return false;
         }
@@ -373,31 +377,38 @@ impl Lab {
 }
 
 /// The text width until the screen size is known.
-const WIDTH: usize = 34;
+const INITIAL_WIDTH: usize = 34;
 
 /// Draws the lesson pane, if any, and returns the area left for the view.
 pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
     let Some(pane) = &lab.lesson else { return area };
-    let (view, own) = areas(area);
-    let [heading, footing] = pane.looks_back.clone().unwrap_or_else(|| [pane.teller.heading(), pane.teller.footing()]);
-    let title = if heading.is_empty() { &pane.teller.words().title } else { &heading };
-    let inside = canvas.pane(own, &[(title, Ink::Strong)], false);
+    let (view, pane_area) = areas(area);
+    let [heading, footer] =
+        pane.past_frame.clone().unwrap_or_else(|| [pane.presenter.heading(), pane.presenter.footing()]);
+    let title = if heading.is_empty() { &pane.presenter.words().title } else { &heading };
+    let inside = canvas.pane(pane_area, &[(title, StyleRole::Strong)], false);
     let height = usize::from(inside.height);
     let lines: Vec<&str> = pane.text.lines().skip(pane.first).collect();
     let more = lines.len() > height;
-    let shown = if more { page(&lines, pane.room(height)) } else { height };
+    let shown = if more { page_len(&lines, pane.page_height(height)) } else { height };
     for (row, line) in (0..inside.height).zip(lines.iter().take(shown)) {
         let command = line.starts_with("  ");
-        canvas.row(inside, row, &[(line, if command { Ink::Key } else { Ink::Plain })]);
+        canvas.row(inside, row, &[(line, if command { StyleRole::Key } else { StyleRole::Plain })]);
     }
-    if pane.teller.is_framed() {
-        let below = if more { t!(lesson_more).render(pane.teller.locale()) } else { footing };
+    if pane.presenter.is_framed() {
+        let below = if more { t!(lesson_more).render(pane.presenter.locale()) } else { footer };
         if !below.is_empty() {
-            canvas.text(own.x + 2, own.bottom() - 1, own.right() - 1, &format!(" {below} "), Ink::Quiet);
+            canvas.text(
+                pane_area.x + 2,
+                pane_area.bottom() - 1,
+                pane_area.right() - 1,
+                &format!(" {below} "),
+                StyleRole::Quiet,
+            );
         }
     } else if more && inside.height > 0 {
         let rest = format!("Enter {}", canvas.theme.glyphs.more);
-        canvas.row(inside, inside.height - 1, &[(&rest, Ink::Quiet)]);
+        canvas.row(inside, inside.height - 1, &[(&rest, StyleRole::Quiet)]);
     }
     view
 }

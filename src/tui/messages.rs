@@ -253,7 +253,7 @@ impl Messages {
 
     /// The labels of any locale in `locales/`.
     pub fn for_locale(locale: Locale) -> &'static Self {
-        LOCALES.iter().find(|(known, _)| *known == locale).map_or(&ENGLISH, |(_, labels)| labels)
+        LOCALES.iter().find(|(candidate, _)| *candidate == locale).map_or(&ENGLISH, |(_, labels)| labels)
     }
 
     /// The locale in which a UI with these labels shows all other text.

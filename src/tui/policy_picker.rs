@@ -4,10 +4,10 @@ use super::canvas::{Canvas, columns};
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::lab::Lab;
 use super::line::LineBuffer;
-use super::over::{Over, folded, middle};
+use super::popup::{Popup, centred_pane, wrap_line};
 use super::scheduling::Comparison;
 use super::table::{below, indented, row};
-use super::theme::{Ink, Theme};
+use super::theme::{StyleRole, Theme};
 use crate::i18n::{Text, t};
 use crate::session::rerun::Pinned;
 use crate::swarm::scheduler::Strategy;
@@ -40,7 +40,7 @@ impl Picker {
             None if current.name() == "swarm" => "policy binpack",
             None => "policy swarm",
         };
-        let chosen = entries.iter().position(|(known, _)| known == line).unwrap_or_else(|| {
+        let chosen = entries.iter().position(|(entry, _)| entry == line).unwrap_or_else(|| {
             entries.push((line.to_owned(), t!(scheduler_picker_score)));
             entries.len() - 1
         });
@@ -62,8 +62,8 @@ impl Picker {
                     lab.scheduling.comparison =
                         Some(Comparison::new(lab.timeline.session(), self.line.text(), &pinned));
                     lab.scheduling.invalidate();
-                    lab.other = None;
-                    return lab.say(lab.words.render(&t!(scheduler_rerun_started)));
+                    lab.compared = None;
+                    return lab.say(lab.labels.render(&t!(scheduler_rerun_started)));
                 }
                 Err(error) => {
                     if self.line.text().is_char_boundary(error.span.start) {
@@ -85,16 +85,16 @@ impl Picker {
             (KeyCode::Char(letter), false) => self.line.insert_char(letter),
             _ => {}
         }
-        lab.over = Some(Over::Policy(self));
+        lab.popup = Some(Popup::Policy(self));
     }
 
     pub(super) fn draw(&self, lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
-        let title = lab.words.render(&t!(scheduler_picker_title));
-        let inside = indented(middle(canvas, area, &title, 66, self.entries.len() + usize::from(FOOTER)));
+        let title = lab.labels.render(&t!(scheduler_picker_title));
+        let inside = indented(centred_pane(canvas, area, &title, 66, self.entries.len() + usize::from(FOOTER)));
         let height = inside.height.saturating_sub(FOOTER);
         let first = (self.chosen + 1).saturating_sub(height.into());
         for (y, (index, (line, _))) in (0..height).zip(self.entries.iter().enumerate().skip(first)) {
-            canvas.row(inside, y, &[(line, Ink::Plain)]);
+            canvas.row(inside, y, &[(line, StyleRole::Plain)]);
             if index == self.chosen {
                 canvas.restyle(row(inside, y), Theme::selected());
             }
@@ -104,16 +104,16 @@ impl Picker {
         while let Some(first) = before.chars().next().filter(|_| columns(before) > footer.width.saturating_sub(4)) {
             before = &before[first.len_utf8()..];
         }
-        canvas.row(footer, 0, &[("> ", Ink::Key), (before, Ink::Strong), (after, Ink::Strong)]);
+        canvas.row(footer, 0, &[("> ", StyleRole::Key), (before, StyleRole::Strong), (after, StyleRole::Strong)]);
         canvas.set_cursor(footer.x + 2 + columns(before), footer.y);
         let (text, ink) = match (&self.error, &self.entries[self.chosen]) {
-            (Some(error), _) => (error.clone(), Ink::Bad),
-            (None, (line, about)) if line == self.line.text() => (lab.words.render(about), Ink::Plain),
-            (None, _) => (lab.words.render(&t!(scheduler_picker_score)), Ink::Plain),
+            (Some(error), _) => (error.clone(), StyleRole::Bad),
+            (None, (line, about)) if line == self.line.text() => (lab.labels.render(about), StyleRole::Plain),
+            (None, _) => (lab.labels.render(&t!(scheduler_picker_score)), StyleRole::Plain),
         };
-        for (y, line) in (1..FOOTER - 2).zip(folded(&text, footer.width.into())) {
+        for (y, line) in (1..FOOTER - 2).zip(wrap_line(&text, footer.width.into())) {
             canvas.row(footer, y, &[(&line, ink)]);
         }
-        canvas.row(footer, FOOTER - 2, &[(&lab.words.render(&t!(scheduler_picker_keys)), Ink::Quiet)]);
+        canvas.row(footer, FOOTER - 2, &[(&lab.labels.render(&t!(scheduler_picker_keys)), StyleRole::Quiet)]);
     }
 }

@@ -4,7 +4,7 @@ use super::canvas::Canvas;
 use super::console::Menu;
 use super::input::{KeyCode, KeyEvent};
 use super::lab::{Focus, Lab};
-use super::theme::{Ink, Theme};
+use super::theme::{StyleRole, Theme};
 use crate::i18n::t;
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
@@ -13,47 +13,50 @@ use unicode_width::UnicodeWidthStr;
 pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let focused = lab.focus == Focus::Prompt;
     let prompt = lab.timeline.prompt(lab.terminal);
-    let inside =
-        canvas.pane(area, &[(lab.words.prompt, Ink::Plain), (" ", Ink::Plain), (&prompt.host, Ink::Strong)], focused);
+    let inside = canvas.pane(
+        area,
+        &[(lab.labels.prompt, StyleRole::Plain), (" ", StyleRole::Plain), (&prompt.host, StyleRole::Strong)],
+        focused,
+    );
     if inside.height == 0 || inside.width == 0 {
         return;
     }
     // Type-ahead is shown below the running command's output.
-    let ahead = || lab.console.ahead.iter().map(|line| line.to_owned() + "\n").collect();
-    let before: String = if lab.command_runs() { ahead() } else { prompt.to_string() };
+    let type_ahead = || lab.console.type_ahead.iter().map(|line| line.to_owned() + "\n").collect();
+    let before: String = if lab.is_command_running() { type_ahead() } else { prompt.to_string() };
     let typed = lab.console.line.text();
-    let whole = format!("{before}{typed}");
-    let lines = wrapped(&whole, inside.width);
-    let own = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(inside.height);
-    let above = inside.height - own;
+    let input = format!("{before}{typed}");
+    let lines = wrapped(&input, inside.width);
+    let input_rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(inside.height);
+    let above = inside.height - input_rows;
     let rows = lab.console.rows();
     let shown = rows.min(above);
     let above = rows - shown;
-    let clipped = printed(lab, canvas, Rect { height: shown, ..inside }, above - lab.console.scrolled.min(above));
+    let clipped = draw_output(lab, canvas, Rect { height: shown, ..inside }, above - lab.console.scrolled.min(above));
     if clipped && focused && typed.is_empty() {
         let [right, left] = canvas.theme.glyphs.arrows;
-        let hint = format!(" {left} {right} {} ", lab.words.render(&t!(ui_scroll_table)));
-        canvas.text_right(area.right() - 2, area.bottom() - 1, inside.x, &hint, Ink::Key);
+        let hint = format!(" {left} {right} {} ", lab.labels.render(&t!(ui_scroll_table)));
+        canvas.text_right(area.right() - 2, area.bottom() - 1, inside.x, &hint, StyleRole::Key);
     }
     if above > lab.console.scrolled && focused {
         // Indicate that earlier output is scrolled out of view.
         let hint = format!(" PgUp {} ", canvas.theme.glyphs.more);
         let width = u16::try_from(hint.width()).unwrap_or(0);
         if area.width > width + 20 {
-            canvas.text(area.right() - width - 2, area.y, area.right() - 1, &hint, Ink::Quiet);
+            canvas.text(area.right() - width - 2, area.y, area.right() - 1, &hint, StyleRole::Quiet);
         }
     }
-    let first = lines.len() - usize::from(own);
-    for (row, line) in (0..own).zip(&lines[first..]) {
-        canvas.row(inside, shown + row, &[(line, if focused { Ink::Plain } else { Ink::Quiet })]);
+    let first = lines.len() - usize::from(input_rows);
+    for (row, line) in (0..input_rows).zip(&lines[first..]) {
+        canvas.row(inside, shown + row, &[(line, if focused { StyleRole::Plain } else { StyleRole::Quiet })]);
     }
-    if let Some(ghost) = lab.console.ghost().filter(|_| focused) {
-        let row = shown + own.saturating_sub(1);
+    if let Some(suggestion) = lab.console.suggestion().filter(|_| focused) {
+        let row = shown + input_rows.saturating_sub(1);
         let column = lines.last().map_or(0, |line| u16::try_from(line.width()).unwrap_or(u16::MAX));
-        canvas.text(inside.x.saturating_add(column), inside.y + row, inside.right(), ghost, Ink::Ghost);
+        canvas.text(inside.x.saturating_add(column), inside.y + row, inside.right(), suggestion, StyleRole::Ghost);
     }
     if focused {
-        let until = &whole[..before.len() + lab.console.line.cursor()];
+        let until = &input[..before.len() + lab.console.line.cursor()];
         let lines = wrapped(until, inside.width);
         let row = u16::try_from(lines.len() - 1).unwrap_or(u16::MAX).saturating_sub(u16::try_from(first).unwrap_or(0));
         let column = lines.last().map_or(0, |line| line.width());
@@ -61,14 +64,14 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         let y = inside.y + (shown + row).min(inside.height - 1);
         canvas.set_cursor(x, y);
         if let Some(found) = &lab.console.menu {
-            menu(lab, canvas, found, Rect { y, height: 1, ..inside });
+            draw_menu(lab, canvas, found, Rect { y, height: 1, ..inside });
         }
     }
 }
 
 impl Lab {
     /// Scrolls the output: PageUp and PageDown, or Left and Right on an empty line. Returns whether it used the key.
-    pub(super) fn scrolls(&mut self, key: &KeyEvent) -> bool {
+    pub(super) fn handle_scroll_key(&mut self, key: &KeyEvent) -> bool {
         if self.focus != Focus::Prompt || self.console.menu.is_some() {
             return false;
         }
@@ -90,27 +93,31 @@ impl Lab {
 }
 
 /// Maximum number of visible menu items.
-const MENU: usize = 8;
+const MENU_ROWS: usize = 8;
 
 /// Draws the completion menu above the input line.
-fn menu(lab: &Lab, canvas: &mut Canvas<'_>, menu: &Menu, line: Rect) {
-    let chosen = menu.chosen.unwrap_or(0);
-    let room = usize::from(line.y.saturating_sub(2)).clamp(1, MENU);
+fn draw_menu(lab: &Lab, canvas: &mut Canvas<'_>, draw_menu: &Menu, line: Rect) {
+    let chosen = draw_menu.chosen.unwrap_or(0);
+    let room = usize::from(line.y.saturating_sub(2)).clamp(1, MENU_ROWS);
     let first = (chosen + 1).saturating_sub(room);
-    let seen = &menu.found[first.min(menu.found.len())..(first + room).min(menu.found.len())];
-    let widest = seen.iter().map(|(word, _)| word.width()).max().unwrap_or(0).min(usize::from(line.width) / 2);
+    let visible = &draw_menu.found[first.min(draw_menu.found.len())..(first + room).min(draw_menu.found.len())];
+    let widest = visible.iter().map(|(word, _)| word.width()).max().unwrap_or(0).min(usize::from(line.width) / 2);
     let indent = u16::try_from(widest + 3).unwrap_or(u16::MAX);
-    let height = u16::try_from(seen.len() + 2).unwrap_or(u16::MAX).min(line.y);
-    let place = Rect { y: line.y - height, height, ..line };
-    canvas.clear(place);
-    let count =
-        lab.words.render(&t!(ui_completions, first = first + 1, last = first + seen.len(), total = menu.found.len()));
-    let inside = canvas.pane(place, &[(&count, Ink::Quiet)], true);
-    for (row, (number, (word, about))) in (0..inside.height).zip((first..).zip(seen)) {
+    let height = u16::try_from(visible.len() + 2).unwrap_or(u16::MAX).min(line.y);
+    let rect = Rect { y: line.y - height, height, ..line };
+    canvas.clear(rect);
+    let count = lab.labels.render(&t!(
+        ui_completions,
+        first = first + 1,
+        last = first + visible.len(),
+        total = draw_menu.found.len()
+    ));
+    let inside = canvas.pane(rect, &[(&count, StyleRole::Quiet)], true);
+    for (row, (number, (word, about))) in (0..inside.height).zip((first..).zip(visible)) {
         let end = if about.is_empty() { inside.right() } else { inside.x + indent };
-        canvas.text(inside.x + 1, inside.y + row, end, word, Ink::Strong);
-        canvas.text(end, inside.y + row, inside.right(), about, Ink::Plain);
-        if menu.chosen == Some(number) {
+        canvas.text(inside.x + 1, inside.y + row, end, word, StyleRole::Strong);
+        canvas.text(end, inside.y + row, inside.right(), about, StyleRole::Plain);
+        if draw_menu.chosen == Some(number) {
             canvas.restyle(Rect { y: inside.y + row, height: 1, ..inside }, Theme::selected());
         }
     }
@@ -135,12 +142,12 @@ fn wrapped(text: &str, width: u16) -> Vec<String> {
 }
 
 /// Draws the output from row `first` on. Returns whether part of a table is out of view.
-fn printed(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: u16) -> bool {
+fn draw_output(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: u16) -> bool {
     let mut clipped = false;
-    for (row, (line, scrolls)) in (0..area.height).zip(&lab.console.scrollback().rows[usize::from(first)..]) {
-        let skipped = if *scrolls { lab.console.panned } else { 0 };
-        clipped |= *scrolls && (skipped > 0 || line.width() > usize::from(area.width));
-        canvas.row(area, row, &[(&line.chars().skip(skipped).collect::<String>(), Ink::Plain)]);
+    for (row, (line, handle_scroll_key)) in (0..area.height).zip(&lab.console.scrollback().rows[usize::from(first)..]) {
+        let skipped = if *handle_scroll_key { lab.console.panned } else { 0 };
+        clipped |= *handle_scroll_key && (skipped > 0 || line.width() > usize::from(area.width));
+        canvas.row(area, row, &[(&line.chars().skip(skipped).collect::<String>(), StyleRole::Plain)]);
     }
     clipped
 }

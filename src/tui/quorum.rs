@@ -3,7 +3,7 @@
 use super::canvas::{Canvas, fitting};
 use super::messages::Messages;
 use super::table::row;
-use super::theme::{Ink, Theme};
+use super::theme::{StyleRole, Theme};
 use crate::i18n::t;
 use crate::swarm::world::quorum::Quorum;
 use ratatui::layout::Rect;
@@ -17,17 +17,17 @@ impl QuorumIndicator {
         self.0.is_lost()
     }
 
-    pub fn ink(self) -> Ink {
+    pub fn ink(self) -> StyleRole {
         match self.0.total {
-            0 => Ink::Quiet,
-            _ if self.is_lost() => Ink::Bad,
-            total if self.0.reachable < total => Ink::Waiting,
-            _ => Ink::Good,
+            0 => StyleRole::Quiet,
+            _ if self.is_lost() => StyleRole::Bad,
+            total if self.0.reachable < total => StyleRole::Waiting,
+            _ => StyleRole::Good,
         }
     }
 
     /// The most detailed description that fits in `width` columns.
-    pub fn label(self, words: &Messages, width: u16) -> String {
+    pub fn label(self, labels: &Messages, width: u16) -> String {
         let (Quorum { reachable, total }, needed) = (self.0, self.0.needed());
         let variants = match total {
             0 => vec![t!(ui_no_swarm)],
@@ -42,12 +42,12 @@ impl QuorumIndicator {
                 t!(ui_quorum_short, reachable, total),
             ],
         };
-        fitting(variants.iter().map(|text| words.render(text)), width)
+        fitting(variants.iter().map(|text| labels.render(text)), width)
     }
 
     /// Fills `area` with a banner in reverse video, which also stands out without colour.
-    pub fn draw_banner(self, words: &Messages, canvas: &mut Canvas<'_>, area: Rect) {
-        canvas.centred(row(area, area.height / 2), &self.label(words, area.width), Ink::Bad);
-        canvas.restyle(area, canvas.theme.style(Ink::Bad).patch(Theme::selected()));
+    pub fn draw_banner(self, labels: &Messages, canvas: &mut Canvas<'_>, area: Rect) {
+        canvas.centred(row(area, area.height / 2), &self.label(labels, area.width), StyleRole::Bad);
+        canvas.restyle(area, canvas.theme.style(StyleRole::Bad).patch(Theme::selected()));
     }
 }

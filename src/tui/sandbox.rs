@@ -19,13 +19,13 @@ pub enum Sandbox {
 impl Sandbox {
     /// Starts a session on this cluster.
     pub fn start(self) -> Timeline {
-        let mut centre = if self == Self::Machines { DataCentre::machines(0, 5) } else { DataCentre::swarm(0, 3, 3) };
+        let mut config = if self == Self::Machines { DataCentre::machines(0, 5) } else { DataCentre::swarm(0, 3, 3) };
         if self == Self::Zones {
-            for (host, zone) in centre.hosts.iter_mut().zip(["a", "a", "b", "b", "c", "c"]) {
+            for (host, zone) in config.hosts.iter_mut().zip(["a", "a", "b", "b", "c", "c"]) {
                 host.engine_labels.insert("zone".into(), zone.into());
             }
         }
-        centre.catalogue = built_in_images();
-        Timeline::new(Session::new(&centre))
+        config.catalogue = built_in_images();
+        Timeline::new(Session::new(&config))
     }
 }

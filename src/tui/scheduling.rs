@@ -103,18 +103,18 @@ impl Lab {
             self.pass(Duration::from_secs(10));
         }
         self.act(Action::View(SCHEDULER));
-        self.say(self.words.render(&t!(scheduler_welcome, key = self.keymap.key_of(Action::Compare))));
+        self.say(self.labels.render(&t!(scheduler_welcome, key = self.keymap.key_of(Action::Compare))));
     }
 
     /// Brings the rerun and the scores to the displayed moment. Both cost time, so it happens only while they are visible.
-    pub(super) fn follow_scheduling(&mut self) {
+    pub(super) fn update_scheduling(&mut self) {
         if self.view != SCHEDULER {
             return;
         }
-        let tasks = scheduler::live_tasks(self.scene().picture);
+        let tasks = scheduler::live_tasks(self.view_context().picture);
         let selected =
             self.selected[SCHEDULER].as_ref().filter(|subject| matches!(subject, Subject::Task(..))).map(Subject::name);
-        let wanted = [selected.as_deref(), self.scheduling.task.as_deref(), self.scene().task];
+        let wanted = [selected.as_deref(), self.scheduling.task.as_deref(), self.view_context().task];
         let task = wanted.into_iter().flatten().find_map(|name| tasks.iter().find(|task| *task.name == *name));
         let task = task.or(tasks.first()).map(|task| task.name.clone());
 
@@ -127,15 +127,15 @@ impl Lab {
             state.scored_at[side].replace(version) != Some(version)
         };
         if is_stale(0, self.timeline.session()) {
-            let known = state.scores[0].take();
-            state.scores[0] = state.task.as_ref().and_then(|task| self.timeline.node_scores(task, known));
+            let previous = state.scores[0].take();
+            state.scores[0] = state.task.as_ref().and_then(|task| self.timeline.node_scores(task, previous));
         }
         if let Some(comparison) = &mut state.comparison {
             comparison.go_to(self.timeline.session());
             let variant = &comparison.current.runs.variant;
             if is_stale(1, variant) {
-                let known = state.scores[1].take();
-                state.scores[1] = state.task.as_ref().and_then(|task| variant.node_scores(task, known));
+                let previous = state.scores[1].take();
+                state.scores[1] = state.task.as_ref().and_then(|task| variant.node_scores(task, previous));
             }
         }
     }

@@ -53,7 +53,7 @@ impl Scrollback {
             if let Some(column) = errors.filter(|column| number > 0 && !row[*column].is_empty())
                 && widths[..column].iter().sum::<usize>() + row[column].width() >= width
             {
-                let error = super::over::folded(&format!("  ERROR: {}", row[column]), width);
+                let error = super::popup::wrap_line(&format!("  ERROR: {}", row[column]), width);
                 self.rows.extend(error.into_iter().map(|line| (line, false)));
             }
         }

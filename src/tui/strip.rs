@@ -1,23 +1,23 @@
 //! The timeline strip: a time axis with a cursor, and lanes that plot the history.
 
 use super::canvas::{Canvas, Ruler};
-use super::chronicle::{Chronicle, Rollout, at};
 use super::events::Kind;
-use super::theme::Ink;
-use super::view::Scene;
+use super::history::{EventHistory, Rollout, at};
+use super::theme::StyleRole;
+use super::view::ViewContext;
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::Outcome;
-use crate::swarm::world::Story;
+use crate::swarm::world::RequestTrace;
 use ratatui::layout::Rect;
 
 /// Width of the lane labels.
-const LABEL: u16 = 11;
+const LABEL_WIDTH: u16 = 11;
 
 /// Height of the time axis.
 pub const RULER: u16 = 2;
 
 /// Candidate tick intervals, in seconds.
-const ROUND: [i64; 20] = [
+const TICK_INTERVALS: [i64; 20] = [
     1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800,
 ];
 
@@ -42,13 +42,13 @@ pub const LANES: [Lane; 5] = [Lane::Faults, Lane::Leader, Lane::Running, Lane::U
 /// Builds the time axis. Its end is rounded up, so that the strip does not rescale continuously.
 fn ruler(end: Time, area: Rect) -> Ruler {
     let seconds = (end - Time::ZERO).as_secs().max(9) + 1;
-    let step = ROUND.iter().copied().find(|step| step * 6 >= seconds).unwrap_or(seconds / 6 + 1);
+    let step = TICK_INTERVALS.iter().copied().find(|step| step * 6 >= seconds).unwrap_or(seconds / 6 + 1);
     let end = Time::ZERO + Duration::from_secs((seconds + step - 1) / step * step);
     Ruler { area, start: Time::ZERO, end }
 }
 
 /// Formats seconds compactly.
-fn short(seconds: i64) -> String {
+fn format_seconds(seconds: i64) -> String {
     let (hours, minutes, rest) = (seconds / 3_600, seconds / 60 % 60, seconds % 60);
     match (hours, minutes, rest) {
         (0, 0, _) => format!("{rest}s"),
@@ -60,41 +60,41 @@ fn short(seconds: i64) -> String {
 }
 
 /// Draws the time axis and as many lanes as fit.
-pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, lanes: &[Lane]) {
-    let present = scene.timeline.present();
-    let end = present.world().now().max(scene.other.map_or(Time::ZERO, |other| other.now()));
-    let right = Rect { x: area.x + LABEL.min(area.width), width: area.width.saturating_sub(LABEL), ..area };
+pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, lanes: &[Lane]) {
+    let present = cx.timeline.present();
+    let end = present.world().now().max(cx.other.map_or(Time::ZERO, |other| other.now()));
+    let right = Rect { x: area.x + LABEL_WIDTH.min(area.width), width: area.width.saturating_sub(LABEL_WIDTH), ..area };
     if right.width < 10 || area.height < RULER {
         return;
     }
     let ruler = ruler(end, right);
     canvas.set_ruler(ruler);
-    marks(scene, canvas, &ruler, area);
+    draw_axis(cx, canvas, &ruler, area);
     // Both branches share one scale.
-    let most = highest(scene.chronicle).max(scene.other.map_or(0, |other| highest(other.chronicle())));
+    let max = max_count(cx.chronicle).max(cx.other.map_or(0, |other| max_count(other.chronicle())));
     let mut row = area.y + RULER;
     for lane in lanes {
-        let own = present.world().now();
-        let of: &[(&str, &Chronicle, Time)] = match (lane, scene.other) {
+        let now = present.world().now();
+        let branches: &[(&str, &EventHistory, Time)] = match (lane, cx.other) {
             // When comparing, these lanes are drawn once per branch.
             (Lane::Leader | Lane::Running, Some(other)) => {
-                &[(" A", scene.chronicle, own), (" B", other.chronicle(), other.now())]
+                &[(" A", cx.chronicle, now), (" B", other.chronicle(), other.now())]
             }
-            _ => &[("", scene.chronicle, own)],
+            _ => &[("", cx.chronicle, now)],
         };
-        for &(whose, chronicle, end) in of {
+        for &(suffix, history, end) in branches {
             if row >= area.bottom() {
                 break;
             }
-            let place = Rect { y: row, height: 1, ..right };
-            let label = format!("{}{whose}", scene.words.lanes[*lane as usize]);
-            canvas.text(area.x, row, area.x + LABEL - 1, &label, Ink::Quiet);
+            let rect = Rect { y: row, height: 1, ..right };
+            let label = format!("{}{suffix}", cx.words.lanes[*lane as usize]);
+            canvas.text(area.x, row, area.x + LABEL_WIDTH - 1, &label, StyleRole::Quiet);
             match lane {
-                Lane::Faults => faults(canvas, &ruler, place, chronicle),
-                Lane::Leader => leader(canvas, &ruler, place, chronicle, end),
-                Lane::Running => running(canvas, &ruler, place, (chronicle, most), end),
-                Lane::Update => updates(canvas, &ruler, place, chronicle, end),
-                Lane::Requests => requests(scene, canvas, &ruler, place),
+                Lane::Faults => draw_faults(canvas, &ruler, rect, history),
+                Lane::Leader => draw_leaders(canvas, &ruler, rect, history, end),
+                Lane::Running => draw_running(canvas, &ruler, rect, (history, max), end),
+                Lane::Update => draw_updates(canvas, &ruler, rect, history, end),
+                Lane::Requests => draw_requests(cx, canvas, &ruler, rect),
             }
             row += 1;
         }
@@ -102,153 +102,161 @@ pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect, lanes: &[Lan
 }
 
 /// Draws the ticks, bookmarks and cursor.
-fn marks(scene: &Scene<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, area: Rect) {
-    let (place, glyphs) = (ruler.area, canvas.theme.glyphs);
+fn draw_axis(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, area: Rect) {
+    let (rect, glyphs) = (ruler.area, canvas.theme.glyphs);
     let seconds = (ruler.end - ruler.start).as_secs().max(1);
     // Allow nine columns per tick label.
-    let most = i64::from(place.width / 9).max(1);
-    let step = ROUND.iter().copied().find(|step| seconds / step <= most).unwrap_or(seconds);
-    let line = place.y + 1;
-    for x in place.x..place.right() {
-        canvas.text(x, line, x + 1, glyphs.border[0], Ink::Line);
+    let max = i64::from(rect.width / 9).max(1);
+    let step = TICK_INTERVALS.iter().copied().find(|step| seconds / step <= max).unwrap_or(seconds);
+    let line = rect.y + 1;
+    for x in rect.x..rect.right() {
+        canvas.text(x, line, x + 1, glyphs.border[0], StyleRole::Line);
     }
     for number in 0..=seconds / step {
         let at = ruler.start + Duration::from_secs(number * step);
         if at < ruler.end {
-            let x = place.x + ruler.column(at);
-            canvas.text(x, place.y, place.right(), &short(number * step), Ink::Quiet);
-            canvas.text(x, line, x + 1, glyphs.tick, Ink::Line);
+            let x = rect.x + ruler.column(at);
+            canvas.text(x, rect.y, rect.right(), &format_seconds(number * step), StyleRole::Quiet);
+            canvas.text(x, line, x + 1, glyphs.tick, StyleRole::Line);
         }
     }
-    let end = scene.timeline.present().world().now();
-    for x in place.x + ruler.column(end) + 1..place.right() {
-        canvas.text(x, line, x + 1, glyphs.none, Ink::Line);
+    let end = cx.timeline.present().world().now();
+    for x in rect.x + ruler.column(end) + 1..rect.right() {
+        canvas.text(x, line, x + 1, glyphs.none, StyleRole::Line);
     }
-    for mark in scene.timeline.present().marks() {
-        let x = place.x + ruler.column(mark.at.at);
-        canvas.text(x, line, x + 1, glyphs.mark, Ink::Key);
+    for mark in cx.timeline.present().marks() {
+        let x = rect.x + ruler.column(mark.at.at);
+        canvas.text(x, line, x + 1, glyphs.mark, StyleRole::Key);
     }
-    let now = scene.timeline.now();
-    let x = place.x + ruler.column(now);
-    canvas.text(x, line, x + 1, glyphs.here, if scene.timeline.is_past() { Ink::Differs } else { Ink::Strong });
-    canvas.text(area.x, line, place.x, &short((now - Time::ZERO).as_secs()), Ink::Strong);
+    let now = cx.timeline.now();
+    let x = rect.x + ruler.column(now);
+    canvas.text(
+        x,
+        line,
+        x + 1,
+        glyphs.here,
+        if cx.timeline.is_past() { StyleRole::Differs } else { StyleRole::Strong },
+    );
+    canvas.text(area.x, line, rect.x, &format_seconds((now - Time::ZERO).as_secs()), StyleRole::Strong);
 }
 
-fn faults(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chronicle) {
+fn draw_faults(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &EventHistory) {
     let glyphs = canvas.theme.glyphs;
     // Faults are drawn last, so they win if a column also has a repair.
     for wanted in [Kind::Repair, Kind::Fault] {
-        let (glyph, ink) = if wanted == Kind::Fault { (glyphs.down, Ink::Bad) } else { (glyphs.mended, Ink::Good) };
-        for (at, ..) in chronicle.faults.iter().filter(|(_, _, kind)| *kind == wanted) {
-            let x = place.x + ruler.column(*at);
-            canvas.text(x, place.y, x + 1, glyph, ink);
+        let (glyph, ink) =
+            if wanted == Kind::Fault { (glyphs.down, StyleRole::Bad) } else { (glyphs.mended, StyleRole::Good) };
+        for (at, ..) in history.faults.iter().filter(|(_, _, kind)| *kind == wanted) {
+            let x = rect.x + ruler.column(*at);
+            canvas.text(x, rect.y, x + 1, glyph, ink);
         }
     }
 }
 
 /// Draws each leader's tenure, labelled with its name.
-fn leader(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chronicle, end: Time) {
+fn draw_leaders(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &EventHistory, end: Time) {
     let glyphs = canvas.theme.glyphs;
-    for (number, (from, leader)) in chronicle.reigns.iter().enumerate() {
-        let until = chronicle.reigns.get(number + 1).map_or(end, |(next, _)| *next);
+    for (number, (from, draw_leaders)) in history.reigns.iter().enumerate() {
+        let until = history.reigns.get(number + 1).map_or(end, |(next, _)| *next);
         if until < Time::ZERO {
             continue;
         }
-        let (first, last) = (place.x + ruler.column(*from), place.x + ruler.column(until));
-        let (glyph, ink) = match leader {
-            Some(_) => (glyphs.border[0], Ink::Leader),
-            None => (glyphs.none, Ink::Bad),
+        let (first, last) = (rect.x + ruler.column(*from), rect.x + ruler.column(until));
+        let (glyph, ink) = match draw_leaders {
+            Some(_) => (glyphs.border[0], StyleRole::Leader),
+            None => (glyphs.none, StyleRole::Bad),
         };
         for x in first..=last {
-            canvas.text(x, place.y, x + 1, glyph, ink);
+            canvas.text(x, rect.y, x + 1, glyph, ink);
         }
-        if let Some(name) = leader.as_ref().filter(|name| name.chars().count() <= usize::from(last - first)) {
-            canvas.text(first, place.y, last + 1, name, ink);
+        if let Some(name) = draw_leaders.as_ref().filter(|name| name.chars().count() <= usize::from(last - first)) {
+            canvas.text(first, rect.y, last + 1, name, ink);
         }
     }
 }
 
 /// Each screen column up to `end`, with the time at which it is sampled.
-fn columns(ruler: &Ruler, place: Rect, end: Time) -> impl Iterator<Item = (u16, Time)> {
+fn columns(ruler: &Ruler, rect: Rect, end: Time) -> impl Iterator<Item = (u16, Time)> {
     let (ruler, last) = (*ruler, ruler.column(end));
-    (0..=last).map(move |column| (place.x + column, ruler.moment(column).min(end)))
+    (0..=last).map(move |column| (rect.x + column, ruler.moment(column).min(end)))
 }
 
 /// The maximum of the running-tasks lane.
-fn highest(chronicle: &Chronicle) -> usize {
-    let desired = chronicle.levels.iter().map(|(_, level)| level.wanted as usize);
-    chronicle.actual.iter().map(|(_, count)| *count).chain(desired).max().unwrap_or(0)
+fn max_count(history: &EventHistory) -> usize {
+    let desired = history.levels.iter().map(|(_, level)| level.wanted as usize);
+    history.actual.iter().map(|(_, count)| *count).chain(desired).max().unwrap_or(0)
 }
 
 /// Plots the running containers, with their number at the start of each level that is wide enough.
-fn running(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, (chronicle, most): (&Chronicle, usize), end: Time) {
+fn draw_running(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, (history, max): (&EventHistory, usize), end: Time) {
     let glyphs = canvas.theme.glyphs;
     let sample = |(x, moment)| {
-        let count = at(&chronicle.actual, moment).copied().unwrap_or(0);
-        let ink = match (count, at(&chronicle.levels, moment).map_or(0, |level| level.wanted as usize)) {
-            (0, 0) => Ink::Quiet,
-            (0, _) => Ink::Bad,
-            (_, desired) if count < desired => Ink::Waiting,
-            _ => Ink::Good,
+        let count = at(&history.actual, moment).copied().unwrap_or(0);
+        let ink = match (count, at(&history.levels, moment).map_or(0, |level| level.wanted as usize)) {
+            (0, 0) => StyleRole::Quiet,
+            (0, _) => StyleRole::Bad,
+            (_, desired) if count < desired => StyleRole::Waiting,
+            _ => StyleRole::Good,
         };
         (x, count, ink)
     };
-    let samples: Vec<(u16, usize, Ink)> = columns(ruler, place, end).map(sample).collect();
+    let samples: Vec<(u16, usize, StyleRole)> = columns(ruler, rect, end).map(sample).collect();
     for level in samples.chunk_by(|a, b| a.1 == b.1) {
         let (start, count, ink) = level[0];
         // The full block is left out: it would touch the lane above.
-        let glyph = if count == 0 { glyphs.none } else { glyphs.heights[count * (glyphs.heights.len() - 2) / most] };
+        let glyph = if count == 0 { glyphs.none } else { glyphs.heights[count * (glyphs.heights.len() - 2) / max] };
         for &(x, _, ink) in level {
-            canvas.text(x, place.y, x + 1, glyph, ink);
+            canvas.text(x, rect.y, x + 1, glyph, ink);
         }
         let number = count.to_string();
         if count > 0 && number.len() < level.len() {
-            canvas.text(start, place.y, place.right(), &number, ink);
+            canvas.text(start, rect.y, rect.right(), &number, ink);
         }
     }
 }
 
-fn updates(canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect, chronicle: &Chronicle, end: Time) {
+fn draw_updates(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &EventHistory, end: Time) {
     let glyphs = canvas.theme.glyphs;
-    let mut halted = false;
-    for (x, moment) in columns(ruler, place, end) {
-        let rollout = at(&chronicle.rollouts, moment);
+    let mut paused = false;
+    for (x, moment) in columns(ruler, rect, end) {
+        let rollout = at(&history.rollouts, moment);
         let (glyph, ink) = match rollout {
-            Some(Rollout::Goes) => (glyphs.bar[1], Ink::Busy),
+            Some(Rollout::Goes) => (glyphs.bar[1], StyleRole::Busy),
             // A pause is drawn as one cross followed by dots.
-            Some(Rollout::Halted) if halted => (glyphs.none, Ink::Bad),
-            Some(Rollout::Halted) => (glyphs.down, Ink::Bad),
-            _ => (" ", Ink::Plain),
+            Some(Rollout::Halted) if paused => (glyphs.none, StyleRole::Bad),
+            Some(Rollout::Halted) => (glyphs.down, StyleRole::Bad),
+            _ => (" ", StyleRole::Plain),
         };
-        halted = rollout == Some(&Rollout::Halted);
-        canvas.text(x, place.y, x + 1, glyph, ink);
+        paused = rollout == Some(&Rollout::Halted);
+        canvas.text(x, rect.y, x + 1, glyph, ink);
     }
-    for (over, _) in chronicle.rollouts.iter().filter(|(_, rollout)| *rollout == Rollout::Over) {
-        let x = place.x + ruler.column(*over);
-        canvas.text(x, place.y, x + 1, glyphs.done, Ink::Good);
+    for (completed_at, _) in history.rollouts.iter().filter(|(_, rollout)| *rollout == Rollout::Over) {
+        let x = rect.x + ruler.column(*completed_at);
+        canvas.text(x, rect.y, x + 1, glyphs.done, StyleRole::Good);
     }
 }
 
 /// Plots the outcomes of recent requests, and the spans and outages of load tests.
-fn requests(scene: &Scene<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, place: Rect) {
-    let (glyphs, asking) = (canvas.theme.glyphs, &scene.timeline.present().world().env.asking);
-    let mut line = |from: Time, until: Time, glyph: &str, ink: Ink| {
+fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect) {
+    let (glyphs, table) = (canvas.theme.glyphs, &cx.timeline.present().world().env.asking);
+    let mut line = |from: Time, until: Time, glyph: &str, ink: StyleRole| {
         for column in ruler.column(from)..=ruler.column(until) {
-            let x = place.x + column;
-            canvas.text(x, place.y, x + 1, glyph, ink);
+            let x = rect.x + column;
+            canvas.text(x, rect.y, x + 1, glyph, ink);
         }
     };
-    let good = |story: &Story| matches!(&story.outcome, Some(Outcome::Answered(page)) if page.status < 500);
-    for load in asking.loads() {
+    let succeeded =
+        |request: &RequestTrace| matches!(&request.outcome, Some(Outcome::Answered(response)) if response.status < 500);
+    for load in table.loads() {
         let (from, until) = load.span();
-        line(from, until, glyphs.bar[1], Ink::Good);
-        load.gaps().iter().for_each(|gap| line(gap.first, gap.last, glyphs.down, Ink::Bad));
+        line(from, until, glyphs.bar[1], StyleRole::Good);
+        load.gaps().iter().for_each(|gap| line(gap.first, gap.last, glyphs.down, StyleRole::Bad));
     }
-    for story in asking.stories().filter(|story| good(story)) {
-        line(story.begun, story.begun, glyphs.done, Ink::Good);
+    for request in table.stories().filter(|request| succeeded(request)) {
+        line(request.begun, request.begun, glyphs.done, StyleRole::Good);
     }
-    for story in asking.stories().filter(|story| !good(story)) {
-        line(story.begun, story.begun, glyphs.down, Ink::Bad);
+    for request in table.stories().filter(|request| !succeeded(request)) {
+        line(request.begun, request.begun, glyphs.down, StyleRole::Bad);
     }
 }
 
@@ -257,7 +265,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_strip_ends_at_a_round_moment() {
+    fn axis_end_is_rounded_up() {
         let area = Rect { x: 9, y: 0, width: 70, height: 1 };
         let end = |seconds| (ruler(Time::ZERO + Duration::from_secs(seconds), area).end - Time::ZERO).as_secs();
         assert_eq!([0, 9, 25, 65, 599, 600].map(end), [10, 10, 30, 75, 600, 720]);
@@ -265,6 +273,6 @@ mod tests {
         for column in [0, 1, 35, 69] {
             assert_eq!(ruler.column(ruler.moment(column)), column, "a column holds its own moment");
         }
-        assert_eq!([5, 60, 90, 3_600, 5_400].map(short), ["5s", "1m", "1m30s", "1h", "1h30m"]);
+        assert_eq!([5, 60, 90, 3_600, 5_400].map(format_seconds), ["5s", "1m", "1m30s", "1h", "1h30m"]);
     }
 }

@@ -1,7 +1,7 @@
 //! Table layout for views. Each column is as wide as its widest cell, and overflow is clipped on the right.
 
 use super::canvas::Canvas;
-use super::theme::Ink;
+use super::theme::StyleRole;
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
@@ -11,8 +11,8 @@ pub struct Columns(Vec<u16>);
 
 impl Columns {
     /// Computes the widths for these headers and rows.
-    pub fn of<'c>(heads: &[&str], rows: impl IntoIterator<Item = &'c [String]>) -> Self {
-        let mut widths: Vec<usize> = heads.iter().map(|head| head.width()).collect();
+    pub fn of<'c>(headers: &[&str], rows: impl IntoIterator<Item = &'c [String]>) -> Self {
+        let mut widths: Vec<usize> = headers.iter().map(|head| head.width()).collect();
         for row in rows {
             for (width, cell) in widths.iter_mut().zip(row) {
                 *width = (*width).max(cell.width());
@@ -22,17 +22,17 @@ impl Columns {
     }
 
     /// Drops trailing columns that do not fit completely, since a truncated number would mislead.
-    pub fn that_fit(mut self, width: u16) -> Self {
-        let whole =
+    pub fn fit_to(mut self, width: u16) -> Self {
+        let fits =
             |columns: &[u16]| columns.iter().fold(0, |sum: u16, column| sum.saturating_add(*column)) <= width + 2;
-        while self.0.len() > 1 && !whole(&self.0) {
+        while self.0.len() > 1 && !fits(&self.0) {
             self.0.pop();
         }
         self
     }
 
     /// Writes one row.
-    pub fn draw<'c>(&self, canvas: &mut Canvas<'_>, area: Rect, cells: impl IntoIterator<Item = (&'c str, Ink)>) {
+    pub fn draw<'c>(&self, canvas: &mut Canvas<'_>, area: Rect, cells: impl IntoIterator<Item = (&'c str, StyleRole)>) {
         let mut x = area.x;
         for ((cell, ink), width) in cells.into_iter().zip(&self.0) {
             let end = x.saturating_add(*width).min(area.right());
@@ -42,8 +42,8 @@ impl Columns {
     }
 
     /// Writes the header row.
-    pub fn heads(&self, canvas: &mut Canvas<'_>, area: Rect, heads: &[&str]) {
-        self.draw(canvas, area, heads.iter().map(|head| (*head, Ink::Strong)));
+    pub fn draw_headers(&self, canvas: &mut Canvas<'_>, area: Rect, headers: &[&str]) {
+        self.draw(canvas, area, headers.iter().map(|head| (*head, StyleRole::Strong)));
     }
 }
 

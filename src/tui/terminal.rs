@@ -2,7 +2,7 @@
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a person waits by the real clock")]
 
-use super::lab::{Lab, Wish};
+use super::lab::{Lab, TerminalAction};
 use super::theme::{Palette, Theme};
 use super::welcome::{MenuItem, Welcome};
 use crossterm::clipboard::CopyToClipboard;
@@ -22,9 +22,9 @@ use std::time::{Duration as RealDuration, Instant};
 /// The frame interval.
 const FRAME: RealDuration = RealDuration::from_millis(50);
 /// The poll timeout while time is paused.
-const IDLE: RealDuration = RealDuration::from_millis(500);
+const IDLE_TIMEOUT: RealDuration = RealDuration::from_millis(500);
 /// Maximum simulation time between two polls for input.
-const WORK: RealDuration = RealDuration::from_millis(25);
+const WORK_BUDGET: RealDuration = RealDuration::from_millis(25);
 
 /// The theme implied by the locale and `NO_COLOR`.
 pub fn theme() -> Theme {
@@ -43,7 +43,7 @@ pub fn theme() -> Theme {
 pub struct Screen {
     terminal: Terminal<CrosstermBackend<Stdout>>,
     /// The terminating signal, or 0 if none has arrived.
-    ended: Arc<AtomicUsize>,
+    signal: Arc<AtomicUsize>,
     /// Mouse capture is enabled.
     mouse: bool,
 }
@@ -54,20 +54,20 @@ fn enter() -> std::io::Result<()> {
 }
 
 /// Restores the terminal.
-fn leave() {
+fn restore() {
     let _ = execute!(stdout(), DisableMouseCapture, DisableBracketedPaste, LeaveAlternateScreen, cursor::Show);
     let _ = disable_raw_mode();
 }
 
 /// Exits from a separate thread on SIGHUP. When the terminal closes, crossterm mistakes EOF for "no input yet" and
 /// waits forever.
-fn end_with_the_terminal() -> std::io::Result<()> {
+fn exit_on_hangup() -> std::io::Result<()> {
     #[cfg(unix)]
     {
         let mut signals = signal_hook::iterator::Signals::new([signal_hook::consts::SIGHUP])?;
         std::thread::spawn(move || {
             if let Some(signal) = signals.forever().next() {
-                leave();
+                restore();
                 std::process::exit(128 + signal);
             }
         });
@@ -77,7 +77,7 @@ fn end_with_the_terminal() -> std::io::Result<()> {
 
 impl Drop for Screen {
     fn drop(&mut self) {
-        leave();
+        restore();
     }
 }
 
@@ -88,17 +88,17 @@ impl Screen {
     ///
     /// Fails if there is no terminal.
     pub fn open() -> std::io::Result<Self> {
-        let told = std::panic::take_hook();
+        let previous_hook = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
-            leave();
-            told(panic);
+            restore();
+            previous_hook(panic);
         }));
-        let ended = Arc::new(AtomicUsize::new(0));
+        let received = Arc::new(AtomicUsize::new(0));
         let signal = signal_hook::consts::SIGTERM;
-        signal_hook::flag::register_usize(signal, Arc::clone(&ended), usize::try_from(signal).unwrap_or(0))?;
-        end_with_the_terminal()?;
+        signal_hook::flag::register_usize(signal, Arc::clone(&received), usize::try_from(signal).unwrap_or(0))?;
+        exit_on_hangup()?;
         enter()?;
-        Ok(Self { terminal: Terminal::new(CrosstermBackend::new(stdout()))?, ended, mouse: false })
+        Ok(Self { terminal: Terminal::new(CrosstermBackend::new(stdout()))?, signal: received, mouse: false })
     }
 
     /// Runs the start menu. Returns `None` if the user quits.
@@ -116,8 +116,8 @@ impl Screen {
                     frame.set_cursor_position(position);
                 }
             })?;
-            while !event::poll(IDLE)? {
-                if self.ended.load(Ordering::Relaxed) > 0 {
+            while !event::poll(IDLE_TIMEOUT)? {
+                if self.signal.load(Ordering::Relaxed) > 0 {
                     return Ok(None);
                 }
             }
@@ -141,7 +141,7 @@ impl Screen {
     pub fn run(&mut self, lab: &mut Lab, mut serve: impl FnMut(&mut Lab)) -> std::io::Result<Option<u8>> {
         let mut last = Instant::now();
         loop {
-            let signal = self.ended.load(Ordering::Relaxed);
+            let signal = self.signal.load(Ordering::Relaxed);
             if signal > 0 {
                 return Ok(u8::try_from(signal).ok());
             }
@@ -158,35 +158,35 @@ impl Screen {
                     execute!(stdout(), DisableMouseCapture)?;
                 }
             }
-            let patience = if lab.speed() > 0 { FRAME.saturating_sub(last.elapsed()) } else { IDLE };
+            let timeout = if lab.speed() > 0 { FRAME.saturating_sub(last.elapsed()) } else { IDLE_TIMEOUT };
             // With a zero timeout crossterm returns without reading, so slow frames would starve the keyboard.
-            if event::poll(patience.max(RealDuration::from_millis(1)))? {
-                let wish = match event::read()? {
+            if event::poll(timeout.max(RealDuration::from_millis(1)))? {
+                let action = match event::read()? {
                     Event::Key(key) if key.kind != KeyEventKind::Release => lab.key(&key),
                     Event::Mouse(event) => {
                         lab.mouse(&event);
-                        Wish::Nothing
+                        TerminalAction::Nothing
                     }
                     Event::Paste(text) => {
                         lab.paste(&text);
-                        Wish::Nothing
+                        TerminalAction::Nothing
                     }
                     // Even a temporary shrink erases part of the screen.
-                    Event::Resize(..) => Wish::Redraw,
-                    _ => Wish::Nothing,
+                    Event::Resize(..) => TerminalAction::Redraw,
+                    _ => TerminalAction::Nothing,
                 };
-                match wish {
-                    Wish::Nothing => {}
-                    Wish::Redraw => {
+                match action {
+                    TerminalAction::Nothing => {}
+                    TerminalAction::Redraw => {
                         self.clear()?;
                         lab.changed = true;
                     }
-                    Wish::Suspend => {
+                    TerminalAction::Suspend => {
                         self.suspend()?;
                         // Suspending disabled mouse capture.
                         self.mouse = false;
                     }
-                    Wish::Quit => return Ok(None),
+                    TerminalAction::Quit => return Ok(None),
                 }
                 if let Some(text) = lab.copied() {
                     // Terminals without OSC 52 support ignore this.
@@ -197,7 +197,7 @@ impl Screen {
             if last.elapsed() >= FRAME {
                 let passed = last.elapsed().min(2 * FRAME);
                 last = Instant::now();
-                lab.advance(passed, &|| last.elapsed() < WORK);
+                lab.advance(passed, &|| last.elapsed() < WORK_BUDGET);
                 serve(lab);
                 if lab.is_over() {
                     return Ok(None);
@@ -217,7 +217,7 @@ impl Screen {
 
     /// Suspends the process like Ctrl-Z, and sets the terminal up again on resume.
     fn suspend(&mut self) -> std::io::Result<()> {
-        leave();
+        restore();
         #[cfg(unix)]
         signal_hook::low_level::emulate_default_handler(signal_hook::consts::SIGTSTP)?;
         enter()?;

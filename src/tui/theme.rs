@@ -4,11 +4,13 @@
 //! Colour is never the only cue: every state also has a letter or shape, and bold, underline and reverse video remain
 //! without colour.
 
+#[doc(hidden)]
+pub use self::StyleRole as Ink;
 use ratatui::style::{Color, Modifier, Style};
 
 /// The semantic role of a piece of text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ink {
+pub enum StyleRole {
     /// Normal text.
     Plain,
     /// A heading or a name.
@@ -185,37 +187,45 @@ const fn rgb(red: u8, green: u8, blue: u8) -> Option<Color> {
 
 impl Theme {
     /// The style of a role.
-    pub fn style(&self, ink: Ink) -> Style {
-        let bold = matches!(ink, Ink::Strong | Ink::Focus | Ink::Key | Ink::Bad | Ink::Leader | Ink::Differs);
+    pub fn style(&self, role: StyleRole) -> Style {
+        let bold = matches!(
+            role,
+            StyleRole::Strong
+                | StyleRole::Focus
+                | StyleRole::Key
+                | StyleRole::Bad
+                | StyleRole::Leader
+                | StyleRole::Differs
+        );
         let mut modifier = if bold { Modifier::BOLD } else { Modifier::empty() };
-        match ink {
-            Ink::Past => modifier |= Modifier::REVERSED,
-            Ink::Ghost => modifier |= Modifier::DIM,
+        match role {
+            StyleRole::Past => modifier |= Modifier::REVERSED,
+            StyleRole::Ghost => modifier |= Modifier::DIM,
             _ => {}
         }
         let colour = match self.palette {
-            Palette::Ansi => match ink {
-                Ink::Focus | Ink::Key | Ink::Busy => Some(Color::Cyan),
-                Ink::Good => Some(Color::Blue),
-                Ink::Waiting | Ink::Leader => Some(Color::Yellow),
-                Ink::Bad => Some(Color::Red),
-                Ink::Differs | Ink::Past => Some(Color::Magenta),
+            Palette::Ansi => match role {
+                StyleRole::Focus | StyleRole::Key | StyleRole::Busy => Some(Color::Cyan),
+                StyleRole::Good => Some(Color::Blue),
+                StyleRole::Waiting | StyleRole::Leader => Some(Color::Yellow),
+                StyleRole::Bad => Some(Color::Red),
+                StyleRole::Differs | StyleRole::Past => Some(Color::Magenta),
                 _ => None,
             },
-            Palette::OkabeIto => match ink {
-                Ink::Focus | Ink::Key | Ink::Busy => rgb(0x3b, 0x7c, 0xa0),
-                Ink::Good => rgb(0x00, 0x7a, 0xbf),
-                Ink::Waiting => rgb(0x9d, 0x6c, 0x00),
-                Ink::Leader => rgb(0x7e, 0x77, 0x23),
-                Ink::Bad => rgb(0xc1, 0x55, 0x00),
-                Ink::Differs | Ink::Past => rgb(0xa3, 0x60, 0x85),
+            Palette::OkabeIto => match role {
+                StyleRole::Focus | StyleRole::Key | StyleRole::Busy => rgb(0x3b, 0x7c, 0xa0),
+                StyleRole::Good => rgb(0x00, 0x7a, 0xbf),
+                StyleRole::Waiting => rgb(0x9d, 0x6c, 0x00),
+                StyleRole::Leader => rgb(0x7e, 0x77, 0x23),
+                StyleRole::Bad => rgb(0xc1, 0x55, 0x00),
+                StyleRole::Differs | StyleRole::Past => rgb(0xa3, 0x60, 0x85),
                 _ => None,
             },
             Palette::HighContrast => {
-                modifier |= match ink {
-                    Ink::Bad | Ink::Differs => Modifier::REVERSED,
-                    Ink::Waiting | Ink::Busy => Modifier::UNDERLINED,
-                    Ink::Good => Modifier::BOLD,
+                modifier |= match role {
+                    StyleRole::Bad | StyleRole::Differs => Modifier::REVERSED,
+                    StyleRole::Waiting | StyleRole::Busy => Modifier::UNDERLINED,
+                    StyleRole::Good => Modifier::BOLD,
                     _ => Modifier::empty(),
                 };
                 None
@@ -236,7 +246,7 @@ impl Theme {
 
     /// The colour of the n-th service. Red is reserved for failures.
     pub(super) fn service_style(&self, number: usize) -> Style {
-        const SHARED: [Ink; 4] = [Ink::Differs, Ink::Waiting, Ink::Busy, Ink::Good];
+        const SHARED: [StyleRole; 4] = [StyleRole::Differs, StyleRole::Waiting, StyleRole::Busy, StyleRole::Good];
         let colour = match (number % (SHARED.len() + 1), self.palette) {
             (_, Palette::HighContrast | Palette::Mono) => None,
             (0, Palette::Ansi) => Some(Color::Green),
@@ -263,7 +273,7 @@ mod tests {
     use super::*;
 
     /// Relative luminance, as defined by WCAG.
-    fn brightness(parts: [u8; 3]) -> f64 {
+    fn luminance(parts: [u8; 3]) -> f64 {
         let linear = |part: u8| {
             let part = f64::from(part) / 255.0;
             if part <= 0.03928 { part / 12.92 } else { ((part + 0.055) / 1.055).powf(2.4) }
@@ -273,17 +283,24 @@ mod tests {
     }
 
     #[test]
-    fn colours_are_read_on_black_and_on_white() {
+    fn colours_meet_contrast_on_black_and_white() {
         let theme = Theme { palette: Palette::OkabeIto, glyphs: &UNICODE };
-        for ink in [Ink::Focus, Ink::Good, Ink::Waiting, Ink::Leader, Ink::Bad, Ink::Differs] {
-            let Some(Color::Rgb(red, green, blue)) = theme.style(ink).fg else { panic!("{ink:?} has a colour") };
-            let own = brightness([red, green, blue]) + 0.05;
-            assert!(own / 0.05 >= 4.5 && 1.05 / own >= 4.5, "{ink:?}");
+        for role in [
+            StyleRole::Focus,
+            StyleRole::Good,
+            StyleRole::Waiting,
+            StyleRole::Leader,
+            StyleRole::Bad,
+            StyleRole::Differs,
+        ] {
+            let Some(Color::Rgb(red, green, blue)) = theme.style(role).fg else { panic!("{role:?} has a colour") };
+            let level = luminance([red, green, blue]) + 0.05;
+            assert!(level / 0.05 >= 4.5 && 1.05 / level >= 4.5, "{role:?}");
         }
     }
 
     #[test]
-    fn special_letters_take_one_column() {
+    fn glyphs_are_one_column_wide() {
         use unicode_width::UnicodeWidthStr;
         for glyphs in [&UNICODE, &ASCII] {
             let single = [glyphs.leader, glyphs.down, glyphs.current, glyphs.differs, glyphs.more, glyphs.none];

@@ -1,61 +1,62 @@
 //! Key actions on the timeline: stepping, seeking, undo, fork, marks and jumping to an event's cause.
 
 use super::canvas::Subject;
-use super::events::{concerns, is_turning_point, told};
+use super::events::{concerns, describe_record, is_turning_point};
 use super::lab::Lab;
 use crate::engine::{Duration, EventId, Record, Time};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::observe::why::event::causes;
 use crate::session::TravelError;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 
 impl Lab {
     /// Selects or opens another terminal if the current one does not exist on this branch.
-    pub(super) fn sit_down(&mut self) {
+    pub(super) fn ensure_terminal(&mut self) {
         let terminals = self.timeline.present().terminals();
         if terminals.get(self.terminal.0).is_none() {
-            let left = terminals.iter().rev().find(|terminal| terminal.width.is_some() && !terminal.exited);
-            let (left, host) = (left.map(|terminal| terminal.id), terminals.last().map_or(HostId(0), |last| last.host));
-            self.terminal = left.unwrap_or_else(|| self.timeline.open(host, Some(self.console.width())));
+            let open_terminal = terminals.iter().rev().find(|terminal| terminal.width.is_some() && !terminal.exited);
+            let (open_terminal, host) =
+                (open_terminal.map(|terminal| terminal.id), terminals.last().map_or(HostId(0), |last| last.host));
+            self.terminal = open_terminal.unwrap_or_else(|| self.timeline.open(host, Some(self.console.width())));
         }
     }
 
     /// Pauses and refreshes the views after a seek, and shows its error if it failed.
-    pub(super) fn arrive(&mut self, gone: Result<(), TravelError>) {
-        (self.running, self.lent) = (false, false);
-        self.console.ahead.clear();
-        if let Err(error) = gone {
-            self.flash = Some(error.render(self.words.locale()));
+    pub(super) fn after_seek(&mut self, result: Result<(), TravelError>) {
+        (self.running, self.run_for_command) = (false, false);
+        self.console.type_ahead.clear();
+        if let Err(error) = result {
+            self.flash = Some(error.render(self.labels.locale()));
         }
-        self.look();
-        self.rewind();
+        self.refresh();
+        self.reprint_journal();
     }
 
     /// Shows the latest event in the status line, if it happened at the current time.
-    fn tell_last(&mut self) {
+    fn show_last_event(&mut self) {
         let world = self.timeline.session().world();
         if let Some(record) = world.env.trace.iter().next_back().filter(|record| record.at == world.now()) {
-            self.flash = Some(told(world, record, self.words).0);
+            self.flash = Some(describe_record(world, record, self.labels).0);
         }
     }
 
     pub(super) fn step(&mut self, back: bool) {
         let before = self.timeline.session().world().env.trace.pushed();
-        let gone = if back { self.timeline.step_back() } else { self.timeline.step_on() };
-        self.arrive(gone);
+        let result = if back { self.timeline.step_back() } else { self.timeline.step_on() };
+        self.after_seek(result);
         if self.timeline.session().world().env.trace.pushed() != before || back {
-            self.tell_last();
+            self.show_last_event();
         }
     }
 
     /// Seeks to `to`, or to the present if `to` is later.
     pub(super) fn seek(&mut self, to: Time) {
         if to >= self.timeline.present().world().now() {
-            return self.now();
+            return self.seek_present();
         }
-        let gone = self.timeline.seek(to.max(Time::ZERO));
-        self.arrive(gone);
+        let result = self.timeline.seek(to.max(Time::ZERO));
+        self.after_seek(result);
     }
 
     /// Seeks by `seconds`; a negative value goes back.
@@ -71,11 +72,11 @@ impl Lab {
         });
         match found {
             Some((event, at)) => {
-                let gone = self.timeline.seek_after(event, at);
-                self.arrive(gone);
-                self.tell_last();
+                let result = self.timeline.seek_after(event, at);
+                self.after_seek(result);
+                self.show_last_event();
             }
-            None => self.flash = Some(self.words.no_moment.to_owned()),
+            None => self.flash = Some(self.labels.no_moment.to_owned()),
         }
     }
 
@@ -92,117 +93,118 @@ impl Lab {
     }
 
     /// Seeks to the next or the previous key event.
-    pub(super) fn turn(&mut self, back: bool) {
-        let (here, present) = (self.timeline.session().world(), self.timeline.present().world());
+    pub(super) fn seek_key_event(&mut self, back: bool) {
+        let (viewed, present) = (self.timeline.session().world(), self.timeline.present().world());
         let trace = &present.env.trace;
-        let after = trace.since(here.env.trace.mark());
-        let turns = |record: &&Record<What>| is_turning_point(&record.what);
-        let sentence = |record: &Record<What>| (record.event, record.at, told(present, record, self.words).0);
+        let after = trace.since(viewed.env.trace.mark());
+        let is_key_event = |record: &&Record<TraceEvent>| is_turning_point(&record.what);
+        let describe =
+            |record: &Record<TraceEvent>| (record.event, record.at, describe_record(present, record, self.labels).0);
         if !back {
-            let found = { after }.find(turns).map(sentence);
+            let found = { after }.find(is_key_event).map(describe);
             match found {
-                Some(turn) => self.go_to(turn),
-                None => self.now(),
+                Some(seek_key_event) => self.seek_event(seek_key_event),
+                None => self.seek_present(),
             }
             return;
         }
-        let before = trace.iter().rev().skip(after.count()).filter(turns);
+        let before = trace.iter().rev().skip(after.count()).filter(is_key_event);
         // Events of one instant, such as a command and its fault, can share a position. Try each until one moves back.
-        let now = here.now();
-        let mut near = Vec::new();
+        let now = viewed.now();
+        let mut candidates = Vec::new();
         for record in before {
-            near.push(sentence(record));
+            candidates.push(describe(record));
             if record.at < now {
                 break;
             }
         }
-        let stood = self.timeline.session().position();
-        for turn in near {
-            self.go_to(turn);
-            if self.timeline.session().position() < stood {
+        let start_position = self.timeline.session().position();
+        for seek_key_event in candidates {
+            self.seek_event(seek_key_event);
+            if self.timeline.session().position() < start_position {
                 return;
             }
         }
-        self.flash = Some(self.words.nothing_before.to_owned());
+        self.flash = Some(self.labels.nothing_before.to_owned());
     }
 
     /// Seeks to just after an event and shows its description.
-    fn go_to(&mut self, (event, at, text): (EventId, Time, String)) {
-        let gone = self.timeline.seek_after(event, at);
-        self.arrive(gone);
+    fn seek_event(&mut self, (event, at, text): (EventId, Time, String)) {
+        let result = self.timeline.seek_after(event, at);
+        self.after_seek(result);
         self.followed = Some(event);
         self.flash.get_or_insert(text);
     }
 
     /// Returns to the present.
-    pub(super) fn now(&mut self) {
+    pub(super) fn seek_present(&mut self) {
         self.timeline.seek_present();
-        self.arrive(Ok(()));
-        self.flash = Some(self.words.the_present.to_owned());
+        self.after_seek(Ok(()));
+        self.flash = Some(self.labels.the_present.to_owned());
     }
 
     /// Seeks to the cause of the last visited event, or else of the selection.
-    pub(super) fn cause(&mut self) {
+    pub(super) fn seek_cause(&mut self) {
         let from: Option<EventId> = self.followed.or_else(|| self.event_of_selected());
         // The selected event may be later than the viewed moment.
         let world = self.timeline.present().world();
         let trace = &world.env.trace;
         let cause = from.and_then(|from| {
             let landmark = || trace.get(from).map(|record| record.landmark);
-            let known = causes(world, from, 2).get(1).map(|step| step.event);
-            let cause = known.or_else(|| self.chronicle.cause_of(from)).or_else(landmark)?;
+            let direct = causes(world, from, 2).get(1).map(|step| step.event);
+            let cause = direct.or_else(|| self.history.cause_of(from)).or_else(landmark)?;
             trace.get(cause).filter(|cause| cause.event != from)
         });
         let Some(cause) = cause else {
-            self.flash = Some(self.words.no_cause.to_owned());
+            self.flash = Some(self.labels.no_cause.to_owned());
             return;
         };
-        let (event, at, (text, _)) = (cause.event, cause.at, told(world, cause, self.words));
-        let gone = self.timeline.seek_after(event, at);
-        self.arrive(gone);
+        let (event, at, (text, _)) = (cause.event, cause.at, describe_record(world, cause, self.labels));
+        let result = self.timeline.seek_after(event, at);
+        self.after_seek(result);
         self.followed = Some(event);
         if let Some(Subject::Event(_)) = self.selected[self.view] {
             self.selected[self.view] = Some(Subject::Event(event));
         }
-        self.flash.get_or_insert(self.words.render(&t!(ui_caused_by, cause = text)));
+        self.flash.get_or_insert(self.labels.render(&t!(ui_caused_by, cause = text)));
     }
 
     pub(super) fn undo(&mut self) {
         match self.timeline.undo() {
-            Ok((line, kept)) => {
-                self.look_back();
-                self.arrive(Ok(()));
+            Ok((line, branch)) => {
+                self.rebuild_history();
+                self.after_seek(Ok(()));
                 let line = line.lines().next().unwrap_or_default().to_owned();
-                self.flash = Some(self.words.render(&t!(ui_undone, line, branch = kept)));
+                self.flash = Some(self.labels.render(&t!(ui_undone, line, branch)));
             }
-            Err(error) => self.flash = Some(error.render(self.words.locale())),
+            Err(error) => self.flash = Some(error.render(self.labels.locale())),
         }
     }
 
     pub(super) fn fork(&mut self) {
         let host = self.timeline.session().world().host_named(&self.timeline.prompt(self.terminal).host);
         let session = self.timeline.session();
-        let waits = session.terminals().get(self.terminal.0).is_some_and(|terminal| terminal.is_idle());
-        let kept = match host.filter(|_| !waits && self.lesson.is_none()) {
+        let is_idle = session.terminals().get(self.terminal.0).is_some_and(|terminal| terminal.is_idle());
+        let branch = match host.filter(|_| !is_idle && self.lesson.is_none()) {
             None => self.timeline.fork_at(self.terminal).kept,
             Some(host) => {
                 // Leave the running command alone and open a new terminal: an exported scenario can express that, but
                 // not Ctrl-C.
                 let past_shell = self.timeline.past_shell(self.terminal).cloned();
-                let kept = self.timeline.fork();
+                let branch = self.timeline.fork();
                 self.terminal = self.timeline.open(host, Some(self.console.width()));
                 self.timeline.restore_shell(self.terminal, past_shell);
-                kept
+                branch
             }
         };
-        self.look_back();
-        self.arrive(Ok(()));
-        self.flash = Some(self.words.render(&t!(ui_forked, branch = kept)));
+        self.rebuild_history();
+        self.after_seek(Ok(()));
+        self.flash = Some(self.labels.render(&t!(ui_forked, branch)));
     }
 
     pub(super) fn mark(&mut self) {
         let name = format!("mark-{}", self.timeline.present().marks().len() + 1);
         self.timeline.mark(&name);
-        self.flash = Some(self.words.render(&t!(ui_marked, name)));
+        self.flash = Some(self.labels.render(&t!(ui_marked, name)));
     }
 }

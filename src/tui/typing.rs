@@ -1,49 +1,49 @@
 //! Runs the lines typed at the prompt and prints their output.
 
 use super::console::Menu;
-use super::lab::{Focus, Lab, Wish};
-use super::over::Over;
+use super::lab::{Focus, Lab, TerminalAction};
+use super::popup::Popup;
 use crate::docker::TERMINAL;
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::lesson::{MARK, Teller, is_complaint};
-use crate::session::{Entered, Session, Shown, Stop, TerminalId, TravelError, is_sudden};
+use crate::lesson::{LessonPresenter, NOTE_PREFIX, is_error_output};
+use crate::session::{EnterOutcome, JournalItem, Session, Stop, TerminalId, TravelError, is_immediate};
 
 /// Virtual-time limit for a read-only command that runs in the past.
-const PATIENCE: Duration = Duration::from_minutes(30);
+const PAST_COMMAND_TIMEOUT: Duration = Duration::from_minutes(30);
 
 /// Maximum number of journal entries that are reprinted after a seek.
-const MOST_TOLD: usize = 400;
+const MAX_REPRINTED: usize = 400;
 
 impl Lab {
     /// Prints new journal entries. Output of other terminals is held until the running command ends, because that
     /// command may redraw its last lines to show progress.
-    pub(super) fn tell(&mut self) {
+    pub(super) fn print_journal(&mut self) {
         self.timeline.take_output(self.terminal);
         let mut text = String::new();
-        let teacher = self.lesson().map(|teller| teller.guide.teacher);
+        let teacher = self.lesson().map(|presenter| presenter.guide.teacher);
         // The lesson's terminal prints the summary of a load that the lesson started.
         if let Some(teacher) = teacher {
             self.timeline.take_output(teacher);
         }
-        for (terminal, shown) in self.timeline.journal().skip(self.told) {
-            self.told += 1;
-            let line = match shown {
+        for (terminal, entry) in self.timeline.journal().skip(self.journal_printed) {
+            self.journal_printed += 1;
+            let line = match entry {
                 // Hide lesson markers, which only serve replay, and the lesson's commands, which could reveal the
                 // answer.
-                Shown::Typed(_, line) if line.starts_with(MARK) || Some(terminal) == teacher => continue,
-                Shown::Printed(chunk) if Some(terminal) == teacher && is_complaint(&chunk.text) => continue,
-                Shown::Typed(prompt, line) => format!("{prompt}{}\n", line.trim_end()),
-                Shown::Printed(chunk) => chunk.text.clone(),
+                JournalItem::Typed(_, line) if line.starts_with(NOTE_PREFIX) || Some(terminal) == teacher => continue,
+                JournalItem::Printed(chunk) if Some(terminal) == teacher && is_error_output(&chunk.text) => continue,
+                JournalItem::Typed(prompt, line) => format!("{prompt}{}\n", line.trim_end()),
+                JournalItem::Printed(chunk) => chunk.text.clone(),
             };
-            match shown {
-                _ if terminal != self.terminal => self.held += &line,
-                Shown::Typed(..) => text += &(std::mem::take(&mut self.held) + &line),
-                Shown::Printed(_) => text += &line,
+            match entry {
+                _ if terminal != self.terminal => self.deferred_output += &line,
+                JournalItem::Typed(..) => text += &(std::mem::take(&mut self.deferred_output) + &line),
+                JournalItem::Printed(_) => text += &line,
             }
         }
-        if !self.command_runs() {
-            text += &std::mem::take(&mut self.held);
+        if !self.is_command_running() {
+            text += &std::mem::take(&mut self.deferred_output);
         }
         if !text.is_empty() {
             self.console.print(&text);
@@ -51,18 +51,18 @@ impl Lab {
     }
 
     /// Reprints the output up to the viewed moment.
-    pub(super) fn rewind(&mut self) {
+    pub(super) fn reprint_journal(&mut self) {
         self.console.clear();
-        self.held.clear();
+        self.deferred_output.clear();
         self.timeline.take_output(self.terminal);
-        self.told = self.timeline.journal().count().saturating_sub(MOST_TOLD);
-        self.tell();
+        self.journal_printed = self.timeline.journal().count().saturating_sub(MAX_REPRINTED);
+        self.print_journal();
     }
 
     /// Inserts pasted text.
     pub fn paste(&mut self, text: &str) {
         self.changed = true;
-        if let Some(Over::Policy(picker)) = &mut self.over {
+        if let Some(Popup::Policy(picker)) = &mut self.popup {
             return picker.line.insert_str(&text.replace(char::is_control, " "));
         }
         self.focus = Focus::Prompt;
@@ -70,39 +70,43 @@ impl Lab {
     }
 
     /// Runs a line at the prompt.
-    pub fn enter(&mut self, text: &str) -> Wish {
-        self.tell();
+    pub fn enter(&mut self, text: &str) -> TerminalAction {
+        self.print_journal();
         if self.wants_line() {
             // The running command is reading from the terminal.
             self.timeline.hand_in(self.terminal, Ok(format!("{text}\n").into_bytes().into()));
-            self.tell();
-            return Wish::Nothing;
+            self.print_journal();
+            return TerminalAction::Nothing;
         }
-        if self.is_heard(text) {
-            self.look();
+        if self.handle_lesson_input(text) {
+            self.refresh();
             // The caller opens the next lesson.
-            return if self.lesson().is_some_and(Teller::next_requested) { Wish::Quit } else { Wish::Nothing };
+            return if self.lesson().is_some_and(LessonPresenter::next_requested) {
+                TerminalAction::Quit
+            } else {
+                TerminalAction::Nothing
+            };
         }
         if text.trim() == "fork" {
             self.fork();
-            return Wish::Nothing;
+            return TerminalAction::Nothing;
         }
-        if !self.command_runs() {
-            return self.begin(self.terminal, text);
+        if !self.is_command_running() {
+            return self.start_line(self.terminal, text);
         }
         if text.trim().is_empty() {
-            return Wish::Nothing;
+            return TerminalAction::Nothing;
         }
         // A fault runs at once, unless earlier lines are queued: input order is preserved.
-        if self.lesson.is_none() && self.console.ahead.is_empty() && is_sudden(text) {
+        if self.lesson.is_none() && self.console.type_ahead.is_empty() && is_immediate(text) {
             // Use a second terminal, so that a host can lose power while a command is waiting.
             let host = self.timeline.present().terminal(self.terminal).host;
-            let beside = self.timeline.open(host, None);
-            return self.begin(beside, text);
+            let second_terminal = self.timeline.open(host, None);
+            return self.start_line(second_terminal, text);
         }
-        self.console.ahead.push(text.to_owned());
-        self.say(self.words.waits_for_command.to_owned());
-        Wish::Nothing
+        self.console.type_ahead.push(text.to_owned());
+        self.say(self.labels.waits_for_command.to_owned());
+        TerminalAction::Nothing
     }
 
     /// Whether the running command is waiting for a line of input, as a shell in a container does.
@@ -112,12 +116,12 @@ impl Lab {
     }
 
     /// Runs the type-ahead lines once the running command has ended.
-    pub(super) fn go_on_typing(&mut self) {
-        while !self.console.ahead.is_empty() && !self.timeline.is_past() && !self.command_runs() {
-            let line = self.console.ahead.remove(0);
-            self.flash = self.flash.take().filter(|said| said != self.words.waits_for_command);
-            self.tell();
-            self.begin(self.terminal, &line);
+    pub(super) fn run_type_ahead(&mut self) {
+        while !self.console.type_ahead.is_empty() && !self.timeline.is_past() && !self.is_command_running() {
+            let line = self.console.type_ahead.remove(0);
+            self.flash = self.flash.take().filter(|message| message != self.labels.waits_for_command);
+            self.print_journal();
+            self.start_line(self.terminal, &line);
         }
     }
 
@@ -127,41 +131,41 @@ impl Lab {
     }
 
     /// Runs a line at an idle terminal.
-    fn begin(&mut self, terminal: TerminalId, text: &str) -> Wish {
+    fn start_line(&mut self, terminal: TerminalId, text: &str) -> TerminalAction {
         let echo = format!("{}{text}\n", self.timeline.prompt(terminal));
         match self.type_line(terminal, text) {
-            Ok(Entered::Begun) => {
-                self.lent = true;
-                self.tell();
+            Ok(EnterOutcome::Begun) => {
+                self.run_for_command = true;
+                self.print_journal();
                 if self.is_over() {
-                    return Wish::Quit;
+                    return TerminalAction::Quit;
                 }
             }
-            Ok(Entered::Told(told)) => {
+            Ok(EnterOutcome::Told(output)) => {
                 // The command may have moved to another moment or branch.
-                self.look_back();
-                self.arrive(Ok(()));
-                self.console.print(&(echo + &told));
+                self.rebuild_history();
+                self.after_seek(Ok(()));
+                self.console.print(&(echo + &output));
             }
-            Ok(Entered::Aside { session, terminal }) => {
+            Ok(EnterOutcome::Aside { session, terminal }) => {
                 self.console.print(&echo);
-                self.aside(*session, terminal);
+                self.run_in_past(*session, terminal);
             }
-            Ok(Entered::Asks) => self.over = Some(Over::Fork(text.to_owned())),
+            Ok(EnterOutcome::Asks) => self.popup = Some(Popup::Fork(text.to_owned())),
             Err(TravelError::Shell(error)) => {
                 self.console.print(&format!("{echo}swarmlab: {}", error.render(text)));
             }
-            Err(error) => self.console.print(&format!("{echo}swarmlab: {}\n", error.render(self.words.locale()))),
+            Err(error) => self.console.print(&format!("{echo}swarmlab: {}\n", error.render(self.labels.locale()))),
         }
-        self.look();
-        Wish::Nothing
+        self.refresh();
+        TerminalAction::Nothing
     }
 
     /// Runs a read-only line in a copy of the past.
-    fn aside(&mut self, mut session: Session, terminal: TerminalId) {
-        let until = session.world().now() + PATIENCE;
+    fn run_in_past(&mut self, mut session: Session, terminal: TerminalId) {
+        let until = session.world().now() + PAST_COMMAND_TIMEOUT;
         while session.run_terminal(terminal, until) == Stop::Wants {
-            session.refuse_wants(&self.words.render(&t!(ui_no_input_in_past)));
+            session.refuse_wants(&self.labels.render(&t!(ui_no_input_in_past)));
         }
         self.timeline.finish_aside(self.terminal, &session, terminal);
         let output = session.take_output(terminal);
@@ -170,7 +174,7 @@ impl Lab {
 
     /// Completes the word at the cursor to the longest common prefix, and opens a menu if there are several candidates.
     pub(super) fn complete(&mut self) {
-        if self.take_offer() {
+        if self.insert_suggestion() {
             return;
         }
         let cursor = self.console.line.cursor();
@@ -178,16 +182,16 @@ impl Lab {
         let completions = self.timeline.complete(self.terminal, &text);
         let words: Vec<&str> = completions.found.iter().map(|found| found.word.as_str()).collect();
         let Some(first) = words.first() else { return };
-        let same = words.iter().fold(first.len(), |same, word| {
-            let both = first.char_indices().zip(word.chars()).take_while(|((_, a), b)| a == b);
-            same.min(both.map(|((at, letter), _)| at + letter.len_utf8()).last().unwrap_or(0))
+        let prefix_len = words.iter().fold(first.len(), |prefix_len, word| {
+            let common = first.char_indices().zip(word.chars()).take_while(|((_, a), b)| a == b);
+            prefix_len.min(common.map(|((at, letter), _)| at + letter.len_utf8()).last().unwrap_or(0))
         });
-        let mut put = first[..same].to_owned();
+        let mut replacement = first[..prefix_len].to_owned();
         if words.len() == 1 {
-            put.push(' ');
+            replacement.push(' ');
         }
-        if put.len() > text.len() - completions.start {
-            self.console.line.replace_range(completions.start..cursor, &put);
+        if replacement.len() > text.len() - completions.start {
+            self.console.line.replace_range(completions.start..cursor, &replacement);
         }
         if words.len() > 1 {
             let found = completions.found.into_iter().map(|found| (found.word, found.description)).collect();

@@ -7,12 +7,14 @@ mod raft;
 pub(super) mod scheduler;
 mod time;
 
+#[doc(hidden)]
+pub use self::ViewContext as Scene;
+use super::branch::ComparedBranch;
 use super::canvas::{Canvas, Subject};
-use super::chronicle::Chronicle;
 use super::filter::Filter;
+use super::history::EventHistory;
 use super::messages::Messages;
-use super::other::Other;
-use super::picture::Picture;
+use super::snapshot::ClusterSnapshot;
 use crate::i18n::t;
 use crate::session::Timeline;
 use crate::swarm::world::World;
@@ -20,19 +22,19 @@ use ratatui::layout::Rect;
 
 /// The read-only context from which a view is drawn.
 #[derive(Clone, Copy)]
-pub struct Scene<'a> {
+pub struct ViewContext<'a> {
     /// The labels.
     pub words: &'a Messages,
     /// The reported and actual state at the viewed time.
-    pub picture: &'a Picture,
+    pub picture: &'a ClusterSnapshot,
     /// The world at the viewed time, for data that the snapshot lacks.
     pub world: &'a World,
     /// The timeline, with its bookmarks and branches.
     pub timeline: &'a Timeline,
     /// The current branch's event history.
-    pub chronicle: &'a Chronicle,
+    pub chronicle: &'a EventHistory,
     /// The branch being compared, if any.
-    pub other: Option<&'a Other>,
+    pub other: Option<&'a ComparedBranch>,
     /// The active filter, if any.
     pub filter: Option<&'a Filter>,
     /// The task selected in this view or, failing that, in another.
@@ -48,7 +50,7 @@ pub struct View {
     /// Returns the tab title.
     pub title: fn(&Messages) -> &'static str,
     /// Draws the view.
-    pub draw: fn(&Scene<'_>, &mut Canvas<'_>, Rect),
+    pub draw: fn(&ViewContext<'_>, &mut Canvas<'_>, Rect),
 }
 
 /// The views, in the order of their keys.
@@ -64,6 +66,6 @@ pub const VIEWS: &[View] = &[
 pub(super) const SCHEDULER: usize = 4;
 
 /// An image without its digest.
-pub(super) fn short(image: &str) -> &str {
+pub(super) fn without_digest(image: &str) -> &str {
     image.split_once('@').map_or(image, |(name, _)| name)
 }

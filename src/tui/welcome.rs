@@ -1,13 +1,13 @@
 //! The start menu.
 
-use super::canvas::{Canvas, Drawn, Subject, Way, towards};
+use super::canvas::{Canvas, Direction, DrawResult, Subject, nearest_item};
 use super::config::Config;
 use super::input::KeyEvent;
 use super::keymap::{Action, Keymap};
 use super::messages::Messages;
-use super::over::folded;
+use super::popup::wrap_line;
 use super::table::below;
-use super::theme::{Ink, Theme};
+use super::theme::{StyleRole, Theme};
 use crate::i18n::t;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -40,7 +40,7 @@ pub enum MenuItem {
 
 /// The menu entries other than new labs.
 #[derive(Clone, Debug, Default)]
-pub struct Shelf {
+pub struct MenuEntries {
     /// The last session.
     pub last: Option<PathBuf>,
     /// The lessons: number and title.
@@ -54,7 +54,7 @@ pub struct Shelf {
 /// The start menu.
 #[derive(Clone, Debug)]
 pub struct Welcome {
-    words: &'static Messages,
+    labels: &'static Messages,
     theme: Theme,
     keymap: Keymap,
     /// The entries, as (choice, title, description, kind).
@@ -63,13 +63,13 @@ pub struct Welcome {
 }
 
 /// Maximum width of the menu.
-const WIDEST: u16 = 110;
+const MAX_WIDTH: u16 = 110;
 
 /// Width of the kind column.
-const KIND: usize = 12;
+const KIND_WIDTH: usize = 12;
 
 /// Below this height, only the list is shown.
-const LOW: u16 = 14;
+const SHORT_HEIGHT: u16 = 14;
 
 fn subject(number: usize) -> Subject {
     Subject::Other(number.to_string().into())
@@ -77,7 +77,7 @@ fn subject(number: usize) -> Subject {
 
 impl Welcome {
     /// Creates a menu with the built-in entries and those of `shelf`.
-    pub fn new(config: &Config, shelf: Shelf) -> Self {
+    pub fn new(config: &Config, shelf: MenuEntries) -> Self {
         let words = config.words;
         let file = |path: PathBuf, about: String, kind| {
             let name = path.file_stem().map_or_else(String::new, |name| name.to_string_lossy().into_owned());
@@ -97,20 +97,20 @@ impl Welcome {
         choices.extend(shelf.lessons.into_iter().map(lesson));
         choices.extend(shelf.recordings.into_iter().map(|path| file(path, String::new(), words.recording)));
         choices.extend(shelf.scenarios.into_iter().map(|(path, about)| file(path, about, words.scenario)));
-        Self { words, theme: config.theme, keymap: config.keymap.clone(), choices, selected: subject(0) }
+        Self { labels: words, theme: config.theme, keymap: config.keymap.clone(), choices, selected: subject(0) }
     }
 
     /// Handles a key. Breaks with the chosen item, or with `None` if the user quits.
     pub fn press(&mut self, key: &KeyEvent, size: Rect) -> ControlFlow<Option<MenuItem>> {
         match self.keymap.action(key) {
-            Some(Action::Move(way)) => {
+            Some(Action::Move(direction)) => {
                 let hits = self.draw(&mut Buffer::empty(size)).hits;
-                let way = match way {
-                    Way::Left => Way::Up,
-                    Way::Right => Way::Down,
-                    way => way,
+                let direction = match direction {
+                    Direction::Left => Direction::Up,
+                    Direction::Right => Direction::Down,
+                    direction => direction,
                 };
-                self.selected = towards(&hits, Some(&self.selected), way).unwrap_or(subject(0));
+                self.selected = nearest_item(&hits, Some(&self.selected), direction).unwrap_or(subject(0));
                 Continue(())
             }
             Some(Action::Open) => {
@@ -124,56 +124,60 @@ impl Welcome {
 
     /// Draws the selected entry's description below the list if it does not fit in its row. Returns the area left for
     /// the list.
-    fn whole(&self, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
+    fn draw_description(&self, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
         let found = (0..).zip(&self.choices).find(|(number, _)| subject(*number) == self.selected);
         let Some((_, (_, title, about, _))) = found else { return area };
         let room = usize::from(area.width);
-        if area.height < LOW || title.width() + about.width() + KIND + 2 <= room {
+        if area.height < SHORT_HEIGHT || title.width() + about.width() + KIND_WIDTH + 2 <= room {
             return area;
         }
-        let lines = folded(about, room.saturating_sub(2));
+        let lines = wrap_line(about, room.saturating_sub(2));
         let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 3);
-        let place = Rect { y: area.bottom() - height, height, ..area };
+        let rect = Rect { y: area.bottom() - height, height, ..area };
         for (row, line) in (0..height).zip(&lines) {
-            canvas.row(place, row, &[(" ", Ink::Plain), (line, Ink::Plain)]);
+            canvas.row(rect, row, &[(" ", StyleRole::Plain), (line, StyleRole::Plain)]);
         }
         Rect { height: area.height - height - 1, ..area }
     }
 
     /// Draws the menu.
-    pub fn draw(&self, buffer: &mut Buffer) -> Drawn {
+    pub fn draw(&self, buffer: &mut Buffer) -> DrawResult {
         let area = buffer.area;
         let mut canvas = Canvas::new(buffer, self.theme, Some(&self.selected));
-        let width = area.width.min(WIDEST);
-        let place = Rect { x: area.x + (area.width - width) / 2, width, ..area };
-        let inside = canvas.pane(place, &[(self.words.welcome, Ink::Strong)], true);
+        let width = area.width.min(MAX_WIDTH);
+        let rect = Rect { x: area.x + (area.width - width) / 2, width, ..area };
+        let inside = canvas.pane(rect, &[(self.labels.welcome, StyleRole::Strong)], true);
         // Omit the introduction on a short terminal.
-        let mut lines = folded(self.words.about, usize::from(inside.width.saturating_sub(2)));
-        if inside.height < LOW {
+        let mut lines = wrap_line(self.labels.about, usize::from(inside.width.saturating_sub(2)));
+        if inside.height < SHORT_HEIGHT {
             lines.clear();
         }
-        let said = u16::try_from(lines.len()).unwrap_or(0);
-        for (row, line) in (0..said).zip(&lines) {
-            canvas.row(inside, row, &[(" ", Ink::Plain), (line, Ink::Plain)]);
+        let intro_rows = u16::try_from(lines.len()).unwrap_or(0);
+        for (row, line) in (0..intro_rows).zip(&lines) {
+            canvas.row(inside, row, &[(" ", StyleRole::Plain), (line, StyleRole::Plain)]);
         }
-        canvas.row(inside, said, &[(" ", Ink::Plain), (self.words.choose, Ink::Quiet)]);
-        let list = below(inside, said + 2);
-        let list = self.whole(&mut canvas, list);
+        canvas.row(inside, intro_rows, &[(" ", StyleRole::Plain), (self.labels.choose, StyleRole::Quiet)]);
+        let list = below(inside, intro_rows + 2);
+        let list = self.draw_description(&mut canvas, list);
         let subjects: Vec<Subject> = (0..self.choices.len()).map(subject).collect();
         let mut visible = Vec::new();
         canvas.list(list, &subjects, |canvas, row, number| {
             visible.push(number);
             let (_, title, about, kind) = &self.choices[number];
-            let kind = format!(" {kind:<width$}", width = KIND - 1);
-            let (gap, ink) = if about.is_empty() { ("", Ink::Plain) } else { ("  ", Ink::Strong) };
-            canvas.row(row, 0, &[(&kind, Ink::Quiet), (title, ink), (gap, Ink::Plain), (about, Ink::Quiet)]);
+            let kind = format!(" {kind:<width$}", width = KIND_WIDTH - 1);
+            let (gap, ink) = if about.is_empty() { ("", StyleRole::Plain) } else { ("  ", StyleRole::Strong) };
+            canvas.row(
+                row,
+                0,
+                &[(&kind, StyleRole::Quiet), (title, ink), (gap, StyleRole::Plain), (about, StyleRole::Quiet)],
+            );
         });
         if let (Some(first), Some(last)) = (visible.first(), visible.last()) {
             let [up, down] = self.theme.symbols().scroll;
             for (arrow, count, y) in [(up, *first, list.y - 1), (down, subjects.len() - 1 - last, list.bottom())] {
                 if count > 0 {
-                    let more = format!(" {arrow} {} ", self.words.render(&t!(ui_more_items, count)));
-                    canvas.centred(Rect { y, ..list }, &more, Ink::Key);
+                    let more = format!(" {arrow} {} ", self.labels.render(&t!(ui_more_items, count)));
+                    canvas.centred(Rect { y, ..list }, &more, StyleRole::Key);
                 }
             }
         }

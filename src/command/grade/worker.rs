@@ -73,13 +73,13 @@ pub fn serve(args: &GradeArgs) -> u8 {
         .ok()
         .and_then(|recording| Claim::find(recording.inputs.iter().map(|entry| &entry.input)));
     let lesson = claim.map(|(_, claim)| claim.id).unwrap_or_default();
-    let (shown, mut sources) = super::course_files(args, &lesson);
+    let (course_name, mut sources) = super::course_files(args, &lesson);
     // Parsing every lesson would take longer than the replay.
     sources.retain(|path, _| path.split_once('/').is_none_or(|(folder, _)| folder.ends_with(&lesson)));
-    let (course, _) = Course::read(&shown, &sources);
+    let (course, _) = Course::read(&course_name, &sources);
     let mut grader = Grader::new(&course, &sources);
     (grader.personal, grader.pass_mark, grader.locale) = (args.personal, args.pass_mark, super::locale(args));
     let attempt = grader.grade(&args.recordings[0].to_string_lossy(), &text);
-    say_styled!("{}", serde_json::to_string(&attempt).expect("plain data"));
+    out_styled!("{}", serde_json::to_string(&attempt).expect("plain data"));
     0
 }

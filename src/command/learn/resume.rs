@@ -4,7 +4,7 @@ use crate::command::autosave::stored_lesson;
 use crate::command::input::read_recording;
 use crate::command::output::backups;
 use std::path::Path;
-use swarmlab::lesson::{Claim, Lesson, MARK};
+use swarmlab::lesson::{Claim, Lesson, NOTE_PREFIX};
 use swarmlab::session::{Input, Recording};
 
 /// The recording in `path`, if it is an unfinished attempt at this lesson with the requested seed.
@@ -28,7 +28,7 @@ fn attempt(path: &Path, lesson: &Lesson, seed: Option<u64>) -> Option<Recording>
 }
 
 fn is_finished(recording: &Recording, lesson: &Lesson) -> bool {
-    let end = format!("{MARK} next end");
+    let end = format!("{NOTE_PREFIX} next end");
     let ends =
         recording.inputs.iter().filter(|entry| matches!(&entry.input, Input::Typed { text, .. } if *text == end));
     // A step may itself be called `end`.

@@ -5,7 +5,9 @@ use std::io::{BufRead, IsTerminal};
 use std::sync::Arc;
 use swarmlab::i18n::Locale;
 use swarmlab::lesson::progress::State;
-use swarmlab::lesson::{Entry, FileErrors, Guide, Lesson, Notice, Sources, Teller, TranslatedCourse, Words};
+use swarmlab::lesson::{
+    Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Notice, Sources, TranslatedCourse,
+};
 
 /// A lesson that is ready to be opened.
 pub struct Selected {
@@ -17,45 +19,48 @@ pub struct Selected {
     pub name: String,
     /// The same for the next lesson.
     pub next: Option<String>,
-    words: Arc<Words>,
+    words: Arc<LessonText>,
 }
 
 impl Selected {
     /// Finds a lesson by number or id.
     pub fn find(name: &str, locale: Locale) -> Result<Self, String> {
-        let (shown, sources) = lesson::containing(name);
-        let (course, errors) = read(&shown, &sources)?;
-        let (place, entry) = course
+        let (display_name, sources) = lesson::containing(name);
+        let (course, errors) = read(&display_name, &sources)?;
+        let (index, entry) = course
             .find(name)
             .ok_or_else(|| format!("unknown lesson {name:?}; run `swarmlab learn` to list the lessons"))?;
-        let own_errors = errors.iter().filter(|errors| errors.path.contains(&entry.folder));
-        let own_errors: String = own_errors.map(FileErrors::render).collect();
+        let lesson_errors = errors.iter().filter(|errors| errors.path.contains(&entry.folder));
+        let lesson_errors: String = lesson_errors.map(FileErrors::render).collect();
         let (Some(lesson), Some(words)) = (entry.lesson.clone(), course.words(entry, locale).cloned()) else {
-            return Err(format!("{own_errors}cannot open {shown}/{}: its files are missing or invalid", entry.folder));
+            return Err(format!(
+                "{lesson_errors}cannot open {display_name}/{}: its files are missing or invalid",
+                entry.folder
+            ));
         };
         // An invalid translation falls back to another language, and its author needs to know why.
-        complain!("{own_errors}");
+        err!("{lesson_errors}");
         // A local course can shadow the numbers of built-in lessons.
-        let name_of = |place: usize| {
-            let (id, number) = (&course.lessons[place].id, (place + 1).to_string());
+        let name_of = |index: usize| {
+            let (id, number) = (&course.lessons[index].id, (index + 1).to_string());
             if lesson::containing(&number).1 == sources { number } else { id.clone() }
         };
-        let next = (place + 1..course.lessons.len()).find(|next| course.lessons[*next].lesson.is_some()).map(name_of);
-        Ok(Self { name: name_of(place), next, number: place + 1, entry: entry.clone(), lesson, words, sources })
+        let next = (index + 1..course.lessons.len()).find(|next| course.lessons[*next].lesson.is_some()).map(name_of);
+        Ok(Self { name: name_of(index), next, number: index + 1, entry: entry.clone(), lesson, words, sources })
     }
 
-    pub fn teller(&self, guide: Guide, locale: Locale) -> Teller {
-        let mut teller = Teller::localized(guide, self.words.clone(), locale, self.number);
+    pub fn presenter(&self, guide: Guide, locale: Locale) -> LessonPresenter {
+        let mut presenter = LessonPresenter::localized(guide, self.words.clone(), locale, self.number);
         if self.next.is_none() {
-            teller.ends_course();
+            presenter.ends_course();
         }
-        teller
+        presenter
     }
 }
 
 /// Reads a course. Errors are fatal only if they leave no lesson list.
-fn read(shown: &str, sources: &Sources) -> Result<(TranslatedCourse, Vec<FileErrors>), String> {
-    let (course, errors) = TranslatedCourse::read(shown, sources);
+fn read(display_name: &str, sources: &Sources) -> Result<(TranslatedCourse, Vec<FileErrors>), String> {
+    let (course, errors) = TranslatedCourse::read(display_name, sources);
     match errors.first() {
         Some(errors) if course.lessons.is_empty() => Err(errors.render()),
         _ => Ok((course, errors)),
@@ -86,39 +91,39 @@ fn scan_titles(sources: &Sources, locale: Locale) -> impl Iterator<Item = (usize
 
 /// Prints the lessons with the student's progress. At a terminal, also asks which one to open.
 pub fn choose(locale: Locale) -> Result<Option<String>, String> {
-    let (shown, sources) = lesson::shipped();
-    let (course, _) = read(&shown, &sources)?;
-    let (_, progress) = autosave::progress().map_err(|problem| complain_line!("{problem}")).unwrap_or_default();
-    say_line!("{}\n", Notice::List.render(locale));
+    let (display_name, sources) = lesson::shipped();
+    let (course, _) = read(&display_name, &sources)?;
+    let (_, progress) = autosave::progress().map_err(|problem| errln!("{problem}")).unwrap_or_default();
+    outln!("{}\n", Notice::List.render(locale));
     let mut listed = Vec::new();
     for (number, entry) in (1..).zip(&course.lessons) {
         let (Some(lesson), Some(words)) = (&entry.lesson, course.words(entry, locale)) else { continue };
         let (state, outdated) = progress.of(lesson);
         let row = format!("{number:>3}  {:<44} {}", words.title, Notice::Progress(state, outdated).render(locale));
-        say_line!("{}", row.trim_end());
+        outln!("{}", row.trim_end());
         listed.push((state, &entry.id, format!("{number}. {}", words.title)));
     }
     let built_in = lesson::built_in();
     let others: Vec<_> = scan_titles(&built_in, locale).filter(|(_, id, _)| course.find(id).is_none()).collect();
     if !others.is_empty() {
-        say_line!("\n{}\n", Notice::BuiltInList.render(locale));
-        others.iter().for_each(|(_, id, title)| say_line!("  {id:<16} {title}"));
+        outln!("\n{}\n", Notice::BuiltInList.render(locale));
+        others.iter().for_each(|(_, id, title)| outln!("  {id:<16} {title}"));
     }
     if !std::io::stdin().is_terminal() {
-        say_line!("\n{}", Notice::Usage.render(locale));
+        outln!("\n{}", Notice::Usage.render(locale));
         return Ok(None);
     }
     let first = |wanted: State| listed.iter().find(|(state, ..)| *state == wanted);
     let Some((_, suggested, title)) = first(State::Started).or_else(|| first(State::New)).or(listed.first()) else {
         return Ok(None);
     };
-    say_line!("\n{}", Notice::Prompt(title).render(locale));
+    outln!("\n{}", Notice::Prompt(title).render(locale));
     for line in std::io::stdin().lock().lines().map_while(Result::ok) {
         let name = if line.trim().is_empty() { suggested.as_str() } else { line.trim() };
         if course.find(name).is_some() || others.iter().any(|(_, id, _)| *id == name) {
             return Ok(Some(name.to_owned()));
         }
-        say_line!("{}", Notice::Unknown(name).render(locale));
+        outln!("{}", Notice::Unknown(name).render(locale));
     }
     Ok(None)
 }

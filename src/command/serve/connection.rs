@@ -1,7 +1,7 @@
 //! Runs one HTTP connection, within the limits on connections and idle time.
 
 use super::handler::Peer;
-use super::reply::Refusal;
+use super::reply::HttpError;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use std::io;
 use std::pin::Pin;
@@ -33,9 +33,9 @@ pub fn spawn(stream: Box<dyn Stream>, peer: Peer) {
         async move {
             let response = match admitted {
                 true => peer.handle(request).await,
-                false => Err(Refusal(503, format!("swarmlab: too many connections; the limit is {MAX_CONNECTIONS}"))),
+                false => Err(HttpError(503, format!("swarmlab: too many connections; the limit is {MAX_CONNECTIONS}"))),
             };
-            Ok::<_, std::convert::Infallible>(response.unwrap_or_else(Refusal::response))
+            Ok::<_, std::convert::Infallible>(response.unwrap_or_else(HttpError::response))
         }
     });
     let served = hyper::server::conn::http1::Builder::new()

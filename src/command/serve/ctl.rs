@@ -13,7 +13,7 @@ impl<T: Read + Write> Stream for T {}
 pub fn ctl(args: &CtlArgs) -> u8 {
     let status = connect(args).and_then(|stream| relay(args, stream).map_err(|error| error.to_string()));
     status.unwrap_or_else(|problem| {
-        complain_line!("swarmlab ctl: {problem}");
+        errln!("swarmlab ctl: {problem}");
         2
     })
 }
@@ -62,10 +62,10 @@ fn relay(args: &CtlArgs, mut stream: Box<dyn Stream>) -> io::Result<u8> {
         if let Some(message) = record["message"].as_str() {
             return Err(io::Error::other(message));
         }
-        say!("{}", record["stdout"].as_str().unwrap_or_default());
-        complain!("{}", record["stderr"].as_str().unwrap_or_default());
+        out!("{}", record["stdout"].as_str().unwrap_or_default());
+        err!("{}", record["stderr"].as_str().unwrap_or_default());
         if record["timed_out"] == true {
-            complain_line!("swarmlab ctl: interrupted after {timeout} of simulated time; --timeout raises the limit");
+            errln!("swarmlab ctl: interrupted after {timeout} of simulated time; --timeout raises the limit");
         }
         if let Some(status) = record["exit"].as_i64() {
             return Ok(u8::try_from(status).unwrap_or(1));

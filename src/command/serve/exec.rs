@@ -1,7 +1,7 @@
 //! `docker exec` without stdin. The API creates, starts and inspects an instance; the model runs a command in one call.
 
 use super::handler::Peer;
-use super::reply::{Refusal, Response, complete, json_response};
+use super::reply::{HttpError, Response, complete, json_response};
 use hyper::body::Bytes;
 use hyper::header::HeaderValue;
 use hyper::rt::Write as _;
@@ -32,25 +32,25 @@ pub struct Instances {
 }
 
 impl Instances {
-    fn find(&mut self, id: &str) -> Result<&mut Instance, Refusal> {
+    fn find(&mut self, id: &str) -> Result<&mut Instance, HttpError> {
         let found = self.recent.iter_mut().find(|instance| instance.id == id);
-        found.ok_or_else(|| Refusal(404, format!("No such exec instance: {id}")))
+        found.ok_or_else(|| HttpError(404, format!("No such exec instance: {id}")))
     }
 }
 
 impl Peer {
-    pub async fn create_exec(&self, container: &str, config: Value) -> Result<Response, Refusal> {
+    pub async fn create_exec(&self, container: &str, config: Value) -> Result<Response, HttpError> {
         if !config["Cmd"][0].is_string() {
-            return Err(Refusal(400, "No exec command specified".into()));
+            return Err(HttpError(400, "No exec command specified".into()));
         }
         if config["AttachStdin"] == true {
-            return Err(Refusal(501, "swarmlab: exec with stdin is not modelled; run it without -i".into()));
+            return Err(HttpError(501, "swarmlab: exec with stdin is not modelled; run it without -i".into()));
         }
         let reply = self.call("GET", &format!("/containers/{container}/json"), "").await;
         let inspected: Value = reply.pending.frames.first().and_then(|(_, text)| text.parse().ok()).unwrap_or_default();
         let Some(container) = inspected["Id"].as_str() else { return Ok(reply.into_response()) };
         if inspected["State"]["Running"] != true {
-            return Err(Refusal(409, format!("container {container} is not running")));
+            return Err(HttpError(409, format!("container {container} is not running")));
         }
         let mut execs = self.server.execs.lock().await;
         execs.created += 1;
@@ -61,13 +61,13 @@ impl Peer {
         Ok(response)
     }
 
-    pub async fn start_exec(&self, id: &str, detach: bool, upgrade: Option<OnUpgrade>) -> Result<Response, Refusal> {
+    pub async fn start_exec(&self, id: &str, detach: bool, upgrade: Option<OnUpgrade>) -> Result<Response, HttpError> {
         let (target, config) = {
             let mut execs = self.server.execs.lock().await;
             let instance = execs.find(id)?;
             (format!("/containers/{}/exec", instance.container), instance.config.take())
         };
-        let mut config = config.ok_or_else(|| Refusal(409, format!("exec command {id} has already run")))?;
+        let mut config = config.ok_or_else(|| HttpError(409, format!("exec command {id} has already run")))?;
         config["Detach"] = detach.into();
         let mut reply = self.call("POST", &target, &config.to_string()).await;
         self.server.execs.lock().await.find(id)?.exit = reply.pending.exit;
@@ -86,7 +86,7 @@ impl Peer {
         Ok(response)
     }
 
-    pub async fn inspect_exec(&self, id: &str) -> Result<Response, Refusal> {
+    pub async fn inspect_exec(&self, id: &str) -> Result<Response, HttpError> {
         let mut execs = self.server.execs.lock().await;
         let Instance { container, config, exit, .. } = &*execs.find(id)?;
         let running = config.is_none() && exit.is_none();

@@ -2,7 +2,7 @@
 
 use super::connection::IDLE_TIMEOUT;
 use super::exec::Instances;
-use super::reply::{Refusal, Reply, Response};
+use super::reply::{HttpError, Reply, Response};
 use super::simulation::{Job, Work};
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use hyper::body::Incoming;
@@ -39,7 +39,7 @@ pub struct Peer {
 }
 
 impl Peer {
-    pub async fn handle(&self, mut request: Request<Incoming>) -> Result<Response, Refusal> {
+    pub async fn handle(&self, mut request: Request<Incoming>) -> Result<Response, HttpError> {
         if self.tcp {
             check_origin(request.headers())?;
         }
@@ -53,7 +53,7 @@ impl Peer {
         let is_upload = matches!(path[..], ["build"] | ["images", "load" | "create"] | ["containers", _, "archive"]);
         // Credentials must not reach the recording.
         let body = if is_upload || path == ["auth"] { String::new() } else { read_body(body).await? };
-        let json = || body.parse::<Value>().map_err(|error| Refusal(400, format!("invalid JSON: {error}")));
+        let json = || body.parse::<Value>().map_err(|error| HttpError(400, format!("invalid JSON: {error}")));
         let reply = match (head.method.as_str(), path.as_slice()) {
             ("POST", ["swarmlab", "ctl"]) => self.submit(control(&json()?)?).await,
             ("GET", ["distribution", name @ .., "json"]) => {
@@ -63,7 +63,9 @@ impl Peer {
             ("POST", ["containers", container, "exec"]) => return self.create_exec(container, json()?).await,
             ("POST", ["exec", id, "start"]) => return self.start_exec(id, json()?["Detach"] == true, upgrade).await,
             ("GET", ["exec", id, "json"]) | ("POST", ["exec", id, "resize"]) => return self.inspect_exec(id).await,
-            (method, _) => self.call(method, head.uri.path_and_query().map_or("/", |it| it.as_str()), &body).await,
+            (method, _) => {
+                self.call(method, head.uri.path_and_query().map_or("/", |target| target.as_str()), &body).await
+            }
         };
         let is_stream = reply.status == 200 && matches!(path[..], ["events"] | ["images", "create"] | [_, _, "logs"]);
         Ok(if is_stream { reply.into_stream() } else { reply.into_response() })
@@ -82,9 +84,9 @@ impl Peer {
     }
 }
 
-fn control(body: &Value) -> Result<Work, Refusal> {
+fn control(body: &Value) -> Result<Work, HttpError> {
     let (Some(commands), Some(timeout)) = (body["commands"].as_str(), body["timeout_ns"].as_i64()) else {
-        return Err(Refusal(400, "swarmlab: expected `commands` and `timeout_ns`".into()));
+        return Err(HttpError(400, "swarmlab: expected `commands` and `timeout_ns`".into()));
     };
     Ok(Work::Control {
         commands: commands.into(),
@@ -94,20 +96,21 @@ fn control(body: &Value) -> Result<Work, Refusal> {
 }
 
 /// Keeps web pages away from the loopback port: browsers mark their requests, and DNS rebinding changes `Host`.
-fn check_origin(headers: &HeaderMap) -> Result<(), Refusal> {
+fn check_origin(headers: &HeaderMap) -> Result<(), HttpError> {
     if ["origin", "referer", "sec-fetch-site"].iter().any(|name| headers.contains_key(*name)) {
-        return Err(Refusal(403, "swarmlab: requests from web browsers are not allowed".into()));
+        return Err(HttpError(403, "swarmlab: requests from web browsers are not allowed".into()));
     }
     let host = headers.get("host").and_then(|host| host.to_str().ok()).unwrap_or_default();
     let name = host.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map_or(host, |(name, _)| name);
     if name != "127.0.0.1" && !name.eq_ignore_ascii_case("localhost") {
-        return Err(Refusal(403, "swarmlab: the Host header must be 127.0.0.1 or localhost".into()));
+        return Err(HttpError(403, "swarmlab: the Host header must be 127.0.0.1 or localhost".into()));
     }
     Ok(())
 }
 
-async fn read_body(body: Incoming) -> Result<String, Refusal> {
-    let too_large = || Refusal(413, format!("swarmlab: the request body exceeds the limit of {MAX_BODY_BYTES} bytes"));
+async fn read_body(body: Incoming) -> Result<String, HttpError> {
+    let too_large =
+        || HttpError(413, format!("swarmlab: the request body exceeds the limit of {MAX_BODY_BYTES} bytes"));
     if hyper::body::Body::size_hint(&body).lower() > MAX_BODY_BYTES as u64 {
         return Err(too_large());
     }
@@ -115,7 +118,7 @@ async fn read_body(body: Incoming) -> Result<String, Refusal> {
         // Go's JSON decoder also replaces invalid UTF-8.
         Ok(Ok(body)) => Ok(String::from_utf8_lossy(&body.to_bytes()).into_owned()),
         Ok(Err(error)) if error.is::<LengthLimitError>() => Err(too_large()),
-        Ok(Err(error)) => Err(Refusal(400, format!("swarmlab: {error}"))),
-        Err(_) => Err(Refusal(408, "swarmlab: timed out waiting for the request body".into())),
+        Ok(Err(error)) => Err(HttpError(400, format!("swarmlab: {error}"))),
+        Err(_) => Err(HttpError(408, "swarmlab: timed out waiting for the request body".into())),
     }
 }

@@ -35,9 +35,9 @@ pub fn json_response(status: u16, value: &Value) -> Response {
 }
 
 /// An HTTP status and a message, sent in Docker's error format.
-pub struct Refusal(pub u16, pub String);
+pub struct HttpError(pub u16, pub String);
 
-impl Refusal {
+impl HttpError {
     pub fn response(self) -> Response {
         json_response(self.0, &json!({ "message": self.1 }))
     }

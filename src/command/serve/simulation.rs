@@ -140,11 +140,11 @@ impl Simulation {
             None => now + Duration::from_nanos(elapsed.as_nanos() as i64) * i64::from(self.speed),
         };
         // Those steps are never cut short by the real clock, which would make them differ between runs.
-        let whole_step = drivers.iter().any(|job| !job.responded);
+        let uninterruptible = drivers.iter().any(|job| !job.responded);
         let stop = self.session.run(until, |session| {
             !drivers.iter().any(|job| session.is_idle(job.terminal))
                 && !session.asks_owner()
-                && (whole_step || started.elapsed() < SLICE)
+                && (uninterruptible || started.elapsed() < SLICE)
         });
         if let Stop::Broken(problem) = stop { Err(problem) } else { Ok(()) }
     }
@@ -216,8 +216,8 @@ impl Simulation {
             part.exit.get_or_insert(TIMED_OUT);
         }
         let ended = part.exit.is_some();
-        let has_news = ended || part.head.is_some() || part.frames.iter().any(|(_, text)| !text.is_empty());
-        let connected = if has_news { job.output.try_send(part).is_ok() } else { !job.output.is_closed() };
+        let has_output = ended || part.head.is_some() || part.frames.iter().any(|(_, text)| !text.is_empty());
+        let connected = if has_output { job.output.try_send(part).is_ok() } else { !job.output.is_closed() };
         if connected && !ended {
             return true;
         }
@@ -270,7 +270,7 @@ impl Simulation {
         {
             let platforms = spec.task_template.placement.iter().flat_map(|placement| &placement.platforms);
             let platforms: Vec<_> =
-                platforms.map(|it| json!({ "architecture": it.architecture, "os": it.os })).collect();
+                platforms.map(|platform| json!({ "architecture": platform.architecture, "os": platform.os })).collect();
             let digest = pinned.as_deref().unwrap_or(digest);
             let descriptor =
                 json!({ "mediaType": "application/vnd.oci.image.index.v1+json", "digest": digest, "size": 0 });
@@ -284,7 +284,7 @@ impl Simulation {
         self.typed_bytes += json!(line).to_string().len();
         let size = self.typed_bytes + self.session.inputs().len() * INPUT_OVERHEAD_BYTES;
         if self.autosave.is_some() && size > MAX_RECORDING_BYTES / 10 * 9 {
-            complain_line!("swarmlab serve: the recording has reached its size limit; later requests are not recorded");
+            errln!("swarmlab serve: the recording has reached its size limit; later requests are not recorded");
             self.finish_recording();
         }
     }
@@ -294,7 +294,7 @@ impl Simulation {
         let started = Instant::now();
         if let (Some(autosave), true) = (&mut self.autosave, started >= self.next_save) {
             if let Some(warning) = autosave.update(&self.session, None) {
-                complain_line!("swarmlab serve: {warning}");
+                errln!("swarmlab serve: {warning}");
             }
             self.next_save = started + SAVE_INTERVAL.max(started.elapsed() * 10);
         }

@@ -1,6 +1,6 @@
 //! Prints command output and the lab's own notices, which are dimmed to set them apart from Docker's.
 
-use super::Front;
+use super::ShellFrontend;
 use crate::command::printable;
 use regex::Regex;
 use std::io::Write;
@@ -14,14 +14,14 @@ pub(super) fn last_line(output: &mut [Chunk]) -> String {
     last.text.split_off(from)
 }
 
-impl Front {
+impl ShellFrontend {
     /// Prints a notice to stderr.
-    pub(super) fn complain(&self, text: &str) {
+    pub(super) fn notice_stderr(&self, text: &str) {
         emit(true, &self.dimmed(&printable(text)));
     }
 
     /// Prints a notice to stdout.
-    pub(super) fn remark(&self, text: &str) {
+    pub(super) fn notice_stdout(&self, text: &str) {
         emit(false, &self.dimmed(&printable(text)));
     }
 
@@ -42,7 +42,7 @@ impl Front {
     }
 
     fn dimmed(&self, text: &str) -> String {
-        self.person.as_ref().map_or_else(|| text.to_owned(), |person| person.aside(text))
+        self.tty.as_ref().map_or_else(|| text.to_owned(), |terminal| terminal.dim(text))
     }
 }
 

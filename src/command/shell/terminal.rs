@@ -8,7 +8,7 @@ mod keys;
 
 use crossterm::event::{self, DisableBracketedPaste, Event, KeyCode, KeyModifiers};
 use crossterm::{cursor, execute, terminal};
-use keys::{DETACH, Ghost, Keys};
+use keys::{DETACH, EndOfLineHinter, KeyHandler};
 use nu_ansi_term::{Color, Style};
 use reedline::{
     ColumnarMenu, Completer, DefaultHinter, EditCommand, Emacs, FileBackedHistory, Highlighter, History, HistoryItem,
@@ -21,20 +21,20 @@ use std::io::IsTerminal;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use swarmlab::net::HostId;
-use swarmlab::session::history::MOST_ENTRIES;
+use swarmlab::session::history::MAX_ENTRIES;
 use swarmlab::session::path::HistoryFile;
-use swarmlab::session::shell::is_whole;
+use swarmlab::session::shell::is_complete;
 use swarmlab::session::{Prompt, Session};
 
 /// Interval between checks for a termination signal while reading hidden input.
-const PATIENCE: std::time::Duration = std::time::Duration::from_millis(100);
+const POLL_INTERVAL: std::time::Duration = std::time::Duration::from_millis(100);
 
 /// Identifiers of the completion menu and the suspend command in the line editor.
 const MENU: &str = "completions";
 const SUSPEND: &str = "suspend";
 
 /// The result of reading from the prompt.
-pub enum Typed {
+pub enum PromptInput {
     /// A complete input of one or more lines.
     Line(String),
     /// Ctrl-C. `empty` is true if the line was empty.
@@ -49,15 +49,15 @@ pub enum Typed {
 pub struct Terminal {
     editor: Reedline,
     /// The editor for input that a command reads. It has its own history and no completion.
-    answers: Reedline,
+    input_editor: Reedline,
     history: HistoryFile,
     /// The session used for completion while a line is edited.
-    asked: Arc<Mutex<Option<(Session, HostId)>>>,
+    completion_source: Arc<Mutex<Option<(Session, HostId)>>>,
     /// Whether the current line is non-empty.
-    written: Arc<AtomicBool>,
+    has_text: Arc<AtomicBool>,
     interrupted: Arc<AtomicBool>,
     /// The termination signal received, or 0.
-    ended: Arc<AtomicUsize>,
+    exit_signal: Arc<AtomicUsize>,
     colours: bool,
     /// The editor is waiting for keys.
     editing: Arc<AtomicBool>,
@@ -70,36 +70,51 @@ impl Terminal {
         if !real || crate::command::is_dumb_terminal() {
             return None;
         }
-        let colours = variable("NO_COLOR").is_none();
+        let colours = env_var("NO_COLOR").is_none();
         restore_on_panic();
         let interrupted = Arc::new(AtomicBool::new(false));
-        let (ended, broken) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
-        listen(&interrupted, &ended, &broken);
+        let (exit_signal, break_signal) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
+        register_signals(&interrupted, &exit_signal, &break_signal);
         let editing = Arc::default();
         #[cfg(unix)]
         exit_on_hangup(&editing);
         let (history, entries) = HistoryFile::open();
-        let (asked, written) = (Arc::default(), Arc::new(AtomicBool::new(false)));
-        let ghost = Arc::new(AtomicBool::new(false));
-        let keys = |attached| Keys { usual: usual_keys(), attached, ghost: Arc::clone(&ghost), held: false };
-        let editor = editor(colours, remembered(entries), &broken, &written)
+        let (completion_source, has_text) = (Arc::default(), Arc::new(AtomicBool::new(false)));
+        let hint_visible = Arc::new(AtomicBool::new(false));
+        let keys = |attached| KeyHandler {
+            fallback: readline_keys(),
+            attached,
+            hint_visible: Arc::clone(&hint_visible),
+            ctrl_p_pending: false,
+        };
+        let editor = editor(colours, history_from(entries), &break_signal, &has_text)
             .with_edit_mode(Box::new(keys(false)))
-            .with_completer(Box::new(Names(Arc::clone(&asked))))
+            .with_completer(Box::new(SessionCompleter(Arc::clone(&completion_source))))
             .with_quick_completions(true)
             .with_partial_completions(true)
             .with_menu(ReedlineMenu::EngineCompleter(Box::new(menu())))
-            .with_validator(Box::new(Whole));
+            .with_validator(Box::new(ContinuationValidator));
         let editor = if colours {
             let hints = DefaultHinter::default().with_style(Style::new().fg(Color::DarkGray)).with_min_chars(2);
-            editor.with_hinter(Box::new(Ghost { hints, shown: Arc::clone(&ghost) }))
+            editor.with_hinter(Box::new(EndOfLineHinter { hints, visible: Arc::clone(&hint_visible) }))
         } else {
             // Without colour, a hint would look like typed text.
             editor.disable_hints()
         };
-        let answers = self::editor(colours, remembered(Vec::new()), &broken, &written)
+        let answers = self::editor(colours, history_from(Vec::new()), &break_signal, &has_text)
             .with_edit_mode(Box::new(keys(true)))
             .disable_hints();
-        Some(Self { editor, answers, history, asked, written, interrupted, ended, colours, editing })
+        Some(Self {
+            editor,
+            input_editor: answers,
+            history,
+            completion_source,
+            has_text,
+            interrupted,
+            exit_signal,
+            colours,
+            editing,
+        })
     }
 
     /// The width in columns.
@@ -108,74 +123,79 @@ impl Terminal {
     }
 
     /// Dims the lab's own text to set it apart from Docker's output.
-    pub fn aside(&self, text: &str) -> String {
+    pub fn dim(&self, text: &str) -> String {
         if !self.colours {
             return text.to_owned();
         }
-        let (words, end) = text.split_at(text.trim_end_matches('\n').len());
-        format!("\x1b[2m{words}\x1b[22m{end}")
+        let (body, end) = text.split_at(text.trim_end_matches('\n').len());
+        format!("\x1b[2m{body}\x1b[22m{end}")
     }
 
-    fn complete_from(&self, asked: Option<(Session, HostId)>) {
-        *self.asked.lock().unwrap_or_else(PoisonError::into_inner) = asked;
+    fn set_completion_source(&self, completion_source: Option<(Session, HostId)>) {
+        *self.completion_source.lock().unwrap_or_else(PoisonError::into_inner) = completion_source;
     }
 
-    fn line_is_over(&self) {
+    fn finish_line(&self) {
         self.editing.store(false, Ordering::SeqCst);
         self.interrupted.store(false, Ordering::Relaxed);
     }
 
     /// Reads a command line, with completion from `session`.
-    pub fn line(&mut self, prompt: &Prompt, session: &Session, host: HostId) -> Typed {
-        self.complete_from(Some((session.clone(), host)));
+    pub fn read_line(&mut self, prompt: &Prompt, session: &Session, host: HostId) -> PromptInput {
+        self.set_completion_source(Some((session.clone(), host)));
         let colour = match (self.colours, prompt.past) {
             (false, _) => "",
             (true, false) => "\x1b[39m",
             (true, true) => "\x1b[33m",
         };
-        let shown = Shown(format!("{} {colour}{}", crate::command::printable(&prompt.host), prompt.rest()));
+        let editor_prompt =
+            LeftPrompt(format!("{} {colour}{}", crate::command::printable(&prompt.host), prompt.rest()));
         self.editing.store(true, Ordering::SeqCst);
-        let typed = self.ended().map_or_else(|| edit(&mut self.editor, &shown, &self.written), |_| Typed::End);
+        let input = self
+            .exit_signal()
+            .map_or_else(|| edit(&mut self.editor, &editor_prompt, &self.has_text), |_| PromptInput::End);
         // Drop the clone, which would force the session to copy shared state on its next change.
-        self.complete_from(None);
-        if let Typed::Line(line) = &typed {
+        self.set_completion_source(None);
+        if let PromptInput::Line(line) = &input {
             self.history.add(line);
         }
-        self.line_is_over();
-        typed
+        self.finish_line();
+        input
     }
 
     /// Reads a line for a command that prompts for input.
-    pub fn answer(&mut self, prompt: &str) -> Typed {
+    pub fn read_answer(&mut self, prompt: &str) -> PromptInput {
         let prompt = &crate::command::printable(prompt);
-        let shown = Shown(if self.colours { format!("\x1b[39m{prompt}") } else { prompt.to_owned() });
+        let editor_prompt = LeftPrompt(if self.colours { format!("\x1b[39m{prompt}") } else { prompt.to_owned() });
         self.editing.store(true, Ordering::SeqCst);
-        let typed = self.ended().map_or_else(|| edit(&mut self.answers, &shown, &self.written), |_| Typed::End);
-        self.line_is_over();
-        typed
+        let input = self
+            .exit_signal()
+            .map_or_else(|| edit(&mut self.input_editor, &editor_prompt, &self.has_text), |_| PromptInput::End);
+        self.finish_line();
+        input
     }
 
-    /// Like [`Self::answer`], without echoing the input.
-    pub fn secret(&mut self, prompt: &str) -> Typed {
-        say!("{prompt}");
+    /// Like [`Self::read_answer`], without echoing the input.
+    pub fn read_secret(&mut self, prompt: &str) -> PromptInput {
+        out!("{prompt}");
         let _ = std::io::Write::flush(&mut std::io::stdout());
         if terminal::enable_raw_mode().is_err() {
-            return Typed::End;
+            return PromptInput::End;
         }
         self.editing.store(true, Ordering::SeqCst);
-        let typed = self.unseen();
+        let input = self.read_hidden();
         let _ = terminal::disable_raw_mode();
-        self.line_is_over();
-        typed
+        self.finish_line();
+        input
     }
 
-    fn unseen(&self) -> Typed {
+    fn read_hidden(&self) -> PromptInput {
         let mut line = String::new();
-        while self.ended().is_none() {
-            match event::poll(PATIENCE) {
+        while self.exit_signal().is_none() {
+            match event::poll(POLL_INTERVAL) {
                 Ok(true) => {}
                 Ok(false) => continue,
-                Err(_) => return Typed::End,
+                Err(_) => return PromptInput::End,
             }
             let key = match event::read() {
                 Ok(Event::Key(key)) if !key.is_release() => key,
@@ -184,19 +204,19 @@ impl Terminal {
                     continue;
                 }
                 Ok(_) => continue,
-                Err(_) => return Typed::End,
+                Err(_) => return PromptInput::End,
             };
             match (key.code, key.modifiers.contains(KeyModifiers::CONTROL)) {
-                (KeyCode::Enter, _) | (KeyCode::Char('j'), true) => return Typed::Line(line),
-                (KeyCode::Char('c'), true) => return Typed::Interrupt { empty: line.is_empty() },
-                (KeyCode::Char('d'), true) if line.is_empty() => return Typed::End,
+                (KeyCode::Enter, _) | (KeyCode::Char('j'), true) => return PromptInput::Line(line),
+                (KeyCode::Char('c'), true) => return PromptInput::Interrupt { empty: line.is_empty() },
+                (KeyCode::Char('d'), true) if line.is_empty() => return PromptInput::End,
                 (KeyCode::Char('u'), true) => line.clear(),
                 (KeyCode::Backspace, _) => drop(line.pop()),
                 (KeyCode::Char(letter), false) => line.push(letter),
                 _ => {}
             }
         }
-        Typed::End
+        PromptInput::End
     }
 
     /// Whether Ctrl-C was pressed since the last call.
@@ -205,13 +225,13 @@ impl Terminal {
     }
 
     /// The number of the termination signal, if one was received.
-    pub fn ended(&self) -> Option<u8> {
-        u8::try_from(self.ended.load(Ordering::Relaxed)).ok().filter(|signal| *signal > 0)
+    pub fn exit_signal(&self) -> Option<u8> {
+        u8::try_from(self.exit_signal.load(Ordering::Relaxed)).ok().filter(|signal| *signal > 0)
     }
 }
 
 /// The value of an environment variable, unless it is unset or empty.
-fn variable(name: &str) -> Option<String> {
+fn env_var(name: &str) -> Option<String> {
     std::env::var_os(name).map(|value| value.to_string_lossy().into_owned()).filter(|value| !value.is_empty())
 }
 
@@ -222,16 +242,16 @@ fn restore() {
 }
 
 fn restore_on_panic() {
-    let told = std::panic::take_hook();
+    let previous_hook = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
         restore();
-        told(panic);
+        previous_hook(panic);
     }));
 }
 
 /// Registers the signal handlers. SIGINT interrupts the running command; termination signals let the lab save its
 /// recording first.
-fn listen(interrupted: &Arc<AtomicBool>, ended: &Arc<AtomicUsize>, broken: &Arc<AtomicBool>) {
+fn register_signals(interrupted: &Arc<AtomicBool>, exit_signal: &Arc<AtomicUsize>, break_signal: &Arc<AtomicBool>) {
     use signal_hook::consts::{SIGINT, SIGTERM};
     // If registration fails, the signal keeps its default action.
     let _ = signal_hook::flag::register(SIGINT, Arc::clone(interrupted));
@@ -240,8 +260,9 @@ fn listen(interrupted: &Arc<AtomicBool>, ended: &Arc<AtomicUsize>, broken: &Arc<
     #[cfg(not(unix))]
     let ending = [SIGTERM];
     for signal in ending {
-        let _ = signal_hook::flag::register_usize(signal, Arc::clone(ended), usize::try_from(signal).unwrap_or(0));
-        let _ = signal_hook::flag::register(signal, Arc::clone(broken));
+        let _ =
+            signal_hook::flag::register_usize(signal, Arc::clone(exit_signal), usize::try_from(signal).unwrap_or(0));
+        let _ = signal_hook::flag::register(signal, Arc::clone(break_signal));
     }
 }
 
@@ -269,7 +290,7 @@ fn suspend() {
 }
 
 /// The readline key bindings.
-fn usual_keys() -> Emacs {
+fn readline_keys() -> Emacs {
     let mut keys = default_emacs_keybindings();
     let tab = vec![ReedlineEvent::Menu(MENU.into()), ReedlineEvent::MenuNext];
     keys.add_binding(KeyModifiers::NONE, KeyCode::Tab, ReedlineEvent::UntilFound(tab));
@@ -280,18 +301,23 @@ fn usual_keys() -> Emacs {
     Emacs::new(keys)
 }
 
-fn editor(colours: bool, history: Box<dyn History>, broken: &Arc<AtomicBool>, written: &Arc<AtomicBool>) -> Reedline {
+fn editor(
+    colours: bool,
+    history: Box<dyn History>,
+    break_signal: &Arc<AtomicBool>,
+    has_text: &Arc<AtomicBool>,
+) -> Reedline {
     Reedline::create()
         .with_ansi_colors(colours)
         .use_bracketed_paste(true)
-        .with_break_signal(Arc::clone(broken))
-        .with_highlighter(Box::new(Plain(Arc::clone(written))))
+        .with_break_signal(Arc::clone(break_signal))
+        .with_highlighter(Box::new(LineTracker(Arc::clone(has_text))))
         .with_history(history)
         .with_history_exclusion_prefix(Some(" ".into()))
 }
 
-fn remembered(entries: Vec<String>) -> Box<dyn History> {
-    let mut history = FileBackedHistory::new(MOST_ENTRIES).expect("there is room for so many");
+fn history_from(entries: Vec<String>) -> Box<dyn History> {
+    let mut history = FileBackedHistory::new(MAX_ENTRIES).expect("there is room for so many");
     for entry in entries {
         let _ = history.save(HistoryItem::from_command_line(entry));
     }
@@ -310,43 +336,43 @@ fn menu() -> ColumnarMenu {
         .with_description_text_style(Style::new().fg(Color::DarkGray))
 }
 
-fn edit(editor: &mut Reedline, prompt: &Shown, written: &AtomicBool) -> Typed {
+fn edit(editor: &mut Reedline, prompt: &LeftPrompt, has_text: &AtomicBool) -> PromptInput {
     // Read type-ahead before switching to raw mode. Only then are its newlines parsed as Enter, so that the editor
     // takes one line at a time. With a zero timeout, crossterm would not read at all.
     let _ = event::poll(std::time::Duration::from_micros(200));
     loop {
         return match editor.read_line(prompt) {
-            Ok(Signal::Success(line)) => Typed::Line(line),
+            Ok(Signal::Success(line)) => PromptInput::Line(line),
             Ok(Signal::CtrlC) => {
                 // During a history search, Ctrl-C does not clear the line by itself.
                 editor.run_edit_commands(&[EditCommand::Clear]);
-                Typed::Interrupt { empty: !written.load(Ordering::Relaxed) }
+                PromptInput::Interrupt { empty: !has_text.load(Ordering::Relaxed) }
             }
             Ok(Signal::HostCommand(command)) if command == DETACH => {
-                say_line!();
-                Typed::Detach
+                outln!();
+                PromptInput::Detach
             }
             Ok(Signal::HostCommand(_)) => {
                 suspend();
                 continue;
             }
             Ok(Signal::ExternalBreak(_)) => {
-                say_line!();
-                Typed::End
+                outln!();
+                PromptInput::End
             }
             // End of input, or the terminal was closed.
-            _ => Typed::End,
+            _ => PromptInput::End,
         };
     }
 }
 
 /// Completes words from the session.
-struct Names(Arc<Mutex<Option<(Session, HostId)>>>);
+struct SessionCompleter(Arc<Mutex<Option<(Session, HostId)>>>);
 
-impl Completer for Names {
+impl Completer for SessionCompleter {
     fn complete(&mut self, line: &str, cursor: usize) -> Vec<Suggestion> {
-        let asked = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let (Some((session, host)), Some(text)) = (&*asked, line.get(..cursor)) else { return Vec::new() };
+        let completion_source = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let (Some((session, host)), Some(text)) = (&*completion_source, line.get(..cursor)) else { return Vec::new() };
         let completions = session.complete(*host, text);
         let span = Span::new(completions.start, cursor);
         let suggestion = |found: swarmlab::docker::Completion| Suggestion {
@@ -367,18 +393,18 @@ impl Completer for Names {
 }
 
 /// Requests a continuation line while the input is incomplete.
-struct Whole;
+struct ContinuationValidator;
 
-impl Validator for Whole {
+impl Validator for ContinuationValidator {
     fn validate(&self, text: &str) -> ValidationResult {
-        if is_whole(text) { ValidationResult::Complete } else { ValidationResult::Incomplete }
+        if is_complete(text) { ValidationResult::Complete } else { ValidationResult::Incomplete }
     }
 }
 
 /// A highlighter that only records whether the line is empty, which the editor does not report on Ctrl-C.
-struct Plain(Arc<AtomicBool>);
+struct LineTracker(Arc<AtomicBool>);
 
-impl Highlighter for Plain {
+impl Highlighter for LineTracker {
     fn highlight(&self, line: &str, _: usize) -> StyledText {
         self.0.store(!line.is_empty(), Ordering::Relaxed);
         let mut text = StyledText::new();
@@ -388,9 +414,9 @@ impl Highlighter for Plain {
 }
 
 /// A prompt rendered entirely as the left part, because an open menu replaces the indicator.
-struct Shown(String);
+struct LeftPrompt(String);
 
-impl EditorPrompt for Shown {
+impl EditorPrompt for LeftPrompt {
     fn render_prompt_left(&self) -> Cow<'_, str> {
         Cow::Borrowed(&self.0)
     }

@@ -44,7 +44,7 @@ fn parse(line: &[u8]) -> Option<((String, u64), Trial)> {
 }
 
 fn warn(path: &Path, error: &io::Error) {
-    complain_line!("warning: {}: {error}; progress is not being saved", path.display());
+    errln!("warning: {}: {error}; progress is not being saved", path.display());
 }
 
 impl Journal {

@@ -1,15 +1,17 @@
 //! The network as a client program sees it, from a container or a host.
 
+#[doc(hidden)]
+pub use self::{JournalEntry as Heard, PendingOperation as Wants};
 use crate::engine::{Duration, Key, Time};
 use crate::net::HostId;
-use crate::swarm::daemon::mounts::Paths;
+use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::tree::Tree;
-use crate::swarm::network::connection::{Outcome, Patience};
+use crate::swarm::network::connection::{Outcome, RequestTimeouts};
 use crate::swarm::network::names::Answer;
-use crate::swarm::network::path::{Fate, Place};
+use crate::swarm::network::path::{PacketOutcome, RequestSource};
 use crate::swarm::requests::client::{Client, Network, Replay};
-pub use crate::swarm::requests::client::{Heard, Wants};
-use crate::swarm::requests::{Asked, Left, programs};
+pub use crate::swarm::requests::client::{JournalEntry, PendingOperation};
+use crate::swarm::requests::{CommandOutput, HttpRequest, programs};
 use crate::swarm::world::dataplane::NetworkAccess;
 use crate::swarm::world::{Env, Host};
 use std::cell::{Cell, RefCell};
@@ -20,7 +22,7 @@ use std::sync::Arc;
 pub struct Caller<'a> {
     network: NetworkAccess<'a>,
     started: Time,
-    journal: &'a [Heard],
+    journal: &'a [JournalEntry],
     replay: RefCell<Replay>,
     /// The program's running time at its next lookup or request.
     pub clock: Cell<Duration>,
@@ -28,7 +30,13 @@ pub struct Caller<'a> {
 
 impl<'a> Caller<'a> {
     /// Resumes a program. `journal` holds the results that it has received since it started.
-    pub fn new(hosts: &'a [Arc<Host>], env: &'a Env, place: Place, started: Time, told: &'a [Heard]) -> Self {
+    pub fn new(
+        hosts: &'a [Arc<Host>],
+        env: &'a Env,
+        place: RequestSource,
+        started: Time,
+        told: &'a [JournalEntry],
+    ) -> Self {
         let network = NetworkAccess { hosts, env, place };
         Self { network, started, journal: told, replay: RefCell::default(), clock: Cell::default() }
     }
@@ -43,7 +51,7 @@ impl<'a> Caller<'a> {
     }
 
     /// The new journal entries, and what the program waits for.
-    pub fn left(self) -> (Vec<Heard>, Option<Wants>) {
+    pub fn left(self) -> (Vec<JournalEntry>, Option<PendingOperation>) {
         self.with_client(|client| client.finish())
     }
 
@@ -53,10 +61,12 @@ impl<'a> Caller<'a> {
     }
 
     /// The container's layer and its host's disk.
-    pub fn files(&self) -> Option<(Tree, Paths)> {
+    pub fn files(&self) -> Option<(Tree, HostFileSystem)> {
         let (host, container) = self.network.container()?;
-        let files = || Ok(Heard::Files(container.layer.clone(), host.engine.paths.clone()));
-        let Heard::Files(layer, disk) = self.with_client(|client| client.next_result(files))? else { return None };
+        let files = || Ok(JournalEntry::Files(container.layer.clone(), host.engine.paths.clone()));
+        let JournalEntry::Files(layer, disk) = self.with_client(|client| client.next_result(files))? else {
+            return None;
+        };
         Some((layer, disk))
     }
 
@@ -81,7 +91,7 @@ impl<'a> Caller<'a> {
     }
 
     /// The outcome and round-trip time of an echo request.
-    pub fn echo(&self, address: Ipv4Addr, bytes: u16, number: u64) -> (Fate, Duration) {
+    pub fn echo(&self, address: Ipv4Addr, bytes: u16, number: u64) -> (PacketOutcome, Duration) {
         self.with_client(|client| client.echo(address, bytes, number))
     }
 
@@ -89,9 +99,9 @@ impl<'a> Caller<'a> {
     pub fn page(
         &self,
         to: (Ipv4Addr, u16),
-        patience: Patience,
+        patience: RequestTimeouts,
         on: Option<u64>,
-        what: Asked,
+        what: HttpRequest,
     ) -> (Outcome, Duration, u64) {
         self.with_client(|client| client.request(to, patience, on, what))
     }
@@ -109,7 +119,7 @@ pub fn on_host(
     host: HostId,
     words: &[String],
     started: Time,
-    told: &[Heard],
-) -> Option<(Left, Vec<Heard>, Option<Wants>)> {
-    programs::run_command(&NetworkAccess { hosts, env, place: Place::Host(host) }, words, "", started, told)
+    told: &[JournalEntry],
+) -> Option<(CommandOutput, Vec<JournalEntry>, Option<PendingOperation>)> {
+    programs::run_command(&NetworkAccess { hosts, env, place: RequestSource::Host(host) }, words, "", started, told)
 }

@@ -2,9 +2,9 @@
 
 use crate::engine::Duration;
 use crate::net::HostId;
-use crate::swarm::api::Executed;
+use crate::swarm::api::ExecResult;
 use crate::swarm::daemon::tree::Change;
-use crate::swarm::requests::client::{Heard, Wants};
+use crate::swarm::requests::client::{JournalEntry, PendingOperation};
 use crate::swarm::world::{Env, Host, step_process};
 use std::sync::Arc;
 
@@ -13,9 +13,9 @@ pub use super::caller;
 /// The next step of a command.
 pub struct Look {
     /// The results of its name lookups and pings.
-    pub new: Vec<Heard>,
+    pub new: Vec<JournalEntry>,
     /// Its result and total running time, or what it waits for.
-    pub end: Result<(Executed, Duration), Wants>,
+    pub end: Result<(ExecResult, Duration), PendingOperation>,
     /// Its changes to files, each with the time since its start.
     pub changes: Vec<(Duration, Change)>,
 }
@@ -29,11 +29,11 @@ pub fn run(hosts: &[Arc<Host>], env: &Env, host: HostId, number: u32) -> Option<
     let took = env.kernel.now() - exec.started;
     let end = match progress.status {
         Some(status) => {
-            let mut result = Executed { status, ..exec.unread.clone() };
+            let mut result = ExecResult { status, ..exec.unread.clone() };
             progress.append_to(&mut result);
             Ok((result, took))
         }
-        None => Err(progress.requests.pop().map_or(Wants::Moment(process.next_wake()), |(_, wants)| wants)),
+        None => Err(progress.requests.pop().map_or(PendingOperation::Moment(process.next_wake()), |(_, wants)| wants)),
     };
     let changes = progress.written.into_iter().flat_map(|written| written.changes).map(|change| (took, change));
     Some(Look { new: progress.heard, end, changes: changes.collect() })

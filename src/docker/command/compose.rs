@@ -24,15 +24,15 @@ struct Target {
     has_image: bool,
 }
 
-fn merge(base: &mut Value, over: Value) {
-    match (base, over) {
-        (Value::Object(base), Value::Object(over)) => {
-            for (key, value) in over {
+fn merge(base: &mut Value, overlay: Value) {
+    match (base, overlay) {
+        (Value::Object(base), Value::Object(overlay)) => {
+            for (key, value) in overlay {
                 let value = if key == "build" && value.is_string() { json!({ "context": value }) } else { value };
                 merge(base.entry(key).or_insert(json!({})), value);
             }
         }
-        (base, over) => *base = over,
+        (base, overlay) => *base = overlay,
     }
 }
 
@@ -45,8 +45,12 @@ fn paths(context: &mut Context) -> Result<Vec<String>, Stop> {
     }
     for name in DEFAULT_FILES {
         if context.file(name)?.is_ok() {
-            let second = name.replace(".y", ".override.y");
-            return Ok(if context.file(&second)?.is_ok() { vec![name.into(), second] } else { vec![name.into()] });
+            let override_file = name.replace(".y", ".override.y");
+            return Ok(if context.file(&override_file)?.is_ok() {
+                vec![name.into(), override_file]
+            } else {
+                vec![name.into()]
+            });
         }
     }
     Err(Stop::Failed("no configuration file provided: not found".into()))
@@ -55,12 +59,12 @@ fn paths(context: &mut Context) -> Result<Vec<String>, Stop> {
 /// The environment, completed from `.env`. `docker stack deploy` does not read that file.
 fn variables(context: &mut Context, directory: &str) -> Result<Variables, Stop> {
     let content = context.file(&absolute(directory, ".env"))?.unwrap_or_default();
-    let given = &context.environment.variables;
-    let (mut variables, mut size) = (Variables::clone(given), 0);
+    let environment = &context.environment.variables;
+    let (mut variables, mut size) = (Variables::clone(environment), 0);
     for line in String::from_utf8_lossy(&content).trim_start_matches('\u{feff}').lines().map(str::trim) {
         let Some((name, value)) = line.trim_start_matches("export ").split_once('=') else { continue };
         let (name, value) = (name.trim(), value.trim());
-        if name.starts_with('#') || given.contains_key(name) {
+        if name.starts_with('#') || environment.contains_key(name) {
             continue;
         }
         let quoted = |quote| value.strip_prefix(quote).and_then(|rest| rest.split(quote).next());
@@ -110,21 +114,21 @@ fn targets(context: &mut Context) -> Result<Vec<Target>, Stop> {
     if project.get("include").is_some() || services.values().any(|service| service.get("extends").is_some()) {
         return Err(unmodelled("`include` or `extends` in docker compose").into());
     }
-    let wanted = context.arguments();
-    if let Some(name) = wanted.iter().find(|name| !services.contains_key(*name)) {
+    let requested = context.arguments();
+    if let Some(name) = requested.iter().find(|name| !services.contains_key(*name)) {
         return Err(format!("no such service: {name}").into());
     }
-    let named = context.flags.text("project-name").or(variables.get("COMPOSE_PROJECT_NAME").map(String::as_str));
+    let project_name = context.flags.text("project-name").or(variables.get("COMPOSE_PROJECT_NAME").map(String::as_str));
     let mut prefix =
-        named.or(project["name"].as_str()).or(directory.rsplit('/').next()).unwrap_or_default().to_lowercase();
+        project_name.or(project["name"].as_str()).or(directory.rsplit('/').next()).unwrap_or_default().to_lowercase();
     prefix.retain(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
     let mut targets = Vec::new();
     for (name, service) in services {
-        let selected = if wanted.is_empty() { service.get("profiles").is_none() } else { wanted.contains(name) };
+        let selected = if requested.is_empty() { service.get("profiles").is_none() } else { requested.contains(name) };
         let Some(section) = service.get("build").filter(|_| selected) else { continue };
         let keys = section.as_object().ok_or_else(|| format!("services.{name}.build must be a string or a mapping"))?;
-        let read = ["context", "dockerfile", "dockerfile_inline", "args", "target", "tags"];
-        for key in keys.keys().filter(|key| !read.contains(&key.as_str())) {
+        let supported = ["context", "dockerfile", "dockerfile_inline", "args", "target", "tags"];
+        for key in keys.keys().filter(|key| !supported.contains(&key.as_str())) {
             context.assume(t!(images_instruction_ignored, keyword = format!("build.{key}")));
         }
         let folder = build_context(&directory, section["context"].as_str().unwrap_or("."))?;

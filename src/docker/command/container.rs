@@ -2,13 +2,13 @@
 
 use super::{network, run, service_logs};
 use crate::docker::rows::{self, Listing, Row, row};
-use crate::docker::script::{Context, Finish, Refusal, Stop};
+use crate::docker::script::{Context, Finish, RequestError, Stop};
 use crate::docker::template::Template;
 use crate::docker::{format, tabwriter};
 use crate::swarm::api::{ContainerSummary, ExecRequest, HostPort, LogLine, Request};
 
 const LISTING: Listing = Listing {
-    kind: "*formatter.ContainerContext",
+    go_type: "*formatter.ContainerContext",
     headers: &[
         ("ID", "CONTAINER ID"),
         ("Image", "IMAGE"),
@@ -44,7 +44,7 @@ const LISTING: Listing = Listing {
 };
 
 /// `LISTING` with the column that `--size` adds.
-const SIZED: Listing = Listing {
+const LISTING_WITH_SIZE: Listing = Listing {
     table: "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.RunningFor}}\t{{.Status}}\t{{.Ports}}\t{{.Names}}\t{{.Size}}",
     raw: &[
         ("container_id", "ID"),
@@ -72,37 +72,45 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
         // Docker first runs the template on an empty container to find out whether it needs sizes.
         let template = Template::parse(format).map_err(|error| format!("failed to parse template: {error}"))?;
         let fields = row(LISTING.headers.iter().map(|(field, _)| (*field, "".into()))).to_json();
-        template.execute(&fields, LISTING.kind).map_err(|error| format!("failed to execute template: {error}"))?;
+        template.execute(&fields, LISTING.go_type).map_err(|error| format!("failed to execute template: {error}"))?;
         sizes |= format.contains(".Size") && !flags.is_set("quiet") && !flags.changed("size");
     }
     let last = flags.signed("last").unwrap_or(-1);
     let limit = if flags.is_set("latest") && last < 0 { Some(1) } else { usize::try_from(last).ok() };
     let limit = limit.filter(|limit| *limit > 0);
     let containers = context.containers(flags.is_set("all"), limit, flags.filters())??;
-    let whole = flags.is_set("no-trunc");
-    let rows: Vec<_> = containers.iter().map(|container| line(context, container, whole, sizes)).collect();
-    rows::print(context, if flags.is_set("size") { &SIZED } else { &LISTING }, &rows, flags.is_set("quiet"))?;
+    let no_trunc = flags.is_set("no-trunc");
+    let rows: Vec<_> = containers.iter().map(|container| container_row(context, container, no_trunc, sizes)).collect();
+    rows::print(
+        context,
+        if flags.is_set("size") { &LISTING_WITH_SIZE } else { &LISTING },
+        &rows,
+        flags.is_set("quiet"),
+    )?;
     Ok(Finish::default())
 }
 
-fn line(context: &Context, container: &ContainerSummary, whole: bool, sizes: bool) -> Row {
+fn container_row(context: &Context, container: &ContainerSummary, no_trunc: bool, sizes: bool) -> Row {
     let size = match sizes {
         true => {
-            let (written, whole) = (container.size_rw, container.size_root_fs);
-            format!("{} (virtual {})", format::decimal_size(written), format::decimal_size(whole))
+            let (written, no_trunc) = (container.size_rw, container.size_root_fs);
+            format!("{} (virtual {})", format::decimal_size(written), format::decimal_size(no_trunc))
         }
         // Sizes were not requested.
         false => "0B".to_owned(),
     };
     let age = format::human_duration(context.clock().saturating_sub(container.created));
-    let command = if whole { container.command.clone() } else { format::ellipsis(&container.command, 20) };
+    let command = if no_trunc { container.command.clone() } else { format::ellipsis(&container.command, 20) };
     let labels: Vec<String> = container.labels.iter().map(|(key, value)| format!("{key}={value}")).collect();
-    let mounts: Vec<String> =
-        container.mounts.iter().map(|mount| if whole { mount.clone() } else { format::ellipsis(mount, 15) }).collect();
+    let mounts: Vec<String> = container
+        .mounts
+        .iter()
+        .map(|mount| if no_trunc { mount.clone() } else { format::ellipsis(mount, 15) })
+        .collect();
     let created = crate::swarm::api::time::go_string(container.created - container.created.rem_euclid(1_000_000_000));
     row([
-        ("ID", (if whole { container.id.as_str() } else { format::truncate_id(&container.id) }).into()),
-        ("Image", image(&container.image, whole).into()),
+        ("ID", (if no_trunc { container.id.as_str() } else { format::truncate_id(&container.id) }).into()),
+        ("Image", image_column(&container.image, no_trunc).into()),
         ("Command", format::quote(&command).into()),
         ("RunningFor", format!("{age} ago").into()),
         ("CreatedAt", created.into()),
@@ -120,28 +128,28 @@ fn line(context: &Context, container: &ContainerSummary, whole: bool, sizes: boo
     ])
 }
 
-fn image(image: &str, whole: bool) -> String {
-    match format::reference(image) {
-        _ if image.is_empty() => "<no image>".into(),
-        Some(reference) if !whole => match reference.tag {
+fn image_column(image_column: &str, no_trunc: bool) -> String {
+    match format::reference(image_column) {
+        _ if image_column.is_empty() => "<no image>".into(),
+        Some(reference) if !no_trunc => match reference.tag {
             Some(tag) => format!("{}:{tag}", reference.name),
             None => reference.name,
         },
-        _ => image.to_owned(),
+        _ => image_column.to_owned(),
     }
 }
 
 /// Sends one request per container. Prints each argument that succeeded, then the errors.
-fn each(
+fn for_each_container(
     context: &mut Context,
     request: impl Fn(String) -> Request,
-    forgiven: impl Fn(&Refusal) -> bool,
+    is_ignored: impl Fn(&RequestError) -> bool,
 ) -> Result<Finish, Stop> {
     let (_, errors) = context.each_argument(|context, name| {
         match context.order(&request(name.to_owned()))? {
             Ok(()) => context.out(format!("{name}\n")),
-            Err(refusal) if forgiven(&refusal) => {}
-            Err(refusal) => return Ok(Err(refusal.text)),
+            Err(error) if is_ignored(&error) => {}
+            Err(error) => return Ok(Err(error.text)),
         }
         Ok(Ok(()))
     })?;
@@ -152,21 +160,21 @@ fn each(
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let (force, volumes) = (context.flags.is_set("force"), context.flags.is_set("volumes"));
     let request = |id: String| Request::ContainerRemove { id: id.trim_start_matches('/').to_owned(), force, volumes };
-    each(context, request, |refusal| force && refusal.is_not_found())
+    for_each_container(context, request, |error| force && error.is_not_found())
 }
 
 /// Stops containers.
 pub fn stop(context: &mut Context) -> Result<Finish, Stop> {
     let timeout = context.flags.signed("timeout");
     let signal = context.flags.text("signal").map(str::to_owned);
-    each(context, |id| Request::ContainerStop { id, timeout, signal: signal.clone() }, |_| false)
+    for_each_container(context, |id| Request::ContainerStop { id, timeout, signal: signal.clone() }, |_| false)
 }
 
 /// Restarts containers.
 pub fn restart(context: &mut Context) -> Result<Finish, Stop> {
     let timeout = context.flags.signed("timeout");
     let signal = context.flags.text("signal").map(str::to_owned);
-    each(context, |id| Request::ContainerRestart { id, timeout, signal: signal.clone() }, |_| false)
+    for_each_container(context, |id| Request::ContainerRestart { id, timeout, signal: signal.clone() }, |_| false)
 }
 
 /// Starts stopped containers. With `--attach`, streams the output of one container until it exits.
@@ -177,11 +185,11 @@ pub fn start(context: &mut Context) -> Result<Finish, Stop> {
             return Err(Stop::Failed("you cannot start and attach multiple containers at once".into()));
         };
         let container = context.container(name)??;
-        let status = if flags.is_set("interactive") && run::takes_lines(&container) {
+        let status = if flags.is_set("interactive") && run::runs_interactive_shell(&container) {
             context.order(&Request::ContainerStart(container.id.clone()))??;
-            run::typed(context, &container.id, true, ExecRequest { tty: true, ..ExecRequest::default() })?
+            run::interactive_shell(context, &container.id, true, ExecRequest { tty: true, ..ExecRequest::default() })?
         } else {
-            run::look_on(context, &container.id, Some(false))?
+            run::attach_and_wait(context, &container.id, Some(false))?
         };
         return if status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(status)) };
     }
@@ -189,7 +197,7 @@ pub fn start(context: &mut Context) -> Result<Finish, Stop> {
         let started = context.order(&Request::ContainerStart(name.to_owned()))?;
         match &started {
             Ok(()) => context.out(format!("{name}\n")),
-            Err(refusal) => context.err(format!("{}\n", refusal.text)),
+            Err(error) => context.err(format!("{}\n", error.text)),
         }
         Ok(started.map_err(|_| name.to_owned()))
     })?;
@@ -203,7 +211,7 @@ pub fn start(context: &mut Context) -> Result<Finish, Stop> {
 pub fn wait(context: &mut Context) -> Result<Finish, Stop> {
     let (_, errors) = context.each_argument(|context, name| {
         let ended = context.ended(name, false)?;
-        Ok(ended.map(|status| context.out(format!("{status}\n"))).map_err(|refusal| refusal.text))
+        Ok(ended.map(|status| context.out(format!("{status}\n"))).map_err(|error| error.text))
     })?;
     Finish::with(errors)
 }
@@ -212,10 +220,10 @@ pub fn wait(context: &mut Context) -> Result<Finish, Stop> {
 pub fn top(context: &mut Context) -> Result<Finish, Stop> {
     let (name, options) = (context.arguments()[0].clone(), context.arguments()[1..].to_vec());
     let top = context.top(&name, options)??;
-    let line = |cells: &[String]| cells.join("\t") + "\n";
-    let rows: String = top.processes.iter().map(|process| line(process)).collect();
+    let container_row = |cells: &[String]| cells.join("\t") + "\n";
+    let rows: String = top.processes.iter().map(|process| container_row(process)).collect();
     // `docker top` uses its own tabwriter settings.
-    context.out(tabwriter::spread(&(line(&top.titles) + &rows), 20, 3));
+    context.out(tabwriter::layout_with(&(container_row(&top.titles) + &rows), 20, 3));
     Ok(Finish::default())
 }
 
@@ -223,26 +231,30 @@ pub fn top(context: &mut Context) -> Result<Finish, Stop> {
 pub fn port(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments()[0].clone();
     let container = context.container(&name)??;
-    let published = |at: &HostPort| {
-        let host = if at.host_ip.contains(':') { format!("[{}]", at.host_ip) } else { at.host_ip.clone() };
-        format!("{host}:{}", at.host_port)
+    let format_binding = |binding: &HostPort| {
+        let host =
+            if binding.host_ip.contains(':') { format!("[{}]", binding.host_ip) } else { binding.host_ip.clone() };
+        format!("{host}:{}", binding.host_port)
     };
     let ports = &container.network_settings.ports;
-    if let Some(wanted) = context.arguments().get(1) {
-        let wanted = if wanted.contains('/') { wanted.clone() } else { format!("{wanted}/tcp") };
-        let Some(Some(at)) = ports.get(&wanted).filter(|at| at.as_ref().is_some_and(|at| !at.is_empty())) else {
-            return Err(Stop::Failed(format!("no public port '{wanted}' published for {name}")));
+    if let Some(private_port) = context.arguments().get(1) {
+        let private_port =
+            if private_port.contains('/') { private_port.clone() } else { format!("{private_port}/tcp") };
+        let Some(Some(binding)) =
+            ports.get(&private_port).filter(|binding| binding.as_ref().is_some_and(|binding| !binding.is_empty()))
+        else {
+            return Err(Stop::Failed(format!("no public port '{private_port}' published for {name}")));
         };
-        let lines: String = at.iter().map(|at| published(at) + "\n").collect();
+        let lines: String = binding.iter().map(|binding| format_binding(binding) + "\n").collect();
         context.out(lines);
         return Ok(Finish::default());
     }
     let mut lines: Vec<String> = Vec::new();
-    for (port, at) in ports {
-        lines.extend(at.iter().flatten().map(|at| format!("{port} -> {}", published(at))));
+    for (port, binding) in ports {
+        lines.extend(binding.iter().flatten().map(|binding| format!("{port} -> {}", format_binding(binding))));
     }
-    lines.sort_by(|a, b| format::natural(a, b));
-    context.out(lines.iter().map(|line| format!("{line}\n")).collect::<String>());
+    lines.sort_by(|a, b| format::natural_cmp(a, b));
+    context.out(lines.iter().map(|container_row| format!("{container_row}\n")).collect::<String>());
     Ok(Finish::default())
 }
 
@@ -256,10 +268,10 @@ pub fn attach(context: &mut Context) -> Result<Finish, Stop> {
     if !container.state.running {
         return Err(Stop::Failed("cannot attach to a stopped container, start it first".into()));
     }
-    let status = if run::takes_lines(&container) {
-        run::typed(context, &container.id, true, ExecRequest { tty: true, ..ExecRequest::default() })?
+    let status = if run::runs_interactive_shell(&container) {
+        run::interactive_shell(context, &container.id, true, ExecRequest { tty: true, ..ExecRequest::default() })?
     } else {
-        run::look_on(context, &container.id, None)?
+        run::attach_and_wait(context, &container.id, None)?
     };
     if status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(status)) }
 }
@@ -267,7 +279,7 @@ pub fn attach(context: &mut Context) -> Result<Finish, Stop> {
 /// Removes all stopped containers.
 pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     let warning = "WARNING! This will remove all stopped containers.\nAre you sure you want to continue? [y/N] ";
-    if !context.flags.is_set("force") && !network::asks(context, warning)? {
+    if !context.flags.is_set("force") && !network::prompt_yes_no(context, warning)? {
         return Err(Stop::Failed("container prune has been cancelled".into()));
     }
     let pruned = context.cleared(Request::ContainerPrune(context.flags.filters()))??;
@@ -280,12 +292,12 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Pauses containers.
 pub fn pause(context: &mut Context) -> Result<Finish, Stop> {
-    each(context, Request::ContainerPause, |_| false)
+    for_each_container(context, Request::ContainerPause, |_| false)
 }
 
 /// Unpauses containers.
 pub fn unpause(context: &mut Context) -> Result<Finish, Stop> {
-    each(context, Request::ContainerUnpause, |_| false)
+    for_each_container(context, Request::ContainerUnpause, |_| false)
 }
 
 /// Renames a container.
@@ -293,14 +305,14 @@ pub fn rename(context: &mut Context) -> Result<Finish, Stop> {
     let (id, name) = (context.arguments()[0].clone(), context.arguments()[1].clone());
     match context.order(&Request::ContainerRename { id, name })? {
         Ok(()) => Ok(Finish::default()),
-        Err(refusal) => Err(Stop::Failed(refusal.text)),
+        Err(error) => Err(Stop::Failed(error.text)),
     }
 }
 
 /// Sends a signal to containers.
 pub fn kill(context: &mut Context) -> Result<Finish, Stop> {
     let signal = context.flags.text("signal").map(str::to_owned);
-    each(context, |id| Request::ContainerKill { id, signal: signal.clone() }, |_| false)
+    for_each_container(context, |id| Request::ContainerKill { id, signal: signal.clone() }, |_| false)
 }
 
 /// Prints a container's logs.
@@ -312,37 +324,38 @@ pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
     let mut lines = lines;
     let until = match context.flags.text("until") {
         None | Some("") => None,
-        Some(text) => Some(service_logs::moment(context, text)?),
+        Some(text) => Some(service_logs::parse_time(context, text)?),
     };
     // Log cursor from which `--follow` resumes.
-    let mut seen = lines
+    let mut cursor = lines
         .iter()
-        .map(|line| u64::try_from(line.at).unwrap_or(0) + 1)
+        .map(|container_row| u64::try_from(container_row.at).unwrap_or(0) + 1)
         .max()
         .unwrap_or_else(|| u64::try_from(context.now()).unwrap_or(0));
     loop {
-        let wanted = lines.partition_point(|line| until.is_none_or(|until| line.at <= until));
-        show(context, &lines[..wanted]);
-        if !follow || wanted < lines.len() || until.is_some_and(|until| until <= context.clock()) {
+        let end = lines.partition_point(|container_row| until.is_none_or(|until| container_row.at <= until));
+        print_log_lines(context, &lines[..end]);
+        if !follow || end < lines.len() || until.is_some_and(|until| until <= context.clock()) {
             return Ok(Finish::default());
         }
-        let part = match context.attached(&id, seen, false)? {
-            Ok(part) => part,
-            Err(refusal) if refusal.is_not_found() => return Ok(Finish::default()),
-            Err(refusal) => return Err(refusal.into()),
+        let chunk = match context.attached(&id, cursor, false)? {
+            Ok(chunk) => chunk,
+            Err(error) if error.is_not_found() => return Ok(Finish::default()),
+            Err(error) => return Err(error.into()),
         };
-        (lines, seen) = (part.lines.clone(), part.seen);
-        if part.ended.is_some() {
-            show(context, &lines);
+        (lines, cursor) = (chunk.lines.clone(), chunk.seen);
+        if chunk.ended.is_some() {
+            print_log_lines(context, &lines);
             return Ok(Finish::default());
         }
     }
 }
 
-fn show(context: &mut Context, lines: &[LogLine]) {
-    for line in lines {
-        let details = if context.flags.is_set("details") { line.attributes() + " " } else { String::new() };
-        let text = format!("{}{details}{}\n", service_logs::stamp(context, line), line.text);
-        if line.stderr { context.err(text) } else { context.out(text) }
+fn print_log_lines(context: &mut Context, lines: &[LogLine]) {
+    for container_row in lines {
+        let details = if context.flags.is_set("details") { container_row.attributes() + " " } else { String::new() };
+        let text =
+            format!("{}{details}{}\n", service_logs::timestamp_prefix(context, container_row), container_row.text);
+        if container_row.stderr { context.err(text) } else { context.out(text) }
     }
 }

@@ -6,11 +6,11 @@ use crate::docker::invocation::unmodelled;
 use crate::docker::script::{Context, Finish, Stop, TERMINAL};
 use crate::i18n::t;
 use crate::swarm::api::distribution::{Build, Operation};
-use crate::swarm::api::{Executed, Reference, Response};
+use crate::swarm::api::{ExecResult, Reference, Response};
 use std::sync::Arc;
 
 /// Runs an operation on the daemon and returns its output.
-pub fn operate(context: &mut Context, operation: Operation) -> Result<Arc<Executed>, Stop> {
+pub fn run_operation(context: &mut Context, operation: Operation) -> Result<Arc<ExecResult>, Stop> {
     match context.distribute(operation)?? {
         Response::Executed(output) => Ok(output),
         _ => Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
@@ -44,7 +44,8 @@ pub fn prompt(context: &mut Context, question: &str) -> Result<String, Stop> {
 /// Completes a build request from the Dockerfile at `path`, unless it has one, and from `--build-arg`; then runs it.
 pub fn build_image(context: &mut Context, mut build: Build, path: &str) -> Result<String, Stop> {
     for tag in &mut build.tags {
-        *tag = image_name(tag).map_err(|why| format!("ERROR: failed to build: invalid tag {}: {why}", quote(tag)))?;
+        *tag = image_name(tag)
+            .map_err(|reason| format!("ERROR: failed to build: invalid tag {}: {reason}", quote(tag)))?;
     }
     build.arguments.extend(context.flags.all("build-arg").map(str::to_owned));
     for argument in &mut build.arguments {
@@ -53,11 +54,12 @@ pub fn build_image(context: &mut Context, mut build: Build, path: &str) -> Resul
         }
     }
     if build.dockerfile.is_empty() {
-        let failed =
-            |why| format!("ERROR: failed to build: failed to solve: failed to read dockerfile: open {path}: {why}");
+        let failed = |reason| {
+            format!("ERROR: failed to build: failed to solve: failed to read dockerfile: open {path}: {reason}")
+        };
         build.dockerfile = String::from_utf8_lossy(&context.file(path)?.map_err(failed)?).into_owned();
     }
-    let output = operate(context, Operation::Build(build))?;
+    let output = run_operation(context, Operation::Build(build))?;
     if output.status != 0 || !context.flags.is_set("quiet") {
         context.err(output.stderr.clone());
     }
@@ -98,21 +100,22 @@ pub fn build(context: &mut Context) -> Result<Finish, Stop> {
 
 pub fn tag(context: &mut Context) -> Result<Finish, Stop> {
     let (source, target) = (&context.arguments()[0], &context.arguments()[1]);
-    let invalid = |why| format!("error parsing reference: {} is not a valid repository/tag: {why}", quote(target));
-    operate(context, Operation::Tag(source.clone(), image_name(target).map_err(invalid)?))?;
+    let invalid =
+        |reason| format!("error parsing reference: {} is not a valid repository/tag: {reason}", quote(target));
+    run_operation(context, Operation::Tag(source.clone(), image_name(target).map_err(invalid)?))?;
     Ok(Finish::default())
 }
 
 pub fn commit(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments().get(1).map(|name| image_name(name)).transpose()?;
     let changes = context.flags.all("change").map(str::to_owned).collect();
-    let output = operate(context, Operation::Commit(context.arguments()[0].clone(), name, changes))?;
+    let output = run_operation(context, Operation::Commit(context.arguments()[0].clone(), name, changes))?;
     context.out(output.stdout.clone());
     Ok(Finish::default())
 }
 
 pub fn push_image(context: &mut Context, name: &str) -> Result<(), Stop> {
-    let output = operate(context, Operation::Push(image_name(name)?))?;
+    let output = run_operation(context, Operation::Push(image_name(name)?))?;
     if !context.flags.is_set("quiet") {
         context.out(output.stdout.clone());
     }
@@ -129,7 +132,8 @@ pub fn push(context: &mut Context) -> Result<Finish, Stop> {
             return Err(Stop::Failed("tag can't be used with --all-tags/-a".into()));
         }
         names = context.images()??.iter().map(|image| image.reference.clone()).collect();
-        names.retain(|own| own.rsplit_once(':').is_some_and(|(repository, _)| repository == reference.name));
+        names
+            .retain(|candidate| candidate.rsplit_once(':').is_some_and(|(repository, _)| repository == reference.name));
         if names.is_empty() {
             return Err(Stop::Failed(format!("An image does not exist locally with the tag: {name}")));
         }
@@ -156,7 +160,7 @@ fn server(context: &Context) -> String {
 
 pub fn login(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
-    let failed = |why: &str| Err(Stop::Failed(why.into()));
+    let failed = |reason: &str| Err(Stop::Failed(reason.into()));
     let has_user = flags.text("username").is_some_and(|name| !name.is_empty());
     if flags.is_set("password-stdin") {
         if flags.changed("password") {
@@ -178,14 +182,14 @@ pub fn login(context: &mut Context) -> Result<Finish, Stop> {
     } else {
         return failed("error: cannot perform an interactive login from a non-TTY device");
     }
-    operate(context, Operation::Login(server(context)))?;
+    run_operation(context, Operation::Login(server(context)))?;
     context.out("Login Succeeded\n");
     Ok(Finish::default())
 }
 
 pub fn logout(context: &mut Context) -> Result<Finish, Stop> {
     let server = server(context);
-    operate(context, Operation::Logout(server.clone()))?;
+    run_operation(context, Operation::Logout(server.clone()))?;
     let shown = if server == "docker.io" { "https://index.docker.io/v1/" } else { &server };
     context.out(format!("Removing login credentials for {shown}\n"));
     Ok(Finish::default())

@@ -1,6 +1,6 @@
 //! `docker events`: streams the daemon's events. cli.md §5.9.
 
-use super::service_logs::moment;
+use super::service_logs::parse_time;
 use crate::docker::json;
 use crate::docker::script::{Context, Finish, Stop};
 use crate::docker::template::Template;
@@ -8,17 +8,18 @@ use crate::swarm::api::time::{EPOCH_UNIX_SECONDS, rfc3339_fixed};
 use crate::swarm::api::{EventMessage, EventsRequest};
 use serde_json::json;
 
-fn bound(context: &Context, name: &str) -> Result<Option<i64>, Stop> {
+fn time_flag(context: &Context, name: &str) -> Result<Option<i64>, Stop> {
     let Some(text) = context.flags.text(name).filter(|text| !text.is_empty()) else { return Ok(None) };
-    moment(context, text).map(Some)
+    parse_time(context, text).map(Some)
 }
 
 /// Go type name of an event.
-const MESSAGE: &str = "*events.Message";
+const EVENT_GO_TYPE: &str = "*events.Message";
 
 /// Parses `--format`. Like Docker, validates the template against an empty event first.
 fn template(context: &mut Context, text: &str) -> Result<Template, Stop> {
-    let template = Template::parse(text).and_then(|template| template.execute(&json!({}), MESSAGE).map(|_| template));
+    let template =
+        Template::parse(text).and_then(|template| template.execute(&json!({}), EVENT_GO_TYPE).map(|_| template));
     template.map_err(|error| {
         context.err(format!("Error parsing format: {error}\n"));
         Stop::Status(64)
@@ -32,31 +33,31 @@ pub fn events(context: &mut Context) -> Result<Finish, Stop> {
         "" | "json" => None,
         text => Some(template(context, text)?),
     };
-    let mut wanted = EventsRequest {
-        since: bound(context, "since")?,
-        until: bound(context, "until")?,
+    let mut request = EventsRequest {
+        since: time_flag(context, "since")?,
+        until: time_flag(context, "until")?,
         after: None,
         filters: context.flags.filters(),
     };
     loop {
-        let part = context.events(wanted.clone())??;
-        for event in &part.events {
+        let chunk = context.events(request.clone())??;
+        for event in &chunk.events {
             let text = match (&template, format.as_str()) {
-                (Some(template), _) => template.execute(&value(event), MESSAGE)?,
+                (Some(template), _) => template.execute(&value(event), EVENT_GO_TYPE)?,
                 (None, "json") => json::compact(&value(event), true),
-                (None, _) => line(event),
+                (None, _) => format_event(event),
             };
             context.out(text + "\n");
         }
-        if part.over {
+        if chunk.over {
             return Ok(Finish::default());
         }
-        wanted.after = Some(part.last);
+        request.after = Some(chunk.last);
     }
 }
 
 /// `2026-01-05T09:10:00.223456789Z service update ID (name=web, ...)`
-fn line(event: &EventMessage) -> String {
+fn format_event(event: &EventMessage) -> String {
     let pairs: Vec<String> = event.attributes.iter().map(|(key, value)| format!("{key}={value}")).collect();
     let attributes = if pairs.is_empty() { String::new() } else { format!(" ({})", pairs.join(", ")) };
     format!("{} {} {} {}{attributes}", rfc3339_fixed(event.at), event.kind, event.action, event.id)

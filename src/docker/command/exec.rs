@@ -2,8 +2,8 @@
 
 use super::run;
 use super::service_create::environment;
-use crate::docker::script::{Asked, Context, Finish, Stop};
-use crate::swarm::api::{ExecRequest, Executed};
+use crate::docker::script::{ApiResult, Context, Finish, Stop};
+use crate::swarm::api::{ExecRequest, ExecResult};
 use std::sync::Arc;
 
 /// Runs a command in a container and exits with its status.
@@ -27,9 +27,9 @@ pub fn exec(context: &mut Context) -> Result<Finish, Stop> {
         detach,
         ..ExecRequest::default()
     };
-    let shell = |name: &String| matches!(name.rsplit('/').next(), Some("sh" | "bash" | "ash"));
-    if tty && interactive && !detach && command.len() == 1 && shell(&command[0]) {
-        let status = run::typed(context, &id, false, request)?;
+    let is_shell = |name: &String| matches!(name.rsplit('/').next(), Some("sh" | "bash" | "ash"));
+    if tty && interactive && !detach && command.len() == 1 && is_shell(&command[0]) {
+        let status = run::interactive_shell(context, &id, false, request)?;
         return if status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(status)) };
     }
     if interactive && !tty && !detach && !context.environment.terminal_input {
@@ -41,18 +41,18 @@ pub fn exec(context: &mut Context) -> Result<Finish, Stop> {
 }
 
 /// Runs a command, prints its output as it arrives, and returns the last chunk.
-pub(super) fn stream(context: &mut Context, request: ExecRequest) -> Asked<Arc<Executed>> {
+pub(super) fn stream(context: &mut Context, request: ExecRequest) -> ApiResult<Arc<ExecResult>> {
     let mut request = request.streaming();
     loop {
-        let part = match context.executed(request.clone())? {
-            Ok(part) => part,
-            refused => return Ok(refused),
+        let chunk = match context.executed(request.clone())? {
+            Ok(chunk) => chunk,
+            error => return Ok(error),
         };
-        context.out(part.stdout.clone());
-        context.err(part.stderr.clone());
-        match &part.shell {
+        context.out(chunk.stdout.clone());
+        context.err(chunk.stderr.clone());
+        match &chunk.shell {
             Some(state) if state.is_running() => request.shell = Some(state.clone()),
-            _ => return Ok(Ok(part)),
+            _ => return Ok(Ok(chunk)),
         }
     }
 }

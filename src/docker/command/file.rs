@@ -8,7 +8,7 @@ use crate::swarm::api::time::{go_string, parse_rfc3339};
 use crate::swarm::api::{Driver, File, FileKind, FileSpec, Request};
 
 const SECRETS: Listing = Listing {
-    kind: "*secret.secretContext",
+    go_type: "*secret.secretContext",
     headers: &[
         ("ID", "ID"),
         ("Name", "NAME"),
@@ -23,7 +23,7 @@ const SECRETS: Listing = Listing {
 };
 
 const CONFIGS: Listing = Listing {
-    kind: "*config.configContext",
+    go_type: "*config.configContext",
     headers: &[
         ("ID", "ID"),
         ("Name", "NAME"),
@@ -39,7 +39,7 @@ const CONFIGS: Listing = Listing {
 /// `docker secret create`
 pub fn create_secret(context: &mut Context) -> Result<Finish, Stop> {
     let data = match context.arguments().get(1) {
-        Some(path) => content(context, path)?,
+        Some(path) => read_content(context, path)?,
         None => return Err(Stop::Failed("secret file is required".into())),
     };
     create(context, FileKind::Secret, data?)
@@ -48,19 +48,19 @@ pub fn create_secret(context: &mut Context) -> Result<Finish, Stop> {
 /// `docker config create`
 pub fn create_config(context: &mut Context) -> Result<Finish, Stop> {
     let path = context.arguments()[1].as_str();
-    let data = content(context, path)?;
+    let data = read_content(context, path)?;
     let data = data.map_err(|error| format!("error reading content from {}: {error}", format::quote(path)))?;
     create(context, FileKind::Config, data)
 }
 
 /// Reads `path`, or stdin for `-`. Empty content is an error.
-fn content(context: &mut Context, path: &str) -> Result<Result<Vec<u8>, String>, Stop> {
-    let place = if path == "-" { "STDIN" } else { path };
+fn read_content(context: &mut Context, path: &str) -> Result<Result<Vec<u8>, String>, Stop> {
+    let source = if path == "-" { "STDIN" } else { path };
     Ok(match context.file(path)? {
         Ok(data) if !data.is_empty() => Ok(data.to_vec()),
         // Without piped input, stdin is at EOF.
         Err(_) if path == "-" => Err("error reading from STDIN: data is empty".into()),
-        Ok(_) => Err(format!("error reading from {place}: data is empty")),
+        Ok(_) => Err(format!("error reading from {source}: data is empty")),
         Err(error) => Err(format!("error reading from {path}: open {path}: {error}")),
     })
 }
@@ -91,7 +91,7 @@ pub fn ls_configs(context: &mut Context) -> Result<Finish, Stop> {
 
 fn ls(context: &mut Context, kind: FileKind, listing: &Listing) -> Result<Finish, Stop> {
     let mut files = context.files(kind, context.flags.filters())??.to_vec();
-    files.sort_by(|a, b| format::natural(&a.spec.name, &b.spec.name));
+    files.sort_by(|a, b| format::natural_cmp(&a.spec.name, &b.spec.name));
     let now = context.clock();
     let age = |time: &str| {
         let age = parse_rfc3339(time).map_or(0, |time| now.saturating_sub(time));
@@ -120,19 +120,19 @@ fn ls(context: &mut Context, kind: FileKind, listing: &Listing) -> Result<Finish
 
 /// `docker secret inspect`
 pub fn inspect_secrets(context: &mut Context) -> Result<Finish, Stop> {
-    show(context, FileKind::Secret)
+    inspect_files(context, FileKind::Secret)
 }
 
 /// `docker config inspect`
 pub fn inspect_configs(context: &mut Context) -> Result<Finish, Stop> {
-    show(context, FileKind::Config)
+    inspect_files(context, FileKind::Config)
 }
 
-fn show(context: &mut Context, kind: FileKind) -> Result<Finish, Stop> {
+fn inspect_files(context: &mut Context, kind: FileKind) -> Result<Finish, Stop> {
     if !inspect::is_pretty(context)? {
         return inspect::print(context, |context, reference| {
             Ok(match context.file_object(kind, reference)? {
-                Ok(file) => Ok(inspect::found(&*file, inspect::file(kind))?),
+                Ok(file) => Ok(inspect::found(&*file, inspect::file_go_type(kind))?),
                 Err(refusal) => Err(refusal.text),
             })
         });
@@ -144,7 +144,7 @@ fn show(context: &mut Context, kind: FileKind) -> Result<Finish, Stop> {
 
 /// Formats `inspect --pretty` output, without the trailing newline.
 fn describe(kind: FileKind, file: &File) -> String {
-    let moment = |time: &str| pretty(&parse_rfc3339(time).map_or_else(|| time.to_owned(), go_string));
+    let format_time = |time: &str| pretty(&parse_rfc3339(time).map_or_else(|| time.to_owned(), go_string));
     let (id, name) = (&file.id, &file.spec.name);
     let mut text = match kind {
         FileKind::Secret => format!("ID:              {id}\nName:              {name}\n"),
@@ -156,7 +156,7 @@ fn describe(kind: FileKind, file: &File) -> String {
             text += &if value.is_empty() { format!(" - {key}\n") } else { format!(" - {key}={value}\n") };
         }
     }
-    let (created, updated) = (moment(&file.created_at), moment(&file.updated_at));
+    let (created, updated) = (format_time(&file.created_at), format_time(&file.updated_at));
     match kind {
         FileKind::Secret => {
             text + &format!("Driver:            \nCreated at:        {created}\nUpdated at:        {updated}")

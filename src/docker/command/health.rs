@@ -1,21 +1,22 @@
 //! Health check, OOM score and swap flags of `service create` and `service update`. cli.md §7.1, §8.
 
-use crate::docker::flags::Parsed;
+use crate::docker::flags::ParsedFlags;
 use crate::swarm::api::{ContainerSpec, HealthConfig, ResourceRequirements};
 
-const HEALTH: [&str; 5] = ["health-cmd", "health-interval", "health-timeout", "health-retries", "health-start-period"];
+const HEALTH_FLAGS: [&str; 5] =
+    ["health-cmd", "health-interval", "health-timeout", "health-retries", "health-start-period"];
 
 /// Applies the health check flags and `--oom-score-adj`.
-pub fn set_container(flags: &Parsed, container: &mut ContainerSpec) {
+pub fn set_container(flags: &ParsedFlags, container: &mut ContainerSpec) {
     set(flags, flags.duration("health-start-interval"), container);
 }
 
 /// Like [`set_container`], but ignores `--health-start-interval`, as Docker's `service update` does.
-pub fn update_container(flags: &Parsed, container: &mut ContainerSpec) {
+pub fn update_container(flags: &ParsedFlags, container: &mut ContainerSpec) {
     set(flags, None, container);
 }
 
-fn set(flags: &Parsed, start_interval: Option<i64>, container: &mut ContainerSpec) {
+fn set(flags: &ParsedFlags, start_interval: Option<i64>, container: &mut ContainerSpec) {
     if let Some(score) = flags.signed("oom-score-adj") {
         container.oom_score_adj = score;
     }
@@ -23,7 +24,7 @@ fn set(flags: &Parsed, start_interval: Option<i64>, container: &mut ContainerSpe
         container.healthcheck = Some(HealthConfig { test: vec!["NONE".into()], ..HealthConfig::default() });
         return;
     }
-    if !flags.any_changed(&HEALTH) && start_interval.is_none() {
+    if !flags.any_changed(&HEALTH_FLAGS) && start_interval.is_none() {
         return;
     }
     let check = container.healthcheck.get_or_insert_default();
@@ -42,7 +43,7 @@ fn set(flags: &Parsed, start_interval: Option<i64>, container: &mut ContainerSpe
 }
 
 /// Applies `--memory-swap` and `--memory-swappiness`.
-pub fn set_swap(flags: &Parsed, resources: &mut ResourceRequirements) {
+pub fn set_swap(flags: &ParsedFlags, resources: &mut ResourceRequirements) {
     if flags.changed("memory-swap") {
         resources.swap_bytes = flags.swap("memory-swap");
     }

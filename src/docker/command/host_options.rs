@@ -2,16 +2,26 @@
 //!
 //! Only client-side validation is done here (docker/cli `cli/command/container/opts.go`); the engine does the rest.
 
-use crate::docker::flags::Parsed;
+use crate::docker::flags::ParsedFlags;
 use crate::docker::value;
 use crate::swarm::api::{Device, HostOptions, Labels, LogConfig};
 
 /// Parses a namespace mode flag: `host`, `private` or `container:NAME`.
-fn shared(flags: &Parsed, flag: &str, kind: &str, known: &[&str], usual: &str) -> Result<String, String> {
-    let Some(mode) = flags.text(flag).filter(|mode| !mode.is_empty()) else { return Ok(usual.to_owned()) };
-    let of_other =
-        known.contains(&"container:") && mode.strip_prefix("container:").is_some_and(|name| !name.is_empty());
-    if known.contains(&mode) || of_other { Ok(mode.to_owned()) } else { Err(format!("--{flag}: invalid {kind} mode")) }
+fn namespace_mode(
+    flags: &ParsedFlags,
+    flag: &str,
+    kind: &str,
+    allowed: &[&str],
+    default: &str,
+) -> Result<String, String> {
+    let Some(mode) = flags.text(flag).filter(|mode| !mode.is_empty()) else { return Ok(default.to_owned()) };
+    let is_container_mode =
+        allowed.contains(&"container:") && mode.strip_prefix("container:").is_some_and(|name| !name.is_empty());
+    if allowed.contains(&mode) || is_container_mode {
+        Ok(mode.to_owned())
+    } else {
+        Err(format!("--{flag}: invalid {kind} mode"))
+    }
 }
 
 fn pairs<'a>(texts: impl Iterator<Item = &'a str>) -> Labels {
@@ -23,42 +33,42 @@ fn pairs<'a>(texts: impl Iterator<Item = &'a str>) -> Labels {
 
 /// Parses `--device`: `/dev/fuse`, `/dev/sda:/dev/xvdc:rwm`.
 fn device(text: &str) -> Result<Device, String> {
-    let rights = |text: &str| !text.is_empty() && text.chars().all(|right| "rwm".contains(right));
+    let is_permissions = |text: &str| !text.is_empty() && text.chars().all(|right| "rwm".contains(right));
     let parts: Vec<&str> = text.split(':').collect();
-    let (host, inside, allowed) = match parts.as_slice() {
+    let (host, container, permissions) = match parts.as_slice() {
         [host] => (*host, *host, "rwm"),
-        [host, allowed] if rights(allowed) => (*host, *host, *allowed),
-        [host, inside] => (*host, *inside, "rwm"),
-        [host, inside, allowed] => (*host, *inside, *allowed),
+        [host, permissions] if is_permissions(permissions) => (*host, *host, *permissions),
+        [host, container] => (*host, *container, "rwm"),
+        [host, container, permissions] => (*host, *container, *permissions),
         _ => return Err(format!("bad format for path: {text}")),
     };
-    if let Some(path) = [host, inside].into_iter().find(|path| !path.starts_with('/')) {
+    if let Some(path) = [host, container].into_iter().find(|path| !path.starts_with('/')) {
         return Err(format!("{path} is not an absolute path"));
     }
-    if !rights(allowed) {
-        return Err(format!("bad mode specified: {allowed}"));
+    if !is_permissions(permissions) {
+        return Err(format!("bad mode specified: {permissions}"));
     }
     Ok(Device {
         path_on_host: host.to_owned(),
-        path_in_container: inside.to_owned(),
-        cgroup_permissions: allowed.to_owned(),
+        path_in_container: container.to_owned(),
+        cgroup_permissions: permissions.to_owned(),
     })
 }
 
 /// Validates `--expose`: `80`, `80/udp`, `80-90`.
-fn exposed(text: &str) -> Result<(), String> {
+fn validate_expose(text: &str) -> Result<(), String> {
     let range = text.split('/').next().unwrap_or_default();
     let (first, last) = range.split_once('-').unwrap_or((range, range));
     let number = |text: &str| value::unsigned(text, 16);
-    let wrong = |why: String| format!("invalid range format for --expose: {text}, error: {why}");
-    if number(first).map_err(wrong)? > number(last).map_err(wrong)? {
-        return Err(wrong(format!("invalid range specified for port: {range}")));
+    let invalid = |reason: String| format!("invalid range format for --expose: {text}, error: {reason}");
+    if number(first).map_err(invalid)? > number(last).map_err(invalid)? {
+        return Err(invalid(format!("invalid range specified for port: {range}")));
     }
     Ok(())
 }
 
 /// Validates the health check and `--expose` flags, which are parsed elsewhere.
-fn others(flags: &Parsed) -> Result<(), String> {
+fn validate_other_flags(flags: &ParsedFlags) -> Result<(), String> {
     for flag in ["health-interval", "health-timeout", "health-start-period", "health-start-interval"] {
         if flags.duration(flag).is_some_and(|span| span < 0) {
             return Err(format!("--{flag} cannot be negative"));
@@ -70,7 +80,7 @@ fn others(flags: &Parsed) -> Result<(), String> {
     if let Some(text) = flags.all("expose").find(|text| text.contains(':')) {
         return Err(format!("invalid port format for --expose: {text}"));
     }
-    flags.all("expose").try_for_each(exposed)
+    flags.all("expose").try_for_each(validate_expose)
 }
 
 /// Parses the host option flags.
@@ -78,9 +88,9 @@ fn others(flags: &Parsed) -> Result<(), String> {
 /// # Errors
 ///
 /// Returns Docker's message for an invalid value.
-pub fn read(flags: &Parsed) -> Result<HostOptions, String> {
-    others(flags)?;
-    let usual = HostOptions::default();
+pub fn read(flags: &ParsedFlags) -> Result<HostOptions, String> {
+    validate_other_flags(flags)?;
+    let defaults = HostOptions::default();
     let text = |flag: &str| flags.text(flag).unwrap_or_default().to_owned();
     let number = |flag: &str| flags.signed(flag).unwrap_or(0);
     let swappiness = flags.signed("memory-swappiness").filter(|value| *value != -1);
@@ -103,16 +113,16 @@ pub fn read(flags: &Parsed) -> Result<HostOptions, String> {
         log: LogConfig { driver: text("log-driver"), config: pairs(flags.all("log-opt")) },
         volume_driver: text("volume-driver"),
         annotations: pairs(flags.all("annotation")),
-        cgroupns: shared(flags, "cgroupns", "CGROUP", &["host", "private"], &usual.cgroupns)?,
+        cgroupns: namespace_mode(flags, "cgroupns", "CGROUP", &["host", "private"], &defaults.cgroupns)?,
         // The engine validates the IPC mode.
-        ipc: flags.text("ipc").filter(|mode| !mode.is_empty()).map_or(usual.ipc, str::to_owned),
-        pid: shared(flags, "pid", "PID", &["host", "container:"], "")?,
-        uts: shared(flags, "uts", "UTS", &["host"], "")?,
-        userns: shared(flags, "userns", "USER", &["host"], "")?,
+        ipc: flags.text("ipc").filter(|mode| !mode.is_empty()).map_or(defaults.ipc, str::to_owned),
+        pid: namespace_mode(flags, "pid", "PID", &["host", "container:"], "")?,
+        uts: namespace_mode(flags, "uts", "UTS", &["host"], "")?,
+        userns: namespace_mode(flags, "userns", "USER", &["host"], "")?,
         security: flags.all("security-opt").map(str::to_owned).collect(),
         storage: pairs(flags.all("storage-opt")),
-        shm_size: flags.bytes("shm-size").filter(|size| *size != 0).unwrap_or(usual.shm_size),
-        runtime: flags.text("runtime").filter(|name| !name.is_empty()).map_or(usual.runtime, str::to_owned),
+        shm_size: flags.bytes("shm-size").filter(|size| *size != 0).unwrap_or(defaults.shm_size),
+        runtime: flags.text("runtime").filter(|name| !name.is_empty()).map_or(defaults.runtime, str::to_owned),
         isolation: text("isolation"),
         cpu_shares: number("cpu-shares"),
         cgroup_parent: text("cgroup-parent"),

@@ -3,13 +3,13 @@
 use crate::docker::format;
 use crate::docker::invocation::unmodelled;
 use crate::docker::rows::{self, Listing, Row, row};
-use crate::docker::script::{Context, Finish, Refusal, Stop};
+use crate::docker::script::{Context, Finish, RequestError, Stop};
 use crate::swarm::api::{ImageSummary, Reference, Request, Response};
 
 /// The legacy table, which 29.7.2 still prints with `--format`, `--no-trunc` and `--digests` (docker/cli
 /// `cli/command/formatter/image.go`).
 const LISTING: Listing = Listing {
-    kind: "*formatter.imageContext",
+    go_type: "*formatter.imageContext",
     headers: &[
         ("ID", "IMAGE ID"),
         ("Repository", "REPOSITORY"),
@@ -47,13 +47,13 @@ const WITH_DIGESTS: Listing = Listing {
 };
 
 /// Subcommands of `docker image`, for the hint that follows a mistake such as `docker images ls`.
-const OF_GROUP: [&str; 13] =
+const IMAGE_SUBCOMMANDS: [&str; 13] =
     ["build", "history", "import", "inspect", "list", "load", "ls", "prune", "pull", "push", "rm", "save", "tag"];
 
 /// Lists images.
 pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let images = context.images()??;
-    let wanted = context.arguments().first().cloned();
+    let argument = context.arguments().first().cloned();
     let filters = context.flags.filters();
     for key in filters.0.keys() {
         match key.as_str() {
@@ -66,31 +66,31 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     }
     // The model has no dangling images.
     let dangling = filters.get("dangling").iter().any(|value| matches!(value.as_str(), "1" | "true"));
-    let patterns = filters.get("reference").iter().chain(&wanted);
+    let patterns = filters.get("reference").iter().chain(&argument);
     let patterns = patterns.map(|pattern| glob(pattern)).collect::<Result<Vec<_>, _>>()?;
-    let named = |image: &&ImageSummary| {
+    let is_selected = |image: &&ImageSummary| {
         let name = repository(&image.reference);
-        let fits = |pattern: &regex::Regex| pattern.is_match(&image.reference) || pattern.is_match(&name);
-        !dangling && (patterns.is_empty() || patterns.iter().any(fits))
+        let is_match = |pattern: &regex::Regex| pattern.is_match(&image.reference) || pattern.is_match(&name);
+        !dangling && (patterns.is_empty() || patterns.iter().any(is_match))
     };
     let flags = context.flags;
-    let (whole, digests) = (flags.is_set("no-trunc"), flags.is_set("digests"));
-    let mut images: Vec<&ImageSummary> = images.iter().filter(named).collect();
+    let (no_trunc, digests) = (flags.is_set("no-trunc"), flags.is_set("digests"));
+    let mut images: Vec<&ImageSummary> = images.iter().filter(is_selected).collect();
     images.sort_by_key(|image| &image.reference);
     if flags.is_set("tree") {
-        let asked = ["quiet", "no-trunc", "digests", "format"].into_iter().find(|flag| flags.changed(flag));
-        if let Some(flag) = asked {
+        let conflicting = ["quiet", "no-trunc", "digests", "format"].into_iter().find(|flag| flags.changed(flag));
+        if let Some(flag) = conflicting {
             return Err(Stop::Failed(format!("--{flag} is not yet supported with --tree")));
         }
     }
-    let hint = match (context.command.path, images.is_empty(), &wanted) {
-        ("images", true, Some(word)) if OF_GROUP.contains(&word.as_str()) => {
+    let hint = match (context.command.path, images.is_empty(), &argument) {
+        ("images", true, Some(word)) if IMAGE_SUBCOMMANDS.contains(&word.as_str()) => {
             format!("No images found matching \"{word}\": did you mean \"docker image {word}\"?\n")
         }
         _ => String::new(),
     };
     let plain = flags.text("format").unwrap_or("").is_empty();
-    if plain && !whole && !digests && !flags.is_set("quiet") {
+    if plain && !no_trunc && !digests && !flags.is_set("quiet") {
         if let Some(width) = context.environment.terminal_width {
             let legend = "i Info →   U  In Use ";
             context.out(format!("{legend:>width$}\n", width = usize::from(width)));
@@ -99,7 +99,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
         context.err(hint);
         return Ok(Finish::default());
     }
-    let rows: Vec<_> = images.iter().map(|image| line(context, image, whole, digests)).collect();
+    let rows: Vec<_> = images.iter().map(|image| image_row(context, image, no_trunc, digests)).collect();
     rows::print(context, if digests { &WITH_DIGESTS } else { &LISTING }, &rows, flags.is_set("quiet"))?;
     context.err(hint);
     Ok(Finish::default())
@@ -112,28 +112,28 @@ fn repository(reference: &str) -> String {
 
 /// Compiles a reference pattern: `*` matches any characters except `/`, and `?` matches one.
 fn glob(pattern: &str) -> Result<regex::Regex, Stop> {
-    let part = |letter: char| match letter {
+    let part = |c: char| match c {
         '*' => "[^/]*".to_owned(),
         '?' => "[^/]".to_owned(),
         other => regex::escape(&other.to_string()),
     };
-    let whole: String = pattern.chars().map(part).collect();
-    regex::Regex::new(&format!("^(?:{whole})$")).map_err(|error| Stop::Failed(error.to_string()))
+    let expression: String = pattern.chars().map(part).collect();
+    regex::Regex::new(&format!("^(?:{expression})$")).map_err(|error| Stop::Failed(error.to_string()))
 }
 
 /// Total width of all columns after the first, including gaps.
-const OTHER_COLUMNS: usize = 15 + 13 + 15 + 8;
+const OTHER_COLUMNS_WIDTH: usize = 15 + 13 + 15 + 8;
 
 /// The default table of 29.7.2, with right-aligned sizes and a padded last column. Long names are truncated on a
 /// terminal (docker/cli `cli/command/image/tree.go`).
 fn table(images: &[&ImageSummary], tree: bool, terminal: Option<u16>) -> String {
     let width = images.iter().map(|image| image.reference.chars().count()).chain([5]).max().unwrap_or(0);
-    let room = terminal.map_or(width, |all| usize::from(all).saturating_sub(OTHER_COLUMNS).max(12));
-    let width = width.min(room);
-    let ids = if images.is_empty() { 2 } else { 12 };
-    let mut text = format!("{:width$}   {:ids$}   DISK USAGE   CONTENT SIZE   EXTRA\n", "IMAGE", "ID");
-    for (place, image) in images.iter().enumerate() {
-        if tree && images.get(place + 1).is_some_and(|next| next.id == image.id) {
+    let available = terminal.map_or(width, |columns| usize::from(columns).saturating_sub(OTHER_COLUMNS_WIDTH).max(12));
+    let width = width.min(available);
+    let id_width = if images.is_empty() { 2 } else { 12 };
+    let mut text = format!("{:width$}   {:id_width$}   DISK USAGE   CONTENT SIZE   EXTRA\n", "IMAGE", "ID");
+    for (index, image) in images.iter().enumerate() {
+        if tree && images.get(index + 1).is_some_and(|next| next.id == image.id) {
             // If an image has several names, only the last row shows its details.
             text += &format!("{}\n", image.reference);
             continue;
@@ -150,14 +150,14 @@ fn table(images: &[&ImageSummary], tree: bool, terminal: Option<u16>) -> String 
     text
 }
 
-fn line(context: &Context, image: &ImageSummary, whole: bool, digests: bool) -> Row {
+fn image_row(context: &Context, image: &ImageSummary, no_trunc: bool, digests: bool) -> Row {
     let reference = format::reference(&image.reference);
     let tag = reference.and_then(|reference| reference.tag).unwrap_or_else(|| "<none>".into());
     let digests = digests || context.flags.text("format").is_some_and(|format| format.contains("{{.Digest}}"));
     let age = format::human_duration(context.clock().saturating_sub(image.created));
     let size = format::decimal_size(image.size);
     row([
-        ("ID", (if whole { image.id.as_str() } else { format::truncate_id(&image.id) }).into()),
+        ("ID", (if no_trunc { image.id.as_str() } else { format::truncate_id(&image.id) }).into()),
         ("Repository", repository(&image.reference).into()),
         ("Tag", tag.into()),
         // The image ID is its digest.
@@ -177,18 +177,18 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
     super::inspect::print(context, |context, reference| {
         Ok(match context.image(reference)? {
             Ok(image) => Ok(super::inspect::found(&*image, "client.ImageInspectResult")?),
-            Err(refusal) => Err(refusal.text),
+            Err(error) => Err(error.text),
         })
     })
 }
 
 /// Pulls a missing image for `docker run`, writing progress to stderr.
-pub fn fetch(context: &mut Context, name: &str, quiet: bool) -> Result<Result<(), Refusal>, Stop> {
-    match context.ask(&Request::ImagePull(name.to_owned()))? {
-        Err(refusal) => Ok(Err(refusal)),
+pub fn fetch(context: &mut Context, name: &str, quiet: bool) -> Result<Result<(), RequestError>, Stop> {
+    match context.request(&Request::ImagePull(name.to_owned()))? {
+        Err(error) => Ok(Err(error)),
         Ok(pulled @ Response::ImagePulled { .. }) => {
             if !quiet {
-                let text = told(context, name, &pulled);
+                let text = pull_output(context, name, &pulled);
                 context.err(text);
             }
             Ok(Ok(()))
@@ -198,7 +198,7 @@ pub fn fetch(context: &mut Context, name: &str, quiet: bool) -> Result<Result<()
 }
 
 /// Formats the output of a pull. On a terminal, only the final state of each layer is shown.
-fn told(context: &Context, tagged: &str, pulled: &Response) -> String {
+fn pull_output(context: &Context, tagged: &str, pulled: &Response) -> String {
     let Response::ImagePulled { digest, layers, newer, reference } = pulled else { return String::new() };
     let (repository, tag) = tagged.split_once('@').or_else(|| tagged.rsplit_once(':')).unwrap_or((tagged, "latest"));
     let path = reference.split_once('/').map_or(repository, |(_, path)| path);
@@ -224,12 +224,12 @@ pub fn pull(context: &mut Context) -> Result<Finish, Stop> {
     if tagged != name && !quiet {
         context.out("Using default tag: latest\n");
     }
-    let pulled = context.ask(&Request::ImagePull(tagged.clone()))??;
+    let pulled = context.request(&Request::ImagePull(tagged.clone()))??;
     let Response::ImagePulled { digest, reference, .. } = &pulled else {
         return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into()));
     };
     if !quiet {
-        let text = told(context, &tagged, &pulled);
+        let text = pull_output(context, &tagged, &pulled);
         context.out(text);
     }
     let pinned = if tagged.contains('@') { format!("@{digest}") } else { String::new() };
@@ -241,10 +241,10 @@ pub fn pull(context: &mut Context) -> Result<Finish, Stop> {
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let force = context.flags.is_set("force");
     let (_, errors) = context.each_argument(|context, name| {
-        match context.ask(&Request::ImageRemove { name: name.to_owned(), force })? {
+        match context.request(&Request::ImageRemove { name: name.to_owned(), force })? {
             Ok(Response::ImageRemoved(lines)) => context.out(lines.join("\n") + "\n"),
             Ok(_) => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
-            Err(refusal) => return Ok(Err(refusal.text)),
+            Err(error) => return Ok(Err(error.text)),
         }
         Ok(Ok(()))
     })?;

@@ -3,7 +3,7 @@
 //! Unmodelled details (storage driver, kernel, runtimes) are constants that describe a Debian host with cgroup v2,
 //! which produces no warnings.
 
-use super::info_json::whole;
+use super::info_json::info_object;
 use super::inspect::template;
 use crate::docker::format::{bytes_size, human_duration};
 use crate::docker::json;
@@ -42,7 +42,7 @@ const RUNTIMES: &str = " Runtimes: io.containerd.runc.v2 runc
  Operating System: Debian GNU/Linux 12 (bookworm)
 ";
 
-const REST: &str = " Experimental: false
+const FOOTER: &str = " Experimental: false
  Insecure Registries:
   127.0.0.0/8
   ::1/128
@@ -67,24 +67,29 @@ pub fn info(context: &mut Context) -> Result<Finish, Stop> {
     }
     if format == "json" {
         let info = context.info()??;
-        let whole = whole(&info, context.clock());
-        context.out(json::compact(&whole, false) + "\n");
+        let value = info_object(&info, context.clock());
+        context.out(json::compact(&value, false) + "\n");
         return Ok(Finish::default());
     }
     let template = template(context, &format)?;
     let info = context.info()??;
-    print(context, &template, &whole(&info, context.clock()), "system.dockerInfo")
+    print_template(context, &template, &info_object(&info, context.clock()), "system.dockerInfo")
 }
 
 /// Executes a template. On failure, prints the partial output and a newline, then Go's error without a prefix.
-fn print(context: &mut Context, template: &Template, value: &Value, kind: &'static str) -> Result<Finish, Stop> {
+fn print_template(
+    context: &mut Context,
+    template: &Template,
+    value: &Value,
+    kind: &'static str,
+) -> Result<Finish, Stop> {
     let (text, result) = template.written(value, kind);
     context.out(text + "\n");
-    Finish::with(result.err().map(|error| named(context, error)).into_iter().collect())
+    Finish::with(result.err().map(|error| with_template_name(context, error)).into_iter().collect())
 }
 
 /// Inserts the template name into Go's error message. Only `docker version` names its template.
-pub fn named(context: &Context, error: String) -> String {
+pub fn with_template_name(context: &Context, error: String) -> String {
     match context.command.path {
         "version" => {
             error.replacen("template: :", "template: version:", 1).replacen(r#" "" at"#, r#" "version" at"#, 1)
@@ -104,7 +109,7 @@ fn describe(info: &Info) -> String {
         info.server_version
     );
     text += STORAGE;
-    text += &swarm(&info.swarm);
+    text += &describe_swarm(&info.swarm);
     text += RUNTIMES;
     text += &format!(
         " OSType: {}\n Architecture: {}\n CPUs: {}\n Total Memory: {}\n Name: {}\n ID: {}\n",
@@ -122,22 +127,27 @@ fn describe(info: &Info) -> String {
             text += &format!("  {label}\n");
         }
     }
-    text + REST
+    text + FOOTER
 }
 
-fn swarm(swarm: &SwarmInfo) -> String {
-    let mut text = format!(" Swarm: {}\n", swarm.local_node_state);
-    if matches!(swarm.local_node_state.as_str(), "inactive" | "locked") {
+fn describe_swarm(describe_swarm: &SwarmInfo) -> String {
+    let mut text = format!(" Swarm: {}\n", describe_swarm.local_node_state);
+    if matches!(describe_swarm.local_node_state.as_str(), "inactive" | "locked") {
         return text;
     }
-    text += &format!("  NodeID: {}\n", swarm.node_id);
-    if !swarm.error.is_empty() {
-        text += &format!("  Error: {}\n", swarm.error);
+    text += &format!("  NodeID: {}\n", describe_swarm.node_id);
+    if !describe_swarm.error.is_empty() {
+        text += &format!("  Error: {}\n", describe_swarm.error);
     }
-    text += &format!("  Is Manager: {}\n", swarm.control_available);
-    let shown = swarm.control_available && swarm.error.is_empty() && swarm.local_node_state != "error";
-    if let Some(cluster) = swarm.cluster.as_ref().filter(|_| shown) {
-        text += &format!("  ClusterID: {}\n  Managers: {}\n  Nodes: {}\n", cluster.id, swarm.managers, swarm.nodes);
+    text += &format!("  Is Manager: {}\n", describe_swarm.control_available);
+    let show_cluster = describe_swarm.control_available
+        && describe_swarm.error.is_empty()
+        && describe_swarm.local_node_state != "error";
+    if let Some(cluster) = describe_swarm.cluster.as_ref().filter(|_| show_cluster) {
+        text += &format!(
+            "  ClusterID: {}\n  Managers: {}\n  Nodes: {}\n",
+            cluster.id, describe_swarm.managers, describe_swarm.nodes
+        );
         let pools = cluster.default_addr_pool.iter().flatten();
         let pools: String = pools.map(|pool| format!("{pool}  ")).collect();
         if !pools.is_empty() {
@@ -163,8 +173,9 @@ fn swarm(swarm: &SwarmInfo) -> String {
         text += &format!("  Autolock Managers: {}\n", spec.auto_lock_managers);
         text += &format!("  Root Rotation In Progress: {}\n", cluster.root_rotation_in_progress);
     }
-    text += &format!("  Node Address: {}\n", swarm.node_addr);
-    let mut managers: Vec<&str> = swarm.remote_managers.iter().flatten().map(|peer| peer.addr.as_str()).collect();
+    text += &format!("  Node Address: {}\n", describe_swarm.node_addr);
+    let mut managers: Vec<&str> =
+        describe_swarm.remote_managers.iter().flatten().map(|peer| peer.addr.as_str()).collect();
     managers.sort_unstable();
     if !managers.is_empty() {
         text += "  Manager Addresses:\n";
@@ -191,7 +202,7 @@ pub fn version(context: &mut Context) -> Result<Finish, Stop> {
     if format.is_empty() {
         context.out(VERSION_CLIENT);
         let version = context.version()??;
-        context.out(engine(&version));
+        context.out(describe_engine(&version));
         return Ok(Finish::default());
     }
     let template = if format == "json" { None } else { Some(template(context, &format)?) };
@@ -223,13 +234,13 @@ pub fn version(context: &mut Context) -> Result<Finish, Stop> {
     });
     let text = match template {
         None => json::compact(&value, false),
-        Some(template) => return print(context, &template, &value, "system.versionInfo"),
+        Some(template) => return print_template(context, &template, &value, "system.versionInfo"),
     };
     context.out(text + "\n");
     Ok(Finish::default())
 }
 
-fn engine(version: &Version) -> String {
+fn describe_engine(version: &Version) -> String {
     let Version { version, api_version, min_api_version } = version;
     format!(
         "\nServer:\n Engine:\n  Version:          {version}\n  API version:      {api_version} (minimum version \

@@ -6,22 +6,22 @@ use crate::swarm::api::time::rfc3339;
 use serde_json::{Map, Value, json};
 
 /// The OCI features of runc, shared by both of its runtime names.
-const RUNC: &str = include_str!("runc-features.json");
+const RUNC_FEATURES: &str = include_str!("runc-features.json");
 
 /// Builds the full object. `now` is the host's clock.
-pub fn whole(info: &Info, now: i64) -> Value {
-    let known = serde_json::to_value(info).unwrap_or(Value::Null);
-    let own = |key: &str| known.get(key).cloned().unwrap_or(Value::Null);
-    let runtime = || json!({ "path": "runc", "status": { "org.opencontainers.runtime-spec.features": RUNC } });
-    let nothing = || Value::from("");
-    let warnings = known.get("Warnings").cloned().unwrap_or(Value::Null);
+pub fn info_object(info: &Info, now: i64) -> Value {
+    let modelled = serde_json::to_value(info).unwrap_or(Value::Null);
+    let field = |key: &str| modelled.get(key).cloned().unwrap_or(Value::Null);
+    let runtime = || json!({ "path": "runc", "status": { "org.opencontainers.runtime-spec.features": RUNC_FEATURES } });
+    let empty = || Value::from("");
+    let warnings = modelled.get("Warnings").cloned().unwrap_or(Value::Null);
     let fields: Vec<(&str, Value)> = vec![
-        ("ID", own("ID")),
-        ("Containers", own("Containers")),
-        ("ContainersRunning", own("ContainersRunning")),
-        ("ContainersPaused", own("ContainersPaused")),
-        ("ContainersStopped", own("ContainersStopped")),
-        ("Images", own("Images")),
+        ("ID", field("ID")),
+        ("Containers", field("Containers")),
+        ("ContainersRunning", field("ContainersRunning")),
+        ("ContainersPaused", field("ContainersPaused")),
+        ("ContainersStopped", field("ContainersStopped")),
+        ("Images", field("Images")),
         ("Driver", "overlayfs".into()),
         ("DriverStatus", json!([["driver-type", "io.containerd.snapshotter.v1"]])),
         (
@@ -53,8 +53,8 @@ pub fn whole(info: &Info, now: i64) -> Value {
         ("KernelVersion", "6.12.48".into()),
         ("OperatingSystem", "Debian GNU/Linux 12 (bookworm)".into()),
         ("OSVersion", "12".into()),
-        ("OSType", own("OSType")),
-        ("Architecture", own("Architecture")),
+        ("OSType", field("OSType")),
+        ("Architecture", field("Architecture")),
         ("IndexServerAddress", "https://index.docker.io/v1/".into()),
         (
             "RegistryConfig",
@@ -66,22 +66,22 @@ pub fn whole(info: &Info, now: i64) -> Value {
                 "Mirrors": [],
             }),
         ),
-        ("NCPU", own("NCPU")),
-        ("MemTotal", own("MemTotal")),
+        ("NCPU", field("NCPU")),
+        ("MemTotal", field("MemTotal")),
         ("GenericResources", Value::Null),
         ("DockerRootDir", "/var/lib/docker".into()),
-        ("HttpProxy", nothing()),
-        ("HttpsProxy", nothing()),
-        ("NoProxy", nothing()),
-        ("Name", own("Name")),
-        ("Labels", own("Labels")),
+        ("HttpProxy", empty()),
+        ("HttpsProxy", empty()),
+        ("NoProxy", empty()),
+        ("Name", field("Name")),
+        ("Labels", field("Labels")),
         ("ExperimentalBuild", false.into()),
-        ("ServerVersion", own("ServerVersion")),
+        ("ServerVersion", field("ServerVersion")),
         ("Runtimes", json!({ "io.containerd.runc.v2": runtime(), "runc": runtime() })),
         ("DefaultRuntime", "runc".into()),
-        ("Swarm", own("Swarm")),
+        ("Swarm", field("Swarm")),
         ("LiveRestoreEnabled", false.into()),
-        ("Isolation", nothing()),
+        ("Isolation", empty()),
         ("InitBinary", "docker-init".into()),
         ("ContainerdCommit", json!({ "ID": "" })),
         ("RuncCommit", json!({ "ID": "v1.4.3" })),

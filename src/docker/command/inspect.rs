@@ -10,19 +10,19 @@ use serde_json::Value;
 
 /// An object to print, with its Go type name.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct InspectedObject {
     value: Value,
     kind: &'static str,
 }
 
-impl Found {
+impl InspectedObject {
     /// Inserts numeric fields ahead of the field `before`.
-    pub fn with(self, before: &str, more: [(&str, i64); 2]) -> Self {
+    pub fn with(self, before: &str, extra: [(&str, i64); 2]) -> Self {
         let Value::Object(fields) = self.value else { return self };
         let mut all = serde_json::Map::new();
         for (key, value) in fields {
             if key == before {
-                all.extend(more.iter().map(|(key, number)| ((*key).to_owned(), Value::from(*number))));
+                all.extend(extra.iter().map(|(key, number)| ((*key).to_owned(), Value::from(*number))));
             }
             all.insert(key, value);
         }
@@ -31,13 +31,13 @@ impl Found {
 }
 
 /// Serialises an object. `kind` is its Go type name.
-pub fn found(object: &impl serde::Serialize, kind: &'static str) -> Result<Found, Stop> {
+pub fn found(object: &impl serde::Serialize, kind: &'static str) -> Result<InspectedObject, Stop> {
     let value = serde_json::to_value(object).map_err(|error| Stop::Failed(error.to_string()))?;
-    Ok(Found { value, kind })
+    Ok(InspectedObject { value, kind })
 }
 
 /// The Go type of a secret or config.
-pub fn file(kind: FileKind) -> &'static str {
+pub fn file_go_type(kind: FileKind) -> &'static str {
     match kind {
         FileKind::Secret => "swarm.Secret",
         FileKind::Config => "swarm.Config",
@@ -75,19 +75,19 @@ pub fn print_pretty(
 
 /// Parses a template. A syntax error exits with status 64, or 1 for swarm objects.
 pub fn template(context: &mut Context, text: &str) -> Result<Template, Stop> {
-    let of_swarm = ["service", "node", "secret", "config"];
-    let swarm = context.command.path.strip_suffix(" inspect").is_some_and(|kind| of_swarm.contains(&kind));
+    let swarm_kinds = ["service", "node", "secret", "config"];
+    let is_swarm_object = context.command.path.strip_suffix(" inspect").is_some_and(|kind| swarm_kinds.contains(&kind));
     Template::parse(text).map_err(|error| {
-        let error = super::info::named(context, error);
+        let error = super::info::with_template_name(context, error);
         context.err(format!("template parsing error: {error}\n"));
-        Stop::Status(if swarm { 1 } else { 64 })
+        Stop::Status(if is_swarm_object { 1 } else { 64 })
     })
 }
 
 /// Prints the objects that were found, then the errors.
 pub fn print(
     context: &mut Context,
-    mut find: impl FnMut(&mut Context, &str) -> Result<Result<Found, String>, Stop>,
+    mut find: impl FnMut(&mut Context, &str) -> Result<Result<InspectedObject, String>, Stop>,
 ) -> Result<Finish, Stop> {
     let format = context.flags.text("format").unwrap_or("").to_owned();
     let template = match format.as_str() {

@@ -1,9 +1,9 @@
 //! `docker inspect`: looks up an object of any type by name or ID. Tries containers first, then other local objects,
 //! then swarm objects. cli.md §5.8.
 
-use super::inspect::{self, Found};
+use super::inspect::{self, InspectedObject};
 use crate::docker::format::quote;
-use crate::docker::script::{Context, Finish, Refusal, Stop};
+use crate::docker::script::{Context, Finish, RequestError, Stop};
 use crate::swarm::api::{FileKind, Filters};
 use serde::Serialize;
 use std::sync::Arc;
@@ -16,17 +16,17 @@ const KINDS: [&str; 10] =
 pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
     let kind = context.flags.text("type").unwrap_or("").to_owned();
     if !KINDS.contains(&kind.as_str()) && (!kind.is_empty() || context.flags.changed("type")) {
-        let wrong = if kind.is_empty() { "type is empty".into() } else { format!("unknown type: {}", quote(&kind)) };
-        return Err(Stop::Failed(format!("{wrong}: must be one of \"{}\"", KINDS.join("\", \""))));
+        let problem = if kind.is_empty() { "type is empty".into() } else { format!("unknown type: {}", quote(&kind)) };
+        return Err(Stop::Failed(format!("{problem}: must be one of \"{}\"", KINDS.join("\", \""))));
     }
     inspect::print(context, |context, reference| find(context, &kind, reference))
 }
 
 /// Inspects a container and adds its disk usage (`--size`).
-fn sized(context: &mut Context, reference: &str) -> Result<Result<Found, Refusal>, Stop> {
+fn container_with_size(context: &mut Context, reference: &str) -> Result<Result<InspectedObject, RequestError>, Stop> {
     let container = match context.container(reference)? {
         Ok(container) => container,
-        Err(refusal) => return Ok(Err(refusal)),
+        Err(error) => return Ok(Err(error)),
     };
     let mut filters = Filters::default();
     filters.add("id", &container.id);
@@ -42,43 +42,47 @@ pub fn container(context: &mut Context) -> Result<Finish, Stop> {
 }
 
 /// Tries each object type in Docker's order.
-fn find(context: &mut Context, wanted: &str, reference: &str) -> Result<Result<Found, String>, Stop> {
+fn find(context: &mut Context, type_filter: &str, reference: &str) -> Result<Result<InspectedObject, String>, Stop> {
     for kind in ["container", "image", "network", "volume", "service", "task", "node", "secret", "config"] {
-        if !wanted.is_empty() && wanted != kind {
+        if !type_filter.is_empty() && type_filter != kind {
             continue;
         }
-        match one(context, kind, reference)? {
+        match find_of_kind(context, kind, reference)? {
             Ok(found) => return Ok(Ok(found)),
-            Err(refusal) if !wanted.is_empty() || (kind == "container" && !refusal.is_not_found()) => {
-                return Ok(Err(refusal.text));
+            Err(error) if !type_filter.is_empty() || (kind == "container" && !error.is_not_found()) => {
+                return Ok(Err(error.text));
             }
             // Includes the errors that a non-manager returns for swarm objects.
             Err(_) => {}
         }
     }
-    let kind = if wanted.is_empty() { "object" } else { wanted };
+    let kind = if type_filter.is_empty() { "object" } else { type_filter };
     Ok(Err(format!("error: no such {kind}: {reference}")))
 }
 
-fn one(context: &mut Context, kind: &str, reference: &str) -> Result<Result<Found, Refusal>, Stop> {
-    fn shown<T: Serialize>(
-        answer: Result<Arc<T>, Refusal>,
+fn find_of_kind(
+    context: &mut Context,
+    kind: &str,
+    reference: &str,
+) -> Result<Result<InspectedObject, RequestError>, Stop> {
+    fn to_inspected<T: Serialize>(
+        answer: Result<Arc<T>, RequestError>,
         kind: &'static str,
-    ) -> Result<Result<Found, Refusal>, Stop> {
-        answer
-            .map(|object| inspect::found(&*object, kind))
-            .map_or_else(|refusal| Ok(Err(refusal)), |found| found.map(Ok))
+    ) -> Result<Result<InspectedObject, RequestError>, Stop> {
+        answer.map(|object| inspect::found(&*object, kind)).map_or_else(|error| Ok(Err(error)), |found| found.map(Ok))
     }
     match kind {
-        "container" if context.flags.is_set("size") => sized(context, reference),
-        "container" => shown(context.container(reference)?, "container.InspectResponse"),
-        "image" => shown(context.image(reference)?, "client.ImageInspectResult"),
-        "network" => shown(context.network(reference, "")?, "network.Inspect"),
-        "volume" => shown(context.volume(reference)?, "volume.Volume"),
-        "service" => shown(context.service(reference, true)?, "swarm.Service"),
-        "task" => shown(context.task(reference)?, "swarm.Task"),
-        "node" => shown(context.node(reference)?, "swarm.Node"),
-        "secret" => shown(context.file_object(FileKind::Secret, reference)?, inspect::file(FileKind::Secret)),
-        _ => shown(context.file_object(FileKind::Config, reference)?, inspect::file(FileKind::Config)),
+        "container" if context.flags.is_set("size") => container_with_size(context, reference),
+        "container" => to_inspected(context.container(reference)?, "container.InspectResponse"),
+        "image" => to_inspected(context.image(reference)?, "client.ImageInspectResult"),
+        "network" => to_inspected(context.network(reference, "")?, "network.Inspect"),
+        "volume" => to_inspected(context.volume(reference)?, "volume.Volume"),
+        "service" => to_inspected(context.service(reference, true)?, "swarm.Service"),
+        "task" => to_inspected(context.task(reference)?, "swarm.Task"),
+        "node" => to_inspected(context.node(reference)?, "swarm.Node"),
+        "secret" => {
+            to_inspected(context.file_object(FileKind::Secret, reference)?, inspect::file_go_type(FileKind::Secret))
+        }
+        _ => to_inspected(context.file_object(FileKind::Config, reference)?, inspect::file_go_type(FileKind::Config)),
     }
 }

@@ -8,7 +8,7 @@ use crate::swarm::api::time::{go_string, parse_rfc3339};
 use crate::swarm::api::{EndpointRequest, Request};
 
 const LISTING: Listing = Listing {
-    kind: "*network.networkContext",
+    go_type: "*network.networkContext",
     headers: &[
         ("ID", "NETWORK ID"),
         ("Name", "NAME"),
@@ -31,12 +31,12 @@ const PRUNE_WARNING: &str = "WARNING! This will remove all custom networks not u
 /// Lists networks by name.
 pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let mut networks = context.networks(context.flags.filters())??.to_vec();
-    networks.sort_by(|a, b| format::natural(&a.name, &b.name));
-    let whole = context.flags.is_set("no-trunc");
+    networks.sort_by(|a, b| format::natural_cmp(&a.name, &b.name));
+    let no_trunc = context.flags.is_set("no-trunc");
     let rows: Vec<_> = networks
         .iter()
         .map(|network| {
-            let id = if whole { &network.id } else { format::truncate_id(&network.id) };
+            let id = if no_trunc { &network.id } else { format::truncate_id(&network.id) };
             let labels = network.labels.iter().flatten().map(|(key, value)| format!("{key}={value}"));
             let created = parse_rfc3339(&network.created).map_or_else(|| network.created.clone(), go_string);
             row([
@@ -65,17 +65,17 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
         };
         Ok(match found {
             Ok(network) => Ok(inspect::found(&*network, "network.Inspect")?),
-            Err(refusal) => Err(refusal.text),
+            Err(error) => Err(error.text),
         })
     })
 }
 
 fn confirm(context: &mut Context, warning: &str) -> Result<bool, Stop> {
-    asks(context, &format!("{warning}\nAre you sure you want to continue? [y/N] "))
+    prompt_yes_no(context, &format!("{warning}\nAre you sure you want to continue? [y/N] "))
 }
 
 /// Prompts for confirmation. EOF means no.
-pub fn asks(context: &mut Context, question: &str) -> Result<bool, Stop> {
+pub fn prompt_yes_no(context: &mut Context, question: &str) -> Result<bool, Stop> {
     context.out(question);
     let path = if context.environment.terminal_input { TERMINAL } else { "-" };
     let answer = context.file(path)?.unwrap_or_default();
@@ -93,9 +93,9 @@ pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
         }
         match context.order(&Request::NetworkRemove(name.clone()))? {
             Ok(()) => context.out(format!("{name}\n")),
-            Err(refusal) if force && refusal.is_not_found() => {}
-            Err(refusal) => {
-                context.err(format!("{}\n", refusal.text));
+            Err(error) if force && error.is_not_found() => {}
+            Err(error) => {
+                context.err(format!("{}\n", error.text));
                 return Ok(true);
             }
         }

@@ -38,24 +38,24 @@ fn pairs<'a>(given: impl Iterator<Item = &'a str>) -> Labels {
 }
 
 /// Parses CIDR notation like Go's `netip.ParsePrefix`. Returns the address and prefix length.
-fn prefix(text: &str) -> Result<(IpAddr, u8), String> {
-    let wrong = |why: String| format!("netip.ParsePrefix({}): {why}", quote(text));
-    let (address, length) = text.rsplit_once('/').ok_or_else(|| wrong("no '/'".into()))?;
+fn parse_prefix(text: &str) -> Result<(IpAddr, u8), String> {
+    let invalid = |message: String| format!("netip.ParsePrefix({}): {message}", quote(text));
+    let (address, length) = text.rsplit_once('/').ok_or_else(|| invalid("no '/'".into()))?;
     let ip: IpAddr =
-        address.parse().map_err(|_| wrong(format!("ParseAddr({}): {}", quote(address), reason(address))))?;
+        address.parse().map_err(|_| invalid(format!("ParseAddr({}): {}", quote(address), address_error(address))))?;
     let digits = !length.is_empty() && length.len() <= 3 && length.bytes().all(|b| b.is_ascii_digit());
     if !digits || (length.len() > 1 && length.starts_with('0')) {
-        return Err(wrong(format!("bad bits after slash: {}", quote(length))));
+        return Err(invalid(format!("bad bits after slash: {}", quote(length))));
     }
-    let most = if ip.is_ipv4() { 32 } else { 128 };
+    let max_length = if ip.is_ipv4() { 32 } else { 128 };
     match length.parse::<u8>() {
-        Ok(length) if length <= most => Ok((ip, length)),
-        _ => Err(wrong("prefix length out of range".into())),
+        Ok(length) if length <= max_length => Ok((ip, length)),
+        _ => Err(invalid("prefix length out of range".into())),
     }
 }
 
 /// Go's error message for an invalid IP address.
-fn reason(address: &str) -> String {
+fn address_error(address: &str) -> String {
     let fields: Vec<&str> = address.split('.').collect();
     let first_letter = address.find(|c: char| !c.is_ascii_digit() && c != '.');
     match first_letter {
@@ -73,15 +73,15 @@ fn reason(address: &str) -> String {
 }
 
 fn contains(subnet: &str, address: IpAddr) -> Result<bool, String> {
-    let (base, length) = prefix(subnet)?;
+    let (base, length) = parse_prefix(subnet)?;
     let bits = |ip: IpAddr| match ip {
         IpAddr::V4(ip) => (u128::from(u32::from(ip)), 32u8),
         IpAddr::V6(ip) => (u128::from(ip), 128),
     };
     let ((base, width), (address, other)) = (bits(base), bits(address));
     let shift = u32::from(width - length);
-    let cut = |value: u128| value.checked_shr(shift).unwrap_or(0);
-    Ok(width == other && cut(base) == cut(address))
+    let network_bits = |value: u128| value.checked_shr(shift).unwrap_or(0);
+    Ok(width == other && network_bits(base) == network_bits(address))
 }
 
 fn subnets<'a>(
@@ -96,16 +96,16 @@ fn subnets<'a>(
     }
     let mut configs: Vec<IpamConfig> = Vec::new();
     for subnet in subnets {
-        let (base, _) = prefix(subnet)?;
-        for known in &configs {
-            if contains(&known.subnet, base)? || contains(subnet, prefix(&known.subnet)?.0)? {
+        let (base, _) = parse_prefix(subnet)?;
+        for existing in &configs {
+            if contains(&existing.subnet, base)? || contains(subnet, parse_prefix(&existing.subnet)?.0)? {
                 return Err("multiple overlapping subnet configuration is not supported".into());
             }
         }
         configs.push(IpamConfig { subnet: subnet.to_owned(), ..IpamConfig::default() });
     }
     for range in ranges {
-        let (base, _) = prefix(range)?;
+        let (base, _) = parse_prefix(range)?;
         let config = find(&mut configs, base)?.ok_or_else(|| format!("no matching subnet for range {range}"))?;
         if !config.ip_range.is_empty() {
             let (other, subnet) = (&config.ip_range, &config.subnet);
@@ -115,7 +115,7 @@ fn subnets<'a>(
     }
     for gateway in gateways {
         let address: IpAddr =
-            gateway.parse().map_err(|_| format!("ParseAddr({}): {}", quote(gateway), reason(gateway)))?;
+            gateway.parse().map_err(|_| format!("ParseAddr({}): {}", quote(gateway), address_error(gateway)))?;
         let config = find(&mut configs, address)?.ok_or_else(|| format!("no matching subnet for gateway {gateway}"))?;
         if !config.gateway.is_empty() {
             let (other, subnet) = (&config.gateway, &config.subnet);
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn ranges_and_gateways_find_their_subnets() {
+    fn ranges_and_gateways_are_matched_to_subnets() {
         assert_eq!(
             read(&["10.1.0.0/16", "10.2.0.0/16"], &["10.2.9.0/24"], &["10.1.0.7"]),
             "10.1.0.0/16 [] [10.1.0.7]; 10.2.0.0/16 [10.2.9.0/24] []"
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_subnet_is_told_in_gos_words() {
+    fn invalid_subnet_reports_go_error() {
         for (text, error) in [
             ("bogus", "netip.ParsePrefix(\"bogus\"): no '/'"),
             ("10.1.0/24", "netip.ParsePrefix(\"10.1.0/24\"): ParseAddr(\"10.1.0\"): IPv4 address too short"),

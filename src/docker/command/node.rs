@@ -10,7 +10,7 @@ use crate::swarm::api::{Labels, Node, NodeSpec, Request, TlsInfo};
 use std::collections::BTreeMap;
 
 const LISTING: Listing = Listing {
-    kind: "*node.nodeContext",
+    go_type: "*node.nodeContext",
     headers: &[
         ("ID", "ID"),
         ("Self", ""),
@@ -38,13 +38,13 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let listed = context.nodes(context.flags.filters())??;
     let mut nodes: Vec<_> = listed.iter().collect();
     let quiet = context.flags.is_set("quiet");
-    let (mut own, mut wanted) = (String::new(), TlsInfo::default());
+    let (mut self_id, mut cluster_tls) = (String::new(), TlsInfo::default());
     if !nodes.is_empty() && !quiet {
         let info = context.info()??;
-        own = info.swarm.node_id.clone();
-        wanted = info.swarm.cluster.as_ref().map(|cluster| cluster.tls_info.clone()).unwrap_or_default();
+        self_id = info.swarm.node_id.clone();
+        cluster_tls = info.swarm.cluster.as_ref().map(|cluster| cluster.tls_info.clone()).unwrap_or_default();
     }
-    nodes.sort_by(|a, b| format::natural(&a.description.hostname, &b.description.hostname));
+    nodes.sort_by(|a, b| format::natural_cmp(&a.description.hostname, &b.description.hostname));
     let rows: Vec<_> = nodes
         .iter()
         .map(|node| {
@@ -53,15 +53,15 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
                 Some(status) if status.leader => "Leader".into(),
                 Some(status) => pretty(&status.reachability),
             };
-            let shown = &node.description.tls_info;
+            let node_tls = &node.description.tls_info;
             let tls = match () {
-                () if *shown == TlsInfo::default() || wanted == TlsInfo::default() => "Unknown",
-                () if *shown == wanted => "Ready",
+                () if *node_tls == TlsInfo::default() || cluster_tls == TlsInfo::default() => "Unknown",
+                () if *node_tls == cluster_tls => "Ready",
                 () => "Needs Rotation",
             };
             row([
                 ("ID", node.id.as_str().into()),
-                ("Self", (node.id == own).into()),
+                ("Self", (node.id == self_id).into()),
                 ("Hostname", node.description.hostname.as_str().into()),
                 ("Status", pretty(&node.status.state).into()),
                 ("Availability", pretty(&node.spec.availability).into()),
@@ -78,18 +78,18 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
 /// Lists the tasks of nodes. Reproduces a Docker bug: the node filter accumulates, so the tasks of earlier nodes are
 /// listed again (see `service_ps::print`).
 pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
-    let own = ["self".to_owned()];
-    let references = if context.arguments().is_empty() { &own[..] } else { context.arguments() };
+    let default_references = ["self".to_owned()];
+    let references = if context.arguments().is_empty() { &default_references[..] } else { context.arguments() };
     let filters = task_filters(context)?;
     // As in Docker, each request also names the nodes of the earlier arguments.
     let results = context.map(references, |context, reference, earlier: &[(Option<String>, _)]| {
         let node = match node_reference(context, reference)? {
             Ok(id) => context.node(&id)?,
-            Err(refusal) => Err(refusal),
+            Err(error) => Err(error),
         };
         let id = match node {
             Ok(node) => node.id.clone(),
-            Err(refusal) => return Ok((None, Err(refusal))),
+            Err(error) => return Ok((None, Err(error))),
         };
         let mut filters = filters.clone();
         earlier.iter().filter_map(|(id, _)| id.as_ref()).chain([&id]).for_each(|id| filters.add("node", id));
@@ -98,8 +98,8 @@ pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
     let tasks: Vec<_> = results.iter().filter_map(|(_, tasks)| tasks.as_ref().ok()).collect();
     let errors: Vec<_> = results.iter().filter_map(|(_, tasks)| Some(tasks.as_ref().err()?.text.clone())).collect();
     if errors.is_empty() || tasks.iter().any(|found| !found.is_empty()) {
-        let whole = context.flags.is_set("no-trunc");
-        service_ps::print(context, tasks.iter().flat_map(|found| found.iter()), whole)?;
+        let no_trunc = context.flags.is_set("no-trunc");
+        service_ps::print(context, tasks.iter().flat_map(|found| found.iter()), no_trunc)?;
     }
     Finish::with(errors)
 }
@@ -120,11 +120,11 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
 fn find(context: &mut Context, reference: &str) -> Result<Result<Node, String>, Stop> {
     let id = match node_reference(context, reference)? {
         Ok(id) => id,
-        Err(refusal) => return Ok(Err(refusal.text)),
+        Err(error) => return Ok(Err(error.text)),
     };
     Ok(match context.node(&id)? {
         Ok(node) => Ok((*node).clone()),
-        Err(refusal) => Err(refusal.text),
+        Err(error) => Err(error.text),
     })
 }
 
@@ -226,7 +226,7 @@ pub fn demote(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Changes the role of each node, stopping at the first error. The success message uses the name as typed; the
 /// "already" message uses the ID.
-fn change_role(context: &mut Context, role: &str, done: impl Fn(&str) -> String) -> Result<Finish, Stop> {
+fn change_role(context: &mut Context, role: &str, success_message: impl Fn(&str) -> String) -> Result<Finish, Stop> {
     context.map(context.arguments(), |context, name, _| {
         let node = context.node(name)??;
         if node.spec.role == role {
@@ -235,7 +235,7 @@ fn change_role(context: &mut Context, role: &str, done: impl Fn(&str) -> String)
         }
         let spec = NodeSpec { role: role.to_owned(), ..node.spec.clone() };
         context.order(&Request::NodeUpdate { id: node.id.clone(), version: node.version.index, spec })??;
-        context.out(done(name));
+        context.out(success_message(name));
         Ok(())
     })?;
     Ok(Finish::default())

@@ -1,13 +1,13 @@
 //! `docker plugin install`, `ls`, `enable`, `disable` and `rm`.
 
-use super::distribution::{image_name, operate, prompt};
+use super::distribution::{image_name, prompt, run_operation};
 use crate::docker::format::truncate_id;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::distribution::Operation;
 
 const LISTING: Listing = Listing {
-    kind: "*plugin.pluginContext",
+    go_type: "*plugin.pluginContext",
     headers: &[("ID", "ID"), ("Name", "NAME"), ("Description", "DESCRIPTION"), ("Enabled", "ENABLED")],
     table: "{{.ID}}\t{{.Name}}\t{{.Description}}\t{{.Enabled}}",
     quiet: "{{.ID}}",
@@ -23,9 +23,9 @@ pub fn install(context: &mut Context) -> Result<Finish, Stop> {
     if !flags.is_set("grant-all-permissions") && !prompt(context, &question)?.eq_ignore_ascii_case("y") {
         return Err(Stop::Failed(format!("permission denied while installing plugin {reference}")));
     }
-    operate(context, Operation::PluginInstall(image_name(reference)?, name.clone()))?;
+    run_operation(context, Operation::PluginInstall(image_name(reference)?, name.clone()))?;
     if !flags.is_set("disable") {
-        operate(context, Operation::PluginChange(name, Some(true), false))?;
+        run_operation(context, Operation::PluginChange(name, Some(true), false))?;
     }
     context.out(format!("Installed plugin {reference}\n"));
     Ok(Finish::default())
@@ -34,7 +34,7 @@ pub fn install(context: &mut Context) -> Result<Finish, Stop> {
 pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let mut rows = Vec::new();
-    for line in operate(context, Operation::PluginList)?.stdout.lines() {
+    for line in run_operation(context, Operation::PluginList)?.stdout.lines() {
         if let [id, name, enabled] = line.split(' ').collect::<Vec<_>>()[..] {
             let id = if flags.is_set("no-trunc") { id } else { truncate_id(id) };
             let enabled = (enabled == "true").into();
@@ -56,7 +56,7 @@ pub fn change(context: &mut Context) -> Result<Finish, Stop> {
     let (state, force) = ((path != "plugin rm").then_some(path == "plugin enable"), context.flags.is_set("force"));
     let (_, errors) = context.each_argument(|context, name| {
         let result = context.distribute(Operation::PluginChange(name.to_owned(), state, force))?;
-        Ok(result.map(|_| context.out(format!("{name}\n"))).map_err(|refusal| refusal.text))
+        Ok(result.map(|_| context.out(format!("{name}\n"))).map_err(|error| error.text))
     })?;
     Finish::with(errors)
 }

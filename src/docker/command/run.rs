@@ -5,16 +5,16 @@
 
 use super::service_create::{environment, name_of};
 use super::{health, host_options, image, service_carried};
-use crate::docker::flags::Parsed;
-use crate::docker::script::{Context, DETACH_KEYS, Finish, Refusal, Stop, TERMINAL};
+use crate::docker::flags::ParsedFlags;
+use crate::docker::script::{Context, DETACH_KEYS, Finish, RequestError, Stop, TERMINAL};
 use crate::docker::{format, port, value};
 use crate::swarm::api::{
-    Attached, BadReference, ContainerCreate, ContainerInspect, ContainerSpec, EndpointRequest, ExecRequest,
+    AttachChunk, BadReference, ContainerCreate, ContainerInspect, ContainerSpec, EndpointRequest, ExecRequest,
     MountRequest, PortRequest, Reference, Request, Resources, Response, ShellState,
 };
 
 /// Prints an error in the format of `docker run` and exits with `status`.
-fn fails(context: &mut Context, text: &str, status: i32) -> Stop {
+fn run_error(context: &mut Context, text: &str, status: i32) -> Stop {
     let command = context.command.path.rsplit(' ').next().unwrap_or_default().to_owned();
     context.err(format!("docker: {text}\n\nRun 'docker {command} --help' for more information\n"));
     Stop::Status(status)
@@ -24,43 +24,43 @@ fn fails(context: &mut Context, text: &str, status: i32) -> Stop {
 fn start_status(text: &str) -> i32 {
     let missing = ["executable file not found", "no such file or directory", "system cannot find the file"];
     match () {
-        () if missing.iter().any(|words| text.contains(words)) => 127,
+        () if missing.iter().any(|phrase| text.contains(phrase)) => 127,
         () if text.contains("permission denied") || text.contains("not a directory") => 126,
         () => 125,
     }
 }
 
 /// Creates a container, pulling its image as `--pull` specifies. Returns its ID.
-fn make(context: &mut Context, order: &ContainerCreate) -> Result<Result<String, Refusal>, Stop> {
+fn create_container(context: &mut Context, config: &ContainerCreate) -> Result<Result<String, RequestError>, Stop> {
     let policy = context.flags.text("pull").unwrap_or("missing").to_owned();
     if !matches!(policy.as_str(), "always" | "missing" | "never") {
         let text = format!("invalid pull option: '{policy}': must be one of \"always\", \"missing\" or \"never\"");
-        return Ok(Err(Refusal { text, status: 0 }));
+        return Ok(Err(RequestError { text, status: 0 }));
     }
     let quiet = context.flags.is_set("quiet");
-    let tagged = format::with_default_tag(&order.spec.image);
+    let tagged = format::with_default_tag(&config.spec.image);
     if policy == "always"
-        && let Err(refusal) = image::fetch(context, &tagged, quiet)?
+        && let Err(error) = image::fetch(context, &tagged, quiet)?
     {
-        return Ok(Err(refusal));
+        return Ok(Err(error));
     }
-    let request = Request::ContainerCreate(Box::new(order.clone()));
-    let mut answer = context.ask(&request)?;
-    if let Err(refusal) = &answer
-        && refusal.is_not_found()
-        && refusal.text.contains("No such image")
+    let request = Request::ContainerCreate(Box::new(config.clone()));
+    let mut answer = context.request(&request)?;
+    if let Err(error) = &answer
+        && error.is_not_found()
+        && error.text.contains("No such image")
         && policy == "missing"
     {
         if !quiet {
             context.err(format!("Unable to find image '{tagged}' locally\n"));
         }
-        if let Err(refusal) = image::fetch(context, &tagged, quiet)? {
-            return Ok(Err(refusal));
+        if let Err(error) = image::fetch(context, &tagged, quiet)? {
+            return Ok(Err(error));
         }
-        answer = context.ask(&request)?;
+        answer = context.request(&request)?;
     }
     match answer {
-        Err(refusal) => Ok(Err(refusal)),
+        Err(error) => Ok(Err(error)),
         Ok(Response::ContainerCreated { id, warnings }) => {
             for warning in warnings {
                 context.err(format!("WARNING: {warning}\n"));
@@ -73,11 +73,11 @@ fn make(context: &mut Context, order: &ContainerCreate) -> Result<Result<String,
 
 /// `docker create`
 pub fn create(context: &mut Context) -> Result<Finish, Stop> {
-    let order = match order(context, false)? {
-        Ok(order) => order,
-        Err(text) => return Err(fails(context, &text, 125)),
+    let config = match container_config(context, false)? {
+        Ok(config) => config,
+        Err(text) => return Err(run_error(context, &text, 125)),
     };
-    let id = make(context, &order)??;
+    let id = create_container(context, &config)??;
     context.out(format!("{id}\n"));
     Ok(Finish::default())
 }
@@ -93,41 +93,41 @@ pub fn run(context: &mut Context) -> Result<Finish, Stop> {
         context.err("the input device is not a TTY\n");
         return Err(Stop::Status(1));
     }
-    let order = match order(context, !detach)? {
-        Ok(order) => order,
-        Err(text) => return Err(fails(context, &text, 125)),
+    let config = match container_config(context, !detach)? {
+        Ok(config) => config,
+        Err(text) => return Err(run_error(context, &text, 125)),
     };
-    let id = match make(context, &order)? {
+    let id = match create_container(context, &config)? {
         Ok(id) => id,
-        Err(refusal) => return Err(fails(context, &refusal.text, 125)),
+        Err(error) => return Err(run_error(context, &error.text, 125)),
     };
     if detach {
         context.out(format!("{id}\n"));
-        if let Err(refusal) = context.order(&Request::ContainerStart(id))? {
-            return Err(fails(context, &refusal.text, start_status(&refusal.text)));
+        if let Err(error) = context.order(&Request::ContainerStart(id))? {
+            return Err(run_error(context, &error.text, start_status(&error.text)));
         }
         return Ok(Finish::default());
     }
-    if tty && interactive && takes_lines(&*context.container(&id)??) {
-        if let Err(refusal) = context.order(&Request::ContainerStart(id.clone()))? {
-            return Err(fails(context, &refusal.text, start_status(&refusal.text)));
+    if tty && interactive && runs_interactive_shell(&*context.container(&id)??) {
+        if let Err(error) = context.order(&Request::ContainerStart(id.clone()))? {
+            return Err(run_error(context, &error.text, start_status(&error.text)));
         }
-        let status = typed(context, &id, true, ExecRequest { tty, ..ExecRequest::default() })?;
+        let status = interactive_shell(context, &id, true, ExecRequest { tty, ..ExecRequest::default() })?;
         return Err(Stop::Status(status));
     }
     if interactive && !context.environment.terminal_input {
         let stdin = String::from_utf8_lossy(&context.file("-")?.unwrap_or_default()).into_owned();
         context.executed(ExecRequest { id: id.clone(), stdin, main: true, ..ExecRequest::default() })??;
     }
-    let status = look_on(context, &id, Some(order.auto_remove))?;
-    if order.auto_remove {
-        let _gone = context.ended(&id, true)?;
+    let status = attach_and_wait(context, &id, Some(config.auto_remove))?;
+    if config.auto_remove {
+        let _removed = context.ended(&id, true)?;
     }
     if status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(status)) }
 }
 
 /// Whether the container's main process is an interactive shell.
-pub fn takes_lines(container: &ContainerInspect) -> bool {
+pub fn runs_interactive_shell(container: &ContainerInspect) -> bool {
     let config = &container.config;
     // Skip an entrypoint that precedes the shell.
     let words = std::iter::once(&container.path).chain(&container.args);
@@ -141,29 +141,29 @@ pub fn takes_lines(container: &ContainerInspect) -> bool {
 ///
 /// `start` is `Some(auto_remove)` to start the container first. If that fails with `auto_remove` set, waits for its
 /// removal.
-pub fn look_on(context: &mut Context, id: &str, start: Option<bool>) -> Result<i32, Stop> {
+pub fn attach_and_wait(context: &mut Context, id: &str, start: Option<bool>) -> Result<i32, Stop> {
     context.on_interrupt(Request::ContainerKill { id: id.to_owned(), signal: Some("INT".into()) });
-    let mut seen = 0;
+    let mut cursor = 0;
     let mut first = start.is_some();
     loop {
-        let part = match context.attached(id, seen, first)? {
-            Ok(part) => part,
+        let chunk = match context.attached(id, cursor, first)? {
+            Ok(chunk) => chunk,
             // The container has been removed, and all its output has been printed.
-            Err(refusal) if refusal.is_not_found() && !first => return Ok(0),
-            Err(refusal) => {
+            Err(error) if error.is_not_found() && !first => return Ok(0),
+            Err(error) => {
                 if start == Some(true) {
-                    let _gone = context.ended(id, true)?;
+                    let _removed = context.ended(id, true)?;
                 }
-                return Err(fails(context, &refusal.text, start_status(&refusal.text)));
+                return Err(run_error(context, &error.text, start_status(&error.text)));
             }
         };
         first = false;
-        seen = part.seen;
-        for line in part.lines.iter() {
-            let text = line.text.clone() + if line.details.contains_key(Attached::PARTIAL) { "" } else { "\n" };
+        cursor = chunk.seen;
+        for line in chunk.lines.iter() {
+            let text = line.text.clone() + if line.details.contains_key(AttachChunk::PARTIAL) { "" } else { "\n" };
             if line.stderr { context.err(text) } else { context.out(text) }
         }
-        if let Some(status) = part.ended {
+        if let Some(status) = chunk.ended {
             return Ok(status);
         }
     }
@@ -171,8 +171,8 @@ pub fn look_on(context: &mut Context, id: &str, start: Option<bool>) -> Result<i
 
 /// Runs an interactive shell in a container and returns its exit code. `main` selects the container's main process
 /// rather than an exec.
-pub fn typed(context: &mut Context, id: &str, main: bool, begin: ExecRequest) -> Result<i32, Stop> {
-    let first = ExecRequest { id: id.to_owned(), command: vec!["sh".into()], tty: true, ..begin.clone() };
+pub fn interactive_shell(context: &mut Context, id: &str, main: bool, base: ExecRequest) -> Result<i32, Stop> {
+    let first = ExecRequest { id: id.to_owned(), command: vec!["sh".into()], tty: true, ..base.clone() };
     let mut state: ShellState = match context.executed(first)?? {
         result if result.shell.is_none() => {
             context.out(result.stdout.clone());
@@ -201,12 +201,12 @@ pub fn typed(context: &mut Context, id: &str, main: bool, begin: ExecRequest) ->
             tty: true,
             shell: Some(state.clone()),
             main,
-            ..begin.clone()
+            ..base.clone()
         };
         let result = match super::exec::stream(context, request)? {
             Ok(result) => result,
-            Err(refusal) if refusal.status == 409 || refusal.is_not_found() => return Ok(137),
-            Err(refusal) => return Err(refusal.into()),
+            Err(error) if error.status == 409 || error.is_not_found() => return Ok(137),
+            Err(error) => return Err(error.into()),
         };
         match &result.shell {
             Some(next) => state = next.clone(),
@@ -215,7 +215,7 @@ pub fn typed(context: &mut Context, id: &str, main: bool, begin: ExecRequest) ->
     }
 }
 
-fn order(context: &mut Context, attached: bool) -> Result<Result<ContainerCreate, String>, Stop> {
+fn container_config(context: &mut Context, attached: bool) -> Result<Result<ContainerCreate, String>, Stop> {
     let flags = context.flags;
     let (image, args) = match context.arguments().split_first() {
         Some((image, args)) => (image.as_str(), args.to_vec()),
@@ -267,7 +267,7 @@ fn order(context: &mut Context, attached: bool) -> Result<Result<ContainerCreate
     if flags.is_set("rm") && policy != "no" {
         return Ok(Err("conflicting options: cannot specify both --restart and --rm".into()));
     }
-    let wrong = match (policy, restart_limit) {
+    let problem = match (policy, restart_limit) {
         ("no" | "always" | "unless-stopped", 0) | ("on-failure", 0..) => None,
         ("on-failure", _) => Some("maximum retry count cannot be negative".to_owned()),
         ("no" | "always" | "unless-stopped", count) => {
@@ -276,10 +276,10 @@ fn order(context: &mut Context, attached: bool) -> Result<Result<ContainerCreate
         }
         _ => Some(format!("unknown policy '{policy}'; use one of 'no', 'always', 'on-failure', or 'unless-stopped'")),
     };
-    if let Some(wrong) = wrong {
-        return Ok(Err(format!("Error response from daemon: invalid restart policy: {wrong}")));
+    if let Some(problem) = problem {
+        return Ok(Err(format!("Error response from daemon: invalid restart policy: {problem}")));
     }
-    let ports = match published(flags) {
+    let ports = match published_ports(flags) {
         Ok(ports) => ports,
         Err(text) => return Ok(Err(text)),
     };
@@ -332,12 +332,12 @@ fn order(context: &mut Context, attached: bool) -> Result<Result<ContainerCreate
 }
 
 /// Parses `-p [ADDRESS:][PUBLISHED:]TARGET[/PROTOCOL]`.
-fn published(flags: &Parsed) -> Result<Vec<PortRequest>, String> {
+fn published_ports(flags: &ParsedFlags) -> Result<Vec<PortRequest>, String> {
     let mut ports = Vec::new();
     for text in flags.all("publish") {
         // Unlike `service create`, `run` accepts a host address.
         let (address, rest) = match text.rsplitn(3, ':').collect::<Vec<_>>().as_slice() {
-            [target, published, address] => ((*address).to_owned(), format!("{published}:{target}")),
+            [target, published_ports, address] => ((*address).to_owned(), format!("{published_ports}:{target}")),
             _ => (String::new(), text.to_owned()),
         };
         let bare = address.trim_start_matches('[').trim_end_matches(']').to_owned();
@@ -345,11 +345,11 @@ fn published(flags: &Parsed) -> Result<Vec<PortRequest>, String> {
             return Err(format!("invalid IP address: {bare}"));
         }
         let rest = rest.strip_prefix(':').unwrap_or(&rest).to_owned();
-        for wanted in port::publish(&rest)? {
+        for port_config in port::publish(&rest)? {
             ports.push(PortRequest {
-                target: u16::try_from(wanted.target_port).unwrap_or(0),
-                protocol: wanted.protocol,
-                published: u16::try_from(wanted.published_port).unwrap_or(0),
+                target: u16::try_from(port_config.target_port).unwrap_or(0),
+                protocol: port_config.protocol,
+                published: u16::try_from(port_config.published_port).unwrap_or(0),
                 address: bare.clone(),
             });
         }
@@ -358,7 +358,7 @@ fn published(flags: &Parsed) -> Result<Vec<PortRequest>, String> {
 }
 
 /// Resolves a host path that starts with `.` against the working directory.
-fn from_folder(path: &str, directory: &str) -> String {
+fn resolve_host_path(path: &str, directory: &str) -> String {
     match path.strip_prefix('.') {
         Some("") => directory.to_owned(),
         Some(rest) if rest.starts_with('/') => format!("{directory}{rest}"),
@@ -367,7 +367,7 @@ fn from_folder(path: &str, directory: &str) -> String {
 }
 
 /// Parses `-v [SOURCE:]TARGET[:ro]`, `--mount` and `--tmpfs`.
-fn mounts(flags: &Parsed, directory: &str) -> Result<Vec<MountRequest>, String> {
+fn mounts(flags: &ParsedFlags, directory: &str) -> Result<Vec<MountRequest>, String> {
     let mut mounts = Vec::new();
     for text in flags.all("volume") {
         let parts: Vec<&str> = text.split(':').collect();
@@ -410,7 +410,7 @@ fn mounts(flags: &Parsed, directory: &str) -> Result<Vec<MountRequest>, String> 
         let kind = if source.starts_with(['/', '.', '~']) { "bind" } else { "volume" };
         mounts.push(MountRequest {
             kind: kind.into(),
-            source: if kind == "bind" { from_folder(source, directory) } else { source.to_owned() },
+            source: if kind == "bind" { resolve_host_path(source, directory) } else { source.to_owned() },
             target: target.to_owned(),
             read_only: mode.split(',').any(|option| option == "ro"),
             makes_source: kind == "bind",
@@ -428,7 +428,7 @@ fn mounts(flags: &Parsed, directory: &str) -> Result<Vec<MountRequest>, String> 
             }
         }
         if mount.kind == "bind" {
-            mount.source = from_folder(&mount.source, directory);
+            mount.source = resolve_host_path(&mount.source, directory);
         }
         if mount.target.is_empty() {
             // Docker 29 leaves this check to the daemon.
@@ -448,7 +448,7 @@ fn mounts(flags: &Parsed, directory: &str) -> Result<Vec<MountRequest>, String> 
 }
 
 /// Parses `--network NAME` or `name=NAME,alias=..,ip=..`. `--network-alias` and `--ip` apply to the first network.
-fn endpoints(flags: &Parsed) -> Vec<EndpointRequest> {
+fn endpoints(flags: &ParsedFlags) -> Vec<EndpointRequest> {
     let mut endpoints: Vec<EndpointRequest> = Vec::new();
     for text in flags.all("network") {
         let mut endpoint = EndpointRequest::default();

@@ -3,7 +3,7 @@
 //!
 //! cli.md §7.5, §8.
 
-use crate::docker::flags::Parsed;
+use crate::docker::flags::ParsedFlags;
 use crate::docker::invocation::unmodelled;
 use crate::docker::script::Stop;
 use crate::docker::value;
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// # Errors
 ///
 /// Fails for `--credential-spec config://`, which is not modelled.
-pub fn create(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop> {
+pub fn create(flags: &ParsedFlags, container: &mut ContainerSpec) -> Result<(), Stop> {
     let all = |flag: &str| flags.all(flag).map(str::to_owned).collect::<Vec<_>>();
     container.groups = all("group");
     container.tty = flags.is_set("tty");
@@ -26,31 +26,31 @@ pub fn create(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop>
         search: domains(flags, "dns-search"),
         options: all("dns-option"),
     });
-    granted(flags, container);
+    set_kernel_options(flags, container);
     credentials(flags, container)
 }
 
 /// Applies the flags of `docker run`, some of which have different names.
-pub fn run(flags: &Parsed, container: &mut ContainerSpec) {
+pub fn run(flags: &ParsedFlags, container: &mut ContainerSpec) {
     container.groups = flags.all("group-add").map(str::to_owned).collect();
     container.dns_config = Some(DnsConfig {
         nameservers: addresses(flags, "dns"),
         search: domains(flags, "dns-search"),
         options: flags.all("dns-option").map(str::to_owned).collect(),
     });
-    granted(flags, container);
+    set_kernel_options(flags, container);
 }
 
-fn granted(flags: &Parsed, container: &mut ContainerSpec) {
+fn set_kernel_options(flags: &ParsedFlags, container: &mut ContainerSpec) {
     container.sysctls = flags.labels("sysctl");
     container.ulimits = ulimits(flags, "ulimit", &[], "");
     // `RESET` applies only to updates.
-    let wanted = |flag: &str| {
+    let from_flag = |flag: &str| {
         let mut names = capabilities(flags.all(flag));
         names.remove(RESET);
-        list(names)
+        capability_list(names)
     };
-    (container.capability_add, container.capability_drop) = (wanted("cap-add"), wanted("cap-drop"));
+    (container.capability_add, container.capability_drop) = (from_flag("cap-add"), from_flag("cap-drop"));
     // `--cap-add` takes precedence over `--cap-drop`.
     container.capability_drop.retain(|capability| !container.capability_add.contains(capability));
 }
@@ -60,7 +60,7 @@ fn granted(flags: &Parsed, container: &mut ContainerSpec) {
 /// # Errors
 ///
 /// Fails for `--credential-spec config://`, which is not modelled.
-pub fn update(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop> {
+pub fn update(flags: &ParsedFlags, container: &mut ContainerSpec) -> Result<(), Stop> {
     let all = |flag: &str| flags.all(flag).map(str::to_owned).collect::<Vec<_>>();
     if flags.any_changed(&["group-add", "group-rm"]) {
         container.groups.extend(all("group-add"));
@@ -91,17 +91,17 @@ pub fn update(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop>
 }
 
 /// The logging driver and its options. `--log-opt` is ignored without `--log-driver`.
-pub fn log_driver(flags: &Parsed) -> Option<Driver> {
+pub fn log_driver(flags: &ParsedFlags) -> Option<Driver> {
     let name = flags.text("log-driver").filter(|name| !name.is_empty())?;
     Some(Driver { name: name.to_owned(), options: flags.labels("log-opt") })
 }
 
-fn addresses(flags: &Parsed, flag: &str) -> Vec<String> {
+fn addresses(flags: &ParsedFlags, flag: &str) -> Vec<String> {
     let address = |text: &str| text.trim().parse::<std::net::IpAddr>().map(|address| address.to_string());
     flags.all(flag).filter_map(|text| address(text).ok()).collect()
 }
 
-fn domains(flags: &Parsed, flag: &str) -> Vec<String> {
+fn domains(flags: &ParsedFlags, flag: &str) -> Vec<String> {
     flags.all(flag).filter_map(|text| value::domain(text).ok()).map(str::to_owned).collect()
 }
 
@@ -115,13 +115,16 @@ fn merge(items: &mut Vec<String>, added: Vec<String>, removed: Vec<String>) {
 
 /// Applies `--host-rm`, then `--host-add`. `NAME` is removed from every line, `NAME:ADDRESS` only from lines with that
 /// address.
-fn hosts(flags: &Parsed, lines: &[String]) -> Vec<String> {
+fn hosts(flags: &ParsedFlags, lines: &[String]) -> Vec<String> {
     let removed: Vec<(&str, &str)> =
         flags.all("host-rm").map(|entry| entry.split_once(':').unwrap_or((entry, ""))).collect();
     let kept = lines.iter().filter_map(|line| {
         let (address, names) = line.split_once(char::is_whitespace)?;
-        let is_removed =
-            |name: &&str| removed.iter().any(|(gone, at)| gone == name && (at.is_empty() || *at == address));
+        let is_removed = |name: &&str| {
+            removed.iter().any(|(removed_name, removed_address)| {
+                removed_name == name && (removed_address.is_empty() || *removed_address == address)
+            })
+        };
         let names: Vec<&str> = names.split_whitespace().filter(|name| !is_removed(name)).collect();
         (!names.is_empty()).then(|| format!("{address} {}", names.join(" ")))
     });
@@ -135,8 +138,9 @@ fn hosts(flags: &Parsed, lines: &[String]) -> Vec<String> {
 }
 
 /// Applies ulimit removals, then additions. The last value for a name wins.
-fn ulimits(flags: &Parsed, add: &str, known: &[Ulimit], remove: &str) -> Vec<Ulimit> {
-    let mut limits: BTreeMap<String, Ulimit> = known.iter().map(|limit| (limit.name.clone(), limit.clone())).collect();
+fn ulimits(flags: &ParsedFlags, add: &str, existing: &[Ulimit], remove: &str) -> Vec<Ulimit> {
+    let mut limits: BTreeMap<String, Ulimit> =
+        existing.iter().map(|limit| (limit.name.clone(), limit.clone())).collect();
     for name in flags.labels(remove).keys() {
         limits.remove(name);
     }
@@ -161,15 +165,15 @@ fn capabilities<'a>(names: impl Iterator<Item = &'a str>) -> BTreeSet<String> {
 }
 
 /// Converts to a list, which is just `ALL` if that is present.
-fn list(capabilities: BTreeSet<String>) -> Vec<String> {
+fn capability_list(capabilities: BTreeSet<String>) -> Vec<String> {
     if capabilities.contains(ALL) { vec![ALL.into()] } else { capabilities.into_iter().collect() }
 }
 
 /// Applies `--cap-add` and `--cap-drop`. A capability in the opposite list is only removed from it; otherwise it is
 /// inserted. Adding takes precedence over dropping.
-fn update_capabilities(flags: &Parsed, container: &mut ContainerSpec) {
-    let known = |names: &[String]| capabilities(names.iter().map(String::as_str));
-    let (mut add, mut drop) = (known(&container.capability_add), known(&container.capability_drop));
+fn update_capabilities(flags: &ParsedFlags, container: &mut ContainerSpec) {
+    let normalise = |names: &[String]| capabilities(names.iter().map(String::as_str));
+    let (mut add, mut drop) = (normalise(&container.capability_add), normalise(&container.capability_drop));
     let (mut to_add, mut to_drop) = (capabilities(flags.all("cap-add")), capabilities(flags.all("cap-drop")));
     if to_add.remove(RESET) {
         add.clear();
@@ -187,11 +191,11 @@ fn update_capabilities(flags: &Parsed, container: &mut ContainerSpec) {
             add.insert(capability);
         }
     }
-    (container.capability_add, container.capability_drop) = (list(add), list(drop));
+    (container.capability_add, container.capability_drop) = (capability_list(add), capability_list(drop));
 }
 
 /// Applies `--credential-spec` (Windows managed service accounts). An empty value removes it.
-fn credentials(flags: &Parsed, container: &mut ContainerSpec) -> Result<(), Stop> {
+fn credentials(flags: &ParsedFlags, container: &mut ContainerSpec) -> Result<(), Stop> {
     let Some(text) = flags.text("credential-spec") else { return Ok(()) };
     let after = |prefix: &str| text.strip_prefix(prefix).map(str::to_owned);
     if after("config://").is_some() {

@@ -4,7 +4,7 @@
 //! defaults.
 
 use super::{health, service_carried, service_generic, service_references};
-use crate::docker::flags::Parsed;
+use crate::docker::flags::ParsedFlags;
 use crate::docker::format;
 use crate::docker::script::{Context, Finish, Stop, Wait};
 use crate::swarm::api::{
@@ -15,12 +15,12 @@ use std::collections::VecDeque;
 
 /// Creates a service.
 pub fn create(context: &mut Context) -> Result<Finish, Stop> {
-    let mut spec = Box::new(specification(context)?);
+    let mut spec = Box::new(build_spec(context)?);
     let container = &mut spec.task_template.container_spec;
     service_references::add_files(context, container, ["secret", "config"])?;
     super::distribution::forward_credentials(context)?;
     let query_registry = !context.flags.is_set("no-resolve-image");
-    let (id, warnings) = match context.ask(&Request::ServiceCreate { spec, query_registry })?? {
+    let (id, warnings) = match context.request(&Request::ServiceCreate { spec, query_registry })?? {
         Response::ServiceCreated { id, warnings } => (id, warnings),
         _ => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
     };
@@ -46,14 +46,14 @@ pub fn finish(context: &Context, service: &str) -> Result<Finish, Stop> {
     Ok(Finish { errors: Vec::new(), waits })
 }
 
-fn specification(context: &mut Context) -> Result<ServiceSpec, Stop> {
+fn build_spec(context: &mut Context) -> Result<ServiceSpec, Stop> {
     let flags = context.flags;
     let (image, args) = match context.arguments().split_first() {
         Some((image, args)) => (image.as_str(), args.to_vec()),
         None => ("", Vec::new()),
     };
     let mode = mode(flags)?;
-    let (update, rollback) = (update_config(flags, UPDATE, None), update_config(flags, ROLLBACK, None));
+    let (update, rollback) = (update_config(flags, UPDATE_FLAGS, None), update_config(flags, ROLLBACK_FLAGS, None));
     let job = matches!(mode, ServiceMode::ReplicatedJob { .. } | ServiceMode::GlobalJob {});
     if job && (update.is_some() || rollback.is_some()) {
         return Err(Stop::Failed("update and rollback configuration is not supported for jobs".into()));
@@ -118,13 +118,13 @@ fn specification(context: &mut Context) -> Result<ServiceSpec, Stop> {
     })
 }
 
-fn mode(flags: &Parsed) -> Result<ServiceMode, Stop> {
+fn mode(flags: &ParsedFlags) -> Result<ServiceMode, Stop> {
     let mode = flags.text("mode").unwrap_or("replicated");
     let replicas = flags.unsigned("replicas");
     let max_concurrent = flags.unsigned("max-concurrent");
     let fail = |text: &str| Err(Stop::Failed(text.to_owned()));
     if matches!(mode, "global" | "global-job") {
-        if flags.unsigned("replicas-max-per-node").is_some_and(|most| most > 0) {
+        if flags.unsigned("replicas-max-per-node").is_some_and(|max| max > 0) {
             return fail("replicas-max-per-node can only be used with replicated or replicated-job mode");
         }
         if replicas.is_some() {
@@ -148,21 +148,21 @@ fn mode(flags: &Parsed) -> Result<ServiceMode, Stop> {
 /// Collects `--env-file`, then `--env`. A redefined variable takes its last value and moves to the end.
 pub fn environment(context: &mut Context) -> Result<Vec<String>, Stop> {
     let flags = context.flags;
-    let mut given = Vec::new();
+    let mut variables = Vec::new();
     for path in flags.all("env-file") {
         let content = context.file(path)?.map_err(|error| Stop::Failed(format!("open {path}: {error}")))?;
         // An unset bare `NAME` is dropped if it comes from a file, but sent unchanged if it comes from `--env`.
-        let known = environment_file(path, &content)?.into_iter().map(|variable| with_value(context, &variable));
-        given.extend(known.filter(|variable| variable.contains('=')));
+        let resolved = environment_file(path, &content)?.into_iter().map(|variable| with_value(context, &variable));
+        variables.extend(resolved.filter(|variable| variable.contains('=')));
     }
-    given.extend(flags.all("env").map(|variable| with_value(context, variable)));
+    variables.extend(flags.all("env").map(|variable| with_value(context, variable)));
     let mut env: Vec<String> = Vec::new();
-    for variable in given {
+    for variable in variables {
         if env.contains(&variable) {
             continue;
         }
         let name = name_of(&variable).to_owned() + "=";
-        env.retain(|known| !known.starts_with(&name));
+        env.retain(|resolved| !resolved.starts_with(&name));
         env.push(variable);
     }
     Ok(env)
@@ -209,7 +209,7 @@ pub fn name_of(variable: &str) -> &str {
 }
 
 /// Applies the `--limit-*` and `--reserve-*` flags.
-pub fn set_resources(flags: &Parsed, resources: &mut ResourceRequirements) {
+pub fn set_resources(flags: &ParsedFlags, resources: &mut ResourceRequirements) {
     let set = |field: &mut i64, value: Option<i64>| *field = value.unwrap_or(*field);
     if flags.any_changed(&["limit-cpu", "limit-memory", "limit-pids"]) {
         let limits = resources.limits.get_or_insert_default();
@@ -225,7 +225,7 @@ pub fn set_resources(flags: &Parsed, resources: &mut ResourceRequirements) {
 }
 
 /// Applies the `--restart-*` flags. Returns `policy` unchanged if none is set.
-pub fn restart_policy(flags: &Parsed, policy: Option<RestartPolicy>) -> Option<RestartPolicy> {
+pub fn restart_policy(flags: &ParsedFlags, policy: Option<RestartPolicy>) -> Option<RestartPolicy> {
     if !flags.any_changed(&["restart-condition", "restart-delay", "restart-max-attempts", "restart-window"]) {
         return policy;
     }
@@ -245,7 +245,7 @@ pub fn restart_policy(flags: &Parsed, policy: Option<RestartPolicy>) -> Option<R
 }
 
 /// The `--update-*` flags, in the order that [`update_config`] expects.
-pub const UPDATE: [&str; 6] = [
+pub const UPDATE_FLAGS: [&str; 6] = [
     "update-parallelism",
     "update-delay",
     "update-failure-action",
@@ -255,7 +255,7 @@ pub const UPDATE: [&str; 6] = [
 ];
 
 /// The `--rollback-*` flags, in the same order.
-pub const ROLLBACK: [&str; 6] = [
+pub const ROLLBACK_FLAGS: [&str; 6] = [
     "rollback-parallelism",
     "rollback-delay",
     "rollback-failure-action",
@@ -265,7 +265,7 @@ pub const ROLLBACK: [&str; 6] = [
 ];
 
 /// Applies the update or rollback flags `names`. Returns `config` unchanged if none is set.
-pub fn update_config(flags: &Parsed, names: [&str; 6], config: Option<UpdateConfig>) -> Option<UpdateConfig> {
+pub fn update_config(flags: &ParsedFlags, names: [&str; 6], config: Option<UpdateConfig>) -> Option<UpdateConfig> {
     if !flags.any_changed(&names) {
         return config;
     }

@@ -2,7 +2,7 @@
 //!
 //! The client accepts only discrete resources (counts), not named ones. cli.md §7.5, §8.
 
-use crate::docker::flags::Parsed;
+use crate::docker::flags::ParsedFlags;
 use crate::docker::script::Stop;
 use crate::swarm::api::{GenericResource, TaskSpec};
 use std::collections::BTreeMap;
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// # Errors
 ///
 /// Returns Docker's message for a malformed or named resource.
-pub fn requested(flags: &Parsed, flag: &str) -> Result<Vec<GenericResource>, Stop> {
+pub fn requested(flags: &ParsedFlags, flag: &str) -> Result<Vec<GenericResource>, Stop> {
     let resources = GenericResource::parse(flags.all(flag))
         .map_err(|text| Stop::Failed(format!("invalid generic resource specification: {text}")))?;
     match resources.iter().find_map(|resource| resource.named_resource_spec.as_ref()) {
@@ -25,14 +25,14 @@ pub fn requested(flags: &Parsed, flag: &str) -> Result<Vec<GenericResource>, Sto
 }
 
 /// Applies additions, then removals, by kind. Docker's resulting order is random; here it is sorted by kind.
-pub fn update(flags: &Parsed, task: &mut TaskSpec) -> Result<(), Stop> {
+pub fn update(flags: &ParsedFlags, task: &mut TaskSpec) -> Result<(), Stop> {
     if !flags.any_changed(&["generic-resource-add", "generic-resource-rm"]) {
         return Ok(());
     }
     let resources = task.resources.get_or_insert_default();
-    let wanted = &mut resources.reservations.get_or_insert_default().generic_resources;
+    let reserved = &mut resources.reservations.get_or_insert_default().generic_resources;
     let added = requested(flags, "generic-resource-add")?;
-    let mut kinds: BTreeMap<String, i64> = wanted
+    let mut kinds: BTreeMap<String, i64> = reserved
         .drain(..)
         .chain(added)
         .filter_map(|resource| resource.discrete_resource_spec)
@@ -43,6 +43,6 @@ pub fn update(flags: &Parsed, task: &mut TaskSpec) -> Result<(), Stop> {
             return Err(Stop::Failed(format!("could not find generic-resource `{kind}` to remove it")));
         }
     }
-    *wanted = kinds.into_iter().map(|(kind, value)| GenericResource::discrete(&kind, value)).collect();
+    *reserved = kinds.into_iter().map(|(kind, value)| GenericResource::discrete(&kind, value)).collect();
     Ok(())
 }

@@ -27,8 +27,8 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
 fn find(context: &mut Context, reference: &str) -> Result<Result<Service, String>, Stop> {
     Ok(match context.service(reference, true)? {
         Ok(service) => Ok((*service).clone()),
-        Err(refusal) if refusal.is_not_found() => Err(format!("no such service: {reference}")),
-        Err(refusal) => Err(refusal.text),
+        Err(error) if error.is_not_found() => Err(format!("no such service: {reference}")),
+        Err(error) => Err(error.text),
     })
 }
 
@@ -54,7 +54,7 @@ fn describe(service: &Service, now: i64) -> String {
     text += &update_config("Update", "Update order:      ", spec.update_config.as_ref());
     text += &update_config("Rollback", "Rollback order:    ", spec.rollback_config.as_ref());
     text += &container(service);
-    text += &limits_of_the_process(&spec.task_template.container_spec);
+    text += &kernel_options(&spec.task_template.container_spec);
     text += &mounts(&spec.task_template.container_spec.mounts);
     text += &files(service);
     text += &log_driver(spec.task_template.log_driver.as_ref());
@@ -118,9 +118,9 @@ fn placement(placement: Option<&Placement>) -> String {
     text
 }
 
-fn update_config(which: &str, order: &str, config: Option<&UpdateConfig>) -> String {
+fn update_config(title: &str, order: &str, config: Option<&UpdateConfig>) -> String {
     let Some(config) = config else { return String::new() };
-    let mut text = format!("{which}Config:\n Parallelism:\t{}\n", config.parallelism);
+    let mut text = format!("{title}Config:\n Parallelism:\t{}\n", config.parallelism);
     if config.delay > 0 {
         text += &format!(" Delay:\t\t{}\n", go_duration(config.delay));
     }
@@ -155,7 +155,7 @@ fn container(service: &Service) -> String {
 }
 
 /// Formats capabilities, sysctls and ulimits.
-fn limits_of_the_process(container: &ContainerSpec) -> String {
+fn kernel_options(container: &ContainerSpec) -> String {
     let mut text = String::new();
     let (add, drop) = (&container.capability_add, &container.capability_drop);
     if !add.is_empty() || !drop.is_empty() {
@@ -241,10 +241,10 @@ fn networks(service: &Service) -> String {
 
 fn resources(resources: Option<&ResourceRequirements>) -> String {
     let Some(resources) = resources else { return String::new() };
-    let part = |title: &str, amounts: Option<&Resources>| {
+    let section = |title: &str, amounts: Option<&Resources>| {
         // Generic resources are not shown, and do not count towards a non-empty section.
-        let counts = |amounts: &&Resources| (amounts.nano_cpus, amounts.memory_bytes, amounts.pids) != (0, 0, 0);
-        let Some(amounts) = amounts.filter(counts) else {
+        let is_set = |amounts: &&Resources| (amounts.nano_cpus, amounts.memory_bytes, amounts.pids) != (0, 0, 0);
+        let Some(amounts) = amounts.filter(is_set) else {
             return String::new();
         };
         let mut text = format!(" {title}:\n");
@@ -259,8 +259,8 @@ fn resources(resources: Option<&ResourceRequirements>) -> String {
         }
         text
     };
-    let reservations = part("Reservations", resources.reservations.as_ref());
-    format!("Resources:\n{reservations}{}", part("Limits", resources.limits.as_ref()))
+    let reservations = section("Reservations", resources.reservations.as_ref());
+    format!("Resources:\n{reservations}{}", section("Limits", resources.limits.as_ref()))
 }
 
 fn endpoint(service: &Service, spec: Option<&EndpointSpec>) -> String {

@@ -6,7 +6,7 @@ use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::{PortConfig, Request, Service, ServiceMode};
 
 const LISTING: Listing = Listing {
-    kind: "*service.serviceContext",
+    go_type: "*service.serviceContext",
     headers: &[
         ("ID", "ID"),
         ("Name", "NAME"),
@@ -35,7 +35,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Prints services sorted by name.
 pub fn print(context: &mut Context, mut services: Vec<Service>) -> Result<Finish, Stop> {
-    services.sort_by(|a, b| format::natural(&a.spec.name, &b.spec.name));
+    services.sort_by(|a, b| format::natural_cmp(&a.spec.name, &b.spec.name));
     let rows: Vec<_> = services
         .iter()
         .map(|service| {
@@ -65,11 +65,11 @@ fn mode(mode: &ServiceMode) -> &'static str {
 fn replicas(service: &Service) -> String {
     let status = service.service_status.unwrap_or_default();
     let (running, desired, completed) = (status.running_tasks, status.desired_tasks, status.completed_tasks);
-    let most = service.spec.task_template.placement.as_ref().map_or(0, |placement| placement.max_replicas);
+    let max_per_node = service.spec.task_template.placement.as_ref().map_or(0, |placement| placement.max_replicas);
     match &service.spec.mode {
-        ServiceMode::Replicated { .. } | ServiceMode::Global {} if most == 0 => format!("{running}/{desired}"),
+        ServiceMode::Replicated { .. } | ServiceMode::Global {} if max_per_node == 0 => format!("{running}/{desired}"),
         ServiceMode::Replicated { .. } | ServiceMode::Global {} => {
-            format!("{running}/{desired} (max {most} per node)")
+            format!("{running}/{desired} (max {max_per_node} per node)")
         }
         ServiceMode::ReplicatedJob { total_completions, .. } => {
             format!("{running}/{desired} ({completed}/{} completed)", total_completions.unwrap_or_default())

@@ -1,7 +1,7 @@
 //! `docker service ps`, and the task table shared with `node ps` and `stack ps`. cli.md §9.
 
 use crate::docker::format::{self, pretty};
-use crate::docker::lookup::{Names, task_filters};
+use crate::docker::lookup::{NameResolver, task_filters};
 use crate::docker::rows::{self, Listing, is_table, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::time::parse_rfc3339;
@@ -9,7 +9,7 @@ use crate::swarm::api::{Filters, Task};
 use std::collections::BTreeMap;
 
 const LISTING: Listing = Listing {
-    kind: "*task.taskContext",
+    go_type: "*task.taskContext",
     headers: &[
         ("ID", "ID"),
         ("Name", "NAME"),
@@ -36,7 +36,7 @@ const LISTING: Listing = Listing {
 
 /// Lists the tasks of services.
 pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
-    let (services, errors) = find(context)?;
+    let (services, errors) = resolve_services(context)?;
     if services.is_empty() {
         return Finish::with(errors);
     }
@@ -45,13 +45,13 @@ pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
         filters.add("service", &id);
     }
     let tasks = context.tasks(filters)??;
-    let whole = context.flags.is_set("no-trunc") || context.flags.is_set("quiet");
-    print(context, tasks.iter(), whole)?;
+    let no_trunc = context.flags.is_set("no-trunc") || context.flags.is_set("quiet");
+    print(context, tasks.iter(), no_trunc)?;
     Finish::with(errors)
 }
 
 /// Resolves the arguments to service IDs. Also returns an error message for each missing service.
-fn find(context: &mut Context) -> Result<(Vec<String>, Vec<String>), Stop> {
+fn resolve_services(context: &mut Context) -> Result<(Vec<String>, Vec<String>), Stop> {
     let (mut by_id, mut by_name) = (Filters::default(), Filters::default());
     for name in context.arguments() {
         by_id.add("id", name);
@@ -78,41 +78,41 @@ fn find(context: &mut Context) -> Result<(Vec<String>, Vec<String>), Stop> {
 /// Prints tasks grouped by slot, newest first.
 ///
 /// Names are resolved in a separate first pass, which is cheap to rerun for each response.
-pub fn print<'a>(context: &mut Context, tasks: impl IntoIterator<Item = &'a Task>, whole: bool) -> Result<(), Stop> {
-    let mut names = Names::new(context.flags.is_set("no-resolve"));
-    let mut named: Vec<Named> = Vec::new();
+pub fn print<'a>(context: &mut Context, tasks: impl IntoIterator<Item = &'a Task>, no_trunc: bool) -> Result<(), Stop> {
+    let mut names = NameResolver::new(context.flags.is_set("no-resolve"));
+    let mut task_rows: Vec<TaskRow> = Vec::new();
     for task in tasks {
         let service = names.service(context, &task.service_id)?;
         let node = names.node(context, &task.node_id)?;
-        named.push(Named { task, name: service, node, created: 0 });
+        task_rows.push(TaskRow { task, name: service, node, created: 0 });
     }
-    for row in &mut named {
+    for row in &mut task_rows {
         let task = row.task;
-        let place = if task.slot == 0 { task.node_id.clone() } else { task.slot.to_string() };
-        row.name = format!("{}.{place}", row.name);
+        let slot = if task.slot == 0 { task.node_id.clone() } else { task.slot.to_string() };
+        row.name = format!("{}.{slot}", row.name);
         row.created = parse_rfc3339(&task.created_at).unwrap_or(i64::MIN);
     }
-    named.sort_by(|a, b| format::natural(&a.name, &b.name).then(b.created.cmp(&a.created)));
+    task_rows.sort_by(|a, b| format::natural_cmp(&a.name, &b.name).then(b.created.cmp(&a.created)));
     let indent = if is_table(context.flags.text("format").unwrap_or("")) { " \\_ " } else { "" };
     // Keyed by task ID, as in Docker: a task listed twice shows its last name in both rows.
-    let mut shown: BTreeMap<&str, String> = BTreeMap::new();
+    let mut display_names: BTreeMap<&str, String> = BTreeMap::new();
     let mut previous = "";
-    for Named { task, name, .. } in &named {
+    for TaskRow { task, name, .. } in &task_rows {
         let same = *name == previous;
-        shown.insert(&task.id, if same { format!("{indent}{name}") } else { name.clone() });
+        display_names.insert(&task.id, if same { format!("{indent}{name}") } else { name.clone() });
         previous = name;
     }
-    let rows: Vec<_> = named
+    let rows: Vec<_> = task_rows
         .iter()
-        .map(|Named { task, node, .. }| {
+        .map(|TaskRow { task, node, .. }| {
             row([
-                ("ID", (if whole { task.id.as_str() } else { format::truncate_id(&task.id) }).into()),
-                ("Name", shown.get(task.id.as_str()).cloned().unwrap_or_default().into()),
-                ("Image", image(task, whole).into()),
+                ("ID", (if no_trunc { task.id.as_str() } else { format::truncate_id(&task.id) }).into()),
+                ("Name", display_names.get(task.id.as_str()).cloned().unwrap_or_default().into()),
+                ("Image", image(task, no_trunc).into()),
                 ("Node", node.as_str().into()),
                 ("DesiredState", pretty(&task.desired_state).into()),
                 ("CurrentState", state(context, task).into()),
-                ("Error", error(task, whole).into()),
+                ("Error", error(task, no_trunc).into()),
                 ("Ports", ports(task).into()),
             ])
         })
@@ -120,16 +120,16 @@ pub fn print<'a>(context: &mut Context, tasks: impl IntoIterator<Item = &'a Task
     rows::print(context, &LISTING, &rows, context.flags.is_set("quiet"))
 }
 
-struct Named<'a> {
+struct TaskRow<'a> {
     task: &'a Task,
     name: String,
     node: String,
     created: i64,
 }
 
-fn image(task: &Task, whole: bool) -> String {
+fn image(task: &Task, no_trunc: bool) -> String {
     let image = &task.spec.container_spec.image;
-    if whole { image.clone() } else { format::image_cell(image) }
+    if no_trunc { image.clone() } else { format::image_cell(image) }
 }
 
 fn state(context: &Context, task: &Task) -> String {
@@ -137,10 +137,10 @@ fn state(context: &Context, task: &Task) -> String {
     format!("{} {} ago", pretty(&task.status.state), format::human_duration(age).to_lowercase())
 }
 
-fn error(task: &Task, whole: bool) -> String {
+fn error(task: &Task, no_trunc: bool) -> String {
     match task.status.err.as_str() {
         "" => String::new(),
-        text if whole => format!("\"{text}\""),
+        text if no_trunc => format!("\"{text}\""),
         text => format!("\"{}\"", format::ellipsis(text, 30)),
     }
 }

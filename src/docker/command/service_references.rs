@@ -3,7 +3,7 @@
 //!
 //! cli.md §7.4, §8.
 
-use crate::docker::flags::Parsed;
+use crate::docker::flags::ParsedFlags;
 use crate::docker::script::{Context, Stop};
 use crate::docker::value;
 use crate::swarm::api::{
@@ -11,8 +11,8 @@ use crate::swarm::api::{
 };
 
 /// Parses a network flag without resolving names.
-fn networks(flags: &Parsed, name: &str) -> Vec<NetworkAttachmentConfig> {
-    let read = |text: &str| {
+fn networks(flags: &ParsedFlags, name: &str) -> Vec<NetworkAttachmentConfig> {
+    let parse = |text: &str| {
         let mut network = NetworkAttachmentConfig::default();
         if !text.contains('=') {
             text.clone_into(&mut network.target);
@@ -33,7 +33,7 @@ fn networks(flags: &Parsed, name: &str) -> Vec<NetworkAttachmentConfig> {
         }
         network
     };
-    flags.all(name).map(read).collect()
+    flags.all(name).map(parse).collect()
 }
 
 fn network_id(context: &mut Context, name: &str) -> Result<String, Stop> {
@@ -42,12 +42,12 @@ fn network_id(context: &mut Context, name: &str) -> Result<String, Stop> {
 
 /// Parses `--network` and resolves the names to IDs.
 pub fn create_networks(context: &mut Context) -> Result<Vec<NetworkAttachmentConfig>, Stop> {
-    let mut wanted = networks(context.flags, "network");
-    for network in &mut wanted {
+    let mut requested = networks(context.flags, "network");
+    for network in &mut requested {
         network.target = network_id(context, &network.target)?;
     }
-    wanted.sort_by(|a, b| a.target.cmp(&b.target));
-    Ok(wanted)
+    requested.sort_by(|a, b| a.target.cmp(&b.target));
+    Ok(requested)
 }
 
 /// Applies `--network-rm`, then `--network-add`.
@@ -62,7 +62,7 @@ pub fn update_networks(context: &mut Context, task: &mut TaskSpec) -> Result<(),
     }
     for mut network in networks(flags, "network-add") {
         let id = network_id(context, &network.target)?;
-        if task.networks.iter().any(|known| known.target == id) {
+        if task.networks.iter().any(|existing| existing.target == id) {
             return Err(Stop::Failed(format!("service is already attached to network {}", network.target)));
         }
         network.target = id;
@@ -73,62 +73,62 @@ pub fn update_networks(context: &mut Context, task: &mut TaskSpec) -> Result<(),
 }
 
 /// A parsed `--secret` or `--config` value.
-struct Named {
+struct FileOption {
     name: String,
     target: FileTarget,
 }
 
-fn named(flags: &Parsed, flag: &str) -> Vec<Named> {
-    let read = |text: &str| {
-        let mut named = Named {
+fn parse_file_options(flags: &ParsedFlags, flag: &str) -> Vec<FileOption> {
+    let parse = |text: &str| {
+        let mut parse_file_options = FileOption {
             name: String::new(),
             target: FileTarget { name: String::new(), uid: "0".into(), gid: "0".into(), mode: 0o444 },
         };
         if !text.contains('=') && !text.contains(',') {
-            text.clone_into(&mut named.name);
+            text.clone_into(&mut parse_file_options.name);
         } else {
             for (key, value) in value::key_values(text).unwrap_or_default() {
                 match key.as_str() {
-                    "source" | "src" => named.name = value,
-                    "target" => named.target.name = value,
-                    "uid" => named.target.uid = value,
-                    "gid" => named.target.gid = value,
+                    "source" | "src" => parse_file_options.name = value,
+                    "target" => parse_file_options.target.name = value,
+                    "uid" => parse_file_options.target.uid = value,
+                    "gid" => parse_file_options.target.gid = value,
                     "mode" => {
                         let mode = value::unsigned(&value, 32).ok().and_then(|mode| u32::try_from(mode).ok());
-                        named.target.mode = mode.unwrap_or(0o444);
+                        parse_file_options.target.mode = mode.unwrap_or(0o444);
                     }
                     _ => {}
                 }
             }
         }
-        if named.target.name.is_empty() {
-            named.name.clone_into(&mut named.target.name);
+        if parse_file_options.target.name.is_empty() {
+            parse_file_options.name.clone_into(&mut parse_file_options.target.name);
         }
-        named
+        parse_file_options
     };
-    flags.all(flag).map(read).collect()
+    flags.all(flag).map(parse).collect()
 }
 
 /// Resolves the secrets or configs in `flag` to IDs.
-fn find(context: &mut Context, kind: FileKind, flag: &str) -> Result<Vec<(String, Named)>, Stop> {
-    let wanted = named(context.flags, flag);
-    if wanted.is_empty() {
+fn resolve_files(context: &mut Context, kind: FileKind, flag: &str) -> Result<Vec<(String, FileOption)>, Stop> {
+    let requested = parse_file_options(context.flags, flag);
+    if requested.is_empty() {
         return Ok(Vec::new());
     }
     let noun = kind.noun();
     let mut filters = Filters::default();
-    for (place, one) in wanted.iter().enumerate() {
-        if wanted[..place].iter().any(|other| other.target.name == one.target.name) {
-            return Err(Stop::Failed(format!("duplicate {noun} target for {} not allowed", one.name)));
+    for (index, option) in requested.iter().enumerate() {
+        if requested[..index].iter().any(|other| other.target.name == option.target.name) {
+            return Err(Stop::Failed(format!("duplicate {noun} target for {} not allowed", option.name)));
         }
-        filters.add("name", &one.name);
+        filters.add("name", &option.name);
     }
     let files = context.files(kind, filters)??;
     let mut found = Vec::new();
-    for one in wanted {
-        match files.iter().find(|file| file.spec.name == one.name) {
-            Some(file) => found.push((file.id.clone(), one)),
-            None => return Err(Stop::Failed(format!("{noun} not found: {}", one.name))),
+    for option in requested {
+        match files.iter().find(|file| file.spec.name == option.name) {
+            Some(file) => found.push((file.id.clone(), option)),
+            None => return Err(Stop::Failed(format!("{noun} not found: {}", option.name))),
         }
     }
     Ok(found)
@@ -137,11 +137,11 @@ fn find(context: &mut Context, kind: FileKind, flag: &str) -> Result<Vec<(String
 /// Appends the secrets and configs named by `flags` to a container spec.
 pub fn add_files(context: &mut Context, container: &mut ContainerSpec, flags: [&str; 2]) -> Result<(), Stop> {
     let [secret, config] = flags;
-    for (id, named) in find(context, FileKind::Secret, secret)? {
-        container.secrets.push(SecretReference { file: named.target, id, name: named.name });
+    for (id, parse_file_options) in resolve_files(context, FileKind::Secret, secret)? {
+        container.secrets.push(SecretReference { file: parse_file_options.target, id, name: parse_file_options.name });
     }
-    for (id, named) in find(context, FileKind::Config, config)? {
-        container.configs.push(ConfigReference { file: named.target, id, name: named.name });
+    for (id, parse_file_options) in resolve_files(context, FileKind::Config, config)? {
+        container.configs.push(ConfigReference { file: parse_file_options.target, id, name: parse_file_options.name });
     }
     Ok(())
 }

@@ -3,10 +3,10 @@
 //! cli.md §8. As in Docker 29, the update does not resolve the image at the registry.
 
 use super::service_create::{
-    ROLLBACK, UPDATE, finish, name_of, restart_policy, set_resources, update_config, warn, with_value,
+    ROLLBACK_FLAGS, UPDATE_FLAGS, finish, name_of, restart_policy, set_resources, update_config, warn, with_value,
 };
 use super::{health, service_carried, service_generic, service_references};
-use crate::docker::flags::Parsed;
+use crate::docker::flags::ParsedFlags;
 use crate::docker::format;
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::{EndpointSpec, Labels, Mount, PortConfig, Request, Response, ServiceMode, ServiceSpec};
@@ -24,7 +24,7 @@ pub fn update(context: &mut Context) -> Result<Finish, Stop> {
             return Err(Stop::Failed("other flags may not be combined with --rollback".into()));
         }
     } else {
-        edit(context, &mut spec)?;
+        apply_flags(context, &mut spec)?;
         service_references::update_networks(context, &mut spec.task_template)?;
         service_references::update_files(context, &mut spec.task_template.container_spec)?;
     }
@@ -43,13 +43,13 @@ pub fn update(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Sends an update and prints its warnings.
 pub fn send(context: &mut Context, request: &Request) -> Result<(), Stop> {
-    if let Response::ServiceUpdated { warnings } = context.ask(request)?? {
+    if let Response::ServiceUpdated { warnings } = context.request(request)?? {
         warn(context, &warnings);
     }
     Ok(())
 }
 
-fn edit(context: &Context, spec: &mut ServiceSpec) -> Result<(), Stop> {
+fn apply_flags(context: &Context, spec: &mut ServiceSpec) -> Result<(), Stop> {
     let flags = context.flags;
     let set = |field: &mut String, name: &str| {
         if let Some(text) = flags.text(name) {
@@ -89,14 +89,14 @@ fn edit(context: &Context, spec: &mut ServiceSpec) -> Result<(), Stop> {
     task.log_driver = service_carried::log_driver(flags).or(task.log_driver.take());
     task.restart_policy = restart_policy(flags, task.restart_policy.take());
     placement(flags, task);
-    if let Some(wanted) = flags.unsigned("replicas") {
+    if let Some(count) = flags.unsigned("replicas") {
         match &mut spec.mode {
-            ServiceMode::Replicated { replicas } => *replicas = Some(wanted),
+            ServiceMode::Replicated { replicas } => *replicas = Some(count),
             _ => return Err(Stop::Failed("replicas can only be used with replicated mode".into())),
         }
     }
-    spec.update_config = update_config(flags, UPDATE, spec.update_config.take());
-    spec.rollback_config = update_config(flags, ROLLBACK, spec.rollback_config.take());
+    spec.update_config = update_config(flags, UPDATE_FLAGS, spec.update_config.take());
+    spec.rollback_config = update_config(flags, ROLLBACK_FLAGS, spec.rollback_config.take());
     endpoint(flags, &mut spec.endpoint_spec);
     if flags.is_set("force") {
         spec.task_template.force_update = spec.task_template.force_update.saturating_add(1);
@@ -104,7 +104,7 @@ fn edit(context: &Context, spec: &mut ServiceSpec) -> Result<(), Stop> {
     Ok(())
 }
 
-fn labels(flags: &Parsed, labels: &mut Labels, add: &str, remove: &str) {
+fn labels(flags: &ParsedFlags, labels: &mut Labels, add: &str, remove: &str) {
     for key in flags.all(remove) {
         labels.remove(key);
     }
@@ -118,14 +118,14 @@ fn mounts(context: &Context, mounts: &mut Vec<Mount>) -> Result<(), Stop> {
         return Ok(());
     }
     let added = flags.mounts("mount-add", &context.environment.directory);
-    for (place, mount) in added.iter().enumerate() {
-        if added[..place].iter().any(|other| other.target == mount.target) {
+    for (index, mount) in added.iter().enumerate() {
+        if added[..index].iter().any(|other| other.target == mount.target) {
             return Err(Stop::Failed("duplicate mount target".into()));
         }
     }
-    mounts.retain(|known| !added.iter().any(|mount| mount.target == known.target));
+    mounts.retain(|existing| !added.iter().any(|mount| mount.target == existing.target));
     mounts.extend(added);
-    mounts.retain(|known| !flags.all("mount-rm").any(|target| target == known.target));
+    mounts.retain(|existing| !flags.all("mount-rm").any(|target| target == existing.target));
     mounts.sort_by(|a, b| (&a.source, &a.target).cmp(&(&b.source, &b.target)));
     Ok(())
 }
@@ -137,55 +137,55 @@ fn environment(context: &Context, env: &mut Vec<String>) {
         env.retain(|variable| name_of(variable) != name_of(name));
     }
     for variable in flags.all("env-add").map(|variable| with_value(context, variable)) {
-        match env.iter_mut().find(|known| name_of(known) == name_of(&variable)) {
-            Some(known) => *known = variable,
+        match env.iter_mut().find(|existing| name_of(existing) == name_of(&variable)) {
+            Some(existing) => *existing = variable,
             None => env.push(variable),
         }
     }
 }
 
-fn placement(flags: &Parsed, task: &mut crate::swarm::api::TaskSpec) {
+fn placement(flags: &ParsedFlags, task: &mut crate::swarm::api::TaskSpec) {
     if flags.any_changed(&["constraint-add", "constraint-rm"]) {
         let constraints = &mut task.placement.get_or_insert_default().constraints;
         for added in flags.all("constraint-add") {
-            if !constraints.iter().any(|known| known == added) {
+            if !constraints.iter().any(|existing| existing == added) {
                 constraints.push(added.to_owned());
             }
         }
-        constraints.retain(|known| !flags.all("constraint-rm").any(|removed| removed == known));
+        constraints.retain(|existing| !flags.all("constraint-rm").any(|removed| removed == existing));
         constraints.sort();
     }
     if flags.any_changed(&["placement-pref-add", "placement-pref-rm"]) {
         let preferences = &mut task.placement.get_or_insert_default().preferences;
         let removed = flags.preferences("placement-pref-rm");
-        preferences.retain(|known| !removed.contains(known));
+        preferences.retain(|existing| !removed.contains(existing));
         preferences.extend(flags.preferences("placement-pref-add"));
     }
-    if let Some(most) = flags.unsigned("replicas-max-per-node") {
-        task.placement.get_or_insert_default().max_replicas = most;
+    if let Some(max) = flags.unsigned("replicas-max-per-node") {
+        task.placement.get_or_insert_default().max_replicas = max;
     }
 }
 
-fn endpoint(flags: &Parsed, endpoint: &mut Option<EndpointSpec>) {
+fn endpoint(flags: &ParsedFlags, endpoint: &mut Option<EndpointSpec>) {
     if let Some(mode) = flags.text("endpoint-mode") {
         mode.clone_into(&mut endpoint.get_or_insert_default().mode);
     }
     if flags.any_changed(&["publish-add", "publish-rm"]) {
         let ports = &mut endpoint.get_or_insert_default().ports;
-        *ports = published(flags, ports);
+        *ports = updated_ports(flags, ports);
     }
 }
 
 /// Applies `--publish-rm`, matching on target, protocol and mode, then `--publish-add`, skipping ports that the service
 /// already had.
-fn published(flags: &Parsed, ports: &[PortConfig]) -> Vec<PortConfig> {
+fn updated_ports(flags: &ParsedFlags, ports: &[PortConfig]) -> Vec<PortConfig> {
     let protocol = |port: &PortConfig| if port.protocol.is_empty() { "tcp".into() } else { port.protocol.clone() };
     let mode = |port: &PortConfig| {
         if port.publish_mode.is_empty() { "ingress".into() } else { port.publish_mode.clone() }
     };
     let key =
         |port: &PortConfig| format!("{}:{}/{}/{}", port.published_port, port.target_port, protocol(port), mode(port));
-    let known: BTreeMap<String, &PortConfig> = ports.iter().rev().map(|port| (key(port), port)).collect();
+    let existing: BTreeMap<String, &PortConfig> = ports.iter().rev().map(|port| (key(port), port)).collect();
     let removed = flags.ports("publish-rm");
     let is_removed = |port: &PortConfig| {
         let same = |other: &PortConfig| {
@@ -194,8 +194,8 @@ fn published(flags: &Parsed, ports: &[PortConfig]) -> Vec<PortConfig> {
         removed.iter().any(same)
     };
     let mut kept: Vec<PortConfig> =
-        known.values().filter(|port| !is_removed(port)).map(|port| (*port).clone()).collect();
-    kept.extend(flags.ports("publish-add").into_iter().filter(|port| !known.contains_key(&key(port))));
+        existing.values().filter(|port| !is_removed(port)).map(|port| (*port).clone()).collect();
+    kept.extend(flags.ports("publish-add").into_iter().filter(|port| !existing.contains_key(&key(port))));
     kept.sort_by_key(key);
     kept
 }

@@ -1,16 +1,16 @@
 //! `docker stack ls`, `services`, `ps`, `rm` and `config`. cli.md §10.5.
 
 use super::{service_list, service_ps, stack_file};
-use crate::docker::compose::Trouble;
+use crate::docker::compose::LoadError;
 use crate::docker::compose::convert::NAMESPACE;
 use crate::docker::format;
 use crate::docker::rows::{self, Listing, row};
-use crate::docker::script::{Asked, Context, Finish, Stop, Wait};
+use crate::docker::script::{ApiResult, Context, Finish, Stop, Wait};
 use crate::swarm::api::{FileKind, Filters, Network, Request, Service};
 use std::collections::BTreeMap;
 
 const LISTING: Listing = Listing {
-    kind: "*stack.stackContext",
+    go_type: "*stack.stackContext",
     headers: &[("Name", "NAME"), ("Services", "SERVICES")],
     table: "{{.Name}}\t{{.Services}}",
     quiet: "{{.Name}}",
@@ -25,14 +25,14 @@ pub fn check_name(name: &str) -> Result<(), Stop> {
     }
 }
 
-fn of_stack(mut filters: Filters, name: &str) -> Filters {
+fn with_stack_label(mut filters: Filters, name: &str) -> Filters {
     filters.add("label", &format!("{NAMESPACE}={name}"));
     filters
 }
 
 /// The services of a stack.
-pub fn services_of(context: &mut Context, name: &str) -> Asked<Vec<Service>> {
-    let services = context.services(of_stack(Filters::default(), name), false)?;
+pub fn services_of(context: &mut Context, name: &str) -> ApiResult<Vec<Service>> {
+    let services = context.services(with_stack_label(Filters::default(), name), false)?;
     Ok(services.map(|services| {
         let mut services = services.to_vec();
         services.sort_by(|a, b| a.spec.name.cmp(&b.spec.name));
@@ -41,8 +41,8 @@ pub fn services_of(context: &mut Context, name: &str) -> Asked<Vec<Service>> {
 }
 
 /// The networks of a stack.
-pub fn networks_of(context: &mut Context, name: &str) -> Asked<Vec<Network>> {
-    let networks = context.networks(of_stack(Filters::default(), name))?;
+pub fn networks_of(context: &mut Context, name: &str) -> ApiResult<Vec<Network>> {
+    let networks = context.networks(with_stack_label(Filters::default(), name))?;
     Ok(networks.map(|networks| {
         let mut networks = networks.to_vec();
         networks.sort_by(|a, b| a.name.cmp(&b.name));
@@ -60,7 +60,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
         *stacks.entry(name).or_default() += 1;
     }
     let mut stacks: Vec<(&str, u64)> = stacks.into_iter().collect();
-    stacks.sort_by(|a, b| format::natural(a.0, b.0));
+    stacks.sort_by(|a, b| format::natural_cmp(a.0, b.0));
     let rows: Vec<_> = stacks
         .into_iter()
         .map(|(name, services)| row([("Name", name.into()), ("Services", services.to_string().into())]))
@@ -73,7 +73,7 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
 pub fn services(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments()[0].as_str();
     check_name(name)?;
-    let services = context.services(of_stack(context.flags.filters(), name), true)??;
+    let services = context.services(with_stack_label(context.flags.filters(), name), true)??;
     if services.is_empty() {
         context.err(format!("Nothing found in stack: {name}\n"));
         return Ok(Finish::default());
@@ -85,12 +85,12 @@ pub fn services(context: &mut Context) -> Result<Finish, Stop> {
 pub fn ps(context: &mut Context) -> Result<Finish, Stop> {
     let name = context.arguments()[0].as_str();
     check_name(name)?;
-    let tasks = context.tasks(of_stack(context.flags.filters(), name))??;
+    let tasks = context.tasks(with_stack_label(context.flags.filters(), name))??;
     if tasks.is_empty() {
         return Err(Stop::Failed(format!("nothing found in stack: {name}")));
     }
-    let whole = context.flags.is_set("no-trunc");
-    service_ps::print(context, tasks.iter(), whole)?;
+    let no_trunc = context.flags.is_set("no-trunc");
+    service_ps::print(context, tasks.iter(), no_trunc)?;
     Ok(Finish::default())
 }
 
@@ -103,7 +103,7 @@ pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
         let networks = networks_of(context, name)??;
         let mut files = Vec::new();
         for kind in [FileKind::Secret, FileKind::Config] {
-            let mut found = context.files(kind, of_stack(Filters::default(), name))??.to_vec();
+            let mut found = context.files(kind, with_stack_label(Filters::default(), name))??.to_vec();
             found.sort_by(|a, b| a.spec.name.cmp(&b.spec.name));
             files.extend(found.into_iter().map(|file| (kind, file)));
         }
@@ -143,8 +143,8 @@ fn remove(context: &mut Context, noun: &str, name: &str, id: &str, request: &Req
     context.out(format!("Removing {noun} {name}\n"));
     match context.order(request)? {
         Ok(()) => Ok(false),
-        Err(refusal) => {
-            context.err(format!("Failed to remove {noun} {id}: {}", refusal.text));
+        Err(error) => {
+            context.err(format!("Failed to remove {noun} {id}: {}", error.text));
             Ok(true)
         }
     }
@@ -152,17 +152,17 @@ fn remove(context: &mut Context, noun: &str, name: &str, id: &str, request: &Req
 
 /// The label filter that selects a stack's objects.
 pub fn filters(name: &str) -> Filters {
-    of_stack(Filters::default(), name)
+    with_stack_label(Filters::default(), name)
 }
 
 /// Prints the merged Compose files.
 pub fn config(context: &mut Context) -> Result<Finish, Stop> {
     let skip = context.flags.is_set("skip-interpolation");
     let (documents, directory) = stack_file::documents(context)?;
-    let loaded = stack_file::load(context, &documents, &directory, skip).map_err(|trouble| match trouble {
-        Trouble::Stop(stop) => stop,
-        Trouble::Forbidden(_) => Stop::Failed("Configuration contains forbidden properties".into()),
-        Trouble::Text(text) => Stop::Failed(text),
+    let loaded = stack_file::load(context, &documents, &directory, skip).map_err(|error| match error {
+        LoadError::Stop(stop) => stop,
+        LoadError::Forbidden(_) => Stop::Failed("Configuration contains forbidden properties".into()),
+        LoadError::Text(text) => Stop::Failed(text),
     })?;
     context.out(loaded.project.print());
     Ok(Finish::default())

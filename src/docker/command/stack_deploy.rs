@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// Value of `--resolve-image`: when to query the registry for an image's digest.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Resolve {
+enum ResolveImage {
     Always,
     Changed,
     Never,
@@ -27,9 +27,9 @@ pub fn deploy(context: &mut Context) -> Result<Finish, Stop> {
     stack::check_name(name)?;
     let project = stack_file::project(context)?;
     let resolve = match context.flags.text("resolve-image").unwrap_or("always") {
-        "always" => Resolve::Always,
-        "changed" => Resolve::Changed,
-        "never" => Resolve::Never,
+        "always" => ResolveImage::Always,
+        "changed" => ResolveImage::Changed,
+        "never" => ResolveImage::Never,
         other => return Err(Stop::Failed(format!("invalid option {other} for flag --resolve-image"))),
     };
     let detach = context.flags.boolean("detach");
@@ -47,11 +47,11 @@ pub fn deploy(context: &mut Context) -> Result<Finish, Stop> {
     if context.flags.is_set("prune") {
         prune(context, name, &project)?;
     }
-    networks(context, name, &project)?;
-    files(context, FileKind::Secret, name, &project)?;
-    files(context, FileKind::Config, name, &project)?;
+    deploy_networks(context, name, &project)?;
+    deploy_files(context, FileKind::Secret, name, &project)?;
+    deploy_files(context, FileKind::Config, name, &project)?;
     let specs = specs(context, name, &project)?;
-    let ids = services(context, name, specs, resolve)?;
+    let ids = deploy_services(context, name, specs, resolve)?;
     let mut waits = VecDeque::new();
     if detach == Some(false) {
         let quiet = context.flags.is_set("quiet");
@@ -62,62 +62,62 @@ pub fn deploy(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Removes services that are no longer in the Compose files.
 fn prune(context: &mut Context, name: &str, project: &Project) -> Result<(), Stop> {
-    let services = match stack::services_of(context, name)? {
-        Ok(services) => services,
-        Err(refusal) => {
-            context.err(format!("Failed to list services: {}\n", refusal.text));
+    let deploy_services = match stack::services_of(context, name)? {
+        Ok(deploy_services) => deploy_services,
+        Err(error) => {
+            context.err(format!("Failed to list services: {}\n", error.text));
             return Ok(());
         }
     };
     let kept: BTreeSet<String> = project.services.keys().map(|key| convert::scoped(name, key)).collect();
-    stack::remove_services(context, services.iter().filter(|service| !kept.contains(&service.spec.name)))?;
+    stack::remove_services(context, deploy_services.iter().filter(|service| !kept.contains(&service.spec.name)))?;
     Ok(())
 }
 
-fn networks(context: &mut Context, name: &str, project: &Project) -> Result<(), Stop> {
-    let (made, external) = convert::networks(name, project);
+fn deploy_networks(context: &mut Context, name: &str, project: &Project) -> Result<(), Stop> {
+    let (to_create, external) = convert::networks(name, project);
     for network in external.iter().filter(|network| convert::is_user_defined(network)) {
         match context.network(network, "")? {
-            Ok(found) if found.scope == "swarm" => {}
-            Ok(found) => {
-                let scope = &found.scope;
+            Ok(resolve_files) if resolve_files.scope == "swarm" => {}
+            Ok(resolve_files) => {
+                let scope = &resolve_files.scope;
                 return Err(Stop::Failed(format!(
                     "network \"{network}\" is declared as external, but it is not in the right scope: \"{scope}\" instead \
                      of \"swarm\""
                 )));
             }
-            Err(refusal) if refusal.is_not_found() => {
+            Err(error) if error.is_not_found() => {
                 return Err(Stop::Failed(format!(
                     "network \"{network}\" is declared as external, but could not be found. You need to create a \
                      swarm-scoped network before the stack is deployed"
                 )));
             }
-            Err(refusal) => return Err(refusal.into()),
+            Err(error) => return Err(error.into()),
         }
     }
-    let known = stack::networks_of(context, name)??;
-    for (network, request) in made {
-        if known.iter().any(|known| known.name == network) {
+    let existing = stack::networks_of(context, name)??;
+    for (network, request) in to_create {
+        if existing.iter().any(|existing| existing.name == network) {
             continue;
         }
         context.out(format!("Creating network {network}\n"));
         context
             .created(Request::NetworkCreate(Box::new(request)))?
-            .map_err(|refusal| format!("failed to create network {network}: {}", refusal.text))?;
+            .map_err(|error| format!("failed to create network {network}: {}", error.text))?;
     }
     Ok(())
 }
 
 /// Creates or updates secrets or configs. All files are read before the first request.
-fn files(context: &mut Context, kind: FileKind, name: &str, project: &Project) -> Result<(), Stop> {
+fn deploy_files(context: &mut Context, kind: FileKind, name: &str, project: &Project) -> Result<(), Stop> {
     let noun = kind.noun();
     let mut specs = Vec::new();
-    for mut made in convert::files(kind, name, project) {
-        if let Some(path) = made.path {
+    for mut source in convert::files(kind, name, project) {
+        if let Some(path) = source.path {
             let content = context.file(&path)?.map_err(|error| format!("open {path}: {error}"))?;
-            made.spec.data = content.to_vec();
+            source.spec.data = content.to_vec();
         }
-        specs.push(made.spec);
+        specs.push(source.spec);
     }
     specs.sort_by(|a, b| a.name.cmp(&b.name));
     for spec in specs {
@@ -125,17 +125,15 @@ fn files(context: &mut Context, kind: FileKind, name: &str, project: &Project) -
         match context.file_object(kind, &name)? {
             Ok(file) => {
                 let request = Request::FileUpdate { kind, id: file.id.clone(), version: file.version.index, spec };
-                context
-                    .order(&request)?
-                    .map_err(|refusal| format!("failed to update {noun} {name}: {}", refusal.text))?;
+                context.order(&request)?.map_err(|error| format!("failed to update {noun} {name}: {}", error.text))?;
             }
-            Err(refusal) if refusal.is_not_found() => {
+            Err(error) if error.is_not_found() => {
                 context.out(format!("Creating {noun} {name}\n"));
                 context
                     .created(Request::FileCreate { kind, spec })?
-                    .map_err(|refusal| format!("failed to create {noun} {name}: {}", refusal.text))?;
+                    .map_err(|error| format!("failed to create {noun} {name}: {}", error.text))?;
             }
-            Err(refusal) => return Err(refusal.into()),
+            Err(error) => return Err(error.into()),
         }
     }
     Ok(())
@@ -145,62 +143,63 @@ fn files(context: &mut Context, kind: FileKind, name: &str, project: &Project) -
 fn specs(context: &mut Context, name: &str, project: &Project) -> Result<BTreeMap<String, ServiceSpec>, Stop> {
     let mut specs = BTreeMap::new();
     for (key, service) in &project.services {
-        let of_service = |error: String| Stop::Failed(format!("service {key}: {error}"));
-        let secrets = found(context, FileKind::Secret, name, (key, service), project)?;
+        let service_error = |error: String| Stop::Failed(format!("service {key}: {error}"));
+        let secrets = resolve_files(context, FileKind::Secret, name, (key, service), project)?;
         let secrets = secrets.into_iter().map(|(id, name, file)| SecretReference { file, id, name }).collect();
-        let configs = found(context, FileKind::Config, name, (key, service), project)?;
+        let configs = resolve_files(context, FileKind::Config, name, (key, service), project)?;
         let configs = configs.into_iter().map(|(id, name, file)| ConfigReference { file, id, name }).collect();
-        let spec = convert::service(name, key, service, project, secrets, configs).map_err(of_service)?;
+        let spec = convert::service(name, key, service, project, secrets, configs).map_err(service_error)?;
         specs.insert(spec.name.clone(), spec);
     }
     Ok(specs)
 }
 
 /// Resolves a service's secrets or configs to `(id, name, target)`, sorted by name.
-fn found(
+fn resolve_files(
     context: &mut Context,
     kind: FileKind,
     name: &str,
     (key, service): (&str, &Map<String, Value>),
     project: &Project,
 ) -> Result<Vec<(String, String, FileTarget)>, Stop> {
-    let of_service = |error: String| Stop::Failed(format!("service {key}: {error}"));
-    let uses = convert::uses(kind, name, service, project).map_err(of_service)?;
+    let service_error = |error: String| Stop::Failed(format!("service {key}: {error}"));
+    let uses = convert::file_references(kind, name, service, project).map_err(service_error)?;
     if uses.is_empty() {
         return Ok(Vec::new());
     }
     let mut filters = Filters::default();
     uses.iter().for_each(|(name, _)| filters.add("name", name));
-    let files = context.files(kind, filters)?.map_err(|refusal| of_service(refusal.text))?;
-    let mut found = Vec::new();
+    let deploy_files = context.files(kind, filters)?.map_err(|error| service_error(error.text))?;
+    let mut resolve_files = Vec::new();
     for (name, target) in uses {
-        match files.iter().find(|file| file.spec.name == name) {
-            Some(file) => found.push((file.id.clone(), name, target)),
-            None => return Err(of_service(format!("{} not found: {name}", kind.noun()))),
+        match deploy_files.iter().find(|file| file.spec.name == name) {
+            Some(file) => resolve_files.push((file.id.clone(), name, target)),
+            None => return Err(service_error(format!("{} not found: {name}", kind.noun()))),
         }
     }
-    found.sort_by(|a, b| a.1.cmp(&b.1));
-    Ok(found)
+    resolve_files.sort_by(|a, b| a.1.cmp(&b.1));
+    Ok(resolve_files)
 }
 
 /// Creates or updates the services and returns their IDs.
-fn services(
+fn deploy_services(
     context: &mut Context,
     name: &str,
     specs: BTreeMap<String, ServiceSpec>,
-    resolve: Resolve,
+    resolve: ResolveImage,
 ) -> Result<Vec<String>, Stop> {
-    let known = stack::services_of(context, name)??;
+    let existing = stack::services_of(context, name)??;
     super::distribution::forward_credentials(context)?;
     let mut ids = Vec::new();
     for (name, mut spec) in specs {
         let image = spec.task_template.container_spec.image.clone();
-        let Some(service) = known.iter().find(|service| service.spec.name == name) else {
+        let Some(service) = existing.iter().find(|service| service.spec.name == name) else {
             context.out(format!("Creating service {name}\n"));
             spec.task_template.container_spec.image = format::with_default_tag(&image);
-            let request = Request::ServiceCreate { spec: Box::new(spec), query_registry: resolve != Resolve::Never };
-            let created = context.ask(&request)?;
-            match created.map_err(|refusal| format!("failed to create service {name}: {}", refusal.text))? {
+            let request =
+                Request::ServiceCreate { spec: Box::new(spec), query_registry: resolve != ResolveImage::Never };
+            let created = context.request(&request)?;
+            match created.map_err(|error| format!("failed to create service {name}: {}", error.text))? {
                 // Like Docker, print the daemon's warnings only for updates.
                 Response::ServiceCreated { id, .. } => ids.push(id),
                 _ => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
@@ -211,7 +210,7 @@ fn services(
         let same = service.spec.labels.get(IMAGE) == Some(&image);
         let stored = &service.spec.task_template;
         let container = &mut spec.task_template.container_spec;
-        container.image = match resolve != Resolve::Always && same {
+        container.image = match resolve != ResolveImage::Always && same {
             true => stored.container_spec.image.clone(),
             false => format::with_default_tag(&image),
         };
@@ -221,11 +220,11 @@ fn services(
             version: service.version.index,
             spec: Box::new(spec),
             rollback: false,
-            query_registry: resolve == Resolve::Always || (resolve == Resolve::Changed && !same),
+            query_registry: resolve == ResolveImage::Always || (resolve == ResolveImage::Changed && !same),
         };
-        let answer = context.ask(&request)?;
-        let answer = answer.map_err(|refusal| format!("failed to update service {name}: {}", refusal.text))?;
-        if let Response::ServiceUpdated { warnings } = answer {
+        let response = context.request(&request)?;
+        let response = response.map_err(|error| format!("failed to update service {name}: {}", error.text))?;
+        if let Response::ServiceUpdated { warnings } = response {
             service_create::warn(context, &warnings);
         }
         ids.push(service.id.clone());

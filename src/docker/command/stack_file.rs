@@ -2,7 +2,7 @@
 //!
 //! cli.md §10.1, §10.2.
 
-use crate::docker::compose::{self, Document, Loaded, Place, Project, Trouble};
+use crate::docker::compose::{self, Document, LoadContext, LoadError, Loaded, Project};
 use crate::docker::format::quote;
 use crate::docker::script::{Context, Stop};
 use crate::swarm::api::{Reference, time::rfc3339};
@@ -14,10 +14,10 @@ pub fn documents(context: &mut Context) -> Result<(Vec<Document>, String), Stop>
     let Some(first) = paths.first() else {
         return Err(Stop::Failed("specify a Compose file (with --compose-file)".into()));
     };
-    let here = &context.environment.directory;
+    let cwd = &context.environment.directory;
     let directory = match paths.as_slice() {
-        [only] if only == "-" => compose::absolute(here, ""),
-        _ => compose::absolute(&compose::absolute(here, first), ".."),
+        [only] if only == "-" => compose::absolute(cwd, ""),
+        _ => compose::absolute(&compose::absolute(cwd, first), ".."),
     };
     let mut documents = Vec::new();
     for path in &paths {
@@ -38,13 +38,13 @@ pub fn load(
     documents: &[Document],
     directory: &str,
     skip_interpolation: bool,
-) -> Result<Loaded, Trouble> {
+) -> Result<Loaded, LoadError> {
     let variables = context.environment.variables.clone();
-    let mut place =
-        Place { directory, variables: &variables, skip_interpolation, read: &mut |path| context.file(path) };
-    let loaded = compose::load(documents, &mut place)?;
-    let moment = rfc3339(context.clock());
-    let second = moment.split(['.', 'Z']).next().unwrap_or_default().to_owned();
+    let mut load_context =
+        LoadContext { directory, variables: &variables, skip_interpolation, read: &mut |path| context.file(path) };
+    let loaded = compose::load(documents, &mut load_context)?;
+    let timestamp = rfc3339(context.clock());
+    let second = timestamp.split(['.', 'Z']).next().unwrap_or_default().to_owned();
     for warning in &loaded.warnings {
         context.err(format!("time=\"{second}Z\" level=warning msg={}\n", quote(warning)));
     }
@@ -54,12 +54,12 @@ pub fn load(
 /// Loads the project to deploy. Warns about ignored options and rejects forbidden ones.
 pub fn project(context: &mut Context) -> Result<Project, Stop> {
     let (documents, directory) = documents(context)?;
-    let loaded = load(context, &documents, &directory, false).map_err(|trouble| match trouble {
-        Trouble::Stop(stop) => stop,
-        Trouble::Forbidden(keys) => {
+    let loaded = load(context, &documents, &directory, false).map_err(|error| match error {
+        LoadError::Stop(stop) => stop,
+        LoadError::Forbidden(keys) => {
             Stop::Failed(format!("compose file contains unsupported options:\n\n{}\n", reasons(&keys)))
         }
-        Trouble::Text(text) => Stop::Failed(text),
+        LoadError::Text(text) => Stop::Failed(text),
     })?;
     let unsupported = compose::unsupported(&documents);
     if !unsupported.is_empty() {
@@ -71,8 +71,8 @@ pub fn project(context: &mut Context) -> Result<Project, Stop> {
     }
     for (name, service) in &loaded.project.services {
         let image = service.get("image").and_then(|image| image.as_str()).unwrap_or_default();
-        if let Some(why) = bad_image(image) {
-            return Err(Stop::Failed(format!("invalid image reference for service {name}: {why}")));
+        if let Some(reason) = image_error(image) {
+            return Err(Stop::Failed(format!("invalid image reference for service {name}: {reason}")));
         }
     }
     loaded.project.assumptions().into_iter().for_each(|message| context.assume(message));
@@ -80,11 +80,11 @@ pub fn project(context: &mut Context) -> Result<Project, Stop> {
 }
 
 fn reasons(keys: &BTreeMap<&str, &str>) -> String {
-    keys.iter().map(|(key, why)| format!("{key}: {why}")).collect::<Vec<_>>().join("\n\n")
+    keys.iter().map(|(key, reason)| format!("{key}: {reason}")).collect::<Vec<_>>().join("\n\n")
 }
 
 /// Returns the error message for an invalid image reference.
-fn bad_image(image: &str) -> Option<String> {
+fn image_error(image: &str) -> Option<String> {
     if image.is_empty() {
         return Some("no image specified".into());
     }

@@ -6,7 +6,7 @@ use crate::docker::script::{Context, Finish, Stop};
 use crate::docker::value::node_address;
 use crate::swarm::api::{Request, RotateFlags, SwarmInitRequest, SwarmJoinRequest};
 
-const LISTEN: &str = "0.0.0.0:2377";
+const DEFAULT_LISTEN_ADDR: &str = "0.0.0.0:2377";
 
 fn availability(context: &Context) -> Result<String, Stop> {
     let text = context.flags.text("availability").unwrap_or("active");
@@ -18,7 +18,11 @@ fn availability(context: &Context) -> Result<String, Stop> {
 }
 
 fn listen_addr(context: &Context) -> String {
-    context.flags.text("listen-addr").and_then(|text| node_address(text).ok()).unwrap_or_else(|| LISTEN.to_owned())
+    context
+        .flags
+        .text("listen-addr")
+        .and_then(|text| node_address(text).ok())
+        .unwrap_or_else(|| DEFAULT_LISTEN_ADDR.to_owned())
 }
 
 /// Initialises a swarm on this node and prints the join command.
@@ -48,22 +52,23 @@ pub fn init(context: &mut Context) -> Result<Finish, Stop> {
         max_snapshots: flags.unsigned("max-snapshots"),
         external_cas: swarm_ca::external_cas(context, "")?,
     }));
-    let id = match context.ask(&request)? {
+    let id = match context.request(&request)? {
         Ok(crate::swarm::api::Response::SwarmInit(id)) => id,
         Ok(_) => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
-        Err(refusal) => {
-            let vague = ["could not choose an IP address to advertise", "could not find the system's IP address"];
-            let unsaid = !refusal.text.contains(" - specify one with --advertise-addr");
-            let hint = unsaid && vague.iter().any(|text| refusal.text.contains(text));
+        Err(error) => {
+            let address_errors =
+                ["could not choose an IP address to advertise", "could not find the system's IP address"];
+            let lacks_hint = !error.text.contains(" - specify one with --advertise-addr");
+            let hint = lacks_hint && address_errors.iter().any(|text| error.text.contains(text));
             let hint = if hint { " - specify one with --advertise-addr" } else { "" };
-            return Err(Stop::Failed(refusal.text + hint));
+            return Err(Stop::Failed(error.text + hint));
         }
     };
     context.out(format!("Swarm initialized: current node ({id}) is now a manager.\n\n"));
     join_command(context, &id, false)?;
     context.out("To add a manager to this swarm, run 'docker swarm join-token manager' and follow the instructions.\n");
     if autolock {
-        let key = swarm_lock::fetch(context)?;
+        let key = swarm_lock::fetch_key(context)?;
         context.out(swarm_lock::instructions(&key));
     }
     Ok(Finish::default())
@@ -147,7 +152,7 @@ pub fn update(context: &mut Context) -> Result<Finish, Stop> {
     }
     let swarm = context.swarm()??;
     let mut spec = Box::new(swarm.cluster.spec.clone());
-    let locked = spec.auto_lock_managers;
+    let was_autolocked = spec.auto_lock_managers;
     if let Some(limit) = flags.signed("task-history-limit") {
         spec.task_history_retention_limit = limit;
     }
@@ -157,19 +162,19 @@ pub fn update(context: &mut Context) -> Result<Finish, Stop> {
     if let Some(interval) = flags.unsigned("snapshot-interval") {
         spec.snapshot_interval = interval;
     }
-    if let Some(kept) = flags.unsigned("max-snapshots") {
-        spec.keep_old_snapshots = kept;
+    if let Some(count) = flags.unsigned("max-snapshots") {
+        spec.keep_old_snapshots = count;
     }
     if let Some(autolock) = flags.boolean("autolock") {
         spec.auto_lock_managers = autolock;
     }
     swarm_ca::merge(context, &mut spec, &swarm.cluster.tls_info.trust_root)?;
-    let lock = spec.auto_lock_managers && !locked;
+    let autolock_enabled = spec.auto_lock_managers && !was_autolocked;
     let version = swarm.cluster.version.index;
     context.order(&Request::SwarmUpdate { version, spec, rotate: RotateFlags::default() })??;
     context.out("Swarm updated.\n");
-    if lock {
-        let key = swarm_lock::fetch(context)?;
+    if autolock_enabled {
+        let key = swarm_lock::fetch_key(context)?;
         context.out(swarm_lock::instructions(&key));
     }
     Ok(Finish::default())

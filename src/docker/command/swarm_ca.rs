@@ -75,8 +75,8 @@ pub fn ca(context: &mut Context) -> Result<Finish, Stop> {
     let external = external_cas(context, &certificate)?;
     let swarm = context.swarm()??;
     if !flags.is_set("rotate") {
-        let idle = ["ca-cert", "ca-key", "cert-expiry", "external-ca"];
-        if let Some(flag) = idle.into_iter().find(|flag| flags.changed(flag)) {
+        let rotate_only = ["ca-cert", "ca-key", "cert-expiry", "external-ca"];
+        if let Some(flag) = rotate_only.into_iter().find(|flag| flags.changed(flag)) {
             let text = format!("`--{flag}` flag requires the `--rotate` flag to update the CA");
             return Err(Stop::Failed(text));
         }

@@ -18,7 +18,7 @@ pub fn unlock_key(context: &mut Context) -> Result<Finish, Stop> {
             context.out("Successfully rotated manager unlock key.\n");
         }
     }
-    let key = fetch(context)?;
+    let key = fetch_key(context)?;
     match (key.is_empty(), quiet) {
         (true, _) => return Err(Stop::Failed("no unlock key is set".into())),
         (false, true) => context.out(key + "\n"),
@@ -28,8 +28,8 @@ pub fn unlock_key(context: &mut Context) -> Result<Finish, Stop> {
 }
 
 /// Fetches the unlock key, which is empty if autolock is off.
-pub fn fetch(context: &mut Context) -> Result<String, Stop> {
-    context.unlock_key()?.map_err(|refusal| Stop::Failed(format!("could not fetch unlock key: {}", refusal.text)))
+pub fn fetch_key(context: &mut Context) -> Result<String, Stop> {
+    context.unlock_key()?.map_err(|error| Stop::Failed(format!("could not fetch unlock key: {}", error.text)))
 }
 
 /// Instructions for unlocking a manager, or an empty string if `key` is empty.
@@ -53,12 +53,12 @@ pub fn unlock(context: &mut Context) -> Result<Finish, Stop> {
         _ => return Err(Stop::Failed("error: swarm is not locked".into())),
     }
     // Prompt only on a terminal, where the input is not echoed.
-    let asked = context.environment.terminal_input;
-    if asked {
+    let is_terminal = context.environment.terminal_input;
+    if is_terminal {
         context.out("Enter unlock key: ");
     }
-    let line = context.file(if asked { TERMINAL } else { "-" })?;
-    if asked {
+    let line = context.file(if is_terminal { TERMINAL } else { "-" })?;
+    if is_terminal {
         context.out("\n");
     }
     // Without piped input, stdin is at EOF.

@@ -2,16 +2,16 @@
 //!
 //! Layouts and warnings match Docker's. The model has no build cache and no dangling images.
 
-use super::network::asks;
+use super::network::prompt_yes_no;
 use crate::docker::format::decimal_size;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::{Filters, Request, Response};
 
-const SURE: &str = "Are you sure you want to continue? [y/N] ";
+const CONFIRM_PROMPT: &str = "Are you sure you want to continue? [y/N] ";
 
-const DISK: Listing = Listing {
-    kind: "*formatter.diskUsageContext",
+const DISK_USAGE: Listing = Listing {
+    go_type: "*formatter.diskUsageContext",
     headers: &[
         ("Type", "TYPE"),
         ("TotalCount", "TOTAL"),
@@ -31,7 +31,7 @@ const DISK: Listing = Listing {
 };
 
 const CONTEXTS: Listing = Listing {
-    kind: "*formatter.clientContextContext",
+    go_type: "*formatter.clientContextContext",
     headers: &[
         ("Name", "NAME"),
         ("Description", "DESCRIPTION"),
@@ -47,10 +47,10 @@ const CONTEXTS: Listing = Listing {
 
 /// Shows the disk usage of images, containers and volumes.
 pub fn df(context: &mut Context) -> Result<Finish, Stop> {
-    let mut images = context.images()??.to_vec();
+    let mut remove_unused_images = context.images()??.to_vec();
     // Count an image with several tags once.
-    images.sort_by(|one, other| one.id.cmp(&other.id));
-    images.dedup_by(|one, other| one.id == other.id);
+    remove_unused_images.sort_by(|a, b| a.id.cmp(&b.id));
+    remove_unused_images.dedup_by(|a, b| a.id == b.id);
     let containers = context.containers(true, None, Filters::default())??;
     let volumes = context.volumes(Filters::default())??;
     let mut dangling = Filters::default();
@@ -66,28 +66,28 @@ pub fn df(context: &mut Context) -> Result<Finish, Stop> {
             ("Reclaimable", format!("{}{share}", decimal_size(free)).into()),
         ])
     };
-    let used = |wanted: bool| images.iter().filter(move |image| (image.containers > 0) == wanted);
-    let size = images.iter().map(|image| image.size).sum();
+    let used = |in_use: bool| remove_unused_images.iter().filter(move |image| (image.containers > 0) == in_use);
+    let size = remove_unused_images.iter().map(|image| image.size).sum();
     let running =
         containers.iter().filter(|container| matches!(container.state.as_str(), "running" | "paused")).count();
     let rows = [
-        line("Images", images.len(), used(true).count(), size, used(false).map(|image| image.size).sum()),
+        line("Images", remove_unused_images.len(), used(true).count(), size, used(false).map(|image| image.size).sum()),
         line("Containers", containers.len(), running, 0, 0),
         line("Local Volumes", volumes.len(), volumes.len().saturating_sub(unused), 0, 0),
         line("Build Cache", 0, 0, 0, 0),
     ];
-    rows::print(context, &DISK, &rows, false)?;
+    rows::print(context, &DISK_USAGE, &rows, false)?;
     Ok(Finish::default())
 }
 
 /// Removes unused images and returns the bytes reclaimed. Without `all` this does nothing, because the model has no
 /// dangling images.
-fn images(context: &mut Context, all: bool) -> Result<i64, Stop> {
+fn remove_unused_images(context: &mut Context, all: bool) -> Result<i64, Stop> {
     let mut freed = 0;
     let mut lines = String::new();
     for image in context.images()??.iter().filter(|image| all && image.containers == 0) {
         let request = Request::ImageRemove { name: image.reference.clone(), force: false };
-        if let Ok(Response::ImageRemoved(removed)) = context.ask(&request)? {
+        if let Ok(Response::ImageRemoved(removed)) = context.request(&request)? {
             freed += image.size;
             for line in removed {
                 lines += &format!("{}\n", line.replacen("Untagged", "untagged", 1).replacen("Deleted", "deleted", 1));
@@ -107,10 +107,10 @@ pub fn prune_images(context: &mut Context) -> Result<Finish, Stop> {
         true => "WARNING! This will remove all images without at least one container associated to them.",
         false => "WARNING! This will remove all dangling images.",
     };
-    if !context.flags.is_set("force") && !asks(context, &format!("{warning}\n{SURE}"))? {
+    if !context.flags.is_set("force") && !prompt_yes_no(context, &format!("{warning}\n{CONFIRM_PROMPT}"))? {
         return Err(Stop::Failed("image prune has been cancelled".into()));
     }
-    let freed = images(context, all)?;
+    let freed = remove_unused_images(context, all)?;
     context.out(format!("Total reclaimed space: {}\n", decimal_size(freed)));
     Ok(Finish::default())
 }
@@ -118,34 +118,38 @@ pub fn prune_images(context: &mut Context) -> Result<Finish, Stop> {
 /// Removes unused containers, networks, images and, optionally, volumes.
 pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     let (all, volumes) = (context.flags.is_set("all"), context.flags.is_set("volumes"));
-    let mut gone = vec!["all stopped containers", "all networks not used by at least one container"];
+    let mut targets = vec!["all stopped containers", "all networks not used by at least one container"];
     if volumes {
-        gone.push("all anonymous volumes not used by at least one container");
+        targets.push("all anonymous volumes not used by at least one container");
     }
-    gone.push(if all { "all images without at least one container associated to them" } else { "all dangling images" });
-    gone.push(if all { "all build cache" } else { "unused build cache" });
-    let list: String = gone.iter().map(|what| format!("  - {what}\n")).collect();
-    let warning = format!("WARNING! This will remove:\n{list}\n{SURE}");
-    if !context.flags.is_set("force") && !asks(context, &warning)? {
+    targets.push(if all {
+        "all images without at least one container associated to them"
+    } else {
+        "all dangling images"
+    });
+    targets.push(if all { "all build cache" } else { "unused build cache" });
+    let list: String = targets.iter().map(|kind| format!("  - {kind}\n")).collect();
+    let warning = format!("WARNING! This will remove:\n{list}\n{CONFIRM_PROMPT}");
+    if !context.flags.is_set("force") && !prompt_yes_no(context, &warning)? {
         return Err(Stop::Failed("system prune has been cancelled".into()));
     }
     let filters = context.flags.filters();
     let mut freed = 0;
-    let told = |context: &mut Context, what: &str, names: &[String]| {
+    let print_deleted = |context: &mut Context, kind: &str, names: &[String]| {
         if !names.is_empty() {
-            context.out(format!("Deleted {what}:\n{}\n\n", names.join("\n")));
+            context.out(format!("Deleted {kind}:\n{}\n\n", names.join("\n")));
         }
     };
     let containers = context.cleared(Request::ContainerPrune(filters.clone()))??;
-    told(context, "Containers", &containers.names);
+    print_deleted(context, "Containers", &containers.names);
     if volumes {
         let pruned = context.cleared(Request::VolumePrune(filters.clone()))??;
-        told(context, "Volumes", &pruned.names);
+        print_deleted(context, "Volumes", &pruned.names);
         freed += pruned.reclaimed;
     }
     let networks = context.pruned(Request::NetworkPrune(filters))??;
-    told(context, "Networks", &networks);
-    freed += containers.reclaimed + images(context, all)?;
+    print_deleted(context, "Networks", &networks);
+    freed += containers.reclaimed + remove_unused_images(context, all)?;
     context.out(format!("Total reclaimed space: {}\n", decimal_size(freed)));
     Ok(Finish::default())
 }

@@ -1,13 +1,13 @@
 //! `docker volume`: manages local volumes. cli.md §13.
 
 use super::inspect;
-use super::network::asks;
+use super::network::prompt_yes_no;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::{Request, VolumeCreate};
 
 const LISTING: Listing = Listing {
-    kind: "*formatter.volumeContext",
+    go_type: "*formatter.volumeContext",
     headers: &[
         ("Driver", "DRIVER"),
         ("Name", "VOLUME NAME"),
@@ -53,23 +53,23 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Creates a volume and prints its name.
 pub fn create(context: &mut Context) -> Result<Finish, Stop> {
-    let named = context.flags.text("name").unwrap_or_default();
+    let name_flag = context.flags.text("name").unwrap_or_default();
     let name = match context.arguments().first() {
-        Some(_) if !named.is_empty() => {
+        Some(_) if !name_flag.is_empty() => {
             return Err(Stop::Failed(
                 "conflicting options: cannot specify a volume-name through both --name and as a positional arg".into(),
             ));
         }
         Some(name) => name.clone(),
-        None => named.to_owned(),
+        None => name_flag.to_owned(),
     };
-    let wanted = VolumeCreate {
+    let request = VolumeCreate {
         name,
         driver: context.flags.text("driver").unwrap_or("local").to_owned(),
         labels: context.flags.labels("label"),
         options: context.flags.labels("opt"),
     };
-    let volume = context.volume_made(wanted)??;
+    let volume = context.volume_made(request)??;
     context.out(format!("{}\n", volume.name));
     Ok(Finish::default())
 }
@@ -79,7 +79,7 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
     inspect::print(context, |context, reference| {
         Ok(match context.volume(reference)? {
             Ok(volume) => Ok(inspect::found(&*volume, "volume.Volume")?),
-            Err(refusal) => Err(refusal.text),
+            Err(error) => Err(error.text),
         })
     })
 }
@@ -98,7 +98,7 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
         false => "WARNING! This will remove anonymous local volumes not used by at least one container.",
     };
     if !context.flags.is_set("force")
-        && !asks(context, &format!("{warning}\nAre you sure you want to continue? [y/N] "))?
+        && !prompt_yes_no(context, &format!("{warning}\nAre you sure you want to continue? [y/N] "))?
     {
         return Err(Stop::Failed("volume prune has been cancelled".into()));
     }

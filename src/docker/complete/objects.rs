@@ -1,7 +1,7 @@
 //! Completion of positional arguments. It is derived from the usage lines of the command table, so new commands need no
 //! extra code.
 
-use super::{Completion, Offer};
+use super::{Completion, CompletionSet};
 use crate::docker::table::Command;
 
 /// A kind of object whose names must be looked up on the host.
@@ -53,13 +53,13 @@ impl Objects {
 }
 
 /// The completions for the positional argument with index `number`.
-pub(super) fn argument(command: &Command, number: usize) -> Offer {
+pub(super) fn argument(command: &Command, number: usize) -> CompletionSet {
     let usage = command.usage.trim_start_matches("[OPTIONS]").trim_start();
     let tokens: Vec<&str> = usage.split(' ').filter(|token| !token.is_empty()).collect();
     let repeated = tokens.last().filter(|token| token.contains("..."));
-    let Some(token) = tokens.get(number).or(repeated) else { return Offer::default() };
+    let Some(token) = tokens.get(number).or(repeated) else { return CompletionSet::default() };
     let verb = command.path.rsplit(' ').next().unwrap_or_default();
-    let mut offer = Offer::default();
+    let mut offer = CompletionSet::default();
     for word in token.trim_matches(['[', ']', '(', ')']).split('|') {
         let word = word.trim_end_matches([']', '.']);
         match word {
@@ -87,7 +87,7 @@ pub(super) fn argument(command: &Command, number: usize) -> Offer {
                 Objects::Volumes,
             ]),
             "COMMAND" if verb == "exec" => {
-                offer.words.extend(PROGRAMS.iter().map(|(word, about)| Completion::new(*word, *about)))
+                offer.words.extend(PROGRAMS.iter().map(|(word, description)| Completion::new(*word, *description)))
             }
             "file" => offer.objects.push(Objects::Files),
             "-" => offer.words.push(Completion::new("-", "Read from standard input")),

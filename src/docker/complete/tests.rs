@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn offer(line: &str) -> Offer {
+fn offer(line: &str) -> CompletionSet {
     let line: Vec<String> = line.split(' ').map(str::to_owned).collect();
     complete(&line)
 }
@@ -25,7 +25,7 @@ fn commands_flags_and_values() {
 }
 
 #[test]
-fn names_are_the_daemons_to_tell() {
+fn object_names_are_deferred_to_the_daemon() {
     let objects = |line: &str| offer(line).objects;
     assert_eq!(objects("service update --replicas 3 "), [Objects::Services]);
     assert_eq!(objects("service ps web "), [Objects::Services]);
@@ -41,8 +41,8 @@ fn names_are_the_daemons_to_tell() {
 }
 
 #[test]
-fn behind_the_image_stands_the_containers_own_command() {
-    assert_eq!(offer("run nginx --"), Offer::default());
+fn no_flags_are_offered_after_the_image() {
+    assert_eq!(offer("run nginx --"), CompletionSet::default());
     assert!(words("exec web.1 ns").contains(&"nslookup".to_owned()));
 }
 
@@ -53,11 +53,11 @@ fn a_flag_is_offered_once_unless_it_may_be_repeated() {
 }
 
 #[test]
-fn every_command_has_something_to_offer_and_every_flag_a_sentence() {
+fn every_command_offers_help_and_describes_its_flags() {
     for command in COMMANDS {
         let offer = offer(&format!("{} -", command.path));
         assert!(offer.words.iter().any(|c| c.word == "--help"), "docker {}", command.path);
-        let silent = offer.words.iter().find(|completion| completion.description.is_empty());
-        assert_eq!(silent, None, "docker {}", command.path);
+        let undescribed = offer.words.iter().find(|completion| completion.description.is_empty());
+        assert_eq!(undescribed, None, "docker {}", command.path);
     }
 }

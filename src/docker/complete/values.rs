@@ -2,24 +2,24 @@
 //!
 //! cli.md §5, §7. Only values that both the client and the model accept are offered.
 
-use super::{Completion, Objects, Offer};
+use super::{Completion, CompletionSet, Objects};
 use crate::docker::flags::{Flag, Kind};
 use crate::docker::table::Command;
 
 /// The completions for a flag value that starts with `typed`.
-pub(super) fn of(command: &Command, flag: &Flag, typed: &str) -> Offer {
-    let of_objects = |objects| Offer { objects: vec![objects], ..Offer::default() };
-    let words = |words: &[(&str, &str)]| Offer {
-        words: words.iter().map(|(word, about)| Completion::new(*word, *about)).collect(),
-        ..Offer::default()
+pub(super) fn complete_value(command: &Command, flag: &Flag, typed: &str) -> CompletionSet {
+    let object_names = |objects| CompletionSet { objects: vec![objects], ..CompletionSet::default() };
+    let words = |words: &[(&str, &str)]| CompletionSet {
+        words: words.iter().map(|(word, description)| Completion::new(*word, *description)).collect(),
+        ..CompletionSet::default()
     };
     match (flag.kind, flag.long) {
-        (Kind::Filter, _) => words_of_filter(command.path, typed),
-        (Kind::Network, _) | (_, "network-rm") => of_objects(Objects::Networks),
-        (Kind::Secret, _) | (_, "secret-rm") => of_objects(Objects::Secrets),
-        (Kind::Config, _) | (_, "config-rm") => of_objects(Objects::Configs),
-        (_, "image") => of_objects(Objects::Images),
-        (_, "compose-file" | "env-file" | "ca-cert" | "ca-key") => of_objects(Objects::Files),
+        (Kind::Filter, _) => complete_filter(command.path, typed),
+        (Kind::Network, _) | (_, "network-rm") => object_names(Objects::Networks),
+        (Kind::Secret, _) | (_, "secret-rm") => object_names(Objects::Secrets),
+        (Kind::Config, _) | (_, "config-rm") => object_names(Objects::Configs),
+        (_, "image") => object_names(Objects::Images),
+        (_, "compose-file" | "env-file" | "ca-cert" | "ca-key") => object_names(Objects::Files),
         (_, "format") if command.path.ends_with("inspect") => words(&[("json", "JSON on one line")]),
         (_, "format") => {
             words(&[("json", "One JSON object per line"), ("table", "A table, optionally with custom columns")])
@@ -27,12 +27,12 @@ pub(super) fn of(command: &Command, flag: &Flag, typed: &str) -> Offer {
         (_, "driver") if command.path == "network create" => {
             words(&[("bridge", "Local to this host"), ("overlay", "Spans all nodes in the swarm")])
         }
-        (_, name) => words(few(name)),
+        (_, name) => words(choices(name)),
     }
 }
 
 /// The fixed choices of a flag, with descriptions.
-fn few(flag: &str) -> &'static [(&'static str, &'static str)] {
+fn choices(flag: &str) -> &'static [(&'static str, &'static str)] {
     match flag {
         "availability" => &[
             ("active", "Accept new tasks"),
@@ -107,7 +107,7 @@ fn few(flag: &str) -> &'static [(&'static str, &'static str)] {
 }
 
 /// Completes a filter key or, after `KEY=`, its value.
-fn words_of_filter(command: &str, typed: &str) -> Offer {
+fn complete_filter(command: &str, typed: &str) -> CompletionSet {
     let (group, verb) = command.split_once(' ').unwrap_or(("", command));
     let keys: &[&str] = match (group, verb) {
         ("", "ps") | ("container", "ls") => {
@@ -126,9 +126,9 @@ fn words_of_filter(command: &str, typed: &str) -> Offer {
     };
     let (key, values): (&str, &[&str]) = match typed.split_once('=') {
         None => {
-            return Offer {
+            return CompletionSet {
                 words: keys.iter().map(|k| Completion::new(format!("{k}="), "")).collect(),
-                ..Offer::default()
+                ..CompletionSet::default()
             };
         }
         Some(("desired-state", _)) => ("desired-state", &["accepted", "running", "shutdown"]),
@@ -149,12 +149,12 @@ fn words_of_filter(command: &str, typed: &str) -> Offer {
                 "container" => Objects::Containers,
                 _ => Objects::Networks,
             };
-            return Offer { objects: vec![objects], before: format!("{key}="), ..Offer::default() };
+            return CompletionSet { objects: vec![objects], before: format!("{key}="), ..CompletionSet::default() };
         }
-        Some(_) => return Offer::default(),
+        Some(_) => return CompletionSet::default(),
     };
-    Offer {
+    CompletionSet {
         words: values.iter().map(|value| Completion::new(format!("{key}={value}"), "")).collect(),
-        ..Offer::default()
+        ..CompletionSet::default()
     }
 }

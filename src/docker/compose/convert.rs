@@ -6,7 +6,7 @@
 mod mount;
 mod service;
 
-use super::{Project, read};
+use super::{Project, deserialize};
 use crate::swarm::api::{Driver, FileKind, FileSpec, FileTarget, IpamConfig, Labels, NetworkCreateRequest};
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -60,7 +60,7 @@ struct Pool {
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Object {
+struct FileDefinition {
     name: String,
     file: String,
     external: bool,
@@ -78,9 +78,9 @@ pub fn networks(stack: &str, project: &Project) -> (BTreeMap<String, NetworkCrea
             None => drop(used.insert("default")),
         }
     }
-    let (mut made, mut external) = (BTreeMap::new(), BTreeSet::new());
+    let (mut to_create, mut external) = (BTreeMap::new(), BTreeSet::new());
     for key in used {
-        let network: Network = project.networks.get(key).map(read).unwrap_or_default();
+        let network: Network = project.networks.get(key).map(deserialize).unwrap_or_default();
         if network.external {
             external.insert(network.name);
             continue;
@@ -93,7 +93,7 @@ pub fn networks(stack: &str, project: &Project) -> (BTreeMap<String, NetworkCrea
                 .ipam
                 .config
                 .into_iter()
-                .map(|pool| IpamConfig { subnet: prefix(&pool.subnet), ..IpamConfig::default() })
+                .map(|pool| IpamConfig { subnet: normalize_subnet(&pool.subnet), ..IpamConfig::default() })
                 .collect(),
             internal: network.internal,
             attachable: network.attachable,
@@ -101,13 +101,13 @@ pub fn networks(stack: &str, project: &Project) -> (BTreeMap<String, NetworkCrea
             labels: labelled(stack, network.labels),
             ..NetworkCreateRequest::default()
         };
-        made.insert(name, request);
+        to_create.insert(name, request);
     }
-    (made, external)
+    (to_create, external)
 }
 
 /// Normalises a subnet as Docker does: a bare address becomes a /32 or /128, and invalid text becomes empty.
-fn prefix(text: &str) -> String {
+fn normalize_subnet(text: &str) -> String {
     let (address, length) = text.split_once('/').unwrap_or((text, ""));
     match (address.parse::<std::net::IpAddr>(), length) {
         (Ok(address), "") if !text.contains('/') => format!("{address}/{}", if address.is_ipv4() { 32 } else { 128 }),
@@ -117,7 +117,7 @@ fn prefix(text: &str) -> String {
 }
 
 /// A secret or config to create, and the source of its content.
-pub struct Made {
+pub struct FileSource {
     /// The spec, with empty data.
     pub spec: FileSpec,
     /// The file to read, or `None` if a driver supplies the content.
@@ -125,10 +125,10 @@ pub struct Made {
 }
 
 /// The non-external secrets or configs, ordered by key.
-pub fn files(kind: FileKind, stack: &str, project: &Project) -> Vec<Made> {
+pub fn files(kind: FileKind, stack: &str, project: &Project) -> Vec<FileSource> {
     let section = if kind == FileKind::Secret { &project.secrets } else { &project.configs };
-    let objects = section.iter().map(|(key, map)| (key, read::<Object>(map)));
-    let made = objects.filter(|(_, object)| !object.external).map(|(key, object)| Made {
+    let objects = section.iter().map(|(key, map)| (key, deserialize::<FileDefinition>(map)));
+    let sources = objects.filter(|(_, object)| !object.external).map(|(key, object)| FileSource {
         spec: FileSpec {
             name: if object.name.is_empty() { scoped(stack, key) } else { object.name },
             labels: labelled(stack, object.labels),
@@ -138,12 +138,12 @@ pub fn files(kind: FileKind, stack: &str, project: &Project) -> Vec<Made> {
         },
         path: object.driver.is_empty().then_some(object.file),
     });
-    made.collect()
+    sources.collect()
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct FileUse {
+struct FileReference {
     source: String,
     target: String,
     uid: String,
@@ -156,7 +156,7 @@ struct FileUse {
 /// # Errors
 ///
 /// Fails if one is undefined, or if two have the same target.
-pub fn uses(
+pub fn file_references(
     kind: FileKind,
     stack: &str,
     service: &Map<String, Value>,
@@ -166,24 +166,25 @@ pub fn uses(
         FileKind::Secret => ("secret", "secrets", &project.secrets),
         FileKind::Config => ("config", "configs", &project.configs),
     };
-    let given = service.get(plural).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_object);
-    let mut uses: Vec<(String, FileTarget)> = Vec::new();
-    for wanted in given.map(read::<FileUse>) {
-        let key = wanted.source;
-        let object: Object = section.get(&key).map(read).ok_or_else(|| format!("undefined {noun} \"{key}\""))?;
+    let entries = service.get(plural).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_object);
+    let mut references: Vec<(String, FileTarget)> = Vec::new();
+    for reference in entries.map(deserialize::<FileReference>) {
+        let key = reference.source;
+        let object: FileDefinition =
+            section.get(&key).map(deserialize).ok_or_else(|| format!("undefined {noun} \"{key}\""))?;
         let or = |text: String, other: &str| if text.is_empty() { other.to_owned() } else { text };
         let target = FileTarget {
-            name: or(wanted.target, &key),
-            uid: or(wanted.uid, "0"),
-            gid: or(wanted.gid, "0"),
-            mode: wanted.mode.unwrap_or(0o444),
+            name: or(reference.target, &key),
+            uid: or(reference.uid, "0"),
+            gid: or(reference.gid, "0"),
+            mode: reference.mode.unwrap_or(0o444),
         };
-        uses.push((or(object.name, &scoped(stack, &key)), target));
+        references.push((or(object.name, &scoped(stack, &key)), target));
     }
-    for (place, (name, target)) in uses.iter().enumerate() {
-        if uses[..place].iter().any(|(_, other)| other.name == target.name) {
+    for (index, (name, target)) in references.iter().enumerate() {
+        if references[..index].iter().any(|(_, other)| other.name == target.name) {
             return Err(format!("duplicate {noun} target for {name} not allowed"));
         }
     }
-    Ok(uses)
+    Ok(references)
 }

@@ -4,7 +4,7 @@
 //! or a boolean. Docker's quirks are reproduced: a default may follow `$NAME` without braces, `-` is matched before
 //! `?`, and a later successful substitution clears an earlier error.
 
-use super::yaml::{LONGEST, too_long};
+use super::yaml::{MAX_EXPANDED_BYTES, too_long};
 use crate::docker::format::quote;
 use serde_json::{Map, Number, Value};
 use std::cell::Cell;
@@ -19,15 +19,23 @@ pub type Variables = BTreeMap<String, String>;
 ///
 /// Returns Docker's message, which includes the path of the value.
 pub fn interpolate(config: &Map<String, Value>, variables: &Variables) -> Result<Map<String, Value>, String> {
-    let spent = Cell::new(0);
-    config.iter().map(|(key, value)| Ok((key.clone(), place(value, key, variables, &spent)?))).collect()
+    let total_bytes = Cell::new(0);
+    config
+        .iter()
+        .map(|(key, value)| Ok((key.clone(), interpolate_value(value, key, variables, &total_bytes)?)))
+        .collect()
 }
 
-fn place(value: &Value, path: &str, variables: &Variables, spent: &Cell<usize>) -> Result<Value, String> {
+fn interpolate_value(
+    value: &Value,
+    path: &str,
+    variables: &Variables,
+    total_bytes: &Cell<usize>,
+) -> Result<Value, String> {
     match value {
         Value::String(text) => {
             let longest = variables.values().map(String::len).max().unwrap_or(0);
-            if text.matches('$').count().saturating_mul(longest) > 4 * LONGEST {
+            if text.matches('$').count().saturating_mul(longest) > 4 * MAX_EXPANDED_BYTES {
                 return Err(too_long("the compose file"));
             }
             let new = substitute(text, variables).map_err(|template| {
@@ -37,8 +45,8 @@ fn place(value: &Value, path: &str, variables: &Variables, spent: &Cell<usize>) 
                 )
             })?;
             // Limit the total size, since one long variable can be used many times.
-            spent.set(spent.get() + new.len());
-            if spent.get() > LONGEST {
+            total_bytes.set(total_bytes.get() + new.len());
+            if total_bytes.get() > MAX_EXPANDED_BYTES {
                 return Err(too_long("the compose file"));
             }
             if new == *text {
@@ -49,13 +57,17 @@ fn place(value: &Value, path: &str, variables: &Variables, spent: &Cell<usize>) 
         }
         Value::Array(items) => {
             let path = format!("{path}.[]");
-            items.iter().map(|item| place(item, &path, variables, spent)).collect::<Result<_, _>>().map(Value::Array)
+            items
+                .iter()
+                .map(|item| interpolate_value(item, &path, variables, total_bytes))
+                .collect::<Result<_, _>>()
+                .map(Value::Array)
         }
         Value::Object(map) => {
-            let below = map
-                .iter()
-                .map(|(key, value)| Ok((key.clone(), place(value, &format!("{path}.{key}"), variables, spent)?)));
-            below.collect::<Result<_, String>>().map(Value::Object)
+            let members = map.iter().map(|(key, value)| {
+                Ok((key.clone(), interpolate_value(value, &format!("{path}.{key}"), variables, total_bytes)?))
+            });
+            members.collect::<Result<_, String>>().map(Value::Object)
         }
         other => Ok(other.clone()),
     }
@@ -75,11 +87,11 @@ fn substitute(text: &str, variables: &Variables) -> Result<String, String> {
             continue;
         }
         let braced = rest.strip_prefix('{').and_then(|inner| {
-            let length = substitution(inner);
+            let length = substitution_len(inner);
             (length > 0 && inner[length..].starts_with('}')).then(|| (&inner[..length], &inner[length + 1..]))
         });
-        let length = substitution(rest);
-        let (inside, after) = match braced {
+        let length = substitution_len(rest);
+        let (expression, after) = match braced {
             Some(found) => found,
             None if length > 0 => rest.split_at(length),
             None => {
@@ -88,7 +100,7 @@ fn substitute(text: &str, variables: &Variables) -> Result<String, String> {
             }
         };
         rest = after;
-        match value(inside, variables) {
+        match value(expression, variables) {
             Ok(value) => {
                 error = None;
                 out.push_str(&value);
@@ -101,36 +113,36 @@ fn substitute(text: &str, variables: &Variables) -> Result<String, String> {
 }
 
 /// The length of a variable name with its default or error message, or 0 if `text` does not start with a name.
-fn substitution(text: &str) -> usize {
+fn substitution_len(text: &str) -> usize {
     let name = text.bytes().position(|b| !b.is_ascii_alphanumeric() && b != b'_').unwrap_or(text.len());
     if name == 0 || text.as_bytes()[0].is_ascii_digit() {
         return 0;
     }
     let rest = &text[name..];
-    let marked = rest.strip_prefix(':').unwrap_or(rest).starts_with(['-', '?']);
-    if marked { name + rest.find('}').unwrap_or(rest.len()) } else { name }
+    let has_operator = rest.strip_prefix(':').unwrap_or(rest).starts_with(['-', '?']);
+    if has_operator { name + rest.find('}').unwrap_or(rest.len()) } else { name }
 }
 
-fn value(inside: &str, variables: &Variables) -> Result<String, String> {
-    let set = |name: &str| variables.get(name).cloned();
-    if let Some((name, default)) = inside.split_once(":-") {
-        return Ok(set(name).filter(|value| !value.is_empty()).unwrap_or_else(|| default.to_owned()));
+fn value(expression: &str, variables: &Variables) -> Result<String, String> {
+    let lookup = |name: &str| variables.get(name).cloned();
+    if let Some((name, default)) = expression.split_once(":-") {
+        return Ok(lookup(name).filter(|value| !value.is_empty()).unwrap_or_else(|| default.to_owned()));
     }
-    if let Some((name, default)) = inside.split_once('-') {
-        return Ok(set(name).unwrap_or_else(|| default.to_owned()));
+    if let Some((name, default)) = expression.split_once('-') {
+        return Ok(lookup(name).unwrap_or_else(|| default.to_owned()));
     }
     let missing = |name: &str, message: &str| format!("required variable {name} is missing a value: {message}");
-    if let Some((name, message)) = inside.split_once(":?") {
-        return set(name).filter(|value| !value.is_empty()).ok_or_else(|| missing(name, message));
+    if let Some((name, message)) = expression.split_once(":?") {
+        return lookup(name).filter(|value| !value.is_empty()).ok_or_else(|| missing(name, message));
     }
-    if let Some((name, message)) = inside.split_once('?') {
-        return set(name).ok_or_else(|| missing(name, message));
+    if let Some((name, message)) = expression.split_once('?') {
+        return lookup(name).ok_or_else(|| missing(name, message));
     }
-    Ok(set(inside).unwrap_or_default())
+    Ok(lookup(expression).unwrap_or_default())
 }
 
 /// Paths of integer values. `*` matches any key and `[]` a list item.
-const WHOLE: [&str; 14] = [
+const INTEGER_PATHS: [&str; 14] = [
     "services.*.configs.[].mode",
     "services.*.secrets.[].mode",
     "services.*.healthcheck.retries",
@@ -146,9 +158,9 @@ const WHOLE: [&str; 14] = [
     "services.*.ulimits.*.hard",
     "services.*.ulimits.*.soft",
 ];
-const RATIOS: [&str; 2] =
+const FLOAT_PATHS: [&str; 2] =
     ["services.*.deploy.update_config.max_failure_ratio", "services.*.deploy.rollback_config.max_failure_ratio"];
-const BOOLEANS: [&str; 13] = [
+const BOOLEAN_PATHS: [&str; 13] = [
     "services.*.healthcheck.disable",
     "services.*.privileged",
     "services.*.read_only",
@@ -165,23 +177,23 @@ const BOOLEANS: [&str; 13] = [
 ];
 
 fn cast(path: &str, text: &str) -> Result<Value, String> {
-    let fits = |patterns: &[&str]| {
+    let matches_any = |patterns: &[&str]| {
         let parts: Vec<&str> = path.split('.').collect();
         patterns.iter().any(|pattern| {
-            let wanted: Vec<&str> = pattern.split('.').collect();
-            wanted.len() == parts.len()
-                && wanted.iter().zip(&parts).all(|(wanted, part)| *wanted == "*" || wanted == part)
+            let expected: Vec<&str> = pattern.split('.').collect();
+            expected.len() == parts.len()
+                && expected.iter().zip(&parts).all(|(expected, part)| *expected == "*" || expected == part)
         })
     };
-    if fits(&WHOLE) {
+    if matches_any(&INTEGER_PATHS) {
         let error = || format!("strconv.Atoi: parsing {}: invalid syntax", quote(text));
         return text.parse::<i64>().map(Value::from).map_err(|_| error());
     }
-    if fits(&RATIOS) {
+    if matches_any(&FLOAT_PATHS) {
         let number = text.parse::<f64>().ok().and_then(Number::from_f64).map(Value::Number);
         return number.ok_or_else(|| format!("strconv.ParseFloat: parsing {}: invalid syntax", quote(text)));
     }
-    if fits(&BOOLEANS) {
+    if matches_any(&BOOLEAN_PATHS) {
         return match text.to_lowercase().as_str() {
             "y" | "yes" | "true" | "on" => Ok(Value::Bool(true)),
             "n" | "no" | "false" | "off" => Ok(Value::Bool(false)),
@@ -200,12 +212,12 @@ mod tests {
         [("A", "1"), ("EMPTY", ""), ("T", "yes")].map(|(name, value)| (name.into(), value.into())).into()
     }
 
-    fn told(text: &str) -> Result<String, String> {
+    fn expand(text: &str) -> Result<String, String> {
         substitute(text, &variables())
     }
 
     #[test]
-    fn variables_have_values_defaults_and_demands() {
+    fn substitutes_values_defaults_and_required_variables() {
         for (text, value) in [
             ("$A-x", "1"),
             ("${A}b$A", "1b1"),
@@ -217,17 +229,17 @@ mod tests {
             ("${EMPTY?must}", ""),
             ("${NONE:-a:-b}", "a:-b"),
         ] {
-            assert_eq!(told(text).as_deref(), Ok(value), "{text}");
+            assert_eq!(expand(text).as_deref(), Ok(value), "{text}");
         }
-        assert_eq!(told("${NONE:?set it}"), Err("required variable NONE is missing a value: set it".into()));
-        assert_eq!(told("${EMPTY:?}"), Err("required variable EMPTY is missing a value: ".into()));
+        assert_eq!(expand("${NONE:?set it}"), Err("required variable NONE is missing a value: set it".into()));
+        assert_eq!(expand("${EMPTY:?}"), Err("required variable EMPTY is missing a value: ".into()));
         for text in ["$", "${", "${A", "${}", "$1", "${A!b}", "a ${ A }"] {
-            assert_eq!(told(text), Err(text.to_owned()));
+            assert_eq!(expand(text), Err(text.to_owned()));
         }
     }
 
     #[test]
-    fn errors_name_the_place() {
+    fn errors_include_the_path() {
         let config = json!({"services": {"web": {"image": "${IMG:?missing}"}}});
         assert_eq!(
             interpolate(config.as_object().unwrap(), &variables()).unwrap_err(),
@@ -243,12 +255,12 @@ mod tests {
     }
 
     #[test]
-    fn what_was_put_together_becomes_a_number_where_one_belongs() {
+    fn interpolated_values_are_cast_to_the_schema_type() {
         let config = json!({"services": {"web": {"deploy": {"replicas": "$A"}, "tty": "${T}", "labels": ["a=$A"],
             "ports": [{"target": "8$A"}], "hostname": "$A"}}});
-        let done = interpolate(config.as_object().unwrap(), &variables()).unwrap();
+        let result = interpolate(config.as_object().unwrap(), &variables()).unwrap();
         assert_eq!(
-            done["services"]["web"],
+            result["services"]["web"],
             json!({"deploy": {"replicas": 1}, "tty": true, "labels": ["a=1"], "ports": [{"target": 81}], "hostname": "1"})
         );
     }

@@ -4,9 +4,9 @@
 //! Source: cli.md §10.2; the Compose file reference, versions 3.0 to 3.13. Forbidden keys (`extends`, `mem_limit`, ...)
 //! are not listed, because `load` rejects them before validation.
 
-use super::schema::{Names, Shape, Type};
+use super::schema::{KeyPattern, Shape, Type};
 use Shape::{Dict, Duration, Is, List, Natural, OneOf, Port, Table, TableOr, Word};
-use Type::{Flag, Integer, Mapping, Null, Number, Text};
+use Type::{Boolean, Integer, Mapping, Null, Number, String};
 
 /// The schema of a mapping.
 #[derive(Debug)]
@@ -14,20 +14,20 @@ pub struct Keys {
     /// The known keys, in Docker's output order.
     pub keys: &'static [Key],
     /// How unknown keys are handled.
-    pub extra: Extra,
+    pub extra: UnknownKeys,
     /// Names of the required keys.
     pub required: &'static [&'static str],
 }
 
 /// How a mapping handles unknown keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Extra {
+pub enum UnknownKeys {
     /// Reject them.
-    Refused,
+    Rejected,
     /// Allow only `x-*` keys, from version 3.4.
     Extensions,
     /// Ignore them.
-    Open,
+    Ignored,
 }
 
 /// The schema of one key.
@@ -71,7 +71,7 @@ pub enum Form {
     /// A boolean.
     Flag,
     /// A boolean, kept even if false.
-    Switch,
+    OptionalFlag,
     /// An integer.
     Number,
     /// An unsigned integer of the given bit width, kept even if zero.
@@ -79,9 +79,9 @@ pub enum Form {
     /// A floating-point ratio.
     Ratio,
     /// A Go duration string.
-    Span,
+    Duration,
     /// A Go duration string, kept even if zero.
-    SpanKept,
+    OptionalDuration,
     /// A byte count, as a decimal string.
     Size,
     /// A command line, split into words.
@@ -101,7 +101,7 @@ pub enum Form {
     /// A nested mapping.
     Table(&'static Keys),
     /// A nested mapping, kept even if empty.
-    TableKept(&'static Keys),
+    OptionalTable(&'static Keys),
     /// A list of mappings.
     Rows(&'static Keys),
     /// A build context path or a `build` mapping.
@@ -128,53 +128,57 @@ const fn text(name: &'static str) -> Key {
     key(name, &TEXT, Form::Text)
 }
 
-const TEXT: Shape = Is(&[Text]);
-const FLAG: Shape = Is(&[Flag]);
+const TEXT: Shape = Is(&[String]);
+const FLAG: Shape = Is(&[Boolean]);
 const INTEGER: Shape = Is(&[Integer]);
 const NUMBER: Shape = Is(&[Number]);
 const PLAIN_LIST: Shape = List { of: &TEXT, unique: false };
 const TEXTS: Shape = List { of: &TEXT, unique: true };
-const TEXT_OR_TEXTS: Shape = OneOf(&[Is(&[Text]), List { of: &TEXT, unique: true }]);
-const COMMAND: Shape = OneOf(&[Is(&[Text]), List { of: &TEXT, unique: false }]);
+const TEXT_OR_TEXTS: Shape = OneOf(&[Is(&[String]), List { of: &TEXT, unique: true }]);
+const COMMAND: Shape = OneOf(&[Is(&[String]), List { of: &TEXT, unique: false }]);
 const PAIRS: Shape = OneOf(&[
-    Dict { names: Names::Any, of: &Is(&[Text, Number, Null]), closed: true },
+    Dict { names: KeyPattern::Any, of: &Is(&[String, Number, Null]), closed: true },
     List { of: &TEXT, unique: true },
 ]);
-const OPTIONS: Shape = Dict { names: Names::Any, of: &Is(&[Text, Number]), closed: false };
+const OPTIONS: Shape = Dict { names: KeyPattern::Any, of: &Is(&[String, Number]), closed: false };
 const EXTERNAL: Shape =
-    TableOr(&[Flag, Mapping], &Keys { keys: &[text("name")], extra: Extra::Refused, required: &[] });
+    TableOr(&[Boolean, Mapping], &Keys { keys: &[text("name")], extra: UnknownKeys::Rejected, required: &[] });
 const OPEN_EXTERNAL: Shape =
-    TableOr(&[Flag, Mapping], &Keys { keys: &[text("name")], extra: Extra::Open, required: &[] });
+    TableOr(&[Boolean, Mapping], &Keys { keys: &[text("name")], extra: UnknownKeys::Ignored, required: &[] });
 
 const fn closed(keys: &'static [Key]) -> Keys {
-    Keys { keys, extra: Extra::Refused, required: &[] }
+    Keys { keys, extra: UnknownKeys::Rejected, required: &[] }
 }
 
 const fn open(keys: &'static [Key]) -> Keys {
-    Keys { keys, extra: Extra::Open, required: &[] }
+    Keys { keys, extra: UnknownKeys::Ignored, required: &[] }
 }
 
 const fn extensible(keys: &'static [Key]) -> Keys {
-    Keys { keys, extra: Extra::Extensions, required: &[] }
+    Keys { keys, extra: UnknownKeys::Extensions, required: &[] }
 }
 
 /// The top level of the file.
-pub static TOP: Keys = extensible(&[
+pub static ROOT: Keys = extensible(&[
     text("version"),
-    key("services", &Dict { names: Names::Object, of: &Table(&SERVICE), closed: true }, Form::Text),
+    key("services", &Dict { names: KeyPattern::ObjectName, of: &Table(&SERVICE), closed: true }, Form::Text),
     key(
         "networks",
-        &Dict { names: Names::Object, of: &TableOr(&[Mapping, Null], &NETWORK), closed: false },
+        &Dict { names: KeyPattern::ObjectName, of: &TableOr(&[Mapping, Null], &NETWORK), closed: false },
         Form::Text,
     ),
-    key("volumes", &Dict { names: Names::Object, of: &TableOr(&[Mapping, Null], &VOLUME), closed: true }, Form::Text),
-    key("secrets", &Dict { names: Names::Object, of: &Table(&SECRET), closed: true }, Form::Text).since(1),
-    key("configs", &Dict { names: Names::Object, of: &Table(&CONFIG), closed: true }, Form::Text).since(3),
+    key(
+        "volumes",
+        &Dict { names: KeyPattern::ObjectName, of: &TableOr(&[Mapping, Null], &VOLUME), closed: true },
+        Form::Text,
+    ),
+    key("secrets", &Dict { names: KeyPattern::ObjectName, of: &Table(&SECRET), closed: true }, Form::Text).since(1),
+    key("configs", &Dict { names: KeyPattern::ObjectName, of: &Table(&CONFIG), closed: true }, Form::Text).since(3),
 ]);
 
 /// A service.
 pub static SERVICE: Keys = extensible(&[
-    key("build", &OneOf(&[Is(&[Text]), Table(&BUILD)]), Form::Build),
+    key("build", &OneOf(&[Is(&[String]), Table(&BUILD)]), Form::Build),
     key("cap_add", &TEXTS, Form::Texts),
     key("cap_drop", &TEXTS, Form::Texts),
     text("cgroupns_mode").since(9),
@@ -192,32 +196,32 @@ pub static SERVICE: Keys = extensible(&[
     key("entrypoint", &COMMAND, Form::Words),
     key("environment", &PAIRS, Form::Variables),
     key("env_file", &TEXT_OR_TEXTS, Form::OneOrMore),
-    key("expose", &List { of: &Is(&[Text, Number]), unique: true }, Form::Texts),
+    key("expose", &List { of: &Is(&[String, Number]), unique: true }, Form::Texts),
     key("external_links", &TEXTS, Form::Texts),
     key("extra_hosts", &PAIRS, Form::Hosts),
     text("hostname"),
-    key("healthcheck", &Table(&HEALTHCHECK), Form::TableKept(&HEALTHCHECK)),
+    key("healthcheck", &Table(&HEALTHCHECK), Form::OptionalTable(&HEALTHCHECK)),
     text("image"),
-    key("init", &FLAG, Form::Switch).since(7),
+    key("init", &FLAG, Form::OptionalFlag).since(7),
     text("ipc"),
     text("isolation").since(5),
     key("labels", &PAIRS, Form::Pairs),
     key("links", &TEXTS, Form::Texts),
-    key("logging", &Table(&LOGGING), Form::TableKept(&LOGGING)),
+    key("logging", &Table(&LOGGING), Form::OptionalTable(&LOGGING)),
     text("mac_address"),
     text("network_mode"),
     key("networks", &NETWORKS, Form::Networks),
     key("oom_score_adj", &INTEGER, Form::Number).since(13),
-    key("pid", &Is(&[Text, Null]), Form::Text),
-    key("ports", &PORTS, Form::Ports).before(2, &List { of: &Port(&[Text, Number]), unique: true }),
+    key("pid", &Is(&[String, Null]), Form::Text),
+    key("ports", &PORTS, Form::Ports).before(2, &List { of: &Port(&[String, Number]), unique: true }),
     key("privileged", &FLAG, Form::Flag),
     key("read_only", &FLAG, Form::Flag),
     text("restart"),
     key("secrets", &FILES, Form::Files).since(1),
     key("security_opt", &TEXTS, Form::Texts),
-    key("shm_size", &Is(&[Number, Text]), Form::Text),
+    key("shm_size", &Is(&[Number, String]), Form::Text),
     key("stdin_open", &FLAG, Form::Flag),
-    key("stop_grace_period", &Duration, Form::SpanKept),
+    key("stop_grace_period", &Duration, Form::OptionalDuration),
     text("stop_signal"),
     key("sysctls", &PAIRS, Form::Pairs),
     key("tmpfs", &TEXT_OR_TEXTS, Form::OneOrMore),
@@ -247,17 +251,17 @@ pub static CREDENTIALS: Keys = closed(&[text("config").since(8), text("file"), t
 /// A service's secret or config reference, in the long syntax.
 pub static FILE: Keys =
     open(&[text("source"), text("target"), text("uid"), text("gid"), key("mode", &NUMBER, Form::Count(32))]);
-const FILES: Shape = List { of: &OneOf(&[Is(&[Text]), Table(&FILE)]), unique: false };
+const FILES: Shape = List { of: &OneOf(&[Is(&[String]), Table(&FILE)]), unique: false };
 
 /// The `deploy` section.
 pub static DEPLOY: Keys = closed(&[
     text("mode"),
     key("replicas", &INTEGER, Form::Count(64)),
     key("labels", &PAIRS, Form::Pairs),
-    key("update_config", &Table(&UPDATE), Form::TableKept(&UPDATE)),
-    key("rollback_config", &Table(&UPDATE), Form::TableKept(&UPDATE)).since(7),
+    key("update_config", &Table(&UPDATE), Form::OptionalTable(&UPDATE)),
+    key("rollback_config", &Table(&UPDATE), Form::OptionalTable(&UPDATE)).since(7),
     key("resources", &Table(&RESOURCES), Form::Table(&RESOURCES)),
-    key("restart_policy", &Table(&RESTART), Form::TableKept(&RESTART)),
+    key("restart_policy", &Table(&RESTART), Form::OptionalTable(&RESTART)),
     key("placement", &Table(&PLACEMENT), Form::Table(&PLACEMENT)),
     text("endpoint_mode").since(2),
 ]);
@@ -265,17 +269,17 @@ pub static DEPLOY: Keys = closed(&[
 /// `update_config` and `rollback_config`.
 pub static UPDATE: Keys = closed(&[
     key("parallelism", &INTEGER, Form::Count(64)),
-    key("delay", &Duration, Form::Span),
+    key("delay", &Duration, Form::Duration),
     text("failure_action"),
-    key("monitor", &Duration, Form::Span),
+    key("monitor", &Duration, Form::Duration),
     key("max_failure_ratio", &NUMBER, Form::Ratio),
     key("order", &Word(&["start-first", "stop-first"]), Form::Text).since(4),
 ]);
 
 /// Limits and reservations.
 pub static RESOURCES: Keys = closed(&[
-    key("limits", &Table(&LIMITS), Form::TableKept(&LIMITS)),
-    key("reservations", &Table(&RESERVATIONS), Form::TableKept(&RESERVATIONS)),
+    key("limits", &Table(&LIMITS), Form::OptionalTable(&LIMITS)),
+    key("reservations", &Table(&RESERVATIONS), Form::OptionalTable(&RESERVATIONS)),
 ]);
 /// Resource limits.
 pub static LIMITS: Keys =
@@ -287,16 +291,16 @@ pub static RESERVATIONS: Keys = closed(&[
     key("generic_resources", &List { of: &Table(&GENERIC), unique: false }, Form::Rows(&GENERIC)).since(5),
 ]);
 /// A generic resource.
-pub static GENERIC: Keys = closed(&[key("discrete_resource_spec", &Table(&DISCRETE), Form::TableKept(&DISCRETE))]);
+pub static GENERIC: Keys = closed(&[key("discrete_resource_spec", &Table(&DISCRETE), Form::OptionalTable(&DISCRETE))]);
 /// A discrete generic resource: a kind and a count.
 pub static DISCRETE: Keys = closed(&[text("kind"), key("value", &NUMBER, Form::Number)]);
 
 /// The restart policy.
 pub static RESTART: Keys = closed(&[
     text("condition"),
-    key("delay", &Duration, Form::SpanKept),
+    key("delay", &Duration, Form::OptionalDuration),
     key("max_attempts", &INTEGER, Form::Count(64)),
-    key("window", &Duration, Form::SpanKept),
+    key("window", &Duration, Form::OptionalDuration),
 ]);
 
 /// Placement constraints and preferences.
@@ -311,18 +315,18 @@ pub static PREFERENCE: Keys = closed(&[text("spread")]);
 /// The health check.
 pub static HEALTHCHECK: Keys = closed(&[
     key("test", &COMMAND, Form::Test),
-    key("timeout", &Duration, Form::SpanKept).before(4, &TEXT),
-    key("interval", &Duration, Form::SpanKept).before(4, &TEXT),
+    key("timeout", &Duration, Form::OptionalDuration).before(4, &TEXT),
+    key("interval", &Duration, Form::OptionalDuration).before(4, &TEXT),
     key("retries", &NUMBER, Form::Count(64)),
-    key("start_period", &Duration, Form::SpanKept).since(4),
-    key("start_interval", &Duration, Form::SpanKept).since(12),
+    key("start_period", &Duration, Form::OptionalDuration).since(4),
+    key("start_interval", &Duration, Form::OptionalDuration).since(12),
     key("disable", &FLAG, Form::Flag),
 ]);
 
 /// The logging driver and its options.
 pub static LOGGING: Keys = closed(&[
     text("driver"),
-    key("options", &Dict { names: Names::Any, of: &Is(&[Text, Number, Null]), closed: false }, Form::Pairs),
+    key("options", &Dict { names: KeyPattern::Any, of: &Is(&[String, Number, Null]), closed: false }, Form::Pairs),
 ]);
 
 /// A service's network attachment.
@@ -334,7 +338,7 @@ pub static SERVICE_NETWORK: Keys = closed(&[
 ]);
 const NETWORKS: Shape = OneOf(&[
     List { of: &TEXT, unique: true },
-    Dict { names: Names::Object, of: &OneOf(&[Table(&SERVICE_NETWORK), Is(&[Null])]), closed: true },
+    Dict { names: KeyPattern::ObjectName, of: &OneOf(&[Table(&SERVICE_NETWORK), Is(&[Null])]), closed: true },
 ]);
 
 /// A published port, in the long syntax.
@@ -344,15 +348,16 @@ pub static PORT: Keys = closed(&[
     key("published", &INTEGER, Form::Number),
     text("protocol"),
 ]);
-const PORTS: Shape = List { of: &OneOf(&[Port(&[Number]), Port(&[Text]), Table(&PORT)]), unique: true };
+const PORTS: Shape = List { of: &OneOf(&[Port(&[Number]), Port(&[String]), Table(&PORT)]), unique: true };
 
 /// A ulimit, in the long syntax.
 pub static ULIMIT: Keys = Keys {
     keys: &[key("soft", &INTEGER, Form::Number), key("hard", &INTEGER, Form::Number)],
-    extra: Extra::Refused,
+    extra: UnknownKeys::Rejected,
     required: &["soft", "hard"],
 };
-const ULIMITS: Shape = Dict { names: Names::Small, of: &OneOf(&[Is(&[Integer]), Table(&ULIMIT)]), closed: false };
+const ULIMITS: Shape =
+    Dict { names: KeyPattern::Lowercase, of: &OneOf(&[Is(&[Integer]), Table(&ULIMIT)]), closed: false };
 
 /// A mount, in the long syntax.
 pub static MOUNT: Keys = Keys {
@@ -362,20 +367,20 @@ pub static MOUNT: Keys = Keys {
         text("target"),
         key("read_only", &FLAG, Form::Flag),
         text("consistency"),
-        key("bind", &Table(&BIND), Form::TableKept(&BIND)),
-        key("volume", &Table(&NAMED), Form::TableKept(&NAMED)),
-        key("tmpfs", &Table(&TMPFS), Form::TableKept(&TMPFS)).since(6),
+        key("bind", &Table(&BIND), Form::OptionalTable(&BIND)),
+        key("volume", &Table(&VOLUME_OPTIONS), Form::OptionalTable(&VOLUME_OPTIONS)),
+        key("tmpfs", &Table(&TMPFS), Form::OptionalTable(&TMPFS)).since(6),
     ],
-    extra: Extra::Refused,
+    extra: UnknownKeys::Rejected,
     required: &["type"],
 };
 /// Bind mount options.
 pub static BIND: Keys = open(&[text("propagation")]);
 /// Volume mount options.
-pub static NAMED: Keys = open(&[key("nocopy", &FLAG, Form::Flag)]);
+pub static VOLUME_OPTIONS: Keys = open(&[key("nocopy", &FLAG, Form::Flag)]);
 /// tmpfs mount options.
 pub static TMPFS: Keys = open(&[key("size", &Natural, Form::Number)]);
-const VOLUMES: Shape = List { of: &OneOf(&[Is(&[Text]), Table(&MOUNT)]), unique: false };
+const VOLUMES: Shape = List { of: &OneOf(&[Is(&[String]), Table(&MOUNT)]), unique: false };
 
 /// A network.
 pub static NETWORK: Keys = extensible(&[

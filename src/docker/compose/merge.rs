@@ -5,15 +5,15 @@
 
 use super::Project;
 use super::keys::{Form, Keys, SERVICE};
-use super::normal::whole;
+use super::normalize::to_integer;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// Merges `over` into `base`.
-pub fn merge(base: &mut Project, over: Project) {
-    for (name, service) in over.services {
+/// Merges `overlay` into `base`.
+pub fn merge(base: &mut Project, overlay: Project) {
+    for (name, service) in overlay.services {
         match base.services.get_mut(&name) {
-            Some(known) => *known = table(known, &service, &SERVICE),
+            Some(existing) => *existing = merge_table(existing, &service, &SERVICE),
             None => drop(base.services.insert(name, service)),
         }
     }
@@ -25,98 +25,119 @@ pub fn merge(base: &mut Project, over: Project) {
             }
         }
     }
-    base.networks.extend(over.networks);
-    base.volumes.extend(over.volumes);
-    base.secrets.extend(over.secrets);
-    base.configs.extend(over.configs);
+    base.networks.extend(overlay.networks);
+    base.volumes.extend(overlay.volumes);
+    base.secrets.extend(overlay.secrets);
+    base.configs.extend(overlay.configs);
 }
 
-fn table(base: &Map<String, Value>, over: &Map<String, Value>, keys: &Keys) -> Map<String, Value> {
+fn merge_table(base: &Map<String, Value>, overlay: &Map<String, Value>, keys: &Keys) -> Map<String, Value> {
     let mut out = Map::new();
     for key in keys.keys {
-        let value = match (base.get(key.name), over.get(key.name)) {
-            (Some(base), Some(over)) => Some(value(key.name, base, over, key.form)),
-            (base, over) => over.or(base).cloned(),
+        let value = match (base.get(key.name), overlay.get(key.name)) {
+            (Some(base), Some(overlay)) => Some(merge_value(key.name, base, overlay, key.form)),
+            (base, overlay) => overlay.or(base).cloned(),
         };
         out.extend(value.map(|value| (key.name.to_owned(), value)));
     }
-    let extras = [base, over].into_iter().flatten().filter(|(key, _)| key.starts_with("x-"));
+    let extras = [base, overlay].into_iter().flatten().filter(|(key, _)| key.starts_with("x-"));
     let extras: BTreeMap<&String, &Value> = extras.collect();
     out.extend(extras.into_iter().map(|(key, value)| (key.clone(), value.clone())));
     out
 }
 
-fn value(name: &str, base: &Value, over: &Value, form: Form) -> Value {
-    match (form, base, over) {
-        (Form::Table(keys) | Form::TableKept(keys), Value::Object(base), Value::Object(over)) if name == "logging" => {
+fn merge_value(name: &str, base: &Value, overlay: &Value, form: Form) -> Value {
+    match (form, base, overlay) {
+        (Form::Table(keys) | Form::OptionalTable(keys), Value::Object(base), Value::Object(overlay))
+            if name == "logging" =>
+        {
             let driver = |map: &Map<String, Value>| map.get("driver").cloned();
-            match (driver(base), driver(over)) {
-                (Some(one), Some(other)) if one != other => Value::Object(over.clone()),
-                _ => Value::Object(table(base, over, keys)),
+            match (driver(base), driver(overlay)) {
+                (Some(base_driver), Some(overlay_driver)) if base_driver != overlay_driver => {
+                    Value::Object(overlay.clone())
+                }
+                _ => Value::Object(merge_table(base, overlay, keys)),
             }
         }
-        (Form::Table(keys) | Form::TableKept(keys), Value::Object(base), Value::Object(over)) => {
-            Value::Object(table(base, over, keys))
+        (Form::Table(keys) | Form::OptionalTable(keys), Value::Object(base), Value::Object(overlay)) => {
+            Value::Object(merge_table(base, overlay, keys))
         }
-        (Form::Build, Value::Object(base), Value::Object(over)) => {
-            Value::Object(table(base, over, &super::keys::BUILD))
+        (Form::Build, Value::Object(base), Value::Object(overlay)) => {
+            Value::Object(merge_table(base, overlay, &super::keys::BUILD))
         }
         (
             Form::Texts | Form::OneOrMore | Form::Hosts | Form::Test | Form::Rows(_),
             Value::Array(base),
-            Value::Array(over),
-        ) => Value::Array([base.as_slice(), over].concat()),
-        (Form::Ports, Value::Array(base), Value::Array(over)) => by(base, over, |port| port.to_string()),
-        (Form::Files, Value::Array(base), Value::Array(over)) => by(base, over, |file| file["source"].to_string()),
-        (Form::Volumes, Value::Array(base), Value::Array(over)) => by(base, over, |mount| mount["target"].to_string()),
-        (Form::Pairs | Form::Ulimits, Value::Object(base), Value::Object(over)) => {
-            joined(base, over, |_, over| over.clone())
+            Value::Array(overlay),
+        ) => Value::Array([base.as_slice(), overlay].concat()),
+        (Form::Ports, Value::Array(base), Value::Array(overlay)) => {
+            merge_by_key(base, overlay, |port| port.to_string())
         }
-        (Form::Variables, Value::Object(base), Value::Object(over)) => joined(base, over, |base, over| match over {
-            Value::Null => base.clone(),
-            Value::String(text) if text.is_empty() && !base.is_null() => base.clone(),
-            over => over.clone(),
-        }),
-        (Form::Networks, Value::Object(base), Value::Object(over)) => {
-            joined(base, over, |base, over| match (base, over) {
+        (Form::Files, Value::Array(base), Value::Array(overlay)) => {
+            merge_by_key(base, overlay, |file| file["source"].to_string())
+        }
+        (Form::Volumes, Value::Array(base), Value::Array(overlay)) => {
+            merge_by_key(base, overlay, |mount| mount["target"].to_string())
+        }
+        (Form::Pairs | Form::Ulimits, Value::Object(base), Value::Object(overlay)) => {
+            merge_maps(base, overlay, |_, overlay| overlay.clone())
+        }
+        (Form::Variables, Value::Object(base), Value::Object(overlay)) => {
+            merge_maps(base, overlay, |base, overlay| match overlay {
+                Value::Null => base.clone(),
+                Value::String(text) if text.is_empty() && !base.is_null() => base.clone(),
+                overlay => overlay.clone(),
+            })
+        }
+        (Form::Networks, Value::Object(base), Value::Object(overlay)) => {
+            merge_maps(base, overlay, |base, overlay| match (base, overlay) {
                 (base, Value::Null) => base.clone(),
-                (Value::Object(base), Value::Object(over)) => {
-                    let mut both = base.clone();
-                    both.remove("aliases");
+                (Value::Object(base), Value::Object(overlay)) => {
+                    let mut inherited = base.clone();
+                    inherited.remove("aliases");
                     let mut out = Map::new();
                     for key in ["aliases", "driver_opts", "ipv4_address", "ipv6_address"] {
-                        out.extend(over.get(key).or(both.get(key)).map(|value| (key.to_owned(), value.clone())));
+                        out.extend(
+                            overlay
+                                .get(key)
+                                .or(inherited.get(key))
+                                .map(|merge_value| (key.to_owned(), merge_value.clone())),
+                        );
                     }
                     Value::Object(out)
                 }
-                (_, over) => over.clone(),
+                (_, overlay) => overlay.clone(),
             })
         }
         // A `false` or zero value does not override an earlier value.
-        (Form::Switch, base, Value::Bool(false)) => base.clone(),
-        (Form::SpanKept, base, Value::String(over)) if over == "0s" => base.clone(),
-        (_, _, over) => over.clone(),
+        (Form::OptionalFlag, base, Value::Bool(false)) => base.clone(),
+        (Form::OptionalDuration, base, Value::String(overlay)) if overlay == "0s" => base.clone(),
+        (_, _, overlay) => overlay.clone(),
     }
 }
 
 /// Merges two lists by key. The later item wins.
-fn by(base: &[Value], over: &[Value], name: impl Fn(&Value) -> String) -> Value {
-    let all: BTreeMap<String, &Value> = base.iter().chain(over).map(|item| (name(item), item)).collect();
+fn merge_by_key(base: &[Value], overlay: &[Value], key_of: impl Fn(&Value) -> String) -> Value {
+    let all: BTreeMap<String, &Value> = base.iter().chain(overlay).map(|item| (key_of(item), item)).collect();
     Value::Array(all.into_values().cloned().collect())
 }
 
-fn joined(base: &Map<String, Value>, over: &Map<String, Value>, both: impl Fn(&Value, &Value) -> Value) -> Value {
-    let mut all: BTreeMap<&String, Value> = base.iter().map(|(key, value)| (key, value.clone())).collect();
-    for (key, value) in over {
-        let value = base.get(key).map_or_else(|| value.clone(), |known| both(known, value));
-        all.insert(key, value);
+fn merge_maps(
+    base: &Map<String, Value>,
+    overlay: &Map<String, Value>,
+    combine: impl Fn(&Value, &Value) -> Value,
+) -> Value {
+    let mut all: BTreeMap<&String, Value> = base.iter().map(|(key, merge_value)| (key, merge_value.clone())).collect();
+    for (key, merge_value) in overlay {
+        let merge_value = base.get(key).map_or_else(|| merge_value.clone(), |existing| combine(existing, merge_value));
+        all.insert(key, merge_value);
     }
-    Value::Object(all.into_iter().map(|(key, value)| (key.clone(), value)).collect())
+    Value::Object(all.into_iter().map(|(key, merge_value)| (key.clone(), merge_value)).collect())
 }
 
 fn sort(key: &str, items: &mut [Value]) {
     match key {
-        "ports" => items.sort_by_key(|port| whole(&port["published"])),
+        "ports" => items.sort_by_key(|port| to_integer(&port["published"])),
         "volumes" => items.sort_by_key(|mount| mount["target"].to_string()),
         _ => items.sort_by_key(|file| file["source"].to_string()),
     }

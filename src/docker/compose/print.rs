@@ -15,7 +15,7 @@ pub fn print(config: &Map<String, Value>) -> String {
 pub fn sort_maps(table: &mut Value, keys: &Keys) {
     for (name, value) in table.as_object_mut().into_iter().flatten() {
         match keys.keys.iter().find(|key| key.name == name.as_str()).map(|key| key.form) {
-            Some(Form::Table(keys) | Form::TableKept(keys)) => sort_maps(value, keys),
+            Some(Form::Table(keys) | Form::OptionalTable(keys)) => sort_maps(value, keys),
             Some(Form::Build) => value.as_object_mut().into_iter().flatten().for_each(|(_, value)| sort_deep(value)),
             Some(Form::Pairs | Form::Variables | Form::Networks) | None => sort_deep(value),
             Some(_) => {}
@@ -56,12 +56,12 @@ pub fn sorted(mut pairs: Vec<(String, Value)>) -> Map<String, Value> {
     pairs.into_iter().collect()
 }
 
-fn mapping(out: &mut String, map: &Map<String, Value>, indent: usize, mut fresh: bool) {
+fn mapping(out: &mut String, map: &Map<String, Value>, indent: usize, mut needs_indent: bool) {
     for (key, value) in map {
-        if fresh {
+        if needs_indent {
             out.push_str(&" ".repeat(indent));
         }
-        fresh = true;
+        needs_indent = true;
         out.push_str(&if key.contains('\n') { double_quoted(key) } else { scalar_text(key, indent) });
         out.push(':');
         match value {
@@ -81,12 +81,12 @@ fn mapping(out: &mut String, map: &Map<String, Value>, indent: usize, mut fresh:
     }
 }
 
-fn list(out: &mut String, items: &[Value], indent: usize, mut fresh: bool) {
+fn list(out: &mut String, items: &[Value], indent: usize, mut needs_indent: bool) {
     for item in items {
-        if fresh {
+        if needs_indent {
             out.push_str(&" ".repeat(indent));
         }
-        fresh = true;
+        needs_indent = true;
         out.push_str("- ");
         match item {
             Value::Object(map) if !map.is_empty() => mapping(out, map, indent + 2, false),
@@ -121,10 +121,10 @@ fn scalar_text(text: &str, indent: usize) -> String {
     if text.contains('\n') {
         return literal(text, indent + 2);
     }
-    if !scalar::resolve(text).is_string() || is_old(text) || text == "<<" || scalar::resolve(text) != *text {
+    if !scalar::resolve(text).is_string() || is_yaml11_literal(text) || text == "<<" || scalar::resolve(text) != *text {
         return double_quoted(text);
     }
-    if plain_is_clear(text) { text.to_owned() } else { format!("'{}'", text.replace('\'', "''")) }
+    if is_plain_safe(text) { text.to_owned() } else { format!("'{}'", text.replace('\'', "''")) }
 }
 
 fn is_printable(c: char) -> bool {
@@ -133,7 +133,7 @@ fn is_printable(c: char) -> bool {
 }
 
 /// Whether YAML 1.1 would read `text` as a boolean or a base-60 number. yaml.v3 quotes these for compatibility.
-fn is_old(text: &str) -> bool {
+fn is_yaml11_literal(text: &str) -> bool {
     let boolean = matches!(
         text,
         "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" | "n" | "N" | "no" | "No" | "NO" | "off" | "Off" | "OFF"
@@ -142,46 +142,48 @@ fn is_old(text: &str) -> bool {
     let mut parts = unsigned.split(':');
     let first = parts.next().unwrap_or_default();
     let rest: Vec<&str> = parts.collect();
-    let sixty = |part: &str| match part.as_bytes() {
-        [one] => one.is_ascii_digit(),
-        [tens, one] => (b'0'..=b'5').contains(tens) && one.is_ascii_digit(),
+    let is_base60_digit = |part: &str| match part.as_bytes() {
+        [units] => units.is_ascii_digit(),
+        [tens, units] => (b'0'..=b'5').contains(tens) && units.is_ascii_digit(),
         _ => false,
     };
     let digits = |text: &str| text.bytes().all(|b| b.is_ascii_digit() || b == b'_');
     let last_ok = |part: &str| match part.split_once('.') {
-        Some((whole, fraction)) => sixty(whole) && digits(fraction),
-        None => sixty(part),
+        Some((integer, fraction)) => is_base60_digit(integer) && digits(fraction),
+        None => is_base60_digit(part),
     };
     let number = first.starts_with(|c: char| c.is_ascii_digit())
         && digits(first)
-        && rest.split_last().is_some_and(|(last, middle)| last_ok(last) && middle.iter().all(|part| sixty(part)));
+        && rest
+            .split_last()
+            .is_some_and(|(last, middle)| last_ok(last) && middle.iter().all(|part| is_base60_digit(part)));
     boolean || number
 }
 
 /// Whether `text` can be written as a plain (unquoted) scalar.
-fn plain_is_clear(text: &str) -> bool {
-    let mut before = ' ';
-    let mut letters = text.chars().peekable();
+fn is_plain_safe(text: &str) -> bool {
+    let mut previous = ' ';
+    let mut chars = text.chars().peekable();
     let mut first = true;
     if text.is_empty() || text.starts_with("---") || text.starts_with("...") {
         return false;
     }
-    while let Some(c) = letters.next() {
-        let blank_follows = letters.peek().is_none_or(|next| next.is_whitespace());
-        let marks = match c {
+    while let Some(c) = chars.next() {
+        let blank_follows = chars.peek().is_none_or(|next| next.is_whitespace());
+        let is_indicator = match c {
             '#' | ',' | '[' | ']' | '{' | '}' | '&' | '*' | '!' | '|' | '>' | '\'' | '"' | '%' | '@' | '`' if first => {
                 true
             }
             '-' | '?' if first => blank_follows,
             ':' => blank_follows,
-            '#' => before.is_whitespace(),
-            ' ' => first || letters.peek().is_none(),
+            '#' => previous.is_whitespace(),
+            ' ' => first || chars.peek().is_none(),
             _ => false,
         };
-        if marks {
+        if is_indicator {
             return false;
         }
-        (before, first) = (c, false);
+        (previous, first) = (c, false);
     }
     true
 }
@@ -230,7 +232,7 @@ mod tests {
     use crate::docker::compose::yaml::parse;
     use serde_json::json;
 
-    fn written(value: &Value) -> String {
+    fn render(value: &Value) -> String {
         print(value.as_object().expect("a mapping"))
     }
 
@@ -240,11 +242,11 @@ mod tests {
             "none": null, "empty": {}, "nothing": []}}});
         let text = "version: \"3.7\"\nservices:\n  a:\n    ports:\n      - mode: ingress\n        target: 80\n    m:\n      - - x\n    \
                     none: null\n    empty: {}\n    nothing: []\n";
-        assert_eq!(written(&value), text);
+        assert_eq!(render(&value), text);
     }
 
     #[test]
-    fn texts_are_quoted_only_where_they_must_be() {
+    fn strings_are_quoted_only_when_necessary() {
         for (text, form) in [
             ("nginx:1.25", "nginx:1.25"),
             ("3000", "\"3000\""),
@@ -264,16 +266,16 @@ mod tests {
             ("a\nb\n", "|\n    a\n    b"),
             ("a\nb", "|-\n    a\n    b"),
         ] {
-            let whole = written(&json!({ "k": { "v": text } }));
-            assert_eq!(whole, format!("k:\n  v: {form}\n"), "{text:?}");
+            let document = render(&json!({ "k": { "v": text } }));
+            assert_eq!(document, format!("k:\n  v: {form}\n"), "{text:?}");
         }
     }
 
     proptest::proptest! {
         #[test]
-        fn what_is_written_reads_back(text in "[-a-z0-9 :#'\"~.,\\[\\]{}&*!|>%@é\n\t]{0,12}") {
+        fn output_round_trips(text in "[-a-z0-9 :#'\"~.,\\[\\]{}&*!|>%@é\n\t]{0,12}") {
             let value = json!({ "k": { "v": [text.clone(), { text: 1 }] } });
-            let read = parse("x", written(&value).as_bytes()).map(|document| Value::Object(document.config));
+            let read = parse("x", render(&value).as_bytes()).map(|document| Value::Object(document.config));
             proptest::prop_assert_eq!(read, Ok(value));
         }
     }

@@ -15,8 +15,8 @@ pub fn resolve(word: &str) -> Value {
         "false" | "False" | "FALSE" => return Value::Bool(false),
         _ => {}
     }
-    if let Some(day) = day(word) {
-        return Value::String(day);
+    if let Some(timestamp) = date(word) {
+        return Value::String(timestamp);
     }
     let number = word.starts_with(|c: char| c.is_ascii_digit() || "+-.".contains(c)).then(|| number(word)).flatten();
     number.map_or_else(|| Value::String(word.to_owned()), Value::Number)
@@ -46,19 +46,23 @@ fn is_float(text: &str) -> bool {
         Some((mantissa, exponent)) => (mantissa, exponent.strip_prefix(['+', '-']).unwrap_or(exponent)),
         None => (text, "0"),
     };
-    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    let (integer, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
     let digits = |text: &str| text.bytes().all(|b| b.is_ascii_digit());
-    digits(whole) && digits(fraction) && whole.len() + fraction.len() > 0 && digits(exponent) && !exponent.is_empty()
+    digits(integer)
+        && digits(fraction)
+        && integer.len() + fraction.len() > 0
+        && digits(exponent)
+        && !exponent.is_empty()
 }
 
 /// YAML reads a bare date as a timestamp, which Docker prints in Go's time format.
-fn day(word: &str) -> Option<String> {
+fn date(word: &str) -> Option<String> {
     let parts: Vec<&str> = word.split('-').collect();
-    let [year, month, day] = parts[..] else { return None };
+    let [year, month, date] = parts[..] else { return None };
     let digits = |text: &str, count: usize| text.len() == count && text.bytes().all(|b| b.is_ascii_digit());
-    let within = |text: &str, most: u8| text.parse::<u8>().is_ok_and(|value| (1..=most).contains(&value));
-    let is_day = digits(year, 4) && digits(month, 2) && digits(day, 2) && within(month, 12) && within(day, 31);
-    is_day.then(|| format!("{word} 00:00:00 +0000 UTC"))
+    let within = |text: &str, max: u8| text.parse::<u8>().is_ok_and(|value| (1..=max).contains(&value));
+    let is_date = digits(year, 4) && digits(month, 2) && digits(date, 2) && within(month, 12) && within(date, 31);
+    is_date.then(|| format!("{word} 00:00:00 +0000 UTC"))
 }
 
 /// Formats a scalar as Go does. Null becomes an empty string.
@@ -68,7 +72,7 @@ pub fn text(value: &Value) -> String {
         Value::String(text) => text.clone(),
         Value::Number(number) => {
             match number.as_i64().map(|n| n.to_string()).or(number.as_u64().map(|n| n.to_string())) {
-                Some(whole) => whole,
+                Some(integer) => integer,
                 None => number.as_f64().map(go_float).unwrap_or_default(),
             }
         }
@@ -82,7 +86,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn words_are_read_as_yaml_v3_does() {
+    fn plain_scalars_resolve_like_yaml_v3() {
         for (word, value) in [
             ("yes", json!("yes")),
             ("on", json!("on")),
@@ -109,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn values_are_written_as_go_prints_them() {
+    fn scalars_format_like_go() {
         for (value, written) in [(json!(8.0), "8"), (json!(2.5), "2.5"), (json!(-7), "-7"), (json!(true), "true")] {
             assert_eq!(text(&value), written);
         }

@@ -4,7 +4,7 @@
 //! equally deep ones. [`Shape`] mirrors the constructs of that schema, so the same errors arise in the same order. The
 //! keys are defined in `keys`.
 
-use super::keys::{Extra, Key, Keys};
+use super::keys::{Key, Keys, UnknownKeys};
 use crate::docker::port;
 use serde_json::{Map, Value};
 
@@ -12,10 +12,10 @@ use serde_json::{Map, Value};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the types of JSON")]
 pub enum Type {
-    Text,
+    String,
     Number,
     Integer,
-    Flag,
+    Boolean,
     Null,
     List,
     Mapping,
@@ -25,25 +25,25 @@ impl Type {
     /// The name in Docker's error messages.
     fn name(self) -> &'static str {
         match self {
-            Type::Text => "string",
+            Type::String => "string",
             Type::Number => "number",
             Type::Integer => "integer",
-            Type::Flag => "boolean",
+            Type::Boolean => "boolean",
             Type::Null => "null",
             Type::List => "list",
             Type::Mapping => "mapping",
         }
     }
 
-    fn fits(self, value: &Value) -> bool {
+    fn matches(self, value: &Value) -> bool {
         match self {
-            Type::Text => value.is_string(),
+            Type::String => value.is_string(),
             Type::Number => value.is_number(),
             Type::Integer => match value {
                 Value::Number(number) => number.as_f64().is_some_and(|value| value.fract().abs() < f64::MIN_POSITIVE),
                 _ => false,
             },
-            Type::Flag => value.is_boolean(),
+            Type::Boolean => value.is_boolean(),
             Type::Null => value.is_null(),
             Type::List => value.is_array(),
             Type::Mapping => value.is_object(),
@@ -78,7 +78,7 @@ pub enum Shape {
     /// A mapping with user-defined keys.
     Dict {
         /// The pattern of the keys whose values are validated.
-        names: Names,
+        names: KeyPattern,
         /// The schema of those values.
         of: &'static Shape,
         /// Whether other keys are rejected.
@@ -90,32 +90,32 @@ pub enum Shape {
 
 /// A pattern for user-defined keys.
 #[derive(Clone, Copy, Debug)]
-pub enum Names {
+pub enum KeyPattern {
     /// Any non-empty key.
     Any,
     /// Letters, digits, `.`, `_`, `-`.
-    Object,
+    ObjectName,
     /// Lowercase letters.
-    Small,
+    Lowercase,
 }
 
-impl Names {
-    fn fits(self, name: &str) -> bool {
+impl KeyPattern {
+    fn matches(self, name: &str) -> bool {
         let byte = |b: u8| match self {
-            Names::Any => true,
-            Names::Object => b.is_ascii_alphanumeric() || b"._-".contains(&b),
-            Names::Small => b.is_ascii_lowercase(),
+            KeyPattern::Any => true,
+            KeyPattern::ObjectName => b.is_ascii_alphanumeric() || b"._-".contains(&b),
+            KeyPattern::Lowercase => b.is_ascii_lowercase(),
         };
         !name.is_empty() && name.bytes().all(byte)
     }
 }
 
-struct Fault {
+struct SchemaError {
     path: String,
     /// Whether this is a type mismatch.
-    typed: bool,
+    is_type_error: bool,
     /// Whether this is a `oneOf` failure. The next error is then that of the closest alternative.
-    choice: bool,
+    is_one_of: bool,
     text: String,
 }
 
@@ -125,19 +125,19 @@ struct Fault {
 ///
 /// Returns the error that Docker would report.
 pub fn check(config: &Map<String, Value>, keys: &'static Keys, version: u32) -> Result<(), String> {
-    let mut checker = Checker { version, faults: Vec::new() };
+    let mut checker = Validator { version, errors: Vec::new() };
     checker.table("", config, keys);
-    let faults = checker.faults;
-    let Some(chosen) = most_specific(&faults) else { return Ok(()) };
-    let fault = &faults[chosen];
-    let text = match faults.get(chosen + 1) {
-        Some(nearest) if fault.choice => &nearest.text,
-        _ => &fault.text,
+    let errors = checker.errors;
+    let Some(chosen) = most_specific(&errors) else { return Ok(()) };
+    let error = &errors[chosen];
+    let text = match errors.get(chosen + 1) {
+        Some(nearest) if error.is_one_of => &nearest.text,
+        _ => &error.text,
     };
-    Err(format!("{} {text}", fault.path))
+    Err(format!("{} {text}", error.path))
 }
 
-fn names_ports(value: &Value) -> bool {
+fn is_port_spec(value: &Value) -> bool {
     match value {
         Value::String(text) => port::is_short(text),
         // Non-integer numbers are handled later.
@@ -146,41 +146,46 @@ fn names_ports(value: &Value) -> bool {
     }
 }
 
-fn most_specific(faults: &[Fault]) -> Option<usize> {
-    let depth = |fault: &Fault| fault.path.split('.').count();
-    (0..faults.len()).reduce(|best, next| {
-        let (deepest, other) = (&faults[best], &faults[next]);
+fn most_specific(errors: &[SchemaError]) -> Option<usize> {
+    let depth = |error: &SchemaError| error.path.split('.').count();
+    (0..errors.len()).reduce(|best, next| {
+        let (deepest, other) = (&errors[best], &errors[next]);
         let deeper = depth(other) > depth(deepest);
-        let typed = depth(other) == depth(deepest) && other.typed && !deepest.typed;
-        if deeper || typed { next } else { best }
+        let better_type = depth(other) == depth(deepest) && other.is_type_error && !deepest.is_type_error;
+        if deeper || better_type { next } else { best }
     })
 }
 
-struct Checker {
+struct Validator {
     version: u32,
-    faults: Vec<Fault>,
+    errors: Vec<SchemaError>,
 }
 
-impl Checker {
-    fn fault(&mut self, path: &str, text: String) {
-        self.faults.push(Fault { path: shown(path), typed: false, choice: false, text });
+impl Validator {
+    fn add_error(&mut self, path: &str, text: String) {
+        self.errors.push(SchemaError { path: display_path(path), is_type_error: false, is_one_of: false, text });
     }
 
-    fn wrong_type(&mut self, path: &str, wanted: &[Type]) {
-        let names: Vec<&str> = wanted.iter().map(|wanted| wanted.name()).collect();
-        let wanted = match names.split_last() {
+    fn wrong_type(&mut self, path: &str, expected: &[Type]) {
+        let names: Vec<&str> = expected.iter().map(|expected| expected.name()).collect();
+        let expected = match names.split_last() {
             Some((last, [])) => (*last).to_owned(),
             Some((last, rest)) => format!("{} or {last}", rest.join(", ")),
             None => String::new(),
         };
-        self.faults.push(Fault { path: shown(path), typed: true, choice: false, text: format!("must be a {wanted}") });
+        self.errors.push(SchemaError {
+            path: display_path(path),
+            is_type_error: true,
+            is_one_of: false,
+            text: format!("must be a {expected}"),
+        });
     }
 
     /// Validates `value`. Returns whether its top-level type matches, regardless of nested errors.
     fn shape(&mut self, path: &str, value: &Value, shape: &Shape) -> bool {
         let types: &[Type] = match shape {
             Shape::Is(types) | Shape::Port(types) => types,
-            Shape::Duration | Shape::Word(_) => &[Type::Text],
+            Shape::Duration | Shape::Word(_) => &[Type::String],
             Shape::Natural => &[Type::Integer],
             Shape::List { .. } => &[Type::List],
             Shape::Table(_) | Shape::Dict { .. } => &[Type::Mapping],
@@ -190,32 +195,35 @@ impl Checker {
                 return true;
             }
         };
-        if !types.iter().any(|wanted| wanted.fits(value)) {
+        if !types.iter().any(|expected| expected.matches(value)) {
             self.wrong_type(path, types);
             return false;
         }
         match (shape, value) {
             (Shape::Duration, Value::String(text)) if crate::docker::value::duration(text).is_err() => {
-                self.fault(path, "Does not match format 'duration'".into());
+                self.add_error(path, "Does not match format 'duration'".into());
             }
-            (Shape::Port(_), value) if !names_ports(value) => {
-                self.fault(path, "Does not match format 'ports'".into());
+            (Shape::Port(_), value) if !is_port_spec(value) => {
+                self.add_error(path, "Does not match format 'ports'".into());
             }
             (Shape::Word(words), Value::String(text)) if !words.contains(&text.as_str()) => {
                 let words: Vec<String> = words.iter().map(|word| format!("\"{word}\"")).collect();
-                self.fault(path, format!("{} must be one of the following: {}", shown(path), words.join(", ")));
+                self.add_error(
+                    path,
+                    format!("{} must be one of the following: {}", display_path(path), words.join(", ")),
+                );
             }
             (Shape::Natural, Value::Number(number)) if number.as_f64().is_some_and(|value| value < 0.0) => {
-                self.fault(path, "Must be greater than or equal to 0".into());
+                self.add_error(path, "Must be greater than or equal to 0".into());
             }
             (Shape::List { of, unique }, Value::Array(items)) => self.list(path, items, of, *unique),
             (Shape::Table(keys) | Shape::TableOr(_, keys), Value::Object(map)) => self.table(path, map, keys),
             (Shape::Dict { names, of, closed }, Value::Object(map)) => {
                 for (key, value) in map {
-                    if names.fits(key) {
-                        self.shape(&below(path, key), value, of);
+                    if names.matches(key) {
+                        self.shape(&child_path(path, key), value, of);
                     } else if *closed {
-                        self.fault(path, format!("Additional property {key} is not allowed"));
+                        self.add_error(path, format!("Additional property {key} is not allowed"));
                     }
                 }
             }
@@ -227,70 +235,70 @@ impl Checker {
     fn list(&mut self, path: &str, items: &[Value], of: &Shape, unique: bool) {
         let mut seen: Vec<(String, usize)> = Vec::new();
         if unique {
-            for (place, item) in items.iter().enumerate() {
-                seen.push((item.to_string(), place));
+            for (index, item) in items.iter().enumerate() {
+                seen.push((item.to_string(), index));
             }
             seen.sort();
-            let doubles = seen.windows(2).filter(|pair| pair[0].0 == pair[1].0);
-            let doubles: Vec<(usize, usize)> = doubles.map(|pair| (pair[1].1, pair[0].1)).collect();
-            if let Some((second, first)) = doubles.into_iter().min() {
-                self.fault(path, format!("array items[{first},{second}] must be unique"));
+            let duplicates = seen.windows(2).filter(|pair| pair[0].0 == pair[1].0);
+            let duplicates: Vec<(usize, usize)> = duplicates.map(|pair| (pair[1].1, pair[0].1)).collect();
+            if let Some((second, first)) = duplicates.into_iter().min() {
+                self.add_error(path, format!("array items[{first},{second}] must be unique"));
             }
         }
-        for (place, item) in items.iter().enumerate() {
-            self.shape(&below(path, &place.to_string()), item, of);
+        for (index, item) in items.iter().enumerate() {
+            self.shape(&child_path(path, &index.to_string()), item, of);
         }
     }
 
     fn table(&mut self, path: &str, map: &Map<String, Value>, keys: &Keys) {
         for name in keys.required {
             if !map.contains_key(*name) {
-                self.fault(path, format!("{name} is required"));
+                self.add_error(path, format!("{name} is required"));
             }
         }
         let extra = match keys.extra {
-            Extra::Open => true,
-            Extra::Extensions => self.version >= 4,
-            Extra::Refused => false,
+            UnknownKeys::Ignored => true,
+            UnknownKeys::Extensions => self.version >= 4,
+            UnknownKeys::Rejected => false,
         };
         let version = self.version;
         let known = |key: &&Key| key.since <= version;
         for key in map.keys() {
-            let allowed = extra && (matches!(keys.extra, Extra::Open) || key.starts_with("x-"));
+            let allowed = extra && (matches!(keys.extra, UnknownKeys::Ignored) || key.starts_with("x-"));
             if !allowed && !keys.keys.iter().filter(known).any(|known| known.name == key) {
-                self.fault(path, format!("Additional property {key} is not allowed"));
+                self.add_error(path, format!("Additional property {key} is not allowed"));
             }
         }
         for key in keys.keys.iter().filter(known) {
             if let Some(value) = map.get(key.name) {
-                self.shape(&below(path, key.name), value, key.shape(version));
+                self.shape(&child_path(path, key.name), value, key.shape(version));
             }
         }
     }
 
     fn one_of(&mut self, path: &str, value: &Value, shapes: &[Shape]) {
-        let mut nearest: Option<(bool, Vec<Fault>)> = None;
+        let mut nearest: Option<(bool, Vec<SchemaError>)> = None;
         for shape in shapes {
-            let mut trial = Checker { version: self.version, faults: Vec::new() };
+            let mut trial = Validator { version: self.version, errors: Vec::new() };
             let fits = trial.shape(path, value, shape);
-            if trial.faults.is_empty() {
+            if trial.errors.is_empty() {
                 return;
             }
             if nearest.as_ref().is_none_or(|(best, _)| fits && !best) {
-                nearest = Some((fits, trial.faults));
+                nearest = Some((fits, trial.errors));
             }
         }
         let text = "Must validate one and only one schema (oneOf)".to_owned();
-        self.faults.push(Fault { path: shown(path), typed: false, choice: true, text });
-        self.faults.extend(nearest.into_iter().flat_map(|(_, faults)| faults));
+        self.errors.push(SchemaError { path: display_path(path), is_type_error: false, is_one_of: true, text });
+        self.errors.extend(nearest.into_iter().flat_map(|(_, errors)| errors));
     }
 }
 
-fn below(path: &str, key: &str) -> String {
+fn child_path(path: &str, key: &str) -> String {
     if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") }
 }
 
-fn shown(path: &str) -> String {
+fn display_path(path: &str) -> String {
     if path.is_empty() { "(root)".into() } else { path.to_owned() }
 }
 
@@ -311,11 +319,11 @@ mod tests {
 
     fn versioned(text: &str, version: u32) -> String {
         let document = parse("x.yml", text.as_bytes()).expect("it is YAML");
-        super::check(&document.config, &keys::TOP, version).err().unwrap_or_default()
+        super::check(&document.config, &keys::ROOT, version).err().unwrap_or_default()
     }
 
     #[test]
-    fn errors_name_the_deepest_place() {
+    fn errors_report_the_deepest_path() {
         for (text, error) in [
             ("bogus: 1", "services.web Additional property bogus is not allowed"),
             ("profiles: [a]", "services.web Additional property profiles is not allowed"),
@@ -372,7 +380,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_come_with_versions() {
+    fn keys_require_their_format_version() {
         let with = |text: &str, version| versioned(&format!("services:\n  web:\n    {text}\n"), version);
         for (text, since, key) in [
             ("init: true", 7, "services.web Additional property init is not allowed"),

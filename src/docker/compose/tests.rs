@@ -5,11 +5,11 @@ use super::*;
 /// Additional files, as `(path, content)`.
 type Files<'a> = &'a [(&'a str, &'a str)];
 
-fn loaded(texts: &[&str], files: Files) -> Result<Loaded, Trouble> {
+fn loaded(texts: &[&str], files: Files) -> Result<Loaded, LoadError> {
     let documents: Vec<Document> =
         texts.iter().map(|text| parse("x.yml", text.as_bytes()).expect("it is YAML")).collect();
     let variables = [("HOME", "/home/lab"), ("SET", "yes")].map(|(name, value)| (name.into(), value.into())).into();
-    let mut place = Place {
+    let mut cx = LoadContext {
         directory: "/home/lab",
         variables: &variables,
         skip_interpolation: false,
@@ -18,23 +18,23 @@ fn loaded(texts: &[&str], files: Files) -> Result<Loaded, Trouble> {
             Ok(found.map(|(_, text)| Arc::from(text.as_bytes())).ok_or("no such file or directory".into()))
         },
     };
-    load(&documents, &mut place)
+    load(&documents, &mut cx)
 }
 
 fn printed(texts: &[&str]) -> String {
     loaded(texts, &[]).expect("it is well").project.print()
 }
 
-fn refused(text: &str) -> String {
+fn load_error(text: &str) -> String {
     match loaded(&[text], &[]).expect_err("it is not well") {
-        Trouble::Text(text) => text,
-        Trouble::Forbidden(keys) => keys.into_iter().map(|(key, why)| format!("{key}: {why}; ")).collect(),
-        Trouble::Stop(stop) => panic!("{stop:?}"),
+        LoadError::Text(text) => text,
+        LoadError::Forbidden(keys) => keys.into_iter().map(|(key, advice)| format!("{key}: {advice}; ")).collect(),
+        LoadError::Stop(stop) => panic!("{stop:?}"),
     }
 }
 
 #[test]
-fn a_file_with_most_keys_is_printed_in_its_one_form() {
+fn full_example_is_printed_normalized() {
     let text = r#"
 version: "3.13"
 services:
@@ -226,11 +226,11 @@ x-more:
 }
 
 #[test]
-fn a_later_file_goes_over_an_earlier_one() {
+fn later_file_overrides_earlier_file() {
     let base = "services:\n  web:\n    image: nginx\n    command: a b\n    environment: {A: 1, B: 2}\n    dns: 8.8.8.8\n    ports: [\"80:80\"]\n    \
                 secrets: [b, {source: a, target: x}]\n    logging: {driver: syslog, options: {a: 1}}\n    deploy: {replicas: 2, labels: {x: 1}}\n    tty: true\n\
                 networks: {net: {driver: overlay, internal: true}}\n";
-    let over = "services:\n  web:\n    command: c\n    environment: {B: 3, C: 4}\n    dns: 9.9.9.9\n    ports: [\"443:443\", \"80:80\"]\n    \
+    let overlay = "services:\n  web:\n    command: c\n    environment: {B: 3, C: 4}\n    dns: 9.9.9.9\n    ports: [\"443:443\", \"80:80\"]\n    \
                 secrets: [a]\n    logging: {options: {b: 2}}\n    deploy: {replicas: 0, labels: {y: 1}}\n    tty: false\n  \
                 extra: {image: redis}\nnetworks: {net: {attachable: true}}\n";
     let expected = "version: \"3.13\"\nservices:\n  extra:\n    image: redis\n  web:\n    command:\n      - c\n    deploy:\n      replicas: 0\n      \
@@ -239,15 +239,15 @@ fn a_later_file_goes_over_an_earlier_one() {
                     - mode: ingress\n        target: 80\n        published: 80\n        protocol: tcp\n      - mode: ingress\n        target: 443\n        \
                     published: 443\n        protocol: tcp\n    secrets:\n      - source: a\n      - source: b\n    tty: true\nnetworks:\n  net:\n    \
                     attachable: true\n";
-    assert_eq!(printed(&[base, over]), expected);
+    assert_eq!(printed(&[base, overlay]), expected);
     let other = loaded(&["version: \"3.7\"\n", "version: \"3.8\"\n"], &[]);
     assert!(
-        matches!(other, Err(Trouble::Text(text)) if text == "version mismatched between two composefiles : 3.7 and 3.8")
+        matches!(other, Err(LoadError::Text(text)) if text == "version mismatched between two composefiles : 3.7 and 3.8")
     );
 }
 
 #[test]
-fn versions_of_the_format() {
+fn supported_format_versions() {
     for (version, error) in [
         ("\"2\"", "unsupported Compose file version: 2"),
         ("\"3.14\"", "unsupported Compose file version: 3.14"),
@@ -255,7 +255,7 @@ fn versions_of_the_format() {
         ("3", "version must be a string"),
         ("3.8", "version must be a string"),
     ] {
-        assert_eq!(refused(&format!("version: {version}\nservices: {{}}\n")), error);
+        assert_eq!(load_error(&format!("version: {version}\nservices: {{}}\n")), error);
     }
     for version in ["\"3\"", "\"3.0\"", "\"3.13\"", "\"\""] {
         assert!(loaded(&[&format!("version: {version}\n")], &[]).is_ok(), "{version}");
@@ -263,7 +263,7 @@ fn versions_of_the_format() {
 }
 
 #[test]
-fn what_a_stack_refuses() {
+fn invalid_files_are_rejected() {
     for (text, error) in [
         // Circular `extends` is rejected like any other.
         (
@@ -291,12 +291,12 @@ fn what_a_stack_refuses() {
             "invalid mount config for type \"bind\": field Source must not be empty",
         ),
     ] {
-        assert_eq!(refused(text), error, "{text}");
+        assert_eq!(load_error(text), error, "{text}");
     }
 }
 
 #[test]
-fn files_of_variables_lie_below_those_of_the_service() {
+fn environment_overrides_env_file() {
     let text = "services:\n  a:\n    env_file: [one.env, ../two.env]\n    environment: [A, SET=, D=4]\n";
     let files = [("/home/lab/one.env", "# first\nA=1\nB=1\nSET\nNONE\n"), ("/home/two.env", "B=2\nC=\n")];
     let loaded = loaded(&[text], &files).expect("it is well");
@@ -307,7 +307,7 @@ fn files_of_variables_lie_below_those_of_the_service() {
 }
 
 #[test]
-fn what_has_no_effect_is_found() {
+fn unsupported_and_deprecated_keys_are_reported() {
     let text = "services:\n  a: {build: ., links: [b], restart: always, container_name: x}\n  b: {privileged: true, expose: [1]}\n";
     let documents = [parse("x.yml", text.as_bytes()).expect("it is YAML")];
     assert_eq!(unsupported(&documents), ["build", "links", "privileged", "restart"]);

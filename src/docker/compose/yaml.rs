@@ -11,15 +11,15 @@ use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
 /// Maximum file size in bytes.
-pub const LARGEST: usize = 1 << 20;
+pub const MAX_FILE_BYTES: usize = 1 << 20;
 /// Maximum nesting depth. Docker's limit is 10,000, but real Compose files are far shallower.
-const DEEPEST: usize = 100;
+const MAX_DEPTH: usize = 100;
 /// Maximum number of values after alias expansion.
-const MOST: usize = 200_000;
+const MAX_VALUES: usize = 200_000;
 /// Maximum total size of strings after alias expansion, which can repeat one long string many times.
-pub const LONGEST: usize = 16 << 20;
+pub const MAX_EXPANDED_BYTES: usize = 16 << 20;
 /// Maximum number of duplicate keys to report.
-const TOLD: usize = 20;
+const MAX_DUPLICATE_ERRORS: usize = 20;
 
 /// A parsed Compose file.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,7 +27,7 @@ pub struct Document {
     /// The top-level mapping.
     pub config: Map<String, Value>,
     /// Whether a nested mapping has a non-string key, which makes Docker's validation fail.
-    pub odd_key: bool,
+    pub has_non_string_key: bool,
 }
 
 /// Parses a file.
@@ -36,35 +36,38 @@ pub struct Document {
 ///
 /// Returns Docker's message, or one that starts with `swarmlab: ` if a swarmlab limit is exceeded.
 pub fn parse(name: &str, bytes: &[u8]) -> Result<Document, String> {
-    if bytes.len() > LARGEST {
-        return Err(format!("swarmlab: {name} has {} bytes; a compose file may have at most {LARGEST}", bytes.len()));
+    if bytes.len() > MAX_FILE_BYTES {
+        return Err(format!(
+            "swarmlab: {name} has {} bytes; a compose file may have at most {MAX_FILE_BYTES}",
+            bytes.len()
+        ));
     }
     let decoded = utf16(bytes).map_err(|problem| format!("yaml: {problem}"))?;
     let text =
-        octets(decoded.as_ref().map_or(bytes, String::as_bytes)).map_err(|problem| format!("yaml: {problem}"))?;
+        decode_utf8(decoded.as_ref().map_or(bytes, String::as_bytes)).map_err(|problem| format!("yaml: {problem}"))?;
     reject_tag_before_comma(name, text)?;
     let nodes = Nodes::compose(name, text)?;
     let mut decoder = Decoder {
         nodes: &nodes,
         name,
-        inside: Vec::new(),
+        expanding: Vec::new(),
         decoded: 0,
         aliased: 0,
         bytes: 0,
-        doubles: vec![],
-        odd: false,
+        duplicates: vec![],
+        saw_non_string_key: false,
     };
     let value = match nodes.root {
         Some(root) => decoder.value(root, 0)?,
         None => Value::Null,
     };
-    if !decoder.doubles.is_empty() {
-        let lines: String = decoder.doubles.iter().map(|line| format!("\n  {line}")).collect();
+    if !decoder.duplicates.is_empty() {
+        let lines: String = decoder.duplicates.iter().map(|line| format!("\n  {line}")).collect();
         return Err(format!("yaml: unmarshal errors:{lines}"));
     }
     match value {
-        Value::Object(config) if !nodes.root.is_some_and(|root| nodes.has_odd_key(root)) => {
-            Ok(Document { config, odd_key: decoder.odd })
+        Value::Object(config) if !nodes.root.is_some_and(|root| nodes.has_non_string_key(root)) => {
+            Ok(Document { config, has_non_string_key: decoder.saw_non_string_key })
         }
         _ => Err("top-level object must be a mapping".into()),
     }
@@ -121,10 +124,10 @@ fn go_syntax(value: &Value) -> String {
 }
 
 /// Validates UTF-8 and rejects control characters, with libyaml's messages.
-fn octets(bytes: &[u8]) -> Result<&str, &'static str> {
+fn decode_utf8(bytes: &[u8]) -> Result<&str, &'static str> {
     let text = std::str::from_utf8(bytes).map_err(|error| {
         let rest = &bytes[error.valid_up_to()..];
-        let wanted = match rest.first() {
+        let width = match rest.first() {
             Some(0xc0..=0xdf) => 2,
             Some(0xe0..=0xef) => 3,
             Some(0xf0..=0xf7) => 4,
@@ -132,7 +135,7 @@ fn octets(bytes: &[u8]) -> Result<&str, &'static str> {
         };
         match error.error_len() {
             None => "incomplete UTF-8 octet sequence",
-            Some(_) if rest.iter().take(wanted).skip(1).any(|byte| byte & 0xc0 != 0x80) => {
+            Some(_) if rest.iter().take(width).skip(1).any(|byte| byte & 0xc0 != 0x80) => {
                 "invalid trailing UTF-8 octet"
             }
             Some(_) => "invalid Unicode character",
@@ -164,9 +167,9 @@ struct Nodes {
 impl Nodes {
     fn compose(file: &str, text: &str) -> Result<Nodes, String> {
         // libyaml-safer 0.3 panics if the input ends inside a block scalar or an escape, so the last line is always ended.
-        let unended = text.rsplit('\n').next().unwrap_or_default();
-        let text = format!("{text}{}", if unended.is_empty() { "" } else { "\n" });
-        let added_break = (!unended.trim().is_empty()).then(|| text.matches('\n').count() as u64);
+        let last_line = text.rsplit('\n').next().unwrap_or_default();
+        let text = format!("{text}{}", if last_line.is_empty() { "" } else { "\n" });
+        let added_break = (!last_line.trim().is_empty()).then(|| text.matches('\n').count() as u64);
         let mut input = text.as_bytes();
         let mut parser = Parser::new();
         parser.set_input_string(&mut input);
@@ -175,7 +178,7 @@ impl Nodes {
         // Stack of open collections, each with the key that awaits its value.
         let mut open: Vec<(usize, Option<usize>)> = Vec::new();
         loop {
-            let event = parser.parse().map_err(|error| failure(&error))?;
+            let event = parser.parse().map_err(|error| syntax_error(&error))?;
             let line = event.start_mark.line + 1;
             let (content, anchor) = match event.data {
                 EventData::StreamEnd | EventData::DocumentEnd { .. } => return Ok(nodes),
@@ -201,18 +204,18 @@ impl Nodes {
             let node = nodes.all.len();
             nodes.all.push(Node { line, content });
             anchors.extend(anchor.map(|anchor| (anchor, node)));
-            nodes.place(node, &mut open);
+            nodes.attach(node, &mut open);
             if opens {
                 open.push((node, None));
             }
-            if open.len() > DEEPEST {
+            if open.len() > MAX_DEPTH {
                 return Err(too_deep(file));
             }
         }
     }
 
     /// Adds a node to the innermost open collection, or makes it the root.
-    fn place(&mut self, node: usize, open: &mut [(usize, Option<usize>)]) {
+    fn attach(&mut self, node: usize, open: &mut [(usize, Option<usize>)]) {
         let Some((parent, key)) = open.last_mut() else {
             self.root = Some(node);
             return;
@@ -226,7 +229,7 @@ impl Nodes {
     }
 
     /// Whether a mapping has a non-string key.
-    fn has_odd_key(&self, node: usize) -> bool {
+    fn has_non_string_key(&self, node: usize) -> bool {
         let Content::Mapping(pairs) = &self.all[node].content else { return false };
         pairs.iter().any(|(key, _)| match &self.all[*key].content {
             Content::Scalar { value, merge, .. } => !merge && !value.is_string(),
@@ -247,23 +250,23 @@ fn scalar_content(text: String, plain: bool, tag: Option<&str>) -> Content {
     Content::Scalar { text, value, merge }
 }
 
-/// The error for exceeding [`LONGEST`].
+/// The error for exceeding [`MAX_EXPANDED_BYTES`].
 pub fn too_long(file: &str) -> String {
-    format!("swarmlab: {file} has more than {LONGEST} bytes of text after expanding aliases and variables")
+    format!("swarmlab: {file} has more than {MAX_EXPANDED_BYTES} bytes of text after expanding aliases and variables")
 }
 
 fn too_deep(file: &str) -> String {
-    format!("swarmlab: {file} is nested too deeply; a compose file may be {DEEPEST} levels deep at most")
+    format!("swarmlab: {file} is nested too deeply; a compose file may be {MAX_DEPTH} levels deep at most")
 }
 
 /// Formats a syntax error like yaml.v3. Uses the line of the enclosing construct unless that is the first line. Scanner
 /// errors count lines from 1, parser errors from 0.
-fn failure(error: &libyaml_safer::Error) -> String {
+fn syntax_error(error: &libyaml_safer::Error) -> String {
     let lines = [error.context_mark(), error.problem_mark()];
     let line = lines.into_iter().flatten().map(|mark| mark.line).find(|line| *line != 0);
     let line = line.map(|line| line + u64::from(error.kind() == ErrorKind::Scanner));
-    let place = line.map(|line| format!("line {line}: ")).unwrap_or_default();
-    format!("yaml: {place}{}", error.problem())
+    let location = line.map(|line| format!("line {line}: ")).unwrap_or_default();
+    format!("yaml: {location}{}", error.problem())
 }
 
 /// Converts nodes into values, expanding aliases.
@@ -271,25 +274,25 @@ struct Decoder<'a> {
     nodes: &'a Nodes,
     name: &'a str,
     /// Anchors currently being expanded, for cycle detection.
-    inside: Vec<usize>,
+    expanding: Vec<usize>,
     decoded: usize,
     aliased: usize,
     /// Total size of the strings decoded so far.
     bytes: usize,
     /// Duplicate key errors.
-    doubles: Vec<String>,
-    odd: bool,
+    duplicates: Vec<String>,
+    saw_non_string_key: bool,
 }
 
 impl Decoder<'_> {
     fn value(&mut self, node: usize, depth: usize) -> Result<Value, String> {
-        self.count()?;
-        if depth > DEEPEST {
+        self.count_value()?;
+        if depth > MAX_DEPTH {
             return Err(too_deep(self.name));
         }
         match &self.nodes.all[node].content {
             Content::Scalar { text, value, .. } => {
-                self.length(text)?;
+                self.count_bytes(text)?;
                 Ok(value.clone())
             }
             Content::List(items) => {
@@ -297,12 +300,12 @@ impl Decoder<'_> {
             }
             Content::Mapping(pairs) => self.mapping(node, pairs, depth),
             Content::Alias { name, node } => {
-                if self.inside.contains(node) {
+                if self.expanding.contains(node) {
                     return Err(format!("yaml: anchor '{name}' value contains itself"));
                 }
-                self.inside.push(*node);
+                self.expanding.push(*node);
                 let value = self.value(*node, depth + 1);
-                self.inside.pop();
+                self.expanding.pop();
                 value
             }
         }
@@ -310,42 +313,42 @@ impl Decoder<'_> {
 
     /// Counts a value against the limits. yaml.v3 allows 99% of values to come from aliases in a small file, and fewer
     /// in a large one.
-    fn count(&mut self) -> Result<(), String> {
+    fn count_value(&mut self) -> Result<(), String> {
         self.decoded += 1;
-        self.aliased += usize::from(!self.inside.is_empty());
+        self.aliased += usize::from(!self.expanding.is_empty());
         let excessive = self.aliased > 100 && self.decoded > 1000 && self.aliased * 100 > self.decoded * 99;
-        if excessive || (self.decoded > MOST && self.aliased > 0) {
+        if excessive || (self.decoded > MAX_VALUES && self.aliased > 0) {
             return Err("yaml: document contains excessive aliasing".into());
         }
-        if self.decoded > MOST {
-            return Err(format!("swarmlab: {} has more than {MOST} values", self.name));
+        if self.decoded > MAX_VALUES {
+            return Err(format!("swarmlab: {} has more than {MAX_VALUES} values", self.name));
         }
         Ok(())
     }
 
     /// Counts a string against the size limit.
-    fn length(&mut self, text: &str) -> Result<(), String> {
+    fn count_bytes(&mut self, text: &str) -> Result<(), String> {
         self.bytes += text.len();
-        if self.bytes > LONGEST { Err(too_long(self.name)) } else { Ok(()) }
+        if self.bytes > MAX_EXPANDED_BYTES { Err(too_long(self.name)) } else { Ok(()) }
     }
 
     fn mapping(&mut self, node: usize, pairs: &[(usize, usize)], depth: usize) -> Result<Value, String> {
-        if self.stands_twice(pairs) {
+        if self.check_duplicates(pairs) {
             return Ok(Value::Null);
         }
-        self.odd |= self.nodes.has_odd_key(node);
+        self.saw_non_string_key |= self.nodes.has_non_string_key(node);
         let mut map: BTreeMap<String, Value> = BTreeMap::new();
         let mut merged = None;
         for (key, value) in pairs {
             match &self.nodes.all[*key].content {
                 Content::Scalar { merge: true, .. } => merged = Some(*value),
                 Content::Scalar { text, .. } => {
-                    self.length(text)?;
+                    self.count_bytes(text)?;
                     let text = text.clone();
                     let value = self.value(*value, depth + 1)?;
                     map.insert(text, value);
                 }
-                Content::Alias { .. } => self.odd = true,
+                Content::Alias { .. } => self.saw_non_string_key = true,
                 // An unquoted `{{.Node.Hostname}}` is a mapping whose key is a mapping.
                 _ => return Err(format!("yaml: invalid map key: {}", go_syntax(&self.value(*key, depth + 1)?))),
             }
@@ -362,22 +365,23 @@ impl Decoder<'_> {
     }
 
     /// Records duplicate key errors and returns whether it added any.
-    fn stands_twice(&mut self, pairs: &[(usize, usize)]) -> bool {
-        let before = self.doubles.len();
+    fn check_duplicates(&mut self, pairs: &[(usize, usize)]) -> bool {
+        let before = self.duplicates.len();
         let mut first: BTreeMap<&str, u64> = BTreeMap::new();
         for (key, _) in pairs {
             let node = &self.nodes.all[*key];
             let Content::Scalar { text, .. } = &node.content else { continue };
             match first.get(text.as_str()) {
-                Some(line) if self.doubles.len() < TOLD => {
+                Some(line) if self.duplicates.len() < MAX_DUPLICATE_ERRORS => {
                     let key = quote(text);
-                    self.doubles.push(format!("line {}: mapping key {key} already defined at line {line}", node.line));
+                    self.duplicates
+                        .push(format!("line {}: mapping key {key} already defined at line {line}", node.line));
                 }
                 Some(_) => {}
                 None => drop(first.insert(text, node.line)),
             }
         }
-        self.doubles.len() > before
+        self.duplicates.len() > before
     }
 
     /// The mappings of a merge key, highest precedence first.
@@ -406,17 +410,17 @@ mod tests {
         Value::Object(parse("x.yml", text.as_bytes()).expect("it can be read").config)
     }
 
-    fn refused(text: &[u8]) -> String {
+    fn parse_error(text: &[u8]) -> String {
         parse("x.yml", text).expect_err("it cannot be read")
     }
 
     #[test]
-    fn anchors_and_merge_keys_are_written_out() {
+    fn anchors_and_merge_keys_are_expanded() {
         let text = "base: &base {a: 1, b: 2}\nother: &other {b: 3, c: 4}\nx:\n  <<: *base\n  b: 9\ny:\n  <<: [*base, *other]\n";
         let value = read(text);
         assert_eq!(value["x"], json!({"a": 1, "b": 9}));
         assert_eq!(value["y"], json!({"a": 1, "b": 2, "c": 4}));
-        assert_eq!(refused(b"a: 1\nb:\n  <<: 3\n"), BAD_MERGE);
+        assert_eq!(parse_error(b"a: 1\nb:\n  <<: 3\n"), BAD_MERGE);
     }
 
     #[test]
@@ -437,54 +441,54 @@ mod tests {
             ("1: a\n", "top-level object must be a mapping"),
             ("a: \u{1}\n", "yaml: control characters are not allowed"),
         ] {
-            assert_eq!(refused(text.as_bytes()), error, "{text}");
+            assert_eq!(parse_error(text.as_bytes()), error, "{text}");
         }
-        assert_eq!(refused(b"a: \xff\n"), "yaml: invalid leading UTF-8 octet");
-        assert_eq!(refused(b"a: \xc3\n"), "yaml: invalid trailing UTF-8 octet");
-        assert_eq!(refused(b"a: \xe2\x82"), "yaml: incomplete UTF-8 octet sequence");
+        assert_eq!(parse_error(b"a: \xff\n"), "yaml: invalid leading UTF-8 octet");
+        assert_eq!(parse_error(b"a: \xc3\n"), "yaml: invalid trailing UTF-8 octet");
+        assert_eq!(parse_error(b"a: \xe2\x82"), "yaml: incomplete UTF-8 octet sequence");
     }
 
     #[test]
-    fn keys_that_are_no_texts_are_noted() {
-        assert!(parse("x.yml", b"a:\n  1: b\n").unwrap().odd_key);
-        assert!(!parse("x.yml", b"a:\n  on: b\n").unwrap().odd_key);
+    fn non_string_keys_are_flagged() {
+        assert!(parse("x.yml", b"a:\n  1: b\n").unwrap().has_non_string_key);
+        assert!(!parse("x.yml", b"a:\n  on: b\n").unwrap().has_non_string_key);
     }
 
     #[test]
-    fn a_bomb_of_aliases_is_refused() {
+    fn alias_bomb_is_rejected() {
         let mut text = String::from("a0: &a0 [x, x, x, x, x, x, x, x, x]\n");
         for level in 1..30 {
             let alias = format!("*a{}", level - 1);
             text += &format!("a{level}: &a{level} [{}]\n", [alias.as_str(); 9].join(", "));
         }
-        assert_eq!(refused(text.as_bytes()), "yaml: document contains excessive aliasing");
+        assert_eq!(parse_error(text.as_bytes()), "yaml: document contains excessive aliasing");
     }
 
     #[test]
-    fn a_bomb_of_long_texts_is_refused() {
+    fn long_string_alias_bomb_is_rejected() {
         let text = format!("a: &a {}\nb: [{}x]\n", "x".repeat(500_000), "*a, ".repeat(50_000));
-        assert_eq!(refused(text.as_bytes()), too_long("x.yml"));
+        assert_eq!(parse_error(text.as_bytes()), too_long("x.yml"));
         let keys = format!("a: &a {{{}: 1}}\nb: [{}x]\n", "x".repeat(1_000), "*a, ".repeat(50_000));
-        assert_eq!(refused(keys.as_bytes()), too_long("x.yml"));
+        assert_eq!(parse_error(keys.as_bytes()), too_long("x.yml"));
     }
 
     #[test]
     fn a_file_that_is_too_large_or_too_deep_is_refused() {
         let large = vec![b'a'; 50_000_000];
-        assert_eq!(refused(&large), "swarmlab: x.yml has 50000000 bytes; a compose file may have at most 1048576");
+        assert_eq!(parse_error(&large), "swarmlab: x.yml has 50000000 bytes; a compose file may have at most 1048576");
         let deep = "swarmlab: x.yml is nested too deeply; a compose file may be 100 levels deep at most";
         for unit in ["[", "{a: ", "- ", "? "] {
-            assert_eq!(refused(unit.repeat(LARGEST / unit.len()).as_bytes()), deep, "{unit}");
+            assert_eq!(parse_error(unit.repeat(MAX_FILE_BYTES / unit.len()).as_bytes()), deep, "{unit}");
         }
         let chain: String = (1..90).map(|n| format!("a{n}: &a{n} [[[[*a{}]]]]\n", n - 1)).collect();
-        assert_eq!(refused(format!("a0: &a0 x\n{chain}").as_bytes()), deep);
-        let wide = format!("a: [{}]", "1,".repeat(LARGEST / 2 - 10));
-        assert_eq!(refused(wide.as_bytes()), "swarmlab: x.yml has more than 200000 values");
+        assert_eq!(parse_error(format!("a0: &a0 x\n{chain}").as_bytes()), deep);
+        let wide = format!("a: [{}]", "1,".repeat(MAX_FILE_BYTES / 2 - 10));
+        assert_eq!(parse_error(wide.as_bytes()), "swarmlab: x.yml has more than 200000 values");
     }
 
     proptest::proptest! {
         #[test]
-        fn no_bytes_make_it_panic(text in "[-\\[\\]{}:,&*?!|>%@`'\"#a \t\r\n\u{1}\u{85}\u{2028}é~<0.]{0,60}") {
+        fn parsing_never_panics(text in "[-\\[\\]{}:,&*?!|>%@`'\"#a \t\r\n\u{1}\u{85}\u{2028}é~<0.]{0,60}") {
             let _ = parse("x.yml", text.as_bytes());
         }
     }

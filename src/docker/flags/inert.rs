@@ -1,6 +1,6 @@
 //! Flags that are accepted, and mostly shown by `inspect`, but whose effect is not modelled.
 
-use super::Parsed;
+use super::ParsedFlags;
 use crate::i18n::{Text, t};
 use std::collections::BTreeSet;
 
@@ -51,7 +51,7 @@ fn inert_parts<'a>(command: &str, flag: &str, value: &'a str) -> Vec<&'a str> {
 }
 
 /// One message for each given flag, or part of its value, that has no effect.
-pub fn assumptions(command: &str, flags: &Parsed) -> Vec<Text> {
+pub fn assumptions(command: &str, flags: &ParsedFlags) -> Vec<Text> {
     let mut settings = Vec::new();
     for flag in flags.given().collect::<BTreeSet<_>>() {
         if FLAGS.contains(flag) && FLAGS.split(' ').any(|inert| inert == flag) {

@@ -33,8 +33,8 @@ impl<'a> Field<'a> {
         Self { key: "the request body", value }
     }
 
-    fn expected(self, what: &str) -> ApiError {
-        ApiError::new(400, format!("invalid JSON: {} must be {what}", self.key))
+    fn expected(self, description: &str) -> ApiError {
+        ApiError::new(400, format!("invalid JSON: {} must be {description}", self.key))
     }
 
     /// Follows a dotted path. Underscores in it are ignored, so a Rust field name finds its key.

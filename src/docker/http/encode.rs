@@ -67,42 +67,42 @@ pub(super) fn response(request: &Request, response: &Response, clock: i64) -> (u
     };
     let nullable = |warnings: &[String]| if warnings.is_empty() { Value::Null } else { warnings.into() };
     let body = match (response, request) {
-        (Response::Version(it), _) => version(it),
+        (Response::Version(object), _) => version(object),
         (Response::Info(info), _) => {
-            let mut info = info_json::whole(info, clock);
+            let mut info = info_json::info_object(info, clock);
             if let Some(fields) = info.as_object_mut() {
                 fields.remove("ClientInfo");
             }
             info
         }
         (Response::SwarmInit(id), Request::SwarmInit(_)) => json!(id),
-        (Response::Swarm(it), _) => json!(**it),
+        (Response::Swarm(object), _) => json!(**object),
         (Response::UnlockKey(key), _) => json!({ "UnlockKey": key }),
-        (Response::Nodes(it), _) => json!(**it),
-        (Response::Node(it), _) => json!(**it),
+        (Response::Nodes(object), _) => json!(**object),
+        (Response::Node(object), _) => json!(**object),
         (Response::Services(all), _) => all.iter().map(service).collect(),
-        (Response::Service(it), _) => service(it),
+        (Response::Service(object), _) => service(object),
         (Response::ServiceCreated { id, warnings }, _) => json!({ "ID": id, "Warnings": nullable(warnings) }),
         (Response::ServiceUpdated { warnings }, _) => json!({ "Warnings": nullable(warnings) }),
-        (Response::Tasks(it), _) => json!(**it),
-        (Response::Task(it), _) => json!(**it),
-        (Response::Files(it), _) => json!(**it),
-        (Response::File(it), _) => json!(**it),
-        (Response::Networks(it), _) => json!(**it),
-        (Response::Network(it), _) => json!(**it),
+        (Response::Tasks(object), _) => json!(**object),
+        (Response::Task(object), _) => json!(**object),
+        (Response::Files(object), _) => json!(**object),
+        (Response::File(object), _) => json!(**object),
+        (Response::Networks(object), _) => json!(**object),
+        (Response::Network(object), _) => json!(**object),
         (Response::Created(id), Request::NetworkCreate(_)) => json!({ "Id": id, "Warning": "" }),
         (Response::Created(id), _) => json!({ "ID": id }),
         (Response::Deleted(names), _) => json!({ "NetworksDeleted": names }),
-        (Response::Volumes(it), _) => json!({ "Volumes": **it, "Warnings": null }),
-        (Response::Volume(it), _) => json!(**it),
+        (Response::Volumes(object), _) => json!({ "Volumes": **object, "Warnings": null }),
+        (Response::Volume(object), _) => json!(**object),
         (Response::Pruned(pruned), _) => {
             let key = if matches!(request, Request::VolumePrune(_)) { "VolumesDeleted" } else { "ContainersDeleted" };
             json!({ key: pruned.names, "SpaceReclaimed": pruned.reclaimed })
         }
         (Response::Containers(all), _) => all.iter().map(container).collect(),
-        (Response::Container(it), _) => json!(**it),
+        (Response::Container(object), _) => json!(**object),
         (Response::Images(all), _) => all.iter().map(image).collect(),
-        (Response::Image(it), _) => json!(**it),
+        (Response::Image(object), _) => json!(**object),
         (Response::ImageRemoved(lines), _) => {
             lines.iter().filter_map(|line| line.split_once(": ")).map(|(key, name)| json!({ key: name })).collect()
         }

@@ -8,7 +8,7 @@
 //! order is random.
 
 use super::screen::{Bar, Screen};
-use super::updater::{COMPLETE, MOST_BARS, draw_any, number};
+use super::updater::{COMPLETE, MAX_BARS, draw_job_task, state_rank};
 use crate::swarm::api::{Service, Task};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,19 +18,23 @@ fn iteration(service: &Service) -> Option<u64> {
 }
 
 /// Selects one task of an iteration per slot or node: the first with the earliest state.
-fn choose<'a, K: Ord>(tasks: &'a [Task], of: Option<u64>, key: impl Fn(&'a Task) -> K) -> BTreeMap<K, &'a Task> {
+fn select_tasks<'a, K: Ord>(
+    tasks: &'a [Task],
+    iteration: Option<u64>,
+    key: impl Fn(&'a Task) -> K,
+) -> BTreeMap<K, &'a Task> {
     let mut chosen: BTreeMap<K, &Task> = BTreeMap::new();
-    for task in of_iteration(tasks, of) {
-        let known = chosen.entry(key(task)).or_insert(task);
-        if number(&known.status.state) > number(&task.status.state) {
-            *known = task;
+    for task in tasks_in_iteration(tasks, iteration) {
+        let current = chosen.entry(key(task)).or_insert(task);
+        if state_rank(&current.status.state) > state_rank(&task.status.state) {
+            *current = task;
         }
     }
     chosen
 }
 
-fn of_iteration(tasks: &[Task], of: Option<u64>) -> impl Iterator<Item = &Task> {
-    tasks.iter().filter(move |task| task.job_iteration.as_ref().map(|iteration| iteration.index) == of)
+fn tasks_in_iteration(tasks: &[Task], wanted_iteration: Option<u64>) -> impl Iterator<Item = &Task> {
+    tasks.iter().filter(move |task| task.job_iteration.as_ref().map(|iteration| iteration.index) == wanted_iteration)
 }
 
 fn is_complete(task: &&&Task) -> bool {
@@ -54,7 +58,7 @@ pub struct ReplicatedJob {
     iteration: Option<u64>,
     total: u64,
     concurrent: u64,
-    begun: bool,
+    initialized: bool,
 }
 
 impl ReplicatedJob {
@@ -62,28 +66,28 @@ impl ReplicatedJob {
     pub fn new(service: &Service, max_concurrent: Option<u64>, total_completions: Option<u64>) -> ReplicatedJob {
         let total = total_completions.unwrap_or(1);
         let concurrent = max_concurrent.unwrap_or(total);
-        ReplicatedJob { iteration: iteration(service), total, concurrent, begun: false }
+        ReplicatedJob { iteration: iteration(service), total, concurrent, initialized: false }
     }
 
     /// Draws the progress and returns whether the job is complete.
     pub fn update(&mut self, screen: &mut Screen, tasks: &[Task]) -> bool {
-        if !self.begun {
+        if !self.initialized {
             self.overall(screen, 0, 0);
-            if self.total <= MOST_BARS {
+            if self.total <= MAX_BARS {
                 for i in 1..=self.total {
                     screen.update(&format!("{i}/{}", self.total), " ", None);
                 }
             }
-            self.begun = true;
+            self.initialized = true;
         }
-        let chosen = choose(tasks, self.iteration, |task| task.slot);
-        if self.total <= MOST_BARS {
+        let chosen = select_tasks(tasks, self.iteration, |task| task.slot);
+        if self.total <= MAX_BARS {
             // Job slots are numbered from 0.
             for (slot, task) in &chosen {
-                draw_any(screen, &format!("{}/{}", slot + 1, self.total), task);
+                draw_job_task(screen, &format!("{}/{}", slot + 1, self.total), task);
             }
         }
-        let active = chosen.values().filter(|task| number(&task.status.state) < COMPLETE).count() as u64;
+        let active = chosen.values().filter(|task| state_rank(&task.status.state) < COMPLETE).count() as u64;
         let completed = chosen.values().filter(is_complete).count() as u64;
         self.overall(screen, active, completed);
         completed == self.total
@@ -91,9 +95,9 @@ impl ReplicatedJob {
 
     fn overall(&self, screen: &mut Screen, active: u64, completed: u64) {
         overall(screen, completed, self.total);
-        let wanted = self.concurrent.min(self.total.saturating_sub(completed));
+        let desired = self.concurrent.min(self.total.saturating_sub(completed));
         let width = digits(self.concurrent);
-        screen.update("active tasks", &format!("{active:width$} out of {wanted:width$} tasks"), None);
+        screen.update("active tasks", &format!("{active:width$} out of {desired:width$} tasks"), None);
     }
 }
 
@@ -113,19 +117,19 @@ impl GlobalJob {
                 screen.update("job progress", "waiting for tasks", None);
                 return false;
             }
-            unknown => {
+            unset => {
                 let nodes: BTreeSet<_> =
-                    of_iteration(tasks, iteration(service)).map(|task| task.node_id.clone()).collect();
+                    tasks_in_iteration(tasks, iteration(service)).map(|task| task.node_id.clone()).collect();
                 overall(screen, 0, nodes.len() as u64);
-                unknown.insert(nodes)
+                unset.insert(nodes)
             }
         };
         let total = nodes.len() as u64;
-        let mut chosen = choose(tasks, iteration(service), |task| task.node_id.as_str());
+        let mut chosen = select_tasks(tasks, iteration(service), |task| task.node_id.as_str());
         chosen.retain(|node, _| nodes.contains(*node));
-        if total <= MOST_BARS {
+        if total <= MAX_BARS {
             for (node, task) in &chosen {
-                draw_any(screen, node, task);
+                draw_job_task(screen, node, task);
             }
         }
         let completed = chosen.values().filter(is_complete).count() as u64;

@@ -4,7 +4,7 @@
 //! cli.md §5.1, raft-and-security.md §5.5, §6.5.
 
 use super::screen::{Bar, Screen};
-use super::{TICK, Then, out_of_place};
+use super::{NextAction, POLL_INTERVAL, unexpected_response};
 use crate::docker::digest::sha256;
 use crate::swarm::api::{Filters, Node, Request, Response, Swarm};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ enum Phase {
     Swarm,
     Nodes(Arc<Swarm>),
     /// The rotation is complete; fetch the new root to print it.
-    Last,
+    FetchRoot,
 }
 
 /// Tracks a root CA rotation.
@@ -29,7 +29,7 @@ pub struct Rotation {
     phase: Phase,
     done: bool,
     /// The root certificate from which `digest` was computed.
-    known: String,
+    digest_source: String,
     digest: String,
 }
 
@@ -39,7 +39,7 @@ impl Rotation {
         screen.update(ROOT, "", None);
         screen.update(CERTIFICATES, "", None);
         screen.update(ROOTS, " ", None);
-        Rotation { quiet, phase: Phase::Swarm, done: false, known: String::new(), digest: String::new() }
+        Rotation { quiet, phase: Phase::Swarm, done: false, digest_source: String::new(), digest: String::new() }
     }
 
     /// Starts a poll.
@@ -48,7 +48,7 @@ impl Rotation {
     }
 
     /// The hint to print on Ctrl-C, or `None` once the rotation is complete.
-    pub fn advice(&self) -> Option<String> {
+    pub fn interrupt_hint(&self) -> Option<String> {
         (!self.done).then(|| "Use `swarmctl cluster inspect default` to check progress.".into())
     }
 
@@ -61,43 +61,43 @@ impl Rotation {
     }
 
     /// Handles a response and returns the next action.
-    pub fn answer(&mut self, response: Response, screen: &mut Screen) -> Then {
+    pub fn on_response(&mut self, response: Response, screen: &mut Screen) -> NextAction {
         match (self.phase.clone(), response) {
-            (Phase::Swarm, Response::Swarm(_)) if self.done && self.quiet => Then::Done(Ok(())),
+            (Phase::Swarm, Response::Swarm(_)) if self.done && self.quiet => NextAction::Done(Ok(())),
             (Phase::Swarm, Response::Swarm(_)) if self.done => {
-                self.phase = Phase::Last;
-                Then::Ask(self.request())
+                self.phase = Phase::FetchRoot;
+                NextAction::Request(self.request())
             }
             (Phase::Swarm, Response::Swarm(swarm)) => {
                 self.phase = Phase::Nodes(swarm);
-                Then::Ask(self.request())
+                NextAction::Request(self.request())
             }
             (Phase::Nodes(swarm), Response::Nodes(nodes)) => {
                 self.draw(screen, &swarm, &nodes);
-                Then::Sleep(TICK)
+                NextAction::Sleep(POLL_INTERVAL)
             }
-            (Phase::Last, Response::Swarm(swarm)) => match trust_root(&swarm) {
+            (Phase::FetchRoot, Response::Swarm(swarm)) => match trust_root(&swarm) {
                 Ok(text) => {
                     screen.raw(&text);
-                    Then::Done(Ok(()))
+                    NextAction::Done(Ok(()))
                 }
-                Err(error) => Then::Done(Err(error)),
+                Err(error) => NextAction::Done(Err(error)),
             },
-            _ => out_of_place(),
+            _ => unexpected_response(),
         }
     }
 
     fn draw(&mut self, screen: &mut Screen, swarm: &Swarm, nodes: &[Node]) {
-        let wanted = &swarm.cluster.tls_info;
-        if self.known != wanted.trust_root {
-            (self.known, self.digest) = (wanted.trust_root.clone(), sha256(&wanted.trust_root));
+        let desired = &swarm.cluster.tls_info;
+        if self.digest_source != desired.trust_root {
+            (self.digest_source, self.digest) = (desired.trust_root.clone(), sha256(&desired.trust_root));
         }
-        let right = nodes.iter().map(|node| &node.description.tls_info).filter(|tls| {
-            tls.cert_issuer_public_key == wanted.cert_issuer_public_key
-                && tls.cert_issuer_subject == wanted.cert_issuer_subject
+        let reissued = nodes.iter().map(|node| &node.description.tls_info).filter(|tls| {
+            tls.cert_issuer_public_key == desired.cert_issuer_public_key
+                && tls.cert_issuer_subject == desired.cert_issuer_subject
         });
-        let certificates = right.count() as u64;
-        let trusting = nodes.iter().filter(|node| node.description.tls_info.trust_root == wanted.trust_root);
+        let certificates = reissued.count() as u64;
+        let trusting = nodes.iter().filter(|node| node.description.tls_info.trust_root == desired.trust_root);
         let mut roots = trusting.count() as u64;
         let total = nodes.len() as u64;
         let issued = certificates == total && !swarm.cluster.root_rotation_in_progress;

@@ -42,7 +42,7 @@ impl Screen {
             }
             return;
         };
-        let line = match self.lines.iter().position(|known| known == id) {
+        let line = match self.lines.iter().position(|line_id| line_id == id) {
             Some(line) => line,
             None => {
                 self.output.push('\n');
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn a_terminal_gets_the_recorded_bytes() {
+    fn terminal_output_matches_recording() {
         let mut screen = Screen::new(Some(130));
         screen.update("overall progress", "0 out of 1 tasks", None);
         screen.update("1/1", " ", None);

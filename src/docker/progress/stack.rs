@@ -2,20 +2,20 @@
 //!
 //! cli.md §10.5.
 
-use super::{TICK, Then, out_of_place};
+use super::{NextAction, POLL_INTERVAL, unexpected_response};
 use crate::docker::command::stack;
 use crate::swarm::api::{Request, Response, Task};
 
 /// Tracks the tasks of a removed stack.
 #[derive(Clone, Debug)]
-pub struct Ending {
+pub struct StackRemoval {
     name: String,
 }
 
-impl Ending {
+impl StackRemoval {
     /// Creates a tracker for the stack `name`.
-    pub fn new(name: &str) -> Ending {
-        Ending { name: name.to_owned() }
+    pub fn new(name: &str) -> StackRemoval {
+        StackRemoval { name: name.to_owned() }
     }
 
     /// The request that lists the stack's tasks.
@@ -24,12 +24,12 @@ impl Ending {
     }
 
     /// Handles a response and returns the next action.
-    pub fn answer(&self, response: Response) -> Then {
+    pub fn answer(&self, response: Response) -> NextAction {
         let ended = |task: &Task| matches!(task.status.state.as_str(), "complete" | "shutdown" | "failed" | "rejected");
         match response {
-            Response::Tasks(tasks) if tasks.iter().all(ended) => Then::Done(Ok(())),
-            Response::Tasks(_) => Then::Sleep(TICK),
-            _ => out_of_place(),
+            Response::Tasks(tasks) if tasks.iter().all(ended) => NextAction::Done(Ok(())),
+            Response::Tasks(_) => NextAction::Sleep(POLL_INTERVAL),
+            _ => unexpected_response(),
         }
     }
 }

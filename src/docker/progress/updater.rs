@@ -9,12 +9,12 @@ use crate::swarm::api::{Service, ServiceMode, Task};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of tasks for which individual bars are drawn.
-pub(super) const MOST_BARS: u64 = 20;
+pub(super) const MAX_BARS: u64 = 20;
 const RUNNING: u64 = 9;
 pub(super) const COMPLETE: u64 = 10;
 
 /// The position of a task state in the progress bar, or 0 for a state that is ignored.
-pub(super) fn number(state: &str) -> u64 {
+pub(super) fn state_rank(state: &str) -> u64 {
     match state {
         "new" => 1,
         "allocated" => 2,
@@ -34,10 +34,10 @@ pub(super) fn number(state: &str) -> u64 {
 }
 
 fn is_terminal(state: &str) -> bool {
-    number(state) > RUNNING
+    state_rank(state) > RUNNING
 }
 
-fn runs(task: &Task) -> bool {
+fn is_running(task: &Task) -> bool {
     task.status.state == "running" && !is_terminal(&task.desired_state)
 }
 
@@ -89,14 +89,14 @@ impl Updater {
 /// Progress state of a replicated or global service.
 #[derive(Clone, Debug, Default)]
 pub struct ServiceUpdater {
-    begun: bool,
+    initialized: bool,
     done: bool,
     slots: BTreeMap<u64, u64>,
 }
 
 impl ServiceUpdater {
     /// Maps slots to 1, 2, ... in the order in which they are first seen.
-    fn place(&mut self, slot: u64) -> u64 {
+    fn bar_index(&mut self, slot: u64) -> u64 {
         let next = self.slots.len() as u64 + 1;
         *self.slots.entry(slot).or_insert(next)
     }
@@ -109,69 +109,70 @@ impl ServiceUpdater {
         active: &BTreeSet<&str>,
         rollback: bool,
     ) -> bool {
-        if !self.begun {
+        if !self.initialized {
             overall(screen, 0, replicas, rollback);
-            if replicas <= MOST_BARS {
+            if replicas <= MAX_BARS {
                 for i in 1..=replicas {
                     screen.update(&format!("{i}/{replicas}"), " ", None);
                 }
             }
-            self.begun = true;
+            self.initialized = true;
         }
-        let chosen = choose(tasks, |task| task.slot, |task| task.node_id.is_empty() || active.contains(&*task.node_id));
+        let chosen =
+            select_tasks(tasks, |task| task.slot, |task| task.node_id.is_empty() || active.contains(&*task.node_id));
         self.done &= chosen.values().all(|task| task.status.state == "running");
         let mut running = 0;
         for (slot, task) in &chosen {
-            let place = self.place(*slot);
-            running += u64::from(runs(task));
-            if !self.done && replicas <= MOST_BARS && place <= replicas {
-                draw(screen, &format!("{place}/{replicas}"), task);
+            let index = self.bar_index(*slot);
+            running += u64::from(is_running(task));
+            if !self.done && replicas <= MAX_BARS && index <= replicas {
+                draw_service_task(screen, &format!("{index}/{replicas}"), task);
             }
         }
-        self.end(screen, running, replicas, rollback)
+        self.finish_poll(screen, running, replicas, rollback)
     }
 
     fn global(&mut self, screen: &mut Screen, tasks: &[Task], active: &BTreeSet<&str>, rollback: bool) -> bool {
-        let chosen = choose(tasks, |task| task.node_id.as_str(), |_| true);
+        let chosen = select_tasks(tasks, |task| task.node_id.as_str(), |_| true);
         let nodes = chosen.len() as u64;
-        if !self.begun {
+        if !self.initialized {
             if nodes == 0 {
                 screen.update("overall progress", "waiting for new tasks", None);
                 return false;
             }
             overall(screen, 0, nodes, rollback);
-            self.begun = true;
+            self.initialized = true;
         }
         self.done &= chosen.values().all(|task| task.status.state == "running");
         let mut running = 0;
         for (node, task) in &chosen {
             if active.contains(node) {
-                running += u64::from(runs(task));
-                if !self.done && nodes <= MOST_BARS {
-                    draw(screen, truncate_id(node), task);
+                running += u64::from(is_running(task));
+                if !self.done && nodes <= MAX_BARS {
+                    draw_service_task(screen, truncate_id(node), task);
                 }
             }
         }
-        self.end(screen, running, nodes, rollback)
+        self.finish_poll(screen, running, nodes, rollback)
     }
 
-    fn end(&mut self, screen: &mut Screen, running: u64, wanted: u64, rollback: bool) -> bool {
+    fn finish_poll(&mut self, screen: &mut Screen, running: u64, desired: u64, rollback: bool) -> bool {
         if !self.done {
-            overall(screen, running, wanted, rollback);
-            self.done = running == wanted;
+            overall(screen, running, desired, rollback);
+            self.done = running == desired;
         }
-        running == wanted
+        running == desired
     }
 }
 
 /// Selects one task per slot or node: the one with the lowest desired state, then the lowest observed state.
-fn choose<'a, K: Ord>(
+fn select_tasks<'a, K: Ord>(
     tasks: &'a [Task],
     key: impl Fn(&'a Task) -> K,
     allowed: impl Fn(&Task) -> bool,
 ) -> BTreeMap<K, &'a Task> {
     let mut chosen: BTreeMap<K, &Task> = BTreeMap::new();
-    let rank = |task: &Task| (number(&task.desired_state), number(&task.status.state));
+    let rank = |task: &Task| (state_rank(&task.desired_state), state_rank(&task.status.state));
     for task in tasks {
         let (desired, observed) = rank(task);
         if desired == 0 || observed == 0 || !allowed(task) {
@@ -179,7 +180,7 @@ fn choose<'a, K: Ord>(
         }
         let key = key(task);
         match chosen.get(&key) {
-            Some(known) if rank(known) <= (desired, observed) => {}
+            Some(current) if rank(current) <= (desired, observed) => {}
             _ => {
                 chosen.insert(key, task);
             }
@@ -188,39 +189,39 @@ fn choose<'a, K: Ord>(
     chosen
 }
 
-fn overall(screen: &mut Screen, running: u64, wanted: u64, rollback: bool) {
+fn overall(screen: &mut Screen, running: u64, desired: u64, rollback: bool) {
     let rolling = if rollback { "rolling back update: " } else { "" };
-    screen.update("overall progress", &format!("{rolling}{running} out of {wanted} tasks"), None);
+    screen.update("overall progress", &format!("{rolling}{running} out of {desired} tasks"), None);
 }
 
 /// Draws a service task. A stopped or stopping task is skipped unless it has an error.
-fn draw(screen: &mut Screen, id: &str, task: &Task) {
+fn draw_service_task(screen: &mut Screen, id: &str, task: &Task) {
     if !task.status.err.is_empty() || (!is_terminal(&task.desired_state) && !is_terminal(&task.status.state)) {
         draw_line(screen, id, task, RUNNING);
     }
 }
 
 /// Draws a job task, including one that has finished.
-pub(super) fn draw_any(screen: &mut Screen, id: &str, task: &Task) {
+pub(super) fn draw_job_task(screen: &mut Screen, id: &str, task: &Task) {
     draw_line(screen, id, task, COMPLETE);
 }
 
 fn draw_line(screen: &mut Screen, id: &str, task: &Task, total: u64) {
     if task.status.err.is_empty() {
-        let bar = Bar { current: number(&task.status.state), total, units: "" };
+        let bar = Bar { current: state_rank(&task.status.state), total, units: "" };
         screen.update(id, &format!("{:9}", task.status.state), Some(bar));
     } else {
-        screen.update(id, &cut(&task.status.err), None);
+        screen.update(id, &truncate_error(&task.status.err), None);
     }
 }
 
 /// Puts an error on one line. One longer than 75 bytes is truncated to 74 bytes and `…`.
-fn cut(error: &str) -> String {
-    const LONGEST: usize = 75;
+fn truncate_error(error: &str) -> String {
+    const MAX_LEN: usize = 75;
     let line = error.replace('\n', " ");
-    if line.len() <= LONGEST {
+    if line.len() <= MAX_LEN {
         return line;
     }
-    let end = (0..LONGEST).rev().find(|&end| line.is_char_boundary(end)).unwrap_or(0);
-    format!("{}…", &line[..end])
+    let finish_poll = (0..MAX_LEN).rev().find(|&finish_poll| line.is_char_boundary(finish_poll)).unwrap_or(0);
+    format!("{}…", &line[..finish_poll])
 }

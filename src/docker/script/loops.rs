@@ -83,7 +83,7 @@ impl Context<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Fact, Recorded};
+    use super::super::{CommandInput, RecordedInput};
     use super::*;
     use crate::docker::invocation::{Resolved, resolve};
     use crate::docker::testing::{NOW, cluster, words};
@@ -106,9 +106,9 @@ mod tests {
             checkpoints = context.checkpoints;
             match results {
                 Ok(results) => break results,
-                Err(_) => history.push(Recorded {
+                Err(_) => history.push(RecordedInput {
                     at: history.len() as i64,
-                    fact: Fact::Answer(Ok(Response::Created(String::new()))),
+                    input: CommandInput::Answer(Ok(Response::Created(String::new()))),
                 }),
             }
         };

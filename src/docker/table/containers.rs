@@ -185,7 +185,7 @@ pub const CONTAINER_CREATE: Command = aliased(
             "container create",
             "[OPTIONS] IMAGE [COMMAND] [ARG...]",
             AtLeast(1),
-            &[run_flags::CONTAINER, run_flags::UNUSUAL],
+            &[run_flags::CONTAINER, run_flags::ADVANCED],
             run::run::create,
             "Create a container without starting it",
         )
@@ -202,7 +202,7 @@ pub const CREATE: Command = aliased(
             "create",
             "[OPTIONS] IMAGE [COMMAND] [ARG...]",
             AtLeast(1),
-            &[run_flags::CONTAINER, run_flags::UNUSUAL],
+            &[run_flags::CONTAINER, run_flags::ADVANCED],
             run::run::create,
             "Create a container without starting it",
         )
@@ -219,7 +219,7 @@ pub const CONTAINER_RUN: Command = aliased(
             "container run",
             "[OPTIONS] IMAGE [COMMAND] [ARG...]",
             AtLeast(1),
-            &[run_flags::CONTAINER, run_flags::UNUSUAL, run_flags::RUN],
+            &[run_flags::CONTAINER, run_flags::ADVANCED, run_flags::RUN],
             run::run::run,
             "Create a container from an image and start it",
         )
@@ -236,7 +236,7 @@ pub const RUN: Command = aliased(
             "run",
             "[OPTIONS] IMAGE [COMMAND] [ARG...]",
             AtLeast(1),
-            &[run_flags::CONTAINER, run_flags::UNUSUAL, run_flags::RUN],
+            &[run_flags::CONTAINER, run_flags::ADVANCED, run_flags::RUN],
             run::run::run,
             "Create a container from an image and start it",
         )

@@ -7,7 +7,7 @@ use crate::docker::flags::{Flag, Kind};
 
 const QUIET: Flag = Flag::new("quiet", Kind::Bool, "Suppress progress output").short('q');
 const FORCE: Flag = Flag::new("force", Kind::Bool, "Proceed even if the plugin is in use").short('f');
-const BUILDING: &[Flag] = &[
+const BUILD_FLAGS: &[Flag] = &[
     QUIET,
     Flag::new("build-arg", Kind::List, "Set a build argument (NAME=VALUE)"),
     Flag::new("no-cache", Kind::Bool, "Build without a cache, as the lab always does"),
@@ -31,7 +31,7 @@ pub const BUILD: Command = aliased(
         "[OPTIONS] PATH | URL | -",
         Exactly(1),
         &[
-            BUILDING,
+            BUILD_FLAGS,
             &[
                 Flag::new("file", Kind::Text, "Path to the Dockerfile").short('f'),
                 Flag::new("tag", Kind::List, "Name for the image (NAME[:TAG])").short('t'),
@@ -121,8 +121,14 @@ pub const LOGIN: Command = command(
 pub const LOGOUT: Command =
     command("logout", "[SERVER]", Between(0, 1), &[], distribution::logout, "Log out of a registry");
 
-pub const COMPOSE_BUILD: Command =
-    command("compose build", SERVICES, AtLeast(0), &[PROJECT, BUILDING], compose::build, "Build the services' images");
+pub const COMPOSE_BUILD: Command = command(
+    "compose build",
+    SERVICES,
+    AtLeast(0),
+    &[PROJECT, BUILD_FLAGS],
+    compose::build,
+    "Build the services' images",
+);
 
 pub const COMPOSE_PUSH: Command =
     command("compose push", SERVICES, AtLeast(0), &[PROJECT, &[QUIET]], compose::push, "Push the services' images");

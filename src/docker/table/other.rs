@@ -12,15 +12,15 @@ pub const TEMPLATE: Flag = Flag::new(
     "Output format: 'table', 'table TEMPLATE', 'json', or a Go template applied to each row",
 );
 const QUIET_IDS: Flag = Flag::new("quiet", Kind::Bool, "Print only the IDs").short('q');
-const WHOLE: Flag = Flag::new("no-trunc", Kind::Bool, "Print long values in full");
-const UNRESOLVED: Flag = Flag::new("no-resolve", Kind::Bool, "Print IDs instead of names");
+const NO_TRUNC_FLAG: Flag = Flag::new("no-trunc", Kind::Bool, "Print long values in full");
+const NO_RESOLVE: Flag = Flag::new("no-resolve", Kind::Bool, "Print IDs instead of names");
 
 /// Flags common to list commands.
 pub const LIST: &[Flag] = &[FILTER, TEMPLATE, QUIET_IDS];
 /// `--no-trunc`, for lists that truncate values.
-pub const NO_TRUNC: &[Flag] = &[WHOLE];
+pub const NO_TRUNC: &[Flag] = &[NO_TRUNC_FLAG];
 /// Flags of task lists.
-pub const TASKS: &[Flag] = &[FILTER, TEMPLATE, QUIET_IDS, WHOLE, UNRESOLVED];
+pub const TASKS: &[Flag] = &[FILTER, TEMPLATE, QUIET_IDS, NO_TRUNC_FLAG, NO_RESOLVE];
 /// Flags of `network create`.
 pub const NETWORK_CREATE: &[Flag] = &[
     Flag::new("attachable", Kind::Bool, "Allow standalone containers to attach"),
@@ -173,9 +173,9 @@ const DETAILS: Flag = Flag::new("details", Kind::Bool, "Include extra log attrib
 pub const SERVICE_LOGS: &[Flag] = &[
     DETAILS,
     FOLLOW,
-    UNRESOLVED,
+    NO_RESOLVE,
     Flag::new("no-task-ids", Kind::Bool, "Omit task IDs"),
-    WHOLE,
+    NO_TRUNC_FLAG,
     Flag::new("raw", Kind::Bool, "Print log messages without prefixes"),
     SINCE,
     TAIL,
@@ -198,7 +198,7 @@ pub const PS: &[Flag] = &[
     TEMPLATE,
     Flag::new("last", Kind::Int, "List the n newest containers, in any state").short('n').default("-1"),
     Flag::new("latest", Kind::Bool, "List the newest container, in any state").short('l'),
-    WHOLE,
+    NO_TRUNC_FLAG,
     QUIET_IDS,
     Flag::new("size", Kind::Bool, "Show sizes").short('s'),
 ];
@@ -224,7 +224,7 @@ pub const IMAGES: &[Flag] = &[
     Flag::new("all", Kind::Bool, "Include intermediate and dangling images").short('a'),
     FILTER,
     TEMPLATE,
-    WHOLE,
+    NO_TRUNC_FLAG,
     QUIET_IDS,
     Flag::new("digests", Kind::Bool, "Show digests"),
     Flag::new("tree", Kind::Bool, "Show each image's platforms as a tree"),

@@ -55,7 +55,7 @@ pub const CONTAINER: &[Flag] = &[
     Flag::new("workdir", Kind::Text, "Working directory in the container").short('w'),
 ];
 /// Rarely used flags of `run` and `create`.
-pub const UNUSUAL: &[Flag] = &[
+pub const ADVANCED: &[Flag] = &[
     Flag::new("annotation", Kind::Map, "Add an OCI annotation"),
     Flag::new("blkio-weight", Kind::Uint16, "Relative block I/O weight"),
     Flag::new("blkio-weight-device", Kind::List, "Relative block I/O weight for one device").unmodelled(),

@@ -1,16 +1,16 @@
 //! Usage errors (cli.md §3.2), client-side validation (§7), unmodelled features and connection errors.
 
-use crate::docker::testing::{refuse, run, run_with};
+use crate::docker::testing::{api_error, run, run_with};
 use crate::swarm::api::{Failure, NoAnswer};
 
 const CREATE: &str = "\n\nUsage:  docker service create [OPTIONS] IMAGE [COMMAND] [ARG...]\n\n";
 
 /// Returns the first line of a `service create` flag error, and asserts the usage text that follows.
 fn flag_error(line: &str) -> String {
-    let ran = run(line);
-    assert_eq!((ran.stdout.as_str(), ran.status), ("", Some(125)), "{line}: {}", ran.stderr);
+    let result = run(line);
+    assert_eq!((result.stdout.as_str(), result.status), ("", Some(125)), "{line}: {}", result.stderr);
     let rest = format!("{CREATE}Run 'docker service create --help' for more information\n");
-    ran.stderr.strip_suffix(&rest).unwrap_or_else(|| panic!("{line}: {}", ran.stderr)).to_owned()
+    result.stderr.strip_suffix(&rest).unwrap_or_else(|| panic!("{line}: {}", result.stderr)).to_owned()
 }
 
 #[test]
@@ -60,13 +60,13 @@ fn flag_errors() {
     ] {
         assert_eq!(flag_error(&format!("service create {line}")), error);
     }
-    let ran = run("service ls -f foo");
+    let result = run("service ls -f foo");
     assert!(
-        ran.stderr.starts_with(
+        result.stderr.starts_with(
             r#"invalid argument "foo" for "-f, --filter" flag: bad format of filter (expected name=value)"#
         )
     );
-    assert_eq!(ran.status, Some(125));
+    assert_eq!(result.status, Some(125));
 }
 
 #[test]
@@ -107,14 +107,14 @@ fn unknown_commands() {
 }
 
 #[test]
-fn what_is_not_modelled_says_so() {
+fn unmodelled_features_are_reported() {
     assert_eq!(run("save nginx").all(), ("", "swarmlab: docker save is not modelled yet\n", Some(1)));
     assert_eq!(run("network create --ipv6 n").all(), ("", "swarmlab: --ipv6 is not modelled yet\n", Some(1)));
     assert_eq!(run("-H x ps").all(), ("", "swarmlab: --host is not modelled yet\n", Some(1)));
 }
 
 #[test]
-fn refusals_of_the_client() {
+fn client_side_validation_errors() {
     for (line, error) in [
         (
             "service create --mode global --replicas 2 nginx",
@@ -172,11 +172,11 @@ fn help_goes_to_stdout_and_a_bare_group_to_stderr() {
 }
 
 #[test]
-fn a_daemon_that_does_not_answer() {
+fn connection_errors() {
     let with = |no_answer: NoAnswer| {
-        let ran = run_with("service ls", |_, _| Err(Failure::NoAnswer(no_answer.clone())));
-        assert_eq!((ran.stdout.as_str(), ran.status), ("", Some(1)));
-        ran.stderr
+        let result = run_with("service ls", |_, _| Err(Failure::NoAnswer(no_answer.clone())));
+        assert_eq!((result.stdout.as_str(), result.status), ("", Some(1)));
+        result.stderr
     };
     assert_eq!(
         with(NoAnswer::NoSocket),
@@ -201,15 +201,15 @@ fn not_a_manager() {
     let text = "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this node to swarm and try again.";
     let error = format!("Error response from daemon: {text}\n");
     for line in ["node ls", "service ls", "swarm join-token worker", "service ps web", "service rm web"] {
-        assert_eq!(run_with(line, |_, _| refuse(503, text)).all(), ("", error.as_str(), Some(1)), "{line}");
+        assert_eq!(run_with(line, |_, _| api_error(503, text)).all(), ("", error.as_str(), Some(1)), "{line}");
     }
-    assert_eq!(run_with("service inspect web", |_, _| refuse(503, text)).all(), ("[]\n", error.as_str(), Some(1)));
-    let scale = run_with("service scale web=2", |_, _| refuse(503, text));
+    assert_eq!(run_with("service inspect web", |_, _| api_error(503, text)).all(), ("[]\n", error.as_str(), Some(1)));
+    let scale = run_with("service scale web=2", |_, _| api_error(503, text));
     assert_eq!(scale.stderr, format!("web: {error}"));
 }
 
 #[test]
-fn names_of_images_are_read_by_dockers_grammar() {
+fn invalid_image_references_are_rejected() {
     let capitals = "invalid reference format: repository name (library/NGINX) must be lowercase";
     assert_eq!(run("pull NGINX").all(), ("", format!("{capitals}\n").as_str(), Some(1)));
     let text = format!("docker: {capitals}\n\nRun 'docker run --help' for more information\n");
@@ -218,18 +218,21 @@ fn names_of_images_are_read_by_dockers_grammar() {
 }
 
 #[test]
-fn older_names_of_flags_and_help_as_a_command() {
+fn legacy_flag_names_and_help_command() {
     assert_eq!(run("help service").all(), run("service --help").all());
     assert_eq!(run("run --net=host").stderr, run("run --network=host").stderr);
     assert_eq!(run("run --gpus all x").stderr, "swarmlab: --gpus is not modelled yet\n");
 }
 
 #[test]
-fn more_memory_than_there_are_numbers_is_none_at_all() {
-    let ran = run("service create -d --reserve-memory 9999999999g nginx");
-    let asked = ran.requests.iter().find_map(|request| match request {
+fn memory_size_overflow_becomes_i64_min() {
+    let result = run("service create -d --reserve-memory 9999999999g nginx");
+    let resources = result.requests.iter().find_map(|request| match request {
         crate::swarm::api::Request::ServiceCreate { spec, .. } => spec.task_template.resources.clone(),
         _ => None,
     });
-    assert_eq!(asked.and_then(|all| all.reservations).map(|reserved| reserved.memory_bytes), Some(i64::MIN));
+    assert_eq!(
+        resources.and_then(|resources_spec| resources_spec.reservations).map(|reserved| reserved.memory_bytes),
+        Some(i64::MIN)
+    );
 }

@@ -1,18 +1,18 @@
 //! The verbatim examples of cli.md §12. Comments give the example numbers.
 
-use crate::docker::testing::{cluster, refuse, run, run_with, services};
+use crate::docker::testing::{api_error, cluster, run, run_with, services};
 use crate::swarm::api::{Request, Response};
 use std::sync::Arc;
 
 fn stdout(line: &str) -> String {
-    let ran = run(line);
-    assert_eq!((ran.stderr.as_str(), ran.status), ("", Some(0)), "docker {line}");
-    ran.stdout
+    let result = run(line);
+    assert_eq!((result.stderr.as_str(), result.status), ("", Some(0)), "docker {line}");
+    result.stdout
 }
 
 /// Checks the examples in `tests/verbatim.txt` that no simulated cluster reproduces.
 #[test]
-fn the_fixed_cluster_shows_what_no_other_does() {
+fn client_only_verbatim_examples_match() {
     let text = include_str!("../../../tests/verbatim.txt");
     let (_, part) = text.split_once("@ client\n").expect("there are such examples");
     let part = part.split("\n@ ").next().unwrap_or_default();
@@ -26,8 +26,8 @@ fn the_fixed_cluster_shows_what_no_other_does() {
             let (stream, text) = line.split_at(2);
             *(if stream == "1>" { &mut out } else { &mut err }) += &format!("{}\n", &text[1..]);
         }
-        let ran = run_with(line, |request, _| if line.ends_with(" big") { big(request) } else { cluster(request) });
-        assert_eq!((ran.stdout, ran.stderr, ran.status), (out, err, Some(0)), "{number}");
+        let result = run_with(line, |request, _| if line.ends_with(" big") { big(request) } else { cluster(request) });
+        assert_eq!((result.stdout, result.stderr, result.status), (out, err, Some(0)), "{number}");
         seen += 1;
     }
     assert!(seen >= 9, "{seen} examples");
@@ -36,7 +36,7 @@ fn the_fixed_cluster_shows_what_no_other_does() {
 /// Stub daemon with a 12-replica service, two of whose tasks have log output.
 fn big(request: &Request) -> crate::swarm::api::Answer {
     let ids = [("n2dhiecr3gup", 3, "from three"), ("96ywwe74mdy0", 12, "from twelve")];
-    let whole = |id: &str| format!("{id}aaaaaaaaaaaaa");
+    let full_id = |id: &str| format!("{id}aaaaaaaaaaaaa");
     Ok(match request {
         Request::ServiceInspect { .. } => {
             let mut big = services().into_iter().find(|service| service.spec.name == "web").expect("web");
@@ -54,7 +54,7 @@ fn big(request: &Request) -> crate::swarm::api::Answer {
             Response::LogPart(part) => {
                 let mut lines = part.lines[..2].to_vec();
                 for (line, (id, _, text)) in lines.iter_mut().zip(ids) {
-                    (line.task, line.text) = (Some(whole(id)), text.into());
+                    (line.task, line.text) = (Some(full_id(id)), text.into());
                 }
                 Response::LogPart(crate::swarm::api::LogPart { lines: Arc::new(lines), ..part })
             }
@@ -65,7 +65,7 @@ fn big(request: &Request) -> crate::swarm::api::Answer {
 }
 
 #[test]
-fn swarm_init_says_how_to_join() {
+fn swarm_init_prints_the_join_command() {
     assert_eq!(
         stdout("swarm init --advertise-addr 192.168.65.3"),
         "Swarm initialized: current node (uhxm9o0nuhtez09snald3c4wl) is now a manager.
@@ -197,14 +197,14 @@ its digest. Each node will access nginx:1.25 independently,
 possibly leading to different nodes running different
 versions of the image.
 ";
-    let ran = run_with("service create -d --name web nginx:1.25", |request, _| match request {
+    let result = run_with("service create -d --name web nginx:1.25", |request, _| match request {
         Request::ServiceCreate { query_registry: true, .. } => {
             Ok(Response::ServiceCreated { id: "qh8oh4a2z50v5cbvu0icl51j0".into(), warnings: vec![warning.into()] })
         }
-        _ => refuse(500, "not expected"),
+        _ => api_error(500, "not expected"),
     });
     let warning = format!("{warning}\n");
-    assert_eq!(ran.all(), ("qh8oh4a2z50v5cbvu0icl51j0\n", warning.as_str(), Some(0)));
+    assert_eq!(result.all(), ("qh8oh4a2z50v5cbvu0icl51j0\n", warning.as_str(), Some(0)));
 }
 
 #[test]
@@ -254,9 +254,9 @@ ul075p0aesvy   web.3       nginx:1.25   node3     Running         Preparing less
 cp6hzhozcpdk    \\_ web.3   nginx:1.25             Running         Pending about an hour ago          \"no suitable node (scheduling …\"   
 "
     );
-    let whole = stdout("service ps --no-trunc web");
+    let untruncated = stdout("service ps --no-trunc web");
     let digest = "nginx:1.25@sha256:42995db506fef51ae7a370bb86d974a5ec7ee17dce139b0afb954f748f1db9d9";
-    assert!(whole.lines().last().is_some_and(|line| {
+    assert!(untruncated.lines().last().is_some_and(|line| {
         line == format!(
             "cp6hzhozcpdkf6advtca7y359    \\_ web.3   {digest}             Running         Pending about an hour ago      \
              \u{20}   \"no suitable node (scheduling constraints not satisfied on 3 nodes)\"   "
@@ -285,9 +285,9 @@ web.3       Preparing less than a second ago
 
 #[test]
 fn service_ps_prints_what_it_found_and_then_the_errors() {
-    let ran = run("service ps -q web nope");
-    assert!(ran.stdout.starts_with("fxvwlmpj814ioiu9xqkbgrq39\n"));
-    assert_eq!((ran.stderr.as_str(), ran.status), ("no such service: nope\n", Some(1)));
+    let result = run("service ps -q web nope");
+    assert!(result.stdout.starts_with("fxvwlmpj814ioiu9xqkbgrq39\n"));
+    assert_eq!((result.stderr.as_str(), result.status), ("no such service: nope\n", Some(1)));
 }
 
 #[test]
@@ -331,14 +331,14 @@ Ports:
 #[test]
 fn service_inspect_json() {
     // 12.50 (without a registry: no Platforms), 12.51 to 12.53
-    let ran = run_with("service inspect timecheck", |request, _| match cluster(request)? {
+    let result = run_with("service inspect timecheck", |request, _| match cluster(request)? {
         Response::Service(service) => {
             Ok(Response::Service(Arc::new(crate::swarm::api::Service { service_status: None, ..(*service).clone() })))
         }
         other => Ok(other),
     });
     assert_eq!(
-        ran.stdout,
+        result.stdout,
         r#"[
     {
         "ID": "6x08pwvitmoqx1h19vn6rzpn4",
@@ -412,7 +412,7 @@ fn service_inspect_json() {
 }
 
 #[test]
-fn service_rm_goes_on_after_an_error() {
+fn service_rm_continues_after_an_error() {
     assert_eq!(
         run("service rm nope web").all(),
         ("web\n", "Error response from daemon: service nope not found\n", Some(1))
@@ -447,13 +447,13 @@ nope: Error response from daemon: service nope not found
 #[test]
 fn service_logs() {
     // 12.61 to 12.64
-    let ran = run("service logs web");
+    let result = run("service logs web");
     assert_eq!(
-        ran.stdout,
+        result.stdout,
         "web.1.fxvwlmpj814i@node1    | hello one\nweb.2.79498wyabzme@node2    | hello two\n\
          web.1.fxvwlmpj814i@node1    | \n"
     );
-    assert_eq!(ran.stderr, "web.2.79498wyabzme@node2    | err line\n");
+    assert_eq!(result.stderr, "web.2.79498wyabzme@node2    | err line\n");
     assert!(run("service logs --no-task-ids web").stdout.starts_with("web.1@node1    | hello one\n"));
     assert!(run("service logs --details web").stdout.starts_with("web.1.fxvwlmpj814i@node1    |  hello one\n"));
     assert!(run("service logs --raw -t web").stdout.starts_with("2026-01-05T11:46:40.000000000Z hello one\n"));

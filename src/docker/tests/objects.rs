@@ -1,7 +1,7 @@
 //! Networks, secrets and configs: command output, and the references that `service create` and `service update` send.
 //! cli.md §5.5, §5.6, §7.4, §8, examples 12.67 to 12.78.
 
-use crate::docker::testing::{cluster, refuse, run, run_with, services};
+use crate::docker::testing::{api_error, cluster, run, run_with, services};
 use crate::swarm::api::{
     ApiError, Code, FileKind, IpamConfig, NetworkAttachmentConfig, Request, Response, SecretReference, ServiceSpec,
 };
@@ -11,42 +11,42 @@ use std::sync::Arc;
 fn network_commands() {
     assert_eq!(run("network create --driver overlay iotd-net").all(), ("e633vug6u678dugyxnnomevv9\n", "", Some(0)));
     let in_use = "network zxi3ccdh22ann3x4uszguhz61 is in use by service ok98g2oqrglqovopbadg7hx3m";
-    let ran = run_with("network rm iotd-net none", |request, _| match request {
+    let result = run_with("network rm iotd-net none", |request, _| match request {
         Request::NetworkRemove(name) if name == "iotd-net" => {
             Err(ApiError::grpc(Code::FailedPrecondition, in_use).into())
         }
         other => cluster(other),
     });
     let error = format!("Error response from daemon: rpc error: code = FailedPrecondition desc = {in_use}\n");
-    assert_eq!(ran.all(), ("none\n", (error + "exit status 1\n").as_str(), Some(1)));
+    assert_eq!(result.all(), ("none\n", (error + "exit status 1\n").as_str(), Some(1)));
     assert_eq!(
         run("network inspect nope").all(),
         ("[]\n", "Error response from daemon: network nope not found\n", Some(1))
     );
     assert_eq!(run("network inspect ingress --format '{{.Name}} {{.Scope}}'").stdout, "ingress swarm\n");
-    let ran = run_with("network rm -f gone", |request, _| match request {
-        Request::NetworkRemove(_) => refuse(404, "network gone not found"),
+    let result = run_with("network rm -f gone", |request, _| match request {
+        Request::NetworkRemove(_) => api_error(404, "network gone not found"),
         other => cluster(other),
     });
-    assert_eq!(ran.all(), ("", "", Some(0)));
+    assert_eq!(result.all(), ("", "", Some(0)));
 }
 
 #[test]
-fn what_is_removed_for_good_is_asked_about() {
+fn destructive_commands_prompt_for_confirmation() {
     // The stub's stdin holds the unlock key, which counts as "no".
-    let ran = run("network rm ingress");
-    assert!(ran.stdout.ends_with("Are you sure you want to continue? [y/N] "), "{}", ran.stdout);
-    assert!(!ran.requests.iter().any(|request| matches!(request, Request::NetworkRemove(_))));
+    let result = run("network rm ingress");
+    assert!(result.stdout.ends_with("Are you sure you want to continue? [y/N] "), "{}", result.stdout);
+    assert!(!result.requests.iter().any(|request| matches!(request, Request::NetworkRemove(_))));
     assert_eq!(run("network prune -f").all(), ("Deleted Networks:\niotd-net\n\n", "", Some(0)));
     assert!(run("network prune").requests.is_empty());
 }
 
 #[test]
 fn the_flags_of_network_create_reach_the_request() {
-    let ran =
+    let result =
         run("network create -d overlay --subnet 10.9.0.0/16 --ip-range 10.9.5.0/24 --gateway 10.9.0.7 --attachable \
                    --internal --opt encrypted -o com.docker.network.driver.mtu=1300 --label a=1 net");
-    let Some(Request::NetworkCreate(request)) = ran.requests.first() else { panic!("{ran:?}") };
+    let Some(Request::NetworkCreate(request)) = result.requests.first() else { panic!("{result:?}") };
     let config =
         IpamConfig { subnet: "10.9.0.0/16".into(), ip_range: "10.9.5.0/24".into(), gateway: "10.9.0.7".into() };
     assert_eq!((request.name.as_str(), request.driver.as_str(), &request.ipam), ("net", "overlay", &vec![config]));
@@ -73,7 +73,7 @@ fn secrets_and_configs_are_listed() {
 }
 
 #[test]
-fn secrets_and_configs_are_shown() {
+fn secrets_and_configs_are_inspected() {
     let secret = run("secret inspect db_password").stdout;
     let json: serde_json::Value = serde_json::from_str(&secret).expect("JSON");
     assert_eq!(json[0]["Spec"], serde_json::json!({"Name": "db_password", "Labels": {}}), "not its content");
@@ -90,10 +90,12 @@ fn secrets_and_configs_are_shown() {
 }
 
 #[test]
-fn secrets_and_configs_are_made_and_removed() {
-    let ran = run("secret create -l env=dev db ca.pem");
-    assert_eq!(ran.all(), ("1nrad6a6dgwge09iswy5todw2\n", "", Some(0)));
-    let Some(Request::FileCreate { kind: FileKind::Secret, spec }) = ran.requests.first() else { panic!("{ran:?}") };
+fn secrets_and_configs_are_created_and_removed() {
+    let result = run("secret create -l env=dev db ca.pem");
+    assert_eq!(result.all(), ("1nrad6a6dgwge09iswy5todw2\n", "", Some(0)));
+    let Some(Request::FileCreate { kind: FileKind::Secret, spec }) = result.requests.first() else {
+        panic!("{result:?}")
+    };
     assert_eq!((spec.name.as_str(), spec.labels["env"].as_str()), ("db", "dev"));
     assert!(spec.data.starts_with(b"-----BEGIN CERTIFICATE-----"));
     assert_eq!(run("secret create db").all(), ("", "secret file is required\n", Some(1)));
@@ -110,55 +112,55 @@ fn secrets_and_configs_are_made_and_removed() {
 }
 
 fn created(line: &str) -> ServiceSpec {
-    let ran = run(&format!("service create -d {line} nginx"));
-    assert_eq!(ran.status, Some(0), "{}", ran.stderr);
-    let spec = ran.requests.into_iter().find_map(|request| match request {
+    let result = run(&format!("service create -d {line} nginx"));
+    assert_eq!(result.status, Some(0), "{}", result.stderr);
+    let spec = result.requests.into_iter().find_map(|request| match request {
         Request::ServiceCreate { spec, .. } => Some(*spec),
         _ => None,
     });
     spec.expect("it was sent")
 }
 
-fn refused(line: &str) -> String {
+fn create_error(line: &str) -> String {
     run(&format!("service create -d {line} nginx")).stderr
 }
 
 #[test]
-fn a_service_names_networks_by_id() {
+fn network_names_are_resolved_to_ids() {
     let networks = created("--network name=iotd-net,alias=A,alias=b --network ingress").task_template.networks;
-    let wanted = [("zo78ne9cpbbnt5k1x3q5cz7kd", vec![]), ("zxi3ccdh22ann3x4uszguhz61", vec!["a".into(), "b".into()])];
-    let wanted = wanted.map(|(target, aliases)| NetworkAttachmentConfig {
+    let expected = [("zo78ne9cpbbnt5k1x3q5cz7kd", vec![]), ("zxi3ccdh22ann3x4uszguhz61", vec!["a".into(), "b".into()])];
+    let expected = expected.map(|(target, aliases)| NetworkAttachmentConfig {
         target: target.into(),
         aliases,
         ..NetworkAttachmentConfig::default()
     });
-    assert_eq!(networks, wanted);
-    assert_eq!(refused("--network nope"), "Error response from daemon: network nope not found\n");
-    assert!(refused("--network alias=x").contains("network name/id is not specified"));
+    assert_eq!(networks, expected);
+    assert_eq!(create_error("--network nope"), "Error response from daemon: network nope not found\n");
+    assert!(create_error("--network alias=x").contains("network name/id is not specified"));
 }
 
 #[test]
-fn a_service_names_secrets_by_id() {
+fn secret_names_are_resolved_to_ids() {
     let container = created("--secret app_key --secret source=db_password,target=pw,mode=0400,uid=7 --config source=nginx_conf,target=/etc/n.conf")
         .task_template
         .container_spec;
-    let shown: Vec<_> = container
+    let summaries: Vec<_> = container
         .secrets
         .iter()
         .map(|s: &SecretReference| {
             format!("{} {} {} {} {:o}", &s.id[..4], s.name, s.file.name, s.file.uid, s.file.mode)
         })
         .collect();
-    assert_eq!(shown, ["wixv app_key app_key 0 444", "yqaf db_password pw 7 400"]);
+    assert_eq!(summaries, ["wixv app_key app_key 0 444", "yqaf db_password pw 7 400"]);
     assert_eq!(container.configs[0].file.name, "/etc/n.conf");
-    assert_eq!(refused("--secret nope"), "secret not found: nope\n");
-    assert_eq!(refused("--config nope"), "config not found: nope\n");
-    let twice = refused("--secret app_key --secret source=db_password,target=app_key");
+    assert_eq!(create_error("--secret nope"), "secret not found: nope\n");
+    assert_eq!(create_error("--config nope"), "config not found: nope\n");
+    let twice = create_error("--secret app_key --secret source=db_password,target=app_key");
     assert_eq!(twice, "duplicate secret target for db_password not allowed\n");
 }
 
 fn updated(line: &str) -> Result<ServiceSpec, String> {
-    let ran = run_with(&format!("service update -d {line} web"), |request, _| match request {
+    let result = run_with(&format!("service update -d {line} web"), |request, _| match request {
         Request::ServiceInspect { .. } => {
             let mut web = services().into_iter().find(|service| service.spec.name == "web").expect("web");
             let network = NetworkAttachmentConfig { target: "zxi3ccdh22ann3x4uszguhz61".into(), ..Default::default() };
@@ -169,15 +171,15 @@ fn updated(line: &str) -> Result<ServiceSpec, String> {
         }
         other => cluster(other),
     });
-    let sent = ran.requests.into_iter().find_map(|request| match request {
+    let sent = result.requests.into_iter().find_map(|request| match request {
         Request::ServiceUpdate { spec, .. } => Some(*spec),
         _ => None,
     });
-    sent.ok_or(ran.stderr)
+    sent.ok_or(result.stderr)
 }
 
 #[test]
-fn an_update_adds_and_takes_away() {
+fn update_adds_and_removes_networks_and_secrets() {
     let targets =
         |spec: ServiceSpec| spec.task_template.networks.into_iter().map(|network| network.target).collect::<Vec<_>>();
     let both = ["zo78ne9cpbbnt5k1x3q5cz7kd".to_owned(), "zxi3ccdh22ann3x4uszguhz61".to_owned()];
@@ -195,7 +197,7 @@ fn an_update_adds_and_takes_away() {
 }
 
 #[test]
-fn the_disk_and_the_one_context() {
+fn context_ls_lists_the_default_context() {
     assert_eq!(
         run("context ls").stdout,
         "NAME        DESCRIPTION                               DOCKER ENDPOINT               ERROR\n\

@@ -8,7 +8,7 @@ use crate::swarm::api::{
 use std::sync::Arc;
 
 pub fn service(change: impl Fn(&mut Service)) -> String {
-    let ran = run_with("service inspect --pretty web", |request, _| match request {
+    let result = run_with("service inspect --pretty web", |request, _| match request {
         Request::ServiceInspect { insert_defaults: true, .. } => {
             let mut web = services().into_iter().find(|service| service.spec.name == "web").expect("web");
             change(&mut web);
@@ -16,11 +16,11 @@ pub fn service(change: impl Fn(&mut Service)) -> String {
         }
         other => cluster(other),
     });
-    assert_eq!((ran.stderr.as_str(), ran.status), ("", Some(0)));
-    ran.stdout
+    assert_eq!((result.stderr.as_str(), result.status), ("", Some(0)));
+    result.stdout
 }
 
-pub fn has(text: &str, part: &str) {
+pub fn assert_contains(text: &str, part: &str) {
     assert!(text.contains(part), "{part}\nis not in\n{text}");
 }
 
@@ -36,16 +36,16 @@ fn update_status() {
             });
         })
     };
-    has(
+    assert_contains(
         &status("completed"),
         " Replicas:\t3\nUpdateStatus:\n State:\t\tcompleted\n Started:\t17 seconds ago\n Completed:\tLess than a second \
          ago\n Message:\tupdate completed\nPlacement:\n",
     );
-    has(&status("rollback_completed"), " Started:\t17 seconds ago\n Message:\tupdate completed\n");
+    assert_contains(&status("rollback_completed"), " Started:\t17 seconds ago\n Message:\tupdate completed\n");
 }
 
 #[test]
-fn what_was_set_is_shown() {
+fn optional_fields_are_shown() {
     let text = service(|service| {
         service.spec.labels.insert("tier".into(), "front".into());
         service.spec.mode = ServiceMode::Global {};
@@ -85,14 +85,14 @@ fn what_was_set_is_shown() {
         service.endpoint.ports =
             vec![PortConfig { published_port: 8021, ..port.clone() }, PortConfig { published_port: 8022, ..port }];
     });
-    has(
+    assert_contains(
         &text,
         "Name:\t\tweb\nLabels:\n tier=front\nService Mode:\tGlobal\nPlacement:\n Constraints:\t[node.role==worker \
          node.labels.a==1]\n Preferences:   [spread=node.labels.az]\n Max Replicas Per Node:   2\nUpdateConfig:\n \
          Parallelism:\t1\n Delay:\t\t3s\n On failure:\tpause\n Monitoring Period: 5s\n Max failure ratio: 0.25\n",
     );
-    has(&text, "\n Args:\t\tsleep 2000 \n Env:\t\tA=1 B=2 \n Dir:\t\t/x\n Init:\t\tfalse\n User: u\n");
-    has(
+    assert_contains(&text, "\n Args:\t\tsleep 2000 \n Env:\t\tA=1 B=2 \n Dir:\t\t/x\n Init:\t\tfalse\n User: u\n");
+    assert_contains(
         &text,
         "Resources:\n Reservations:\n  CPU:\t\t1.5\n Limits:\n  CPU:\t\t1\n  Memory:\t512MiB\n  PIDs:\t\t20\nEndpoint \
          Mode:\tdnsrr\n",
@@ -105,7 +105,7 @@ fn what_was_set_is_shown() {
 
 #[test]
 fn a_manager_with_labels_that_is_down() {
-    let ran = run_with("node inspect --pretty node1", |request, _| match request {
+    let result = run_with("node inspect --pretty node1", |request, _| match request {
         Request::NodeInspect(_) => {
             let mut node = nodes().remove(1);
             node.spec.labels = [("region", "east"), ("bare", "")].map(|(k, v)| (k.to_owned(), v.to_owned())).into();
@@ -116,22 +116,22 @@ fn a_manager_with_labels_that_is_down() {
         }
         other => cluster(other),
     });
-    has(
-        &ran.stdout,
+    assert_contains(
+        &result.stdout,
         "ID:\t\t\tuhxm9o0nuhtez09snald3c4wl\nLabels:\n - bare\n - region=east\nHostname:              \tnode1\n",
     );
-    has(
-        &ran.stdout,
+    assert_contains(
+        &result.stdout,
         " State:\t\t\tDown\n Message:              \tHeartbeat failure\n Availability:         \tActive\n \
          Address:\t\t192.168.65.3\nManager Status:\n Address:\t\t192.168.65.3:2377\n Raft Status:\t\tReachable\n \
          Leader:\t\tYes\nPlatform:\n",
     );
-    has(&ran.stdout, "Engine Version:\t\t29.7.2\nEngine Labels:\n - engine=label\nTLS Info:\n");
+    assert_contains(&result.stdout, "Engine Version:\t\t29.7.2\nEngine Labels:\n - engine=label\nTLS Info:\n");
 }
 
 /// cli.md 12.99: the last `Test` line has a trailing space.
 #[test]
-fn health_checks_stand_at_the_end() {
+fn health_check_is_printed_last() {
     let text = service(|service| {
         service.spec.task_template.container_spec.healthcheck = Some(HealthConfig {
             test: vec!["CMD-SHELL".into(), "curl".into()],

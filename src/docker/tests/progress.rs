@@ -1,6 +1,6 @@
 //! Progress output of attached commands, in a pipe and on a terminal. cli.md §6.
 
-use crate::docker::testing::{NOW, Ran, SECOND, cluster, nodes, run_in, run_with, services, tasks, words};
+use crate::docker::testing::{NOW, RunResult, SECOND, cluster, nodes, run_in, run_with, services, tasks, words};
 use crate::docker::{Client, Effect, Environment, Input};
 use crate::swarm::api::{
     Answer, JobStatus, ObjectVersion, Request, Response, Service, ServiceMode, Task, UpdateStatus,
@@ -53,7 +53,7 @@ const START: [&[&str]; 3] =
 
 #[test]
 fn in_a_pipe_create_prints_every_tick() {
-    let ran = run_with("service create --name web nginx", ticks(&START, None));
+    let result = run_with("service create --name web nginx", ticks(&START, None));
     let expected = format!(
         "qh8oh4a2z50v5cbvu0icl51j0
 overall progress: 0 out of 3 tasks
@@ -67,21 +67,22 @@ overall progress: 3 out of 3 tasks
 ",
         verify(1..=5)
     );
-    assert_eq!(ran.all(), (expected.as_str(), "", Some(0)));
-    assert_eq!(ran.took, 5 * SECOND + 400_000_000);
+    assert_eq!(result.all(), (expected.as_str(), "", Some(0)));
+    assert_eq!(result.took, 5 * SECOND + 400_000_000);
 }
 
 #[test]
-fn quiet_waits_without_a_word() {
-    let ran = run_with("service create -q nginx", ticks(&START, None));
-    assert_eq!(ran.all(), ("qh8oh4a2z50v5cbvu0icl51j0\n", "", Some(0)));
-    assert_eq!(ran.took, 5 * SECOND + 400_000_000);
+fn quiet_waits_without_output() {
+    let result = run_with("service create -q nginx", ticks(&START, None));
+    assert_eq!(result.all(), ("qh8oh4a2z50v5cbvu0icl51j0\n", "", Some(0)));
+    assert_eq!(result.took, 5 * SECOND + 400_000_000);
 }
 
 #[test]
 fn a_manual_rollback() {
     let all = [&["running", "ready", "running"][..], &["running", "running", "running"]];
-    let ran = run_with("service rollback web", ticks(&all, status("rollback_started", "manually requested rollback")));
+    let result =
+        run_with("service rollback web", ticks(&all, status("rollback_started", "manually requested rollback")));
     let expected = format!(
         "web
 rollback: manually requested rollback
@@ -95,28 +96,28 @@ overall progress: rolling back update: 3 out of 3 tasks
 ",
         verify(1..=5)
     );
-    assert_eq!(ran.all(), (expected.as_str(), "", Some(0)));
+    assert_eq!(result.all(), (expected.as_str(), "", Some(0)));
 }
 
 #[test]
 fn a_paused_update_is_an_error() {
     let text = "update paused due to failure or early termination of task mk79wectmtv8nl045r7114xgq";
-    let ran = run_with("service update --force web", ticks(&START, status("paused", text)));
-    assert_eq!(ran.all(), ("web\n", format!("service update paused: {text}\n").as_str(), Some(1)));
-    let ran = run_with("service scale web=3", ticks(&START, status("rollback_paused", text)));
-    assert_eq!(ran.stderr, format!("web: service rollback paused: {text}\n"));
+    let result = run_with("service update --force web", ticks(&START, status("paused", text)));
+    assert_eq!(result.all(), ("web\n", format!("service update paused: {text}\n").as_str(), Some(1)));
+    let result = run_with("service scale web=3", ticks(&START, status("rollback_paused", text)));
+    assert_eq!(result.stderr, format!("web: service rollback paused: {text}\n"));
 }
 
 #[test]
-fn a_failure_starts_the_wait_again() {
+fn task_failure_restarts_verification() {
     let states: [&[&str]; 4] = [&["running"; 3], &["running"; 3], &["running", "starting", "running"], &["running"; 3]];
-    let ran = run_with("service update web", ticks(&states, None));
-    assert!(ran.stdout.contains("verify: Waiting 5 seconds to verify that tasks are stable...\noverall progress: 2 out of 3 tasks\nverify: Detected task failure\noverall progress: 3 out of 3 tasks\n"), "{}", ran.stdout);
-    assert!(ran.stdout.ends_with("verify: Service web converged\n"));
+    let result = run_with("service update web", ticks(&states, None));
+    assert!(result.stdout.contains("verify: Waiting 5 seconds to verify that tasks are stable...\noverall progress: 2 out of 3 tasks\nverify: Detected task failure\noverall progress: 3 out of 3 tasks\n"), "{}", result.stdout);
+    assert!(result.stdout.ends_with("verify: Service web converged\n"));
 }
 
 #[test]
-fn no_replicas_and_many() {
+fn zero_or_many_replicas_have_no_bars() {
     let with = |replicas: u64| {
         run_with("service scale web=1", move |request, _| match request {
             Request::ServiceInspect { .. } => {
@@ -138,17 +139,17 @@ fn no_replicas_and_many() {
 }
 
 #[test]
-fn errors_of_tasks_are_shown_and_cut() {
+fn task_errors_are_shown_truncated() {
     let error = "failed to resolve reference \"docker.io/diamol/nope:1.0\": failed to do request: Head \"https://x\"";
     let mut rounds = 0;
-    let ran = run_with("service create nginx", |request, _| match request {
+    let result = run_with("service create nginx", |request, _| match request {
         Request::TaskList(_) => {
             rounds += 1;
-            let mut one = task(1, if rounds > 2 { "running" } else { "preparing" });
+            let mut only_task = task(1, if rounds > 2 { "running" } else { "preparing" });
             if rounds < 3 {
-                one.status.err = error.into();
+                only_task.status.err = error.into();
             }
-            Ok(Response::Tasks(Arc::new(vec![one])))
+            Ok(Response::Tasks(Arc::new(vec![only_task])))
         }
         Request::ServiceInspect { .. } => {
             service(|service| service.spec.mode = ServiceMode::Replicated { replicas: Some(1) })
@@ -156,27 +157,27 @@ fn errors_of_tasks_are_shown_and_cut() {
         other => cluster(other),
     });
     let line = "1/1: failed to resolve reference \"docker.io/diamol/nope:1.0\": failed to do requ…\n";
-    assert_eq!(ran.stdout.matches(line).count(), 2, "{}", ran.stdout);
+    assert_eq!(result.stdout.matches(line).count(), 2, "{}", result.stdout);
 }
 
 #[test]
 fn global_services_count_nodes() {
     let mut rounds = 0;
-    let ran = run_with("service create --mode global nginx", |request, _| match request {
+    let result = run_with("service create --mode global nginx", |request, _| match request {
         Request::TaskList(_) => {
             rounds += 1;
-            let of = |node: &crate::swarm::api::Node| {
+            let task_on = |node: &crate::swarm::api::Node| {
                 let mut task = task(0, if rounds > 2 { "running" } else { "new" });
                 task.node_id.clone_from(&node.id);
                 task
             };
-            let tasks = if rounds == 1 { vec![] } else { nodes().iter().map(of).collect() };
+            let tasks = if rounds == 1 { vec![] } else { nodes().iter().map(task_on).collect() };
             Ok(Response::Tasks(Arc::new(tasks)))
         }
         Request::ServiceInspect { .. } => service(|service| service.spec.mode = ServiceMode::Global {}),
         other => cluster(other),
     });
-    assert!(ran.stdout.starts_with(
+    assert!(result.stdout.starts_with(
         "qh8oh4a2z50v5cbvu0icl51j0
 overall progress: waiting for new tasks
 overall progress: 0 out of 3 tasks
@@ -186,7 +187,7 @@ verify: Waiting 5 seconds"
     ));
 }
 
-fn on_terminal(line: &str, daemon: impl FnMut(&Request, i64) -> Answer) -> Ran {
+fn on_terminal(line: &str, daemon: impl FnMut(&Request, i64) -> Answer) -> RunResult {
     let environment = Environment { terminal_width: Some(130), ..Environment::default() };
     run_in(&words(line), environment, daemon)
 }
@@ -210,9 +211,9 @@ fn updates(bytes: &str) -> Vec<(bool, usize, String)> {
 }
 
 #[test]
-fn a_terminal_shows_one_line_an_id() {
-    let ran = on_terminal("service create --name web nginx", ticks(&START, None));
-    let bytes = ran.stdout.strip_prefix("qh8oh4a2z50v5cbvu0icl51j0\n").expect("the id first");
+fn terminal_shows_one_line_per_id() {
+    let result = on_terminal("service create --name web nginx", ticks(&START, None));
+    let bytes = result.stdout.strip_prefix("qh8oh4a2z50v5cbvu0icl51j0\n").expect("the id first");
     let updates = updates(bytes);
     let mut lines: Vec<String> = Vec::new();
     for (first, distance, text) in updates {
@@ -276,7 +277,7 @@ fn interrupted(states: &[&[&str]], ticks_before: usize) -> (String, Option<i32>)
 }
 
 #[test]
-fn control_c_leaves_the_service_to_itself() {
+fn ctrl_c_continues_in_background() {
     assert_eq!(
         interrupted(&START[..1], 3),
         (
@@ -289,7 +290,7 @@ fn control_c_leaves_the_service_to_itself() {
 }
 
 #[test]
-fn control_c_before_an_answer_ends_with_130() {
+fn ctrl_c_during_a_request_exits_130() {
     let (mut client, _) = Client::start(&words("service ls"), Environment::default(), NOW);
     assert_eq!(client.clone().step(Input::Interrupt, NOW), [Effect::Exit(130)]);
     assert!(client.step(Input::Timer, NOW).is_empty());
@@ -306,9 +307,9 @@ fn job<'a>(mode: ServiceMode, ticks: &'a [&'a [(u64, u64, &'a str)]]) -> impl Fn
         Request::TaskList(_) => {
             let now = ticks[tick.min(ticks.len() - 1)];
             tick += 1;
-            let task = |&(index, place, state): &(u64, u64, &str)| {
-                let mut task = task(place, state);
-                task.node_id = nodes()[place as usize % 3].id.clone();
+            let task = |&(index, slot, state): &(u64, u64, &str)| {
+                let mut task = task(slot, state);
+                task.node_id = nodes()[slot as usize % 3].id.clone();
                 task.job_iteration = Some(ObjectVersion { index });
                 task
             };
@@ -325,7 +326,7 @@ fn a_job_counts_the_tasks_of_its_iteration_only() {
     let begun = [old[0], old[1], (2, 0, "new")];
     let half = [old[0], old[1], (2, 0, "complete"), (2, 1, "pending")];
     let done = [old[0], old[1], (2, 0, "complete"), (2, 1, "complete")];
-    let ran = run_with("service rollback web", job(mode, &[&old, &begun, &half, &done]));
+    let result = run_with("service rollback web", job(mode, &[&old, &begun, &half, &done]));
     let expected = "web
 active tasks:  0 out of  2 tasks
 1/2:  
@@ -336,21 +337,21 @@ active tasks:  1 out of  1 tasks
 active tasks:  0 out of  0 tasks
 job complete
 ";
-    assert_eq!(ran.all(), (expected, "", Some(0)));
+    assert_eq!(result.all(), (expected, "", Some(0)));
 }
 
 #[test]
-fn a_global_job_waits_for_the_nodes_of_its_first_look() {
+fn global_job_waits_for_the_nodes_of_the_first_poll() {
     let ticks: [&[_]; 4] = [
         &[],
         &[(2, 0, "running"), (2, 1, "new")],
         &[(2, 0, "complete"), (2, 1, "running"), (2, 2, "running")],
         &[(2, 0, "complete"), (2, 1, "complete"), (2, 2, "running")],
     ];
-    let ran = run_with("service rollback web", job(ServiceMode::GlobalJob {}, &ticks));
-    assert_eq!(ran.all(), ("web\njob progress: waiting for tasks\njob complete\n", "", Some(0)));
+    let result = run_with("service rollback web", job(ServiceMode::GlobalJob {}, &ticks));
+    assert_eq!(result.all(), ("web\njob progress: waiting for tasks\njob complete\n", "", Some(0)));
     // [quirk] With only tasks of older iterations, the job expects none.
-    let ran = run_with("service rollback web", job(ServiceMode::GlobalJob {}, &[&[(0, 0, "complete")]]));
+    let result = run_with("service rollback web", job(ServiceMode::GlobalJob {}, &[&[(0, 0, "complete")]]));
     let nothing = "job progress: 0 out of 0 complete\n".repeat(2);
-    assert_eq!(ran.all(), (format!("web\n{nothing}job complete\n").as_str(), "", Some(0)));
+    assert_eq!(result.all(), (format!("web\n{nothing}job complete\n").as_str(), "", Some(0)));
 }

@@ -2,7 +2,7 @@
 //! cloned.
 
 use crate::docker::flags::{Flag, Kind};
-use crate::docker::testing::{cluster, refuse, run_in, services, tasks};
+use crate::docker::testing::{api_error, cluster, run_in, services, tasks};
 use crate::docker::{Client, Effect, Environment, Input, complete, table};
 use crate::swarm::api::{Answer, Failure, NoAnswer, Request, Response, Task, TaskStatus};
 use proptest::prelude::*;
@@ -76,23 +76,23 @@ fn line() -> impl Strategy<Value = Vec<String>> {
         let arguments = prop::collection::vec(prop::sample::select(VALUES.to_vec()).prop_map(str::to_owned), 0..3);
         let words = prop::collection::vec(word(command.flags()), 0..4);
         (words, arguments, 0..20_u8).prop_map(move |(words, arguments, cut)| {
-            let whole = path.iter().cloned().chain(words.into_iter().flatten()).chain(arguments);
+            let all_words = path.iter().cloned().chain(words.into_iter().flatten()).chain(arguments);
             // Occasionally drop the first word of the command name.
-            whole.skip(usize::from(cut == 0)).collect()
+            all_words.skip(usize::from(cut == 0)).collect()
         })
     })
 }
 
-/// A stub daemon that occasionally fails, depending on `mood`.
-fn moody(request: &Request, now: i64, mood: u8) -> Answer {
+/// A stub daemon that occasionally fails, depending on `roll`.
+fn flaky_daemon(request: &Request, now: i64, roll: u8) -> Answer {
     // Fail eventually, or attached commands would wait forever for convergence.
     if now > 20_000 * 1_000_000_000 {
-        return refuse(500, "enough");
+        return api_error(500, "enough");
     }
-    match mood {
-        0 => refuse(503, "This node is not a swarm manager."),
+    match roll {
+        0 => api_error(503, "This node is not a swarm manager."),
         1 => Err(Failure::NoAnswer(NoAnswer::Died)),
-        2 => refuse(404, "nothing found"),
+        2 => api_error(404, "nothing found"),
         // Let attached commands converge most of the time.
         3..90 => match request {
             Request::TaskList(filters) if !filters.get("_up-to-date").is_empty() => {
@@ -105,7 +105,7 @@ fn moody(request: &Request, now: i64, mood: u8) -> Answer {
                 Ok(Response::Tasks(Arc::new(running.collect())))
             }
             Request::ServiceInspect { id, .. } if id == "qh8oh4a2z50v5cbvu0icl51j0" => {
-                Ok(Response::Service(Arc::new(services().swap_remove(usize::from(mood % 5)))))
+                Ok(Response::Service(Arc::new(services().swap_remove(usize::from(roll % 5)))))
             }
             other => cluster(other),
         },
@@ -115,22 +115,22 @@ fn moody(request: &Request, now: i64, mood: u8) -> Answer {
 
 proptest! {
     #[test]
-    fn every_line_ends_with_a_status(words in line(), moods in prop::collection::vec(0_u8..100, 1..6), wide in any::<bool>()) {
-        let mut asked = 0;
+    fn every_line_ends_with_a_status(words in line(), rolls in prop::collection::vec(0_u8..100, 1..6), wide in any::<bool>()) {
+        let mut request_count = 0;
         let environment = Environment { terminal_width: wide.then_some(130), ..Environment::default() };
-        let mut patience = 600;
-        let ran = run_in(&words, environment, |request, now| {
-            asked += 1;
-            patience -= 1;
-            if patience == 0 { refuse(500, "enough") } else { moody(request, now, moods[asked % moods.len()]) }
+        let mut remaining = 600;
+        let result = run_in(&words, environment, |request, now| {
+            request_count += 1;
+            remaining -= 1;
+            if remaining == 0 { api_error(500, "enough") } else { flaky_daemon(request, now, rolls[request_count % rolls.len()]) }
         });
-        let status = ran.status;
+        let status = result.status;
         prop_assert!(matches!(status, Some(0 | 1 | 64 | 125)), "{words:?} ended with {status:?}");
         let _ = complete(&words);
     }
 
     #[test]
-    fn a_clone_goes_on_as_the_original(words in line()) {
+    fn clone_behaves_like_the_original(words in line()) {
         let (mut client, mut effects) = Client::start(&words, Environment::default(), 0);
         for now in 1..40 {
             let Some(input) = effects.iter().find_map(|effect| match effect {
@@ -139,9 +139,9 @@ proptest! {
                 Effect::ReadFile { path } => Some(Input::File { path: path.clone(), content: Err("no".into()) }),
                 _ => None,
             }) else { break };
-            let mut twin = client.clone();
+            let mut clone = client.clone();
             effects = client.step(input.clone(), now);
-            prop_assert_eq!(&effects, &twin.step(input, now));
+            prop_assert_eq!(&effects, &clone.step(input, now));
         }
     }
 

@@ -9,9 +9,9 @@ use crate::swarm::api::{
 use std::sync::Arc;
 
 pub fn created(line: &str) -> ServiceSpec {
-    let ran = run(&format!("service create -d {line}"));
-    assert_eq!(ran.status, Some(0), "{}", ran.stderr);
-    match ran.requests.into_iter().find(|request| matches!(ApiCall::decode(request), ApiCall::Engine(_))) {
+    let result = run(&format!("service create -d {line}"));
+    assert_eq!(result.status, Some(0), "{}", result.stderr);
+    match result.requests.into_iter().find(|request| matches!(ApiCall::decode(request), ApiCall::Engine(_))) {
         Some(Request::ServiceCreate { spec, .. }) => *spec,
         other => panic!("{other:?}"),
     }
@@ -19,7 +19,7 @@ pub fn created(line: &str) -> ServiceSpec {
 
 /// Applies `change` to the stored spec of `web`, runs the update and returns the spec sent.
 pub fn updated(line: &str, change: impl Fn(&mut ServiceSpec)) -> ServiceSpec {
-    let ran = run_with(&format!("service update -d {line} web"), |request, _| match request {
+    let result = run_with(&format!("service update -d {line} web"), |request, _| match request {
         Request::ServiceInspect { .. } => {
             let mut web = services().into_iter().find(|service| service.spec.name == "web").expect("web");
             change(&mut web.spec);
@@ -27,15 +27,15 @@ pub fn updated(line: &str, change: impl Fn(&mut ServiceSpec)) -> ServiceSpec {
         }
         other => cluster(other),
     });
-    assert_eq!(ran.all(), ("web\n", "", Some(0)));
-    match ran.requests.into_iter().nth(1) {
+    assert_eq!(result.all(), ("web\n", "", Some(0)));
+    match result.requests.into_iter().nth(1) {
         Some(Request::ServiceUpdate { spec, version: 21, rollback: false, query_registry: false, .. }) => *spec,
         other => panic!("{other:?}"),
     }
 }
 
 #[test]
-fn without_flags_the_blocks_stay_out() {
+fn unset_sections_are_omitted() {
     let spec = created("nginx sh -c 'sleep 1' --name web");
     assert_eq!(spec.name, "");
     assert_eq!(spec.task_template.container_spec.image, "nginx:latest");
@@ -47,7 +47,7 @@ fn without_flags_the_blocks_stay_out() {
 }
 
 #[test]
-fn a_block_that_was_touched_is_filled_from_the_defaults() {
+fn partially_set_sections_get_defaults() {
     let spec = created("--update-parallelism 2 --rollback-order start-first --restart-max-attempts 3 nginx");
     let update = UpdateConfig {
         parallelism: 2,
@@ -71,7 +71,7 @@ fn a_block_that_was_touched_is_filled_from_the_defaults() {
 }
 
 #[test]
-fn flags_reach_their_fields() {
+fn create_flags_set_spec_fields() {
     let spec = created(
         "--name web --replicas 3 -l a=1 -l b --container-label c=2 -e A=1 -e B=2 -e A=3 --constraint node.role==worker \
          --placement-pref spread=node.labels.az --replicas-max-per-node 2 --entrypoint 'sh -c' --hostname h --user u \
@@ -97,8 +97,8 @@ fn flags_reach_their_fields() {
 
 #[test]
 fn an_env_file_is_read_from_the_host() {
-    let ran = run("service create -d --env-file env -e A=2 nginx");
-    let Some(Request::ServiceCreate { spec, .. }) = ran.requests.first() else { panic!("{ran:?}") };
+    let result = run("service create -d --env-file env -e A=2 nginx");
+    let Some(Request::ServiceCreate { spec, .. }) = result.requests.first() else { panic!("{result:?}") };
     assert_eq!(spec.task_template.container_spec.env, ["B=2", "A=2"]);
     assert_eq!(
         run("service create -d --env-file nosuch nginx").all(),
@@ -153,20 +153,21 @@ fn a_port_is_replaced_in_one_command() {
 }
 
 #[test]
-fn rollback_is_one_request_whichever_way_it_is_asked_for() {
+fn both_rollback_forms_send_one_update() {
     for line in ["service update -d --rollback web", "service rollback -d web"] {
-        let ran = run(line);
-        assert_eq!(ran.all(), ("web\n", "", Some(0)));
-        assert!(matches!(ran.requests.as_slice(), [_, Request::ServiceUpdate { rollback: true, .. }]));
+        let result = run(line);
+        assert_eq!(result.all(), ("web\n", "", Some(0)));
+        assert!(matches!(result.requests.as_slice(), [_, Request::ServiceUpdate { rollback: true, .. }]));
     }
 }
 
 #[test]
-fn lists_ask_with_their_filters() {
-    let ran = run("service ps -f desired-state=Running -f node=self -f node=x web");
-    let Some(Request::TaskList(filters)) = ran.requests.iter().find(|request| matches!(request, Request::TaskList(_)))
+fn list_commands_send_their_filters() {
+    let result = run("service ps -f desired-state=Running -f node=self -f node=x web");
+    let Some(Request::TaskList(filters)) =
+        result.requests.iter().find(|request| matches!(request, Request::TaskList(_)))
     else {
-        panic!("{ran:?}")
+        panic!("{result:?}")
     };
     assert_eq!(filters.get("node"), ["uhxm9o0nuhtez09snald3c4wl", "x"]);
     assert_eq!(filters.get("desired-state"), ["Running"]);
@@ -176,7 +177,7 @@ fn lists_ask_with_their_filters() {
 }
 
 #[test]
-fn health_flags_make_a_check() {
+fn health_flags_set_the_health_check() {
     let check = |line: &str| created(line).task_template.container_spec.healthcheck;
     assert_eq!(check("nginx"), None);
     let given = check(
@@ -197,9 +198,9 @@ fn health_flags_make_a_check() {
         run("service create -d --health-cmd a --no-healthcheck nginx").all(),
         ("", "--no-healthcheck conflicts with --health-* options\n", Some(1))
     );
-    let wrong = run("service create -d --health-interval -1s nginx");
+    let rejected = run("service create -d --health-interval -1s nginx");
     assert!(
-        wrong
+        rejected
             .stderr
             .starts_with("invalid argument \"-1s\" for \"--health-interval\" flag: duration cannot be negative")
     );
@@ -219,7 +220,7 @@ fn health_flags_make_a_check() {
 }
 
 #[test]
-fn swap_and_the_oom_score_reach_their_fields() {
+fn swap_and_oom_flags_set_spec_fields() {
     let spec = created("--limit-memory 64M --memory-swap 128M --memory-swappiness 10 --oom-score-adj 100 nginx");
     let resources = spec.task_template.resources.expect("resources");
     assert_eq!((resources.swap_bytes, resources.memory_swappiness), (Some(134_217_728), Some(10)));
@@ -229,7 +230,7 @@ fn swap_and_the_oom_score_reach_their_fields() {
 }
 
 #[test]
-fn hands_on_containers_are_one_request_each() {
+fn container_commands_send_one_request_each() {
     let request = |line: &str| run(line).requests.into_iter().next();
     let stop = Request::ContainerStop { id: "a".into(), timeout: Some(1), signal: Some("SIGINT".into()) };
     assert_eq!(request("stop -t 1 -s SIGINT a"), Some(stop));
@@ -257,7 +258,7 @@ fn images_are_listed_as_recorded() {
         created: 0,
         containers,
     };
-    let ran = run_with("images", |request, _| match request {
+    let result = run_with("images", |request, _| match request {
         Request::ImageList => Ok(Response::Images(Arc::new(vec![
             image("diamol/ch12-timecheck:1.0", "83270bc5b240", 2),
             image("diamol/ch12-timecheck:3.0-bad", "9a3454a24208", 0),
@@ -265,7 +266,7 @@ fn images_are_listed_as_recorded() {
         other => cluster(other),
     });
     assert_eq!(
-        ran.stdout,
+        result.stdout,
         "IMAGE                           ID             DISK USAGE   CONTENT SIZE   EXTRA\n\
          diamol/ch12-timecheck:1.0       83270bc5b240       4.15MB         2.13MB   U    \n\
          diamol/ch12-timecheck:3.0-bad   9a3454a24208       4.15MB         2.13MB        \n"

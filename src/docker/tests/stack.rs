@@ -1,6 +1,6 @@
 //! `docker stack` against a stub daemon: requests, output and error messages. cli.md §10, §12.
 
-use crate::docker::testing::{NOW, Ran, cluster, refuse, services, words};
+use crate::docker::testing::{NOW, RunResult, api_error, cluster, services, words};
 use crate::docker::{Client, Effect, Environment, Input};
 use crate::swarm::api::{
     Answer, ContainerSpec, Labels, Mount, NetworkAttachmentConfig, Request, Response, Service, ServiceMode,
@@ -12,17 +12,17 @@ const NOTICE: &str = "Since --detach=false was not specified, tasks will be crea
                       --detach=false will become the default.\n";
 
 /// Runs `docker LINE` in `/home/lab` with the given files.
-fn run(line: &str, files: &[(&str, &str)], mut daemon: impl FnMut(&Request) -> Answer) -> Ran {
-    let mut ran = Ran::default();
+fn run(line: &str, files: &[(&str, &str)], mut daemon: impl FnMut(&Request) -> Answer) -> RunResult {
+    let mut result = RunResult::default();
     let environment = Environment { host: "node1".into(), directory: "/home/lab".into(), ..Environment::default() };
     let (mut client, mut effects) = Client::start(&words(line), environment, NOW);
     while !effects.is_empty() {
         let mut input = None;
         for effect in effects {
             match effect {
-                Effect::Stdout(text) => ran.stdout.push_str(&text),
-                Effect::Stderr(text) => ran.stderr.push_str(&text),
-                Effect::Exit(status) => ran.status = Some(status),
+                Effect::Stdout(text) => result.stdout.push_str(&text),
+                Effect::Stderr(text) => result.stderr.push_str(&text),
+                Effect::Exit(status) => result.status = Some(status),
                 Effect::Timer { .. } => panic!("it waits"),
                 Effect::ReadFile { path } => {
                     let found = files.iter().find(|(name, _)| *name == path);
@@ -31,13 +31,13 @@ fn run(line: &str, files: &[(&str, &str)], mut daemon: impl FnMut(&Request) -> A
                 }
                 Effect::Request { request, body } => {
                     input = Some(Input::Answer { request, answer: daemon(&body) });
-                    ran.requests.push(body);
+                    result.requests.push(body);
                 }
             }
         }
         effects = input.map(|input| client.step(input, NOW)).unwrap_or_default();
     }
-    ran
+    result
 }
 
 /// Stub daemon for an empty swarm.
@@ -47,22 +47,22 @@ fn empty(request: &Request) -> Answer {
         Request::NetworkList(_) => Response::Networks(Arc::default()),
         Request::FileList { .. } => Response::Files(Arc::default()),
         Request::TaskList(_) => Response::Tasks(Arc::default()),
-        Request::FileInspect { kind, id } => return refuse(404, &format!("{} {id} not found", kind.noun())),
+        Request::FileInspect { kind, id } => return api_error(404, &format!("{} {id} not found", kind.noun())),
         other => return cluster(other),
     })
 }
 
 /// Deploys a file into an empty swarm.
-fn deployed(text: &str) -> Ran {
+fn deployed(text: &str) -> RunResult {
     run("stack deploy -c x.yml demo", &[("x.yml", text), ("/home/lab/f", "content")], empty)
 }
 
 /// Deploys a file with one service and returns the spec sent.
 fn spec(service: &str, rest: &str) -> ServiceSpec {
     let lines: String = service.lines().map(|line| format!("    {line}\n")).collect();
-    let ran = deployed(&format!("services:\n  web:\n    image: nginx\n{lines}{rest}"));
-    assert_eq!(ran.status, Some(0), "{}", ran.stderr);
-    let created = ran.requests.into_iter().find_map(|request| match request {
+    let result = deployed(&format!("services:\n  web:\n    image: nginx\n{lines}{rest}"));
+    assert_eq!(result.status, Some(0), "{}", result.stderr);
+    let created = result.requests.into_iter().find_map(|request| match request {
         Request::ServiceCreate { spec, query_registry: true } => Some(*spec),
         _ => None,
     });
@@ -70,31 +70,31 @@ fn spec(service: &str, rest: &str) -> ServiceSpec {
 }
 
 /// Deploys a file with one service and returns the error message.
-fn fault(service: &str, rest: &str) -> String {
+fn deploy_error(service: &str, rest: &str) -> String {
     let lines: String = service.lines().map(|line| format!("    {line}\n")).collect();
-    let ran = deployed(&format!("services:\n  web:\n    image: nginx\n{lines}{rest}"));
-    assert_eq!(ran.status, Some(1), "{}", ran.stdout);
-    let told = ran.stderr.split_once(NOTICE).map_or(ran.stderr.as_str(), |(_, told)| told);
-    told.trim_end_matches('\n').to_owned()
+    let result = deployed(&format!("services:\n  web:\n    image: nginx\n{lines}{rest}"));
+    assert_eq!(result.status, Some(1), "{}", result.stdout);
+    let message = result.stderr.split_once(NOTICE).map_or(result.stderr.as_str(), |(_, message)| message);
+    message.trim_end_matches('\n').to_owned()
 }
 
 #[test]
-fn the_first_deployment_makes_everything() {
+fn first_deploy_creates_networks_and_secrets() {
     let text = "version: \"3.7\"\nservices:\n  web:\n    image: nginx\n    networks: [front, back]\n    secrets: [s]\n  db: {image: redis}\n\
                 networks: {front: {attachable: true, ipam: {config: [{subnet: 10.9.0.0/24}]}}, back: {name: rear}, unused: }\n\
                 secrets: {s: {file: ./f}}\n";
-    let ran =
+    let result =
         run("stack deploy -c x.yml demo", &[("x.yml", text), ("/home/lab/f", "content")], |request| match request {
             Request::FileList { .. } => cluster(request),
             other => empty(other),
         });
     assert_eq!(
-        ran.stdout,
+        result.stdout,
         "Creating network demo_default\nCreating network demo_front\nCreating network rear\nCreating secret demo_s\n"
     );
     // The stub daemon stores nothing, so the new secret is not found.
-    assert_eq!(ran.stderr, format!("{NOTICE}service web: secret not found: demo_s\n"));
-    let networks: Vec<_> = ran
+    assert_eq!(result.stderr, format!("{NOTICE}service web: secret not found: demo_s\n"));
+    let networks: Vec<_> = result
         .requests
         .iter()
         .filter_map(|request| match request {
@@ -151,7 +151,7 @@ fn a_service_becomes_a_spec() {
 }
 
 #[test]
-fn what_does_not_fit_together_names_the_service() {
+fn conversion_errors_name_the_service() {
     for (service, rest, error) in [
         ("networks: [nope]", "", "service web: undefined network \"nope\""),
         ("secrets: [x]", "", "service web: undefined secret \"x\""),
@@ -199,18 +199,18 @@ fn what_does_not_fit_together_names_the_service() {
         ),
     ] {
         // `d:` parses as a Windows drive, so `d:/d` is an anonymous volume.
-        assert_eq!(fault(service, rest), error, "{service}");
+        assert_eq!(deploy_error(service, rest), error, "{service}");
     }
 }
 
 #[test]
-fn what_is_ignored_is_told_and_what_cannot_be_is_refused() {
+fn ignored_keys_warn_and_forbidden_keys_fail() {
     let text =
         "services:\n  a: {image: nginx, build: ., restart: always, links: [b], container_name: foo, expose: [80]}\n";
-    let told = "Ignoring unsupported options: build, links, restart\n\nIgnoring deprecated options:\n\ncontainer_name: Setting \
+    let warnings = "Ignoring unsupported options: build, links, restart\n\nIgnoring deprecated options:\n\ncontainer_name: Setting \
                 the container name is not supported.\n\nexpose: Exposing ports is unnecessary - services on the same network \
                 can access each other's containers on any port.\n\n";
-    assert_eq!(deployed(text).stderr, format!("{told}{NOTICE}"));
+    assert_eq!(deployed(text).stderr, format!("{warnings}{NOTICE}"));
     for (text, error) in [
         (
             "services:\n  a: {image: x, mem_limit: 5m, extends: b}\n",
@@ -229,19 +229,23 @@ fn what_is_ignored_is_told_and_what_cannot_be_is_refused() {
         ("services:\n  a: {image: x, bogus: 1}\n", "services.a Additional property bogus is not allowed\n"),
         ("services:\n  a:\n    image: [\n", "yaml: line 3: did not find expected node content\n"),
     ] {
-        let ran = deployed(text);
-        assert_eq!((ran.stderr.as_str(), ran.status, ran.requests.len()), (error, Some(1), 0));
+        let result = deployed(text);
+        assert_eq!((result.stderr.as_str(), result.status, result.requests.len()), (error, Some(1), 0));
     }
-    let ran = run("stack config -c x.yml", &[("x.yml", "services:\n  a: {extends: b}\n")], empty);
-    assert_eq!(ran.all(), ("", "Configuration contains forbidden properties\n", Some(1)));
-    let ran = deployed("services:\n  a: {image: x, ports: [\"127.0.0.1:8080:80\"]}\n");
+    let result = run("stack config -c x.yml", &[("x.yml", "services:\n  a: {extends: b}\n")], empty);
+    assert_eq!(result.all(), ("", "Configuration contains forbidden properties\n", Some(1)));
+    let result = deployed("services:\n  a: {image: x, ports: [\"127.0.0.1:8080:80\"]}\n");
     let warning =
         "level=warning msg=\"ignoring IP-address (127.0.0.1:8080:80/tcp) service will listen on '0.0.0.0'\"\n";
-    assert!(ran.stderr.starts_with("time=\"20") && ran.stderr.contains(&format!("Z\" {warning}")), "{}", ran.stderr);
+    assert!(
+        result.stderr.starts_with("time=\"20") && result.stderr.contains(&format!("Z\" {warning}")),
+        "{}",
+        result.stderr
+    );
 }
 
 #[test]
-fn words_that_are_wrong() {
+fn invalid_arguments() {
     let files = [("x.yml", "services:\n  a: {image: nginx}\n")];
     for (line, error) in [
         ("stack deploy demo", "specify a Compose file (with --compose-file)\n".to_owned()),
@@ -285,11 +289,11 @@ fn stored(change: impl Fn(&mut Service)) -> impl FnMut(&Request) -> Answer {
 }
 
 #[test]
-fn what_is_there_is_replaced_whole() {
+fn redeploy_replaces_the_spec() {
     let text = "services:\n  web: {image: \"nginx:1.25\"}\n";
     let updated = |line: &str, text: &str| {
-        let ran = run(line, &[("x.yml", text)], stored(|_| {}));
-        let sent = ran.requests.iter().find_map(|request| match request {
+        let result = run(line, &[("x.yml", text)], stored(|_| {}));
+        let sent = result.requests.iter().find_map(|request| match request {
             Request::ServiceUpdate { spec, query_registry, version: 21, .. } => {
                 let task = &spec.task_template;
                 assert_eq!(task.force_update, 7);
@@ -297,14 +301,14 @@ fn what_is_there_is_replaced_whole() {
             }
             _ => None,
         });
-        (ran, sent.expect("an update"))
+        (result, sent.expect("an update"))
     };
-    let (ran, (image, asked)) = updated("stack deploy -d -c x.yml demo", text);
-    let words = "Creating network demo_default\nUpdating service demo_web (id: ok98g2oqrglqovopbadg7hx3m)\n";
-    assert_eq!(ran.all(), (words, "image is gone\n\n", Some(0)));
-    assert_eq!((image.as_str(), asked), ("nginx:1.25", true));
-    let (_, (image, asked)) = updated("stack deploy -d --resolve-image changed -c x.yml demo", text);
-    assert!(image.starts_with("nginx:1.25@sha256:") && !asked, "{image}");
+    let (result, (image, queried_registry)) = updated("stack deploy -d -c x.yml demo", text);
+    let expected = "Creating network demo_default\nUpdating service demo_web (id: ok98g2oqrglqovopbadg7hx3m)\n";
+    assert_eq!(result.all(), (expected, "image is gone\n\n", Some(0)));
+    assert_eq!((image.as_str(), queried_registry), ("nginx:1.25", true));
+    let (_, (image, queried_registry)) = updated("stack deploy -d --resolve-image changed -c x.yml demo", text);
+    assert!(image.starts_with("nginx:1.25@sha256:") && !queried_registry, "{image}");
     let other = text.replace("1.25", "1.26");
     let (_, sent) = updated("stack deploy -d --resolve-image changed -c x.yml demo", &other);
     assert_eq!(sent, ("nginx:1.26".into(), true));
@@ -313,30 +317,30 @@ fn what_is_there_is_replaced_whole() {
 }
 
 #[test]
-fn a_prune_takes_away_what_the_files_do_not_name() {
+fn prune_removes_unlisted_services() {
     let text = "services:\n  other: {image: redis}\n";
-    let ran = run("stack deploy -d --prune -c x.yml demo", &[("x.yml", text)], stored(|_| {}));
-    let words = "Removing service demo_web\nCreating network demo_default\nCreating service demo_other\n";
-    assert_eq!(ran.all(), (words, "", Some(0)));
+    let result = run("stack deploy -d --prune -c x.yml demo", &[("x.yml", text)], stored(|_| {}));
+    let expected = "Removing service demo_web\nCreating network demo_default\nCreating service demo_other\n";
+    assert_eq!(result.all(), (expected, "", Some(0)));
 }
 
 #[test]
-fn a_removal_that_fails_says_so_without_ending_the_line() {
+fn removal_error_has_no_trailing_newline() {
     let mut daemon = stored(|_| {});
-    let ran = run("stack rm demo", &[], |request| match request {
-        Request::ServiceRemove(_) => refuse(500, "no"),
+    let result = run("stack rm demo", &[], |request| match request {
+        Request::ServiceRemove(_) => api_error(500, "no"),
         other => daemon(other),
     });
     let text = "Failed to remove service ok98g2oqrglqovopbadg7hx3m: Error response from daemon: nofailed to remove some \
                 resources from stack: demo\n";
-    assert_eq!(ran.all(), ("Removing service demo_web\n", text, Some(1)));
+    assert_eq!(result.all(), ("Removing service demo_web\n", text, Some(1)));
 }
 
 #[test]
-fn stdin_is_a_file_too_and_a_list_of_files_may_have_commas() {
+fn compose_file_accepts_stdin_and_comma_lists() {
     let files = [("-", "services:\n  a: {image: x}\n"), ("two.yml", "services:\n  b: {image: y}\n")];
-    let ran = run("stack config -c -", &files, empty);
-    assert_eq!(ran.all(), ("version: \"3.13\"\nservices:\n  a:\n    image: x\n", "", Some(0)));
-    let ran = run("stack config --compose-file -,two.yml", &files, empty);
-    assert!(ran.stdout.contains("  b:\n    image: \"y\"\n"), "{}", ran.stdout);
+    let result = run("stack config -c -", &files, empty);
+    assert_eq!(result.all(), ("version: \"3.13\"\nservices:\n  a:\n    image: x\n", "", Some(0)));
+    let result = run("stack config --compose-file -,two.yml", &files, empty);
+    assert!(result.stdout.contains("  b:\n    image: \"y\"\n"), "{}", result.stdout);
 }

@@ -3,12 +3,12 @@
 
 use crate::docker::Environment;
 use crate::docker::testing::{
-    KEY, Ran, cluster, cluster_info, info, nodes, refuse, run, run_in, run_with, tls_info, words,
+    RunResult, UNLOCK_KEY, api_error, cluster, cluster_info, info, nodes, run, run_in, run_with, tls_info, words,
 };
 use crate::swarm::api::{Answer, ExternalCa, JoinTokens, Request, Response, RotateFlags, Swarm, SwarmInitRequest};
 use std::sync::Arc;
 
-const BLOCK: &str = "To unlock a swarm manager after it restarts, run the `docker swarm unlock`
+const UNLOCK_INSTRUCTIONS: &str = "To unlock a swarm manager after it restarts, run the `docker swarm unlock`
 command and provide the following key:
 
     SWMKEY-1-j77HE8cHqbwpLrbvJYBtwdmxTIlP48/FOJZ6X9sXfhs
@@ -31,10 +31,10 @@ fn error(line: &str, text: &str) {
 
 /// Asserts that `line` fails with a flag usage error.
 fn flag_error(line: &str, text: &str) {
-    let ran = run(line);
-    assert_eq!((ran.stdout.as_str(), ran.status), ("", Some(125)), "{line}");
-    assert!(ran.stderr.starts_with(&format!("{text}\n\nUsage:  docker swarm ")), "{line}: {}", ran.stderr);
-    assert!(ran.stderr.ends_with(" --help' for more information\n"), "{line}: {}", ran.stderr);
+    let result = run(line);
+    assert_eq!((result.stdout.as_str(), result.status), ("", Some(125)), "{line}");
+    assert!(result.stderr.starts_with(&format!("{text}\n\nUsage:  docker swarm ")), "{line}: {}", result.stderr);
+    assert!(result.stderr.ends_with(" --help' for more information\n"), "{line}: {}", result.stderr);
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn all_flags_of_init_reach_the_daemon() {
         options: [("k".to_owned(), "v".to_owned())].into(),
         ca_cert: String::new(),
     };
-    let wanted = SwarmInitRequest {
+    let expected = SwarmInitRequest {
         listen_addr: "eth0:2377".into(),
         advertise_addr: "10.1.1.1:99".into(),
         data_path_addr: "eth0".into(),
@@ -75,24 +75,24 @@ fn all_flags_of_init_reach_the_daemon() {
         max_snapshots: Some(2),
         external_cas: vec![ca],
     };
-    assert_eq!(init_request(all), wanted);
+    assert_eq!(init_request(all), expected);
 }
 
 #[test]
 fn init_with_autolock_shows_the_key() {
     let text = run("swarm init --autolock").stdout;
     let tail = "\nTo add a manager to this swarm, run 'docker swarm join-token manager' and follow the instructions.\n";
-    assert!(text.ends_with(&format!("{tail}{BLOCK}")), "{text}");
+    assert!(text.ends_with(&format!("{tail}{UNLOCK_INSTRUCTIONS}")), "{text}");
 }
 
 #[test]
-fn flags_that_cannot_be_read() {
+fn invalid_flag_values() {
     flag_error(
         "swarm init --default-addr-pool bogus",
         r#"invalid argument "bogus" for "--default-addr-pool" flag: invalid string being converted to CIDR: bogus"#,
     );
-    let external = |value: &str, why: &str| {
-        let text = format!("invalid argument \"{value}\" for \"--external-ca\" flag: {why}");
+    let external = |value: &str, reason: &str| {
+        let text = format!("invalid argument \"{value}\" for \"--external-ca\" flag: {reason}");
         flag_error(&format!("swarm init --external-ca {value}"), &text);
     };
     external("url=x", "the external-ca option needs a protocol= parameter");
@@ -124,16 +124,16 @@ fn flags_that_cannot_be_read() {
 
 #[test]
 fn update_sends_the_whole_spec() {
-    let ran = run("swarm update --task-history-limit 3 --snapshot-interval 0 --max-snapshots 1 --cert-expiry 2h \
+    let result = run("swarm update --task-history-limit 3 --snapshot-interval 0 --max-snapshots 1 --cert-expiry 2h \
                    --dispatcher-heartbeat 9s");
-    assert_eq!(ran.all(), ("Swarm updated.\n", "", Some(0)));
+    assert_eq!(result.all(), ("Swarm updated.\n", "", Some(0)));
     let mut spec = cluster_info().spec;
     (spec.task_history_retention_limit, spec.snapshot_interval, spec.keep_old_snapshots) = (3, 0, 1);
     (spec.node_cert_expiry, spec.heartbeat_period) = (2 * 3_600_000_000_000, 9_000_000_000);
-    let wanted = Request::SwarmUpdate { version: 10, spec: Box::new(spec), rotate: RotateFlags::default() };
-    assert_eq!(ran.requests, [Request::SwarmInspect, wanted]);
+    let expected = Request::SwarmUpdate { version: 10, spec: Box::new(spec), rotate: RotateFlags::default() };
+    assert_eq!(result.requests, [Request::SwarmInspect, expected]);
     // The key is printed only when autolock is switched on.
-    assert_eq!(run("swarm update --autolock").stdout, format!("Swarm updated.\n{BLOCK}"));
+    assert_eq!(run("swarm update --autolock").stdout, format!("Swarm updated.\n{UNLOCK_INSTRUCTIONS}"));
     assert_eq!(run("swarm update --autolock=false").stdout, "Swarm updated.\n");
 }
 
@@ -162,18 +162,21 @@ fn autolocked(request: &Request) -> Answer {
 
 #[test]
 fn unlock_keys() {
-    assert_eq!(run("swarm unlock-key").all(), (BLOCK, "", Some(0)));
-    assert_eq!(run("swarm unlock-key -q").stdout, format!("{KEY}\n"));
+    assert_eq!(run("swarm unlock-key").all(), (UNLOCK_INSTRUCTIONS, "", Some(0)));
+    assert_eq!(run("swarm unlock-key -q").stdout, format!("{UNLOCK_KEY}\n"));
     error("swarm unlock-key --rotate", "cannot rotate because autolock is not turned on");
     let rotated = run_with("swarm unlock-key --rotate", |request, _| autolocked(request));
-    assert_eq!(rotated.stdout, format!("Successfully rotated manager unlock key.\n{BLOCK}"));
+    assert_eq!(rotated.stdout, format!("Successfully rotated manager unlock key.\n{UNLOCK_INSTRUCTIONS}"));
     assert!(
         rotated
             .requests
             .iter()
             .any(|request| matches!(request, Request::SwarmUpdate { rotate, .. } if rotate.unlock_key))
     );
-    assert_eq!(run_with("swarm unlock-key --rotate -q", |request, _| autolocked(request)).stdout, format!("{KEY}\n"));
+    assert_eq!(
+        run_with("swarm unlock-key --rotate -q", |request, _| autolocked(request)).stdout,
+        format!("{UNLOCK_KEY}\n")
+    );
     let none = run_with("swarm unlock-key", |request, _| match request {
         Request::SwarmUnlockKey => Ok(Response::UnlockKey(String::new())),
         other => cluster(other),
@@ -188,8 +191,8 @@ fn in_state(state: &'static str) -> impl FnMut(&Request, i64) -> Answer {
             info.swarm.local_node_state = state.into();
             Ok(Response::Info(Arc::new(info)))
         }
-        Request::SwarmUnlock { key } if key == KEY => Ok(Response::Done),
-        Request::SwarmUnlock { .. } => refuse(401, "swarm could not be unlocked: invalid key provided"),
+        Request::SwarmUnlock { key } if key == UNLOCK_KEY => Ok(Response::Done),
+        Request::SwarmUnlock { .. } => api_error(401, "swarm could not be unlocked: invalid key provided"),
         other => cluster(other),
     }
 }
@@ -204,13 +207,13 @@ fn unlock_takes_the_key_from_a_pipe_or_a_terminal() {
     assert_eq!(run_with("swarm unlock", in_state("locked")).all(), ("", "", Some(0)));
     // On the test's terminal no key is typed, so the key is empty.
     let environment = Environment { terminal_input: true, ..Environment::default() };
-    let ran: Ran = run_in(&words("swarm unlock"), environment, in_state("locked"));
-    let wrong = "Error response from daemon: swarm could not be unlocked: invalid key provided\n";
-    assert_eq!(ran.all(), ("Enter unlock key: \n", wrong, Some(1)));
+    let result: RunResult = run_in(&words("swarm unlock"), environment, in_state("locked"));
+    let invalid_key = "Error response from daemon: swarm could not be unlocked: invalid key provided\n";
+    assert_eq!(result.all(), ("Enter unlock key: \n", invalid_key, Some(1)));
 }
 
 #[test]
-fn ca_prints_the_root_or_says_which_flag_is_missing() {
+fn ca_prints_the_root_and_validates_flags() {
     let root = tls_info().trust_root;
     assert_eq!(run("swarm ca").all(), (root.as_str(), "", Some(0)));
     for flag in ["ca-cert ca.pem", "ca-key ca.pem", "cert-expiry 2h", "external-ca protocol=cfssl,url=x"] {
@@ -240,22 +243,22 @@ fn ca_prints_the_root_or_says_which_flag_is_missing() {
 /// Stub daemon for a rotation that takes three polls: one node is reissued, then all nodes, then the rotation
 /// completes.
 fn rotating() -> impl FnMut(&Request, i64) -> Answer {
-    let mut looks = 0;
+    let mut polls = 0;
     move |request, _| match request {
         Request::SwarmUpdate { .. } => Ok(Response::Done),
         Request::SwarmInspect => {
-            looks += 1;
+            polls += 1;
             let mut cluster = cluster_info();
-            cluster.root_rotation_in_progress = (2..=3).contains(&looks);
+            cluster.root_rotation_in_progress = (2..=3).contains(&polls);
             cluster.tls_info.cert_issuer_public_key = "new".into();
             Ok(Response::Swarm(Arc::new(Swarm { cluster, join_tokens: JoinTokens::default() })))
         }
         Request::NodeList(_) => {
             let mut nodes = nodes();
-            let right = if looks == 2 { 1 } else { 3 };
+            let reissued = if polls == 2 { 1 } else { 3 };
             nodes
                 .iter_mut()
-                .take(right)
+                .take(reissued)
                 .for_each(|node| node.description.tls_info.cert_issuer_public_key = "new".into());
             Ok(Response::Nodes(Arc::new(nodes)))
         }
@@ -264,15 +267,15 @@ fn rotating() -> impl FnMut(&Request, i64) -> Answer {
 }
 
 #[test]
-fn a_rotation_is_watched() {
+fn ca_rotate_shows_progress() {
     const DIGEST: &str = "sha256:0c8b4b8b8ffb1b7b";
-    let ran = run_with("swarm ca --rotate", rotating());
-    assert_eq!((ran.status, ran.took), (Some(0), 3 * 200_000_000));
-    let lines: Vec<&str> = ran.stdout.lines().collect();
+    let result = run_with("swarm ca --rotate", rotating());
+    assert_eq!((result.status, result.took), (Some(0), 3 * 200_000_000));
+    let lines: Vec<&str> = result.stdout.lines().collect();
     assert_eq!(lines[..3], ["desired root digest: ", "  rotated TLS certificates: ", "  rotated CA certificates:  "]);
-    assert!(lines[3..6].iter().all(|line| line.starts_with("desired root digest: sha256:")), "{}", ran.stdout);
+    assert!(lines[3..6].iter().all(|line| line.starts_with("desired root digest: sha256:")), "{}", result.stdout);
     assert_eq!(lines[3].len(), "desired root digest: ".len() + DIGEST.len() - 16 + 64);
-    assert!(ran.stdout.ends_with(&tls_info().trust_root), "{}", ran.stdout);
+    assert!(result.stdout.ends_with(&tls_info().trust_root), "{}", result.stdout);
     assert_eq!(run_with("swarm ca --rotate -q", rotating()).all(), ("", "", Some(0)));
 
     let environment = Environment { terminal_width: Some(130), ..Environment::default() };
@@ -286,16 +289,16 @@ fn a_rotation_is_watched() {
 
 #[test]
 fn roles() {
-    let ran = run("node promote node2 node1 node3");
+    let result = run("node promote node2 node1 node3");
     let text = "Node node2 promoted to a manager in the swarm.\nNode uhxm9o0nuhtez09snald3c4wl is already a manager.\nNode \
                 node3 promoted to a manager in the swarm.\n";
-    assert_eq!(ran.all(), (text, "", Some(0)));
+    assert_eq!(result.all(), (text, "", Some(0)));
     assert_eq!(run("node demote node1").stdout, "Manager node1 demoted in the swarm.\n");
     assert_eq!(run("node demote node2").stdout, "Node p513we5rs7r8ykza3zaw5pquu is already a worker.\n");
     // The first error ends it.
-    let ran = run("node promote node2 nosuch node3");
+    let result = run("node promote node2 nosuch node3");
     let text = "Node node2 promoted to a manager in the swarm.\n";
-    assert_eq!(ran.all(), (text, "Error response from daemon: node nosuch not found\n", Some(1)));
+    assert_eq!(result.all(), (text, "Error response from daemon: node nosuch not found\n", Some(1)));
     match &run("node update --role manager node2").requests[1] {
         Request::NodeUpdate { id, spec, .. } => {
             assert_eq!((id.as_str(), spec.role.as_str()), ("p513we5rs7r8ykza3zaw5pquu", "manager"))
@@ -305,10 +308,10 @@ fn roles() {
 }
 
 #[test]
-fn without_a_quorum_every_command_says_so() {
+fn every_command_reports_lost_quorum() {
     let text = "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.";
     let error = format!("Error response from daemon: {text}\n");
-    let run = |line: &str| run_with(line, |_, _| refuse(500, text));
+    let run = |line: &str| run_with(line, |_, _| api_error(500, text));
     for line in [
         "node ls",
         "node ps",

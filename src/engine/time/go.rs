@@ -87,7 +87,7 @@ fn quote(text: &str) -> String {
 }
 
 /// The magnitude of the most negative duration: one more than the most positive.
-const OVER: u64 = 1 << 63;
+const MAX_MAGNITUDE: u64 = 1 << 63;
 
 pub(super) fn parse(text: &str) -> Result<Duration, ParseDurationError> {
     let invalid = || ParseDurationError::Invalid(text.to_owned());
@@ -104,15 +104,15 @@ pub(super) fn parse(text: &str) -> Result<Duration, ParseDurationError> {
     }
     let mut total = 0u64;
     while !rest.is_empty() {
-        let (whole, after) = digits(rest);
+        let (integer, after) = digits(rest);
         let (fraction, after) = match after.strip_prefix('.') {
             Some(after) => digits(after),
             None => ("", after),
         };
-        if whole.is_empty() && fraction.is_empty() {
+        if integer.is_empty() && fraction.is_empty() {
             return Err(invalid());
         }
-        let whole = leading_int(whole).ok_or_else(invalid)?;
+        let integer = leading_int(integer).ok_or_else(invalid)?;
         let end = after.find(|c: char| c == '.' || c.is_ascii_digit()).unwrap_or(after.len());
         let (unit, after) = after.split_at(end);
         if unit.is_empty() {
@@ -121,20 +121,20 @@ pub(super) fn parse(text: &str) -> Result<Duration, ParseDurationError> {
         let Some(nanos) = unit_nanos(unit) else {
             return Err(ParseDurationError::UnknownUnit { unit: unit.to_owned(), text: text.to_owned() });
         };
-        if whole > OVER / nanos {
+        if integer > MAX_MAGNITUDE / nanos {
             return Err(invalid());
         }
-        let value = whole * nanos + fraction_nanos(fraction, nanos);
-        if value > OVER {
+        let value = integer * nanos + fraction_nanos(fraction, nanos);
+        if value > MAX_MAGNITUDE {
             return Err(invalid());
         }
-        total = total.checked_add(value).filter(|total| *total <= OVER).ok_or_else(invalid)?;
+        total = total.checked_add(value).filter(|total| *total <= MAX_MAGNITUDE).ok_or_else(invalid)?;
         rest = after;
     }
     match (negative, total) {
-        (true, OVER) => Ok(Duration(i64::MIN)),
+        (true, MAX_MAGNITUDE) => Ok(Duration(i64::MIN)),
         (true, n) => Ok(Duration(-(n as i64))),
-        (false, OVER) => Err(invalid()),
+        (false, MAX_MAGNITUDE) => Err(invalid()),
         (false, n) => Ok(Duration(n as i64)),
     }
 }
@@ -148,7 +148,7 @@ fn digits(text: &str) -> (&str, &str) {
 fn leading_int(digits: &str) -> Option<u64> {
     digits.bytes().try_fold(0u64, |n, c| {
         let n = n.checked_mul(10)?.checked_add(u64::from(c - b'0'))?;
-        (n <= OVER).then_some(n)
+        (n <= MAX_MAGNITUDE).then_some(n)
     })
 }
 
@@ -172,7 +172,7 @@ fn fraction_nanos(digits: &str, unit: u64) -> u64 {
     let (mut f, mut scale) = (0u64, 1u64);
     for c in digits.bytes() {
         // Ignore all digits from the first one that would overflow.
-        if f > (OVER - 1) / 10 || f * 10 + u64::from(c - b'0') > OVER {
+        if f > (MAX_MAGNITUDE - 1) / 10 || f * 10 + u64::from(c - b'0') > MAX_MAGNITUDE {
             break;
         }
         f = f * 10 + u64::from(c - b'0');
@@ -193,9 +193,9 @@ fn fraction_nanos(digits: &str, unit: u64) -> u64 {
     if exponent >= 0 { product << exponent } else { product.checked_shr(exponent.unsigned_abs()).unwrap_or(0) }
 }
 
-/// Rounds half to even to the 53 bits of a double and returns (mantissa, binary exponent). `more` means that `value`
+/// Rounds half to even to the 53 bits of a double and returns (mantissa, binary exponent). `inexact` means that `value`
 /// was already truncated.
-fn to_double(value: u128, more: bool) -> (u64, i32) {
+fn to_double(value: u128, inexact: bool) -> (u64, i32) {
     let excess = (128 - value.leading_zeros() as i32) - 53;
     if excess <= 0 {
         return (value as u64, 0);
@@ -203,7 +203,7 @@ fn to_double(value: u128, more: bool) -> (u64, i32) {
     let mantissa = (value >> excess) as u64;
     let rest = value & ((1 << excess) - 1);
     let half = 1u128 << (excess - 1);
-    let up = rest > half || (rest == half && (more || mantissa & 1 == 1));
+    let up = rest > half || (rest == half && (inexact || mantissa & 1 == 1));
     (mantissa + u64::from(up), excess)
 }
 
@@ -213,7 +213,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn shows_as_go_does() {
+    fn formats_like_go() {
         for (nanos, text) in [
             (0, "0s"),
             (1, "1ns"),
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_what_go_reads() {
+    fn parses_like_go() {
         let (m, h) = (60_000_000_000, 3_600_000_000_000);
         for (text, nanos) in [
             ("0", 0),
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_in_the_words_of_go() {
+    fn errors_match_go() {
         for (text, error) in [
             ("", r#"time: invalid duration """#),
             ("3", r#"time: missing unit in duration "3""#),
@@ -308,17 +308,17 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_shown_reads_back(nanos: i64) {
+        fn formatting_round_trips(nanos: i64) {
             prop_assert_eq!(Duration::parse(&Duration(nanos).to_string()), Ok(Duration(nanos)));
         }
 
         #[test]
-        fn any_text_is_read_or_refused(text in "[-+]?[0-9.a-zµ]{0,12}") {
+        fn parsing_never_panics(text in "[-+]?[0-9.a-zµ]{0,12}") {
             let _ = Duration::parse(&text);
         }
 
         #[test]
-        fn fractions_are_those_of_doubles(
+        fn fractions_match_f64(
             f in 1u64..1_000_000_000_000_000_000, unit in prop::sample::select(vec!["ns", "us", "ms", "s", "m", "h"]),
         ) {
             let (text, unit) = (format!("{f:018}"), unit_nanos(unit).unwrap());

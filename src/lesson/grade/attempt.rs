@@ -1,8 +1,8 @@
 //! One graded recording with its context: whose it is, how it was replayed, and what the student typed in each step.
 
-use super::{Grade, Outcome, worth};
+use super::{Grade, Outcome, score};
 use crate::i18n::{Locale, t};
-use crate::lesson::{Claim, Course, MARK, Restored, Sources, revision, student};
+use crate::lesson::{Claim, Course, NOTE_PREFIX, Restored, Sources, revision, student};
 use crate::session::{Input, Recording};
 use serde::{Deserialize, Serialize};
 
@@ -42,19 +42,22 @@ impl From<Grade> for Attempt {
 impl Attempt {
     /// An attempt that could not be graded.
     pub fn unknown(file: &str, reason: String) -> Self {
-        Grade::without(file, "", Outcome::Unknown(reason)).into()
+        Grade::ungraded(file, "", Outcome::Unknown(reason)).into()
     }
 
     /// Groups a class's attempts by student and lesson, numbers them and marks the best. With `personal`, a copy of a
     /// student's recording under an unrelated file name is refused.
     pub fn group(mut attempts: Vec<Self>, personal: bool) -> Vec<Self> {
-        let is_own = |attempt: &Self| student::is_named_after(&attempt.file, &attempt.grade.student);
-        let originals: Vec<_> =
-            attempts.iter().filter(|attempt| is_own(attempt)).filter_map(|attempt| attempt.grade.fingerprint).collect();
-        for attempt in attempts.iter_mut().filter(|attempt| personal && !is_own(attempt)) {
+        let is_original = |attempt: &Self| student::is_named_after(&attempt.file, &attempt.grade.student);
+        let originals: Vec<_> = attempts
+            .iter()
+            .filter(|attempt| is_original(attempt))
+            .filter_map(|attempt| attempt.grade.fingerprint)
+            .collect();
+        for attempt in attempts.iter_mut().filter(|attempt| personal && !is_original(attempt)) {
             if attempt.grade.fingerprint.is_some_and(|fingerprint| originals.contains(&fingerprint)) {
                 let reason = format!("a copy of a file recorded by {}", attempt.grade.student);
-                *attempt = Grade::without(&attempt.file, &attempt.grade.lesson, Outcome::Refused(reason)).into();
+                *attempt = Grade::ungraded(&attempt.file, &attempt.grade.lesson, Outcome::Refused(reason)).into();
             }
         }
         let mut groups: Vec<Vec<Self>> = Vec::new();
@@ -114,7 +117,7 @@ impl<'a> Grader<'a> {
         let Some((_, claim)) = Claim::find(recording.inputs.iter().map(|entry| &entry.input)) else {
             return Attempt::unknown(file, "not a recording of a lesson".into());
         };
-        self.replay(file, &recording, &claim).unwrap_or_else(|outcome| Grade::without(file, &claim.id, outcome).into())
+        self.replay(file, &recording, &claim).unwrap_or_else(|outcome| Grade::ungraded(file, &claim.id, outcome).into())
     }
 
     fn replay(&self, file: &str, recording: &Recording, claim: &Claim) -> Result<Attempt, Outcome> {
@@ -136,7 +139,7 @@ impl<'a> Grader<'a> {
         if lesson.revision != current.revision {
             restored.remarks.push(t!(grade_archived_revision, revision = lesson.revision));
         }
-        let mut grade = worth(self.course, &lesson, &restored.flow);
+        let mut grade = score(self.course, &lesson, &restored.flow);
         grade.fingerprint = Some(restored.session.fingerprint());
         grade.student = file.to_owned();
         if let Some(owner) = owner.filter(|owner| owner != file) {
@@ -161,13 +164,14 @@ fn activity(restored: &Restored) -> Vec<Activity> {
     for (index, entry) in session.inputs().iter().enumerate() {
         let Input::Typed { terminal, text } = &entry.input else { continue };
         if *terminal == flow.teacher() {
-            match (text.strip_prefix(MARK).and_then(|remark| remark.split_whitespace().next()), steps.last_mut()) {
+            match (text.strip_prefix(NOTE_PREFIX).and_then(|remark| remark.split_whitespace().next()), steps.last_mut())
+            {
                 (Some("next"), _) => steps.push(Activity::default()),
                 (Some("again"), Some(step)) => step.failed_attempts += 1,
                 _ => {}
             }
         } else if let Some((activity, step)) = steps.iter_mut().zip(&flow.lesson.steps).next_back() {
-            let failed = session.was_in_vain(index);
+            let failed = session.had_no_effect(index);
             let expected = step.suggested.iter().chain(&step.solution).any(|line| line.source().trim() == text.trim());
             activity.failed_attempts += usize::from(failed && !expected);
             activity.lines.push((text.clone(), failed));

@@ -2,7 +2,7 @@
 
 use super::{Attempt, Grade, Outcome};
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::{Course, Language, TranslatedCourse, Words};
+use crate::lesson::{Course, Language, LessonText, TranslatedCourse};
 use crate::markup;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
@@ -77,7 +77,7 @@ struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
-    fn words(&self, lesson: &str) -> Option<&'a Words> {
+    fn words(&self, lesson: &str) -> Option<&'a LessonText> {
         self.course.words(self.course.find(lesson)?.1, self.locale).map(AsRef::as_ref)
     }
 

@@ -59,7 +59,7 @@ pub fn json(grades: &[Grade]) -> String {
 
 /// The grades with their steps and predictions.
 pub fn attempts_json(attempts: &[Attempt]) -> String {
-    let predicted = |own: &super::Predicted| json!({"id": own.id, "option": own.option, "sure": own.sure, "right": own.right, "misconception": own.misconception});
+    let predicted = |item: &super::Predicted| json!({"id": item.id, "option": item.option, "sure": item.sure, "right": item.right, "misconception": item.misconception});
     let step = |step: &super::StepGrade, failed_attempts: usize| {
         json!({
             "id": step.id, "done": step.done, "assisted": step.assisted, "hints": step.hints, "commands": step.commands,
@@ -71,11 +71,11 @@ pub fn attempts_json(attempts: &[Attempt]) -> String {
         .iter()
         .map(|attempt| {
             let grade = &attempt.grade;
-            let steps = grade.steps.iter().enumerate().map(|(index, own)| step(own, attempt.failed_attempts(index)));
+            let steps = grade.steps.iter().enumerate().map(|(index, item)| step(item, attempt.failed_attempts(index)));
             json!({
                 "student": grade.student, "lesson": grade.lesson, "state": grade.outcome.word(),
                 "reason": grade.outcome.reason(), "points": grade.points, "of": grade.most,
-                "fingerprint": grade.fingerprint.map(|own| own.to_string()),
+                "fingerprint": grade.fingerprint.map(|item| item.to_string()),
                 "steps": steps.collect::<Vec<_>>(),
                 "file": attempt.file, "attempt": attempt.number, "best": attempt.best, "remarks": attempt.remarks,
             })
@@ -110,7 +110,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cell_is_one_cell_and_no_formula() {
+    fn cells_are_quoted_and_formulas_escaped() {
         assert_eq!(quoted("ann"), "ann");
         assert_eq!(quoted("a,\"b\""), "\"a,\"\"b\"\"\"");
         assert_eq!(quoted("=1+1"), "'=1+1");

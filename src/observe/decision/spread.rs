@@ -5,9 +5,9 @@
 //!
 //! Source: control-plane.md §3.5.
 
-use super::{Made, node_name};
+use super::{PlacementDecision, node_name};
 use crate::i18n::{Text, ToText, t};
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::observe::why::explanation::{Explanation, Line};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,47 +39,53 @@ pub(super) fn rank_within_branches(verdicts: &mut [NodeVerdict]) {
 
 /// Whether task `key` belongs to the same service as `task`.
 fn is_of_service(world: &World, key: TaskKey, task: &Task) -> bool {
-    let state = Observed(world).leader().map(|(_, manager)| &manager.state);
+    let state = WorldView(world).leader().map(|(_, manager)| &manager.state);
     state.and_then(|state| state.tasks.get(key)).is_some_and(|other| other.service == task.service)
 }
 
 /// Appends a table of each branch's tasks before this scheduler turn, and those that the turn added.
-pub(super) fn tell_branches(world: &World, task: &Task, verdicts: &[NodeVerdict], made: &Made, out: &mut Explanation) {
+pub(super) fn append_branch_table(
+    world: &World,
+    task: &Task,
+    verdicts: &[NodeVerdict],
+    made: &PlacementDecision,
+    out: &mut Explanation,
+) {
     let count = |nodes: &mut dyn Iterator<Item = &Arc<str>>| {
         nodes.fold(BTreeMap::new(), |mut counts: BTreeMap<Arc<str>, u32>, node| {
             *counts.entry(node.clone()).or_default() += 1;
             counts
         })
     };
-    let got = count(&mut made.together.iter());
+    let added = count(&mut made.together.iter());
     // The verdicts' counts include earlier assignments of this turn, so subtract them.
-    let own = made.earlier.iter().filter(|(key, _)| is_of_service(world, *key, task));
-    let earlier = count(&mut own.map(|(_, node)| node));
+    let same_service = made.earlier.iter().filter(|(key, _)| is_of_service(world, *key, task));
+    let earlier = count(&mut same_service.map(|(_, node)| node));
     let mut branches: BTreeMap<&[String], (u32, u32, bool, bool)> = BTreeMap::new();
     for verdict in verdicts {
         let name = node_name(world, verdict.node);
-        let of = |counts: &BTreeMap<Arc<str>, u32>| counts.get(&name).copied().unwrap_or(0);
+        let count_on_node = |counts: &BTreeMap<Arc<str>, u32>| counts.get(&name).copied().unwrap_or(0);
         let row = branches.entry(&verdict.branch).or_default();
-        row.0 += verdict.of_service.saturating_sub(of(&earlier));
-        row.1 += of(&got);
-        row.2 |= matches!(verdict.verdict, Verdict::Rank(_)) || of(&got) > 0;
+        row.0 += verdict.of_service.saturating_sub(count_on_node(&earlier));
+        row.1 += count_on_node(&added);
+        row.2 |= matches!(verdict.verdict, Verdict::Rank(_)) || count_on_node(&added) > 0;
         row.3 |= name == made.node;
     }
     let labels = task.spec.preferences.iter().map(|descriptor| descriptor.to_text());
     let labels = labels.reduce(|first, second| t!(why_then, first, second)).unwrap_or_default();
     out.extend([Line::legend(t!(why_spread_rule, labels, service = task.service_name))]);
-    let full = branches.values().any(|(_, _, open, _)| !open);
+    let full = branches.values().any(|(_, _, eligible, _)| !eligible);
     if full {
         out.extend([Line::legend(t!(why_spread_overflow))]);
     }
     let mut rows = vec![vec![t!(why_column_group), t!(why_column_before), t!(why_column_added), Text::default()]];
-    for (branch, (had, got, open, chosen)) in branches {
-        let verdict = match (open, chosen) {
+    for (branch, (before, added, eligible, chosen)) in branches {
+        let verdict = match (eligible, chosen) {
             (_, true) => t!(why_group_selected),
             (false, _) => t!(why_group_ineligible),
             _ => Text::default(),
         };
-        rows.push(vec![branch_name(branch), had.to_text(), got.to_text(), verdict]);
+        rows.push(vec![branch_name(branch), before.to_text(), added.to_text(), verdict]);
     }
     out.extend([Line::Indented(vec![Line::Table(rows)])]);
 }

@@ -7,7 +7,7 @@ use crate::swarm::object::{Availability, NodeState, TaskKey, TaskState};
 use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{Decision, Why};
 use crate::swarm::world::World;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
 
 /// Maximum number of names or slot ranges in one list.
@@ -37,12 +37,12 @@ pub(crate) enum TaskEvent {
 
 impl TaskEvent {
     /// Classifies a record. Intermediate states such as Preparing are not events.
-    pub(crate) fn of(what: &What) -> Option<Self> {
-        let What::Task { from, state, desired, err, why, .. } = what else { return None };
+    pub(crate) fn of(event_record: &TraceEvent) -> Option<Self> {
+        let TraceEvent::Task { from, state, desired, err, why, .. } = event_record else { return None };
         Some(match from {
             None => match why {
                 Why::Restart(_) | Why::NodeInvalid(_) => Self::Replacement,
-                _ if what.is_migration() => Self::Replacement,
+                _ if event_record.is_migration() => Self::Replacement,
                 Why::Update => Self::Update,
                 _ => Self::New,
             },
@@ -99,8 +99,8 @@ impl TaskEvent {
 }
 
 /// The reason for a task event, where the label does not already give it.
-pub(crate) fn task_reason(world: &World, record: &Record<What>) -> Option<Text> {
-    if let What::Task { why: Why::Placed(decision), state: TaskState::Assigned, .. } = &record.what
+pub(crate) fn task_reason(world: &World, record: &Record<TraceEvent>) -> Option<Text> {
+    if let TraceEvent::Task { why: Why::Placed(decision), state: TaskState::Assigned, .. } = &record.what
         && decision.policy != Policy::Swarm
         && let Some(strategy) = world.env.scheduling.decided_by(record.at)
     {
@@ -110,12 +110,12 @@ pub(crate) fn task_reason(world: &World, record: &Record<What>) -> Option<Text> 
 }
 
 /// Like [`task_reason`], with `node_problem` to look up what was wrong with a task's node.
-pub(crate) fn reason(what: &What, node_problem: impl Fn(TaskKey) -> Option<Text>) -> Option<Text> {
+pub(crate) fn reason(event_record: &TraceEvent, node_problem: impl Fn(TaskKey) -> Option<Text>) -> Option<Text> {
     use TaskEvent as Event;
-    let What::Task { task, err, why, by_node, .. } = what else { return None };
+    let TraceEvent::Task { task, err, why, by_node, .. } = event_record else { return None };
     let problem = |task: &TaskKey| node_problem(*task).unwrap_or_else(|| t!(event_node_unavailable));
-    Some(match (Event::of(what)?, why) {
-        _ if what.is_migration() => t!(rebalance_reason),
+    Some(match (Event::of(event_record)?, why) {
+        _ if event_record.is_migration() => t!(rebalance_reason),
         (Event::New, Why::FillSlot) => t!(event_reason_empty_slot),
         (Event::New, Why::FillNode) => t!(event_reason_empty_node),
         (Event::Replacement, Why::NodeInvalid(old)) => t!(event_reason_old_node, problem = problem(old)),
@@ -151,19 +151,19 @@ pub(crate) fn reason(what: &What, node_problem: impl Fn(TaskKey) -> Option<Text>
 ///
 /// The orchestrator records only that the node was invalid, and that value is part of the fingerprint, so the specific
 /// cause is recovered from the node's earlier records.
-fn node_problem(world: &World, record: &Record<What>, task: TaskKey) -> Option<Text> {
+fn node_problem(world: &World, record: &Record<TraceEvent>, task: TaskKey) -> Option<Text> {
     let earlier = || world.env.trace.back_from(record.at).map(|record| &record.what);
-    let (node, state) = earlier().find_map(|what| match what {
-        What::Task { task: key, node: Some(node), state, .. } if *key == task => Some((node, state)),
+    let (node, state) = earlier().find_map(|event_record| match event_record {
+        TraceEvent::Task { task: key, node: Some(node), state, .. } if *key == task => Some((node, state)),
         _ => None,
     })?;
     // A task that terminated on its own is replaced whatever the state of its node.
     let node = Some(node).filter(|_| !state.is_terminal() || *state == TaskState::Orphaned)?;
     let mut latest = true;
-    for what in earlier() {
-        match what {
-            What::NodeRemoved { name, .. } if name == node => return Some(t!(event_node_was_removed, node)),
-            What::Node { name, state, availability, joined, .. } if name == node => {
+    for event_record in earlier() {
+        match event_record {
+            TraceEvent::NodeRemoved { name, .. } if name == node => return Some(t!(event_node_was_removed, node)),
+            TraceEvent::Node { name, state, availability, joined, .. } if name == node => {
                 if std::mem::take(&mut latest) && *state == NodeState::Down {
                     return Some(t!(event_node_is_down, node));
                 }
@@ -179,10 +179,10 @@ fn node_problem(world: &World, record: &Record<What>, task: TaskKey) -> Option<T
 }
 
 /// One line for tasks of one service that made the same transition: `Assigned: web.1-6 on m1, w1`.
-pub(super) fn headline(event: TaskEvent, service: &str, records: &[&What]) -> Text {
+pub(super) fn headline(event: TaskEvent, service: &str, records: &[&TraceEvent]) -> Text {
     let (mut slots, mut nodes, mut global) = (BTreeSet::new(), Vec::new(), Vec::new());
-    for what in records {
-        let What::Task { slot, by_node, node, .. } = what else { continue };
+    for event_record in records {
+        let TraceEvent::Task { slot, by_node, node, .. } = event_record else { continue };
         if *by_node {
             global.push((mention(service, *slot, true, node.as_deref()), 1));
         } else {

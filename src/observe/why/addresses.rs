@@ -8,24 +8,24 @@ use super::explanation::{Explanation, Line};
 use super::subject::Subject;
 use crate::engine::Duration;
 use crate::i18n::{Text, ToText, t};
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::observe::words::docker_name_of;
 use crate::swarm::object::{Network, NetworkKey, TaskState};
 use crate::swarm::store::{State, Why};
 use crate::swarm::world::World;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Maximum number of address holders listed per kind.
-const MOST: usize = 4;
+const MAX_LISTED: usize = 4;
 
 /// Why a task has no IP address.
-pub(super) enum Lacks {
+pub(super) enum AddressProblem {
     /// Its network was removed.
-    Gone,
+    NetworkRemoved,
     /// The task, or its node's load balancer, is waiting for an address.
-    Addresses {
+    Waiting {
         /// Describes which of the two is waiting.
         place: Text,
         /// The network whose subnet is exhausted.
@@ -34,64 +34,65 @@ pub(super) enum Lacks {
 }
 
 /// Why the task with this id is waiting for an address, if it is.
-pub(super) fn lacks(world: &World, id: &str) -> Option<Lacks> {
-    let (_, manager) = Observed(world).leader()?;
+pub(super) fn address_problem(world: &World, id: &str) -> Option<AddressProblem> {
+    let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
     let task = state.tasks.values().find(|task| task.id.text() == id)?;
     let is_gone = |key: &NetworkKey| state.networks.get(*key).is_none();
     if task.status.state == TaskState::New && task.spec.uses.networks.iter().any(is_gone) {
-        return Some(Lacks::Gone);
+        return Some(AddressProblem::NetworkRemoved);
     }
-    let (waits, place) = match task.status.state {
+    let (waiting_node, place) = match task.status.state {
         TaskState::New => (None, t!(why_task_needs_address)),
         TaskState::Preparing => (Some(state.nodes.get(task.node?)?), t!(why_node_needs_address)),
         _ => return None,
     };
-    let lacks = |key: &&NetworkKey| match waits {
+    let is_unattached = |key: &&NetworkKey| match waiting_node {
         Some(node) => !node.attachments.iter().any(|place| place.network.key == **key && place.address.is_some()),
         None => true,
     };
-    let mut networks = task.spec.uses.networks.iter().filter(lacks).filter_map(|key| state.networks.get(*key));
+    let mut networks = task.spec.uses.networks.iter().filter(is_unattached).filter_map(|key| state.networks.get(*key));
     let full = networks.find(|network| is_full(state, network)).cloned();
-    (full.is_some() || waits.is_none()).then_some(Lacks::Addresses { place, full })
+    (full.is_some() || waiting_node.is_none()).then_some(AddressProblem::Waiting { place, full })
 }
 
 /// Describes why the task with this id is waiting for an address.
-pub(super) fn addressless(world: &World, id: &str) -> Option<Text> {
-    let (_, manager) = Observed(world).leader()?;
+pub(super) fn describe_address_problem(world: &World, id: &str) -> Option<Text> {
+    let (_, manager) = WorldView(world).leader()?;
     let service = manager.state.tasks.values().find(|task| task.id.text() == id)?.service_name.clone();
-    Some(match lacks(world, id)? {
-        Lacks::Gone => t!(why_network_removed, service),
-        Lacks::Addresses { place, full: None } => place,
-        Lacks::Addresses { place, full: Some(network) } => {
-            let (subnet, usable) = size(&network)?;
+    Some(match address_problem(world, id)? {
+        AddressProblem::NetworkRemoved => t!(why_network_removed, service),
+        AddressProblem::Waiting { place, full: None } => place,
+        AddressProblem::Waiting { place, full: Some(network) } => {
+            let (subnet, usable) = subnet_size(&network)?;
             t!(why_subnet_exhausted, waiting = place, network = network.name(), subnet, count = usable)
         }
     })
 }
 
 /// A network's subnet and its number of usable addresses.
-fn size(network: &Network) -> Option<(String, u64)> {
+fn subnet_size(network: &Network) -> Option<(String, u64)> {
     let pool = network.allocated.as_ref()?.pools.first()?;
     // Exclude the network and broadcast addresses.
     Some((pool.subnet.to_string(), (1u64 << (32 - u32::from(pool.subnet.length))).saturating_sub(2)))
 }
 
 fn is_full(state: &State, network: &Network) -> bool {
-    let Some(pool) = network.allocated.as_ref().and_then(|given| given.pools.first()) else { return false };
-    let places = state.tasks.values().flat_map(|task| task.networks.iter());
-    let places = places.chain(state.services.values().flat_map(|service| service.endpoint.vips.iter()));
-    let places = places.chain(state.nodes.values().flat_map(|node| node.attachments.iter()));
-    let places = places.chain(state.nodes.values().flat_map(|node| node.guests.iter().map(|guest| &guest.place)));
-    let own = places.filter(|place| place.network.key == network.key);
-    let taken: BTreeSet<_> = own.filter_map(|place| place.address).chain([pool.gateway]).collect();
-    size(network).is_some_and(|(_, usable)| taken.len() as u64 >= usable)
+    let Some(pool) = network.allocated.as_ref().and_then(|allocation| allocation.pools.first()) else { return false };
+    let attachments = state.tasks.values().flat_map(|task| task.networks.iter());
+    let attachments = attachments.chain(state.services.values().flat_map(|service| service.endpoint.vips.iter()));
+    let attachments = attachments.chain(state.nodes.values().flat_map(|node| node.attachments.iter()));
+    let attachments =
+        attachments.chain(state.nodes.values().flat_map(|node| node.guests.iter().map(|guest| &guest.place)));
+    let on_network = attachments.filter(|attachment| attachment.network.key == network.key);
+    let taken: BTreeSet<_> = on_network.filter_map(|attachment| attachment.address).chain([pool.gateway]).collect();
+    subnet_size(network).is_some_and(|(_, usable)| taken.len() as u64 >= usable)
 }
 
 /// Lists the services, tasks, containers and load balancers that hold a network's addresses.
 fn holders(world: &World, state: &State, network: &Network) -> Text {
-    let holds = |places: &[crate::swarm::object::Attachment]| {
-        places.iter().any(|place| place.network.key == network.key && place.address.is_some())
+    let holds = |attachments: &[crate::swarm::object::Attachment]| {
+        attachments.iter().any(|attachment| attachment.network.key == network.key && attachment.address.is_some())
     };
     let tasks = state.tasks.values().filter(|task| !task.status.state.is_terminal() && holds(&task.networks));
     let tasks: BTreeSet<String> = tasks.map(|task| docker_name_of(task)).collect();
@@ -100,11 +101,12 @@ fn holders(world: &World, state: &State, network: &Network) -> Text {
     let services: Vec<Text> = services.map(|service| service.name().to_text()).collect();
     let nodes = state.nodes.values().filter(|node| holds(&node.attachments));
     let nodes: Vec<Text> = nodes.map(|node| world.env.name(node.host).to_text()).collect();
-    let guests = state.nodes.values().flat_map(|node| node.guests.iter().map(move |guest| (node.host, guest)));
-    let guests = guests.filter(|(_, guest)| holds(std::slice::from_ref(&guest.place)));
-    let guests: Vec<Text> = guests
-        .map(|(host, guest)| {
-            let container = world.host(host).engine.containers.get(&guest.container);
+    let containers =
+        state.nodes.values().flat_map(|node| node.guests.iter().map(move |attached| (node.host, attached)));
+    let containers = containers.filter(|(_, attached)| holds(std::slice::from_ref(&attached.place)));
+    let containers: Vec<Text> = containers
+        .map(|(host, attached)| {
+            let container = world.host(host).engine.containers.get(&attached.container);
             let name =
                 container.map_or_else(|| t!(why_address_removed_container), |container| container.name.to_text());
             t!(why_located, name, node = world.env.name(host))
@@ -113,12 +115,12 @@ fn holders(world: &World, state: &State, network: &Network) -> Text {
     let kinds = [
         (t!(why_address_services), services),
         (t!(why_address_tasks), tasks),
-        (t!(why_address_containers), guests),
+        (t!(why_address_containers), containers),
         (t!(why_address_balancers), nodes),
     ];
     let kinds = kinds.iter().filter(|(_, names)| !names.is_empty()).map(|(kind, names)| {
-        let more = names.len().saturating_sub(MOST);
-        let names = Text::join(names.iter().take(MOST), ", ");
+        let more = names.len().saturating_sub(MAX_LISTED);
+        let names = Text::join(names.iter().take(MAX_LISTED), ", ");
         let names = if more > 0 { t!(why_and_more, names, count = more) } else { names };
         t!(why_address_group, kind, names)
     });
@@ -128,37 +130,39 @@ fn holders(world: &World, state: &State, network: &Network) -> Text {
 impl History<'_> {
     /// If the subject's tasks are waiting on an exhausted subnet, reports the address holders and the command that
     /// created the network.
-    pub(super) fn tell_full_network(&self, subject: &Subject, told: &mut Vec<usize>, out: &mut Explanation) {
-        let Some((_, manager)) = Observed(self.world).leader() else { return };
+    pub(super) fn explain_full_network(&self, subject: &Subject, reported: &mut Vec<usize>, out: &mut Explanation) {
+        let Some((_, manager)) = WorldView(self.world).leader() else { return };
         let state = &manager.state;
-        let own = state.tasks.values().filter(|task| match subject {
+        let tasks = state.tasks.values().filter(|task| match subject {
             Subject::Task { service, slot, node } => {
                 *task.service_name == **service && task.slot == *slot && node.is_none()
             }
             Subject::Service(service) => *task.service_name == **service,
             _ => false,
         });
-        let waiting = own.filter(|task| task.desired <= TaskState::Complete);
-        let mut full = waiting.filter_map(|task| match lacks(self.world, &task.id.text()) {
-            Some(Lacks::Addresses { full, .. }) => full,
+        let waiting = tasks.filter(|task| task.desired <= TaskState::Complete);
+        let mut full = waiting.filter_map(|task| match address_problem(self.world, &task.id.text()) {
+            Some(AddressProblem::Waiting { full, .. }) => full,
             _ => None,
         });
         let Some(network) = full.next() else { return };
         out.note(t!(why_address_users, network = network.name(), users = holders(self.world, state, &network)));
-        let made = self.newest(|what| {
-            matches!(what, What::Object { kind: "network", name, change: "created", .. } if **name == **network.name())
+        let created = self.newest(|event| {
+            matches!(event, TraceEvent::Object { kind: "network", name, change: "created", .. } if **name == **network.name())
         });
-        if let Some(made) = made.filter(|made| !told.contains(made)) {
+        if let Some(created) = created.filter(|created| !reported.contains(created)) {
             out.note(t!(why_subnet_heading, network = network.name()));
-            let chain = self.chain(made);
-            self.tell(&chain, out);
-            told.extend(chain);
+            let chain = self.chain(created);
+            self.render_chain(&chain, out);
+            reported.extend(chain);
         }
     }
 
     /// For a task that waited for an address, the record that made one available.
     pub(super) fn addresses_freed(&self, at: usize) -> Option<usize> {
-        let What::Task { task, state: TaskState::Pending, from: Some((TaskState::New, _)), .. } = self.what(at) else {
+        let TraceEvent::Task { task, state: TaskState::Pending, from: Some((TaskState::New, _)), .. } =
+            self.event_at(at)
+        else {
             return None;
         };
         let birth = self.birth(at, *task)?;
@@ -166,32 +170,37 @@ impl History<'_> {
             return None;
         }
         // Only a leader allocates addresses, so an election may also be the cause.
-        let leads = self.before(at, |what| matches!(what, What::Leads { .. }));
-        leads.max(self.gave_addresses(at)).filter(|freed| *freed > birth)
+        let leads = self.before(at, |event| matches!(event, TraceEvent::Leads { .. }));
+        leads.max(self.last_address_release(at)).filter(|freed| *freed > birth)
     }
 
     /// The last service removal or scale-down before `at`.
-    fn gave_addresses(&self, at: usize) -> Option<usize> {
-        self.before(at, |what| {
+    fn last_address_release(&self, at: usize) -> Option<usize> {
+        self.before(at, |event| {
             matches!(
-                what,
-                What::ServiceRemoved { .. } | What::Task { desired: TaskState::Remove, why: Why::ScaleDown, .. }
+                event,
+                TraceEvent::ServiceRemoved { .. }
+                    | TraceEvent::Task { desired: TaskState::Remove, why: Why::ScaleDown, .. }
             )
         })
     }
 
     /// For a running task whose predecessors were rejected for lack of an address, the event that freed one.
-    pub(super) fn address_found(&self, chain: &[usize]) -> Option<Line> {
-        let newest = self.runs(chain)?;
-        let birth = chain.iter().find_map(|place| match self.what(*place) {
-            What::Task { task, err: Some(err), .. } if err.contains("missing network attachments") => {
-                self.birth(*place, *task)
+    pub(super) fn address_recovery_line(&self, chain: &[usize]) -> Option<Line> {
+        let newest = self.running_since(chain)?;
+        let birth = chain.iter().find_map(|index| match self.event_at(*index) {
+            TraceEvent::Task { task, err: Some(err), .. } if err.contains("missing network attachments") => {
+                self.birth(*index, *task)
             }
             _ => None,
         })?;
-        let freed = self.gave_addresses(newest).filter(|freed| *freed > birth)?;
-        let by = self.cause(freed).and_then(|wish| self.asked(wish)).or_else(|| self.asked(freed)).unwrap_or(freed);
-        let (text, _) = self.sentence(by);
+        let freed = self.last_address_release(newest).filter(|freed| *freed > birth)?;
+        let by = self
+            .cause(freed)
+            .and_then(|request| self.originating_command(request))
+            .or_else(|| self.originating_command(freed))
+            .unwrap_or(freed);
+        let (text, _) = self.describe_record(by);
         Some(Line::event(self.records[by].at, t!(why_until, event = text)))
     }
 }

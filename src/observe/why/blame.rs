@@ -6,165 +6,173 @@
 //!
 //! Source: control-plane.md §2.1 (table of images that cannot be pulled).
 
-use super::cause::{image_of, service_of};
+use super::cause::{image_of, service_record_for_task};
+use super::describe::with_reason;
 use super::explanation::Line;
-use super::faults::Part;
-use super::plain::with_reason;
-use super::{History, is_of, rounds};
+use super::faults::FaultTarget;
+use super::{History, collapse_restarts, is_container_of};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::engine::access_log::{lacks_page, page_tested};
+use crate::swarm::daemon::engine::access_log::{health_check_path, lacks_page};
 use crate::swarm::daemon::image::{ImageBehaviour, canonical, familiar, repository, without_digest};
 use crate::swarm::daemon::program;
 use crate::swarm::object::{Id, TaskState};
 use crate::swarm::world::Fault;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The threshold above which a pull or start counts as slow.
-pub(super) const LONG: Duration = Duration::from_secs(10);
+pub(super) const SLOW_THRESHOLD: Duration = Duration::from_secs(10);
 
 /// The kind of a task failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Trouble {
+enum FailureCause {
     /// The registry refused the image.
     Refused,
     /// The registry was unreachable, or the connection was lost.
-    Unreached,
+    Unreachable,
     /// The pull is slow.
-    Slow,
+    SlowPull,
     /// The container is slow to start.
-    Late,
+    SlowStart,
     /// The node's disk was full.
-    Full,
+    DiskFull,
     /// The process exited with this code. `ran` is its lifetime, if its start is known.
-    Ended { code: i32, ran: Option<Duration> },
+    Exited { code: i32, ran: Option<Duration> },
     /// The container exceeded its memory limit.
-    Grew,
+    OutOfMemory,
     /// The health check fails.
-    Sick,
+    Unhealthy,
 }
 
 impl History<'_> {
     /// Explains the image and registry failures in the displayed part of a chain, and its newest failure, oldest first.
     pub(super) fn blame(&self, chain: &[usize]) -> Vec<Line> {
-        let newest = (0..chain.len()).find(|link| !self.troubles(chain, *link).is_empty());
-        let told: BTreeSet<usize> =
-            rounds(&self.records, chain).iter().flat_map(|(_, part)| part.iter().copied()).collect();
+        let newest = (0..chain.len()).find(|link| !self.failures_at(chain, *link).is_empty());
+        let displayed: BTreeSet<usize> =
+            collapse_restarts(&self.records, chain).iter().flat_map(|(_, part)| part.iter().copied()).collect();
         let links: BTreeSet<usize> =
-            (0..chain.len()).filter(|link| told.contains(&chain[*link])).chain(newest).collect();
+            (0..chain.len()).filter(|link| displayed.contains(&chain[*link])).chain(newest).collect();
         let mut lines: Vec<Vec<Line>> = Vec::new();
         for link in links.into_iter().rev() {
-            for trouble in self.troubles(chain, link) {
-                let line = self.blamed(chain, link, trouble).filter(|line| !lines.contains(line));
+            for failure in self.failures_at(chain, link) {
+                let line = self.explain_failure(chain, link, failure).filter(|line| !lines.contains(line));
                 lines.extend(line);
             }
         }
         let mut lines = lines.concat();
         lines.extend(chain.iter().find_map(|at| self.removed_file(*at)));
-        lines.extend(self.port_freed(chain).or_else(|| self.address_found(chain)));
+        lines.extend(self.port_freed(chain).or_else(|| self.address_recovery_line(chain)));
         lines
     }
 
     /// Explains one failure.
-    fn blamed(&self, chain: &[usize], link: usize, trouble: Trouble) -> Option<Vec<Line>> {
+    fn explain_failure(&self, chain: &[usize], link: usize, failure: FailureCause) -> Option<Vec<Line>> {
         let at = chain[link];
-        let id = chain[..=link].iter().rev().chain(&chain[link..]).find_map(|place| match self.what(*place) {
-            What::Task { id, .. } => Some(*id),
+        let id = chain[..=link].iter().rev().chain(&chain[link..]).find_map(|index| match self.event_at(*index) {
+            TraceEvent::Task { id, .. } => Some(*id),
             _ => None,
         })?;
         let image = image_of(self, at, id)?;
-        if let Some(page) = self.page_missed(at, id).filter(|_| trouble == Trouble::Sick) {
+        if let Some(page) = self.missing_health_path(at, id).filter(|_| failure == FailureCause::Unhealthy) {
             let image = familiar(without_digest(image));
             return Some(vec![Line::event(None, t!(why_health_page_missing, image, page))]);
         }
-        if let Some(test) = self.fails_in_any(at, id).filter(|_| trouble == Trouble::Sick) {
+        if let Some(test) = self.always_failing_check(at, id).filter(|_| failure == FailureCause::Unhealthy) {
             return Some(vec![Line::event(None, t!(why_health_check_always_fails, test))]);
         }
-        let placed = self.placed_place(at, id);
-        let until = match trouble {
+        let placed = self.assignment(at, id);
+        let until = match failure {
             // A container keeps the behaviour that its image had when it was created.
-            Trouble::Ended { .. } | Trouble::Grew | Trouble::Sick | Trouble::Late => {
-                self.prepared(placed, at, id).unwrap_or(at)
-            }
+            FailureCause::Exited { .. }
+            | FailureCause::OutOfMemory
+            | FailureCause::Unhealthy
+            | FailureCause::SlowStart => self.prepared(placed, at, id).unwrap_or(at),
             _ => at + 1,
         };
         let node = self.records[..=at].iter().rev().find_map(|record| match &record.what {
-            What::Task { id: own, node: Some(node), .. } if *own == id => Some(&**node),
+            TraceEvent::Task { id: other, node: Some(node), .. } if *other == id => Some(&**node),
             _ => None,
         });
-        let of_image = |trouble| self.image_made_so(until, image, trouble, node);
+        let of_image = |failure| self.image_fault(until, image, failure, node);
         let since = self.records[placed].at;
-        let broken = |parts: &[Part]| self.broken(at + 1, since, parts);
+        let broken = |parts: &[FaultTarget]| self.active_fault(at + 1, since, parts);
         let host = node.and_then(|node| self.world.host_named(node));
-        let registries = host.map(|host| [Part::Registries, Part::RegistriesOf(host)]);
-        if trouble == Trouble::Slow {
-            return self.blamed_for_slowness(at, id, image, node?);
+        let registries = host.map(|host| [FaultTarget::Registries, FaultTarget::RegistriesOf(host)]);
+        if failure == FailureCause::SlowPull {
+            return self.explain_slow_pull(at, id, image, node?);
         }
-        let fault = match trouble {
-            Trouble::Refused | Trouble::Ended { .. } | Trouble::Grew | Trouble::Sick | Trouble::Late => {
-                of_image(trouble)
-            }
-            Trouble::Unreached => registries.and_then(|parts| broken(&parts)).or_else(|| of_image(trouble)),
-            Trouble::Full => host.and_then(|host| broken(&[Part::Room(host)])),
-            Trouble::Slow => None,
+        let fault = match failure {
+            FailureCause::Refused
+            | FailureCause::Exited { .. }
+            | FailureCause::OutOfMemory
+            | FailureCause::Unhealthy
+            | FailureCause::SlowStart => of_image(failure),
+            FailureCause::Unreachable => registries.and_then(|parts| broken(&parts)).or_else(|| of_image(failure)),
+            FailureCause::DiskFull => host.and_then(|host| broken(&[FaultTarget::DiskSpace(host)])),
+            FailureCause::SlowPull => None,
         };
-        let check = (trouble == Trouble::Sick).then(|| self.failed_check(id)).flatten();
+        let check = (failure == FailureCause::Unhealthy).then(|| self.failed_check(id)).flatten();
         let Some(fault) = fault else {
             if let Some(check) = check {
                 return Some(vec![check]);
             }
             let image = familiar(without_digest(image));
             let bare = image.strip_suffix(":latest").unwrap_or(image);
-            let is_known = !matches!(trouble, Trouble::Unreached | Trouble::Full | Trouble::Slow)
+            let is_built_in = !matches!(failure, FailureCause::Unreachable | FailureCause::DiskFull | FailureCause::SlowPull)
                 && [image, bare, repository(image)].iter().any(|name| self.world.env.catalogue.entry(name).is_some())
                 // A missing program explains a failed check only through the check's own output.
-                && trouble.is_made_by(&ImageBehaviour { lacks: Vec::new(), ..ImageBehaviour::clone(&self.first_behaviour(image)) }, node);
-            let mended = self.runs(chain).and_then(|runs| self.image_mended(runs, image, trouble, node));
-            return is_known.then(|| {
-                let begun = Line::event(None, t!(why_built_in_image, image = bare, behaviour = trouble.behaviour()));
-                std::iter::once(begun).chain(mended.and_then(|mended| self.until(mended))).collect()
+                && failure.is_caused_by(&ImageBehaviour { lacks: Vec::new(), ..ImageBehaviour::clone(&self.initial_behaviour(image)) }, node);
+            let fix =
+                self.running_since(chain).and_then(|running_since| self.image_fix(running_since, image, failure, node));
+            return is_built_in.then(|| {
+                let origin = Line::event(None, t!(why_built_in_image, image = bare, behaviour = failure.behaviour()));
+                std::iter::once(origin).chain(fix.and_then(|fix| self.repair_line(fix))).collect()
             });
         };
-        let mut lines: Vec<Line> = check.into_iter().chain([self.because_of(fault)?]).collect();
+        let mut lines: Vec<Line> = check.into_iter().chain([self.fault_line(fault)?]).collect();
         // If the task runs now, also report the fix. A slow start ends without one.
-        if let Some(runs) = self.runs(chain).filter(|_| trouble != Trouble::Late) {
-            let parts: Vec<Part> = match trouble {
-                Trouble::Unreached => registries.into_iter().flatten().collect(),
-                Trouble::Full => host.map(Part::Room).into_iter().collect(),
+        if let Some(running_since) = self.running_since(chain).filter(|_| failure != FailureCause::SlowStart) {
+            let parts: Vec<FaultTarget> = match failure {
+                FailureCause::Unreachable => registries.into_iter().flatten().collect(),
+                FailureCause::DiskFull => host.map(FaultTarget::DiskSpace).into_iter().collect(),
                 _ => Vec::new(),
             };
-            let mended = self.mended(runs, &parts).or_else(|| self.image_mended(runs, image, trouble, node));
-            lines.extend(mended.filter(|mended| *mended > fault).and_then(|mended| self.until(mended)));
+            let fix =
+                self.last_repair(running_since, &parts).or_else(|| self.image_fix(running_since, image, failure, node));
+            lines.extend(fix.filter(|fix| *fix > fault).and_then(|fix| self.repair_line(fix)));
         }
         Some(lines)
     }
 
     /// The line that names a fault as a contributing cause.
-    pub(super) fn because_of(&self, fault: usize) -> Option<Line> {
-        let What::Fault { text, fault: done } = self.what(fault) else { return None };
-        let event = with_reason(self.done(text, done), self.typed_at(fault));
+    pub(super) fn fault_line(&self, fault: usize) -> Option<Line> {
+        let TraceEvent::Fault { text, fault: action } = self.event_at(fault) else { return None };
+        let event = with_reason(self.describe_fault(text, action), self.typed_at(fault));
         Some(Line::event(self.records[fault].at, t!(why_also_fault, event)))
     }
 
     /// If the chain's first task is running now, the record in which it started running.
-    pub(super) fn runs(&self, chain: &[usize]) -> Option<usize> {
-        let What::Task { task: own, .. } = self.what(*chain.first()?) else { return None };
-        let newest = self.newest(|what| matches!(what, What::Task { task, .. } if task == own))?;
-        let runs = |place: &usize| matches!(self.what(*place), What::Task { task, state: TaskState::Running, .. } if task == own);
-        runs(&newest).then(|| (chain[0]..=newest).find(runs)).flatten()
+    pub(super) fn running_since(&self, chain: &[usize]) -> Option<usize> {
+        let TraceEvent::Task { task: key, .. } = self.event_at(*chain.first()?) else { return None };
+        let newest = self.newest(|event| matches!(event, TraceEvent::Task { task, .. } if task == key))?;
+        let running_since = |index: &usize| matches!(self.event_at(*index), TraceEvent::Task { task, state: TaskState::Running, .. } if task == key);
+        running_since(&newest).then(|| (chain[0]..=newest).find(running_since)).flatten()
     }
 
     /// The path that a task's health check requests, if its web server does not serve it.
-    fn page_missed(&self, at: usize, id: Id) -> Option<String> {
+    fn missing_health_path(&self, at: usize, id: Id) -> Option<String> {
         let of_task = |container: &&Container| container.task().is_some_and(|task| task.id == id);
         let mut hosts = self.world.hosts().iter();
-        let (host, own) = hosts.find_map(|host| Some((host, host.engine.containers.values().find(of_task)?)))?;
-        let What::Service { task, .. } = self.what(self.wanted(at, &own.task()?.service_name)?) else { return None };
-        let page = page_tested(&task.container_spec.healthcheck.as_ref()?.test)?;
-        lacks_page(own, &host.engine.paths, &page).then_some(page)
+        let (host, found) = hosts.find_map(|host| Some((host, host.engine.containers.values().find(of_task)?)))?;
+        let TraceEvent::Service { task, .. } = self.event_at(self.last_spec_change(at, &found.task()?.service_name)?)
+        else {
+            return None;
+        };
+        let page = health_check_path(&task.container_spec.healthcheck.as_ref()?.test)?;
+        lacks_page(found, &host.engine.paths, &page).then_some(page)
     }
 
     /// Why the health check command of a task failed the last time that it ran.
@@ -179,7 +187,7 @@ impl History<'_> {
         let unresolved = ["can't find ", "bad address '", "resolve host: "]
             .into_iter()
             .find_map(|before| output.split_once(before)?.1.split([':', '\'']).next());
-        let on_overlay = container.task()?.networks.iter().any(|place| !place.network.spec.ingress);
+        let on_overlay = container.task()?.networks.iter().any(|attachment| !attachment.network.spec.ingress);
         let text = match unresolved.filter(|name| on_overlay && name.trim_start_matches("tasks.") == service) {
             _ if probe.timed_out => t!(why_health_check_timeout, test, timeout = health.check().timeout),
             Some(name) => t!(why_health_check_own_name, test, name),
@@ -190,73 +198,75 @@ impl History<'_> {
     }
 
     /// A task's health check command, if it always fails, like `false`.
-    fn fails_in_any(&self, at: usize, id: Id) -> Option<String> {
-        let What::Service { task, .. } = service_of(self, at, id)? else { return None };
+    fn always_failing_check(&self, at: usize, id: Id) -> Option<String> {
+        let TraceEvent::Service { task, .. } = service_record_for_task(self, at, id)? else { return None };
         let test = &task.container_spec.healthcheck.as_ref()?.test;
         let (_, succeeds) = program::test(test)?;
         (!succeeds).then(|| test[1..].join(" "))
     }
 
     /// The line that names the command that fixed a failure.
-    fn until(&self, mended: usize) -> Option<Line> {
-        let What::Fault { text, .. } = self.what(mended) else { return None };
-        let event = with_reason(t!(why_repair, command = text), self.typed_at(mended));
-        Some(Line::event(self.records[mended].at, t!(why_until, event)))
+    fn repair_line(&self, fix: usize) -> Option<Line> {
+        let TraceEvent::Fault { text, .. } = self.event_at(fix) else { return None };
+        let event = with_reason(t!(why_repair, command = text), self.typed_at(fix));
+        Some(Line::event(self.records[fix].at, t!(why_until, event)))
     }
 
     /// For a task that lacked a secret or config, the command that removed it.
     fn removed_file(&self, at: usize) -> Option<Line> {
-        let What::Task { err: Some(err), .. } = self.what(at) else { return None };
+        let TraceEvent::Task { err: Some(err), .. } = self.event_at(at) else { return None };
         let of_kind = ["secret", "config"].into_iter().find(|kind| err.contains(&format!("from {kind} store")))?;
-        let removed =
-            self.before(at, |what| matches!(what, What::Object { kind, change: "removed", .. } if *kind == of_kind))?;
-        let command = self.asked(removed)?;
-        let (text, _) = self.sentence(command);
+        let removed = self.before(
+            at,
+            |event| matches!(event, TraceEvent::Object { kind, change: "removed", .. } if *kind == of_kind),
+        )?;
+        let command = self.originating_command(removed)?;
+        let (text, _) = self.describe_record(command);
         Some(Line::event(self.records[command].at, t!(why_also, event = text)))
     }
 
     /// The latest change of the image that affects this failure, if that change fixed it.
-    fn image_mended(&self, until: usize, image: &str, trouble: Trouble, node: Option<&str>) -> Option<usize> {
+    fn image_fix(&self, until: usize, image: &str, failure: FailureCause, node: Option<&str>) -> Option<usize> {
         let newest = self.newest_fault(until, |fault| match fault {
             Fault::Image { reference, behaviour, before } => {
-                is_of_image(reference, image) && trouble.differs(behaviour, before)
+                is_of_image(reference, image) && failure.differs(behaviour, before)
             }
             _ => false,
         })?;
         let Some(Fault::Image { behaviour, .. }) = self.fault(newest) else { return None };
-        (!trouble.is_made_by(behaviour, node)).then_some(newest)
+        (!failure.is_caused_by(behaviour, node)).then_some(newest)
     }
 
     /// The latest command that made an image reachable from a node again.
-    pub(super) fn image_reached(&self, image: &str, node: &str) -> Option<usize> {
-        self.image_mended(self.records.len(), image, Trouble::Unreached, Some(node))
+    pub(super) fn image_reachable_since(&self, image: &str, node: &str) -> Option<usize> {
+        self.image_fix(self.records.len(), image, FailureCause::Unreachable, Some(node))
     }
 
     /// The record that assigned a task, or `at` if there is none.
-    pub(super) fn placed_place(&self, at: usize, id: Id) -> usize {
-        let placed = |what: &What| matches!(what, What::Task { id: own, state: TaskState::Assigned, .. } if *own == id);
+    pub(super) fn assignment(&self, at: usize, id: Id) -> usize {
+        let placed = |event: &TraceEvent| matches!(event, TraceEvent::Task { id: other, state: TaskState::Assigned, .. } if *other == id);
         self.before(at + 1, placed).unwrap_or(at)
     }
 
     /// The latest fault that configured an image to fail in this way, preferring one whose timing also matches.
-    fn image_made_so(&self, until: usize, image: &str, trouble: Trouble, node: Option<&str>) -> Option<usize> {
-        let made_so = |exactly: bool| {
+    fn image_fault(&self, until: usize, image: &str, failure: FailureCause, node: Option<&str>) -> Option<usize> {
+        let caused_by_fault = |exactly: bool| {
             self.newest_fault(until, |fault| match fault {
                 Fault::Image { reference, behaviour, before } => {
                     is_of_image(reference, image)
-                        && trouble.differs(behaviour, before)
-                        && trouble.is_made_by(behaviour, node)
-                        && (!exactly || trouble.is_timed_by(behaviour))
+                        && failure.differs(behaviour, before)
+                        && failure.is_caused_by(behaviour, node)
+                        && (!exactly || failure.matches_timing(behaviour))
                 }
                 _ => false,
             })
         };
-        made_so(true).or_else(|| made_so(false))
+        caused_by_fault(true).or_else(|| caused_by_fault(false))
     }
 
     /// An image's behaviour before any fault changed it.
-    pub(super) fn first_behaviour(&self, image: &str) -> Arc<ImageBehaviour> {
-        let changed = self.faults.iter().find_map(|place| match self.fault(*place) {
+    pub(super) fn initial_behaviour(&self, image: &str) -> Arc<ImageBehaviour> {
+        let changed = self.faults.iter().find_map(|index| match self.fault(*index) {
             Some(Fault::Image { reference, before, .. }) if is_of_image(reference, image) => Some(before.clone()),
             _ => None,
         });
@@ -264,80 +274,83 @@ impl History<'_> {
     }
 
     /// Whether a chain's task failed because of its own program or image, rather than an external action.
-    pub(super) fn ends_by_itself(&self, chain: &[usize], link: usize) -> bool {
+    pub(super) fn failed_on_its_own(&self, chain: &[usize], link: usize) -> bool {
         // The container's exit closely follows the task's failure in the chain.
         let links = link..chain.len().min(link + 3);
-        links
-            .into_iter()
-            .any(|link| !self.troubles(chain, link).is_empty() || self.container_ends_by_itself(chain, link))
+        links.into_iter().any(|link| !self.failures_at(chain, link).is_empty() || self.exited_on_its_own(chain, link))
     }
 
     /// Whether this link is a container exit that no fault, shutdown request or node failure caused.
-    fn container_ends_by_itself(&self, chain: &[usize], link: usize) -> bool {
-        matches!(self.what(chain[link]), What::ContainerEnded { .. })
-            && chain.get(link + 1).is_none_or(|next| match self.what(*next) {
-                What::ContainerStarted { .. } => true,
-                What::Task { state, desired, .. } => *state == TaskState::Assigned && *desired <= TaskState::Complete,
+    fn exited_on_its_own(&self, chain: &[usize], link: usize) -> bool {
+        matches!(self.event_at(chain[link]), TraceEvent::ContainerEnded { .. })
+            && chain.get(link + 1).is_none_or(|next| match self.event_at(*next) {
+                TraceEvent::ContainerStarted { .. } => true,
+                TraceEvent::Task { state, desired, .. } => {
+                    *state == TaskState::Assigned && *desired <= TaskState::Complete
+                }
                 _ => false,
             })
     }
 
     /// The image or registry failures at this link of a chain.
-    fn troubles(&self, chain: &[usize], link: usize) -> Vec<Trouble> {
-        if let What::ContainerStarted { .. } = self.what(chain[link]) {
-            let slow = self.slow_preparation(chain[link]).map(|_| Trouble::Slow);
-            let late = self.slow_start(chain[link]).map(|_| Trouble::Late);
+    fn failures_at(&self, chain: &[usize], link: usize) -> Vec<FailureCause> {
+        if let TraceEvent::ContainerStarted { .. } = self.event_at(chain[link]) {
+            let slow = self.slow_preparation(chain[link]).map(|_| FailureCause::SlowPull);
+            let late = self.slow_start(chain[link]).map(|_| FailureCause::SlowStart);
             return slow.into_iter().chain(late).collect();
         }
-        self.trouble(chain, link).into_iter().collect()
+        self.failure_at(chain, link).into_iter().collect()
     }
 
-    /// Like `troubles`, for a link other than a container start.
-    fn trouble(&self, chain: &[usize], link: usize) -> Option<Trouble> {
-        match self.what(chain[link]) {
-            What::Task { state, err: Some(err), from, .. }
+    /// Like `failures_at`, for a link other than a container start.
+    fn failure_at(&self, chain: &[usize], link: usize) -> Option<FailureCause> {
+        match self.event_at(chain[link]) {
+            TraceEvent::Task { state, err: Some(err), from, .. }
                 if *state == TaskState::Preparing || (*state == TaskState::Rejected && from.is_some()) =>
             {
                 let any = |words: &[&str]| words.iter().any(|word| err.contains(word));
                 if any(&["network is unreachable", "failed to copy"]) {
-                    return Some(Trouble::Unreached);
+                    return Some(FailureCause::Unreachable);
                 }
                 if any(&["no space left on device"]) {
-                    return Some(Trouble::Full);
+                    return Some(FailureCause::DiskFull);
                 }
-                any(&["not found", "pull access denied", "No such image"]).then_some(Trouble::Refused)
+                any(&["not found", "pull access denied", "No such image"]).then_some(FailureCause::Refused)
             }
             // The latest status of a task that is still pulling its image.
-            What::Task {
-                state: TaskState::Assigned | TaskState::Accepted | TaskState::Preparing, err: None, ..
+            TraceEvent::Task {
+                state: TaskState::Assigned | TaskState::Accepted | TaskState::Preparing,
+                err: None,
+                ..
             } if link == 0 => {
                 let slow = self.world.env.registry.delay() > Duration::ZERO;
                 let old = self.world.now() - self.records[chain[0]].at > Duration::from_secs(5);
-                (slow || old).then_some(Trouble::Slow)
+                (slow || old).then_some(FailureCause::SlowPull)
             }
             // Its health check has not succeeded yet.
-            What::Task { id, state: TaskState::Starting, err: None, .. } if link == 0 => {
+            TraceEvent::Task { id, state: TaskState::Starting, err: None, .. } if link == 0 => {
                 let old = self.world.now() - self.records[chain[0]].at > Duration::from_secs(5);
-                let begun = |place: &usize| matches!(self.what(*place), What::ContainerStarted { name, .. } if is_of(name, *id));
-                let runs = (chain[0]..self.records.len()).any(|place| begun(&place));
-                old.then_some(if runs { Trouble::Sick } else { Trouble::Late })
+                let is_start = |index: &usize| matches!(self.event_at(*index), TraceEvent::ContainerStarted { name, .. } if is_container_of(name, *id));
+                let running_since = (chain[0]..self.records.len()).any(|index| is_start(&index));
+                old.then_some(if running_since { FailureCause::Unhealthy } else { FailureCause::SlowStart })
             }
-            What::ContainerEnded { name, code, oom, .. } => {
-                let by_itself = self.container_ends_by_itself(chain, link);
-                let started = |what: &What| matches!(what, What::ContainerStarted { name: own, .. } if own == name);
+            TraceEvent::ContainerEnded { name, code, oom, .. } => {
+                let by_itself = self.exited_on_its_own(chain, link);
+                let started = |event: &TraceEvent| matches!(event, TraceEvent::ContainerStarted { name: other, .. } if other == name);
                 let ran = || {
                     let started = self.before(chain[link], started)?;
                     Some(self.records[chain[link]].at - self.records[started].at)
                 };
                 match (by_itself, oom, code) {
                     (false, ..) | (true, false, 0) => None,
-                    (true, true, _) => Some(Trouble::Grew),
-                    (true, false, code) => Some(Trouble::Ended { code: *code, ran: ran() }),
+                    (true, true, _) => Some(FailureCause::OutOfMemory),
+                    (true, false, code) => Some(FailureCause::Exited { code: *code, ran: ran() }),
                 }
             }
-            What::ContainerHealth { healthy: false, .. } => {
-                let made_so = chain.get(link + 1).is_some_and(|next| matches!(self.what(*next), What::Fault { .. }));
-                (!made_so).then_some(Trouble::Sick)
+            TraceEvent::ContainerHealth { healthy: false, .. } => {
+                let caused_by_fault =
+                    chain.get(link + 1).is_some_and(|next| matches!(self.event_at(*next), TraceEvent::Fault { .. }));
+                (!caused_by_fault).then_some(FailureCause::Unhealthy)
             }
             _ => None,
         }
@@ -345,37 +358,37 @@ impl History<'_> {
 
     /// The record closest to a container's creation: its task reaching Ready, or else its start.
     fn prepared(&self, assigned: usize, until: usize, id: Id) -> Option<usize> {
-        (assigned..until).find(|place| match self.what(*place) {
-            What::Task { id: own, state, .. } => *own == id && *state >= TaskState::Ready,
-            What::ContainerStarted { name, .. } => is_of(name, id),
+        (assigned..until).find(|index| match self.event_at(*index) {
+            TraceEvent::Task { id: other, state, .. } => *other == id && *state >= TaskState::Ready,
+            TraceEvent::ContainerStarted { name, .. } => is_container_of(name, id),
             _ => false,
         })
     }
 }
 
-impl Trouble {
+impl FailureCause {
     /// Describes the image behaviour that causes this failure.
     fn behaviour(self) -> Text {
         match self {
-            Trouble::Refused | Trouble::Unreached | Trouble::Full => t!(why_image_unavailable),
-            Trouble::Slow | Trouble::Late => t!(why_image_slow),
-            Trouble::Ended { code, .. } => t!(why_image_exits, code),
-            Trouble::Grew => t!(why_image_memory),
-            Trouble::Sick => t!(why_image_unhealthy),
+            FailureCause::Refused | FailureCause::Unreachable | FailureCause::DiskFull => t!(why_image_unavailable),
+            FailureCause::SlowPull | FailureCause::SlowStart => t!(why_image_slow),
+            FailureCause::Exited { code, .. } => t!(why_image_exits, code),
+            FailureCause::OutOfMemory => t!(why_image_memory),
+            FailureCause::Unhealthy => t!(why_image_unhealthy),
         }
     }
 
     /// Whether two image behaviours differ in a way that affects this failure.
     fn differs(self, now: &ImageBehaviour, before: &ImageBehaviour) -> bool {
         match self {
-            Trouble::Refused => (now.missing, now.needs_login) != (before.missing, before.needs_login),
-            Trouble::Unreached => now.reachable_from != before.reachable_from,
-            Trouble::Slow => now.pull != before.pull,
-            Trouble::Late => now.start != before.start,
-            Trouble::Full => false,
-            Trouble::Ended { .. } => now.exit != before.exit,
-            Trouble::Grew => (now.memory, now.memory_growth) != (before.memory, before.memory_growth),
-            Trouble::Sick => {
+            FailureCause::Refused => (now.missing, now.needs_login) != (before.missing, before.needs_login),
+            FailureCause::Unreachable => now.reachable_from != before.reachable_from,
+            FailureCause::SlowPull => now.pull != before.pull,
+            FailureCause::SlowStart => now.start != before.start,
+            FailureCause::DiskFull => false,
+            FailureCause::Exited { .. } => now.exit != before.exit,
+            FailureCause::OutOfMemory => (now.memory, now.memory_growth) != (before.memory, before.memory_growth),
+            FailureCause::Unhealthy => {
                 let health = |image: &ImageBehaviour| {
                     (image.never_ready, image.never_healthy, image.healthy_after, image.unhealthy_after, image.probe)
                 };
@@ -385,18 +398,18 @@ impl Trouble {
     }
 
     /// Whether this image behaviour causes this failure on a node.
-    fn is_made_by(self, image: &ImageBehaviour, node: Option<&str>) -> bool {
-        let well = ImageBehaviour::default();
+    fn is_caused_by(self, image: &ImageBehaviour, node: Option<&str>) -> bool {
+        let healthy = ImageBehaviour::default();
         match self {
-            Trouble::Refused => image.missing || image.needs_login,
-            Trouble::Unreached => node.is_none_or(|node| !image.reachable_from.contain(node)),
-            Trouble::Slow => image.pull > LONG / 2,
-            Trouble::Late => image.start > LONG / 2,
-            Trouble::Full => false,
-            Trouble::Ended { code, .. } => image.exit.is_some_and(|exit| exit.code == code),
-            Trouble::Grew => image.memory > well.memory || image.memory_growth > 0,
-            Trouble::Sick => {
-                let late = image.healthy_after > well.healthy_after || image.probe > well.probe;
+            FailureCause::Refused => image.missing || image.needs_login,
+            FailureCause::Unreachable => node.is_none_or(|node| !image.reachable_from.contain(node)),
+            FailureCause::SlowPull => image.pull > SLOW_THRESHOLD / 2,
+            FailureCause::SlowStart => image.start > SLOW_THRESHOLD / 2,
+            FailureCause::DiskFull => false,
+            FailureCause::Exited { code, .. } => image.exit.is_some_and(|exit| exit.code == code),
+            FailureCause::OutOfMemory => image.memory > healthy.memory || image.memory_growth > 0,
+            FailureCause::Unhealthy => {
+                let late = image.healthy_after > healthy.healthy_after || image.probe > healthy.probe;
                 let fails = image.never_ready || image.never_healthy || image.unhealthy_after.is_some();
                 late || fails || image.healthcheck.is_some() || !image.lacks.is_empty()
             }
@@ -404,9 +417,9 @@ impl Trouble {
     }
 
     /// Whether the failure's timing matches this image behaviour.
-    fn is_timed_by(self, image: &ImageBehaviour) -> bool {
+    fn matches_timing(self, image: &ImageBehaviour) -> bool {
         match self {
-            Trouble::Ended { ran: Some(ran), .. } => image.exit.is_some_and(|exit| exit.after == ran),
+            FailureCause::Exited { ran: Some(ran), .. } => image.exit.is_some_and(|exit| exit.after == ran),
             _ => true,
         }
     }

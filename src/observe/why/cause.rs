@@ -6,53 +6,63 @@
 //! that concerns the same node, task or service, never one that is merely simultaneous.
 
 use super::subject::Subject;
-use super::{History, is_of, lets_start, lets_start_nowhere, waits_for_node};
+use super::{History, is_container_of, is_start_request, is_unassigned_start_request, waits_for_node};
 use crate::engine::{Duration, EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Id, Mode, NodeState, TaskKey, TaskState, UpdateState};
 use crate::swarm::scheduler::Filter;
 use crate::swarm::store::Why;
 use crate::swarm::world::Fault;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl History<'_> {
     /// The direct cause of the record at `at`, or `None` for a root cause.
     pub(super) fn cause(&self, at: usize) -> Option<usize> {
-        match self.what(at) {
-            What::Typed { .. } | What::Command { .. } => None,
-            What::Fault { .. } => self.of_fault(at),
-            What::Task { .. } => self.of_task(at),
-            What::ContainerStarted { .. } | What::ContainerEnded { .. } | What::ContainerHealth { .. } => {
-                self.of_container(at)
+        match self.event_at(at) {
+            TraceEvent::Typed { .. } | TraceEvent::Command { .. } => None,
+            TraceEvent::Fault { .. } => self.cause_of_fault(at),
+            TraceEvent::Task { .. } => self.cause_of_task(at),
+            TraceEvent::ContainerStarted { .. }
+            | TraceEvent::ContainerEnded { .. }
+            | TraceEvent::ContainerHealth { .. } => self.cause_of_container(at),
+            TraceEvent::Node { .. }
+            | TraceEvent::DaemonUp { .. }
+            | TraceEvent::SwarmStopped { .. }
+            | TraceEvent::NotStarted { .. } => self.cause_of_node(at),
+            TraceEvent::Service { .. } => self.cause_of_service(at),
+            TraceEvent::NodeRemoved { .. }
+            | TraceEvent::NodeWanted { .. }
+            | TraceEvent::Left { .. }
+            | TraceEvent::ServiceRemoved { .. } => self.originating_command(at),
+            TraceEvent::Candidate { .. }
+            | TraceEvent::Elected { .. }
+            | TraceEvent::Leads { .. }
+            | TraceEvent::SteppedDown { .. } => self.cause_of_election(at).or_else(|| self.record_of_cause(at)),
+            TraceEvent::Reachable { .. } | TraceEvent::MemberAdded { .. } | TraceEvent::MemberRemoved { .. } => {
+                self.cause_of_membership_change(at)
             }
-            What::Node { .. } | What::DaemonUp { .. } | What::SwarmStopped { .. } | What::NotStarted { .. } => {
-                self.of_node(at)
+            TraceEvent::LeftRaft { .. } | TraceEvent::Certified { .. } => {
+                self.cause_of_membership_change(at).or_else(|| self.record_of_cause(at))
             }
-            What::Service { .. } => self.of_service(at),
-            What::NodeRemoved { .. } | What::NodeWanted { .. } | What::Left { .. } | What::ServiceRemoved { .. } => {
-                self.asked(at)
-            }
-            What::Candidate { .. } | What::Elected { .. } | What::Leads { .. } | What::SteppedDown { .. } => {
-                self.of_election(at).or_else(|| self.by_event(at))
-            }
-            What::Reachable { .. } | What::MemberAdded { .. } | What::MemberRemoved { .. } => self.of_member(at),
-            What::LeftRaft { .. } | What::Certified { .. } => self.of_member(at).or_else(|| self.by_event(at)),
-            _ => self.asked(at).or_else(|| self.by_event(at)),
+            _ => self.originating_command(at).or_else(|| self.record_of_cause(at)),
         }
     }
 
     /// The command or fault behind a record, found by following landmarks through the command's earlier API calls.
-    pub(super) fn asked(&self, at: usize) -> Option<usize> {
-        self.asked_by(at, self.records[at].landmark)
+    pub(super) fn originating_command(&self, at: usize) -> Option<usize> {
+        self.command_from_event(at, self.records[at].landmark)
     }
 
     /// Like `asked`, starting from the landmark `event`.
-    pub(super) fn asked_by(&self, at: usize, event: EventId) -> Option<usize> {
+    pub(super) fn command_from_event(&self, at: usize, event: EventId) -> Option<usize> {
         let (mut at, mut event) = (at, event);
         loop {
             at = self.noted(at, event)?;
-            if matches!(self.what(at), What::Typed { .. } | What::Command { .. } | What::Fault { .. }) {
+            if matches!(
+                self.event_at(at),
+                TraceEvent::Typed { .. } | TraceEvent::Command { .. } | TraceEvent::Fault { .. }
+            ) {
                 return Some(at);
             }
             event = self.records[at].landmark;
@@ -62,223 +72,236 @@ impl History<'_> {
     /// The newest record of `event` before `at`. If the event has a fault record, returns that instead.
     fn noted(&self, at: usize, event: EventId) -> Option<usize> {
         let newest = self.records[..at].iter().rposition(|record| record.event == event)?;
-        let own = (0..=newest).rev().take_while(|place| self.records[*place].event == event);
-        Some(own.filter(|place| matches!(self.what(*place), What::Fault { .. })).last().unwrap_or(newest))
+        let same_event = (0..=newest).rev().take_while(|index| self.records[*index].event == event);
+        Some(
+            same_event
+                .filter(|index| matches!(self.event_at(*index), TraceEvent::Fault { .. }))
+                .last()
+                .unwrap_or(newest),
+        )
     }
 
     /// For a flapping link, the fault that started the flapping.
-    fn of_fault(&self, at: usize) -> Option<usize> {
+    fn cause_of_fault(&self, at: usize) -> Option<usize> {
         let before = |at: usize| {
-            let place = self.noted(at, self.records[at].landmark)?;
-            matches!(self.what(place), What::Fault { .. }).then_some(place)
+            let index = self.noted(at, self.records[at].landmark)?;
+            matches!(self.event_at(index), TraceEvent::Fault { .. }).then_some(index)
         };
-        std::iter::successors(before(at), |place| before(*place)).last()
+        std::iter::successors(before(at), |index| before(*index)).last()
     }
 
     /// Whether a command is known to be a record's direct cause.
-    fn is_asked(&self, at: usize) -> bool {
+    fn is_direct_request(&self, at: usize) -> bool {
         let record = self.records[at];
-        record.cause == record.landmark && self.asked(at).is_some()
+        record.cause == record.landmark && self.originating_command(at).is_some()
     }
 
     /// The first record of the causing event, or else of the landmark.
-    pub(super) fn by_event(&self, at: usize) -> Option<usize> {
-        let known = |event| {
-            let tells = |what: &What| !matches!(what, What::Dropped { .. });
-            self.records[..at].iter().position(|other| other.event == event && tells(&other.what))
+    pub(super) fn record_of_cause(&self, at: usize) -> Option<usize> {
+        let find = |event| {
+            let is_significant = |record_event: &TraceEvent| !matches!(record_event, TraceEvent::Dropped { .. });
+            self.records[..at].iter().position(|other| other.event == event && is_significant(&other.what))
         };
-        known(self.records[at].cause).or_else(|| known(self.records[at].landmark))
+        find(self.records[at].cause).or_else(|| find(self.records[at].landmark))
     }
 
     /// The task's previous significant record.
-    fn same_task(&self, at: usize, own: TaskKey) -> Option<usize> {
-        self.before(at, |what| matches!(what, What::Task { task, .. } if *task == own) && !lets_start_nowhere(what))
+    fn previous_task_record(&self, at: usize, key: TaskKey) -> Option<usize> {
+        self.before(at, |record_event| {
+            matches!(record_event, TraceEvent::Task { task, .. } if *task == key)
+                && !is_unassigned_start_request(record_event)
+        })
     }
 
-    fn of_task(&self, at: usize) -> Option<usize> {
-        let What::Task { task, id, service, slot, node, from, state, desired, why, .. } = self.what(at) else {
+    fn cause_of_task(&self, at: usize) -> Option<usize> {
+        let TraceEvent::Task { task, id, service, slot, node, from, state, desired, why, .. } = self.event_at(at)
+        else {
             return None;
         };
-        let (own, id) = (*task, *id);
-        let told = match (from, why) {
-            _ if self.what(at).is_migration() => {
-                self.before(at, |what| matches!(what, What::Fault { text, .. } if text.starts_with("rebalance")))
+        let (key, id) = (*task, *id);
+        let cause = match (from, why) {
+            _ if self.event_at(at).is_migration() => {
+                self.before(at, |record_event| matches!(record_event, TraceEvent::Fault { text, .. } if text.starts_with("rebalance")))
             }
             // A change of desired state after a task has terminated is not a new cause.
             (Some((before, _)), _) if before == state && state.is_terminal() => None,
             // A start request follows the task's assignment or, if it has none, its creation.
-            _ if lets_start(self.what(at)) => self
-                .before(at, |what| matches!(what, What::Task { task, state: TaskState::Assigned, .. } if *task == own))
-                .or_else(|| self.birth(at, own)),
+            _ if is_start_request(self.event_at(at)) => self
+                .before(at, |record_event| matches!(record_event, TraceEvent::Task { task, state: TaskState::Assigned, .. } if *task == key))
+                .or_else(|| self.birth(at, key)),
             // Skip earlier Pending records: they are not causes of this one.
-            _ if waits_for_node(self.what(at)) => self.before(at, |what| {
-                matches!(what, What::Task { task, .. } if *task == own)
-                    && !waits_for_node(what)
-                    && !lets_start_nowhere(what)
+            _ if waits_for_node(self.event_at(at)) => self.before(at, |record_event| {
+                matches!(record_event, TraceEvent::Task { task, .. } if *task == key)
+                    && !waits_for_node(record_event)
+                    && !is_unassigned_start_request(record_event)
             }),
-            (None, Why::Restart(old)) => self.ended(at, *old).or_else(|| self.ended_unwritten(at, *old)),
+            (None, Why::Restart(old)) => self.termination(at, *old).or_else(|| self.uncommitted_exit(at, *old)),
             // If the node was lost while there was no leader, only the fault is in the trace.
             (None, Why::NodeInvalid(old)) => self.node_of(at, *old).and_then(|node| {
                 let host = self.world.host_named(node)?;
                 let cut_off = || self.cut_off(at, host, Time::MAX);
-                self.node_changed(at, node).or_else(cut_off).or_else(|| self.lost_to_last_leader(at, host))
+                self.node_became_ineligible(at, node).or_else(cut_off).or_else(|| self.cut_off_under_previous_leader(at, host))
             }),
             (None, Why::FillNode) => {
-                let node = node.as_deref().and_then(|node| self.node_fit(at, node));
-                self.tasks_wanted(at, service).max(node)
+                let node = node.as_deref().and_then(|node| self.node_became_eligible(at, node));
+                self.last_template_change(at, service).max(node)
             }
             // A job refills the slot of a failed task. With limited concurrency, it also creates a task when another
             // completes.
             (None, Why::FillSlot) => {
-                let wish = self.number_wanted(at, service);
-                let emptied = self.emptied(at, service, *slot).filter(|emptied| wish < Some(*emptied));
+                let request = self.last_scale_change(at, service);
+                let slot_termination = self.slot_termination(at, service, *slot).filter(|slot_termination| request < Some(*slot_termination));
                 // An abandoned slot stays empty until the service is updated.
-                let change = self.wanted(at, service).filter(|change| {
-                    let is_job = matches!(self.what(*change), What::Service { mode, .. } if mode.is_job());
-                    !is_job && emptied.is_some_and(|emptied| emptied < *change)
+                let change = self.last_spec_change(at, service).filter(|change| {
+                    let is_job = matches!(self.event_at(*change), TraceEvent::Service { mode, .. } if mode.is_job());
+                    !is_job && slot_termination.is_some_and(|slot_termination| slot_termination < *change)
                 });
-                change.or(emptied).or_else(|| self.made_room(at, service).filter(|done| wish < Some(*done))).or(wish)
+                change.or(slot_termination).or_else(|| self.last_job_completion(at, service).filter(|done| request < Some(*done))).or(request)
             }
-            (None, _) => self.set_going(at, service).or_else(|| self.tasks_wanted(at, service)),
+            (None, _) => self.update_resumption(at, service).or_else(|| self.last_template_change(at, service)),
             // Either the node or the service's constraints changed.
             (Some((before, _)), Why::NodeUnfit) if *before == *state => {
-                let birth = self.birth(at, own);
-                let wish = self.tasks_wanted(at, service).filter(|wish| birth < Some(*wish));
-                wish.max(node.as_deref().and_then(|node| self.node_changed(at, node)))
+                let birth = self.birth(at, key);
+                let request = self.last_template_change(at, service).filter(|request| birth < Some(*request));
+                request.max(node.as_deref().and_then(|node| self.node_became_ineligible(at, node)))
             }
             (Some((before, _)), Why::NodeInvalid(_) | Why::NodeUnfit | Why::NonCompliant)
                 if *before == *state || *state == TaskState::Rejected =>
             {
-                node.as_deref().and_then(|node| self.node_changed(at, node))
+                node.as_deref().and_then(|node| self.node_became_ineligible(at, node))
             }
             (Some((before, wanted)), _) if before == state && desired != wanted => match why {
-                Why::Update | Why::JobAgain => self.tasks_wanted(at, service),
-                Why::ScaleDown => self.number_wanted(at, service),
-                Why::Surplus => self.wanted(at, service),
+                Why::Update | Why::JobAgain => self.last_template_change(at, service),
+                Why::ScaleDown => self.last_scale_change(at, service),
+                Why::Surplus => self.last_spec_change(at, service),
                 Why::ServiceRemoved => self.service_removed(at, service),
                 // An orchestrator removes the tasks of a deleted service, whatever reason it records.
                 _ if *desired == TaskState::Remove => self.service_removed(at, service),
                 _ => None,
             },
-            (_, Why::Placed(_)) if *state == TaskState::Assigned => self.placed(at),
+            (_, Why::Placed(_)) if *state == TaskState::Assigned => self.cause_of_placement(at),
             (Some(_), _) if *state == TaskState::Running => {
-                self.before(at, |what| matches!(what, What::ContainerStarted { name, .. } if is_of(name, id)))
+                self.before(at, |record_event| matches!(record_event, TraceEvent::ContainerStarted { name, .. } if is_container_of(name, id)))
             }
             // Removing a node orphans its tasks.
-            (Some(_), Why::Orphaned) if self.is_asked(at) => self.asked(at),
-            (Some(_), Why::Orphaned) => node.as_deref().and_then(|node| self.node_changed(at, node)),
+            (Some(_), Why::Orphaned) if self.is_direct_request(at) => self.originating_command(at),
+            (Some(_), Why::Orphaned) => node.as_deref().and_then(|node| self.node_became_ineligible(at, node)),
             (Some((before, _)), _) if state.is_terminal() && state != before => {
-                let mut life = (self.born(at, own)..at).rev();
-                let of_own =
-                    |place: &usize| matches!(self.what(*place), What::ContainerEnded { name, .. } if is_of(name, id));
-                let ended = life.find(of_own).or_else(|| self.holds_port(at, node.as_deref()?));
+                let mut lifetime = (self.birth_or_start(at, key)..at).rev();
+                let is_container_exit =
+                    |index: &usize| matches!(self.event_at(*index), TraceEvent::ContainerEnded { name, .. } if is_container_of(name, id));
+                let ended = lifetime.find(is_container_exit).or_else(|| self.port_holder(at, node.as_deref()?));
                 // A power failure leaves no records of container exits.
                 let ended = ended.or_else(|| {
                     let host = self.world.host_named(node.as_deref()?)?;
                     // Ignore changes of desired state: a shutdown request for an unreachable node did not end the task.
-                    let last = self.before(at, |what| {
-                        matches!(what, What::Task { task, from, state, .. }
-                            if *task == own && from.as_ref().is_none_or(|(before, _)| before != state))
+                    let last = self.before(at, |record_event| {
+                        matches!(record_event, TraceEvent::Task { task, from, state, .. }
+                            if *task == key && from.as_ref().is_none_or(|(before, _)| before != state))
                     })?;
                     // The host reports its lost tasks after it boots again.
                     let back =
                         || self.newest_fault(at, |fault| matches!(fault, Fault::Boot(booted) if *booted == host));
-                    self.taken_with_host(at, host)
+                    self.host_stop_fault(at, host)
                         .filter(|fault| *fault > last)
                         .or_else(|| back().filter(|boot| *boot > last))
                 });
-                ended.or_else(|| self.gone_unplaced(at, own))
+                ended.or_else(|| self.shutdown_before_assignment(at, key))
             }
             _ => None,
         };
-        told.or_else(|| self.same_task(at, own))
+        cause.or_else(|| self.previous_task_record(at, key))
     }
 
     /// The record in which a task terminated.
-    fn ended(&self, at: usize, wanted: TaskKey) -> Option<usize> {
-        self.before(at, |what| {
-            matches!(what, What::Task { task, state, from: Some((before, _)), .. }
+    fn termination(&self, at: usize, wanted: TaskKey) -> Option<usize> {
+        self.before(at, |record_event| {
+            matches!(record_event, TraceEvent::Task { task, state, from: Some((before, _)), .. }
                 if *task == wanted && state.is_terminal() && !before.is_terminal())
         })
     }
 
     /// The container exit of a replaced task whose final state the leader failed to commit.
-    fn ended_unwritten(&self, at: usize, wanted: TaskKey) -> Option<usize> {
-        let What::Task { id, .. } = self.what(self.birth(at, wanted)?) else { return None };
-        self.before(at, |what| matches!(what, What::ContainerEnded { name, .. } if is_of(name, *id)))
+    fn uncommitted_exit(&self, at: usize, wanted: TaskKey) -> Option<usize> {
+        let TraceEvent::Task { id, .. } = self.event_at(self.birth(at, wanted)?) else { return None };
+        self.before(at, |record_event| matches!(record_event, TraceEvent::ContainerEnded { name, .. } if is_container_of(name, *id)))
     }
 
     /// The shutdown request of a task that had not been assigned yet.
-    fn gone_unplaced(&self, at: usize, own: TaskKey) -> Option<usize> {
-        let told = |what: &What| matches!(what, What::Task { task, desired, .. } if *task == own && *desired > TaskState::Complete);
-        let first = (self.born(at, own)..at).find(|place| told(self.what(*place)))?;
-        let placed = |what: &What| matches!(what, What::Task { task, state: TaskState::Assigned, .. } if *task == own);
+    fn shutdown_before_assignment(&self, at: usize, key: TaskKey) -> Option<usize> {
+        let is_shutdown = |record_event: &TraceEvent| matches!(record_event, TraceEvent::Task { task, desired, .. } if *task == key && *desired > TaskState::Complete);
+        let first = (self.birth_or_start(at, key)..at).find(|index| is_shutdown(self.event_at(*index)))?;
+        let placed = |record_event: &TraceEvent| matches!(record_event, TraceEvent::Task { task, state: TaskState::Assigned, .. } if *task == key);
         self.before(at, placed).is_none_or(|placed| first < placed).then_some(first)
     }
 
     /// The termination of a slot's last task.
-    fn emptied(&self, at: usize, wanted: &str, number: u32) -> Option<usize> {
-        self.before(at, |what| {
-            matches!(what, What::Task { service, slot, from: Some((before, _)), state, .. }
+    fn slot_termination(&self, at: usize, wanted: &str, number: u32) -> Option<usize> {
+        self.before(at, |record_event| {
+            matches!(record_event, TraceEvent::Task { service, slot, from: Some((before, _)), state, .. }
                 if **service == *wanted && *slot == number && state.is_terminal() && !before.is_terminal())
         })
     }
 
     /// The latest task completion of a replicated job.
-    fn made_room(&self, at: usize, wanted: &str) -> Option<usize> {
-        let What::Service { mode: Mode::ReplicatedJob { .. }, .. } = self.what(self.wanted(at, wanted)?) else {
+    fn last_job_completion(&self, at: usize, wanted: &str) -> Option<usize> {
+        let TraceEvent::Service { mode: Mode::ReplicatedJob { .. }, .. } =
+            self.event_at(self.last_spec_change(at, wanted)?)
+        else {
             return None;
         };
-        self.before(at, |what| {
-            matches!(what, What::Task { service, from: Some((before, _)), state: TaskState::Complete, .. }
+        self.before(at, |record_event| {
+            matches!(record_event, TraceEvent::Task { service, from: Some((before, _)), state: TaskState::Complete, .. }
                 if **service == *wanted && !before.is_terminal())
         })
     }
 
     /// The fault that cut a node off under the previous leader, which could not commit the node's state.
-    pub(super) fn lost_to_last_leader(&self, at: usize, host: HostId) -> Option<usize> {
-        let led = self.before(at, |what| matches!(what, What::Leads { .. }))?;
+    pub(super) fn cut_off_under_previous_leader(&self, at: usize, host: HostId) -> Option<usize> {
+        let led = self.before(at, |record_event| matches!(record_event, TraceEvent::Leads { .. }))?;
         self.cut_off(led, host, self.records[led].at - Duration::from_minutes(1))
     }
 
     pub(super) fn node_of(&self, at: usize, wanted: TaskKey) -> Option<&str> {
         self.records[..at].iter().rev().find_map(|record| match &record.what {
-            What::Task { task, node: Some(node), .. } if *task == wanted => Some(&**node),
+            TraceEvent::Task { task, node: Some(node), .. } if *task == wanted => Some(&**node),
             _ => None,
         })
     }
 
     /// The service's creation or its last spec change before `at`.
-    pub(super) fn wanted(&self, at: usize, service: &str) -> Option<usize> {
-        self.before(at, |what| {
-            matches!(what, What::Service { name, created, spec_changed, .. }
+    pub(super) fn last_spec_change(&self, at: usize, service: &str) -> Option<usize> {
+        self.before(at, |record_event| {
+            matches!(record_event, TraceEvent::Service { name, created, spec_changed, .. }
                 if **name == *service && (*created || *spec_changed))
         })
     }
 
     /// The service's creation or the last change of its task template before `at`.
-    pub(super) fn tasks_wanted(&self, at: usize, service: &str) -> Option<usize> {
-        self.before(at, |what| {
-            matches!(what, What::Service { name, created, tasks_changed, .. }
+    pub(super) fn last_template_change(&self, at: usize, service: &str) -> Option<usize> {
+        self.before(at, |record_event| {
+            matches!(record_event, TraceEvent::Service { name, created, tasks_changed, .. }
                 if **name == *service && (*created || *tasks_changed))
         })
     }
 
     /// The change that resumed a paused update, if there was one.
-    fn set_going(&self, at: usize, service: &str) -> Option<usize> {
-        let wish = self.tasks_wanted(at, service)?;
-        let halted = self.before(at, |what| {
-            matches!(what, What::Service { name, update: Some((UpdateState::Paused | UpdateState::RollbackPaused, _)), .. }
+    fn update_resumption(&self, at: usize, service: &str) -> Option<usize> {
+        let request = self.last_template_change(at, service)?;
+        let halted = self.before(at, |record_event| {
+            matches!(record_event, TraceEvent::Service { name, update: Some((UpdateState::Paused | UpdateState::RollbackPaused, _)), .. }
                 if **name == *service)
         });
-        self.wanted(at, service).filter(|newest| halted.is_some_and(|halted| wish < halted && halted < *newest))
+        self.last_spec_change(at, service)
+            .filter(|newest| halted.is_some_and(|halted| request < halted && halted < *newest))
     }
 
     /// The service's creation or the last change of its replica count. For a job, a new task template also counts.
-    pub(super) fn number_wanted(&self, at: usize, service: &str) -> Option<usize> {
+    pub(super) fn last_scale_change(&self, at: usize, service: &str) -> Option<usize> {
         let mut newer: Option<(usize, Mode)> = None;
-        for place in (0..at).rev() {
-            let What::Service { name, created, spec_changed, tasks_changed, mode, .. } = self.what(place) else {
+        for index in (0..at).rev() {
+            let TraceEvent::Service { name, created, spec_changed, tasks_changed, mode, .. } = self.event_at(index)
+            else {
                 continue;
             };
             if **name != *service || !(*created || *spec_changed) {
@@ -286,8 +309,8 @@ impl History<'_> {
             }
             match newer {
                 Some((since, number)) if number != *mode => return Some(since),
-                _ if *created || (*tasks_changed && mode.is_job()) => return Some(place),
-                _ => newer = Some((place, *mode)),
+                _ if *created || (*tasks_changed && mode.is_job()) => return Some(index),
+                _ => newer = Some((index, *mode)),
             }
         }
         newer.map(|(since, _)| since)
@@ -296,33 +319,34 @@ impl History<'_> {
     /// Why a service's live tasks are on a node and hold what another task needs. For each task, this is the service
     /// change that created it, its own creation if it moved from another node, or a later change that made it hold the
     /// resource.
-    pub(super) fn brought(&self, at: usize, service: &str, node: &str, lacks: Filter) -> BTreeSet<usize> {
+    pub(super) fn placement_origins(&self, at: usize, service: &str, node: &str, filter: Filter) -> BTreeSet<usize> {
         let mut alive = BTreeMap::new();
         for record in &self.records[..at] {
-            if let What::Task { task, service: own, node: on, state, .. } = &record.what
-                && **own == *service
+            if let TraceEvent::Task { task, service: other, node: on, state, .. } = &record.what
+                && **other == *service
             {
                 alive.insert(*task, !state.is_terminal() && on.as_deref() == Some(node));
             }
         }
         let alive = alive.into_iter().filter(|(_, alive)| *alive);
-        let births = alive.filter_map(|(task, _)| self.birth(at, task)).map(|birth| self.first_there(birth, node));
-        let holds = self.holds_since(at, service, lacks);
-        let brought = births.map(|birth| {
-            let wish = self.cause(birth).filter(|wish| self.is_of_service(*wish)).unwrap_or(birth);
-            holds.filter(|holds| birth < *holds).unwrap_or(wish)
+        let births =
+            alive.filter_map(|(task, _)| self.birth(at, task)).map(|birth| self.first_creation_on_node(birth, node));
+        let holds = self.holds_since(at, service, filter);
+        let origins = births.map(|birth| {
+            let request = self.cause(birth).filter(|request| self.is_service_record(*request)).unwrap_or(birth);
+            holds.filter(|holds| birth < *holds).unwrap_or(request)
         });
-        brought.collect()
+        origins.collect()
     }
 
     /// The creation of the first in a series of replacement tasks on the same node.
-    fn first_there(&self, birth: usize, node: &str) -> usize {
-        let own = Subject::of_task(self.what(birth));
+    fn first_creation_on_node(&self, birth: usize, node: &str) -> usize {
+        let subject = Subject::of_task(self.event_at(birth));
         let mut first = birth;
-        while let Some(before) =
-            self.before(first, |what| matches!(what, What::Task { from: None, .. }) && Subject::of_task(what) == own)
-        {
-            let What::Task { task, .. } = self.what(before) else { break };
+        while let Some(before) = self.before(first, |record_event| {
+            matches!(record_event, TraceEvent::Task { from: None, .. }) && Subject::of_task(record_event) == subject
+        }) {
+            let TraceEvent::Task { task, .. } = self.event_at(before) else { break };
             match self.node_of(first, *task) {
                 Some(on) if on == node => first = before,
                 // A task that was never assigned does not break the series.
@@ -333,50 +357,55 @@ impl History<'_> {
         first
     }
 
-    fn is_of_service(&self, at: usize) -> bool {
-        matches!(self.what(at), What::Service { .. })
+    fn is_service_record(&self, at: usize) -> bool {
+        matches!(self.event_at(at), TraceEvent::Service { .. })
     }
 
     fn service_removed(&self, at: usize, service: &str) -> Option<usize> {
-        self.before(at, |what| matches!(what, What::ServiceRemoved { name } if **name == *service))
+        self.before(
+            at,
+            |record_event| matches!(record_event, TraceEvent::ServiceRemoved { name } if **name == *service),
+        )
     }
 
     /// The last record that could make a node ineligible: down, drained, paused, removed, or changed labels or role.
-    pub(super) fn node_changed(&self, at: usize, node: &str) -> Option<usize> {
-        self.before(at, |what| match what {
-            What::Node { name, state, availability, joined: false, .. } => {
+    pub(super) fn node_became_ineligible(&self, at: usize, node: &str) -> Option<usize> {
+        self.before(at, |record_event| match record_event {
+            TraceEvent::Node { name, state, availability, joined: false, .. } => {
                 **name == *node && (*state != NodeState::Ready || availability.is_some())
             }
-            What::NodeRemoved { name, .. } | What::NodeWanted { name, .. } => **name == *node,
+            TraceEvent::NodeRemoved { name, .. } | TraceEvent::NodeWanted { name, .. } => **name == *node,
             _ => false,
         })
     }
 
     /// The last record that could make a node eligible: ready, active, or changed labels or role.
-    fn node_fit(&self, at: usize, node: &str) -> Option<usize> {
-        self.before(at, |what| match what {
-            What::Node { name, state: NodeState::Ready, availability: None | Some("active"), .. } => **name == *node,
-            What::NodeWanted { name, .. } => **name == *node,
+    fn node_became_eligible(&self, at: usize, node: &str) -> Option<usize> {
+        self.before(at, |record_event| match record_event {
+            TraceEvent::Node { name, state: NodeState::Ready, availability: None | Some("active"), .. } => {
+                **name == *node
+            }
+            TraceEvent::NodeWanted { name, .. } => **name == *node,
             _ => false,
         })
     }
 
     /// For a task that was pending, the change that let the scheduler place it.
-    fn placed(&self, at: usize) -> Option<usize> {
-        let (first, last) = self.waited(at)?;
-        let What::Task { task: own, service: wanted_service, node: Some(chosen), .. } = self.what(at) else {
+    fn cause_of_placement(&self, at: usize) -> Option<usize> {
+        let (first, last) = self.pending_span(at)?;
+        let TraceEvent::Task { task: key, service: wanted_service, node: Some(chosen), .. } = self.event_at(at) else {
             return None;
         };
-        let What::Task { err: Some(err), .. } = self.what(last) else { return None };
+        let TraceEvent::Task { err: Some(err), .. } = self.event_at(last) else { return None };
         // If a record could have unblocked the task, returns the matching phrase of the scheduler's error.
-        let frees = |what: &What| match what {
-            What::Node { name, state, availability, .. } if name == chosen => {
-                let there = *state == NodeState::Ready && matches!(availability, None | Some("active"));
-                there.then_some("available")
+        let unblocks = |record_event: &TraceEvent| match record_event {
+            TraceEvent::Node { name, state, availability, .. } if name == chosen => {
+                let available = *state == NodeState::Ready && matches!(availability, None | Some("active"));
+                available.then_some("available")
             }
-            What::NodeWanted { name, .. } if name == chosen => Some("constraints"),
-            What::Task { task, node: Some(node), service, from: Some((before, _)), state, .. }
-                if node == chosen && task != own && state.is_terminal() && !before.is_terminal() =>
+            TraceEvent::NodeWanted { name, .. } if name == chosen => Some("constraints"),
+            TraceEvent::Task { task, node: Some(node), service, from: Some((before, _)), state, .. }
+                if node == chosen && task != key && state.is_terminal() && !before.is_terminal() =>
             {
                 // Only a task of the same service frees a slot under its replica limit.
                 let limit = err.contains("max replicas") && service == wanted_service;
@@ -390,93 +419,100 @@ impl History<'_> {
             }
             _ => None,
         };
-        let exact = self.unlocked.filter(|unlocked| unlocked.task == *own).and_then(|unlocked| {
-            let of_event = |place: &usize| self.records[*place].event == unlocked.event;
+        let exact = self.unlocked.filter(|unlocked| unlocked.task == *key).and_then(|unlocked| {
+            let of_event = |index: &usize| self.records[*index].event == unlocked.event;
             let places: Vec<usize> = (first..at).filter(of_event).collect();
-            let about = places.iter().copied().find(|place| frees(self.what(*place)).is_some());
+            let about = places.iter().copied().find(|index| unblocks(self.event_at(*index)).is_some());
             about.or_else(|| {
                 // Otherwise the event deleted a task or updated the node's description.
-                places.into_iter().find(|place| !matches!(self.what(*place), What::Task { task, .. } if task == own))
+                places
+                    .into_iter()
+                    .find(|index| !matches!(self.event_at(*index), TraceEvent::Task { task, .. } if task == key))
             })
         });
         let newest = |fits: &dyn Fn(&'static str) -> bool| {
-            (first..at).rev().find(|place| frees(self.what(*place)).is_some_and(fits))
+            (first..at).rev().find(|index| unblocks(self.event_at(*index)).is_some_and(fits))
         };
         // If there were no nodes at all, the error names no filter.
         exact.or_else(|| newest(&|word| err.contains(word))).or_else(|| newest(&|_| true))
     }
 
-    fn of_container(&self, at: usize) -> Option<usize> {
+    fn cause_of_container(&self, at: usize) -> Option<usize> {
         let assigned = |container: &str| {
             self.before(
                 at,
-                |what| matches!(what, What::Task { id, state: TaskState::Assigned, .. } if is_of(container, *id)),
+                |record_event| matches!(record_event, TraceEvent::Task { id, state: TaskState::Assigned, .. } if is_container_of(container, *id)),
             )
         };
         let started = |container: &str| {
-            self.before(at, |what| matches!(what, What::ContainerStarted { name, .. } if **name == *container))
+            self.before(at, |record_event| matches!(record_event, TraceEvent::ContainerStarted { name, .. } if **name == *container))
         };
-        match self.what(at) {
-            What::ContainerStarted { name, .. } => {
+        match self.event_at(at) {
+            TraceEvent::ContainerStarted { name, .. } => {
                 let assigned = assigned(name);
-                let released =
-                    |what: &What| lets_start(what) && matches!(what, What::Task { id, .. } if is_of(name, *id));
+                let released = |record_event: &TraceEvent| {
+                    is_start_request(record_event)
+                        && matches!(record_event, TraceEvent::Task { id, .. } if is_container_of(name, *id))
+                };
                 let since = assigned.unwrap_or(0)..at;
-                let released = since.rev().find(|place| released(self.what(*place)));
+                let released = since.rev().find(|index| released(self.event_at(*index)));
                 // A standalone container was started by a command.
-                released.or(assigned).or_else(|| self.asked(at))
+                released.or(assigned).or_else(|| self.originating_command(at))
             }
-            What::ContainerHealth { host, name, .. } => {
-                let begun = started(name);
-                let made = |place: &usize| match self.what(*place) {
-                    What::Fault { text, fault } => {
+            TraceEvent::ContainerHealth { host, name, .. } => {
+                let start = started(name);
+                let is_unhealthy_fault = |index: &usize| match self.event_at(*index) {
+                    TraceEvent::Fault { text, fault } => {
                         let target = text.strip_prefix("unhealthy ").map(str::trim);
-                        matches!(**fault, Fault::Unhealthy { host: own, .. } if own == *host)
-                            && target.is_some_and(|target| is_called(name, target))
+                        matches!(**fault, Fault::Unhealthy { host: other, .. } if other == *host)
+                            && target.is_some_and(|target| matches_target(name, target))
                     }
                     _ => false,
                 };
-                let fault = self.faults_before(at).iter().copied().rfind(made);
-                fault.filter(|fault| begun.is_none_or(|begun| begun < *fault)).or(begun)
+                let fault = self.faults_before(at).iter().copied().rfind(is_unhealthy_fault);
+                fault.filter(|fault| start.is_none_or(|start| start < *fault)).or(start)
             }
-            What::ContainerEnded { host, name, oom, asked, .. } => {
+            TraceEvent::ContainerEnded { host, name, oom, asked: originating_command, .. } => {
                 let record = self.records[at];
-                let of_event = |place: &usize| {
-                    let event = self.records[*place].event;
+                let of_event = |index: &usize| {
+                    let event = self.records[*index].event;
                     event == record.event || event == record.cause
                 };
                 let fault = self.faults_before(at).iter().copied().rfind(of_event);
-                let begun = started(name);
-                let life = || (begun.or_else(|| assigned(name)).unwrap_or(0)..at).rev();
+                let start = started(name);
+                let lifetime = || (start.or_else(|| assigned(name)).unwrap_or(0)..at).rev();
                 // An unhealthy container is stopped, and may handle the signal and exit with 0.
-                let sick = || {
-                    let health = life().find(
-                        |place| matches!(self.what(*place), What::ContainerHealth { name: own, .. } if own == name),
+                let unhealthy = || {
+                    let health = lifetime().find(
+                        |index| matches!(self.event_at(*index), TraceEvent::ContainerHealth { name: other, .. } if other == name),
                     )?;
-                    matches!(self.what(health), What::ContainerHealth { healthy: false, .. })
+                    matches!(self.event_at(health), TraceEvent::ContainerHealth { healthy: false, .. })
                         .then_some(health)
                         .filter(|_| !oom)
                 };
-                let told_to_stop = || {
-                    life().find(|place| {
-                        matches!(self.what(*place), What::Task { id, desired, .. } if *desired > TaskState::Complete && is_of(name, *id))
+                let shutdown_request = || {
+                    lifetime().find(|index| {
+                        matches!(self.event_at(*index), TraceEvent::Task { id, desired, .. } if *desired > TaskState::Complete && is_container_of(name, *id))
                     })
                 };
                 // Leaving the swarm stops the containers of the node's tasks.
                 let left = || {
                     assigned(name)?;
-                    self.before(at, |what| matches!(what, What::Left { host: own } if own == host))
-                        .filter(|left| begun.is_none_or(|begun| begun < *left))
+                    self.before(
+                        at,
+                        |record_event| matches!(record_event, TraceEvent::Left { host: other } if other == host),
+                    )
+                    .filter(|left| start.is_none_or(|start| start < *left))
                 };
-                let lost = || self.taken_with_host(at, *host).filter(|fault| begun.is_none_or(|begun| begun < *fault));
-                let by_hand = || asked.and_then(|event| self.asked_by(at, event));
+                let lost = || self.host_stop_fault(at, *host).filter(|fault| start.is_none_or(|start| start < *fault));
+                let by_command = || originating_command.and_then(|event| self.command_from_event(at, event));
                 fault
-                    .or_else(by_hand)
+                    .or_else(by_command)
                     .or_else(left)
-                    .or_else(sick)
-                    .or_else(told_to_stop)
+                    .or_else(unhealthy)
+                    .or_else(shutdown_request)
                     .or_else(lost)
-                    .or(begun)
+                    .or(start)
                     .or_else(|| assigned(name))
             }
             _ => None,
@@ -484,8 +520,10 @@ impl History<'_> {
     }
 
     /// For a task that ended with its host, the boot after which the managers learned of it.
-    pub(super) fn heard_late(&self, at: usize) -> Option<usize> {
-        let What::Task { from: Some((before, _)), state, node: Some(node), .. } = self.what(at) else { return None };
+    pub(super) fn reporting_boot(&self, at: usize) -> Option<usize> {
+        let TraceEvent::Task { from: Some((before, _)), state, node: Some(node), .. } = self.event_at(at) else {
+            return None;
+        };
         let took = self.cause(at).filter(|_| state.is_terminal() && before != state)?;
         let host = self.world.host_named(node)?;
         let is_own = matches!(self.fault(took), Some(Fault::PowerCut(cut) | Fault::StopHost(cut)) if *cut == host);
@@ -494,23 +532,25 @@ impl History<'_> {
     }
 
     /// The fault that stopped a host's containers, either immediately or when its daemon restarted.
-    pub(super) fn taken_with_host(&self, at: usize, own: HostId) -> Option<usize> {
-        let place = self.newest_fault(at, |fault| match fault {
-            Fault::PowerCut(host) | Fault::StopHost(host) | Fault::StopDaemon(host) | Fault::Boot(host) => *host == own,
+    pub(super) fn host_stop_fault(&self, at: usize, target: HostId) -> Option<usize> {
+        let index = self.newest_fault(at, |fault| match fault {
+            Fault::PowerCut(host) | Fault::StopHost(host) | Fault::StopDaemon(host) | Fault::Boot(host) => {
+                *host == target
+            }
             _ => false,
         })?;
-        match self.fault(place) {
-            Some(Fault::Boot(_)) => self.ended_by(place),
-            _ => Some(place),
+        match self.fault(index) {
+            Some(Fault::Boot(_)) => self.fault_cleared_by(index),
+            _ => Some(index),
         }
     }
 
-    fn of_service(&self, at: usize) -> Option<usize> {
-        let What::Service { name, created, spec_changed, update, .. } = self.what(at) else { return None };
+    fn cause_of_service(&self, at: usize) -> Option<usize> {
+        let TraceEvent::Service { name, created, spec_changed, update, .. } = self.event_at(at) else { return None };
         // "update paused due to failure or early termination of task ID"
         let failed = update.as_ref().and_then(|(_, message)| message.rsplit_once(" task ")).and_then(|(_, wanted)| {
-            self.before(at, |what| {
-                matches!(what, What::Task { id, state, from: Some((before, _)), .. }
+            self.before(at, |record_event| {
+                matches!(record_event, TraceEvent::Task { id, state, from: Some((before, _)), .. }
                     if state.is_terminal() && !before.is_terminal() && id.text() == wanted)
             })
         });
@@ -518,39 +558,43 @@ impl History<'_> {
             return failed;
         }
         if *created || *spec_changed {
-            let textual = || self.before(at, |what| matches!(what, What::Command { line, .. } if is_about(line, name)));
-            return self.asked(at).or_else(textual);
+            let textual = || {
+                self.before(at, |record_event| matches!(record_event, TraceEvent::Command { line, .. } if changes_service(line, name)))
+            };
+            return self.originating_command(at).or_else(textual);
         }
         // The completion of an update or rollback is caused by its start.
-        let begun = |state: UpdateState| {
-            let begun = self.before(at, |what| {
-                matches!(what, What::Service { name: other, update: Some((begun, _)), .. } if other == name && *begun == state)
+        let start = |state: UpdateState| {
+            let start = self.before(at, |record_event| {
+                matches!(record_event, TraceEvent::Service { name: other, update: Some((start, _)), .. } if other == name && *start == state)
             });
-            begun.filter(|begun| self.wanted(at, name).is_none_or(|wanted| wanted <= *begun))
+            start.filter(|start| self.last_spec_change(at, name).is_none_or(|wanted| wanted <= *start))
         };
-        let begun = match update {
-            Some((UpdateState::RollbackCompleted, _)) => begun(UpdateState::RollbackStarted),
-            Some((UpdateState::Completed, _)) => begun(UpdateState::Updating),
+        let start = match update {
+            Some((UpdateState::RollbackCompleted, _)) => start(UpdateState::RollbackStarted),
+            Some((UpdateState::Completed, _)) => start(UpdateState::Updating),
             _ => None,
         };
         // An update that continues after scaling is attributed to the change of the task template.
         let changed = || match update {
-            Some((UpdateState::Updating, _)) => self.set_going(at, name).or_else(|| self.tasks_wanted(at, name)),
+            Some((UpdateState::Updating, _)) => {
+                self.update_resumption(at, name).or_else(|| self.last_template_change(at, name))
+            }
             _ => None,
         };
-        begun.or_else(changed).or_else(|| self.wanted(at, name))
+        start.or_else(changed).or_else(|| self.last_spec_change(at, name))
     }
 }
 
 /// Whether `target` refers to a container (`web.1.ID`) by task name, task id or container name.
-fn is_called(container: &str, target: &str) -> bool {
+fn matches_target(container: &str, target: &str) -> bool {
     let (task, id) = container.rsplit_once('.').unwrap_or((container, ""));
     // The container's id is not part of its name, so accept anything that could be one.
     container == target || task == target || (!target.is_empty() && (id.starts_with(target) || !target.contains('.')))
 }
 
 /// Whether a line creates or changes this service.
-fn is_about(line: &str, service: &str) -> bool {
+fn changes_service(line: &str, service: &str) -> bool {
     let mut words = line.split(|c: char| c.is_whitespace() || c == ';' || c == '=');
     words.any(|word| word == "service")
         && words.any(|word| matches!(word, "create" | "update" | "scale" | "rollback"))
@@ -558,17 +602,19 @@ fn is_about(line: &str, service: &str) -> bool {
 }
 
 /// The service record from which a task was created.
-pub(super) fn service_of<'h>(history: &'h History<'_>, at: usize, id: Id) -> Option<&'h What> {
-    let created =
-        history.before(at + 1, |what| matches!(what, What::Task { id: own, from: None, .. } if *own == id))?;
-    let What::Task { service, .. } = history.what(created) else { return None };
-    history.wanted(created, service).map(|place| history.what(place))
+pub(super) fn service_record_for_task<'h>(history: &'h History<'_>, at: usize, id: Id) -> Option<&'h TraceEvent> {
+    let created = history.before(
+        at + 1,
+        |record_event| matches!(record_event, TraceEvent::Task { id: other, from: None, .. } if *other == id),
+    )?;
+    let TraceEvent::Task { service, .. } = history.event_at(created) else { return None };
+    history.last_spec_change(created, service).map(|index| history.event_at(index))
 }
 
 /// The image in the spec from which a task was created.
 pub(super) fn image_of<'h>(history: &'h History<'_>, at: usize, id: Id) -> Option<&'h str> {
-    match service_of(history, at, id)? {
-        What::Service { image, .. } => Some(image),
+    match service_record_for_task(history, at, id)? {
+        TraceEvent::Service { image, .. } => Some(image),
         _ => None,
     }
 }

@@ -10,48 +10,55 @@ use super::faults::between;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::swarm::manager::Manager;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
 
 impl History<'_> {
     /// Explains why there is no leader yet although a quorum is available, after failed elections or a recent repair.
-    pub(super) fn tell_vain_elections(&self, asks_for_leader: bool, told: &[usize], out: &mut Explanation) {
+    pub(super) fn explain_pending_election(&self, about_leader: bool, reported: &[usize], out: &mut Explanation) {
         let (end, quorum) = (self.records.len(), self.world.quorum());
         if !quorum.is_available() {
             return;
         }
-        let able = self.running_managers().into_iter().filter(|own| self.majority_lost(end, *own, Time::MAX).is_none());
-        let able: Vec<HostId> = able.collect();
-        let back = self.back_since(&able, told);
-        let able: Vec<(HostId, &Manager)> =
-            able.into_iter().filter_map(|own| Some((own, self.world.host(own).manager.as_ref()?))).collect();
-        let lost = self.newest(|what| matches!(what, What::Leads { .. } | What::SteppedDown { .. })).unwrap_or(0);
-        let asked = |own: HostId| {
-            let asks = |place: usize| matches!(self.what(place), What::Candidate { host, .. } if *host == own);
+        let electable =
+            self.running_managers().into_iter().filter(|member| self.majority_lost(end, *member, Time::MAX).is_none());
+        let electable: Vec<HostId> = electable.collect();
+        let repairs = self.quorum_repairs(&electable, reported);
+        let electable: Vec<(HostId, &Manager)> = electable
+            .into_iter()
+            .filter_map(|member| Some((member, self.world.host(member).manager.as_ref()?)))
+            .collect();
+        let lost = self
+            .newest(|event| matches!(event, TraceEvent::Leads { .. } | TraceEvent::SteppedDown { .. }))
+            .unwrap_or(0);
+        let has_campaigned = |member: HostId| {
+            let asks =
+                |index: usize| matches!(self.event_at(index), TraceEvent::Candidate { host, .. } if *host == member);
             (lost..end).any(asks)
         };
-        if back.is_empty() && !(asks_for_leader && able.iter().any(|(own, _)| asked(*own))) {
+        if repairs.is_empty() && !(about_leader && electable.iter().any(|(member, _)| has_campaigned(*member))) {
             return;
         }
         out.note(t!(why_election_pending));
-        for repair in back {
-            if let What::Fault { text, .. } = self.what(repair) {
+        for repair in repairs {
+            if let TraceEvent::Fault { text, .. } = self.event_at(repair) {
                 out.event(self.records[repair].at, t!(why_quorum_since, command = text));
             }
         }
         let majority = quorum.needed();
         let log = |manager: &Manager| (manager.raft.last_term(), manager.raft.last_index());
         let mut next: Option<(Duration, HostId)> = None;
-        for (own, manager) in &able {
-            let longer: Vec<&(HostId, &Manager)> = able.iter().filter(|(_, other)| log(other) > log(manager)).collect();
-            if able.len() - longer.len() >= majority {
-                let silent = manager.raft.randomized_timeout().saturating_sub(manager.raft.election_elapsed());
-                let asks = self.world.env.settings.tick * i64::from(silent.max(1));
-                next = next.into_iter().chain([(asks, *own)]).min();
+        for (member, manager) in &electable {
+            let longer: Vec<&(HostId, &Manager)> =
+                electable.iter().filter(|(_, other)| log(other) > log(manager)).collect();
+            if electable.len() - longer.len() >= majority {
+                let ticks_left = manager.raft.randomized_timeout().saturating_sub(manager.raft.election_elapsed());
+                let asks = self.world.env.settings.tick * i64::from(ticks_left.max(1));
+                next = next.into_iter().chain([(asks, *member)]).min();
             } else if let Some((other, newer)) = longer.first() {
-                let (name, other) = (self.world.env.name(*own), self.world.env.name(*other));
+                let (name, other) = (self.world.env.name(*member), self.world.env.name(*other));
                 out.detail(t!(
                     why_log_behind,
                     node = name,
@@ -61,43 +68,46 @@ impl History<'_> {
                 ));
             }
         }
-        if let Some((asks, own)) = next {
-            let name = self.world.env.name(own);
+        if let Some((asks, member)) = next {
+            let name = self.world.env.name(member);
             let term = |host: HostId| self.world.host(host).manager.as_ref().map(|manager| manager.raft.term());
-            let is_old = able.iter().any(|(other, _)| term(*other) > term(own).map(|term| term + 1));
+            let is_old = electable.iter().any(|(other, _)| term(*other) > term(member).map(|term| term + 1));
             let old = if is_old { t!(why_stale_term) } else { Text::default() };
             out.detail(t!(why_next_candidate, node = name, timeout = asks, stale = old));
         }
     }
 
     /// The repairs that reconnected the electable managers after the last reported fault.
-    fn back_since(&self, able: &[HostId], told: &[usize]) -> BTreeSet<usize> {
-        let Some(lost) = told.iter().copied().filter(|place| self.fault(*place).is_some()).max() else {
+    fn quorum_repairs(&self, electable: &[HostId], reported: &[usize]) -> BTreeSet<usize> {
+        let Some(lost) = reported.iter().copied().filter(|index| self.fault(*index).is_some()).max() else {
             return BTreeSet::new();
         };
-        let pairs = able.iter().flat_map(|own| able.iter().map(|other| between(*own, *other)));
-        pairs.filter_map(|parts| self.mended(self.records.len(), &parts)).filter(|repair| *repair > lost).collect()
+        let pairs = electable.iter().flat_map(|member| electable.iter().map(|other| between(*member, *other)));
+        pairs.filter_map(|parts| self.last_repair(self.records.len(), &parts)).filter(|repair| *repair > lost).collect()
     }
 
     /// Explains that a node is still down because its agent is trying unreachable managers.
-    pub(super) fn still_tries(&self, host: HostId) -> Option<Text> {
-        let (leader, _) = Observed(self.world).leader()?;
+    pub(super) fn agent_reconnecting_note(&self, host: HostId) -> Option<Text> {
+        let (leader, _) = WorldView(self.world).leader()?;
         let agent = self.world.host(host).agent.as_ref().filter(|agent| agent.manager().is_none())?;
         let (end, env) = (self.records.len(), &self.world.env);
         let serves = |manager: HostId| {
             let member = self.managers_at(end).contains(&manager);
-            member && self.broken(end, Time::MAX, &between(host, manager)).is_none()
+            member && self.active_fault(end, Time::MAX, &between(host, manager)).is_none()
         };
         // A manager's agent connects only to its local manager.
         if self.managers_at(end).contains(&host) || !serves(leader) || self.cut_off(end, host, Time::MAX).is_some() {
             return None;
         }
-        let known: Vec<HostId> = agent.remotes.managers().map(|(_, manager)| manager).collect();
-        let silent: Vec<&str> =
-            known.iter().filter(|other| !serves(**other)).map(|other| &**env.name(*other)).collect();
-        (known.contains(&leader) && !silent.is_empty()).then(|| {
-            let managers =
-                silent.iter().map(ToText::to_text).reduce(|rest, last| t!(list_and, rest, last)).unwrap_or_default();
+        let remotes: Vec<HostId> = agent.remotes.managers().map(|(_, manager)| manager).collect();
+        let unreachable: Vec<&str> =
+            remotes.iter().filter(|other| !serves(**other)).map(|other| &**env.name(*other)).collect();
+        (remotes.contains(&leader) && !unreachable.is_empty()).then(|| {
+            let managers = unreachable
+                .iter()
+                .map(ToText::to_text)
+                .reduce(|rest, last| t!(list_and, rest, last))
+                .unwrap_or_default();
             t!(why_agent_reconnecting, node = env.name(host), managers)
         })
     }

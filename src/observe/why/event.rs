@@ -3,6 +3,8 @@
 #[allow(deprecated)]
 pub use crate::compat::english::{Step, way_back};
 
+#[doc(hidden)]
+pub use self::direct_effects as led_to;
 use super::History;
 use crate::engine::{EventId, Time};
 use crate::i18n::Text;
@@ -19,23 +21,23 @@ pub(crate) struct Cause {
 
 impl History<'_> {
     /// The index of the event's first record that has a cause, or else of its first record.
-    fn of_event(&self, event: EventId) -> Option<usize> {
+    fn record_of_event(&self, event: EventId) -> Option<usize> {
         let first = self.records.iter().position(|record| record.event == event)?;
-        let own = (first..self.records.len()).take_while(|at| self.records[*at].event == event);
-        Some(own.into_iter().find(|at| self.cause(*at).is_some()).unwrap_or(first))
+        let records = (first..self.records.len()).take_while(|at| self.records[*at].event == event);
+        Some(records.into_iter().find(|at| self.cause(*at).is_some()).unwrap_or(first))
     }
 }
 
-/// The chain of causes of an event, starting with the event, in at most `most` steps. Empty if it has left the trace.
-pub(crate) fn causes(world: &World, event: EventId, most: usize) -> Vec<Cause> {
+/// The chain of causes of an event, starting with the event, in at most `max_steps` steps. Empty if it has left the trace.
+pub(crate) fn causes(world: &World, event: EventId, max_steps: usize) -> Vec<Cause> {
     let history = History::of(world);
     let (mut steps, mut seen): (Vec<Cause>, _) = (Vec::new(), BTreeSet::new());
-    let mut next = history.of_event(event);
-    while let Some(at) = next.filter(|at| steps.len() < most && seen.insert(*at)) {
+    let mut next = history.record_of_event(event);
+    while let Some(at) = next.filter(|at| steps.len() < max_steps && seen.insert(*at)) {
         let record = history.records[at];
         // Records of the same event form one step.
         if steps.last().is_none_or(|last| last.event != record.event) {
-            let (text, reason) = history.sentence(at);
+            let (text, reason) = history.describe_record(at);
             let reason = reason.or_else(|| history.typed_at(at));
             steps.push(Cause { event: record.event, at: record.at, text, reason });
         }
@@ -44,12 +46,12 @@ pub(crate) fn causes(world: &World, event: EventId, most: usize) -> Vec<Cause> {
     steps
 }
 
-/// The events in `among` that `event` directly caused.
-pub fn led_to(world: &World, event: EventId, among: impl IntoIterator<Item = EventId>) -> Vec<EventId> {
+/// The events in `candidates` that `event` directly caused.
+pub fn direct_effects(world: &World, event: EventId, candidates: impl IntoIterator<Item = EventId>) -> Vec<EventId> {
     let history = History::of(world);
-    let comes_of = |other: &EventId| {
-        let cause = history.of_event(*other).and_then(|at| history.cause(at));
+    let is_effect = |other: &EventId| {
+        let cause = history.record_of_event(*other).and_then(|at| history.cause(at));
         *other != event && cause.is_some_and(|cause| history.records[cause].event == event)
     };
-    among.into_iter().filter(comes_of).collect()
+    candidates.into_iter().filter(is_effect).collect()
 }

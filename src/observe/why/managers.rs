@@ -2,39 +2,41 @@
 
 use super::History;
 use super::explanation::Explanation;
-use super::faults::{Part, between, towards};
+use super::faults::{FaultTarget, between, towards};
 use super::subject::Subject;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::swarm::object::Role;
 use crate::swarm::world::quorum::Quorum;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
 
 impl History<'_> {
-    pub(super) fn of_election(&self, at: usize) -> Option<usize> {
-        match self.what(at) {
-            What::Leads { host: own, term: led } => {
-                self.before(at, |what| matches!(what, What::Elected { host, term } if host == own && term == led))
-            }
-            What::Elected { host: own, term: won } => {
-                self.before(at, |what| matches!(what, What::Candidate { host, term } if host == own && term == won))
-            }
-            What::Candidate { host: own, .. } => self.leader_lost(at, *own),
-            What::SteppedDown { host: own, term: newer, no_quorum: false } => {
+    pub(super) fn cause_of_election(&self, at: usize) -> Option<usize> {
+        match self.event_at(at) {
+            TraceEvent::Leads { host: member_host, term: led } => self.before(
+                at,
+                |event| matches!(event, TraceEvent::Elected { host, term } if host == member_host && term == led),
+            ),
+            TraceEvent::Elected { host: member_host, term: won } => self.before(
+                at,
+                |event| matches!(event, TraceEvent::Candidate { host, term } if host == member_host && term == won),
+            ),
+            TraceEvent::Candidate { host: member_host, .. } => self.cause_of_candidacy(at, *member_host),
+            TraceEvent::SteppedDown { host: member_host, term: newer, no_quorum: false } => {
                 let other = |wanted: Option<u64>| {
-                    self.before(at, |what| {
-                        matches!(what, What::Candidate { host, term }
-                            if host != own && wanted.is_none_or(|wanted| *term == wanted))
+                    self.before(at, |event| {
+                        matches!(event, TraceEvent::Candidate { host, term }
+                            if host != member_host && wanted.is_none_or(|wanted| *term == wanted))
                     })
                 };
-                self.let_in(at, *own).or_else(|| other(Some(*newer))).or_else(|| other(None))
+                self.disruptive_rejoin(at, *member_host).or_else(|| other(Some(*newer))).or_else(|| other(None))
             }
-            What::SteppedDown { host, no_quorum: true, .. } => {
-                let since = self.lately(at);
-                self.majority_lost(at, *host, since).or_else(|| self.slowed(at, since, *host))
+            TraceEvent::SteppedDown { host, no_quorum: true, .. } => {
+                let since = self.election_window_start(at);
+                self.majority_lost(at, *host, since).or_else(|| self.disk_fault(at, since, *host))
             }
             _ => None,
         }
@@ -42,144 +44,158 @@ impl History<'_> {
 
     /// The repair that reconnected a manager whose term rose while it was cut off. Its first message makes the leader
     /// step down.
-    fn let_in(&self, at: usize, own: HostId) -> Option<usize> {
-        let led = self.before(at, |what| matches!(what, What::Leads { host, .. } if *host == own))?;
-        let What::Leads { term: led, .. } = self.what(led) else { return None };
-        (0..at).rev().find_map(|place| {
-            let What::Candidate { host, term } = self.what(place) else { return None };
-            let parts = between(own, *host);
-            let was_out = *host != own && term > led && self.broken(place, Time::MAX, &parts).is_some();
-            was_out.then(|| self.mended(at, &parts)).flatten().filter(|repair| *repair > place)
+    fn disruptive_rejoin(&self, at: usize, member_host: HostId) -> Option<usize> {
+        let led = self.before(at, |event| matches!(event, TraceEvent::Leads { host, .. } if *host == member_host))?;
+        let TraceEvent::Leads { term: led, .. } = self.event_at(led) else { return None };
+        (0..at).rev().find_map(|index| {
+            let TraceEvent::Candidate { host, term } = self.event_at(index) else { return None };
+            let components = between(member_host, *host);
+            let was_out =
+                *host != member_host && term > led && self.active_fault(index, Time::MAX, &components).is_some();
+            was_out.then(|| self.last_repair(at, &components)).flatten().filter(|repair| *repair > index)
         })
     }
 
     /// Describes why a manager started an election.
-    pub(super) fn why_asks(&self, at: usize) -> Text {
-        match self.cause(at).map(|cause| self.what(cause)) {
-            Some(What::NewCluster { .. }) => t!(why_election_only_manager),
-            Some(What::Command { line, .. }) if line.contains("swarm init") => t!(why_election_only_manager),
-            _ if self.before(at, |what| matches!(what, What::Leads { .. })).is_none() => t!(why_election_first),
-            Some(What::NodeWanted { .. } | What::Command { .. }) => t!(why_election_transfer),
+    pub(super) fn candidacy_reason(&self, at: usize) -> Text {
+        match self.cause(at).map(|cause| self.event_at(cause)) {
+            Some(TraceEvent::NewCluster { .. }) => t!(why_election_only_manager),
+            Some(TraceEvent::Command { line, .. }) if line.contains("swarm init") => t!(why_election_only_manager),
+            _ if self.before(at, |event| matches!(event, TraceEvent::Leads { .. })).is_none() => t!(why_election_first),
+            Some(TraceEvent::NodeWanted { .. } | TraceEvent::Command { .. }) => t!(why_election_transfer),
             _ => t!(why_election_timeout),
         }
     }
 
     /// The earliest time at which a fault can have caused this election. A manager campaigns, or notices a lost quorum,
     /// within two election timeouts.
-    fn lately(&self, at: usize) -> Time {
+    fn election_window_start(&self, at: usize) -> Time {
         self.records[at].at - Duration::from_secs(25)
     }
 
     /// The `swarm init` that a host ran after leaving another swarm.
-    fn began_anew(&self, at: usize, own: HostId) -> Option<usize> {
-        let left = self.before(at, |what| matches!(what, What::Left { host } if *host == own))?;
+    fn reinit_record(&self, at: usize, member_host: HostId) -> Option<usize> {
+        let left = self.before(at, |event| matches!(event, TraceEvent::Left { host } if *host == member_host))?;
         self.before(
             at,
-            |what| matches!(what, What::Command { host, line } if *host == own && line.contains("swarm init")),
+            |event| matches!(event, TraceEvent::Command { host, line } if *host == member_host && line.contains("swarm init")),
         )
-        .filter(|begun| left < *begun)
+        .filter(|start| left < *start)
     }
 
     /// The cause of a candidacy: what stopped the previous leader, or separated the two.
-    fn leader_lost(&self, at: usize, own: HostId) -> Option<usize> {
-        let has_left = self.before(at, |what| matches!(what, What::Left { host } if *host == own)).is_some();
+    fn cause_of_candidacy(&self, at: usize, member_host: HostId) -> Option<usize> {
+        let has_left =
+            self.before(at, |event| matches!(event, TraceEvent::Left { host } if *host == member_host)).is_some();
         // Ignore the leaders of other swarms.
-        let led = (0..at).rev().find(|place| match self.what(*place) {
-            What::Leads { host, .. } => has_left || self.began_anew(*place, *host).is_none(),
+        let led = (0..at).rev().find(|index| match self.event_at(*index) {
+            TraceEvent::Leads { host, .. } => has_left || self.reinit_record(*index, *host).is_none(),
             _ => false,
         })?;
-        let What::Leads { host: leader, .. } = self.what(led) else { return None };
+        let TraceEvent::Leads { host: leader, .. } = self.event_at(led) else { return None };
         let leader = *leader;
-        let ended = self.before(at, |what| match what {
-            What::NewCluster { host } => *host == own,
-            What::MemberRemoved { peer, .. } => *peer == leader,
-            What::LeftRaft { host }
-            | What::Left { host }
-            | What::SteppedDown { host, .. }
-            | What::SwarmStopped { host, .. } => *host == leader,
+        let ended = self.before(at, |event| match event {
+            TraceEvent::NewCluster { host } => *host == member_host,
+            TraceEvent::MemberRemoved { peer, .. } => *peer == leader,
+            TraceEvent::LeftRaft { host }
+            | TraceEvent::Left { host }
+            | TraceEvent::SteppedDown { host, .. }
+            | TraceEvent::SwarmStopped { host, .. } => *host == leader,
             _ => false,
         });
         // A host that left and created its own swarm never followed that leader.
-        if self.began_anew(at, own) > Some(led) {
+        if self.reinit_record(at, member_host) > Some(led) {
             return None;
         }
-        let since = self.lately(at);
-        let ended = ended.filter(|place| *place > led);
+        let since = self.election_window_start(at);
+        let ended = ended.filter(|index| *index > led);
         // A leader that is re-elected after a daemon restart campaigns because of that restart.
-        let up = self.before(at, |what| matches!(what, What::DaemonUp { host } if *host == own && own == leader));
-        let is_unseated = ended.is_some_and(|ended| matches!(self.what(ended), What::SteppedDown { .. }));
-        let up = up.filter(|up| *up > led && !is_unseated);
+        let up = self.before(
+            at,
+            |event| matches!(event, TraceEvent::DaemonUp { host } if *host == member_host && member_host == leader),
+        );
+        let stepped_down = ended.is_some_and(|ended| matches!(self.event_at(ended), TraceEvent::SteppedDown { .. }));
+        let up = up.filter(|up| *up > led && !stepped_down);
         ended
             .max(up)
-            .or_else(|| self.broken(at, since, &between(leader, own)))
-            .or_else(|| self.slowed(at, since, leader))
-            .or_else(|| self.strained(at, since, own, leader))
+            .or_else(|| self.active_fault(at, since, &between(leader, member_host)))
+            .or_else(|| self.disk_fault(at, since, leader))
+            .or_else(|| self.timing_fault(at, since, member_host, leader))
     }
 
     /// Why there is no leader now: what happened to the last one.
-    pub(super) fn leaderless(&self) -> Option<usize> {
+    pub(super) fn cause_of_no_leader(&self) -> Option<usize> {
         let end = self.records.len();
-        let led = self.newest(|what| matches!(what, What::Leads { .. }))?;
+        let led = self.newest(|event| matches!(event, TraceEvent::Leads { .. }))?;
         let leader = self.leader_at(end)?;
         // Only the first event that ended its leadership matters.
-        let ended = (led..end).find(|place| match self.what(*place) {
-            What::SteppedDown { host, .. } | What::SwarmStopped { host, .. } | What::Left { host } => *host == leader,
+        let ended = (led..end).find(|index| match self.event_at(*index) {
+            TraceEvent::SteppedDown { host, .. }
+            | TraceEvent::SwarmStopped { host, .. }
+            | TraceEvent::Left { host } => *host == leader,
             _ => false,
         });
         // The host may have recovered without regaining leadership.
-        let gone = || self.broken(end, self.records[led].at, &[Part::Host(leader)]);
+        let gone = || self.active_fault(end, self.records[led].at, &[FaultTarget::Host(leader)]);
         ended.or_else(|| self.halted_by(end, leader)).or_else(gone).or(Some(led))
     }
 
     /// The faults that prevent every running manager from reaching a majority. Empty if one can.
-    pub(super) fn no_majority(&self) -> BTreeSet<usize> {
+    pub(super) fn quorum_faults(&self) -> BTreeSet<usize> {
         let end = self.records.len();
         let mut faults = BTreeSet::new();
         let running = self.running_managers();
         if running.is_empty() {
             let stopped = |host| self.halted_by(end, host).or_else(|| self.swarm_ended(end, host));
-            return self.members_at(end).iter().filter_map(|own| own.left.or_else(|| stopped(own.host))).collect();
+            return self
+                .members_at(end)
+                .iter()
+                .filter_map(|member_host| member_host.left.or_else(|| stopped(member_host.host)))
+                .collect();
         }
-        for own in running {
-            if self.majority_lost(end, own, Time::MAX).is_none() {
+        for member_host in running {
+            if self.majority_lost(end, member_host, Time::MAX).is_none() {
                 return BTreeSet::new();
             }
-            faults.extend(self.lost_peers(end, own, Time::MAX));
+            faults.extend(self.lost_peers(end, member_host, Time::MAX));
         }
         faults
     }
 
     /// Explains why there is no leader, and why no manager can take over.
-    pub(super) fn tell_leaderless(&self, subject: &Subject, told: &mut Vec<usize>, out: &mut Explanation) {
+    pub(super) fn explain_no_leader(&self, subject: &Subject, reported: &mut Vec<usize>, out: &mut Explanation) {
         // A manager with a full disk stops repeatedly, so report that only once.
-        let is_told = |lost: usize, told: &[usize]| match self.what(lost) {
-            What::SwarmStopped { host: own, .. } => {
-                told.iter().any(|place| matches!(self.what(*place), What::SwarmStopped { host, .. } if host == own))
-            }
-            _ => told.contains(&lost),
+        let is_reported = |lost: usize, reported: &[usize]| match self.event_at(lost) {
+            TraceEvent::SwarmStopped { host: member_host, .. } => reported.iter().any(
+                |index| matches!(self.event_at(*index), TraceEvent::SwarmStopped { host, .. } if host == member_host),
+            ),
+            _ => reported.contains(&lost),
         };
         if *subject != Subject::Leader
-            && let Some(lost) = self.leaderless().filter(|lost| !is_told(*lost, told))
+            && let Some(lost) = self.cause_of_no_leader().filter(|lost| !is_reported(*lost, reported))
         {
             let chain = self.chain(lost);
             out.note(t!(why_no_leader_heading));
-            self.tell(&chain, out);
-            told.extend(chain);
+            self.render_chain(&chain, out);
+            reported.extend(chain);
         }
         let members = self.members_at(self.records.len());
         let (total, is_alone) = (members.len(), members.len() == 1);
         if is_alone && self.running_managers().is_empty() {
             out.note(t!(why_no_other_manager));
-            let alone = self.newest(|what| matches!(what, What::MemberRemoved { .. } | What::NewCluster { .. }));
-            if let Some(alone) = alone.filter(|alone| !told.contains(alone)) {
-                self.tell(&self.chain(alone), out);
+            let alone =
+                self.newest(|event| matches!(event, TraceEvent::MemberRemoved { .. } | TraceEvent::NewCluster { .. }));
+            if let Some(alone) = alone.filter(|alone| !reported.contains(alone)) {
+                self.render_chain(&self.chain(alone), out);
             }
         }
-        self.tell_vain_elections(*subject == Subject::Leader, told, out);
-        let faults = if is_alone { BTreeSet::new() } else { self.no_majority() };
+        self.explain_pending_election(*subject == Subject::Leader, reported, out);
+        let faults = if is_alone { BTreeSet::new() } else { self.quorum_faults() };
         let current = self.world.raft_members();
-        let without_peers = current.iter().filter(|own| {
-            !is_alone && own.is_up() && current.iter().all(|other| other.id == own.id || !own.knows(*other))
+        let without_peers = current.iter().filter(|member_host| {
+            !is_alone
+                && member_host.is_up()
+                && current.iter().all(|other| other.id == member_host.id || !member_host.knows(*other))
         });
         let without_peers: Vec<_> = without_peers.filter(|_| self.world.quorum_of(&current).is_lost()).collect();
         if !faults.is_empty() || !without_peers.is_empty() {
@@ -194,92 +210,94 @@ impl History<'_> {
         }
         for fault in faults {
             let chain = self.chain(fault);
-            if chain.last().is_some_and(|root| !told.contains(root)) {
-                self.tell(&chain, out);
-                told.extend(chain);
+            if chain.last().is_some_and(|root| !reported.contains(root)) {
+                self.render_chain(&chain, out);
+                reported.extend(chain);
             }
         }
     }
 
     /// Explains that the leader is halted or has lost its majority, but has not stepped down yet.
-    pub(super) fn tell_outnumbered(&self, told: &mut Vec<usize>, out: &mut Explanation) {
-        let Some((leader, _)) = Observed(self.world).leader() else { return };
+    pub(super) fn explain_stale_leader(&self, reported: &mut Vec<usize>, out: &mut Explanation) {
+        let Some((leader, _)) = WorldView(self.world).leader() else { return };
         let (end, name) = (self.records.len(), self.world.env.name(leader));
         let Some(lost) = self.majority_lost(end, leader, Time::MAX) else { return };
         // If it has kept leading for over a minute, enough messages get through despite the fault.
         if self.world.now() - self.records[lost].at > Duration::from_minutes(1) {
             return;
         }
-        let still = self.halted_by(end, leader);
-        out.note(match still {
+        let halt = self.halted_by(end, leader);
+        out.note(match halt {
             Some(_) if self.running_managers().is_empty() => t!(why_leader_halted, node = name),
             Some(_) => t!(why_leader_halted_unnoticed, node = name),
             None => t!(why_leader_without_quorum, node = name),
         });
-        let parted = self.lost_peers(end, leader, Time::MAX).into_iter();
+        let separated = self.lost_peers(end, leader, Time::MAX).into_iter();
         // If the leader is halted and others can take over, its links do not matter.
-        let matters = still.is_none() || self.running_managers().is_empty();
-        let faults: BTreeSet<usize> = parted.filter(|_| matters).chain(still).collect();
+        let matters = halt.is_none() || self.running_managers().is_empty();
+        let faults: BTreeSet<usize> = separated.filter(|_| matters).chain(halt).collect();
         for fault in faults {
-            self.tell(&self.chain(fault), out);
-            told.push(fault);
+            self.render_chain(&self.chain(fault), out);
+            reported.push(fault);
         }
     }
 
     /// Reports running managers that do not know the leader because they are cut off from it.
-    pub(super) fn tell_unaware(&self, told: &[usize], out: &mut Explanation) {
-        let Some((leader, manager)) = Observed(self.world).leader() else { return };
+    pub(super) fn explain_isolated_managers(&self, reported: &[usize], out: &mut Explanation) {
+        let Some((leader, manager)) = WorldView(self.world).leader() else { return };
         let end = self.records.len();
         for member in self.world.raft_members().into_iter().filter(|member| member.host.id != leader) {
             let (host, runs) = (member.host, member.manager().filter(|_| member.is_up()));
-            let is_unaware = runs.is_some_and(|own| own.raft.leader() != manager.raft.id());
-            let cut = self.broken(end, Time::MAX, &between(leader, host.id)).filter(|_| is_unaware);
+            let is_unaware = runs.is_some_and(|peer| peer.raft.leader() != manager.raft.id());
+            let cut = self.active_fault(end, Time::MAX, &between(leader, host.id)).filter(|_| is_unaware);
             if let Some(cut) = cut {
-                let (own, leader) = (&host.name, self.world.env.name(leader));
-                out.note(t!(why_manager_isolated, node = own, leader));
-                if !told.contains(&cut) {
-                    self.tell(&self.chain(cut), out);
+                let (peer, leader) = (&host.name, self.world.env.name(leader));
+                out.note(t!(why_manager_isolated, node = peer, leader));
+                if !reported.contains(&cut) {
+                    self.render_chain(&self.chain(cut), out);
                 }
             }
         }
     }
 
-    pub(super) fn of_member(&self, at: usize) -> Option<usize> {
-        match self.what(at) {
-            What::Reachable { host, peer, active: true } => {
-                let newest = self.before(at, |what| match what {
-                    What::MemberAdded { peer: added, .. } => added == peer,
-                    What::Leads { host: leader, .. } => leader == host,
+    pub(super) fn cause_of_membership_change(&self, at: usize) -> Option<usize> {
+        match self.event_at(at) {
+            TraceEvent::Reachable { host, peer, active: true } => {
+                let newest = self.before(at, |event| match event {
+                    TraceEvent::MemberAdded { peer: added, .. } => added == peer,
+                    TraceEvent::Leads { host: leader, .. } => leader == host,
                     _ => false,
                 });
-                newest.max(self.mended(at, &between(*host, *peer)))
+                newest.max(self.last_repair(at, &between(*host, *peer)))
             }
-            What::Reachable { host, peer, active: false } => {
-                let left = self.before(at, |what| match what {
-                    What::Left { host } | What::SwarmStopped { host, .. } => host == peer,
+            TraceEvent::Reachable { host, peer, active: false } => {
+                let left = self.before(at, |event| match event {
+                    TraceEvent::Left { host } | TraceEvent::SwarmStopped { host, .. } => host == peer,
                     _ => false,
                 });
-                let up = self.before(at, |what| matches!(what, What::DaemonUp { host } if host == peer));
+                let up = self.before(at, |event| matches!(event, TraceEvent::DaemonUp { host } if host == peer));
                 let left = left.filter(|left| up.is_none_or(|up| up < *left));
-                let since = self.lately(at);
-                let parted = || self.broken(at, since, &between(*host, *peer));
+                let since = self.election_window_start(at);
+                let separated = || self.active_fault(at, since, &between(*host, *peer));
                 // A peer is marked unreachable when sending to it fails, so that direction comes first.
-                let outbound = || self.broken(at, since, &towards(*host, *peer));
-                left.or_else(outbound).or_else(parted).or_else(|| self.strained(at, since, *host, *peer))
+                let outbound = || self.active_fault(at, since, &towards(*host, *peer));
+                left.or_else(outbound).or_else(separated).or_else(|| self.timing_fault(at, since, *host, *peer))
             }
-            What::LeftRaft { host } => {
-                self.before(at, |what| matches!(what, What::MemberRemoved { peer, .. } if peer == host))
+            TraceEvent::LeftRaft { host } => {
+                self.before(at, |event| matches!(event, TraceEvent::MemberRemoved { peer, .. } if peer == host))
             }
-            What::Certified { host, role: Role::Worker } => {
-                self.before(at, |what| matches!(what, What::LeftRaft { host: other } if other == host))
+            TraceEvent::Certified { host, role: Role::Worker } => {
+                self.before(at, |event| matches!(event, TraceEvent::LeftRaft { host: other } if other == host))
             }
-            What::MemberAdded { peer, .. } => {
-                let certified = self
-                    .before(at, |what| matches!(what, What::Certified { host, role: Role::Manager } if host == peer));
-                certified.or_else(|| self.role_asked(at, *peer)).or_else(|| self.taken_back(at))
+            TraceEvent::MemberAdded { peer, .. } => {
+                let certified = self.before(
+                    at,
+                    |event| matches!(event, TraceEvent::Certified { host, role: Role::Manager } if host == peer),
+                );
+                certified.or_else(|| self.role_command(at, *peer)).or_else(|| self.readmission_cause(at))
             }
-            What::Certified { host: peer, role: Role::Manager } | What::MemberRemoved { peer, .. } => {
-                self.role_asked(at, *peer)
+            TraceEvent::Certified { host: peer, role: Role::Manager } | TraceEvent::MemberRemoved { peer, .. } => {
+                self.role_command(at, *peer)
             }
             _ => None,
         }
@@ -287,48 +305,48 @@ impl History<'_> {
 
     /// For a former manager that is re-added after `--force-new-cluster`, the repair that reconnected it, or else the
     /// new cluster's creation.
-    pub(super) fn taken_back(&self, at: usize) -> Option<usize> {
-        let What::MemberAdded { peer, .. } = self.what(at) else { return None };
-        let begun = self.before(at, |what| matches!(what, What::NewCluster { .. }))?;
-        let What::NewCluster { host } = self.what(begun) else { return None };
-        if host == peer || !self.managers_at(begun).contains(peer) {
+    pub(super) fn readmission_cause(&self, at: usize) -> Option<usize> {
+        let TraceEvent::MemberAdded { peer, .. } = self.event_at(at) else { return None };
+        let start = self.before(at, |event| matches!(event, TraceEvent::NewCluster { .. }))?;
+        let TraceEvent::NewCluster { host } = self.event_at(start) else { return None };
+        if host == peer || !self.managers_at(start).contains(peer) {
             return None;
         }
-        Some(self.mended(at, &between(*host, *peer)).filter(|repair| begun < *repair).unwrap_or(begun))
+        Some(self.last_repair(at, &between(*host, *peer)).filter(|repair| start < *repair).unwrap_or(start))
     }
 
     /// The command that changed a node's role, removed it or joined it.
-    fn role_asked(&self, at: usize, host: HostId) -> Option<usize> {
+    fn role_command(&self, at: usize, host: HostId) -> Option<usize> {
         let name = self.world.env.name(host);
-        let wanted = self.before(at, |what| match what {
-            What::NodeWanted { name: node, change } => node == name && change.contains("role "),
-            What::NodeRemoved { name: node, .. } => node == name,
+        let wanted = self.before(at, |event| match event {
+            TraceEvent::NodeWanted { name: node, change } => node == name && change.contains("role "),
+            TraceEvent::NodeRemoved { name: node, .. } => node == name,
             _ => false,
         });
         let id = self.world.host(host).disk.node.as_ref().map(|node| node.id.text());
         let textual = || {
             self.before(
                 at,
-                |what| matches!(what, What::Command { line, .. } if changes_role(line, name, id.as_deref())),
+                |event| matches!(event, TraceEvent::Command { line, .. } if changes_role(line, name, id.as_deref())),
             )
         };
         // A join command runs on the joining host itself.
         let joins = || {
             self.before(
                 at,
-                |what| matches!(what, What::Command { host: on, line } if *on == host && line.contains("swarm join")),
+                |event| matches!(event, TraceEvent::Command { host: on, line } if *on == host && line.contains("swarm join")),
             )
         };
-        let is_member = matches!(self.what(at), What::MemberAdded { .. } | What::Certified { .. });
+        let is_member = matches!(self.event_at(at), TraceEvent::MemberAdded { .. } | TraceEvent::Certified { .. });
         let joined = joins().filter(|joined| is_member && wanted < Some(*joined));
-        joined.or_else(|| wanted.and_then(|wanted| self.asked(wanted))).or_else(textual).or_else(joins)
+        joined.or_else(|| wanted.and_then(|wanted| self.originating_command(wanted))).or_else(textual).or_else(joins)
     }
 }
 
 /// Whether a command line changes this node's role.
 fn changes_role(line: &str, node: &str, id: Option<&str>) -> bool {
     let mut words = line.split_whitespace();
-    let asks =
+    let has_role_word =
         words.any(|word| matches!(word, "promote" | "demote" | "--role" | "join") || word.starts_with("--role="));
-    asks && words.any(|word| word == node || id.is_some_and(|id| word.len() >= 4 && id.starts_with(word)))
+    has_role_word && words.any(|word| word == node || id.is_some_and(|id| word.len() >= 4 && id.starts_with(word)))
 }

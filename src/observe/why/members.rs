@@ -2,7 +2,7 @@
 
 use super::History;
 use crate::net::HostId;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
 
 /// A Raft member in the past.
@@ -23,27 +23,27 @@ impl History<'_> {
             None => members.push(PastMember { host, left: None }),
         };
         for &place in self.memberships.iter().take_while(|place| **place < at) {
-            match *self.what(place) {
-                What::Reachable { host, peer, .. } => {
+            match *self.event_at(place) {
+                TraceEvent::Reachable { host, peer, .. } => {
                     [host, peer].into_iter().for_each(|host| activate(&mut members, host))
                 }
                 // A host that has left may go on to lead a swarm of its own.
-                What::Leads { host, .. } if members.len() == 1 || newest(&members, host).is_none() => {
+                TraceEvent::Leads { host, .. } if members.len() == 1 || newest(&members, host).is_none() => {
                     activate(&mut members, host);
                 }
-                What::MemberAdded { peer, members: total, .. } => match newest(&members, peer) {
+                TraceEvent::MemberAdded { peer, members: total, .. } => match newest(&members, peer) {
                     Some(old) if members[old].left.is_some() && total > members.len() => {
                         members.push(PastMember { host: peer, left: None });
                     }
                     _ => activate(&mut members, peer),
                 },
-                What::NewCluster { host } => members = vec![PastMember { host, left: None }],
-                What::Left { host } => {
+                TraceEvent::NewCluster { host } => members = vec![PastMember { host, left: None }],
+                TraceEvent::Left { host } => {
                     if let Some(index) = newest(&members, host) {
                         members[index].left.get_or_insert(place);
                     }
                 }
-                What::MemberRemoved { peer, .. } => {
+                TraceEvent::MemberRemoved { peer, .. } => {
                     if let Some(index) = self.removed_member(&members, peer) {
                         members.remove(index);
                     }
@@ -58,8 +58,8 @@ impl History<'_> {
     fn removed_member(&self, members: &[PastMember], host: HostId) -> Option<usize> {
         let stale_then = members.iter().filter(|member| member.host == host && member.left.is_some()).count();
         let stale_now = || self.world.raft_members().iter().filter(|now| now.host.id == host && now.stale).count();
-        let mut own = (0..members.len()).filter(|index| members[*index].host == host);
-        if stale_then > 0 && stale_now() < stale_then { own.next() } else { own.next_back() }
+        let mut of_host = (0..members.len()).filter(|index| members[*index].host == host);
+        if stale_then > 0 && stale_now() < stale_then { of_host.next() } else { of_host.next_back() }
     }
 
     /// The hosts of [`Self::members_at`]. Do not count them: a host may have several members.
@@ -67,10 +67,10 @@ impl History<'_> {
         self.members_at(at).iter().map(|member| member.host).collect()
     }
 
-    /// The members before record `at`, except for the newest one on the host `own`.
-    pub(super) fn peers_at(&self, at: usize, own: HostId) -> Vec<PastMember> {
+    /// The members before record `at`, except for the newest one on the host `host`.
+    pub(super) fn peers_at(&self, at: usize, host: HostId) -> Vec<PastMember> {
         let mut members = self.members_at(at);
-        if let Some(index) = members.iter().rposition(|member| member.host == own) {
+        if let Some(index) = members.iter().rposition(|member| member.host == host) {
             members.remove(index);
         }
         members

@@ -1,11 +1,11 @@
 //! `why request`: the path of each packet of a request, and of the requests that its server made in turn.
 
 use super::explanation::{Error, Explanation, Line};
-use super::request::{of_trouble, of_unresolved_name};
+use super::request::{failure_explanation, unresolved_name_explanation};
 use crate::i18n::t;
 use crate::observe::reach::{outcome_text, place_text, readable};
 use crate::swarm::network::connection::Outcome;
-use crate::swarm::world::{Story, Target, World};
+use crate::swarm::world::{RequestTrace, Target, World};
 
 /// Maximum depth of nested requests that is shown.
 const MAX_DEPTH: usize = 4;
@@ -21,8 +21,8 @@ pub(crate) fn explain_request(world: &World, number: Option<&str>) -> Result<Exp
     }
 }
 
-fn lines(world: &World, request: &Story, depth: usize) -> Vec<Line> {
-    let Story { number, from, to, begun, tries, parts, outcome, took, .. } = request;
+fn lines(world: &World, request: &RequestTrace, depth: usize) -> Vec<Line> {
+    let RequestTrace { number, from, to, begun, tries, parts, outcome, took, .. } = request;
     let (from, duration) = (place_text(world, *from), readable(*took));
     let result = match outcome {
         Some(outcome) => t!(why_request_finished, outcome = outcome_text(outcome), duration),
@@ -41,14 +41,14 @@ fn lines(world: &World, request: &Story, depth: usize) -> Vec<Line> {
         if previous.replace(path) == Some(path) {
             out.push(Line::Heading(t!(why_attempt_same, attempt)));
         } else {
-            let rows = path.iter().map(|step| vec![step.place.clone(), step.what.clone()]);
+            let rows = path.iter().map(|step| vec![step.location.clone(), step.description.clone()]);
             out.extend([Line::Heading(t!(why_attempt, attempt)), Line::Path(rows.collect())]);
         }
     }
-    let trouble = tries.last().and_then(|(at, hops)| Some((*at, hops.iter().rev().find_map(|hop| hop.trouble)?)));
-    let cause = match (to, trouble) {
-        (Target::Name(name), _) => of_unresolved_name(world, name, *begun),
-        (_, Some((at, trouble))) => of_trouble(world, trouble, at),
+    let drop_cause = tries.last().and_then(|(at, hops)| Some((*at, hops.iter().rev().find_map(|hop| hop.trouble)?)));
+    let cause = match (to, drop_cause) {
+        (Target::Name(name), _) => unresolved_name_explanation(world, name, *begun),
+        (_, Some((at, drop_cause))) => failure_explanation(world, drop_cause, at),
         _ => Explanation::default(),
     };
     out.push(Line::Indented(cause.lines));
@@ -56,7 +56,7 @@ fn lines(world: &World, request: &Story, depth: usize) -> Vec<Line> {
         out.push(Line::Detail(t!(why_arp_timeout)));
     }
     let server =
-        paths.last().and_then(|path| path.last()).map_or_else(|| t!(why_the_server), |step| step.place.clone());
+        paths.last().and_then(|path| path.last()).map_or_else(|| t!(why_the_server), |step| step.location.clone());
     for (url, number) in parts.iter().filter(|_| depth < MAX_DEPTH) {
         let nested = match world.env.asking.story(Some(*number), world.now()) {
             Some(request) => Line::Indented(lines(world, &request, depth + 1)),

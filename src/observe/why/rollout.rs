@@ -5,26 +5,28 @@
 use super::explanation::on_node;
 use super::explanation::state_name;
 use crate::i18n::{Text, t};
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::observe::words::docker_name_of;
 use crate::swarm::object::{Availability, NodeState, Service, Task, TaskKey, UpdateState};
 use crate::swarm::orchestrator::UpdatePause;
 use crate::swarm::world::World;
 
 /// What an update in progress is waiting for.
-pub(super) fn of_update(world: &World, service: &Service) -> Option<Text> {
-    update_waits(world, service).or_else(|| stuck(world, service)).or_else(|| pause(world, service))
+pub(super) fn update_wait_note(world: &World, service: &Service) -> Option<Text> {
+    awaited_task_note(world, service)
+        .or_else(|| stuck_update_note(world, service))
+        .or_else(|| pause_note(world, service))
 }
 
-fn is_under_way(service: &Service) -> Option<UpdateState> {
+fn active_update(service: &Service) -> Option<UpdateState> {
     let state = service.update_status.as_ref()?.state;
     matches!(state, UpdateState::Updating | UpdateState::RollbackStarted).then_some(state)
 }
 
 /// Describes an update's current delay or monitoring period.
-pub(super) fn pause(world: &World, service: &Service) -> Option<Text> {
-    let (host, manager) = Observed(world).leader()?;
-    let (kind, config) = match is_under_way(service)? {
+pub(super) fn pause_note(world: &World, service: &Service) -> Option<Text> {
+    let (host, manager) = WorldView(world).leader()?;
+    let (kind, config) = match active_update(service)? {
         UpdateState::RollbackStarted => ("rollback", service.spec.rollback),
         _ => ("update", service.spec.update),
     };
@@ -44,15 +46,15 @@ pub(super) fn pause(world: &World, service: &Service) -> Option<Text> {
 }
 
 /// Describes the new task that an update is waiting for, preferring one on an unreachable node.
-fn update_waits(world: &World, service: &Service) -> Option<Text> {
-    let (_, manager) = Observed(world).leader()?;
+fn awaited_task_note(world: &World, service: &Service) -> Option<Text> {
+    let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
-    let kind = match is_under_way(service)? {
+    let kind = match active_update(service)? {
         UpdateState::RollbackStarted => "rollback",
         _ => "update",
     };
     let awaited = manager.leader.as_ref()?.update_awaits(service.key);
-    let waits = |key: &TaskKey| {
+    let describe = |key: &TaskKey| {
         let task = state.tasks.get(*key)?;
         let on = task.node.and_then(|node| state.nodes.get(node));
         let on = on_node(on.map(|node| world.env.name(node.host)));
@@ -64,7 +66,7 @@ fn update_waits(world: &World, service: &Service) -> Option<Text> {
             on
         ))
     };
-    let unheard = awaited.iter().find_map(|key| {
+    let unreachable = awaited.iter().find_map(|key| {
         let task = state.tasks.get(*key)?;
         let node = state.nodes.get(task.node?).filter(|node| node.status.state != NodeState::Ready)?;
         Some(t!(
@@ -75,33 +77,34 @@ fn update_waits(world: &World, service: &Service) -> Option<Text> {
             node_state = state_name(node.status.state.as_str())
         ))
     });
-    unheard.or_else(|| awaited.iter().find_map(waits))
+    unreachable.or_else(|| awaited.iter().find_map(describe))
 }
 
 /// Describes an update that is in progress but has no updater. This happens when it was requested while an identical
 /// one was finishing.
-fn stuck(world: &World, service: &Service) -> Option<Text> {
-    let (_, manager) = Observed(world).leader()?;
-    let kind = match is_under_way(service)? {
+fn stuck_update_note(world: &World, service: &Service) -> Option<Text> {
+    let (_, manager) = WorldView(world).leader()?;
+    let kind = match active_update(service)? {
         UpdateState::RollbackStarted => "rollback",
         _ => "update",
     };
     let mut tasks = manager.state.tasks_of_service(service.key);
-    let is_old = tasks.any(|task| task.desired <= crate::swarm::object::TaskState::Running && is_old(task, service));
-    (is_old && manager.leader.as_ref()?.updates_nothing(service.key))
+    let has_outdated =
+        tasks.any(|task| task.desired <= crate::swarm::object::TaskState::Running && is_outdated(task, service));
+    (has_outdated && manager.leader.as_ref()?.updates_nothing(service.key))
         .then(|| t!(why_update_stuck, kind, service = service.name()))
 }
 
 /// Whether a task's spec differs from its service's.
-pub(super) fn is_old(task: &Task, service: &Service) -> bool {
+pub(super) fn is_outdated(task: &Task, service: &Service) -> bool {
     task.spec.api != service.spec.task.api
 }
 
 /// Explains that an outdated global task is skipped because its node is paused.
-pub(super) fn passed_over(world: &World, task: &Task, service: &Service) -> Option<Text> {
-    let (_, manager) = Observed(world).leader()?;
+pub(super) fn skipped_task_note(world: &World, task: &Task, service: &Service) -> Option<Text> {
+    let (_, manager) = WorldView(world).leader()?;
     let node = manager.state.nodes.get(task.node?)?;
-    let stays = service.spec.mode.is_by_node() && !service.spec.mode.is_job() && is_old(task, service);
+    let stays = service.spec.mode.is_by_node() && !service.spec.mode.is_job() && is_outdated(task, service);
     (stays && node.spec.availability == Availability::Pause).then(|| {
         let name = world.env.name(node.host);
         t!(why_update_skips_paused_node, node = name)

@@ -6,16 +6,16 @@
 
 use super::explanation::state_name;
 use super::explanation::{Explanation, Line, error_suffix, on_node};
-use super::unknown::unknown;
-use super::{History, counted, lets_start_nowhere, standing};
+use super::unknown::unknown_subject_error;
+use super::{History, is_unassigned_start_request, pending, replicas};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::observe::words::docker_name;
-use crate::observe::{Observed, Task, View};
+use crate::observe::{Task, View, WorldView};
 use crate::swarm::object::{Id, Service, TaskState, UpdateState};
 use crate::swarm::store::Why;
 use crate::swarm::world::World;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 
 /// The subject of a `why` query.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,18 +44,18 @@ impl Subject {
         if services.iter().any(|service| service == name) {
             return Ok(Self::Service(name.to_owned()));
         }
-        if let Some(task) = records.iter().rev().find_map(|record| Self::called(world, &record.what, name)) {
+        if let Some(task) = records.iter().rev().find_map(|record| Self::task_matching(world, &record.what, name)) {
             return Ok(task);
         }
-        if let Some(task) = Self::none_there(world, name) {
+        if let Some(task) = Self::absent_global_task(world, name) {
             return Ok(task);
         }
         let has_id = |id: &str| name.len() >= 4 && id.starts_with(name);
-        let by_id = |what: &What| matches!(what, What::Task { id, .. } if has_id(&id.text()));
+        let by_id = |event: &TraceEvent| matches!(event, TraceEvent::Task { id, .. } if has_id(&id.text()));
         if let Some(task) = records.iter().rev().find(|record| by_id(&record.what)) {
-            return Self::of_task(&task.what).ok_or_else(|| unknown(history, name));
+            return Self::of_task(&task.what).ok_or_else(|| unknown_subject_error(history, name));
         }
-        if let Some(manager) = Observed(world).leader().map(|(_, manager)| manager) {
+        if let Some(manager) = WorldView(world).leader().map(|(_, manager)| manager) {
             if let Some(service) = manager.state.services.values().find(|service| has_id(&service.id.text())) {
                 return Ok(Self::Service(service.name().to_string()));
             }
@@ -63,32 +63,32 @@ impl Subject {
                 return Ok(Self::Node(world.env.name(node.host).to_string()));
             }
         }
-        Err(unknown(history, name))
+        Err(unknown_subject_error(history, name))
     }
 
     /// The record's task, if `name` refers to it as `web.1`, `agent.w1` or `agent.NODE-ID`, optionally followed by the
     /// task id.
-    fn called(world: &World, what: &What, name: &str) -> Option<Self> {
-        let What::Task { service, slot, id, node, .. } = what else { return None };
+    fn task_matching(world: &World, event: &TraceEvent, name: &str) -> Option<Self> {
+        let TraceEvent::Task { service, slot, id, node, .. } = event else { return None };
         let rest = name.strip_prefix(&**service)?.strip_prefix('.')?;
-        let rest = rest.split_once('.').map_or(rest, |(first, own)| if own == id.text() { first } else { rest });
-        let task = Self::of_task(what)?;
+        let rest = rest.split_once('.').map_or(rest, |(first, suffix)| if suffix == id.text() { first } else { rest });
+        let task = Self::of_task(event)?;
         let numbered = matches!(task, Self::Task { node: None, .. });
         let by_node = |node: &str| {
-            let id = docker_node(world, node);
+            let id = docker_node_id(world, node);
             rest == node || id.is_some_and(|id| id == rest || (rest.len() >= 4 && id.starts_with(rest)))
         };
         // Docker shows an unassigned task in slot 0 as `SERVICE.`.
         let unplaced = *slot == 0 && node.is_none() && rest.is_empty();
-        let fits = unplaced
+        let matches = unplaced
             || (numbered && rest == slot.to_string())
             || ((*slot == 0 || !numbered) && node.as_deref().is_some_and(by_node));
-        fits.then_some(task)
+        matches.then_some(task)
     }
 
     /// Resolves a name such as `agent.w3` for a node that has no task of that global service.
-    fn none_there(world: &World, name: &str) -> Option<Self> {
-        let (_, manager) = Observed(world).leader()?;
+    fn absent_global_task(world: &World, name: &str) -> Option<Self> {
+        let (_, manager) = WorldView(world).leader()?;
         let by_node = |service: &&std::sync::Arc<Service>| service.spec.mode.is_by_node();
         manager.state.services.values().filter(by_node).find_map(|service| {
             let rest = name.strip_prefix(&**service.name())?.strip_prefix('.')?;
@@ -101,14 +101,14 @@ impl Subject {
         })
     }
 
-    pub(super) fn of_task(what: &What) -> Option<Self> {
-        let What::Task { service, slot, by_node, node, .. } = what else { return None };
+    pub(super) fn of_task(event: &TraceEvent) -> Option<Self> {
+        let TraceEvent::Task { service, slot, by_node, node, .. } = event else { return None };
         let node = node.as_deref().filter(|_| *by_node).map(str::to_owned);
         Some(Self::Task { service: service.to_string(), slot: *slot, node })
     }
 
     /// The name without any ids.
-    pub(super) fn plain(&self) -> String {
+    pub(super) fn plain_name(&self) -> String {
         match self {
             Self::Task { service, node: Some(node), .. } => format!("{service}.{node}"),
             Self::Task { service, slot, .. } => format!("{service}.{slot}"),
@@ -121,63 +121,64 @@ impl Subject {
     pub(super) fn name(&self, world: &World) -> String {
         match self {
             Self::Task { service, node: Some(node), .. } => docker_name(world, service, 0, Some(node)),
-            _ => self.plain(),
+            _ => self.plain_name(),
         }
     }
 
     /// The record from which the subject's causal chain starts.
     pub(super) fn newest(&self, history: &History<'_>) -> Option<usize> {
-        if let Some(known) = self.unnoticed(history).or_else(|| self.service_gone(history)) {
-            return Some(known);
+        if let Some(record) = self.node_record(history).or_else(|| self.service_removal(history)) {
+            return Some(record);
         }
-        if *self == Self::Leader && Observed(history.world).leader().is_none() {
-            return history.leaderless();
+        if *self == Self::Leader && WorldView(history.world).leader().is_none() {
+            return history.cause_of_no_leader();
         }
-        if let Some(ended) = self.ended_unheard(history).or_else(|| self.node_lost(history)) {
+        if let Some(ended) = self.unreported_exit(history).or_else(|| self.node_lost(history)) {
             return Some(ended);
         }
-        let own = self.current(history.world).and_then(|current| {
-            let own = |what: &What| matches!(what, What::Task { id, .. } if id.text() == *current.id);
-            history.newest(|what| own(what) && !lets_start_nowhere(what))
+        let of_task = self.current(history.world).and_then(|current| {
+            let of_task = |event: &TraceEvent| matches!(event, TraceEvent::Task { id, .. } if id.text() == *current.id);
+            history.newest(|event| of_task(event) && !is_unassigned_start_request(event))
         });
         // The slot's newest record may belong to an older task.
         let last = || {
-            let own = self.own_task(history)?;
-            let own = |what: &What| matches!(what, What::Task { id, .. } if *id == own);
-            history.newest(|what| own(what) && !lets_start_nowhere(what))
+            let of_task = self.representative_task(history)?;
+            let of_task = |event: &TraceEvent| matches!(event, TraceEvent::Task { id, .. } if *id == of_task);
+            history.newest(|event| of_task(event) && !is_unassigned_start_request(event))
         };
-        own.or_else(last)
-            .or_else(|| self.halted(history))
-            .or_else(|| self.missing(history))
-            .or_else(|| self.latest(history))
-            .or_else(|| history.newest(|what| self.concerns(history.world, what)))
+        of_task
+            .or_else(last)
+            .or_else(|| self.halted_update(history))
+            .or_else(|| self.first_missing_task(history))
+            .or_else(|| self.latest_service_record(history))
+            .or_else(|| history.newest(|event| self.concerns(history.world, event)))
     }
 
     /// The removal record of a service that has not been recreated.
-    fn service_gone(&self, history: &History<'_>) -> Option<usize> {
+    fn service_removal(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(service) = self else { return None };
-        let newest = history.newest(|what| match what {
-            What::ServiceRemoved { name } | What::Service { name, .. } => **name == **service,
+        let newest = history.newest(|event| match event {
+            TraceEvent::ServiceRemoved { name } | TraceEvent::Service { name, .. } => **name == **service,
             _ => false,
         })?;
-        matches!(history.what(newest), What::ServiceRemoved { .. }).then_some(newest)
+        matches!(history.event_at(newest), TraceEvent::ServiceRemoved { .. }).then_some(newest)
     }
 
     /// For a task that is reported as live, a container exit that the managers have not heard of.
-    pub(super) fn ended_unheard(&self, history: &History<'_>) -> Option<usize> {
+    pub(super) fn unreported_exit(&self, history: &History<'_>) -> Option<usize> {
         let Self::Task { .. } = self else { return None };
         // The slot's newest record may belong to an older task.
         let current = self.current(history.world).map(|task| task.id);
-        let own = |what: &What| match (what, &current) {
-            (What::Task { id, .. }, Some(current)) => id.text() == **current,
-            _ => Self::of_task(what).as_ref() == Some(self),
+        let is_task = |event: &TraceEvent| match (event, &current) {
+            (TraceEvent::Task { id, .. }, Some(current)) => id.text() == **current,
+            _ => Self::of_task(event).as_ref() == Some(self),
         };
-        let newest = history.newest(own)?;
-        let What::Task { id, state, .. } = history.what(newest) else { return None };
-        let is_forgotten = Observed(history.world)
+        let newest = history.newest(is_task)?;
+        let TraceEvent::Task { id, state, .. } = history.event_at(newest) else { return None };
+        let is_forgotten = WorldView(history.world)
             .leader()
             .is_some_and(|(_, manager)| !manager.state.tasks.values().any(|task| task.id == *id));
-        if state.is_terminal() || is_forgotten { None } else { history.container_gone(*id) }
+        if state.is_terminal() || is_forgotten { None } else { history.container_end(*id) }
     }
 
     /// For a task that cannot start because its node is unreachable or ineligible, the record that made the node so.
@@ -189,59 +190,61 @@ impl Subject {
         {
             return Some(fault);
         }
-        let (_, manager) = Observed(history.world).leader()?;
+        let (_, manager) = WorldView(history.world).leader()?;
         let task = manager.state.tasks.values().find(|task| task.id.text() == *current.id)?;
         let waits = manager.leader.as_ref()?.waits(task.key)?;
-        let is_to_go = waits.replaced && !task.status.state.is_terminal();
-        is_to_go.then(|| history.node_changed(history.records.len(), &current.node)).flatten()
+        let is_replaced = waits.replaced && !task.status.state.is_terminal();
+        is_replaced.then(|| history.node_became_ineligible(history.records.len(), &current.node)).flatten()
     }
 
     /// The newest record among a service's missing tasks.
-    fn missing(&self, history: &History<'_>) -> Option<usize> {
+    fn first_missing_task(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(name) = self else { return None };
-        history.missing(name).first().copied()
+        history.missing_task_records(name).first().copied()
     }
 
     /// The newest relevant record of a service that has all its tasks. Past scheduling errors are superseded.
-    fn latest(&self, history: &History<'_>) -> Option<usize> {
+    fn latest_service_record(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(service) = self else { return None };
         // A global task was created because a node joined or returned.
-        let came_with_node = |place: usize| {
-            matches!(history.what(place), What::Task { service: own, from: None, why: Why::FillNode, .. } if **own == **service)
-                && history.cause(place).is_some_and(|cause| !matches!(history.what(cause), What::Service { .. }))
+        let came_with_node = |index: usize| {
+            matches!(history.event_at(index), TraceEvent::Task { service: other, from: None, why: Why::FillNode, .. } if **other == **service)
+                && history
+                    .cause(index)
+                    .is_some_and(|cause| !matches!(history.event_at(cause), TraceEvent::Service { .. }))
         };
-        let came_late = |place: usize| {
-            matches!(history.what(place), What::Task { service: own, .. } if **own == **service)
-                && (history.waited(place).is_some() || history.addresses_freed(place).is_some())
+        let came_late = |index: usize| {
+            matches!(history.event_at(index), TraceEvent::Task { service: other, .. } if **other == **service)
+                && (history.pending_span(index).is_some() || history.addresses_freed(index).is_some())
         };
         // Date a requested shutdown by the request, however late its completion was reported.
-        let since = |place: usize| match history.what(place) {
-            What::Task { task, state, from: Some((_, wanted)), .. }
+        let since = |index: usize| match history.event_at(index) {
+            TraceEvent::Task { task, state, from: Some((_, wanted)), .. }
                 if state.is_terminal() && *wanted > TaskState::Complete =>
             {
-                let told = |at: &usize| matches!(history.what(*at), What::Task { task: own, desired, .. } if own == task && *desired > TaskState::Complete);
-                (history.born(place, *task)..place).find(told).unwrap_or(place)
+                let is_shutdown = |at: &usize| matches!(history.event_at(*at), TraceEvent::Task { task: other, desired, .. } if other == task && *desired > TaskState::Complete);
+                (history.birth_or_start(index, *task)..index).find(is_shutdown).unwrap_or(index)
             }
-            _ => place,
+            _ => index,
         };
         let mut newest: Option<(usize, usize)> = None;
-        for place in (0..history.records.len()).rev() {
-            if newest.is_some_and(|(since, _)| place < since) {
+        for index in (0..history.records.len()).rev() {
+            if newest.is_some_and(|(since, _)| index < since) {
                 break;
             }
-            if self.concerns(history.world, history.what(place)) || came_with_node(place) || came_late(place) {
-                newest = newest.max(Some((since(place), place)));
+            if self.concerns(history.world, history.event_at(index)) || came_with_node(index) || came_late(index) {
+                newest = newest.max(Some((since(index), index)));
             }
         }
         let newest = newest?.1;
-        match history.what(newest) {
-            What::Task { task, state, err, .. }
+        match history.event_at(newest) {
+            TraceEvent::Task { task, state, err, .. }
                 if !state.is_terminal()
                     && (err.is_some()
                         || *state == TaskState::Assigned
                         || history.addresses_freed(newest).is_some()) =>
             {
-                history.newest(|what| matches!(what, What::Task { task: own, .. } if own == task))
+                history.newest(|event| matches!(event, TraceEvent::Task { task: other, .. } if other == task))
             }
             _ => Some(newest),
         }
@@ -249,24 +252,26 @@ impl Subject {
 
     /// For a node, the record that marked it as not ready, removed or rejoined, or else a fault that the managers have
     /// not detected yet.
-    fn unnoticed(&self, history: &History<'_>) -> Option<usize> {
+    fn node_record(&self, history: &History<'_>) -> Option<usize> {
         let Self::Node(node) = self else { return None };
-        if let Some(lost) = history.lost(history.records.len(), node) {
+        if let Some(lost) = history.down_record(history.records.len(), node) {
             return Some(lost);
         }
-        if let Some(removed) = history.removed(history.records.len(), node) {
+        if let Some(removed) = history.removal_record(history.records.len(), node) {
             return Some(removed);
         }
         if let Some(joined) = history.joined_again(node) {
             return Some(joined);
         }
-        let newest = history.newest(|what| self.concerns(history.world, what))?;
+        let newest = history.newest(|event| self.concerns(history.world, event))?;
         let host = history.world.host_named(node)?;
-        let nodes = Observed(history.world).nodes();
-        let own = nodes.as_ref().and_then(|nodes| nodes.iter().rfind(|other| *other.name == **node));
-        let is_ready = own.is_some_and(|node| *node.status == *"ready");
+        let nodes = WorldView(history.world).nodes();
+        let stored = nodes.as_ref().and_then(|nodes| nodes.iter().rfind(|other| *other.name == **node));
+        let is_ready = stored.is_some_and(|node| *node.status == *"ready");
         let Some(fault) = history.cut_off(history.records.len(), host, Time::MAX) else {
-            return own.filter(|_| !is_ready).and_then(|_| history.lost_to_last_leader(history.records.len(), host));
+            return stored
+                .filter(|_| !is_ready)
+                .and_then(|_| history.cut_off_under_previous_leader(history.records.len(), host));
         };
         // A fault that has not made the node go down within a minute lets enough heartbeats through.
         let is_new = history.world.now() - history.records[fault].at < Duration::from_minutes(1);
@@ -276,49 +281,49 @@ impl Subject {
     /// The task that is currently desired in this slot or on this node.
     pub(super) fn current(&self, world: &World) -> Option<Task> {
         let Self::Task { service, slot, node } = self else { return None };
-        let tasks = Observed(world).tasks()?;
-        let own = |task: &&Task| {
+        let tasks = WorldView(world).tasks()?;
+        let is_current = |task: &&Task| {
             *task.service == **service
                 && task.slot == u64::from(*slot)
                 && node.as_deref().is_none_or(|node| *task.node == *node)
                 && matches!(&*task.desired, "running" | "ready" | "complete")
         };
-        tasks.iter().rfind(own).cloned()
+        tasks.iter().rfind(is_current).cloned()
     }
 
     /// The task that represents this slot or node: the desired one, else one that outlives its service, else the
     /// newest.
-    pub(super) fn own_task(&self, history: &History<'_>) -> Option<Id> {
+    pub(super) fn representative_task(&self, history: &History<'_>) -> Option<Id> {
         let Self::Task { .. } = self else { return None };
-        let place = match (self.current(history.world), self.runs_on(history)) {
+        let index = match (self.current(history.world), self.surviving_container(history)) {
             (Some(current), _) => {
-                history.newest(|what| matches!(what, What::Task { id, .. } if id.text() == *current.id))
+                history.newest(|event| matches!(event, TraceEvent::Task { id, .. } if id.text() == *current.id))
             }
             (None, Some((id, _))) => return Some(id),
-            (None, None) => history.newest(|what| {
-                matches!(what, What::Task { from: None, .. }) && Self::of_task(what).as_ref() == Some(self)
+            (None, None) => history.newest(|event| {
+                matches!(event, TraceEvent::Task { from: None, .. }) && Self::of_task(event).as_ref() == Some(self)
             }),
         };
-        match history.what(place?) {
-            What::Task { id, .. } => Some(*id),
+        match history.event_at(index?) {
+            TraceEvent::Task { id, .. } => Some(*id),
             _ => None,
         }
     }
 
     /// The record of a service's paused or rolled-back update, which takes precedence over other activity.
-    fn halted(&self, history: &History<'_>) -> Option<usize> {
+    fn halted_update(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(service) = self else { return None };
-        let newest = history.newest(|what| match what {
-            What::Service { name, update, spec_changed, .. } => {
+        let newest = history.newest(|event| match event {
+            TraceEvent::Service { name, update, spec_changed, .. } => {
                 **name == **service && (update.is_some() || *spec_changed)
             }
-            What::ServiceRemoved { name } => **name == **service,
+            TraceEvent::ServiceRemoved { name } => **name == **service,
             _ => false,
         })?;
-        let What::Service { update: Some((state, _)), .. } = history.what(newest) else { return None };
-        let later_trouble = || {
+        let TraceEvent::Service { update: Some((state, _)), .. } = history.event_at(newest) else { return None };
+        let later_failure = || {
             history.records[newest..].iter().any(|record| match &record.what {
-                What::Task { service: other, err, from, why, .. } => {
+                TraceEvent::Task { service: other, err, from, why, .. } => {
                     **other == **service && (err.is_some() || is_replacement(from.as_ref(), why))
                 }
                 _ => false,
@@ -326,13 +331,13 @@ impl Subject {
         };
         match state {
             UpdateState::Paused | UpdateState::RollbackPaused | UpdateState::RollbackStarted => Some(newest),
-            UpdateState::RollbackCompleted => (!later_trouble()).then_some(newest),
+            UpdateState::RollbackCompleted => (!later_failure()).then_some(newest),
             UpdateState::Updating | UpdateState::Completed => None,
         }
     }
 
     /// Whether the subject is a host that is in no swarm.
-    pub(super) fn is_alone(&self, world: &World) -> bool {
+    pub(super) fn is_outside_swarm(&self, world: &World) -> bool {
         let Self::Node(node) = self else { return false };
         world.host_named(node).is_some_and(|host| world.host(host).disk.node.is_none())
     }
@@ -340,18 +345,21 @@ impl Subject {
     /// The subject's state, as reported by the leader.
     pub(super) fn headline(&self, history: &History<'_>) -> Explanation {
         let world = history.world;
-        let view = Observed(world);
+        let view = WorldView(world);
         let name = self.name(world);
         let unknown = || Explanation::from(t!(why_state_unavailable, name));
         match self {
             Self::Task { service, .. } => {
                 let mut text = match view.tasks() {
                     None => unknown(),
-                    Some(_) => self.of_slot(history, &name).unwrap_or_else(|| self.gone(history, service, &name)),
+                    Some(_) => self
+                        .slot_status(history, &name)
+                        .unwrap_or_else(|| self.explain_removal(history, service, &name)),
                 };
                 // The note on a lost node already gives the container's actual state.
-                let is_lost = self.listed(history).is_some_and(|task| standing::unheard(world, &task).is_some());
-                if self.ended_unheard(history).is_some() && !is_lost {
+                let is_lost =
+                    self.listed(history).is_some_and(|task| pending::unreachable_node_notes(world, &task).is_some());
+                if self.unreported_exit(history).is_some() && !is_lost {
                     text.detail(t!(why_exit_unreported));
                 }
                 text
@@ -359,13 +367,17 @@ impl Subject {
             Self::Service(service) => {
                 let Some(services) = view.services() else { return unknown() };
                 match services.iter().any(|other| *other.name == **service) {
-                    true => counted::counted(history, service),
-                    false => self.gone(history, service, &name),
+                    true => replicas::service_summary(history, service),
+                    false => self.explain_removal(history, service, &name),
                 }
             }
             Self::Node(_) => {
                 let Some(nodes) = view.nodes() else {
-                    return if self.is_alone(world) { t!(why_not_in_swarm, node = name).into() } else { unknown() };
+                    return if self.is_outside_swarm(world) {
+                        t!(why_not_in_swarm, node = name).into()
+                    } else {
+                        unknown()
+                    };
                 };
                 // A host that left and rejoined has several nodes, newest first.
                 let older = nodes.iter().filter(|node| *node.name == *name).skip(1);
@@ -409,18 +421,18 @@ impl Subject {
     /// The newest task of a slot, the live one if there is one.
     fn listed(&self, history: &History<'_>) -> Option<Task> {
         let Self::Task { service, slot, node } = self else { return None };
-        let (world, view) = (history.world, Observed(history.world));
+        let (world, view) = (history.world, WorldView(history.world));
         let services = view.services()?;
         let service_is_there = services.iter().any(|other| *other.name == **service);
         let tasks = view.tasks()?;
-        let own = |task: &&Task| {
+        let is_match = |task: &&Task| {
             *task.service == **service
                 && task.slot == u64::from(*slot)
                 && node.as_deref().is_none_or(|node| *task.node == *node)
         };
-        let task = self.current(world).or_else(|| tasks.iter().rfind(own).cloned())?;
+        let task = self.current(world).or_else(|| tasks.iter().rfind(is_match).cloned())?;
         // A later task of the slot may already have been deleted by a scale-down.
-        let is_newest = self.own_task(history).is_none_or(|own| own.text() == *task.id);
+        let is_newest = self.representative_task(history).is_none_or(|is_match| is_match.text() == *task.id);
         if !service_is_there || (!is_newest && self.was_scaled_away(history, history.records.len())) {
             return None;
         }
@@ -428,7 +440,7 @@ impl Subject {
     }
 
     /// The state of the slot's task, and what it is waiting for.
-    fn of_slot(&self, history: &History<'_>, name: &str) -> Option<Explanation> {
+    fn slot_status(&self, history: &History<'_>, name: &str) -> Option<Explanation> {
         let task = self.listed(history)?;
         let shown = match (task.slot, task.node.is_empty()) {
             (0, false) => t!(why_task_named_by_node, task = task.name, node = task.node),
@@ -443,76 +455,81 @@ impl Subject {
         };
         let mut out =
             Explanation::from(t!(why_task_status, task = shown, state = state_name(&task.state), on, desired, error));
-        out.extend(standing::of_task(history, &task).into_iter().map(Line::Note));
+        out.extend(pending::task_notes(history, &task).into_iter().map(Line::Note));
         Some(out)
     }
 
     /// Whether this is a task of a global service that an update skipped because its node is paused.
     pub(super) fn is_skipped_by_update(&self, world: &World) -> bool {
         let skipped = || {
-            let (current, state) = (self.current(world)?, &Observed(world).leader()?.1.state);
+            let (current, state) = (self.current(world)?, &WorldView(world).leader()?.1.state);
             let task = state.tasks.values().find(|task| task.id.text() == *current.id)?;
-            super::rollout::passed_over(world, task, state.services.get(task.service)?)
+            super::rollout::skipped_task_note(world, task, state.services.get(task.service)?)
         };
         skipped().is_some()
     }
 
     /// Whether a record concerns this node's Raft membership or role.
-    pub(super) fn concerns_role(&self, world: &World, what: &What) -> bool {
+    pub(super) fn concerns_role(&self, world: &World, event: &TraceEvent) -> bool {
         let Self::Node(node) = self else { return false };
-        match what {
-            What::Certified { host, .. } | What::LeftRaft { host } | What::NewCluster { host } => {
+        match event {
+            TraceEvent::Certified { host, .. } | TraceEvent::LeftRaft { host } | TraceEvent::NewCluster { host } => {
                 **world.env.name(*host) == **node
             }
-            What::MemberAdded { peer, .. } | What::MemberRemoved { peer, .. } => **world.env.name(*peer) == **node,
+            TraceEvent::MemberAdded { peer, .. } | TraceEvent::MemberRemoved { peer, .. } => {
+                **world.env.name(*peer) == **node
+            }
             _ => false,
         }
     }
 
     /// For a manager that the leader cannot reach, the record that explains why.
-    pub(super) fn out_of_reach(&self, history: &History<'_>) -> Option<usize> {
+    pub(super) fn unreachable_record(&self, history: &History<'_>) -> Option<usize> {
         let Self::Node(node) = self else { return None };
-        let (leader, _) = Observed(history.world).leader()?;
-        let own = history.world.host_named(node)?;
-        if !history.managers_at(history.records.len()).contains(&own) {
+        let (leader, _) = WorldView(history.world).leader()?;
+        let manager = history.world.host_named(node)?;
+        if !history.managers_at(history.records.len()).contains(&manager) {
             return None;
         }
-        let newest = history.newest(|what| match what {
-            What::Reachable { host, peer, .. } => *host == leader && **history.world.env.name(*peer) == **node,
+        let newest = history.newest(|event| match event {
+            TraceEvent::Reachable { host, peer, .. } => *host == leader && **history.world.env.name(*peer) == **node,
             _ => false,
         })?;
-        let lost = matches!(history.what(newest), What::Reachable { active: false, .. }).then_some(newest)?;
+        let lost = matches!(history.event_at(newest), TraceEvent::Reachable { active: false, .. }).then_some(newest)?;
         // The original fault may be repaired while its swarm is still stopped.
-        Some(history.swarm_ended(history.records.len(), own).filter(|ended| *ended > lost).unwrap_or(lost))
+        Some(history.swarm_ended(history.records.len(), manager).filter(|ended| *ended > lost).unwrap_or(lost))
     }
 
     /// Whether the subject is one of the swarm's initial managers.
-    pub(super) fn is_founder(&self, history: &History<'_>) -> bool {
+    pub(super) fn is_initial_manager(&self, history: &History<'_>) -> bool {
         let Self::Node(node) = self else { return false };
         let Some(host) = history.world.host_named(node) else { return false };
-        let since = history.newest(|what| matches!(what, What::Reachable { .. }));
+        let since = history.newest(|event| matches!(event, TraceEvent::Reachable { .. }));
         since.is_some() && history.managers_at(history.records.len()).contains(&host)
     }
 
-    pub(super) fn concerns(&self, world: &World, what: &What) -> bool {
-        match (self, what) {
-            (Self::Task { .. }, What::Task { .. }) => Self::of_task(what).as_ref() == Some(self),
-            (Self::Service(service), What::Service { name, .. } | What::ServiceRemoved { name }) => **name == **service,
-            (Self::Service(service), What::Task { service: other, state, err, from, why, .. }) => {
+    pub(super) fn concerns(&self, world: &World, event: &TraceEvent) -> bool {
+        match (self, event) {
+            (Self::Task { .. }, TraceEvent::Task { .. }) => Self::of_task(event).as_ref() == Some(self),
+            (Self::Service(service), TraceEvent::Service { name, .. } | TraceEvent::ServiceRemoved { name }) => {
+                **name == **service
+            }
+            (Self::Service(service), TraceEvent::Task { service: other, state, err, from, why, .. }) => {
                 let lost = matches!(why, Why::NodeInvalid(_) | Why::NodeUnfit | Why::NonCompliant);
-                let told = state.is_terminal() || err.is_some() || lost || is_replacement(from.as_ref(), why);
-                **other == **service && told
+                let is_notable = state.is_terminal() || err.is_some() || lost || is_replacement(from.as_ref(), why);
+                **other == **service && is_notable
             }
-            (Self::Node(node), What::Node { name, .. }) => **name == **node,
-            (Self::Node(node), What::NodeRemoved { name, .. }) => **name == **node,
-            (Self::Node(node), What::DaemonUp { host } | What::SwarmStopped { host, .. } | What::Left { host }) => {
-                **world.env.name(*host) == **node
-            }
+            (Self::Node(node), TraceEvent::Node { name, .. }) => **name == **node,
+            (Self::Node(node), TraceEvent::NodeRemoved { name, .. }) => **name == **node,
+            (
+                Self::Node(node),
+                TraceEvent::DaemonUp { host } | TraceEvent::SwarmStopped { host, .. } | TraceEvent::Left { host },
+            ) => **world.env.name(*host) == **node,
             // The old leader may step down after the new one is elected.
-            (Self::Leader, What::Leads { host, .. }) => {
-                Observed(world).leader().is_none_or(|(leader, _)| leader == *host)
+            (Self::Leader, TraceEvent::Leads { host, .. }) => {
+                WorldView(world).leader().is_none_or(|(leader, _)| leader == *host)
             }
-            (Self::Leader, What::SteppedDown { .. }) => Observed(world).leader().is_none(),
+            (Self::Leader, TraceEvent::SteppedDown { .. }) => WorldView(world).leader().is_none(),
             _ => false,
         }
     }
@@ -524,6 +541,6 @@ fn is_replacement(from: Option<&(TaskState, TaskState)>, why: &Why) -> bool {
 }
 
 /// The id by which Docker names this node in task names, if known.
-fn docker_node(world: &World, node: &str) -> Option<String> {
+fn docker_node_id(world: &World, node: &str) -> Option<String> {
     docker_name(world, "", 0, Some(node)).strip_prefix('.').map(str::to_owned)
 }

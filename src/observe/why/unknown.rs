@@ -3,26 +3,26 @@
 use super::History;
 use super::subject::Subject;
 use crate::i18n::{Text, t};
-use crate::observe::{Observed, nearest};
+use crate::observe::{WorldView, nearest};
 use crate::swarm::daemon::image::canonical;
 use crate::swarm::object::Mode;
 use crate::swarm::world::Fault;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 
 /// The error message for a name that is not a valid subject.
-pub(super) fn unknown(history: &History<'_>, name: &str) -> Text {
-    if let Some(reason) = not_made(history, name) {
+pub(super) fn unknown_subject_error(history: &History<'_>, name: &str) -> Text {
+    if let Some(reason) = failed_creation(history, name) {
         return reason;
     }
     if let Some(reason) = no_such_slot(history, name) {
-        return Text::join([reason, in_vain(history, name).unwrap_or_default()], "");
+        return Text::join([reason, failed_scale(history, name).unwrap_or_default()], "");
     }
-    if let Some(kind) = kind(history, name) {
+    if let Some(kind) = object_kind(history, name) {
         return t!(why_unsupported_subject, name, kind);
     }
     let world = history.world;
     let mut names = history.services();
-    names.extend(history.records.iter().filter_map(|record| Some(Subject::of_task(&record.what)?.plain())));
+    names.extend(history.records.iter().filter_map(|record| Some(Subject::of_task(&record.what)?.plain_name())));
     names.extend(world.hosts().iter().map(|host| host.name.to_string()));
     let hint = nearest(name, names.iter().map(String::as_str))
         .map_or_else(|| t!(why_subject_hint), |near| t!(why_did_you_mean, name = near));
@@ -30,21 +30,21 @@ pub(super) fn unknown(history: &History<'_>, name: &str) -> Text {
 }
 
 /// For a service that was never created, or a task of it, the command that failed.
-fn not_made(history: &History<'_>, name: &str) -> Option<Text> {
+fn failed_creation(history: &History<'_>, name: &str) -> Option<Text> {
     let service = name.rsplit_once('.').map(|(service, _)| service);
-    let service = service.filter(|service| !history.services().iter().any(|known| known == service));
-    let (place, line) = tried(history, name).or_else(|| tried(history, service?))?;
-    let at = history.records[place].at;
+    let service = service.filter(|service| !history.services().iter().any(|name_in_use| name_in_use == service));
+    let (index, line) = create_command(history, name).or_else(|| create_command(history, service?))?;
+    let at = history.records[index].at;
     Some(t!(why_create_failed, name, command = line, time = at))
 }
 
 /// The kind of any other object with this name.
-fn kind(history: &History<'_>, name: &str) -> Option<Text> {
+fn object_kind(history: &History<'_>, name: &str) -> Option<Text> {
     let world = history.world;
-    let object = history.newest(|what| matches!(what, What::Object { name: own, .. } if **own == *name));
-    if let Some(What::Object { kind, change, .. }) = object.map(|object| history.what(object)) {
-        let kind = t!(why_kind_object, kind);
-        return Some(if *change == "removed" { t!(why_kind_removed, kind) } else { kind });
+    let object = history.newest(|event| matches!(event, TraceEvent::Object { name: other, .. } if **other == *name));
+    if let Some(TraceEvent::Object { kind: object_kind, change, .. }) = object.map(|object| history.event_at(object)) {
+        let object_kind = t!(why_kind_object, kind = object_kind);
+        return Some(if *change == "removed" { t!(why_kind_removed, kind = object_kind) } else { object_kind });
     }
     let mut engines = world.hosts().iter().map(|host| &host.engine);
     if engines.clone().any(|engine| engine.containers.values().any(|container| *container.name == *name)) {
@@ -54,8 +54,8 @@ fn kind(history: &History<'_>, name: &str) -> Option<Text> {
         return Some(t!(why_kind_volume));
     }
     let is_image = engines.any(|engine| engine.images.contains_key(&canonical(name)))
-        || history.faults.iter().any(|place| {
-            matches!(history.fault(*place), Some(Fault::Image { reference, .. }) if canonical(reference) == canonical(name))
+        || history.faults.iter().any(|index| {
+            matches!(history.fault(*index), Some(Fault::Image { reference, .. }) if canonical(reference) == canonical(name))
         });
     is_image.then(|| t!(why_kind_image))
 }
@@ -64,21 +64,23 @@ fn kind(history: &History<'_>, name: &str) -> Option<Text> {
 fn no_such_slot(history: &History<'_>, name: &str) -> Option<Text> {
     let (service, slot) = name.rsplit_once('.')?;
     let slot: u32 = slot.parse().ok()?;
-    let leader = Observed(history.world).leader();
+    let leader = WorldView(history.world).leader();
     let mode = match leader {
         Some((_, manager)) => {
-            manager.state.services.values().find(|own| **own.name() == *service).map(|service| service.spec.mode)
+            manager.state.services.values().find(|other| **other.name() == *service).map(|service| service.spec.mode)
         }
         // Without a leader, use the last committed spec.
-        None => history.wanted(history.records.len(), service).and_then(|wish| match history.what(wish) {
-            What::Service { mode, .. } => Some(*mode),
-            _ => None,
+        None => history.last_spec_change(history.records.len(), service).and_then(|request| {
+            match history.event_at(request) {
+                TraceEvent::Service { mode, .. } => Some(*mode),
+                _ => None,
+            }
         }),
     };
-    let moment = if leader.is_some() { t!(why_created_shortly) } else { t!(why_no_leader_to_create) };
+    let reason = if leader.is_some() { t!(why_created_shortly) } else { t!(why_no_leader_to_create) };
     match mode? {
         Mode::Replicated { replicas } if (1..=replicas).contains(&slot) => {
-            Some(t!(why_task_not_created, task = name, service, replicas, reason = moment))
+            Some(t!(why_task_not_created, task = name, service, replicas, reason))
         }
         Mode::Replicated { replicas } => Some(t!(why_no_such_slot, task = name, service, replicas)),
         Mode::ReplicatedJob { total, max_concurrent } if slot < total => {
@@ -90,25 +92,25 @@ fn no_such_slot(history: &History<'_>, name: &str) -> Option<Text> {
 }
 
 /// A scale command that failed, if it is newer than the service's last spec change.
-fn in_vain(history: &History<'_>, name: &str) -> Option<Text> {
+fn failed_scale(history: &History<'_>, name: &str) -> Option<Text> {
     let (service, _) = name.rsplit_once('.')?;
-    let counts = |line: &str| (line.contains(" scale ") || line.contains("--replicas")) && line.contains(service);
-    let place = history.newest(|what| matches!(what, What::Command { line, .. } if counts(line)))?;
-    let wish = history.wanted(history.records.len(), service)?;
-    let What::Command { line, .. } = history.what(place) else { return None };
-    (place > wish).then(|| t!(why_scale_failed, command = line, time = history.records[place].at))
+    let scales = |line: &str| (line.contains(" scale ") || line.contains("--replicas")) && line.contains(service);
+    let index = history.newest(|event| matches!(event, TraceEvent::Command { line, .. } if scales(line)))?;
+    let request = history.last_spec_change(history.records.len(), service)?;
+    let TraceEvent::Command { line, .. } = history.event_at(index) else { return None };
+    (index > request).then(|| t!(why_scale_failed, command = line, time = history.records[index].at))
 }
 
 /// The last command that tried to create a service with this name.
-fn tried<'h>(history: &'h History<'_>, name: &str) -> Option<(usize, &'h str)> {
+fn create_command<'h>(history: &'h History<'_>, name: &str) -> Option<(usize, &'h str)> {
     let creates = |line: &str| {
         let mut words = line.split(|c: char| c.is_whitespace() || c == '=' || c == ';');
         words.any(|word| word == "create") && words.any(|word| word == "--name") && words.next() == Some(name)
     };
-    let typed = |what: &What| matches!(what, What::Command { line, .. } if line.contains("service") && creates(line));
-    let place = history.newest(typed)?;
-    match history.what(place) {
-        What::Command { line, .. } => Some((place, line)),
+    let typed = |event: &TraceEvent| matches!(event, TraceEvent::Command { line, .. } if line.contains("service") && creates(line));
+    let index = history.newest(typed)?;
+    match history.event_at(index) {
+        TraceEvent::Command { line, .. } => Some((index, line)),
         _ => None,
     }
 }

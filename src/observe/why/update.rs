@@ -8,75 +8,77 @@ use super::History;
 use super::explanation::Explanation;
 use crate::i18n::t;
 use crate::swarm::object::UpdateState;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 
 /// Maximum number of earlier updates to report.
-const MOST: usize = 4;
+const MAX_UPDATES: usize = 4;
 
 impl History<'_> {
     /// Explains the service's updates that have not been reported yet.
-    pub(super) fn tell_updates(&self, service: &str, told: &mut Vec<usize>, out: &mut Explanation) {
-        let Some(mut place) = self.update_before(self.records.len(), service) else { return };
-        if !told.contains(&place) {
-            let is_news = match self.update_state(place) {
+    pub(super) fn explain_updates(&self, service: &str, reported: &mut Vec<usize>, out: &mut Explanation) {
+        let Some(mut index) = self.update_before(self.records.len(), service) else { return };
+        if !reported.contains(&index) {
+            let is_relevant = match self.update_state(index) {
                 None | Some(UpdateState::Completed) => false,
                 // A later spec change superseded it.
-                Some(UpdateState::Updating) if self.wanted(self.records.len(), service) > Some(place) => false,
+                Some(UpdateState::Updating) if self.last_spec_change(self.records.len(), service) > Some(index) => {
+                    false
+                }
                 // Report an update in progress if the command that started it has not been shown.
-                Some(UpdateState::Updating) => self.chain(place).last().is_none_or(|began| !told.contains(began)),
+                Some(UpdateState::Updating) => self.chain(index).last().is_none_or(|origin| !reported.contains(origin)),
                 Some(_) => true,
             };
-            if !is_news {
+            if !is_relevant {
                 return;
             }
             out.note(t!(why_last_update_heading));
-            told.extend(self.tell_chain(place, out));
+            reported.extend(self.explain_chain(index, out));
         }
-        for _ in 0..MOST {
+        for _ in 0..MAX_UPDATES {
             // Find the spec change that started it, and the update before that.
-            let began = self.chain(place).into_iter().filter(|at| self.is_wish(*at, service)).min();
-            let Some(before) = began.and_then(|began| self.update_before(began, service)) else { return };
+            let origin = self.chain(index).into_iter().filter(|at| self.is_spec_change(*at, service)).min();
+            let Some(before) = origin.and_then(|origin| self.update_before(origin, service)) else { return };
             let unfinished = self.update_state(before).is_some_and(is_unfinished);
-            if !unfinished || told.contains(&before) {
+            if !unfinished || reported.contains(&before) {
                 return;
             }
             // Show only the outcome, its direct cause and the originating command.
             out.note(t!(why_previous_update_heading));
             let chain = self.chain(before);
             let ends = chain.iter().take(2).chain(chain.iter().skip(2).last());
-            self.tell(&ends.copied().collect::<Vec<_>>(), out);
+            self.render_chain(&ends.copied().collect::<Vec<_>>(), out);
             out.extend(self.blame(&chain));
-            told.extend(chain);
-            place = before;
+            reported.extend(chain);
+            index = before;
         }
     }
 
-    fn tell_chain(&self, newest: usize, out: &mut Explanation) -> Vec<usize> {
+    fn explain_chain(&self, newest: usize, out: &mut Explanation) -> Vec<usize> {
         let chain = self.chain(newest);
-        self.tell(&chain, out);
+        self.render_chain(&chain, out);
         out.extend(self.blame(&chain));
         chain
     }
 
-    fn update_state(&self, place: usize) -> Option<UpdateState> {
-        match self.what(place) {
-            What::Service { update: Some((state, _)), .. } => Some(*state),
+    fn update_state(&self, index: usize) -> Option<UpdateState> {
+        match self.event_at(index) {
+            TraceEvent::Service { update: Some((state, _)), .. } => Some(*state),
             _ => None,
         }
     }
 
-    /// The service's latest update record before `place`, not counting any before its creation.
-    fn update_before(&self, place: usize, service: &str) -> Option<usize> {
-        let newest = self.before(place, |what| match what {
-            What::Service { name, update, created, .. } => **name == *service && (update.is_some() || *created),
+    /// The service's latest update record before `index`, not counting any before its creation.
+    fn update_before(&self, index: usize, service: &str) -> Option<usize> {
+        let newest = self.before(index, |event| match event {
+            TraceEvent::Service { name, update, created, .. } => **name == *service && (update.is_some() || *created),
             _ => false,
         })?;
         self.update_state(newest).map(|_| newest)
     }
 
     /// Whether a record changes this service's spec.
-    fn is_wish(&self, place: usize, service: &str) -> bool {
-        matches!(self.what(place), What::Service { name, spec_changed: true, .. } if **name == *service)
+    fn is_spec_change(&self, index: usize, service: &str) -> bool {
+        matches!(self.event_at(index), TraceEvent::Service { name, spec_changed: true, .. } if **name == *service)
     }
 }
 

@@ -8,8 +8,8 @@ use super::explanation::{Explanation, Fact};
 use super::subject::Subject;
 use crate::engine::Time;
 use crate::i18n::t;
-use crate::observe::{Observed, View};
-use crate::swarm::world::record::What;
+use crate::observe::{View, WorldView};
+use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Fault, World};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -39,13 +39,14 @@ impl Explanation {
     /// Appends the other faults that the subject's symptoms need, or a warning if the replays cannot tell.
     pub(crate) fn verify(&mut self, world: &World, subject: &str, replay: Replay<'_>) {
         let history = History::of(world);
-        let (None, Ok(subject)) = (history.older(subject), Subject::find(&history, subject)) else { return };
+        let (None, Ok(subject)) = (history.replaced_task(subject), Subject::find(&history, subject)) else { return };
         let symptoms = history.symptoms(&subject, world);
         if symptoms.is_empty() {
             return;
         }
         let (injections, facts) = (history.injections(), self.facts());
-        let is_unnamed = |one: &Injection| one.is_fault && !facts.iter().any(|fact| names(fact, one));
+        let is_unnamed =
+            |injection: &Injection| injection.is_fault && !facts.iter().any(|fact| mentions(fact, injection));
         let unnamed: Vec<usize> = (0..injections.len()).filter(|index| is_unnamed(&injections[*index])).collect();
         let missing = missing_faults(&unnamed, &mut |added| {
             let kept = (0..injections.len()).filter(|index| added.contains(index) || !unnamed.contains(index));
@@ -84,29 +85,29 @@ fn missing_faults(candidates: &[usize], recurs: &mut dyn FnMut(&[usize]) -> Opti
 }
 
 /// The same command may have been typed several times, so a line that has a time must match that too.
-fn names(fact: &Fact, injection: &Injection) -> bool {
+fn mentions(fact: &Fact, injection: &Injection) -> bool {
     let quotes = fact.arguments.iter().any(|(name, value)| *name == "command" && **value == *injection.command);
-    fact.at.is_none_or(|at| at == injection.at) && (quotes || fact.parts.iter().any(|part| names(part, injection)))
+    fact.at.is_none_or(|at| at == injection.at) && (quotes || fact.parts.iter().any(|part| mentions(part, injection)))
 }
 
 impl History<'_> {
     fn injections(&self) -> Vec<Injection> {
-        let typed = self.faults.iter().filter(|place| self.typed_at(**place).is_some());
-        let injections = typed.filter_map(|&place| {
-            let What::Fault { text, fault } = self.what(place) else { return None };
+        let typed = self.faults.iter().filter(|index| self.typed_at(**index).is_some());
+        let injections = typed.filter_map(|&index| {
+            let TraceEvent::Fault { text, fault } = self.event_at(index) else { return None };
             let is_fault = match &**fault {
                 Fault::Policy(_) => return None,
                 Fault::Image { .. } | Fault::Backup { .. } | Fault::Restore { .. } => false,
-                fault => !self.repairs(fault),
+                fault => !self.is_repair(fault),
             };
-            Some(Injection { at: self.records[place].at, command: text.clone(), is_fault })
+            Some(Injection { at: self.records[index].at, command: text.clone(), is_fault })
         });
         injections.collect()
     }
 
     /// The subject's symptoms in `world`, which is this history's or that of a replay.
     fn symptoms(&self, subject: &Subject, world: &World) -> BTreeSet<Symptom> {
-        let view = Observed(world);
+        let view = WorldView(world);
         let Some((leader, _)) = view.leader() else { return BTreeSet::from([Symptom::NoLeader]) };
         let mut symptoms = BTreeSet::new();
         let mut add = |symptom: Symptom, holds: bool| symptoms.extend(holds.then_some(symptom));

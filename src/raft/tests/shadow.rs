@@ -54,13 +54,13 @@ pub struct Shadows {
 
 /// One member of the other library.
 struct Shadow {
-    raft: Theirs<Shelf>,
-    shelf: Shelf,
+    raft: Theirs<MenuEntries>,
+    shelf: MenuEntries,
 }
 
 /// A shadow's disk.
 #[derive(Clone, Default)]
-struct Shelf(Rc<RefCell<Kept>>);
+struct MenuEntries(Rc<RefCell<Kept>>);
 
 #[derive(Default)]
 struct Kept {
@@ -84,7 +84,7 @@ impl Reference for Shadows {
             hard_state: ours.hard_state(),
             voters: ours.voters().collect(),
         };
-        let shelf = Shelf(Rc::new(RefCell::new(kept)));
+        let shelf = MenuEntries(Rc::new(RefCell::new(kept)));
         let config = raft_rs::Config {
             id: ours.id(),
             election_tick: node.config.election_tick as usize,
@@ -353,7 +353,7 @@ fn base(disk: &Stored<Text>) -> (Index, Term) {
     (before, disk.log.term(before).expect("a log knows its base"))
 }
 
-impl Storage for Shelf {
+impl Storage for MenuEntries {
     fn initial_state(&self) -> raft_rs::Result<RaftState> {
         let kept = self.0.borrow();
         let HardState { term, vote, commit } = kept.hard_state;

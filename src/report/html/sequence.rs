@@ -10,14 +10,14 @@ use crate::scenario::Plan;
 use crate::scenario::run::{Options, Run};
 use crate::swarm::world::World;
 use crate::swarm::world::event::{Body, Event, Packet};
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 /// The time shown on each side of the focus, which covers an election timeout.
-const REACH: Duration = Duration::from_secs(30);
+const HALF_WINDOW: Duration = Duration::from_secs(30);
 const ROWS_BEFORE: usize = 28;
 const ROWS_AFTER: usize = 14;
 
@@ -30,9 +30,9 @@ enum Row {
 /// Centres on the failure, or else on the first election. `None` if there is neither, or if no messages were sent.
 pub(super) fn diagram(plan: &Plan, run: &Run, failure: Option<Time>) -> Option<Value> {
     let world = run.session.world();
-    let mut elections = world.env.trace.iter().filter(|record| matches!(record.what, What::Elected { .. }));
+    let mut elections = world.env.trace.iter().filter(|record| matches!(record.what, TraceEvent::Elected { .. }));
     let focus = failure.or_else(|| Some(elections.find(|record| record.at > Time::ZERO)?.at))?;
-    let window = (focus - REACH).max(Time::ZERO)..=focus + REACH;
+    let window = (focus - HALF_WINDOW).max(Time::ZERO)..=focus + HALF_WINDOW;
     let mut rows = notes(world, &window);
     rows.extend(messages(plan, run.seed, &window));
     rows.extend(failure.map(|at| (at, Row::Note("The check fails".into(), "bad"))));
@@ -45,8 +45,8 @@ pub(super) fn diagram(plan: &Plan, run: &Run, failure: Option<Time>) -> Option<V
 fn notes(world: &World, window: &RangeInclusive<Time>) -> Vec<(Time, Row)> {
     let notes = world.env.trace.iter().filter(|record| window.contains(&record.at)).filter_map(|record| {
         let note = match &record.what {
-            What::Fault { text, .. } => Row::Note(text.to_string(), "warn"),
-            What::Candidate { .. } | What::Elected { .. } | What::SteppedDown { .. } => {
+            TraceEvent::Fault { text, .. } => Row::Note(text.to_string(), "warn"),
+            TraceEvent::Candidate { .. } | TraceEvent::Elected { .. } | TraceEvent::SteppedDown { .. } => {
                 Row::Note(describe(world, record)?.text.to_string(), "accent")
             }
             _ => return None,

@@ -2,13 +2,13 @@
 
 use super::chart::{bar, lane, percent, tick};
 use crate::engine::{Duration, Time};
-use crate::observe::{Observed, Root, View};
+use crate::observe::{Root, View, WorldView};
 use crate::scenario::run::Options;
 use crate::scenario::{Outcome, Plan};
 use crate::swarm::object::UpdateState;
 use crate::swarm::world::World;
 use crate::swarm::world::fault::Fault;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -77,7 +77,7 @@ struct Recorder {
 impl Recorder {
     /// `duration` sets the sampling intervals; zero forces a sample.
     fn observe(&mut self, world: &World, duration: Duration) {
-        let (view, now) = (Observed(world), world.now());
+        let (view, now) = (WorldView(world), world.now());
         let mut changed = |root| self.stamps.insert(root, view.stamp(root)) != Some(view.stamp(root));
         if changed(Root::Raft) {
             let raft = view.raft();
@@ -99,7 +99,7 @@ impl Recorder {
         }
     }
 
-    fn count_tasks(&mut self, view: &Observed<'_>) {
+    fn count_tasks(&mut self, view: &WorldView<'_>) {
         let mut counts: BTreeMap<String, usize> = self.tasks.keys().map(|name| (name.clone(), 0)).collect();
         for container in view.containers().iter().filter(|container| container.running && !container.service.is_empty())
         {
@@ -128,7 +128,7 @@ impl Recorder {
 
 fn fault_lane(world: &World, axis: Axis) -> Value {
     let bars = world.env.trace.iter().filter_map(|record| {
-        let What::Fault { text, fault } = &record.what else { return None };
+        let TraceEvent::Fault { text, fault } = &record.what else { return None };
         let (height, class) = match **fault {
             Fault::Policy(_) | Fault::Backup { .. } => return None,
             Fault::Boot(_)
@@ -157,7 +157,7 @@ fn fault_lane(world: &World, axis: Axis) -> Value {
 fn update_lanes(world: &World, axis: Axis) -> Vec<Value> {
     let mut services: BTreeMap<&str, Vec<(Time, UpdateState, &str)>> = BTreeMap::new();
     for record in world.env.trace.iter() {
-        if let What::Service { name, update: Some((state, message)), .. } = &record.what {
+        if let TraceEvent::Service { name, update: Some((state, message)), .. } = &record.what {
             services.entry(name).or_default().push((record.at, *state, message));
         }
     }

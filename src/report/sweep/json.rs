@@ -1,6 +1,6 @@
 //! The JSON of a sweep, and merging the JSON of its shards. Keys are only ever added.
 
-use super::Asked;
+use super::SeedSelection;
 use crate::engine::{Duration, Time};
 use crate::markup::junit::Status;
 use crate::report::summary::{Subject, Summary};
@@ -25,7 +25,7 @@ fn verdict(status: Status) -> &'static str {
     }
 }
 
-impl Asked {
+impl SeedSelection {
     /// Reads the keys `first_seed`, `last_seed` and `shard` of a report.
     pub fn from_json(json: &Value) -> Option<Self> {
         let seeds = Seeds::parse(&format!("{}..{}", json["first_seed"], json["last_seed"])).ok()?;
@@ -38,7 +38,7 @@ impl Summary {
     pub fn to_json(&self) -> Value {
         let mut json = self.results_json();
         json["digest"] = self.digest().into();
-        if self.asked.shard.is_some() {
+        if self.selection.shard.is_some() {
             json["merge"] = json!({"subject": self.subject});
             json["merge"]["trials"] = self.trials.iter().map(Trial::encode).collect();
             json["merge"]["shrunk"] = self.shrunk.clone().into();
@@ -48,12 +48,13 @@ impl Summary {
 
     /// Reads the JSON of a complete shard; `None` if it is anything else.
     pub fn from_shard(json: &Value) -> Option<Self> {
-        let (asked, subject) = (Asked::from_json(json)?, Subject::deserialize(&json["merge"]["subject"]).ok()?);
+        let (selection, subject) =
+            (SeedSelection::from_json(json)?, Subject::deserialize(&json["merge"]["subject"]).ok()?);
         let trials: Vec<Trial> =
             json["merge"]["trials"].as_array()?.iter().map(Trial::decode).collect::<Option<_>>()?;
-        let complete = trials.iter().map(|trial| trial.seed).eq(asked.seeds.of_shard(asked.shard));
+        let complete = trials.iter().map(|trial| trial.seed).eq(selection.seeds.of_shard(selection.shard));
         let shrunk = json["merge"]["shrunk"].as_str().map(str::to_owned);
-        let summary = Self { subject, asked, is_sweep: true, trials, shrunk };
+        let summary = Self { subject, selection, is_sweep: true, trials, shrunk };
         // The readable keys are derived from the raw results, so an edit to either shows up here.
         let (mut derived, mut json) = (summary.results_json(), json.clone());
         if json["warnings"].is_null() {
@@ -76,8 +77,8 @@ impl Summary {
         let shrunk = failing.min().and_then(|(_, shrunk)| shrunk.clone());
         let mut trials: Vec<Trial> = shards.iter_mut().flat_map(|shard| std::mem::take(&mut shard.trials)).collect();
         trials.sort_by_key(|trial| trial.seed);
-        let first = shards.into_iter().min_by_key(|summary| summary.asked.shard.map(|shard| shard.index))?;
-        Some(Self { trials, shrunk, asked: Asked { shard: None, ..first.asked }, ..first })
+        let first = shards.into_iter().min_by_key(|summary| summary.selection.shard.map(|shard| shard.index))?;
+        Some(Self { trials, shrunk, selection: SeedSelection { shard: None, ..first.selection }, ..first })
     }
 
     pub(super) fn results_json(&self) -> Value {
@@ -101,9 +102,9 @@ impl Summary {
             "format": FORMAT,
             "scenario": self.subject.name,
             "file": self.subject.file,
-            "first_seed": self.asked.seeds.first,
-            "last_seed": self.asked.seeds.last,
-            "shard": self.asked.shard.map(|shard| format!("{}/{}", shard.index, shard.count)),
+            "first_seed": self.selection.seeds.first,
+            "last_seed": self.selection.seeds.last,
+            "shard": self.selection.shard.map(|shard| format!("{}/{}", shard.index, shard.count)),
             "runs": self.trials.len(),
             "verdicts": verdicts.collect::<Value>(),
             "first_failing": self.failing().next().map(in_detail),
@@ -135,15 +136,15 @@ impl Summary {
     }
 
     fn duration_json(&self, index: usize) -> Value {
-        let of = self.distribution(index);
+        let distribution = self.distribution(index);
         let value =
             |trial: &Trial| Some(json!([trial.seed, trial.measured.get(index)?.took().map(Duration::as_nanos)]));
         json!({
             "name": self.subject.measures[index],
-            "n": of.count(),
-            "not_reached": of.not_reached,
-            "not_begun": of.not_begun,
-            "quantiles": quantiles(&|percent| of.percentile(percent).map(Duration::as_nanos).into()),
+            "n": distribution.count(),
+            "not_reached": distribution.not_reached,
+            "not_begun": distribution.not_begun,
+            "quantiles": quantiles(&|percent| distribution.percentile(percent).map(Duration::as_nanos).into()),
             "values": self.trials.iter().filter_map(value).collect::<Value>(),
         })
     }

@@ -37,11 +37,11 @@ fn fault(name: &str, explanation: &str) -> Fault {
 }
 
 #[test]
-fn for_people_and_for_machines() {
+fn text_and_json_snapshots() {
     let scenario = Scenario::parse("it is/x.toml", SCENARIO).unwrap_or_else(|errors| panic!("{}", errors.render()));
-    let asked = Asked { seeds: Seeds { first: 1, last: 60 }, shard: None };
-    let mut shown = text(&scenario, asked, &sweep(60));
-    let mut some = sweep(4);
+    let selection = SeedSelection { seeds: Seeds { first: 1, last: 60 }, shard: None };
+    let mut rendered = text(&scenario, selection, &sweep(60));
+    let mut mixed = sweep(4);
     let failed = |seed, ending, faults| SeedResult {
         seed,
         ending,
@@ -49,23 +49,23 @@ fn for_people_and_for_machines() {
         measured: vec![Measured::NotReached { from: Time::ZERO }; 2],
         fingerprint: None,
     };
-    some.add(failed(6, Ending::Unknown, vec![fault("b", "there is no leader")]));
-    shown += "\n";
-    shown += &text(&scenario, asked, &some);
-    some.add(failed(
+    mixed.add(failed(6, Ending::Unknown, vec![fault("b", "there is no leader")]));
+    rendered += "\n";
+    rendered += &text(&scenario, selection, &mixed);
+    mixed.add(failed(
         7,
         Ending::Failed,
         vec![fault("a", "1 == 2: false\n  left: 1"), fault("b", "long\n".repeat(30).as_str())],
     ));
-    some.add(failed(
+    mixed.add(failed(
         9,
         Ending::Broken,
         vec![fault("invariant broken", "two leaders in term 3"), fault("a", "\u{1b}[2J")],
     ));
-    some.add(SeedResult::panicked(8, "index out of bounds, at src/x.rs:3".into()));
-    let share = Asked { shard: Shard::parse("1/2").ok(), ..asked };
-    shown += "\n";
-    shown += &text(&scenario, share, &some);
-    settings().bind(|| insta::assert_snapshot!("sweep_text", shown));
-    settings().bind(|| insta::assert_snapshot!("sweep_json", format!("{:#}", json(&scenario, share, &some))));
+    mixed.add(SeedResult::panicked(8, "index out of bounds, at src/x.rs:3".into()));
+    let sharded = SeedSelection { shard: Shard::parse("1/2").ok(), ..selection };
+    rendered += "\n";
+    rendered += &text(&scenario, sharded, &mixed);
+    settings().bind(|| insta::assert_snapshot!("sweep_text", rendered));
+    settings().bind(|| insta::assert_snapshot!("sweep_json", format!("{:#}", json(&scenario, sharded, &mixed))));
 }

@@ -14,7 +14,7 @@ pub struct Kind {
     /// A description for the documentation.
     pub about: &'static str,
     /// Generates a fault against `context.victim`, or `None` if the kind does not apply.
-    pub(super) draw: fn(&Context, &mut Stream) -> Option<Drawn>,
+    pub(super) draw: fn(&Context, &mut Stream) -> Option<GeneratedFault>,
 }
 
 /// The inputs for generating a fault.
@@ -22,27 +22,27 @@ pub(super) struct Context<'a> {
     /// The target host.
     pub(super) victim: &'a str,
     /// Other targets that are available, which may be affected with it.
-    pub(super) spare: Vec<&'a str>,
+    pub(super) available: Vec<&'a str>,
     /// Targets that have the same value of `label` as the victim, including it.
     pub(super) group: &'a [String],
     /// Every host of the cluster.
     pub(super) hosts: Vec<&'a str>,
     /// How many hosts may be affected, the victim included.
-    pub(super) room: usize,
+    pub(super) max_affected: usize,
     /// The settings of a healthy link.
     pub(super) link: LinkSpec,
 }
 
 /// A drawn fault: its command, the command that undoes it, and the hosts that it affects.
-pub(super) struct Drawn {
+pub(super) struct GeneratedFault {
     pub(super) line: String,
     pub(super) recovery: Option<String>,
     pub(super) affected: Vec<String>,
 }
 
-impl Drawn {
+impl GeneratedFault {
     /// A fault that affects only the victim.
-    fn of(context: &Context, line: String, recovery: String) -> Option<Self> {
+    fn on_victim(context: &Context, line: String, recovery: String) -> Option<Self> {
         Some(Self { line, recovery: Some(recovery), affected: vec![context.victim.to_owned()] })
     }
 }
@@ -52,27 +52,41 @@ pub const KINDS: &[Kind] = &[
     Kind {
         word: "kill",
         about: "the host loses power and later boots again",
-        draw: |context, _| Drawn::of(context, format!("kill {}", context.victim), format!("boot {}", context.victim)),
+        draw: |context, _| {
+            GeneratedFault::on_victim(context, format!("kill {}", context.victim), format!("boot {}", context.victim))
+        },
     },
     Kind {
         word: "kill daemon",
         about: "the Docker daemon is killed with SIGKILL and later restarted; its containers keep running",
         draw: |context, _| {
-            Drawn::of(context, format!("kill {} daemon", context.victim), format!("boot {}", context.victim))
+            GeneratedFault::on_victim(
+                context,
+                format!("kill {} daemon", context.victim),
+                format!("boot {}", context.victim),
+            )
         },
     },
     Kind {
         word: "stop daemon",
         about: "the Docker daemon and its containers shut down cleanly; the daemon is later restarted",
         draw: |context, _| {
-            Drawn::of(context, format!("stop {} daemon", context.victim), format!("boot {}", context.victim))
+            GeneratedFault::on_victim(
+                context,
+                format!("stop {} daemon", context.victim),
+                format!("boot {}", context.victim),
+            )
         },
     },
     Kind {
         word: "pause",
         about: "the host's processes are suspended and later resumed",
         draw: |context, _| {
-            Drawn::of(context, format!("pause {}", context.victim), format!("resume {}", context.victim))
+            GeneratedFault::on_victim(
+                context,
+                format!("pause {}", context.victim),
+                format!("resume {}", context.victim),
+            )
         },
     },
     Kind {
@@ -95,7 +109,11 @@ pub const KINDS: &[Kind] = &[
         word: "disk full",
         about: "writes to the host's disk fail until space is freed",
         draw: |context, _| {
-            Drawn::of(context, format!("disk {} full", context.victim), format!("disk {} ok", context.victim))
+            GeneratedFault::on_victim(
+                context,
+                format!("disk {} full", context.victim),
+                format!("disk {} ok", context.victim),
+            )
         },
     },
     Kind { word: "flap", about: "the link to one other host goes down and up every 1s to 10s", draw: flap },
@@ -120,7 +138,7 @@ const OPT_IN: &[Kind] = &[
         about: "the host cannot reach the image registry",
         draw: |context, _| {
             let host = context.victim;
-            Drawn::of(context, format!("registry down for {host}"), format!("registry up for {host}"))
+            GeneratedFault::on_victim(context, format!("registry down for {host}"), format!("registry up for {host}"))
         },
     },
     Kind { word: "clock", about: "the host's clock is 1s to 36h ahead or behind", draw: clock },
@@ -133,31 +151,31 @@ pub(in crate::scenario) fn all_kinds() -> impl Iterator<Item = &'static Kind> + 
 }
 
 /// Tasks are not known before the run, so the line selects one of the host's four newest, and fails if there is none.
-fn task(context: &Context, draw: &mut Stream, filter: &str, command: &str) -> Option<Drawn> {
-    let select = format!("docker ps -q -f is-task=true{filter} | head -n {} | tail -n 1", 1 + draw.below(4));
+fn task(context: &Context, rng: &mut Stream, filter: &str, command: &str) -> Option<GeneratedFault> {
+    let select = format!("docker ps -q -f is-task=true{filter} | head -n {} | tail -n 1", 1 + rng.below(4));
     let line = format!("on {}; task=$({select}); test $task && {command}", context.victim);
-    Some(Drawn { line, recovery: None, affected: vec![context.victim.to_owned()] })
+    Some(GeneratedFault { line, recovery: None, affected: vec![context.victim.to_owned()] })
 }
 
-fn clock(context: &Context, draw: &mut Stream) -> Option<Drawn> {
+fn clock(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
     // Powers of two cover both small skews and those that invalidate certificates.
-    let (host, skew) = (context.victim, Duration::from_secs(1 << draw.below(18)));
-    let (away, back) = if draw.chance(1, 2) { ('+', '-') } else { ('-', '+') };
-    Drawn::of(context, format!("clock {host} {away}{skew}"), format!("clock {host} {back}{skew}"))
+    let (host, skew) = (context.victim, Duration::from_secs(1 << rng.below(18)));
+    let (away, back) = if rng.chance(1, 2) { ('+', '-') } else { ('-', '+') };
+    GeneratedFault::on_victim(context, format!("clock {host} {away}{skew}"), format!("clock {host} {back}{skew}"))
 }
 
-fn block(context: &Context, draw: &mut Stream) -> Option<Drawn> {
+fn block(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
     // Workers do not listen on the control port, so it is blocked outbound.
-    let (port, direction) = [(2377, " out"), (7946, ""), (4789, "")][draw.below(3) as usize];
+    let (port, direction) = [(2377, " out"), (7946, ""), (4789, "")][rng.below(3) as usize];
     let host = context.victim;
-    Drawn::of(context, format!("block {host} {port}{direction}"), format!("unblock {host} {port}"))
+    GeneratedFault::on_victim(context, format!("block {host} {port}{direction}"), format!("unblock {host} {port}"))
 }
 
 /// The group fails as a whole, even if it is larger than `at_most`. It is skipped while a member has another fault.
-fn kill_group(context: &Context, _: &mut Stream) -> Option<Drawn> {
-    let available = |host: &String| host == context.victim || context.spare.contains(&host.as_str());
+fn kill_group(context: &Context, _: &mut Stream) -> Option<GeneratedFault> {
+    let available = |host: &String| host == context.victim || context.available.contains(&host.as_str());
     let each = |verb: &str| context.group.iter().map(|host| format!("{verb} {host}")).collect::<Vec<_>>().join("; ");
-    (!context.group.is_empty() && context.group.iter().all(available)).then(|| Drawn {
+    (!context.group.is_empty() && context.group.iter().all(available)).then(|| GeneratedFault {
         line: each("kill"),
         recovery: Some(each("boot")),
         affected: context.group.to_vec(),
@@ -165,66 +183,74 @@ fn kill_group(context: &Context, _: &mut Stream) -> Option<Drawn> {
 }
 
 /// The affected hosts go to one side, the other available targets to the other, and every other host to either.
-fn partition(context: &Context, draw: &mut Stream) -> Option<Drawn> {
-    let mut spare = context.spare.clone();
-    draw.shuffle(&mut spare);
-    let more = draw.below(context.room.min(spare.len() + 1) as u64) as usize;
-    let affected: Vec<&str> = std::iter::once(context.victim).chain(spare.into_iter().take(more)).collect();
-    let (mut here, mut there) = (Vec::new(), Vec::new());
+fn partition(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
+    let mut spare = context.available.clone();
+    rng.shuffle(&mut spare);
+    let extra = rng.below(context.max_affected.min(spare.len() + 1) as u64) as usize;
+    let affected: Vec<&str> = std::iter::once(context.victim).chain(spare.into_iter().take(extra)).collect();
+    let (mut isolated, mut rest) = (Vec::new(), Vec::new());
     for &host in &context.hosts {
-        let side = match (affected.contains(&host), context.spare.contains(&host)) {
+        let side = match (affected.contains(&host), context.available.contains(&host)) {
             (true, _) => true,
             (false, true) => false,
-            (false, false) => draw.chance(1, 2),
+            (false, false) => rng.chance(1, 2),
         };
-        if side { here.push(host) } else { there.push(host) }
+        if side { isolated.push(host) } else { rest.push(host) }
     }
-    if there.is_empty() {
+    if rest.is_empty() {
         return None;
     }
-    Some(Drawn {
-        line: format!("partition {} | {}", here.join(" "), there.join(" ")),
+    Some(GeneratedFault {
+        line: format!("partition {} | {}", isolated.join(" "), rest.join(" ")),
         // Every cut has one end on this side.
-        recovery: Some(format!("heal {}", here.join(" "))),
+        recovery: Some(format!("heal {}", isolated.join(" "))),
         affected: affected.into_iter().map(str::to_owned).collect(),
     })
 }
 
 /// Picks a random host other than the victim.
-fn other<'a>(context: &Context<'a>, draw: &mut Stream) -> Option<&'a str> {
+fn random_peer<'a>(context: &Context<'a>, rng: &mut Stream) -> Option<&'a str> {
     let others: Vec<&str> = context.hosts.iter().copied().filter(|host| *host != context.victim).collect();
-    (!others.is_empty()).then(|| others[draw.below(others.len() as u64) as usize])
+    (!others.is_empty()).then(|| others[rng.below(others.len() as u64) as usize])
 }
 
-fn cut(context: &Context, draw: &mut Stream) -> Option<Drawn> {
-    let other = other(context, draw)?;
-    Drawn::of(context, format!("cut {} -> {other}", context.victim), format!("heal {}", context.victim))
+fn cut(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
+    let other = random_peer(context, rng)?;
+    GeneratedFault::on_victim(context, format!("cut {} -> {other}", context.victim), format!("heal {}", context.victim))
 }
 
-fn link(context: &Context, draw: &mut Stream) -> Option<Drawn> {
-    let other = other(context, draw)?;
-    let latency = Duration::from_millis(50 + 10 * draw.below(96) as i64);
+fn link(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
+    let other = random_peer(context, rng)?;
+    let latency = Duration::from_millis(50 + 10 * rng.below(96) as i64);
     let jitter = latency / 2;
-    let loss = Share(10_000 * draw.below(31) as u32);
-    let (a, well) = (context.victim, context.link);
+    let loss = Share(10_000 * rng.below(31) as u32);
+    let (a, healthy) = (context.victim, context.link);
     let recovery = format!(
         "link {a} {other} latency={} jitter={} loss={} duplicate={}",
-        well.latency,
-        well.jitter,
-        Share(well.loss_per_million),
-        Share(well.duplicate_per_million)
+        healthy.latency,
+        healthy.jitter,
+        Share(healthy.loss_per_million),
+        Share(healthy.duplicate_per_million)
     );
-    Drawn::of(context, format!("link {a} {other} latency={latency} jitter={jitter} loss={loss}"), recovery)
+    GeneratedFault::on_victim(
+        context,
+        format!("link {a} {other} latency={latency} jitter={jitter} loss={loss}"),
+        recovery,
+    )
 }
 
-fn flap(context: &Context, draw: &mut Stream) -> Option<Drawn> {
-    let other = other(context, draw)?;
-    let every = 1 + draw.below(10);
+fn flap(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
+    let other = random_peer(context, rng)?;
+    let every = 1 + rng.below(10);
     let (a, recovery) = (context.victim, format!("link {} {other} flap=off", context.victim));
-    Drawn::of(context, format!("link {a} {other} flap={every}s"), recovery)
+    GeneratedFault::on_victim(context, format!("link {a} {other} flap={every}s"), recovery)
 }
 
-fn disk(context: &Context, draw: &mut Stream) -> Option<Drawn> {
-    let slow = Duration::from_millis(50 + 10 * draw.below(196) as i64);
-    Drawn::of(context, format!("disk {} slow={slow}", context.victim), format!("disk {} ok", context.victim))
+fn disk(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
+    let slow = Duration::from_millis(50 + 10 * rng.below(196) as i64);
+    GeneratedFault::on_victim(
+        context,
+        format!("disk {} slow={slow}", context.victim),
+        format!("disk {} ok", context.victim),
+    )
 }

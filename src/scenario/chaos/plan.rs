@@ -1,13 +1,13 @@
 //! Draws the faults of a run, each from its own random stream and independently of the cluster's state.
 
-use super::kinds::{Context, Drawn, all_kinds};
+use super::kinds::{Context, GeneratedFault, all_kinds};
 use super::{Chaos, Options};
 use crate::engine::{Duration, Seed, Stream};
 use crate::net::LinkSpec;
 
 /// A command line and its scheduled time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Typed {
+pub struct TimedCommand {
     /// When the command runs.
     pub at: Duration,
     /// The command line.
@@ -25,22 +25,22 @@ pub struct Injection {
     /// The lab commands that inject it.
     pub line: String,
     /// The commands that undo it. A task fault has none, because Swarm replaces the task.
-    pub recovery: Option<Typed>,
+    pub recovery: Option<TimedCommand>,
 }
 
 /// Every command of a run's chaos, in order. `hosts` are those of the cluster, and `link` describes a healthy link.
-pub fn plan(chaos: &Chaos, seed: Seed, hosts: &[&str], link: LinkSpec) -> Vec<Typed> {
-    commands(&draw(chaos, &Options::default(), seed, hosts, link)).into_iter().map(|(typed, _)| typed).collect()
+pub fn plan(chaos: &Chaos, seed: Seed, hosts: &[&str], link: LinkSpec) -> Vec<TimedCommand> {
+    commands(&draw(chaos, &Options::default(), seed, hosts, link)).into_iter().map(|(command, _)| command).collect()
 }
 
 /// Faults and recoveries in order of time. Each fault comes with its kind.
-pub(in crate::scenario) fn commands(faults: &[Injection]) -> Vec<(Typed, Option<&'static str>)> {
+pub(in crate::scenario) fn commands(faults: &[Injection]) -> Vec<(TimedCommand, Option<&'static str>)> {
     let mut commands = Vec::new();
     for fault in faults {
-        commands.push((Typed { at: fault.at, line: fault.line.clone() }, Some(fault.kind)));
-        commands.extend(fault.recovery.clone().map(|typed| (typed, None)));
+        commands.push((TimedCommand { at: fault.at, line: fault.line.clone() }, Some(fault.kind)));
+        commands.extend(fault.recovery.clone().map(|command| (command, None)));
     }
-    commands.sort_by_key(|(typed, _)| typed.at);
+    commands.sort_by_key(|(command, _)| command.at);
     commands
 }
 
@@ -53,19 +53,19 @@ pub(in crate::scenario) fn draw(
 ) -> Vec<Injection> {
     let mut kinds = chaos.faults.clone();
     if options.subset && !kinds.is_empty() {
-        let mut draw = seed.stream("chaos kinds", &());
-        draw.shuffle(&mut kinds);
-        kinds.truncate(1 + draw.below(kinds.len() as u64) as usize);
+        let mut rng = seed.stream("chaos kinds", &());
+        rng.shuffle(&mut kinds);
+        kinds.truncate(1 + rng.below(kinds.len() as u64) as usize);
     }
     let mut faults = Vec::new();
     // The affected hosts, each with its recovery time.
     let mut affected: Vec<(Duration, String)> = Vec::new();
     let mut at = chaos.from;
     for number in 0u64.. {
-        let mut draw = seed.stream("chaos", &number);
+        let mut rng = seed.stream("chaos", &number);
         // Draw the times first, so that they do not depend on the set of kinds.
-        at += about(chaos.every, &mut draw);
-        let lasts = about(chaos.lasts, &mut draw);
+        at += random_duration(chaos.every, &mut rng);
+        let lasts = random_duration(chaos.lasts, &mut rng);
         if at >= chaos.until {
             break;
         }
@@ -73,29 +73,35 @@ pub(in crate::scenario) fn draw(
         affected.retain(|(until, _)| *until > at);
         let mut available: Vec<&str> = chaos.targets.iter().map(String::as_str).collect();
         available.retain(|host| !affected.iter().any(|(_, name)| name == host));
-        let room = chaos.at_most.saturating_sub(affected.len());
-        if room == 0 || available.is_empty() || kinds.is_empty() {
+        let max_affected = chaos.at_most.saturating_sub(affected.len());
+        if max_affected == 0 || available.is_empty() || kinds.is_empty() {
             continue;
         }
-        let victim = available.remove(draw.below(available.len() as u64) as usize);
-        let word = kinds[draw.below(kinds.len() as u64) as usize];
+        let victim = available.remove(rng.below(available.len() as u64) as usize);
+        let kind_name = kinds[rng.below(kinds.len() as u64) as usize];
         let group = options.groups.iter().find(|group| group.iter().any(|host| host == victim));
         let group = group.map_or(&[][..], Vec::as_slice);
-        let context = Context { victim, group, spare: available, hosts: hosts.to_vec(), room, link };
-        let kind = all_kinds().find(|kind| kind.word == word);
-        let Some(Drawn { line, recovery, affected: who }) = kind.and_then(|kind| (kind.draw)(&context, &mut draw))
+        let context = Context { victim, group, available, hosts: hosts.to_vec(), max_affected, link };
+        let kind = all_kinds().find(|kind| kind.word == kind_name);
+        let Some(GeneratedFault { line, recovery, affected: fault_hosts }) =
+            kind.and_then(|kind| (kind.draw)(&context, &mut rng))
         else {
             continue;
         };
-        faults.push(Injection { kind: word, at, line, recovery: recovery.map(|line| Typed { at: ends, line }) });
-        affected.extend(who.into_iter().map(|host| (ends, host)));
+        faults.push(Injection {
+            kind: kind_name,
+            at,
+            line,
+            recovery: recovery.map(|line| TimedCommand { at: ends, line }),
+        });
+        affected.extend(fault_hosts.into_iter().map(|host| (ends, host)));
     }
     faults
 }
 
 /// Draws a duration uniformly between 0.5 and 1.5 times `mean`, in whole milliseconds unless that would be zero.
-fn about(mean: Duration, draw: &mut Stream) -> Duration {
-    let length = draw.between(mean / 2, mean + mean / 2);
+fn random_duration(mean: Duration, rng: &mut Stream) -> Duration {
+    let length = rng.between(mean / 2, mean + mean / 2);
     let millis = Duration::from_millis(length.as_millis());
     if millis > Duration::ZERO { millis } else { length.max(Duration::from_nanos(1)) }
 }

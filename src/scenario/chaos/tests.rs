@@ -25,12 +25,12 @@ fn chaos() -> Chaos {
     }
 }
 
-fn lines(chaos: &Chaos, seed: u64) -> Vec<Typed> {
+fn lines(chaos: &Chaos, seed: u64) -> Vec<TimedCommand> {
     plan(chaos, Seed(seed), &HOSTS, link())
 }
 
 /// The verb of each fault and of its recovery.
-const MENDS: &[(&str, &str)] = &[
+const RECOVERIES: &[(&str, &str)] = &[
     ("kill", "boot"),
     ("stop daemon", "boot"),
     ("pause", "resume"),
@@ -41,57 +41,57 @@ const MENDS: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn every_line_is_of_the_lab_and_every_kind_comes() {
+fn all_commands_parse_and_all_kinds_occur() {
     let mut seen = BTreeMap::new();
     for seed in 0..20 {
-        for typed in lines(&chaos(), seed) {
-            assert!(check_syntax(&typed.line).is_ok(), "{}", typed.line);
-            let verb = typed.line.split(' ').next().unwrap_or_default().to_owned();
+        for command in lines(&chaos(), seed) {
+            assert!(check_syntax(&command.line).is_ok(), "{}", command.line);
+            let verb = command.line.split(' ').next().unwrap_or_default().to_owned();
             // Kinds that share a verb are distinguished by their last word.
-            let kind = match (typed.line.rsplit(' ').next().unwrap_or_default(), verb.as_str()) {
-                ("daemon" | "full", _) => format!("{verb} {}", typed.line.rsplit(' ').next().unwrap_or_default()),
+            let kind = match (command.line.rsplit(' ').next().unwrap_or_default(), verb.as_str()) {
+                ("daemon" | "full", _) => format!("{verb} {}", command.line.rsplit(' ').next().unwrap_or_default()),
                 (last, _) if last.starts_with("flap=") => "flap".to_owned(),
                 _ => verb,
             };
             *seen.entry(kind).or_insert(0) += 1;
-            assert!(typed.at > chaos().from && typed.at <= chaos().until, "{typed:?}");
+            assert!(command.at > chaos().from && command.at <= chaos().until, "{command:?}");
         }
     }
     for kind in KINDS {
         assert!(seen.get(kind.word).is_some_and(|count| *count > 20), "{}: {seen:?}", kind.word);
     }
-    for (fault, mend) in MENDS {
-        assert!(seen.contains_key(*fault) && seen.contains_key(*mend), "{fault}, {mend}: {seen:?}");
+    for (fault, recovery) in RECOVERIES {
+        assert!(seen.contains_key(*fault) && seen.contains_key(*recovery), "{fault}, {recovery}: {seen:?}");
     }
 }
 
 #[test]
-fn no_more_hosts_are_hurt_than_allowed_and_all_are_mended() {
-    for (seed, most) in (0..20).flat_map(|seed| [(seed, 1), (seed, 2)]) {
+fn at_most_is_respected_and_all_hosts_recover() {
+    for (seed, at_most) in (0..20).flat_map(|seed| [(seed, 1), (seed, 2)]) {
         let only = vec!["kill", "kill daemon", "stop daemon", "pause"];
-        let chaos = Chaos { faults: only, at_most: most, ..chaos() };
-        let mut hurt: Vec<String> = Vec::new();
-        for typed in lines(&chaos, seed) {
-            let mut words = typed.line.split(' ');
+        let chaos = Chaos { faults: only, at_most, ..chaos() };
+        let mut affected: Vec<String> = Vec::new();
+        for command in lines(&chaos, seed) {
+            let mut words = command.line.split(' ');
             let (verb, host) = (words.next().unwrap_or_default(), words.next().unwrap_or_default().to_owned());
             if matches!(verb, "boot" | "resume") {
-                assert!(hurt.contains(&host), "{typed:?}");
-                hurt.retain(|other| *other != host);
+                assert!(affected.contains(&host), "{command:?}");
+                affected.retain(|other| *other != host);
             } else {
-                assert!(!hurt.contains(&host), "nobody is hurt twice: {typed:?}");
-                hurt.push(host);
+                assert!(!affected.contains(&host), "nobody is hurt twice: {command:?}");
+                affected.push(host);
             }
-            assert!(hurt.len() <= most);
+            assert!(affected.len() <= at_most);
         }
-        assert_eq!(hurt, Vec::<String>::new());
+        assert_eq!(affected, Vec::<String>::new());
     }
 }
 
 #[test]
-fn the_times_are_about_what_was_asked_for() {
+fn intervals_are_within_range() {
     let chaos = Chaos { faults: vec!["disk"], at_most: 3, lasts: Duration::from_secs(4), ..chaos() };
     let lines = lines(&chaos, 3);
-    let faults: Vec<&Typed> = lines.iter().filter(|typed| typed.line.contains("slow=")).collect();
+    let faults: Vec<&TimedCommand> = lines.iter().filter(|command| command.line.contains("slow=")).collect();
     assert!((90..150).contains(&faults.len()), "{}", faults.len());
     for pair in faults.windows(2) {
         let gap = pair[1].at - pair[0].at;
@@ -100,19 +100,19 @@ fn the_times_are_about_what_was_asked_for() {
 }
 
 #[test]
-fn the_same_seed_draws_the_same_and_a_row_more_moves_no_time() {
+fn faults_are_deterministic_and_times_ignore_kinds() {
     assert_eq!(lines(&chaos(), 7), lines(&chaos(), 7));
     assert_ne!(lines(&chaos(), 7), lines(&chaos(), 8));
     // When no host is ever busy, the kinds affect the commands but not their times.
-    let brief = |faults: &[&'static str]| {
+    let times = |faults: &[&'static str]| {
         let chaos = Chaos { faults: faults.to_vec(), lasts: Duration::from_secs(1), ..chaos() };
-        lines(&chaos, 7).into_iter().map(|typed| typed.at).collect::<Vec<_>>()
+        lines(&chaos, 7).into_iter().map(|command| command.at).collect::<Vec<_>>()
     };
-    assert_eq!(brief(&["kill", "pause"]), brief(&["disk", "partition", "cut"]));
+    assert_eq!(times(&["kill", "pause"]), times(&["disk", "partition", "cut"]));
 }
 
 #[test]
-fn read_from_a_file() {
+fn parses_chaos_section() {
     let text = |section: &str| {
         format!("format = 1\nname = \"x\"\nduration = \"5m\"\n[cluster]\nmanagers = 3\nworkers = 2\n[chaos]\n{section}")
     };

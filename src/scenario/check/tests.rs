@@ -12,9 +12,9 @@ fn accepted_keys() -> KeySets {
     let file = File::new(REFERENCE);
     let parsed = file.table();
     let top = Table::new(&file, parsed.get_ref(), (0, 0), "the file");
-    assert_eq!(whole("reference.toml", &file, &top, &no_files).name, "every-key");
+    assert_eq!(read_plan("reference.toml", &file, &top, &no_files).name, "every-key");
     top.done();
-    let keys = file.asked.take().into_iter().map(BTreeSet::from_iter).collect();
+    let keys = file.accepted_keys.take().into_iter().map(BTreeSet::from_iter).collect();
     assert_eq!(file.into_problems(), []);
     keys
 }
@@ -116,5 +116,5 @@ fn a_host_from_a_variable_is_checked_when_the_step_runs() {
     assert!(output.contains("no such host: m9") && output.lines().count() == 1, "{output}");
     assert_eq!(session.terminal(terminal).status, 1);
     let stopped = Condition::parse("!truth.hosts['w1'].daemon && truth.hosts['w2'].daemon");
-    assert_eq!(stopped.unwrap().judge(&crate::observe::Observed(session.world())), crate::predicate::Verdict::True);
+    assert_eq!(stopped.unwrap().judge(&crate::observe::WorldView(session.world())), crate::predicate::Verdict::True);
 }

@@ -4,7 +4,7 @@ use super::Metric;
 use super::failures::Failures;
 use super::placement::{LEVELS, Placement};
 use crate::engine::{Duration, Time};
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::swarm::store::{Key, State};
 use crate::swarm::world::World;
 use std::sync::Arc;
@@ -60,7 +60,7 @@ impl Meter {
         if self.seen.replace(changes) == Some(changes) {
             return;
         }
-        if let Some((_, leader)) = Observed(world).leader()
+        if let Some((_, leader)) = WorldView(world).leader()
             && !Arc::ptr_eq(&leader.state, &self.store)
         {
             let old = std::mem::replace(&mut self.store, Arc::clone(&leader.state));

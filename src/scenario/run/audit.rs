@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use crate::scenario::plan::Origin;
 use crate::scenario::warning::{Warning, WarningKind, Warnings};
-use crate::scenario::{Finish, Judgement, Measured, OutputRule, Plan, Step};
+use crate::scenario::{EndCondition, Judgement, Measured, OutputRule, Plan, Step};
 use crate::session::{FailedCommand, Session, TerminalId};
 use std::collections::BTreeMap;
 
@@ -67,7 +67,7 @@ impl<'a> Audit<'a> {
     fn expectations(&self, step: usize) -> impl Iterator<Item = (&'a [OutputRule], Option<i32>)> {
         let outputs = self.plan.outputs.iter().map(|check| (check.step.index, &check.rules[..], check.status));
         let measures = self.plan.measures.iter().filter_map(|measure| match &measure.until {
-            Finish::Ran(rule) => Some((rule.step.index, &rule.rules[..], rule.status)),
+            EndCondition::Ran(rule) => Some((rule.step.index, &rule.rules[..], rule.status)),
             _ => None,
         });
         outputs.chain(measures).filter(move |(index, ..)| *index == step).map(|(_, rules, status)| (rules, status))
@@ -79,7 +79,7 @@ impl<'a> Audit<'a> {
         self.plan
             .measures
             .iter()
-            .position(|measure| matches!(&measure.until, Finish::Ran(rule) if rule.step.index == step))
+            .position(|measure| matches!(&measure.until, EndCondition::Ran(rule) if rule.step.index == step))
     }
 
     pub(super) fn command_failed(&self, run: &mut StepAudit, now: Time, failure: FailedCommand) {

@@ -1,7 +1,7 @@
 //! Detects vacuous passes: conditions that held only because there was no data.
 
 use crate::engine::{Duration, Time};
-use crate::observe::{Observed, View};
+use crate::observe::{View, WorldView};
 use crate::predicate::{Condition, Verdict, Watcher};
 
 /// The data behind the verdicts of one expectation or measure.
@@ -27,7 +27,7 @@ impl Evidence {
     }
 
     /// Records a new verdict of `watcher`.
-    pub(super) fn observe(&mut self, verdict: &Verdict, watcher: &mut Watcher, view: &Observed<'_>) {
+    pub(super) fn observe(&mut self, verdict: &Verdict, watcher: &mut Watcher, view: &WorldView<'_>) {
         let (now, total, always) = (view.now(), view.0.requests().total, self.period.is_some());
         self.requests.get_or_insert((total, total)).1 = total;
         if let Verdict::Unknown { reason } = verdict {

@@ -20,16 +20,16 @@ pub(crate) struct Execution<'a> {
 
 impl<'a> Execution<'a> {
     pub(crate) fn new(plan: &'a Plan, options: &Options) -> Self {
-        let mut centre = data_centre(plan, options);
+        let mut config = data_centre(plan, options);
         for (name, contents) in &plan.image_contents {
-            centre.catalogue.add_contents(name, contents.clone());
+            config.catalogue.add_contents(name, contents.clone());
         }
-        let faults = plan.faults_in(&centre);
-        let mut runner = Runner::new(plan, plan.schedule_in(&centre, &faults));
+        let faults = plan.faults_in(&config);
+        let mut runner = Runner::new(plan, plan.schedule_in(&config, &faults));
         // `why` reads the trace, and a step must give the same result in a sweep as in a single run.
         let asks_why =
             plan.steps.iter().any(|step| step.run.split(|c: char| !c.is_alphanumeric()).any(|word| word == "why"));
-        let mut session = Session::with_trace(&centre, options.trace || asks_why);
+        let mut session = Session::with_trace(&config, options.trace || asks_why);
         session.keep_failures();
         for (path, content) in &plan.files {
             session.put_file(path, content.as_bytes());
@@ -41,7 +41,7 @@ impl<'a> Execution<'a> {
     /// Runs until everything at `time` has happened. `observer` sees every event and input.
     pub(crate) fn run_until(&mut self, time: Time, observer: &mut dyn FnMut(&Session)) -> &Session {
         if self.broken.is_none() {
-            self.broken = self.runner.play(&mut self.session, time, observer).err();
+            self.broken = self.runner.run_until(&mut self.session, time, observer).err();
         }
         &self.session
     }
@@ -50,8 +50,8 @@ impl<'a> Execution<'a> {
     pub(crate) fn finish(mut self, observer: &mut dyn FnMut(&Session)) -> Outcome {
         self.run_until(Time::ZERO + self.plan.duration, observer);
         let Self { plan, session, faults, mut runner, broken } = self;
-        let measured = runner.measured();
-        let mut judgements = runner.judged(&session);
+        let measured = runner.finish_measures();
+        let mut judgements = runner.finish_expectations(&session);
         let mut fired: BTreeMap<String, u64> =
             plan.chaos.iter().flat_map(|chaos| &chaos.faults).map(|kind| (kind.to_string(), 0)).collect();
         for (step, (_, kind)) in (plan.steps.len()..).zip(chaos::commands(&faults)) {
@@ -76,7 +76,7 @@ impl<'a> Execution<'a> {
                 .collect(),
             faults: fired,
         };
-        let outputs = plan.outputs.iter().map(|check| runner.check(&session, check)).collect();
+        let outputs = plan.outputs.iter().map(|check| runner.check_output(&session, check)).collect();
         let (seed, Runner { printed, quiet, .. }) = (session.world().env.seed.0, runner);
         Outcome {
             run: Run { seed, session, printed, quiet, judgements, measured, outputs, broken },

@@ -6,15 +6,15 @@ use super::Printed;
 use super::audit::{Audit, Finished, StepAudit};
 use super::evidence::Evidence;
 use crate::engine::Time;
-use crate::observe::{Observed, Root};
+use crate::observe::{Root, WorldView};
 use crate::predicate::Watcher;
 use crate::scenario::plan::Origin;
 use crate::scenario::value::Sampler;
 use crate::scenario::{
-    Finish, Gauge, Judge, Judgement, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
+    EndCondition, Gauge, Judge, Judgement, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
 };
 use crate::session::{Session, Stop, TerminalId, Transcript};
-use crate::swarm::world::Changes;
+use crate::swarm::world::ChangeCounters;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -23,11 +23,11 @@ pub(super) struct Runner<'a> {
     audit: Audit<'a>,
     steps: Vec<Step>,
     /// Scheduled step starts, ordered by time and then by step index.
-    agenda: BTreeSet<(Time, usize)>,
+    schedule: BTreeSet<(Time, usize)>,
     /// Times at which checks must be evaluated even if no event occurs.
-    moments: BTreeSet<Time>,
+    check_times: BTreeSet<Time>,
     /// Whether a step was scheduled while the session was advancing.
-    added: bool,
+    schedule_changed: bool,
     watchers: Vec<Watcher>,
     judges: Vec<Judge>,
     /// By expectation.
@@ -35,27 +35,27 @@ pub(super) struct Runner<'a> {
     /// The sum of the world's change counters when the expectations were last judged.
     revision: u64,
     /// Whether an expectation reads `time`, and so can change with any event.
-    timed: bool,
+    reads_time: bool,
     /// For each expectation that was undecided at the end of its window, its explanation at that time.
-    closing: Vec<Option<String>>,
-    gauges: Vec<Measuring>,
+    final_explanations: Vec<Option<String>>,
+    gauges: Vec<TrackedMeasure>,
     samplers: Vec<Sampler>,
     /// Whether a sampler or a gauge reads the world. The other gauges follow steps and expectations.
     measures_each_event: bool,
     /// The terminal of each step, once it has started.
     terminals: Vec<Option<TerminalId>>,
     /// The running steps.
-    active: Vec<Active>,
+    active: Vec<ActiveStep>,
     /// The output and exit status of each repeating step's previous run.
-    before: Vec<Option<(String, i32)>>,
+    previous_results: Vec<Option<(String, i32)>>,
     /// The whole output of each step that has an output check.
-    checked: BTreeMap<usize, Transcript>,
+    checked_output: BTreeMap<usize, Transcript>,
     pub(super) printed: Vec<Printed>,
     pub(super) quiet: Vec<(Time, Arc<str>)>,
 }
 
 /// A duration measure with the watchers of its start and end conditions.
-struct Measuring {
+struct TrackedMeasure {
     gauge: Gauge,
     begin: Option<Watcher>,
     end: Option<Watcher>,
@@ -66,11 +66,11 @@ struct Measuring {
 }
 
 /// A running step.
-struct Active {
+struct ActiveStep {
     audit: StepAudit,
-    begun: Time,
+    started: Time,
     /// The length of `printed` when this run started.
-    first: usize,
+    first_output: usize,
     output: Transcript,
 }
 
@@ -81,21 +81,21 @@ impl<'a> Runner<'a> {
         let expectations = plan.expectations.iter().chain(&plan.sometimes);
         let samplers: Vec<Sampler> = plan.values.iter().map(|measure| Sampler::new(measure, plan.duration)).collect();
         let judges: Vec<Judge> = expectations.clone().map(|e| Judge::new(e.when)).collect();
-        let measuring = |measure: &crate::scenario::Measure| Measuring {
+        let tracked = |measure: &crate::scenario::Measure| TrackedMeasure {
             begin: measure.from_when.clone().map(Watcher::new),
             end: match &measure.until {
-                Finish::Holds(condition) => Some(Watcher::new(condition.clone())),
+                EndCondition::Holds(condition) => Some(Watcher::new(condition.clone())),
                 _ => None,
             },
             follows: match measure.until {
-                Finish::Expectation(index) => Some(index),
+                EndCondition::Expectation(index) => Some(index),
                 _ => None,
             },
             evidence: Evidence::default(),
             gauge: Gauge::new(measure.clone()),
         };
-        let gauges: Vec<Measuring> = plan.measures.iter().map(measuring).collect();
-        let firsts = gauges.iter().map(|measuring| measuring.gauge.first());
+        let gauges: Vec<TrackedMeasure> = plan.measures.iter().map(tracked).collect();
+        let start_times = gauges.iter().map(|tracked| tracked.gauge.first());
         let periods = samplers.iter().flat_map(|sampler| sampler.period);
         let evidence = |judge: &Judge, when: When| match when {
             When::Always(..) => Evidence::throughout(judge.span()),
@@ -104,24 +104,24 @@ impl<'a> Runner<'a> {
         Self {
             audit: Audit::new(plan, origins),
             evidence: judges.iter().zip(expectations.clone()).map(|(judge, e)| evidence(judge, e.when)).collect(),
-            agenda: steps.iter().enumerate().map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
-            moments: judges
+            schedule: steps.iter().enumerate().map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
+            check_times: judges
                 .iter()
                 .flat_map(|judge| <[Time; 2]>::from(judge.span()))
-                .chain(firsts)
+                .chain(start_times)
                 .chain(periods)
                 .collect(),
-            closing: vec![None; judges.len()],
+            final_explanations: vec![None; judges.len()],
             measures_each_event: !samplers.is_empty()
-                || gauges.iter().any(|measuring| measuring.begin.is_some() || measuring.end.is_some()),
-            added: false,
+                || gauges.iter().any(|tracked| tracked.begin.is_some() || tracked.end.is_some()),
+            schedule_changed: false,
             revision: 0,
-            timed: expectations.clone().any(|e| e.condition.roots().contains(&Root::Time)),
+            reads_time: expectations.clone().any(|e| e.condition.roots().contains(&Root::Time)),
             watchers: expectations.map(|e| Watcher::new(e.condition.clone())).collect(),
             terminals: vec![None; steps.len()],
-            before: vec![None; steps.len()],
+            previous_results: vec![None; steps.len()],
             active: Vec::new(),
-            checked: plan.outputs.iter().map(|check| (check.step.index, Transcript::default())).collect(),
+            checked_output: plan.outputs.iter().map(|check| (check.step.index, Transcript::default())).collect(),
             printed: Vec::new(),
             quiet: Vec::new(),
             steps,
@@ -134,46 +134,48 @@ impl<'a> Runner<'a> {
     /// Starts the last `count` steps ahead of all others. They are listed last so that the file's steps keep their numbers.
     pub(super) fn set_up(&mut self, session: &mut Session, count: usize) {
         for step in self.steps.len() - count..self.steps.len() {
-            self.agenda.remove(&(Time::ZERO, step));
-            self.begin(session, step);
+            self.schedule.remove(&(Time::ZERO, step));
+            self.start_step(session, step);
         }
     }
 
     /// Runs until `end`, and can be called again to continue. Fails on an invariant violation or an exceeded limit.
-    pub(super) fn play(
+    pub(super) fn run_until(
         &mut self,
         session: &mut Session,
         end: Time,
         observer: &mut dyn FnMut(&Session),
     ) -> Result<(), String> {
         loop {
-            let due = self.agenda.first().map_or(end, |(at, _)| *at);
-            let moment = due.min(self.moments.first().copied().unwrap_or(end)).min(end);
-            self.added = false;
+            let due = self.schedule.first().map_or(end, |(at, _)| *at);
+            let moment = due.min(self.check_times.first().copied().unwrap_or(end)).min(end);
+            self.schedule_changed = false;
             let stop = session.run(moment, |session| {
-                self.look(session, moment);
-                if self.active.iter().any(|active| session.has_news(active.audit.terminal)) || session.asks_owner() {
+                self.update_checks(session, moment);
+                if self.active.iter().any(|active| session.has_output_or_is_idle(active.audit.terminal))
+                    || session.asks_owner()
+                {
                     self.collect(session);
                 }
                 observer(session);
-                !self.added
+                !self.schedule_changed
             });
             if let Stop::Broken(text) = stop {
                 return Err(text);
             }
-            if self.added {
+            if self.schedule_changed {
                 // The newly scheduled step may be due before `moment`.
                 continue;
             }
-            self.moments.retain(|at| *at > moment);
-            while let Some(&(at, step)) = self.agenda.first()
+            self.check_times.retain(|at| *at > moment);
+            while let Some(&(at, step)) = self.schedule.first()
                 && at <= moment
             {
-                self.agenda.pop_first();
-                self.begin(session, step);
+                self.schedule.pop_first();
+                self.start_step(session, step);
             }
-            self.look(session, moment);
-            self.close(session);
+            self.update_checks(session, moment);
+            self.save_final_explanations(session);
             self.collect(session);
             observer(session);
             if moment >= end {
@@ -182,29 +184,34 @@ impl<'a> Runner<'a> {
         }
     }
 
-    fn begin(&mut self, session: &mut Session, step: usize) {
-        let wanted = &self.steps[step];
+    fn start_step(&mut self, session: &mut Session, step: usize) {
+        let definition = &self.steps[step];
         let terminal = match self.terminals[step] {
             Some(terminal) => terminal,
             None => {
                 // Validation guarantees that the host exists.
-                let Some(host) = session.world().host_named(&wanted.on) else { return };
+                let Some(host) = session.world().host_named(&definition.on) else { return };
                 session.open(host, None)
             }
         };
         self.terminals[step] = Some(terminal);
-        if let Some(name) = &wanted.name {
+        if let Some(name) = &definition.name {
             session.track_loads(terminal, name);
         }
         session.distrust_next_line(terminal);
-        session.submit(terminal, &wanted.run);
-        let (begun, first) = (session.world().now(), self.printed.len());
-        self.active.push(Active { audit: StepAudit::new(step, terminal), begun, first, output: Transcript::default() });
+        session.submit(terminal, &definition.run);
+        let (started, first) = (session.world().now(), self.printed.len());
+        self.active.push(ActiveStep {
+            audit: StepAudit::new(step, terminal),
+            started,
+            first_output: first,
+            output: Transcript::default(),
+        });
     }
 
     /// Evaluates every expectation that may have changed. The last verdict of an instant counts.
     fn judge(&mut self, session: &Session) {
-        let view = Observed(session.world());
+        let view = WorldView(session.world());
         let now = session.world().now();
         for ((watcher, judge), evidence) in self.watchers.iter_mut().zip(&mut self.judges).zip(&mut self.evidence) {
             if judge.settled().is_some() || now > judge.span().1 {
@@ -223,12 +230,12 @@ impl<'a> Runner<'a> {
     }
 
     /// Updates expectations and measures. No expectation's window opens before `moment`.
-    fn look(&mut self, session: &Session, moment: Time) {
+    fn update_checks(&mut self, session: &Session, moment: Time) {
         let world = session.world();
         let now = world.now();
-        let Changes { belief, raft, hosts, containers, network } = world.env.changes;
+        let ChangeCounters { belief, raft, hosts, containers, network } = world.env.changes;
         let revision = belief + raft + hosts + containers + network + world.requests().total;
-        if std::mem::replace(&mut self.revision, revision) != revision || self.timed || now >= moment {
+        if std::mem::replace(&mut self.revision, revision) != revision || self.reads_time || now >= moment {
             self.judge(session);
         }
         if self.measures_each_event {
@@ -237,20 +244,20 @@ impl<'a> Runner<'a> {
     }
 
     fn measure(&mut self, session: &Session) {
-        let (view, now) = (Observed(session.world()), session.world().now());
+        let (view, now) = (WorldView(session.world()), session.world().now());
         for sampler in &mut self.samplers {
             sampler.observe(&view);
         }
-        for measuring in &mut self.gauges {
-            while let Some(side) = measuring.gauge.wants(now) {
-                let watcher = if side == Side::Begin { &mut measuring.begin } else { &mut measuring.end };
+        for tracked in &mut self.gauges {
+            while let Some(side) = tracked.gauge.wants(now) {
+                let watcher = if side == Side::Begin { &mut tracked.begin } else { &mut tracked.end };
                 let Some(watcher) = watcher else { break };
                 let (verdict, changed) = watcher.judge(&view);
                 let verdict = verdict.clone();
                 if changed && side == Side::End {
-                    measuring.evidence.observe(&verdict, watcher, &view);
+                    tracked.evidence.observe(&verdict, watcher, &view);
                 }
-                if !measuring.gauge.observe(now, &verdict) {
+                if !tracked.gauge.observe(now, &verdict) {
                     break;
                 }
             }
@@ -258,20 +265,20 @@ impl<'a> Runner<'a> {
     }
 
     /// Saves the explanation of each expectation whose window ends now.
-    fn close(&mut self, session: &Session) {
+    fn save_final_explanations(&mut self, session: &Session) {
         let now = session.world().now();
-        for ((judge, watcher), closing) in self.judges.iter().zip(&self.watchers).zip(&mut self.closing) {
+        for ((judge, watcher), closing) in self.judges.iter().zip(&self.watchers).zip(&mut self.final_explanations) {
             if judge.span().1 == now && judge.explains_at_end() {
-                *closing = Some(watcher.condition().explain(&Observed(session.world())));
+                *closing = Some(watcher.condition().explain(&WorldView(session.world())));
             }
         }
     }
 
     /// Returns the final verdict of each expectation. Those with `sometimes` come last.
-    pub(super) fn judged(&mut self, session: &Session) -> Vec<Judgement> {
+    pub(super) fn finish_expectations(&mut self, session: &Session) -> Vec<Judgement> {
         let now = session.world().now();
-        let view = Observed(session.world());
-        let ended = self.judges.drain(..).zip(&self.watchers).zip(&mut self.closing);
+        let view = WorldView(session.world());
+        let ended = self.judges.drain(..).zip(&self.watchers).zip(&mut self.final_explanations);
         ended
             .map(|((judge, watcher), closing)| {
                 judge.finish(now, || closing.take().unwrap_or_else(|| watcher.condition().explain(&view)))
@@ -295,7 +302,7 @@ impl<'a> Runner<'a> {
             let StepAudit { step, terminal, .. } = active.audit;
             for output in session.take_messages(terminal) {
                 let chunk = output.chunk;
-                if let Some(transcript) = self.checked.get_mut(&step) {
+                if let Some(transcript) = self.checked_output.get_mut(&step) {
                     transcript.push(&chunk.text, output.message.clone());
                 }
                 active.output.push(&chunk.text, output.message);
@@ -305,12 +312,12 @@ impl<'a> Runner<'a> {
             }
             session.is_idle(terminal)
         });
-        for Active { audit, begun, first, output } in ended.collect::<Vec<_>>() {
+        for ActiveStep { audit, started, first_output: first, output } in ended.collect::<Vec<_>>() {
             let StepAudit { step, terminal, .. } = audit;
             let status = session.terminal(terminal).status;
             self.audit.step_ended(audit, &self.steps[step], session, &output.text);
-            let run = StepRun { step, begun, ended: now, output: &output.text, status };
-            for Measuring { gauge, .. } in &mut self.gauges {
+            let run = StepRun { step, begun: started, ended: now, output: &output.text, status };
+            for TrackedMeasure { gauge, .. } in &mut self.gauges {
                 gauge.ran(&run);
                 if gauge.awaits_step(step)
                     && let Some(legacy) = output.legacy()
@@ -319,18 +326,18 @@ impl<'a> Runner<'a> {
                 }
             }
             let Some(repeat) = self.steps[step].repeat else { continue };
-            let next = (begun + repeat.every).max(now);
+            let next = (started + repeat.every).max(now);
             if next <= Time::ZERO + repeat.until && !session.terminal(terminal).exited {
-                self.agenda.insert((next, step));
-                self.added = true;
+                self.schedule.insert((next, step));
+                self.schedule_changed = true;
             }
-            let seen = (output.text, status);
-            if self.before[step].as_ref() == Some(&seen) {
-                self.quiet.push((begun, self.steps[step].run.clone()));
-                let own = self.printed[first..].iter_mut().filter(|printed| printed.step == step);
-                own.for_each(|printed| printed.again = true);
+            let result = (output.text, status);
+            if self.previous_results[step].as_ref() == Some(&result) {
+                self.quiet.push((started, self.steps[step].run.clone()));
+                let step_output = self.printed[first..].iter_mut().filter(|printed| printed.step == step);
+                step_output.for_each(|printed| printed.again = true);
             }
-            self.before[step] = Some(seen);
+            self.previous_results[step] = Some(result);
         }
     }
 
@@ -346,7 +353,7 @@ impl<'a> Runner<'a> {
                 self.audit.vacuous(index, at, &reason);
             }
         }
-        for (index, Measuring { end, evidence, .. }) in self.gauges.iter().enumerate() {
+        for (index, TrackedMeasure { end, evidence, .. }) in self.gauges.iter().enumerate() {
             if let Some((at, reason)) = end.as_ref().and_then(|end| evidence.gap(end.condition())) {
                 self.audit.measure_lacks_data(false, index, at, &reason);
             }
@@ -358,13 +365,13 @@ impl<'a> Runner<'a> {
     }
 
     /// The result of each duration measure.
-    pub(super) fn measured(&mut self) -> Vec<Measured> {
-        for measuring in &mut self.gauges {
-            if let Some(at) = measuring.follows.and_then(|index| self.judges.get(index)?.held_at()) {
-                measuring.gauge.held(at);
+    pub(super) fn finish_measures(&mut self) -> Vec<Measured> {
+        for tracked in &mut self.gauges {
+            if let Some(at) = tracked.follows.and_then(|index| self.judges.get(index)?.held_at()) {
+                tracked.gauge.held(at);
             }
         }
-        self.gauges.iter().map(|measuring| measuring.gauge.finish()).collect()
+        self.gauges.iter().map(|tracked| tracked.gauge.finish()).collect()
     }
 
     /// The result of each numeric measure.
@@ -378,9 +385,9 @@ impl<'a> Runner<'a> {
     }
 
     /// Returns the mismatches of an output check.
-    pub(super) fn check(&self, session: &Session, check: &OutputCheck) -> Vec<String> {
+    pub(super) fn check_output(&self, session: &Session, check: &OutputCheck) -> Vec<String> {
         let step = check.step.index;
         let status = self.terminals[step].map_or(0, |terminal| session.terminal(terminal).status);
-        check.mismatches(&self.checked[&step], status)
+        check.mismatches(&self.checked_output[&step], status)
     }
 }

@@ -213,35 +213,35 @@ fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
 
 fn verb_effects(verb: &Verb, text: &str, healthy: LinkSpec) -> Vec<(Change, Scope)> {
     use Change::{Adjusts, Breaks, MayRepair, Repairs};
-    let one = |change: Change, scope: &[&str]| -> Vec<(Change, Scope)> {
+    let effect = |change: Change, scope: &[&str]| -> Vec<(Change, Scope)> {
         vec![(change, scope.iter().filter(|word| !word.is_empty()).map(|word| (*word).to_owned()).collect())]
     };
-    let each = |change: Change, kind: &str, hosts: &[String]| match hosts {
-        [] => one(change, &[kind]),
-        _ => hosts.iter().flat_map(|host| one(change, &[kind, host])).collect(),
+    let per_host = |change: Change, kind: &str, hosts: &[String]| match hosts {
+        [] => effect(change, &[kind]),
+        _ => hosts.iter().flat_map(|host| effect(change, &[kind, host])).collect(),
     };
     let setting = |is_healthy: bool| if is_healthy { Repairs } else { Adjusts };
     match verb {
         Verb::Kill { target: KillTarget::Named(host) | KillTarget::Daemon(host) } | Verb::Stop { host, .. } => {
-            one(Breaks, &["power", host])
+            effect(Breaks, &["power", host])
         }
-        Verb::Boot { host, .. } => one(Repairs, &["power", host]),
-        Verb::Pause { host } => one(Breaks, &["pause", host]),
-        Verb::Resume { host } => one(Repairs, &["pause", host]),
-        Verb::Crash { .. } | Verb::Unhealthy { .. } => one(Breaks, &["task"]),
+        Verb::Boot { host, .. } => effect(Repairs, &["power", host]),
+        Verb::Pause { host } => effect(Breaks, &["pause", host]),
+        Verb::Resume { host } => effect(Repairs, &["pause", host]),
+        Verb::Crash { .. } | Verb::Unhealthy { .. } => effect(Breaks, &["task"]),
         Verb::Partition { groups } => {
             let mut cuts = Vec::new();
             for (index, group) in groups.iter().enumerate() {
                 for other in groups[..index].iter().flatten() {
-                    cuts.extend(group.iter().flat_map(|host| one(Breaks, &["cut", host, other])));
+                    cuts.extend(group.iter().flat_map(|host| effect(Breaks, &["cut", host, other])));
                 }
             }
             cuts
         }
-        Verb::Cut { from, to } => one(Breaks, &["cut", from, to]),
-        Verb::Heal { hosts } => [each(Repairs, "cut", hosts), each(MayRepair, "flap", hosts)].concat(),
-        Verb::Block { host, port, .. } => one(Breaks, &["port", host, &port.to_string()]),
-        Verb::Unblock { host, port } => one(
+        Verb::Cut { from, to } => effect(Breaks, &["cut", from, to]),
+        Verb::Heal { hosts } => [per_host(Repairs, "cut", hosts), per_host(MayRepair, "flap", hosts)].concat(),
+        Verb::Block { host, port, .. } => effect(Breaks, &["port", host, &port.to_string()]),
+        Verb::Unblock { host, port } => effect(
             Repairs,
             &["port", host.as_deref().unwrap_or_default(), &port.map(|port| port.to_string()).unwrap_or_default()],
         ),
@@ -255,21 +255,21 @@ fn verb_effects(verb: &Verb, text: &str, healthy: LinkSpec) -> Vec<(Change, Scop
             ];
             settings
                 .into_iter()
-                .filter_map(|(key, is_healthy)| Some(one(setting(is_healthy?), &[key, a, b])))
+                .filter_map(|(key, is_healthy)| Some(effect(setting(is_healthy?), &[key, a, b])))
                 .flatten()
                 .collect()
         }
         Verb::LinkState { a, b, state } => match state {
-            LinkState::Down => one(Breaks, &["cut", a, b]),
-            LinkState::Up => [one(Repairs, &["cut", a, b]), one(MayRepair, &["flap", a, b])].concat(),
-            LinkState::Flaps(every) => one(setting(every.is_none()), &["flap", a, b]),
+            LinkState::Down => effect(Breaks, &["cut", a, b]),
+            LinkState::Up => [effect(Repairs, &["cut", a, b]), effect(MayRepair, &["flap", a, b])].concat(),
+            LinkState::Flaps(every) => effect(setting(every.is_none()), &["flap", a, b]),
         },
-        Verb::Clock { host, change: ClockChange::Jump(_) } => one(Adjusts, &["clock", host]),
-        Verb::Clock { host, change: ClockChange::Drift(drift) } => one(setting(*drift == 0), &["drift", host]),
-        Verb::Disk { host, state } => one(setting(*state == DiskState::Ok), &["disk", host]),
-        Verb::Registry { state, hosts } => each(setting(*state == RegistryState::Up), "registry", hosts),
-        Verb::Image { image, .. } => one(setting(text.trim_end().ends_with(" ok")), &["image", image]),
-        Verb::Backup { .. } | Verb::Restore { .. } => one(MayRepair, &[]),
+        Verb::Clock { host, change: ClockChange::Jump(_) } => effect(Adjusts, &["clock", host]),
+        Verb::Clock { host, change: ClockChange::Drift(drift) } => effect(setting(*drift == 0), &["drift", host]),
+        Verb::Disk { host, state } => effect(setting(*state == DiskState::Ok), &["disk", host]),
+        Verb::Registry { state, hosts } => per_host(setting(*state == RegistryState::Up), "registry", hosts),
+        Verb::Image { image, .. } => effect(setting(text.trim_end().ends_with(" ok")), &["image", image]),
+        Verb::Backup { .. } | Verb::Restore { .. } => effect(MayRepair, &[]),
         _ => Vec::new(),
     }
 }

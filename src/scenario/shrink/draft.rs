@@ -97,7 +97,7 @@ impl<'a> Original<'a> {
         Self { plan, seed, target, actions: actions(plan, seed, &steps), steps }
     }
 
-    pub(super) fn whole(&self) -> Draft {
+    pub(super) fn full_draft(&self) -> Draft {
         let (end, cut) = (self.plan.duration, Duration::ZERO..Duration::ZERO);
         let chosen =
             (0..self.actions.len()).filter(|index| matches!(self.actions[*index].role, Role::Fault | Role::Other));
@@ -225,8 +225,8 @@ impl<'a> Original<'a> {
         match self.target {
             Target::Expectation(expectation) => out + &render_expectation(expectation, draft),
             Target::Output { index, step } => {
-                let written = self.plan.document().get("output").and_then(|outputs| outputs.get(index)?.as_table());
-                let mut check = written.cloned().unwrap_or_default();
+                let output = self.plan.document().get("output").and_then(|outputs| outputs.get(index)?.as_table());
+                let mut check = output.cloned().unwrap_or_default();
                 let number = scripts.keys().take_while(|(_, index)| *index != step).count() as i64 + 1;
                 check.insert("step".into(), self.steps[step].name.clone().map_or(number.into(), Value::from));
                 format!("{out}\n[[output]]\n{check}")
@@ -288,8 +288,8 @@ fn render_expectation(expectation: &Expectation, draft: &Draft) -> String {
 /// candidate is rejected as invalid.
 fn without_hosts(action: &Action, removed: &BTreeSet<String>) -> String {
     let list = |hosts: &Vec<String>| {
-        let left: Vec<&str> = hosts.iter().filter(|host| !removed.contains(*host)).map(String::as_str).collect();
-        if left.is_empty() { hosts.join(" ") } else { left.join(" ") }
+        let remaining: Vec<&str> = hosts.iter().filter(|host| !removed.contains(*host)).map(String::as_str).collect();
+        if remaining.is_empty() { hosts.join(" ") } else { remaining.join(" ") }
     };
     match &action.verb {
         _ if action.text.contains('$') => action.text.clone(),
@@ -327,10 +327,10 @@ fn smaller_cluster(mut cluster: Table, removed: &BTreeSet<String>) -> Table {
             listed.extend(split_group(count, prefix, &Table::from_iter([("role".into(), role.into())]), removed));
         }
     }
-    for written in cluster.get("host").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_table) {
-        let (mut host, name) = (written.clone(), written.get("name").and_then(Value::as_str).unwrap_or_default());
+    for entry in cluster.get("host").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_table) {
+        let (mut host, name) = (entry.clone(), entry.get("name").and_then(Value::as_str).unwrap_or_default());
         let (rest, stays) = match host.get_mut("count") {
-            Some(Value::Integer(count)) => (split_group(count, name, written, removed), *count > 0),
+            Some(Value::Integer(count)) => (split_group(count, name, entry, removed), *count > 0),
             _ => (Vec::new(), !removed.contains(name)),
         };
         listed.extend(stays.then_some(host).into_iter().chain(rest));

@@ -2,11 +2,11 @@
 
 use super::draft::{Draft, Original, Target, mentions};
 use crate::engine::{Duration, Time};
-use crate::observe::{Observed, Root, View};
+use crate::observe::{Root, View, WorldView};
 use crate::scenario::run::Options;
 use crate::scenario::sweep::{Trial, digest};
 use crate::scenario::{Expectation, Judgement, Outcome, Plan, When};
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use regex::Regex;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -101,10 +101,10 @@ impl<'a> Oracle<'a> {
         let mut plan = self.load(&self.original.render(draft))?;
         plan.duration = symptom.at;
         let outcome = self.run(&plan, true);
-        let view = Observed(outcome.session.world());
+        let view = WorldView(outcome.session.world());
         let mut services = BTreeMap::new();
         for record in view.0.env.trace.iter().filter(|_| concerns_services) {
-            if let What::Service { name, mode, task, .. } = &record.what {
+            if let TraceEvent::Service { name, mode, task, .. } = &record.what {
                 services.insert(name.to_string(), format!("{mode:?} {task:?}"));
             }
         }
@@ -124,8 +124,8 @@ impl<'a> Oracle<'a> {
     fn verdict(&mut self, draft: &Draft) -> Verdict {
         let text = self.original.render(draft);
         let key = digest(&[&text]);
-        if let Some(known) = self.verdicts.get(&key) {
-            return known.clone();
+        if let Some(cached) = self.verdicts.get(&key) {
+            return cached.clone();
         }
         let verdict = self.load(&text).map_or(Verdict::Unusable, |plan| self.judge(plan));
         self.verdicts.entry(key).or_insert(verdict).clone()

@@ -1,7 +1,7 @@
 //! Explains failed expectations: replays a run to each failure and asks `why` about the objects in the condition.
 
 use super::Finding;
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::predicate::{Condition, Subject};
 use crate::scenario::Plan;
 use crate::scenario::run::{Execution, Options};
@@ -34,7 +34,7 @@ fn explain(session: &Session, condition: &Condition) -> String {
             failed.map(|number| format!("request {number}"))
         }
     };
-    let names = condition.subjects(&Observed(world)).into_iter().filter_map(name);
+    let names = condition.subjects(&WorldView(world)).into_iter().filter_map(name);
     let answers = names.filter_map(|name| Some((session.why(&name).ok()?, name)));
     let mut out = String::new();
     for (answer, name) in answers.take(MAX_SUBJECTS) {

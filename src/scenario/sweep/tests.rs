@@ -4,13 +4,13 @@ use super::*;
 use proptest::prelude::*;
 
 #[test]
-fn ranges_of_seeds() {
+fn seed_ranges_are_parsed() {
     let range = |first, last| Ok(Seeds { first, last });
     assert_eq!(Seeds::parse("1..200"), range(1, 200));
     assert_eq!(Seeds::parse("1..=200"), range(1, 200));
     assert_eq!(Seeds::parse("7"), range(7, 7));
     assert_eq!(Seeds::parse("7..7").map(Seeds::count), Ok(1));
-    for (text, said) in [
+    for (text, message) in [
         ("", "invalid seed \"\"; use a range such as 1..200"),
         ("1-200", "invalid seed \"1-200\"; use a range such as 1..200"),
         ("1..", "invalid seed \"\"; use a range such as 1..200"),
@@ -18,16 +18,16 @@ fn ranges_of_seeds() {
         ("0..1000000", "more than 1000000 seeds; split the range into several sweeps"),
         ("0..18446744073709551615", "more than 1000000 seeds; split the range into several sweeps"),
     ] {
-        assert_eq!(Seeds::parse(text).unwrap_err(), said, "{text}");
+        assert_eq!(Seeds::parse(text).unwrap_err(), message, "{text}");
     }
 }
 
 #[test]
-fn shares_of_seeds() {
+fn shards_partition_the_seeds() {
     let seeds = Seeds { first: 10, last: 20 };
     let mut all: Vec<u64> = Vec::new();
-    for share in ["1/3", "2/3", "3/3"] {
-        all.extend(Shard::parse(share).unwrap().seeds(seeds));
+    for shard in ["1/3", "2/3", "3/3"] {
+        all.extend(Shard::parse(shard).unwrap().seeds(seeds));
     }
     assert_eq!(Shard::parse("2/3").unwrap().seeds(seeds), [11, 14, 17, 20]);
     all.sort_unstable();
@@ -65,21 +65,21 @@ fn distributions() {
     (1..=100).for_each(|seed| sweep.add(result(seed, Ending::Held, Some(seed as i64 * 100))));
     sweep.add(result(101, Ending::Failed, None));
     sweep.add(SeedResult::panicked(102, String::new()));
-    let of = sweep.distribution(0);
-    assert_eq!((of.count(), of.not_reached, of.not_begun), (100, 1, 0));
-    assert_eq!(of.range(), Some((Duration::from_millis(100), Duration::from_secs(10))));
-    for hundredths in [5, 50, 95, 99, 100] {
-        let exact = f64::from(hundredths) * 1e8;
-        let value = of.percentile(hundredths).map_or(0.0, |value| value.as_nanos() as f64);
-        assert!((value - exact).abs() <= exact * 0.001, "{hundredths}: {value}");
+    let distribution = sweep.distribution(0);
+    assert_eq!((distribution.count(), distribution.not_reached, distribution.not_begun), (100, 1, 0));
+    assert_eq!(distribution.range(), Some((Duration::from_millis(100), Duration::from_secs(10))));
+    for percent in [5, 50, 95, 99, 100] {
+        let exact = f64::from(percent) * 1e8;
+        let value = distribution.percentile(percent).map_or(0.0, |value| value.as_nanos() as f64);
+        assert!((value - exact).abs() <= exact * 0.001, "{percent}: {value}");
     }
-    assert_eq!(of.percentile(100), Some(Duration::from_secs(10)), "never more than the longest");
-    assert_eq!(of.percentile(0), Some(Duration::from_millis(100)));
+    assert_eq!(distribution.percentile(100), Some(Duration::from_secs(10)), "never more than the longest");
+    assert_eq!(distribution.percentile(0), Some(Duration::from_millis(100)));
 }
 
 proptest! {
     #[test]
-    fn the_order_of_coming_does_not_matter(order in Just((0..30u64).collect::<Vec<_>>()).prop_shuffle()) {
+    fn insertion_order_does_not_matter(order in Just((0..30u64).collect::<Vec<_>>()).prop_shuffle()) {
         let make = |seed: u64| result(seed, Ending::ALL[seed as usize % 6], (!seed.is_multiple_of(7)).then_some(seed as i64));
         let (mut one, mut other) = (Sweep::default(), Sweep::default());
         (0..30).for_each(|seed| one.add(make(seed)));

@@ -107,7 +107,8 @@ impl Trial {
             Judgement::Failed { at, explanation } => Some((true, Some(*at), explanation.clone())),
             Judgement::Unknown { reason } => Some((false, None, reason.clone())),
         });
-        let outputs = run.outputs.iter().map(|wrong| (!wrong.is_empty()).then(|| (true, None, wrong.join("\n"))));
+        let outputs =
+            run.outputs.iter().map(|mismatches| (!mismatches.is_empty()).then(|| (true, None, mismatches.join("\n"))));
         let mut findings = Vec::new();
         for (check, (found, name)) in expectations.chain(outputs).zip(&names).enumerate() {
             if let Some((failed, at, explanation)) = found {

@@ -3,7 +3,7 @@
 use super::Session;
 use crate::docker::{Completion, Objects};
 use crate::net::HostId;
-use crate::observe::{Observed, View};
+use crate::observe::{View, WorldView};
 use crate::predicate::score;
 use crate::session::shell::verb::{self, VerbDoc};
 
@@ -15,10 +15,10 @@ impl Session {
         for form in doc.forms {
             let tokens: Vec<&str> = form.split(' ').filter(|token| !token.is_empty()).collect();
             let mut next = Vec::new();
-            follow(&tokens, words, &mut next);
-            for completion in next.into_iter().flat_map(|token| self.token(host, token)) {
+            next_tokens(&tokens, words, &mut next);
+            for completion in next.into_iter().flat_map(|token| self.complete_token(host, token)) {
                 let given = words.contains(&completion.word) || words.iter().any(|w| is_setting(w, &completion.word));
-                if !given && !found.iter().any(|known| known.word == completion.word) {
+                if !given && !found.iter().any(|existing| existing.word == completion.word) {
                     found.push(completion);
                 }
             }
@@ -27,14 +27,14 @@ impl Session {
     }
 
     /// The completions for one token of a usage form.
-    fn token(&self, host: HostId, token: &str) -> Vec<Completion> {
+    fn complete_token(&self, host: HostId, token: &str) -> Vec<Completion> {
         let plain = token.trim_matches(['[', ']', '.']);
         if plain == "|" || plain == "->" {
             return vec![Completion::new(plain, "")];
         }
-        let view = Observed(&self.world);
+        let view = WorldView(&self.world);
         let fixed = |words: &[(&str, &str)]| words.iter().map(|(word, about)| Completion::new(*word, *about)).collect();
-        let hosts = || view.hosts().iter().map(host_line).collect::<Vec<_>>();
+        let hosts = || view.hosts().iter().map(host_completion).collect::<Vec<_>>();
         let tasks = || {
             let containers = view.containers();
             let running = containers.iter().filter(|container| container.running && !container.task.is_empty());
@@ -84,7 +84,7 @@ impl Session {
     }
 }
 
-fn host_line(host: &crate::observe::Host) -> Completion {
+fn host_completion(host: &crate::observe::Host) -> Completion {
     let state = match (host.up, host.daemon, host.paused) {
         (false, ..) => "host, powered off",
         (_, false, _) => "host, Docker daemon stopped",
@@ -101,17 +101,17 @@ fn is_setting(word: &str, offered: &str) -> bool {
 }
 
 /// Collects the tokens of a usage form that can follow `words`. Bracketed tokens are optional.
-fn follow<'a>(tokens: &[&'a str], words: &[String], next: &mut Vec<&'a str>) {
+fn next_tokens<'a>(tokens: &[&'a str], words: &[String], next: &mut Vec<&'a str>) {
     let Some((token, rest)) = tokens.split_first() else { return };
     if token.starts_with('[') {
-        follow(&tokens[group(tokens)..], words, next);
+        next_tokens(&tokens[group_len(tokens)..], words, next);
     }
     match words.split_first() {
         None => next.push(token),
         Some((word, others)) if accepts(token, word) => {
-            follow(rest, others, next);
+            next_tokens(rest, others, next);
             if token.contains("..") {
-                follow(tokens, others, next);
+                next_tokens(tokens, others, next);
             }
         }
         Some(_) => {}
@@ -119,12 +119,12 @@ fn follow<'a>(tokens: &[&'a str], words: &[String], next: &mut Vec<&'a str>) {
 }
 
 /// Number of tokens in the bracketed group that starts at the first token.
-fn group(tokens: &[&str]) -> usize {
+fn group_len(tokens: &[&str]) -> usize {
     let mut depth = 0_usize;
-    for (place, token) in tokens.iter().enumerate() {
+    for (index, token) in tokens.iter().enumerate() {
         depth = (depth + token.matches('[').count()).saturating_sub(token.matches(']').count());
         if depth == 0 {
-            return place + 1;
+            return index + 1;
         }
     }
     tokens.len()

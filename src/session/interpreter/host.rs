@@ -1,7 +1,7 @@
 //! A simulated host as the shell sees it: its disk, its identity and its programs.
 
 use crate::net::HostId;
-use crate::session::hint::instead;
+use crate::session::hint::not_simulated_hint;
 use crate::session::machine::selected_machine;
 use crate::session::{HOME, Session, TerminalId, host_programs};
 use crate::shell::{self, Environment, Lookup, Metadata, NOT_FOUND, System, Transcript};
@@ -70,25 +70,26 @@ pub(super) struct HostSystem<'a> {
 impl System for HostSystem<'_> {
     fn metadata(&self, path: &str) -> Option<Metadata> {
         let paths = &self.session.world.host(self.host).engine.paths;
-        let (is_dir, size, mode, modified) = match (paths.written().get(path), self.session.file_of(self.host, path)) {
-            (Some(Entry::File(file)), _) => (false, file.content.len(), file.mode, file.at.nanos()),
-            (Some(Entry::Folder(at)), _) => (true, 0, 0o755, at.nanos()),
-            (_, Some(content)) => (false, content.len(), 0o644, 0),
-            _ if paths.has_folder(path) && !is_system_file(path) => (true, 0, 0o755, 0),
-            _ if paths.has(path) => (false, 1, if path.contains("/bin/") { 0o755 } else { 0o644 }, 0),
-            _ => return None,
-        };
+        let (is_dir, size, mode, modified) =
+            match (paths.written().get(path), self.session.read_host_file(self.host, path)) {
+                (Some(Entry::File(file)), _) => (false, file.content.len(), file.mode, file.at.nanos()),
+                (Some(Entry::Folder(at)), _) => (true, 0, 0o755, at.nanos()),
+                (_, Some(content)) => (false, content.len(), 0o644, 0),
+                _ if paths.has_folder(path) && !is_system_file(path) => (true, 0, 0o755, 0),
+                _ if paths.has(path) => (false, 1, if path.contains("/bin/") { 0o755 } else { 0o644 }, 0),
+                _ => return None,
+            };
         Some(Metadata { is_dir, size, mode, owner: (USER_ID, USER_ID), modified })
     }
 
     fn read(&self, path: &str) -> Result<Arc<[u8]>, String> {
         self.session
-            .file_of(self.host, path)
+            .read_host_file(self.host, path)
             .ok_or_else(|| self.metadata(path).map_or(NOT_FOUND, |_| NO_CONTENTS).to_owned())
     }
 
     fn list(&self, path: &str) -> Vec<String> {
-        self.session.names_in(self.host, path).into_iter().map(|(name, _)| name).collect()
+        self.session.list_folder(self.host, path).into_iter().map(|(name, _)| name).collect()
     }
 
     fn write(&mut self, path: &str, content: &[u8], append: bool) -> Result<(), String> {
@@ -153,7 +154,7 @@ impl System for HostSystem<'_> {
             "nc" => Lookup::External { reads_stdin: !argv.iter().any(|arg| arg.starts_with('-') && arg.contains('z')) },
             "date" if argv.len() == 1 => Lookup::External { reads_stdin: false },
             name if shell::provides(name) => Lookup::Default,
-            name if host_programs().any(|program| program == name) || instead(name).is_some() => {
+            name if host_programs().any(|program| program == name) || not_simulated_hint(name).is_some() => {
                 Lookup::External { reads_stdin: false }
             }
             _ => Lookup::Default,

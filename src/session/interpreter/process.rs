@@ -4,17 +4,17 @@ use super::{POLL, POLL_EVERY, Progress};
 use crate::docker::{Client, Effect, Environment, Input as ClientInput, TERMINAL};
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::observe::Observed;
+use crate::observe::WorldView;
 use crate::predicate::Verdict;
-use crate::session::terminal::{Failed, Process};
+use crate::session::terminal::{FailedCommand, Process};
 use crate::session::{Session, TerminalId};
 use crate::shell::Exec;
 use crate::swarm::world::event::ClientId;
-use crate::swarm::world::{DaemonState, Told};
+use crate::swarm::world::{ClientEvent, DaemonState};
 use std::collections::VecDeque;
 
 /// Start-up time of the Docker client, from exec to its first request.
-const START: Duration = Duration::from_millis(12);
+const CLIENT_STARTUP: Duration = Duration::from_millis(12);
 
 /// Maximum number of words in a docker command.
 const MAX_WORDS: usize = 2_000;
@@ -29,7 +29,7 @@ impl Session {
         }
         if count > MAX_WORDS {
             terminal.status = 126;
-            return terminal.complain(&format!(
+            return terminal.print_err(&format!(
                 "bash: docker: Argument list too long ({count} words; a docker command takes {MAX_WORDS} at most here)\n"
             ));
         }
@@ -41,7 +41,7 @@ impl Session {
             stdin: stdin.unwrap_or_default().into(),
             environment: env.into(),
         });
-        let timer = self.world.client_timer(client, 0, START);
+        let timer = self.world.client_timer(client, 0, CLIENT_STARTUP);
         self.world.env.remark_command(timer, host, text);
     }
 
@@ -50,37 +50,37 @@ impl Session {
         self.clients.remove(&client);
         let terminal = &mut self.terminals[id.0];
         terminal.process = None;
-        terminal.told.clear();
+        terminal.client_events.clear();
         terminal.status = status;
     }
 
     pub(super) fn advance_process(&mut self, id: TerminalId) -> Progress {
         let now = self.world.now();
         let terminal = &mut self.terminals[id.0];
-        let told = terminal.told.pop_front();
-        let Some(process) = terminal.process.as_mut() else { return Progress::Waits };
+        let event = terminal.client_events.pop_front();
+        let Some(process) = terminal.process.as_mut() else { return Progress::Blocked };
         match process {
-            Process::Sleep { client } => match told {
+            Process::Sleep { client } => match event {
                 Some(_) => {
                     let client = *client;
                     self.end_process(id, client, 0);
                     Progress::More
                 }
-                None => Progress::Waits,
+                None => Progress::Blocked,
             },
             Process::Until { watcher, deadline, client } => {
-                let holds = *watcher.judge(&Observed(&self.world)).0 == Verdict::True;
-                let late = now >= *deadline;
-                if !holds && !late {
-                    if matches!(told, Some(Told::Timer { number: POLL, .. })) {
+                let holds = *watcher.judge(&WorldView(&self.world)).0 == Verdict::True;
+                let timed_out = now >= *deadline;
+                if !holds && !timed_out {
+                    if matches!(event, Some(ClientEvent::Timer { number: POLL, .. })) {
                         let client = *client;
                         self.world.client_timer(client, POLL, POLL_EVERY);
                     }
-                    return Progress::Waits;
+                    return Progress::Blocked;
                 }
                 let client = *client;
                 let text = (!holds).then(|| {
-                    t!(wait_timed_out, condition = watcher.condition().explain(&Observed(&self.world)).trim_end())
+                    t!(wait_timed_out, condition = watcher.condition().explain(&WorldView(&self.world)).trim_end())
                 });
                 self.end_process(id, client, i32::from(!holds));
                 if let Some(text) = text {
@@ -88,16 +88,16 @@ impl Session {
                 }
                 Progress::More
             }
-            Process::Browser { .. } | Process::Load { .. } | Process::Asks { .. } => {
-                let Some(told) = told else { return Progress::Waits };
-                self.heard(id, told);
+            Process::Browser { .. } | Process::Load { .. } | Process::NetworkClient { .. } => {
+                let Some(event) = event else { return Progress::Blocked };
+                self.handle_client_event(id, event);
                 Progress::More
             }
             // Waits for the front end to provide the file.
-            Process::Put { .. } => Progress::Waits,
+            Process::Put { .. } => Progress::Blocked,
             Process::Starting { client, args, stdin, piped, environment } => {
-                if told.is_none() {
-                    return Progress::Waits;
+                if event.is_none() {
+                    return Progress::Blocked;
                 }
                 // Make the command the notable cause of its API requests.
                 self.world.env.kernel.mark_notable();
@@ -116,33 +116,33 @@ impl Session {
                 if let Some(process) = self.terminals[id.0].process.as_mut() {
                     *process = Process::Docker { client, machine: Box::new(machine), stdin, args: args.into() };
                 }
-                self.carry_out(id, client, effects);
+                self.apply_effects(id, client, effects);
                 Progress::More
             }
             Process::Docker { client, machine, .. } => {
-                let input = match told {
-                    None => return Progress::Waits,
-                    Some(Told::Answer { number, answer, .. }) => {
+                let input = match event {
+                    None => return Progress::Blocked,
+                    Some(ClientEvent::Answer { number, answer, .. }) => {
                         if let (Ok(response), Some(running)) = (&*answer, &mut terminal.running) {
                             running.changed |= response.is_change();
                         }
                         ClientInput::Answer { request: number, answer: (*answer).clone() }
                     }
-                    Some(Told::Timer { .. } | Told::Heard { .. }) => ClientInput::Timer,
+                    Some(ClientEvent::Timer { .. } | ClientEvent::Heard { .. }) => ClientInput::Timer,
                 };
                 let client = *client;
                 let effects = machine.step(input, now.nanos());
-                self.carry_out(id, client, effects);
+                self.apply_effects(id, client, effects);
                 Progress::More
             }
         }
     }
 
-    pub(in crate::session) fn carry_out(&mut self, id: TerminalId, client: ClientId, effects: Vec<Effect>) {
+    pub(in crate::session) fn apply_effects(&mut self, id: TerminalId, client: ClientId, effects: Vec<Effect>) {
         let now = self.world.now().nanos();
         self.collect_response(id);
         let mut queue: VecDeque<Effect> = effects.into();
-        let mut said = String::new();
+        let mut last_stderr = String::new();
         while let Some(effect) = queue.pop_front() {
             match effect {
                 Effect::Request { request, body } => {
@@ -155,11 +155,11 @@ impl Session {
                 // Wait for the user to type the input.
                 Effect::ReadFile { path } if path == TERMINAL => {}
                 Effect::ReadFile { path } => {
-                    let known = self.file_of(self.terminals[id.0].host, &self.path_at(id, &path));
+                    let file = self.read_host_file(self.terminals[id.0].host, &self.path_at(id, &path));
                     if let Some(Process::Docker { machine, stdin, .. }) = self.terminals[id.0].process.as_mut() {
                         let content = match path.as_str() {
                             "-" | "/dev/stdin" => Ok(stdin.clone()),
-                            _ => known.ok_or("no such file or directory"),
+                            _ => file.ok_or("no such file or directory"),
                         };
                         let content = content.map_err(str::to_owned);
                         queue.extend(machine.step(ClientInput::File { path, content }, now));
@@ -167,8 +167,8 @@ impl Session {
                 }
                 Effect::Stdout(text) => self.terminals[id.0].print(&text),
                 Effect::Stderr(text) => {
-                    self.terminals[id.0].complain(&text);
-                    said = text;
+                    self.terminals[id.0].print_err(&text);
+                    last_stderr = text;
                 }
                 Effect::Exit(status) => {
                     self.take_client_assumptions(id);
@@ -177,7 +177,7 @@ impl Session {
                         _ => None,
                     };
                     self.end_process(id, client, status);
-                    self.terminals[id.0].failed = args.map(|args| Failed { args, said }.into());
+                    self.terminals[id.0].failed = args.map(|args| FailedCommand { args, said: last_stderr }.into());
                     return;
                 }
             }
@@ -192,7 +192,7 @@ impl Session {
             return true;
         };
         let (client, effects) = (*client, machine.step(ClientInput::Interrupt, now));
-        self.carry_out(id, client, effects);
+        self.apply_effects(id, client, effects);
         // An attached client forwards the signal to its container, and `service create` stops watching and succeeds.
         self.terminals[id.0].process.is_none() && self.terminals[id.0].status != 0
     }
@@ -206,7 +206,7 @@ impl Session {
                 | Process::Until { client, .. }
                 | Process::Browser { client, .. }
                 | Process::Load { client, .. }
-                | Process::Asks { client, .. },
+                | Process::NetworkClient { client, .. },
             ) => self.end_process(id, client, status),
             Some(Process::Put { .. }) | None => self.terminals[id.0].status = status,
         }

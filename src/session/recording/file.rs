@@ -45,15 +45,15 @@ pub enum RecordingError {
     },
 }
 
-fn wrong(place: impl Into<String>, problem: impl Into<String>) -> RecordingError {
-    RecordingError::Content { place: place.into(), problem: problem.into() }
+fn invalid(location: impl Into<String>, problem: impl Into<String>) -> RecordingError {
+    RecordingError::Content { place: location.into(), problem: problem.into() }
 }
 
 pub(super) fn write(recording: &Recording) -> String {
-    let start = &recording.start;
-    let name = |host: HostId| start.hosts.get(host.index()).map_or_else(String::new, |host| host.name.clone());
+    let parse_config = &recording.start;
+    let name = |host: HostId| parse_config.hosts.get(host.index()).map_or_else(String::new, |host| host.name.clone());
     let input = |entry: &Entry| {
-        let mut out = FileInput { at: time(entry.at.at), event: entry.at.event, ..FileInput::default() };
+        let mut out = FileInput { at: format_time(entry.at.at), event: entry.at.event, ..FileInput::default() };
         match &entry.input {
             Input::Open { host, width } => (out.open, out.width) = (Some(name(*host)), *width),
             Input::Resize { terminal, width } => {
@@ -66,30 +66,38 @@ pub(super) fn write(recording: &Recording) -> String {
                 (out.terminal, out.handed_in) = (Some(terminal.0), true);
                 match content {
                     Ok(content) => out.content = FileContent::of(content),
-                    Err(why) => out.refused = Some(why.clone()),
+                    Err(reason) => out.refused = Some(reason.clone()),
                 }
             }
         }
         out
     };
-    let Seed(seed) = start.seed;
+    let Seed(seed) = parse_config.seed;
     let file = FileRecording {
         format: FORMAT,
         model: recording.model.clone(),
         seed: seed.into(),
         fingerprint: recording.fingerprint.map(|fingerprint| fingerprint.to_string()),
-        end: shape::FileMoment { at: time(recording.end.at), event: recording.end.event },
-        hosts: Hosts::of(start),
-        network: (&start.link).into(),
-        daemon: (&start.settings).into(),
-        host: if Hosts::of(start).is_some() { Vec::new() } else { start.hosts.iter().map(Into::into).collect() },
-        image: start.catalogue.entries().map(|(name, _)| image::FileImage::of(name, &start.catalogue)).collect(),
+        end: shape::FileMoment { at: format_time(recording.end.at), event: recording.end.event },
+        hosts: Hosts::of(parse_config),
+        network: (&parse_config.link).into(),
+        daemon: (&parse_config.settings).into(),
+        host: if Hosts::of(parse_config).is_some() {
+            Vec::new()
+        } else {
+            parse_config.hosts.iter().map(Into::into).collect()
+        },
+        image: parse_config
+            .catalogue
+            .entries()
+            .map(|(name, _)| image::FileImage::of(name, &parse_config.catalogue))
+            .collect(),
         mark: recording
             .marks
             .iter()
             .map(|mark| FileMark {
                 name: mark.name.clone(),
-                at: time(mark.at.at),
+                at: format_time(mark.at.at),
                 event: mark.at.event,
                 position: mark.position,
             })
@@ -107,15 +115,15 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     // Git and editors on Windows convert line ends. A recorded carriage return is always escaped, so none is lost.
     let text = &text.replace("\r\n", "\n");
     // Check the version first, since a later format may have unknown keys.
-    let whole: toml::Table = text.parse().map_err(|error: toml::de::Error| RecordingError::Shape(error.to_string()))?;
-    match whole.get("format").and_then(toml::Value::as_integer) {
+    let table: toml::Table = text.parse().map_err(|error: toml::de::Error| RecordingError::Shape(error.to_string()))?;
+    match table.get("format").and_then(toml::Value::as_integer) {
         Some(1..=FORMAT) => {}
         Some(other) => return Err(RecordingError::Format(other)),
-        None => return Err(wrong("format", format!("expected `format = {FORMAT}`"))),
+        None => return Err(invalid("format", format!("expected `format = {FORMAT}`"))),
     }
     let file: FileRecording = toml::from_str(text).map_err(|error| RecordingError::Shape(error.to_string()))?;
-    let start = start(&file)?;
-    let mut reader = Reader { start: &start, last: Moment { at: Time::ZERO, event: 0 }, terminals: 0 };
+    let start = parse_config(&file)?;
+    let mut reader = Reader { parse_config: &start, last: Moment { at: Time::ZERO, event: 0 }, terminals: 0 };
     let mut inputs = Vec::new();
     for (number, input) in file.input.into_iter().enumerate() {
         inputs.push(reader.entry(input, &format!("input {}", number + 1))?);
@@ -123,70 +131,70 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     let end = reader.moment(&file.end.at, file.end.event, "end")?;
     let mut marks = Vec::new();
     for mark in file.mark {
-        let place = format!("mark {:?}", mark.name);
-        let at = Moment { at: moment(&mark.at, &place)?, event: mark.event };
+        let location = format!("mark {:?}", mark.name);
+        let at = Moment { at: moment(&mark.at, &location)?, event: mark.event };
         marks.push(Mark { name: mark.name, at, position: mark.position });
     }
     let fingerprint = file.fingerprint.map(|text| text.parse()).transpose();
-    let fingerprint = fingerprint.map_err(|error| wrong("fingerprint", format!("{error}")))?;
+    let fingerprint = fingerprint.map_err(|error| invalid("fingerprint", format!("{error}")))?;
     let (start, inputs, marks) = (Arc::new(start), Arc::new(inputs), Arc::new(marks));
     Ok(Recording { model: file.model, start, inputs, marks, end, fingerprint })
 }
 
 /// Parser state for checking that inputs are in order and refer to open terminals.
 struct Reader<'a> {
-    start: &'a DataCentre,
+    parse_config: &'a DataCentre,
     last: Moment,
     terminals: usize,
 }
 
 impl Reader<'_> {
-    fn moment(&mut self, at: &str, event: u64, place: &str) -> Result<Moment, RecordingError> {
-        let moment = Moment { at: moment(at, place)?, event };
+    fn moment(&mut self, at: &str, event: u64, location: &str) -> Result<Moment, RecordingError> {
+        let moment = Moment { at: moment(at, location)?, event };
         if moment.at < self.last.at || moment.event < self.last.event {
-            return Err(wrong(place, "inputs must be ordered by time and event number"));
+            return Err(invalid(location, "inputs must be ordered by time and event number"));
         }
         self.last = moment;
         Ok(moment)
     }
 
-    fn entry(&mut self, file: FileInput, place: &str) -> Result<Entry, RecordingError> {
-        let at = self.moment(&file.at, file.event, place)?;
+    fn entry(&mut self, file: FileInput, location: &str) -> Result<Entry, RecordingError> {
+        let at = self.moment(&file.at, file.event, location)?;
         let terminal = |number: Option<usize>| match number {
             Some(number) if number < self.terminals => Ok(TerminalId(number)),
-            Some(number) => Err(wrong(place, format!("terminal {number} is not open: {} are", self.terminals))),
-            None => Err(wrong(place, "expected `terminal`, the number of an open terminal")),
+            Some(number) => Err(invalid(location, format!("terminal {number} is not open: {} are", self.terminals))),
+            None => Err(invalid(location, "expected `terminal`, the number of an open terminal")),
         };
         if file.resized {
-            let alone =
+            let is_only_key =
                 (file.open, file.typed, file.interrupt, file.put, file.handed_in) == (None, None, false, None, false);
             let input = Input::Resize { terminal: terminal(file.terminal)?, width: file.width };
-            return if alone {
+            return if is_only_key {
                 Ok(Entry { at, input })
             } else {
-                Err(wrong(place, "`resized` can only be combined with `width`"))
+                Err(invalid(location, "`resized` can only be combined with `width`"))
             };
         }
         let input = match (file.open, file.typed, file.interrupt, file.put, file.handed_in) {
             (Some(host), None, false, None, false) => {
-                let found = self.start.hosts.iter().position(|spec| spec.name == host);
-                let number = found.ok_or_else(|| wrong(place, format!("there is no host {host}")))?;
+                let found = self.parse_config.hosts.iter().position(|spec| spec.name == host);
+                let number = found.ok_or_else(|| invalid(location, format!("there is no host {host}")))?;
                 self.terminals += 1;
                 Input::Open { host: HostId(number as u16), width: file.width }
             }
             (None, Some(text), false, None, false) => Input::Typed { terminal: terminal(file.terminal)?, text },
             (None, None, true, None, false) => Input::Interrupt { terminal: terminal(file.terminal)? },
-            (None, None, false, Some(path), false) => Input::Put { path, content: content(file.content, place)? },
+            (None, None, false, Some(path), false) => Input::Put { path, content: content(file.content, location)? },
             (None, None, false, None, true) => {
                 let content = match file.refused {
-                    Some(why) => Err(why),
-                    None => Ok(content(file.content, place)?),
+                    Some(reason) => Err(reason),
+                    None => Ok(content(file.content, location)?),
                 };
                 Input::HandIn { terminal: terminal(file.terminal)?, content }
             }
             _ => {
-                return Err(wrong(
-                    place,
+                return Err(invalid(
+                    location,
                     "expected one of `open`, `resized`, `typed`, `interrupt`, `put`, `handed_in`",
                 ));
             }
@@ -195,55 +203,55 @@ impl Reader<'_> {
     }
 }
 
-fn content(content: Option<FileContent>, place: &str) -> Result<Arc<[u8]>, RecordingError> {
+fn content(content: Option<FileContent>, location: &str) -> Result<Arc<[u8]>, RecordingError> {
     match content {
         Some(FileContent { text: Some(text), hex: None }) => Ok(text.into_bytes().into()),
         Some(FileContent { text: None, hex: Some(hex) }) => shape::unhex(&hex)
             .map(Into::into)
-            .ok_or_else(|| wrong(place, "`content.hex` is not made of pairs of hexadecimal digits")),
-        _ => Err(wrong(place, "expected `content` with either `text` or `hex`")),
+            .ok_or_else(|| invalid(location, "`content.hex` is not made of pairs of hexadecimal digits")),
+        _ => Err(invalid(location, "expected `content` with either `text` or `hex`")),
     }
 }
 
-fn start(file: &FileRecording) -> Result<DataCentre, RecordingError> {
-    let seed = file.seed.value().ok_or_else(|| wrong("seed", "expected a number from 0 to 2^64 - 1"))?;
+fn parse_config(file: &FileRecording) -> Result<DataCentre, RecordingError> {
+    let seed = file.seed.value().ok_or_else(|| invalid("seed", "expected a number from 0 to 2^64 - 1"))?;
     let hosts = match &file.hosts {
-        Some(hosts) => hosts.specs().map_err(|problem| wrong("hosts", problem))?,
+        Some(hosts) => hosts.specs().map_err(|problem| invalid("hosts", problem))?,
         None => {
             let hosts: Result<Vec<HostSpec>, String> = file.host.iter().map(TryInto::try_into).collect();
-            hosts.map_err(|problem| wrong("host", problem))?
+            hosts.map_err(|problem| invalid("host", problem))?
         }
     };
     if hosts.is_empty() || hosts.len() > limits::HOSTS {
-        return Err(wrong(
+        return Err(invalid(
             "hosts",
             format!("the number of hosts must be between 1 and {} (got {})", limits::HOSTS, hosts.len()),
         ));
     }
     let mut names: Vec<&str> = hosts.iter().map(|host| host.name.as_str()).collect();
     names.sort_unstable();
-    if let Some(twice) = names.windows(2).find(|pair| pair[0] == pair[1]) {
-        return Err(wrong("host", format!("two hosts are called {}", twice[0])));
+    if let Some(duplicate) = names.windows(2).find(|pair| pair[0] == pair[1]) {
+        return Err(invalid("host", format!("two hosts are called {}", duplicate[0])));
     }
-    let mut centre = DataCentre::of(seed, hosts);
-    centre.link = file.network.read().map_err(|problem| wrong("network", problem))?;
-    centre.settings = file.daemon.read(centre.settings).map_err(|problem| wrong("daemon", problem))?;
+    let mut config = DataCentre::of(seed, hosts);
+    config.link = file.network.read().map_err(|problem| invalid("network", problem))?;
+    config.settings = file.daemon.read(config.settings).map_err(|problem| invalid("daemon", problem))?;
     for image in &file.image {
-        image.add_to(&mut centre.catalogue).map_err(|problem| wrong(format!("image {:?}", image.name()), problem))?;
+        image.add_to(&mut config.catalogue).map_err(|problem| invalid(format!("image {:?}", image.name()), problem))?;
     }
-    Ok(centre)
+    Ok(config)
 }
 
 /// Formats a time as the exact duration since the start.
-fn time(at: Time) -> String {
+fn format_time(at: Time) -> String {
     at.since(Time::ZERO).to_string()
 }
 
-fn moment(text: &str, place: &str) -> Result<Time, RecordingError> {
-    let since = Duration::parse(text).map_err(|error| wrong(place, error.to_string()))?;
+fn moment(text: &str, location: &str) -> Result<Time, RecordingError> {
+    let since = Duration::parse(text).map_err(|error| invalid(location, error.to_string()))?;
     if since.is_negative() || since > limits::MAX_DURATION {
         let longest = limits::MAX_DURATION;
-        return Err(wrong(place, format!("expected a time from 0s to {longest}, not {text}")));
+        return Err(invalid(location, format!("expected a time from 0s to {longest}, not {text}")));
     }
     Ok(Time::ZERO + since)
 }

@@ -40,7 +40,7 @@ impl Pacer {
         let until = session.world().now() + span.max(Duration::ZERO);
         let stop = session.run(until, |session| {
             let proceeds = session.moment().event <= self.max_events && proceed(session);
-            session.forget_output();
+            session.discard_output();
             proceeds
         });
         proceed(session);

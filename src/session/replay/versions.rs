@@ -25,7 +25,7 @@ struct Update<'a> {
     path: &'a str,
     version: u64,
     /// The line before and after the version.
-    around: (&'a str, &'a str),
+    surrounding: (&'a str, &'a str),
 }
 
 impl<'a> Update<'a> {
@@ -36,25 +36,25 @@ impl<'a> Update<'a> {
         let key = target.find("?version=").or_else(|| target.find("&version="))?;
         let (before, rest) = line.split_at(PREFIX.len() + key + "?version=".len());
         let (version, after) = rest.split_at(rest.find(['&', '\''])?);
-        Some(Self { path, version: version.parse().ok()?, around: (before, after) })
+        Some(Self { path, version: version.parse().ok()?, surrounding: (before, after) })
     }
 }
 
 /// The id and version of each object in the output of a terminal's API call.
 fn returned_objects(session: &Session, terminal: TerminalId) -> Vec<(String, u64)> {
-    let bodies = session.terminal(terminal).output.iter().filter_map(|it| it.chunk.text.strip_prefix("200 json\n"));
+    let bodies = session.terminal(terminal).output.iter().filter_map(|item| item.chunk.text.strip_prefix("200 json\n"));
     let objects = bodies.filter_map(|body| body.parse().ok()).flat_map(|body| match body {
         Value::Array(objects) => objects,
         object => vec![object],
     });
-    objects.filter_map(|it| Some((it["ID"].as_str()?.to_owned(), it["Version"]["Index"].as_u64()?))).collect()
+    objects.filter_map(|item| Some((item["ID"].as_str()?.to_owned(), item["Version"]["Index"].as_u64()?))).collect()
 }
 
 /// The object that a request sent now would find. It is read in a copy of the session, which accounts for name
 /// resolution and for changes while the request is under way.
 fn inspect(session: &Session, terminal: TerminalId, path: &str) -> Option<(String, u64)> {
     let mut copy = session.clone();
-    copy.forget_output();
+    copy.discard_output();
     copy.type_lines(terminal, &format!("docker lab-api GET '{path}'")).ok()?;
     copy.run_terminal(terminal, session.world().now() + MAX_WAIT);
     returned_objects(&copy, terminal).pop()
@@ -91,7 +91,7 @@ impl Versions {
             _ => self.infer(&id, update.version, entry.at.event),
         };
         self.translated.insert((id, update.version), version);
-        let (before, after) = update.around;
+        let (before, after) = update.surrounding;
         Some(Input::Typed { terminal: *terminal, text: format!("{before}{version}{after}") })
     }
 
@@ -190,7 +190,7 @@ mod tests {
                 inputs.retain(|entry| self.records_outcomes || !is_comment(entry));
                 for entry in inputs {
                     if let Input::Typed { text, .. } = &mut entry.input
-                        && let Some(Update { version, around: (before, after), .. }) = Update::parse(text)
+                        && let Some(Update { version, surrounding: (before, after), .. }) = Update::parse(text)
                     {
                         *text = format!("{before}{}{after}", version.saturating_add_signed(drift));
                     }

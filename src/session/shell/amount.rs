@@ -52,12 +52,12 @@ impl Rate {
 
 /// Parses a decimal with at most `places` fractional digits, scaled by 10^`places`.
 pub(super) fn decimal(text: &str, places: usize) -> Option<u64> {
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let (integer, fraction) = text.split_once('.').unwrap_or((text, ""));
     let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-    if whole.is_empty() || !digits(whole) || !digits(fraction) || fraction.len() > places {
+    if integer.is_empty() || !digits(integer) || !digits(fraction) || fraction.len() > places {
         return None;
     }
-    format!("{whole}{fraction:0<places$}").parse().ok()
+    format!("{integer}{fraction:0<places$}").parse().ok()
 }
 
 #[cfg(test)]
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shares_and_rates_are_whole_numbers() {
+    fn parses_shares_and_rates() {
         assert_eq!(Share::parse("5%"), Some(Share(50_000)));
         assert_eq!(Share::parse("0.25%").map(|s| s.to_string()), Some("0.25%".into()));
         assert_eq!(Share::parse("101%"), None);

@@ -27,7 +27,7 @@ struct Level {
     /// The byte offset at which the command starts.
     from: usize,
     /// The scanner is inside a word.
-    inside: bool,
+    in_word: bool,
     /// In double quotes.
     quoted: bool,
     /// Ends with a backtick, not with a parenthesis.
@@ -40,8 +40,8 @@ impl Level {
     }
 
     fn begin_word(&mut self, at: usize) {
-        if !self.inside {
-            (self.inside, self.command.start) = (true, at);
+        if !self.in_word {
+            (self.in_word, self.command.start) = (true, at);
         }
     }
 
@@ -51,14 +51,14 @@ impl Level {
     }
 
     fn end_word(&mut self) {
-        if !self.inside {
+        if !self.in_word {
             return;
         }
         let word = std::mem::take(&mut self.command.word);
         if !self.command.redirect {
             self.command.words.push(word);
         }
-        (self.inside, self.command.redirect) = (false, false);
+        (self.in_word, self.command.redirect) = (false, false);
     }
 
     fn end_command(&mut self, next: usize, piped: bool) {
@@ -74,7 +74,7 @@ impl Level {
 /// The command at the end of `text`, or `None` inside a comment or here-document.
 pub fn at_cursor(text: &str) -> Option<AtCursor> {
     let mut levels = vec![Level::at(0, false)];
-    let mut documents: Vec<String> = Vec::new();
+    let mut delimiters: Vec<String> = Vec::new();
     let mut letters = text.char_indices().peekable();
     while let Some((at, letter)) = letters.next() {
         let next = at + letter.len_utf8();
@@ -113,16 +113,17 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
             ' ' | '\t' | '\r' => {
                 level.end_word();
                 // A new command starts after these keywords.
-                const BEFORE: [&str; 10] = ["!", "do", "elif", "else", "if", "then", "time", "until", "while", "{"];
-                if matches!(level.command.words.as_slice(), [word] if BEFORE.contains(&word.as_str())) {
+                const COMMAND_PREFIXES: [&str; 10] =
+                    ["!", "do", "elif", "else", "if", "then", "time", "until", "while", "{"];
+                if matches!(level.command.words.as_slice(), [word] if COMMAND_PREFIXES.contains(&word.as_str())) {
                     level.end_command(next, false);
                 }
             }
             '\n' => {
                 level.end_command(next, false);
                 let mut from = next;
-                for end in documents.drain(..) {
-                    from += document(&text[from..], &end)?;
+                for end in delimiters.drain(..) {
+                    from += heredoc_len(&text[from..], &end)?;
                 }
                 while letters.next_if(|(at, _)| *at < from).is_some() {}
                 levels.last_mut()?.end_command(from, false);
@@ -130,7 +131,7 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
             ';' => level.end_command(next, false),
             // A lab verb's arguments have no other special characters.
             letter if is_verb(text, level) => level.push(letter, at),
-            '#' if !level.inside => {
+            '#' if !level.in_word => {
                 letters.by_ref().find(|(_, letter)| *letter == '\n')?;
                 level.end_command(text[at..].find('\n').map_or(text.len(), |length| at + length + 1), false);
             }
@@ -148,13 +149,13 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
                 level.end_word();
                 let word = text[next + 1..].trim_start_matches('-').trim_start_matches(' ');
                 let end = word.find(|c: char| c.is_whitespace() || ";|&<>".contains(c)).unwrap_or(word.len());
-                documents.push(word[..end].replace(['\'', '"', '\\'], ""));
+                delimiters.push(word[..end].replace(['\'', '"', '\\'], ""));
                 level.command.redirect = true;
             }
             '<' | '>' => {
                 // In `2>` and `2>&1`, the number is not a word.
                 if matches!(level.command.word.as_str(), "1" | "2") {
-                    (level.inside, level.command.word) = (false, String::new());
+                    (level.in_word, level.command.word) = (false, String::new());
                 }
                 level.end_word();
                 letters.next_if(|(_, letter)| matches!(letter, '>' | '&'));
@@ -164,7 +165,7 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
         }
     }
     let level = levels.pop()?;
-    let start = if level.inside { level.command.start } else { text.len() };
+    let start = if level.in_word { level.command.start } else { text.len() };
     Some(AtCursor { start, ..level.command })
 }
 
@@ -172,11 +173,11 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
 fn is_verb(text: &str, level: &Level) -> bool {
     let Some(first) = level.command.words.first() else { return false };
     let line = text[level.from..].trim_start();
-    !level.command.piped && line.starts_with(first.as_str()) && verb::begins(line, first)
+    !level.command.piped && line.starts_with(first.as_str()) && verb::is_lab_command(line, first)
 }
 
 /// The length of a here-document including its delimiter line, or `None` if it is unterminated.
-fn document(text: &str, end: &str) -> Option<usize> {
+fn heredoc_len(text: &str, end: &str) -> Option<usize> {
     let mut length = 0;
     for line in text.split_inclusive('\n') {
         length += line.len();
@@ -191,7 +192,7 @@ fn document(text: &str, end: &str) -> Option<usize> {
 mod tests {
     use super::*;
 
-    fn shown(text: &str) -> String {
+    fn describe(text: &str) -> String {
         match at_cursor(text) {
             Some(at) => {
                 let mark = if at.redirect { ">" } else { "" };
@@ -202,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn the_command_at_the_cursor() {
+    fn finds_the_command_at_the_cursor() {
         for (text, expected) in [
             ("", "[] 0"),
             ("doc", "[doc] 0"),
@@ -227,7 +228,7 @@ mod tests {
             ("if ! docker node ls", "docker node [ls] 17"),
             ("docker service ps вє", "docker service ps [вє] 18"),
         ] {
-            assert_eq!(shown(text), expected, "{text}");
+            assert_eq!(describe(text), expected, "{text}");
         }
     }
 }

@@ -55,7 +55,7 @@ pub(crate) fn may_define(source: &str, name: &str) -> bool {
 }
 
 fn verb_length(source: &str, word: &str, in_parentheses: bool) -> Result<Option<usize>, ShellError> {
-    if !verb::begins(source, word) {
+    if !verb::is_lab_command(source, word) {
         return Ok(None);
     }
     let text = source[..raw_end(source, in_parentheses)].trim_end();

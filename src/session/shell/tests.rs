@@ -6,7 +6,7 @@ use super::*;
 use crate::observe::tests::settings;
 
 /// Renders a syntax tree compactly.
-fn short(list: &List) -> String {
+fn compact(list: &List) -> String {
     let word = |word: &Word| -> String {
         word.pieces
             .iter()
@@ -16,7 +16,7 @@ fn short(list: &List) -> String {
                     PieceKind::Variable(name) => format!("${{{name}}}"),
                     PieceKind::Status => "${?}".to_string(),
                     PieceKind::Sum(text) => format!("$(({text}))"),
-                    PieceKind::Substitution(list) => format!("$({})", short(list)),
+                    PieceKind::Substitution(list) => format!("$({})", compact(list)),
                 };
                 if piece.quoted && matches!(piece.kind, PieceKind::Text(_)) { format!("'{text}'") } else { text }
             })
@@ -25,7 +25,7 @@ fn short(list: &List) -> String {
     let command = |command: &Command| match command {
         Command::Verb(verb) => format!("<{}>", verb.text),
         Command::Compound(compound) => {
-            let inside: Vec<String> = compound.kind.lists().into_iter().map(short).collect();
+            let inside: Vec<String> = compound.kind.lists().into_iter().map(compact).collect();
             let words: Vec<String> = compound.head.words.iter().map(word).collect();
             let name = match &compound.kind {
                 CompoundKind::Group(_) => "group".to_owned(),
@@ -69,11 +69,11 @@ fn short(list: &List) -> String {
 }
 
 fn tree(source: &str) -> String {
-    short(&parse(source, Dialect::Lab).unwrap_or_else(|error| panic!("{}", error.render(source))))
+    compact(&parse(source, Dialect::Lab).unwrap_or_else(|error| panic!("{}", error.render(source))))
 }
 
 #[test]
-fn the_grammar_by_example() {
+fn parses_grammar_examples() {
     for (source, expected) in [
         ("", ""),
         ("  # nothing\n\n", ""),
@@ -129,7 +129,7 @@ fn the_grammar_by_example() {
 }
 
 #[test]
-fn a_wrong_text_says_where_and_what() {
+fn syntax_errors_show_position_and_cause() {
     let mut shown = String::new();
     for source in [
         "a 'b",
@@ -192,7 +192,7 @@ fn a_wrong_text_says_where_and_what() {
 }
 
 #[test]
-fn limits_are_messages() {
+fn limits_are_reported_as_errors() {
     let deep = "$(".repeat(MAX_SHELL_DEPTH + 1);
     assert!(parse(&deep, Dialect::Lab).unwrap_err().message.contains("more than 32"));
     let long = "a".repeat(MAX_SHELL_BYTES + 1);
@@ -240,7 +240,7 @@ proptest::proptest! {
     }
 
     #[test]
-    fn texts_of_shell_letters_never_panic(source in "[ab $(){}`'\"\\\\|&;<>#=?E2é\n\t-]{0,40}") {
+    fn shell_metacharacters_never_panic(source in "[ab $(){}`'\"\\\\|&;<>#=?E2é\n\t-]{0,40}") {
         match parse(&source, Dialect::Lab) {
             Ok(list) => check_spans(&source, &list),
             Err(error) => { error.render(&source); }

@@ -14,12 +14,14 @@ use super::{ShellError, Span};
 use crate::engine::Duration;
 use crate::swarm::scheduler::Policy;
 
+#[doc(hidden)]
+pub use self::expand_variables as filled_in;
 pub use crate::compat::shell::parse_verb as parse;
 pub use help::{VerbDoc, documentation, help, table};
 pub(crate) use help::{help_text, overview};
 pub use image::{ImageChange, KEYS as IMAGE_KEYS};
 pub(crate) use read::scheduling::SchedulingCommand;
-pub use variables::filled_in;
+pub use variables::expand_variables;
 pub(crate) use variables::{parse_unexpanded, variables};
 
 /// A parsed lab command.
@@ -376,17 +378,17 @@ impl Verb {
 
 /// Whether a line that starts with `word` is a lab command. `cut` is the text filter if it has no argument, or starts
 /// with an option or a quote.
-pub(super) fn begins(line: &str, word: &str) -> bool {
+pub(super) fn is_lab_command(line: &str, word: &str) -> bool {
     match word {
         "cut" => !line[3..].trim_start().starts_with(['-', '\'', '"']) && !line[3..].trim_start().is_empty(),
-        "docker-machine" => line[14..].trim_start().strip_prefix("ssh").is_some_and(host_alone),
-        "ssh" => host_alone(&line[3..]),
+        "docker-machine" => line[14..].trim_start().strip_prefix("ssh").is_some_and(has_no_remote_command),
+        "ssh" => has_no_remote_command(&line[3..]),
         word => table().iter().any(|doc| doc.name == word),
     }
 }
 
 /// Whether `rest` has at most a host name, with no remote command after it.
-fn host_alone(rest: &str) -> bool {
+fn has_no_remote_command(rest: &str) -> bool {
     let words = rest.split(['\n', ';', '|', '&']).next().unwrap_or_default();
     (rest.is_empty() || rest.starts_with(char::is_whitespace)) && words.split_whitespace().count() < 2
 }

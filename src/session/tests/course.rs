@@ -7,8 +7,8 @@ fn ok(text: &str) -> (String, String, i32) {
 }
 
 #[test]
-fn other_machines_are_reached_as_courses_reach_them() {
-    let mut lab = Lab::of(&DataCentre::machines(1, 2));
+fn ssh_and_docker_machine_reach_other_hosts() {
+    let mut lab = TestShell::of(&DataCentre::machines(1, 2));
     assert_eq!(lab.run("sudo docker info | grep Swarm"), ok(" Swarm: inactive\n"));
     assert_eq!(lab.run("docker-machine ip h1 h2"), ok("10.90.0.31\n10.90.0.32\n"));
     let (out, ..) = lab.run("docker-machine ls");
@@ -31,8 +31,8 @@ fn other_machines_are_reached_as_courses_reach_them() {
 }
 
 #[test]
-fn a_failed_command_leaves_a_hint_and_the_next_takes_it_away() {
-    let mut lab = Lab::new();
+fn hint_lasts_until_the_next_command() {
+    let mut lab = TestShell::new();
     let (_, err, status) = lab.run("docker service lss");
     assert!(err.starts_with("docker: unknown command: docker service lss") && status == 1, "{err}");
     assert_eq!(lab.session.hint(lab.terminal).as_deref(), Some("did you mean `docker service ls`?"));
@@ -43,8 +43,8 @@ fn a_failed_command_leaves_a_hint_and_the_next_takes_it_away() {
 }
 
 #[test]
-fn a_wait_has_an_end() {
-    let mut lab = Lab::new();
+fn excessive_waits_are_rejected() {
+    let mut lab = TestShell::new();
     let (_, err, status) = lab.run("wait 1000000h");
     assert!(err.contains("cannot wait that long") && status == 1, "{err}");
     let (_, err, status) = lab.run("load http://h1:80 rate=1/s for=1000h");

@@ -2,12 +2,12 @@
 
 use super::*;
 
-fn swarm(managers: usize, workers: usize) -> Lab {
-    Lab::of(&DataCentre::swarm(7, managers, workers))
+fn swarm(managers: usize, workers: usize) -> TestShell {
+    TestShell::of(&DataCentre::swarm(7, managers, workers))
 }
 
 #[test]
-fn a_clock_that_jumps_moves_what_its_host_writes_and_nothing_else() {
+fn clock_jump_affects_only_that_hosts_timestamps() {
     let mut lab = swarm(1, 1);
     lab.out("clock w1 +1h; clock m1 -30s; wait 5s");
     assert_eq!(lab.out("on w1; date"), "2026-01-05T10:00:05Z\n");
@@ -26,7 +26,7 @@ fn a_clock_that_jumps_moves_what_its_host_writes_and_nothing_else() {
 }
 
 #[test]
-fn a_drifting_clock_gains_and_its_timers_follow() {
+fn clock_drift_affects_timers() {
     let mut lab = swarm(3, 1);
     lab.out("clock w1 drift=-100000ppm; clock m1 drift=100000ppm; wait 100s");
     assert_eq!(lab.out("on w1; date; on m1"), "2026-01-05T09:01:30Z\n");
@@ -42,7 +42,7 @@ fn a_drifting_clock_gains_and_its_timers_follow() {
 }
 
 #[test]
-fn a_full_disk_ends_the_manager_until_there_is_room() {
+fn full_disk_stops_the_manager_until_space_is_freed() {
     let mut lab = swarm(3, 1);
     lab.out("wait 10s; disk m1 full");
     // The leader cannot write and stops, so another manager takes over.
@@ -64,7 +64,7 @@ fn a_full_disk_ends_the_manager_until_there_is_room() {
 }
 
 #[test]
-fn a_full_disk_takes_no_new_containers() {
+fn full_disk_rejects_new_containers() {
     let mut lab = swarm(1, 1);
     lab.out("disk w1 full; docker service create -d --name web --constraint node.role==worker nginx; wait 20s");
     let text = lab.out("docker service ps web --no-trunc --format '{{.CurrentState}} {{.Error}}'");
@@ -74,8 +74,8 @@ fn a_full_disk_takes_no_new_containers() {
 }
 
 #[test]
-fn no_swarm_is_made_on_a_full_disk() {
-    let mut lab = Lab::of(&DataCentre::machines(7, 1));
+fn swarm_init_fails_on_a_full_disk() {
+    let mut lab = TestShell::of(&DataCentre::machines(7, 1));
     let (out, err, status) = lab.run("disk h1 full; docker swarm init");
     assert!(out.is_empty() && err.contains("no space left on device") && status == 1, "{out}{err}");
     assert_eq!(lab.out("docker info | grep Swarm"), " Swarm: inactive\n");
@@ -89,8 +89,9 @@ fn no_swarm_is_made_on_a_full_disk() {
 fn last_index_around(fault: &str) -> (u64, u64) {
     let mut lab = swarm(1, 0);
     lab.out("disk m1 slow=200ms; wait 10s");
-    let last =
-        |lab: &Lab| lab.session.world().host(HostId(0)).disk.raft.as_ref().expect("a manager").stored.log.last_index();
+    let last = |lab: &TestShell| {
+        lab.session.world().host(HostId(0)).disk.raft.as_ref().expect("a manager").stored.log.last_index()
+    };
     lab.session.type_lines(lab.terminal, "docker service create -d --name web nginx").expect("it parses");
     let middle = lab.session.world().now() + Duration::from_millis(100);
     lab.session.run(middle, |_| true);
@@ -109,14 +110,14 @@ fn a_power_cut_loses_the_write_that_was_not_flushed_and_a_killed_daemon_does_not
 }
 
 #[test]
-fn what_was_acknowledged_survives_power_cuts() {
+fn acknowledged_writes_survive_power_cuts() {
     let mut lab = swarm(3, 0);
     lab.out("disk m1 slow=40ms; disk m2 slow=60ms; disk m3 slow=80ms; wait 10s");
-    let mut made = Vec::new();
+    let mut acknowledged = Vec::new();
     for (round, pause) in [15, 70, 110, 160, 230, 310].into_iter().enumerate() {
-        let (asked, victim) = (format!("m{}", round % 3 + 1), format!("m{}", (round + 1) % 3 + 1));
+        let (target, victim) = (format!("m{}", round % 3 + 1), format!("m{}", (round + 1) % 3 + 1));
         let name = format!("s{round}");
-        let line = format!("on {asked}; docker service create -d --name {name} nginx");
+        let line = format!("on {target}; docker service create -d --name {name} nginx");
         lab.session.type_lines(lab.terminal, &line).expect("it parses");
         let until = lab.session.world().now() + Duration::from_millis(pause);
         lab.session.run(until, |_| true);
@@ -124,21 +125,21 @@ fn what_was_acknowledged_survives_power_cuts() {
         lab.session.type_lines(other, &format!("kill {victim}")).expect("it parses");
         let (_, _, status) = lab.finish(lab.terminal);
         if status == 0 {
-            made.push(name);
+            acknowledged.push(name);
         }
         lab.out(&format!("boot {victim}; wait 40s"));
     }
-    assert!(made.len() >= 4, "{made:?}");
+    assert!(acknowledged.len() >= 4, "{acknowledged:?}");
     lab.out("wait 30s");
     let listed = lab.out("docker service ls --format '{{.Name}}'");
-    assert!(made.iter().all(|name| listed.lines().any(|line| line == name)), "{made:?}\n{listed}");
+    assert!(acknowledged.iter().all(|name| listed.lines().any(|line| line == name)), "{acknowledged:?}\n{listed}");
     assert_eq!(lab.session.broken(), None);
 }
 
 #[test]
-fn a_flapping_link_goes_down_and_up_until_it_is_told_not_to() {
+fn link_flaps_until_disabled() {
     let mut lab = swarm(3, 0);
-    let cuts = |lab: &Lab| lab.session.world().env.net.cuts().len();
+    let cuts = |lab: &TestShell| lab.session.world().env.net.cuts().len();
     lab.out("link m1 m2 flap=2s");
     let mut seen = Vec::new();
     for _ in 0..4 {
@@ -159,7 +160,7 @@ fn a_flapping_link_goes_down_and_up_until_it_is_told_not_to() {
 fn a_paused_leader_comes_back_as_a_follower() {
     let mut lab = swarm(3, 0);
     lab.out("wait 10s; pause m1; wait 60s");
-    let raft = |lab: &Lab, host: u16| {
+    let raft = |lab: &TestShell, host: u16| {
         lab.session.world().host(HostId(host)).manager.as_ref().map(|m| (m.leads(), m.raft.term()))
     };
     let term = raft(&lab, 1).expect("a manager").1;
@@ -174,9 +175,9 @@ fn a_paused_leader_comes_back_as_a_follower() {
 }
 
 #[test]
-fn a_slow_registry_holds_every_pull_up() {
+fn slow_registry_delays_every_pull() {
     let mut lab = swarm(1, 1);
-    let took = |lab: &mut Lab, line: &str| {
+    let took = |lab: &mut TestShell, line: &str| {
         let before = lab.session.world().now();
         lab.out(&format!(
             "docker service create -d --name {line} > /dev/null; wait until services[\"{}\"].running == 1 for up to 5m",
@@ -194,17 +195,17 @@ fn a_slow_registry_holds_every_pull_up() {
     assert!(again < Duration::from_secs(10), "{again}");
     lab.out("registry up");
     assert!(lab.out("look").contains("registry  up\n"));
-    let well = took(&mut lab, "d --constraint node.role==worker redis:3");
-    assert!(well < Duration::from_secs(20), "{well}");
+    let recovered = took(&mut lab, "d --constraint node.role==worker redis:3");
+    assert!(recovered < Duration::from_secs(20), "{recovered}");
 }
 
 #[test]
-fn ages_of_containers_are_told_by_the_clock_that_dated_them() {
+fn container_ages_use_the_hosts_clock() {
     let mut lab = swarm(1, 1);
     lab.out(
         "clock w1 +1h; docker service create -d --name web --constraint node.role==worker nginx > /dev/null; wait 30s",
     );
-    let ages = |lab: &mut Lab| lab.out("on w1; docker ps -a --format '{{.RunningFor}}, {{.Status}}'; on m1");
+    let ages = |lab: &mut TestShell| lab.out("on w1; docker ps -a --format '{{.RunningFor}}, {{.Status}}'; on m1");
     let text = ages(&mut lab);
     assert!(text.contains("seconds ago, Up 2") && !text.contains("hour"), "{text}");
     lab.out("clock w1 +2h");
@@ -222,7 +223,7 @@ fn ages_of_containers_are_told_by_the_clock_that_dated_them() {
 }
 
 #[test]
-fn a_clock_goes_no_further_than_dates_do() {
+fn clock_offset_is_limited_to_100_years() {
     let mut lab = swarm(1, 1);
     lab.out("clock w1 +876000h");
     let (_, err, status) = lab.run("clock w1 +1s");

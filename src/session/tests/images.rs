@@ -3,8 +3,8 @@
 use super::*;
 
 #[test]
-fn an_image_has_the_name_that_it_was_pulled_by() {
-    let mut lab = Lab::new();
+fn image_is_listed_under_its_pull_reference() {
+    let mut lab = TestShell::new();
     lab.out("docker service create -q --name web --constraint node.role==manager nginx:1.25");
     let pinned = lab.out("docker service inspect web -f '{{.Spec.TaskTemplate.ContainerSpec.Image}}'");
     assert!(pinned.starts_with("nginx:1.25@sha256:"), "{pinned}");
@@ -26,18 +26,18 @@ fn an_image_has_the_name_that_it_was_pulled_by() {
 }
 
 #[test]
-fn an_image_is_the_same_in_another_registry() {
-    let mut lab = Lab::new();
+fn image_id_is_independent_of_the_registry() {
+    let mut lab = TestShell::new();
     lab.out("image shop/web:1 exits=3 after=1s; docker pull -q shop/web:1; docker pull -q 10.0.9.9:5000/shop/web:1");
     let ids = lab.out("docker images -q");
     let ids: Vec<&str> = ids.lines().collect();
-    assert!(matches!(ids[..], [one, other] if one == other), "{ids:?}");
+    assert!(matches!(ids[..], [first, other] if first == other), "{ids:?}");
     assert_eq!(lab.run("docker run 10.0.9.9:5000/shop/web:1").2, 3);
 }
 
 #[test]
-fn secrets_have_their_owners_and_their_filters() {
-    let mut lab = Lab::new();
+fn secrets_support_filters_and_ownership() {
+    let mut lab = TestShell::new();
     lab.out("echo -n x | docker secret create a -; echo -n y | docker secret create ab -");
     assert_eq!(lab.out("docker secret ls -f names=a --format '{{.Name}}'"), "a\n");
     assert_eq!(lab.out("docker secret ls --format raw"), "raw\nraw\n");
@@ -50,8 +50,8 @@ fn secrets_have_their_owners_and_their_filters() {
 
 #[test]
 fn a_job_of_no_tasks_is_complete() {
-    let mut lab = Lab::new();
-    let told = lab.out("docker service create --name z --mode replicated-job --replicas 0 alpine");
+    let mut lab = TestShell::new();
+    let output = lab.out("docker service create --name z --mode replicated-job --replicas 0 alpine");
     let progress = "job progress: 0 out of 0 complete\nactive tasks: 0 out of 0 tasks\n";
-    assert!(told.contains(&progress.repeat(2)), "{told}");
+    assert!(output.contains(&progress.repeat(2)), "{output}");
 }

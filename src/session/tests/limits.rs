@@ -3,7 +3,7 @@
 use super::*;
 
 /// Runs a line that must fail, and returns its stderr and status.
-fn fails(lab: &mut Lab, line: &str) -> (String, i32) {
+fn fails(lab: &mut TestShell, line: &str) -> (String, i32) {
     let (_, err, status) = lab.run(line);
     assert_ne!(status, 0, "{err}");
     (err, status)
@@ -11,7 +11,7 @@ fn fails(lab: &mut Lab, line: &str) -> (String, i32) {
 
 #[test]
 fn doubled_variables_are_refused() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     let (err, status) = fails(&mut lab, &format!("X=aaaaaaaa{}; echo ${{X}}$X > f", "; X=$X$X".repeat(60)));
     assert_eq!(status, 1);
     let text = "swarmlab: command aborted: it expands to more than 2097152 bytes\n";
@@ -27,7 +27,7 @@ fn doubled_variables_are_refused() {
 
 #[test]
 fn doubled_files_fill_the_disk() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     let twice = "cat f f f f > g; cat g g g g > f; ".repeat(15);
     let (_, err, _) = lab.run(&format!("head -c 1000 /dev/zero > f; {twice}cat f f f f f f f f f f f f f f f f f"));
     assert!(err.contains("cat: cannot process more than 16777216 bytes at once\n"), "{err}");
@@ -42,8 +42,8 @@ fn doubled_files_fill_the_disk() {
 }
 
 #[test]
-fn filters_and_terminals_hold_so_much() {
-    let mut lab = Lab::new();
+fn filter_and_terminal_output_is_bounded() {
+    let mut lab = TestShell::new();
     lab.out("head -c 1000000 /dev/zero | tr '\\0' 'a' > f");
     for line in [
         format!("awk '{{print {}}}' f", "$0 ".repeat(40)),
@@ -60,8 +60,8 @@ fn filters_and_terminals_hold_so_much() {
 }
 
 #[test]
-fn a_docker_command_takes_so_many_words() {
-    let mut lab = Lab::new();
+fn docker_argument_count_is_limited() {
+    let mut lab = TestShell::new();
     let many = "x ".repeat(3_000);
     let text = "bash: docker: Argument list too long (3003 words; a docker command takes 2000 at most here)\n";
     assert_eq!(fails(&mut lab, &format!("docker service rm {many}")), (text.to_owned(), 126));
@@ -70,8 +70,8 @@ fn a_docker_command_takes_so_many_words() {
 }
 
 #[test]
-fn more_ports_than_there_are_are_refused() {
-    let mut lab = Lab::new();
+fn excessive_port_ranges_are_rejected() {
+    let mut lab = TestShell::new();
     let ranges = "-p 1-65535:1-65535/udp ".repeat(500);
     let (err, status) = fails(&mut lab, &format!("docker service create -d {ranges} nginx"));
     assert!(err.starts_with("swarmlab: \"-p, --publish\" asks for more than 200000 ports\n"), "{err}");
@@ -83,8 +83,8 @@ fn more_ports_than_there_are_are_refused() {
 }
 
 #[test]
-fn a_third_ctrl_c_ends_what_hears_none() {
-    let mut lab = Lab::new();
+fn third_ctrl_c_forces_the_client_to_exit() {
+    let mut lab = TestShell::new();
     lab.session.type_lines(lab.terminal, "false; docker run --name own nginx sleep 1000000; echo after").unwrap();
     lab.pass(20);
     for _ in 0..2 {
@@ -142,7 +142,7 @@ fn hostile_compose_files_are_refused() {
             "swarmlab: the compose file has more than 16777216 bytes of text after expanding aliases and variables\n",
         ),
     ];
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     lab.out("export BIG=$(head -c 100000 /dev/zero | tr '\\0' 'a')");
     for (name, content, text) in cases {
         lab.session.put_file(name, &content);

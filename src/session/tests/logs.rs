@@ -7,8 +7,8 @@ use std::sync::Arc;
 const TIMECHECK: &str = "docker service create -d --name web --replicas 4 timecheck; wait 12s";
 
 /// A swarm with an image that logs the time every five seconds.
-fn lab(managers: usize, workers: usize) -> Lab {
-    let mut centre = DataCentre::swarm(7, managers, workers);
+fn lab(managers: usize, workers: usize) -> TestShell {
+    let mut config = DataCentre::swarm(7, managers, workers);
     let line: Arc<str> = "time check: {time}".into();
     let image = ImageBehaviour {
         stop: None,
@@ -16,11 +16,11 @@ fn lab(managers: usize, workers: usize) -> Lab {
         log_every: Some((Duration::from_secs(5), line)),
         ..ImageBehaviour::default()
     };
-    centre.catalogue.add("timecheck", image);
-    Lab::of(&centre)
+    config.catalogue.add("timecheck", image);
+    TestShell::of(&config)
 }
 
-fn timecheck() -> Lab {
+fn timecheck() -> TestShell {
     let mut lab = lab(1, 2);
     lab.out(TIMECHECK);
     lab
@@ -34,7 +34,7 @@ fn slots(text: &str) -> Vec<&str> {
 }
 
 #[test]
-fn every_task_is_read_wherever_it_is() {
+fn logs_are_collected_from_all_nodes() {
     let mut lab = timecheck();
     let all = lab.out("docker service logs web");
     assert_eq!(slots(&all), ["1", "1", "2", "2", "3", "3", "4", "4"], "{all}");
@@ -52,7 +52,7 @@ fn every_task_is_read_wherever_it_is() {
 }
 
 #[test]
-fn the_log_driver_keeps_what_it_was_told_to() {
+fn log_driver_options_are_honoured() {
     let mut lab = lab(1, 0);
     lab.out(
         "docker service create -d --name web --container-label team=a --env STAGE=live --log-driver json-file --log-opt labels=team \
@@ -65,7 +65,7 @@ fn the_log_driver_keeps_what_it_was_told_to() {
 }
 
 #[test]
-fn a_terminals_log_is_printed_raw_or_not_at_all() {
+fn tty_logs_require_raw() {
     let mut lab = lab(1, 0);
     lab.out("docker service create -d --tty --name web timecheck; wait 5s");
     let (_, err, _) = lab.run("docker service logs web");
@@ -74,7 +74,7 @@ fn a_terminals_log_is_printed_raw_or_not_at_all() {
 }
 
 /// Runs a streaming command for some time and interrupts it.
-fn interrupted(lab: &mut Lab, line: &str, seconds: i64, meanwhile: Option<&str>) -> (String, String, i32) {
+fn interrupted(lab: &mut TestShell, line: &str, seconds: i64, meanwhile: Option<&str>) -> (String, String, i32) {
     lab.session.type_lines(lab.terminal, line).expect("the line parses");
     if let Some(meanwhile) = meanwhile {
         lab.pass(2);
@@ -91,7 +91,7 @@ fn interrupted(lab: &mut Lab, line: &str, seconds: i64, meanwhile: Option<&str>)
 }
 
 #[test]
-fn a_log_is_followed_until_somebody_presses_control_c() {
+fn follow_streams_until_interrupted() {
     let mut lab = timecheck();
     let (out, err, status) = interrupted(&mut lab, "docker service logs -f --tail 1 web", 9, None);
     assert_eq!((err.as_str(), status), ("", 130));
@@ -115,19 +115,19 @@ fn new_tasks_are_followed_too() {
 fn a_node_that_was_lost_leaves_the_log_incomplete() {
     let mut lab = timecheck();
     let node = lab.out("docker node ls -f name=w2 -q");
-    let reason = |what: &str| {
+    let reason = |detail: &str| {
         format!(
             "error from daemon in stream: Error grabbing logs: rpc error: code = Unknown desc = warning: incomplete \
-             log stream. some logs could not be retrieved for the following reasons: node {} {what}\n\n",
+             log stream. some logs could not be retrieved for the following reasons: node {} {detail}\n\n",
             node.trim()
         )
     };
     lab.out("kill w2; wait 3s");
-    let asked = lab.session.world().now();
+    let started = lab.session.world().now();
     let (out, err, status) = lab.run("docker service logs --tail 1 web");
     // The broker subscribes on the dead node and waits until it times out.
     assert_eq!((err, status), (reason("disconnected unexpectedly"), 1));
-    assert!(lab.session.world().now() - asked >= Duration::from_secs(20));
+    assert!(lab.session.world().now() - started >= Duration::from_secs(20));
     assert!(!out.contains("@w2") && out.contains("@w1"), "{out}");
     lab.pass(40);
     let (_, err, _) = lab.run("docker service logs --tail 1 web");
@@ -143,7 +143,7 @@ fn a_daemon_that_is_killed_is_noticed_at_once() {
 }
 
 #[test]
-fn followers_log_breaks_when_its_leader_is_gone() {
+fn stream_on_a_follower_fails_when_the_leader_dies() {
     let mut lab = lab(3, 1);
     lab.out(TIMECHECK);
     let leader = lab.out("docker node ls -f role=manager --format '{{.Hostname}} {{.ManagerStatus}}' | grep Leader");

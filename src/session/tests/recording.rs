@@ -3,10 +3,10 @@
 use super::*;
 use proptest::prelude::*;
 
-fn lab() -> Lab {
-    let mut centre = DataCentre::swarm(u64::MAX, 1, 2);
-    centre.catalogue.add("bad", crate::swarm::daemon::image::ImageBehaviour { missing: true, ..Default::default() });
-    let mut lab = Lab::of(&centre);
+fn lab() -> TestShell {
+    let mut config = DataCentre::swarm(u64::MAX, 1, 2);
+    config.catalogue.add("bad", crate::swarm::daemon::image::ImageBehaviour { missing: true, ..Default::default() });
+    let mut lab = TestShell::of(&config);
     lab.session.put_file("stack.yml", b"services: {}\n");
     lab.session.put_file("binary", &[0, 255, 7]);
     lab.run("docker service create -d --name web --replicas 2 nginx; wait 5s; kill w1");
@@ -18,11 +18,11 @@ fn lab() -> Lab {
     lab.run("cat there; put other as x");
     lab.session.hand_in(lab.terminal, Err("cannot be read".into()));
     lab.pass(7);
-    lab.session.forget_output();
+    lab.session.discard_output();
     lab
 }
 
-fn same(a: &Session, b: &Session) {
+fn assert_same_state(a: &Session, b: &Session) {
     assert_eq!(a.moment(), b.moment());
     assert_eq!(a.fingerprint(), b.fingerprint());
     assert_eq!(a.inputs(), b.inputs());
@@ -45,32 +45,33 @@ fn a_file_rebuilds_the_session() {
     assert_eq!(read.to_text(), text);
     let replayed = Session::replay(&read).expect("it leads to its end");
     assert_eq!(replayed.warning, None);
-    same(&replayed.session, &lab.session);
+    assert_same_state(&replayed.session, &lab.session);
 }
 
 #[test]
-fn a_replayed_session_goes_on_the_same() {
+fn replayed_session_continues_identically() {
     let mut lab = lab();
-    let mut again = Lab { session: Session::replay(&lab.session.recording()).unwrap().session, terminal: lab.terminal };
+    let mut again =
+        TestShell { session: Session::replay(&lab.session.recording()).unwrap().session, terminal: lab.terminal };
     for line in ["boot w1; wait 30s", "docker service ps web", "docker node ls"] {
         assert_eq!(lab.run(line), again.run(line));
     }
-    same(&again.session, &lab.session);
+    assert_same_state(&again.session, &lab.session);
 }
 
 #[test]
-fn hosts_one_by_one_and_odd_settings() {
-    let mut centre = DataCentre::swarm(3, 1, 1);
-    centre.hosts[1].labels.insert("disk".into(), "ssd".into());
-    centre.hosts[1].address = Some(std::net::Ipv4Addr::new(10, 9, 8, 7));
-    centre.hosts[0].nano_cpus = 500_000_000;
-    centre.settings.heartbeat_period = Duration::from_millis(2_500);
-    centre.settings.task_history_limit = -1;
-    centre.link.loss_per_million = 1_000;
-    let mut lab = Lab::of(&centre);
+fn custom_hosts_and_settings_round_trip() {
+    let mut config = DataCentre::swarm(3, 1, 1);
+    config.hosts[1].labels.insert("disk".into(), "ssd".into());
+    config.hosts[1].address = Some(std::net::Ipv4Addr::new(10, 9, 8, 7));
+    config.hosts[0].nano_cpus = 500_000_000;
+    config.settings.heartbeat_period = Duration::from_millis(2_500);
+    config.settings.task_history_limit = -1;
+    config.link.loss_per_million = 1_000;
+    let mut lab = TestShell::of(&config);
     lab.run("docker service create -d --constraint node.labels.disk==ssd nginx; wait 20s");
     let read = Recording::parse(&lab.session.recording().to_text()).unwrap();
-    same(&Session::replay(&read).unwrap().session, &lab.session);
+    assert_same_state(&Session::replay(&read).unwrap().session, &lab.session);
 }
 
 #[test]
@@ -117,7 +118,7 @@ fn another_model_replays_by_time_and_warns() {
 
 /// Plays a short session of commands at two terminals, interrupts and waits.
 fn play(steps: &[(u8, u8, u32)]) -> Session {
-    let mut lab = Lab::of(&DataCentre::swarm(11, 3, 2));
+    let mut lab = TestShell::of(&DataCentre::swarm(11, 3, 2));
     let other = lab.session.open(HostId(3), Some(80));
     let lines = [
         "docker service create --name web --replicas 3 nginx",
@@ -129,9 +130,9 @@ fn play(steps: &[(u8, u8, u32)]) -> Session {
         "put a as b; docker service rm web",
         "on m2; mark x; docker service ps $(docker service ls -q)",
     ];
-    for &(what, line, millis) in steps {
+    for &(action, line, millis) in steps {
         let terminal = if line & 1 == 0 { lab.terminal } else { other };
-        match what % 6 {
+        match action % 6 {
             0 => lab.session.interrupt(terminal),
             1 => lab.session.refuse_wants("nobody is here"),
             _ => lab.session.type_lines(terminal, lines[usize::from(line >> 1) % lines.len()]).unwrap(),
@@ -149,12 +150,12 @@ proptest! {
     fn a_replay_equals_the_original(steps in prop::collection::vec((any::<u8>(), any::<u8>(), 0u32..20_000), 0..9)) {
         let session = play(&steps);
         let read = Recording::parse(&session.recording().to_text()).unwrap();
-        same(&Session::replay(&read).unwrap().session, &session);
+        assert_same_state(&Session::replay(&read).unwrap().session, &session);
     }
 }
 
 #[test]
-fn ctrl_c_at_any_moment_and_another_width_are_told_again() {
+fn interrupts_and_resizes_are_replayed() {
     let mut timeline = Timeline::new(Session::new(&DataCentre::swarm(3, 1, 2)));
     let id = timeline.open(HostId(0), Some(120));
     // Use instants at which no event occurs, as a real user would.
@@ -162,7 +163,7 @@ fn ctrl_c_at_any_moment_and_another_width_are_told_again() {
         [("a", 1_234_567_891, Some(80)), ("b", 13_000_001, None), ("c", 6_999_999_999, Some(60))]
     {
         let entered = timeline.enter(id, &format!("docker service create --name {name} nginx; docker service ls"));
-        assert!(matches!(entered, Ok(Entered::Begun)));
+        assert!(matches!(entered, Ok(EnterOutcome::Begun)));
         timeline.run_terminal(id, timeline.now() + Duration::from_nanos(nanos));
         timeline.interrupt(id);
         timeline.run_terminal(id, timeline.now() + Duration::from_secs(60));
@@ -170,6 +171,6 @@ fn ctrl_c_at_any_moment_and_another_width_are_told_again() {
     }
     let recording = Recording::parse(&timeline.recording().to_text()).expect("it reads what it wrote");
     let replayed = Session::replay(&recording).expect("it leads to its end").session;
-    same(&replayed, timeline.present());
+    assert_same_state(&replayed, timeline.present());
     assert_eq!(replayed.terminal(id).width, Some(60));
 }

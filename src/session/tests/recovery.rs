@@ -2,12 +2,12 @@
 
 use super::*;
 
-fn swarm(managers: usize, workers: usize) -> Lab {
-    Lab::of(&DataCentre::swarm(7, managers, workers))
+fn swarm(managers: usize, workers: usize) -> TestShell {
+    TestShell::of(&DataCentre::swarm(7, managers, workers))
 }
 
 /// Runs a line at a terminal and returns (duration, stdout, stderr).
-fn timed(lab: &mut Lab, terminal: TerminalId, line: &str) -> (Duration, String, String) {
+fn timed(lab: &mut TestShell, terminal: TerminalId, line: &str) -> (Duration, String, String) {
     let before = lab.session.world().now();
     lab.session.type_lines(terminal, line).expect("it parses");
     let (out, err, _) = lab.finish(terminal);
@@ -44,7 +44,7 @@ fn a_leave_waits_for_the_calls_in_flight() {
 }
 
 #[test]
-fn a_new_cluster_waits_too_and_a_killed_daemon_lets_nobody_wait() {
+fn force_new_cluster_waits_for_calls_and_a_daemon_kill_aborts_them() {
     let mut lab = swarm(3, 0);
     lab.out("wait 5s; kill m2; kill m3; wait 21s");
     let other = lab.session.open(HostId(0), None);
@@ -67,14 +67,14 @@ fn a_new_cluster_waits_too_and_a_killed_daemon_lets_nobody_wait() {
 }
 
 /// Creates a service, backs up m2, and then creates a second service.
-fn backed_up(lab: &mut Lab) {
+fn backed_up(lab: &mut TestShell) {
     lab.out("wait 10s; docker service create -d --name before --replicas 3 nginx; wait 20s");
     lab.out("stop m2 daemon; backup m2 as monday; boot m2; wait 20s");
     lab.out("docker service create -d --name after --replicas 3 nginx; wait 20s");
 }
 
 #[test]
-fn a_backup_comes_back_as_a_new_cluster() {
+fn backup_is_restored_as_a_new_cluster() {
     let mut lab = swarm(3, 2);
     backed_up(&mut lab);
     lab.out("kill m1; kill m3; on m2; stop m2 daemon; restore m2 from monday; boot m2; wait 2s");
@@ -91,7 +91,7 @@ fn a_backup_comes_back_as_a_new_cluster() {
 }
 
 #[test]
-fn a_manager_alone_goes_on_from_its_backup_by_itself() {
+fn single_manager_resumes_from_its_backup() {
     let mut lab = swarm(1, 2);
     lab.out("docker service create -d --name before --replicas 2 nginx; wait 20s");
     lab.out(
@@ -109,10 +109,10 @@ fn a_manager_alone_goes_on_from_its_backup_by_itself() {
 }
 
 #[test]
-fn who_joined_after_the_backup_is_unknown() {
+fn node_that_joined_after_the_backup_is_unknown() {
     let mut spec = DataCentre::swarm(7, 1, 1);
     spec.hosts.push(crate::swarm::world::HostSpec::new("late", None));
-    let mut lab = Lab::of(&spec);
+    let mut lab = TestShell::of(&spec);
     lab.out("stop m1 daemon; backup m1 as one; boot m1; wait 10s");
     let token = lab.out("docker swarm join-token -q worker").trim().to_owned();
     lab.out(&format!("on late; docker swarm join --token {token} m1:2377; on m1; wait 5s"));
@@ -126,7 +126,7 @@ fn who_joined_after_the_backup_is_unknown() {
 }
 
 #[test]
-fn a_backup_has_the_lock_of_its_moment() {
+fn backup_needs_its_original_unlock_key() {
     let mut lab = swarm(1, 0);
     lab.out("docker swarm update --autolock=true > /dev/null");
     let old = lab.out("docker swarm unlock-key -q").trim().to_owned();
@@ -144,7 +144,7 @@ fn a_backup_has_the_lock_of_its_moment() {
 }
 
 #[test]
-fn an_old_copy_among_its_old_peers_breaks_no_check() {
+fn restoring_into_a_live_cluster_violates_no_invariant() {
     let mut lab = swarm(3, 2);
     backed_up(&mut lab);
     lab.out("stop m2 daemon; restore m2 from monday; on m3; boot m2; wait 1m");
@@ -164,10 +164,10 @@ fn an_old_copy_among_its_old_peers_breaks_no_check() {
 }
 
 #[test]
-fn a_copy_is_refused_where_it_makes_no_sense() {
+fn invalid_backups_and_restores_are_rejected() {
     let mut spec = DataCentre::swarm(7, 1, 1);
     spec.hosts.push(crate::swarm::world::HostSpec::new("h1", None));
-    let mut lab = Lab::of(&spec);
+    let mut lab = TestShell::of(&spec);
     for (line, text) in [
         ("backup m1 as x", "the Docker daemon on m1 is still running; run `stop m1 daemon` first"),
         ("restore m1 from x", "the Docker daemon on m1 is still running; run `stop m1 daemon` first"),
@@ -182,12 +182,12 @@ fn a_copy_is_refused_where_it_makes_no_sense() {
 }
 
 /// The expiry time of the certificate on a host's disk.
-fn not_after(lab: &Lab, host: u16) -> Time {
+fn not_after(lab: &TestShell, host: u16) -> Time {
     lab.session.world().host(HostId(host)).disk.credentials.expect("it has one").certificate.not_after
 }
 
 #[test]
-fn a_clock_that_jumps_a_hundred_days_is_noticed_when_the_certificate_is_looked_at() {
+fn clock_jump_expires_the_certificate_at_the_next_start() {
     let mut lab = swarm(1, 2);
     let before = not_after(&lab, 1);
     lab.out("wait 10s; clock w1 +2400h; wait 10m");
@@ -204,10 +204,10 @@ fn a_clock_that_jumps_a_hundred_days_is_noticed_when_the_certificate_is_looked_a
 }
 
 #[test]
-fn a_renewal_that_is_of_another_time_is_tried_again_without_hurry() {
+fn renewal_with_a_wrong_clock_retries_with_backoff() {
     let mut spec = DataCentre::swarm(7, 1, 2);
     spec.settings = crate::swarm::world::Settings { node_cert_expiry: Duration::from_hours(1), ..spec.settings };
-    let mut lab = Lab::of(&spec);
+    let mut lab = TestShell::of(&spec);
     let before = (not_after(&lab, 1), not_after(&lab, 2));
     lab.out("wait 10s; clock w1 +2400h");
     let handled = lab.session.world().env.kernel.handled();
@@ -227,8 +227,8 @@ fn a_renewal_that_is_of_another_time_is_tried_again_without_hurry() {
 }
 
 #[test]
-fn a_promise_that_breaks_after_a_restore_names_the_restore() {
-    let restored = |lab: &mut Lab| {
+fn violation_after_a_restore_names_the_restore() {
+    let restored = |lab: &mut TestShell| {
         lab.session.world.env.violate("Leader Completeness", "an entry is missing".into());
         let violation = lab.session.world().violation().expect("it was reported").clone();
         (violation.restored, violation.detail.contains("m2 was restored from an older backup"))

@@ -8,7 +8,7 @@ fn ok(text: &str) -> (String, String, i32) {
 
 #[test]
 fn lists_and_chains() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     assert_eq!(lab.run("echo a; echo b\necho c"), ok("a\nb\nc\n"));
     assert_eq!(lab.run("true && echo yes || echo no"), ok("yes\n"));
     assert_eq!(lab.run("false && echo yes || echo no"), ok("no\n"));
@@ -19,8 +19,8 @@ fn lists_and_chains() {
 }
 
 #[test]
-fn pipes_hand_on_stdout_and_the_last_status() {
-    let mut lab = Lab::new();
+fn pipes_forward_stdout_and_return_the_last_status() {
+    let mut lab = TestShell::new();
     assert_eq!(lab.run("printf 'b\\na\\n' | sort | head -1"), ok("a\n"));
     assert_eq!(lab.run("echo x | grep y").2, 1);
     assert_eq!(lab.run("false | true").2, 0);
@@ -30,7 +30,7 @@ fn pipes_hand_on_stdout_and_the_last_status() {
 
 #[test]
 fn variables_substitutions_and_their_status() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     assert_eq!(lab.run("X=5; echo $X-${X}; echo \"$X\" '$X'"), ok("5-5\n5 $X\n"));
     assert_eq!(lab.run("N=$(docker node ls -q | wc -l); echo there are $N"), ok("there are 3\n"));
     assert_eq!(lab.run("X=$(false); echo $?; X=1; echo $?"), ok("1\n0\n"));
@@ -41,7 +41,7 @@ fn variables_substitutions_and_their_status() {
 
 #[test]
 fn files_and_redirects() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     assert_eq!(lab.run("echo one > f; echo two >> f; cat f; wc -l < f"), ok("one\ntwo\n2\n"));
     assert_eq!(lab.run("true > empty; cat empty; ls"), ok("empty\nf\n"));
     assert_eq!(lab.run("cat nothing 2> e; echo $?; cat e"), ok("1\ncat: nothing: No such file or directory\n"));
@@ -60,7 +60,7 @@ fn files_and_redirects() {
 
 #[test]
 fn unknown_commands_and_empty_substitutions() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     let (out, err, status) = lab.run("nonsense here");
     assert_eq!((out.as_str(), err.as_str(), status), ("", "bash: nonsense: command not found\n", 127));
     let (_, err, status) = lab.run("docker rm -f $(docker ps -aq)");
@@ -71,7 +71,7 @@ fn unknown_commands_and_empty_substitutions() {
 
 #[test]
 fn time_passes_in_waits_only() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     lab.run("sleep 5; wait 10s; sleep 0.5; sleep 1m");
     assert_eq!(lab.session.world().now().nanos(), 75_500_000_000);
     let (_, err, status) = lab.run("sleep soon");
@@ -79,8 +79,8 @@ fn time_passes_in_waits_only() {
 }
 
 #[test]
-fn wait_until_holds_or_tells_what_was_seen() {
-    let mut lab = Lab::new();
+fn wait_until_succeeds_or_reports_observed_values() {
+    let mut lab = TestShell::new();
     lab.run("docker service create -d --name web --replicas 2 nginx");
     assert_eq!(lab.run("wait until services[\"web\"].running == 2 for up to 1m"), ok(""));
     let before = lab.session.world().now();
@@ -91,9 +91,9 @@ fn wait_until_holds_or_tells_what_was_seen() {
 }
 
 #[test]
-fn a_wait_for_a_time_ends_whatever_the_owner_asks() {
+fn wait_until_time_is_independent_of_the_run_slice() {
     let ended = |slice: i64| {
-        let mut lab = Lab::of(&DataCentre::machines(1, 2));
+        let mut lab = TestShell::of(&DataCentre::machines(1, 2));
         lab.session.type_lines(lab.terminal, "wait until time > 61").expect("it parses");
         while !lab.session.is_idle(lab.terminal) {
             let until = lab.session.world().now() + Duration::from_millis(slice);
@@ -106,8 +106,8 @@ fn a_wait_for_a_time_ends_whatever_the_owner_asks() {
 }
 
 #[test]
-fn ctrl_c_in_an_attached_create_lets_the_service_go_on() {
-    let mut lab = Lab::new();
+fn ctrl_c_detaches_from_service_create() {
+    let mut lab = TestShell::new();
     lab.session.type_lines(lab.terminal, "docker service create --name web --replicas 3 nginx; echo next").unwrap();
     lab.pass(1);
     assert!(!lab.session.is_idle(lab.terminal));
@@ -120,25 +120,25 @@ fn ctrl_c_in_an_attached_create_lets_the_service_go_on() {
 }
 
 #[test]
-fn ctrl_c_in_a_wait_gives_the_line_up() {
+fn ctrl_c_in_a_wait_aborts_the_line() {
     for line in
         ["wait 1h; echo no", "sleep 9999; echo no", "echo $(sleep 9999; echo no) > f; echo no", "wait until false"]
     {
-        let mut lab = Lab::new();
+        let mut lab = TestShell::new();
         lab.session.type_lines(lab.terminal, line).unwrap();
         lab.session.type_lines(lab.terminal, "echo typed ahead $?").unwrap();
         lab.pass(1);
         lab.session.interrupt(lab.terminal);
         assert_eq!(lab.finish(lab.terminal), ok("typed ahead 130\n"), "{line}");
     }
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     lab.session.interrupt(lab.terminal);
     assert_eq!(lab.run("echo $?"), ok("0\n"), "at the prompt nothing happens");
 }
 
 #[test]
 fn two_terminals_at_once() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     let other = lab.session.open(HostId(1), None);
     lab.session.type_lines(lab.terminal, "sleep 10; hostname; date").unwrap();
     lab.session.type_lines(other, "X=1; sleep 3; hostname; echo $X; sleep 20").unwrap();
@@ -153,7 +153,7 @@ fn two_terminals_at_once() {
 
 #[test]
 fn on_and_exit() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     assert_eq!(lab.run("hostname; on w2; hostname"), ok("m1\nw2\n"));
     let (_, err, status) = lab.run("docker node ls");
     assert!(err.contains("This node is not a swarm manager") && status == 1, "{err}");
@@ -165,7 +165,7 @@ fn on_and_exit() {
 
 #[test]
 fn a_program_reads_its_input_from_a_pipe_or_a_here_document() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     let (_, err, _) = lab.run("echo x | docker stack deploy -c - app");
     assert!(!err.contains("no such file"), "{err}");
 }

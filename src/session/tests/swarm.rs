@@ -3,11 +3,11 @@
 
 use super::*;
 
-fn machine() -> Lab {
-    Lab::of(&DataCentre::machines(7, 1))
+fn machine() -> TestShell {
+    TestShell::of(&DataCentre::machines(7, 1))
 }
 
-fn error(lab: &mut Lab, line: &str, text: &str) {
+fn assert_daemon_error(lab: &mut TestShell, line: &str, text: &str) {
     let (out, err, status) = lab.run(line);
     assert_eq!((out.as_str(), err.as_str(), status), ("", format!("Error response from daemon: {text}\n").as_str(), 1));
 }
@@ -16,14 +16,14 @@ fn error(lab: &mut Lab, line: &str, text: &str) {
 fn an_init_that_is_refused_late_leaves_a_swarm_behind() {
     let mut lab = machine();
     let before = lab.session.world().now();
-    error(
+    assert_daemon_error(
         &mut lab,
         "docker swarm init --cert-expiry 5m",
         "error updating cluster settings: rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s",
     );
     let took = lab.session.world().now() - before;
     assert!(took > Duration::from_millis(500) && took < Duration::from_millis(800), "{took}");
-    error(
+    assert_daemon_error(
         &mut lab,
         "docker swarm init",
         "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.",
@@ -37,13 +37,17 @@ fn an_init_that_is_refused_late_leaves_a_swarm_behind() {
 #[test]
 fn an_init_that_is_refused_early_leaves_nothing() {
     let mut lab = machine();
-    error(
+    assert_daemon_error(
         &mut lab,
         "docker swarm init --data-path-port 80",
         "Datapath port number is not in valid range (1024-49151) : 80",
     );
-    error(&mut lab, "docker swarm init --default-addr-pool-mask-length 33", "subnet size is out of range: 33");
-    error(
+    assert_daemon_error(
+        &mut lab,
+        "docker swarm init --default-addr-pool-mask-length 33",
+        "subnet size is out of range: 33",
+    );
+    assert_daemon_error(
         &mut lab,
         "docker swarm init --advertise-addr 0.0.0.0",
         "advertise address must be a non-zero IP address or network interface (with optional port number)",
@@ -56,7 +60,7 @@ fn an_init_that_is_refused_early_leaves_nothing() {
 }
 
 #[test]
-fn what_an_init_sets_is_shown() {
+fn init_settings_appear_in_info() {
     let mut lab = machine();
     let text = lab.out(
         "docker swarm init --default-addr-pool 10.20.0.0/16 --default-addr-pool-mask-length 26 --data-path-port 5000 \
@@ -76,8 +80,8 @@ fn what_an_init_sets_is_shown() {
 }
 
 #[test]
-fn the_lock_has_a_key_while_it_is_on() {
-    let mut lab = Lab::new();
+fn unlock_key_exists_only_with_autolock() {
+    let mut lab = TestShell::new();
     let (_, err, _) = lab.run("docker swarm unlock-key");
     assert_eq!(err, "no unlock key is set\n");
     let (_, err, _) = lab.run("docker swarm unlock-key --rotate");
@@ -97,13 +101,13 @@ fn the_lock_has_a_key_while_it_is_on() {
 
 #[test]
 fn an_update_is_checked_by_the_leader() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     for (flag, text) in [
         ("--cert-expiry 5m", "minimum certificate expiry time is: 1h0m0s"),
         ("--dispatcher-heartbeat -1s", "heartbeat time period cannot be a negative duration"),
     ] {
         let text = format!("rpc error: code = InvalidArgument desc = {text}");
-        error(&mut lab, &format!("docker swarm update {flag}"), &text);
+        assert_daemon_error(&mut lab, &format!("docker swarm update {flag}"), &text);
     }
     lab.out("docker swarm update --task-history-limit -5 --snapshot-interval 0 --dispatcher-heartbeat 9s");
     let info = lab.out("docker info");
@@ -116,8 +120,8 @@ fn an_update_is_checked_by_the_leader() {
 }
 
 #[test]
-fn a_rotated_token_lets_nobody_in_with_the_old_one() {
-    let mut lab = Lab::new();
+fn rotation_changes_only_that_roles_token() {
+    let mut lab = TestShell::new();
     let (worker, manager) =
         (lab.out("docker swarm join-token -q worker"), lab.out("docker swarm join-token -q manager"));
     let text = lab.out("docker swarm join-token --rotate worker");
@@ -129,8 +133,8 @@ fn a_rotated_token_lets_nobody_in_with_the_old_one() {
 }
 
 #[test]
-fn two_managers_are_warned_of() {
-    let mut lab = Lab::of(&DataCentre::swarm(7, 2, 0));
+fn info_warns_about_two_managers() {
+    let mut lab = TestShell::of(&DataCentre::swarm(7, 2, 0));
     lab.run("wait 5s");
     let (out, err, status) = lab.run("docker info");
     assert!(out.contains("  Managers: 2\n") && status == 0, "{out}");
@@ -142,8 +146,8 @@ fn two_managers_are_warned_of() {
 }
 
 #[test]
-fn nobody_is_asked_for_a_key_while_the_swarm_is_not_locked() {
-    let mut lab = Lab::new();
+fn unlock_does_not_prompt_when_unlocked() {
+    let mut lab = TestShell::new();
     for line in ["docker swarm unlock", "echo key | docker swarm unlock"] {
         assert_eq!(lab.run(line).1, "error: swarm is not locked\n", "{line}");
         assert!(lab.session.wants().is_empty());
@@ -154,8 +158,8 @@ fn nobody_is_asked_for_a_key_while_the_swarm_is_not_locked() {
 /// gets its first dispatcher session.
 #[test]
 fn a_removed_node_is_pending_once_its_daemon_starts_again() {
-    let mut lab = Lab::new();
-    let state = |lab: &mut Lab, host: &str| {
+    let mut lab = TestShell::new();
+    let state = |lab: &mut TestShell, host: &str| {
         lab.out(&format!("on {host}; docker info -f '{{{{.Swarm.LocalNodeState}}}} {{{{.Swarm.NodeID}}}}'; on m1"))
     };
     let before = state(&mut lab, "w1");
@@ -182,10 +186,10 @@ fn a_removed_node_is_pending_once_its_daemon_starts_again() {
 }
 
 #[test]
-fn a_join_advertises_what_it_is_told_to() {
-    let mut lab = Lab::of(&DataCentre::machines(7, 5));
+fn join_honours_advertise_addr() {
+    let mut lab = TestShell::of(&DataCentre::machines(7, 5));
     lab.out("docker swarm init > /dev/null");
-    let join = |lab: &mut Lab, host: &str, flags: &str| {
+    let join = |lab: &mut TestShell, host: &str, flags: &str| {
         let token = lab.out("on h1; docker swarm join-token -q manager").trim().to_owned();
         lab.run(&format!("on {host}; docker swarm join --token {token} {flags} h1"))
     };
@@ -198,14 +202,14 @@ fn a_join_advertises_what_it_is_told_to() {
         assert_eq!(join(&mut lab, host, flags).0, "This node joined a swarm as a manager.\n", "{host}");
     }
     lab.out("on h1; wait 5s");
-    let addrs = |lab: &mut Lab, node: &str| {
+    let addrs = |lab: &mut TestShell, node: &str| {
         lab.out(&format!("docker node inspect {node} -f '{{{{.Status.Addr}}}} {{{{.ManagerStatus.Addr}}}}'"))
     };
-    let own = |lab: &Lab, host: u16| lab.session.world().host(HostId(host)).addr.to_string();
+    let address_of = |lab: &TestShell, host: u16| lab.session.world().host(HostId(host)).addr.to_string();
     assert_eq!(addrs(&mut lab, "h2"), "10.9.8.7 10.9.8.7:2377\n");
     assert_eq!(lab.out("on h2; docker info -f '{{.Swarm.NodeAddr}}'; on h1"), "10.9.8.7\n");
     for (node, host) in [("h3", 2), ("h4", 3)] {
-        let addr = own(&lab, host);
+        let addr = address_of(&lab, host);
         assert!(addr.starts_with("10.90.0."), "{addr}");
         assert_eq!(addrs(&mut lab, node), format!("{addr} {addr}:2377\n"));
     }
@@ -215,7 +219,7 @@ fn a_join_advertises_what_it_is_told_to() {
         " 1 Leader\n 3 Reachable\n"
     );
     // Advertising another host's address is rejected.
-    let (taken, not_yet) = (own(&lab, 0), "Error response from daemon: swarmlab: ");
+    let (taken, not_yet) = (address_of(&lab, 0), "Error response from daemon: swarmlab: ");
     let (_, err, status) = join(&mut lab, "h5", &format!("--advertise-addr {taken}"));
     assert!(err.starts_with(&format!("{not_yet}{taken} is the address of h1: ")) && status == 1, "{err}");
     let (_, err, status) = join(&mut lab, "h5", "--advertise-addr ::1");
@@ -224,8 +228,8 @@ fn a_join_advertises_what_it_is_told_to() {
 
 /// cli.md §5.1, §6.5: in a pipe, each progress message without a bar is printed as a new line on every update.
 #[test]
-fn an_attached_rotation_shows_how_far_it_is_and_the_new_root() {
-    let mut lab = Lab::new();
+fn ca_rotation_prints_progress_and_the_new_root() {
+    let mut lab = TestShell::new();
     let before = lab.out("docker swarm ca");
     let text = lab.out("docker swarm ca --rotate");
     let (progress, root) = text.split_at(text.find("-----BEGIN").expect("the root is printed"));
@@ -261,8 +265,8 @@ fn an_advertised_address_is_forgotten_on_leaving() {
 
 /// Recorded, docker-29/05: the Engine binds a host port for both IPv4 and IPv6, and the task reports both bindings.
 #[test]
-fn a_port_of_the_host_is_told_twice() {
-    let mut lab = Lab::of(&DataCentre::swarm(7, 1, 0));
+fn host_mode_port_is_listed_twice() {
+    let mut lab = TestShell::of(&DataCentre::swarm(7, 1, 0));
     lab.out("docker service create -q --name web --publish mode=host,published=8050,target=80 nginx:1.25; wait 1s");
     assert!(lab.out("docker service ps web").contains("*:8050->80/tcp,*:8050->80/tcp"));
 }
@@ -270,7 +274,7 @@ fn a_port_of_the_host_is_told_twice() {
 /// Recording 12: the endpoint mode is part of each task's spec.
 #[test]
 fn another_endpoint_mode_replaces_the_tasks() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     lab.out("docker service create -d --name web nginx; wait 10s; docker service update -d --endpoint-mode dnsrr web");
     assert!(lab.out("docker service inspect --pretty web").contains(" State:\t\tupdating\n"));
     lab.pass(30);

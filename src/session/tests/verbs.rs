@@ -3,8 +3,8 @@
 use super::*;
 
 #[test]
-fn looking_shows_tables() {
-    let mut lab = Lab::of(&DataCentre::swarm(7, 3, 1));
+fn look_prints_tables() {
+    let mut lab = TestShell::of(&DataCentre::swarm(7, 3, 1));
     lab.run("partition m1 m2 w1 | m3; block w1 7946; link m1 m2 latency=20ms loss=1%; wait 30s");
     let raft = lab.out("look raft");
     assert!(raft.starts_with("leader: m1   term: "), "{raft}");
@@ -17,16 +17,16 @@ fn looking_shows_tables() {
     assert!(time.starts_with("Time: 30.") && time.contains("ELECTION TIMER"), "{time}");
     let all = lab.out("look");
     assert!(all.contains("raft      leader m1, term") && all.contains("1 port blocked"), "{all}");
-    assert!(Lab::of(&DataCentre::machines(1, 1)).out("look raft").contains("No Raft members"));
+    assert!(TestShell::of(&DataCentre::machines(1, 1)).out("look raft").contains("No Raft members"));
 }
 
 #[test]
-fn a_real_file_is_handed_in_by_its_owner() {
-    let mut lab = Lab::new();
+fn put_requests_the_file_from_the_front_end() {
+    let mut lab = TestShell::new();
     lab.session.type_lines(lab.terminal, "put a.txt as b.txt; cat b.txt; put c as d\nfalse $? || echo failed").unwrap();
     let until = lab.session.world().now() + Duration::from_hours(1);
     assert_eq!(lab.session.run_terminal(lab.terminal, until), Stop::Wants);
-    assert_eq!(lab.session.wants(), [Want { terminal: lab.terminal, local: "a.txt".into() }]);
+    assert_eq!(lab.session.wants(), [FileRequest { terminal: lab.terminal, local: "a.txt".into() }]);
     lab.session.hand_in(lab.terminal, Ok(b"inside\n".as_slice().into()));
     assert_eq!(lab.session.wants()[0].local, "c");
     lab.session.refuse_wants("there is no such file");
@@ -35,8 +35,8 @@ fn a_real_file_is_handed_in_by_its_owner() {
 }
 
 #[test]
-fn saving_asks_the_owner_and_marks_are_kept() {
-    let mut lab = Lab::new();
+fn save_is_delegated_and_marks_are_recorded() {
+    let mut lab = TestShell::new();
     lab.run("mark one; wait 3s; save lab.rec; mark two");
     assert_eq!(lab.session.take_saves(), ["lab.rec"]);
     assert_eq!(lab.session.take_saves(), [""; 0]);
@@ -47,8 +47,8 @@ fn saving_asks_the_owner_and_marks_are_kept() {
 }
 
 #[test]
-fn what_cannot_be_meant_is_refused_and_what_does_nothing_is_said() {
-    let mut lab = Lab::new();
+fn invalid_verbs_fail_and_no_ops_are_reported() {
+    let mut lab = TestShell::new();
     lab.run("mark one; block w2 7946; pause w1; wait 10s");
     for (line, text) in [
         ("pause w1", "w1 is already paused; run `resume w1` to resume it"),
@@ -78,8 +78,8 @@ fn what_cannot_be_meant_is_refused_and_what_does_nothing_is_said() {
 }
 
 #[test]
-fn boot_starts_a_daemon_alone_only_where_there_is_power() {
-    let mut lab = Lab::new();
+fn boot_daemon_requires_a_powered_host() {
+    let mut lab = TestShell::new();
     lab.out("kill w1 daemon; boot w1 daemon; wait 5s; stop w1 daemon; boot w1; wait 5s; kill w1");
     let (_, err, status) = lab.run("boot w1 daemon");
     let text = "w1 is powered off; `boot w1` starts both the host and its Docker daemon";
@@ -90,10 +90,10 @@ fn boot_starts_a_daemon_alone_only_where_there_is_power() {
 
 #[test]
 fn unhealthy_needs_a_health_check_and_is_the_reason() {
-    let mut lab = Lab::new();
+    let mut lab = TestShell::new();
     lab.run("docker service create -d --name web --replicas 2 nginx; wait 20s");
-    let (_, complaint, _) = lab.run("unhealthy web.1");
-    assert!(complaint.contains("has no health check"), "{complaint}");
+    let (_, stderr, _) = lab.run("unhealthy web.1");
+    assert!(stderr.contains("has no health check"), "{stderr}");
     let check = "--health-cmd 'curl http://localhost/' --health-interval 2s --health-retries 2";
     lab.run(&format!("docker service create -d --name sick {check} nginx; wait 20s"));
     lab.out("unhealthy sick.1; wait 6s");
@@ -105,8 +105,8 @@ fn unhealthy_needs_a_health_check_and_is_the_reason() {
 }
 
 #[test]
-fn the_registry_can_be_lost_by_one_host() {
-    let mut lab = Lab::new();
+fn registry_can_be_down_for_some_hosts() {
+    let mut lab = TestShell::new();
     lab.out("registry down for w1 w2");
     assert!(lab.out("look").contains("registry  up, unreachable from w1, w2\n"));
     lab.run("docker service create -d --name web --replicas 1 --constraint node.hostname==w1 nginx; wait 10s");
@@ -117,8 +117,8 @@ fn the_registry_can_be_lost_by_one_host() {
 }
 
 #[test]
-fn an_image_changes_for_containers_to_come() {
-    let mut lab = Lab::new();
+fn image_changes_affect_only_new_containers() {
+    let mut lab = TestShell::new();
     lab.run("docker service create -d --name web --restart-condition none nginx; wait 10s");
     lab.out("image nginx exits=3 after=1s missing");
     lab.run("wait 5s; docker service create -d --name other --restart-condition none nginx; wait 10s");
@@ -134,8 +134,8 @@ fn an_image_changes_for_containers_to_come() {
 }
 
 #[test]
-fn the_labs_own_words_are_told_apart_from_dockers() {
-    let mut lab = Lab::new();
+fn lab_messages_are_distinguished_from_docker_output() {
+    let mut lab = TestShell::new();
     lab.session.type_lines(lab.terminal, "kill nobody; docker service ps nothing").unwrap();
     lab.session.run_terminal(lab.terminal, lab.session.world().now() + Duration::from_secs(9));
     let chunks = lab.session.take_output(lab.terminal);

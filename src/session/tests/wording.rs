@@ -5,8 +5,8 @@ use super::*;
 /// Only the old wording of `look` says "nobody leads".
 const SCRIPT: &str = "(look) | grep nobody && kill w1";
 
-fn without_quorum() -> Lab {
-    let mut lab = Lab::of(&DataCentre::swarm(1, 3, 1));
+fn without_quorum() -> TestShell {
+    let mut lab = TestShell::of(&DataCentre::swarm(1, 3, 1));
     lab.out("kill m2; kill m3; wait 30s");
     lab
 }

@@ -3,8 +3,8 @@
 use super::*;
 
 /// Starts the container `box` with a volume and a bind mount, then runs `lines`.
-fn with_box(lines: &str) -> Lab {
-    let mut lab = Lab::new();
+fn with_box(lines: &str) -> TestShell {
+    let mut lab = TestShell::new();
     lab.out("docker pull -q alpine");
     lab.out("mkdir shared; docker run -d --name box -v notes:/notes -v /home/lab/shared:/shared alpine sleep 1d");
     lab.out(lines);
@@ -12,7 +12,7 @@ fn with_box(lines: &str) -> Lab {
 }
 
 #[test]
-fn a_containers_own_files_go_with_it_and_a_volumes_stay() {
+fn volumes_outlive_the_container_layer() {
     let mut lab = with_box("docker exec box sh -c 'echo mine > /tmp/a; echo kept > /notes/a; echo both >> /shared/a'");
     assert_eq!(lab.out("docker exec box cat /tmp/a /notes/a /shared/a; cat shared/a"), "mine\nkept\nboth\nboth\n");
     lab.out("docker restart --timeout 0 box");
@@ -30,9 +30,9 @@ fn a_containers_own_files_go_with_it_and_a_volumes_stay() {
 }
 
 #[test]
-fn programs_change_files_as_they_do_everywhere() {
+fn file_utilities_work_in_containers() {
     let mut lab = with_box("");
-    let told = |lab: &mut Lab, script: &str| {
+    let exec = |lab: &mut TestShell, script: &str| {
         let (out, err, status) = lab.run(&format!("docker exec box sh -c '{script}'"));
         format!("{out}{err}{status}")
     };
@@ -56,13 +56,13 @@ fn programs_change_files_as_they_do_everywhere() {
         // The redirection creates `f` before `cat` opens it.
         ("cat f f > f; echo 127.0.0.9 old >> /etc/hosts; grep -c old /etc/hosts", "1\n0"),
     ] {
-        assert_eq!(told(&mut lab, script), expected, "{script}");
+        assert_eq!(exec(&mut lab, script), expected, "{script}");
     }
 }
 
 /// A script sees the files that other processes wrote while it slept.
 #[test]
-fn time_passes_between_two_looks_at_a_file() {
+fn a_script_sees_concurrent_writes() {
     let mut lab = with_box("docker exec -d box sh -c 'sleep 2; echo late > /notes/l; sleep 9; echo never > /notes/n'");
     let out = lab.out("docker exec box sh -c 'ls /notes; sleep 5; ls /notes'");
     assert_eq!(out, "l\n");
@@ -71,7 +71,7 @@ fn time_passes_between_two_looks_at_a_file() {
 }
 
 #[test]
-fn a_program_that_writes_on_and_on_is_read_by_another_container() {
+fn continuous_writes_are_visible_to_another_container() {
     let mut lab = with_box("");
     lab.out("docker run -d --name clock -v notes:/n alpine sh -c 'touch /n/ready; while true; do date +%S >> /n/log; sleep 1; done'");
     lab.pass(3);
@@ -86,13 +86,13 @@ fn a_program_that_writes_on_and_on_is_read_by_another_container() {
 }
 
 #[test]
-fn a_web_server_shows_what_is_written_into_its_folder() {
-    let mut lab = Lab::new();
+fn nginx_serves_files_from_its_document_root() {
+    let mut lab = TestShell::new();
     lab.out("docker pull -q alpine; docker pull -q nginx");
     lab.out("mkdir site; docker run -d --name own -p 8080:80 nginx; docker run -d --name bound -p 8081:80 -v /home/lab/site:/usr/share/nginx/html nginx");
-    let own = lab.out("curl -s localhost:8080");
-    assert!(own.starts_with("<html><body>nginx from "), "{own}");
-    assert_eq!(lab.out("docker exec own cat /usr/share/nginx/html/index.html"), own);
+    let default_page = lab.out("curl -s localhost:8080");
+    assert!(default_page.starts_with("<html><body>nginx from "), "{default_page}");
+    assert_eq!(lab.out("docker exec own cat /usr/share/nginx/html/index.html"), default_page);
     lab.out("docker exec own sh -c 'echo hello > /usr/share/nginx/html/index.html'; echo '<p>from the host</p>' > site/index.html");
     assert_eq!(lab.out("curl -s localhost:8080; curl -s localhost:8081"), "hello\n<p>from the host</p>\n");
     lab.out("rm site/index.html");
@@ -108,8 +108,8 @@ fn a_web_server_shows_what_is_written_into_its_folder() {
 
 /// Database images declare a `VOLUME`, so they get an anonymous volume unless one is mounted there.
 #[test]
-fn a_database_has_a_volume_without_a_name() {
-    let mut lab = Lab::new();
+fn database_images_get_an_anonymous_volume() {
+    let mut lab = TestShell::new();
     lab.out("docker pull -q redis; docker run -d --name one redis; docker run -d --name two -v own:/data redis");
     let names = lab.out("docker volume ls -q");
     assert_eq!(names.lines().map(str::len).collect::<Vec<_>>(), [64, 3], "{names}");

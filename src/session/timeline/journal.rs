@@ -1,7 +1,7 @@
 //! The journal: a transcript of everything typed and printed up to the viewed time.
 
 use super::Timeline;
-use crate::docker::Asked;
+use crate::docker::PromptKind;
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
 use crate::session::output::Output;
@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 /// An item of the transcript.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Shown {
+pub enum JournalItem {
     /// A typed line, with its prompt.
     Typed(Prompt, String),
     /// Output.
@@ -21,21 +21,21 @@ pub enum Shown {
 
 /// A terminal's host, and whether it echoes the input that its command is reading.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stood {
+pub(super) struct TerminalState {
     host: HostId,
     echoes: bool,
 }
 
 /// Whether a terminal echoes the input that its command is reading. Secrets are not echoed.
 pub(super) fn echoes(session: &Session, id: TerminalId) -> bool {
-    session.terminal(id).asks().is_some_and(|asked| asked != Asked::Secret)
+    session.terminal(id).asks().is_some_and(|prompt| prompt != PromptKind::Secret)
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub position: u64,
     terminal: TerminalId,
-    shown: Shown,
+    item: JournalItem,
     /// Kept so that the scrollback can be rendered again in another language.
     message: Option<Arc<Text>>,
 }
@@ -48,7 +48,7 @@ impl Timeline {
         }
         let branches = self.branches.iter_mut().flat_map(|branch| &mut branch.journal);
         for entry in self.journal.iter_mut().chain(branches) {
-            if let (Shown::Printed(chunk), Some(message)) = (&mut entry.shown, &entry.message) {
+            if let (JournalItem::Printed(chunk), Some(message)) = (&mut entry.item, &entry.message) {
                 chunk.text = message.render(locale);
             }
         }
@@ -82,11 +82,11 @@ impl Timeline {
                 Output { chunk: Chunk { stderr: true, text: message.to_string() }, message: Some(message.into()) }
             });
         outputs.extend(hint);
-        self.note_printed(id, outputs, self.head.position())
+        self.record_output(id, outputs, self.head.position())
     }
 
     /// Renders output for display and adds it to the journal.
-    fn note_printed(&mut self, terminal: TerminalId, outputs: Vec<Output>, position: u64) -> Vec<Chunk> {
+    fn record_output(&mut self, terminal: TerminalId, outputs: Vec<Output>, position: u64) -> Vec<Chunk> {
         let mut chunks = Vec::new();
         for mut output in outputs.into_iter().filter(|output| !output.chunk.text.is_empty()) {
             // Reordered here and not in the session, whose output must be the same when it is replayed without the lesson.
@@ -95,7 +95,7 @@ impl Timeline {
                 (output.chunk.text, output.message) = (help.to_string(), Some(help.into()));
             }
             let (message, chunk) = (output.message.clone(), output.render(self.locale));
-            self.journal.push(Entry { position, terminal, shown: Shown::Printed(chunk.clone()), message });
+            self.journal.push(Entry { position, terminal, item: JournalItem::Printed(chunk.clone()), message });
             chunks.push(chunk);
         }
         chunks
@@ -103,56 +103,75 @@ impl Timeline {
 
     /// A terminal's output up to the viewed time.
     pub fn scrollback(&self, id: TerminalId) -> impl Iterator<Item = &Chunk> {
-        self.journal().filter_map(move |(terminal, shown)| match shown {
-            Shown::Printed(chunk) if terminal == id => Some(chunk),
+        self.journal().filter_map(move |(terminal, item)| match item {
+            JournalItem::Printed(chunk) if terminal == id => Some(chunk),
             _ => None,
         })
     }
 
     /// The input and output of all terminals up to the viewed time.
-    pub fn journal(&self) -> impl Iterator<Item = (TerminalId, &Shown)> {
+    pub fn journal(&self) -> impl Iterator<Item = (TerminalId, &JournalItem)> {
         let position = self.session().position();
         let past = self.journal.iter().take_while(move |entry| entry.position <= position);
-        past.map(|entry| (entry.terminal, &entry.shown))
+        past.map(|entry| (entry.terminal, &entry.item))
     }
 
-    pub(super) fn note_typed(&mut self, terminal: TerminalId, prompt: Prompt, text: &str) {
+    pub(super) fn record_input(&mut self, terminal: TerminalId, prompt: Prompt, text: &str) {
         let position = self.head.position();
-        self.journal.push(Entry { position, terminal, shown: Shown::Typed(prompt, text.to_owned()), message: None });
+        self.journal.push(Entry {
+            position,
+            terminal,
+            item: JournalItem::Typed(prompt, text.to_owned()),
+            message: None,
+        });
     }
 
     /// Records a line of input that a command has read.
-    pub(super) fn note_echo(&mut self, terminal: TerminalId, line: &[u8], position: u64) {
+    pub(super) fn record_echo(&mut self, terminal: TerminalId, line: &[u8], position: u64) {
         // Control keys are not echoed.
         let Some(text) = std::str::from_utf8(line).ok().filter(|text| text.ends_with('\n')) else { return };
         let text = text.to_owned();
-        let shown = Shown::Printed(Chunk { stderr: false, text });
-        self.journal.push(Entry { position, terminal, shown, message: None });
+        let item = JournalItem::Printed(Chunk { stderr: false, text });
+        self.journal.push(Entry { position, terminal, item, message: None });
     }
 
-    /// Records the input and output of one replay step. `inputs` counts the inputs already recorded, and `stood` holds
+    /// Records the input and output of one replay step. `inputs` counts the inputs already recorded, and `previous` holds
     /// the terminals' previous states.
-    pub(super) fn follow(&mut self, session: &mut Session, inputs: &mut usize, stood: &mut Vec<Stood>) {
+    pub(super) fn record_replay_step(
+        &mut self,
+        session: &mut Session,
+        inputs: &mut usize,
+        previous: &mut Vec<TerminalState>,
+    ) {
         let position = session.position();
         for entry in &session.inputs[*inputs..] {
-            let before = |terminal: &TerminalId| stood.get(terminal.0).copied();
+            let before = |terminal: &TerminalId| previous.get(terminal.0).copied();
             match &entry.input {
                 Input::Typed { terminal, text } => {
-                    let host = before(terminal).map_or_else(|| session.terminal(*terminal).host, |stood| stood.host);
-                    let shown = Shown::Typed(Prompt::of(&session.world, host), text.clone());
-                    self.journal.push(Entry { position, terminal: *terminal, shown, message: None });
+                    let host =
+                        before(terminal).map_or_else(|| session.terminal(*terminal).host, |previous| previous.host);
+                    let item = JournalItem::Typed(Prompt::of(&session.world, host), text.clone());
+                    self.journal.push(Entry { position, terminal: *terminal, item, message: None });
                 }
-                Input::HandIn { terminal, content: Ok(line) } if before(terminal).is_some_and(|stood| stood.echoes) => {
-                    self.note_echo(*terminal, line, position);
+                Input::HandIn { terminal, content: Ok(line) }
+                    if before(terminal).is_some_and(|previous| previous.echoes) =>
+                {
+                    self.record_echo(*terminal, line, position);
                 }
                 _ => {}
             }
         }
         *inputs = session.inputs.len();
-        *stood =
-            session.terminals.iter().map(|own| Stood { host: own.host, echoes: echoes(session, own.id) }).collect();
+        *previous = session
+            .terminals
+            .iter()
+            .map(|terminal_state| TerminalState {
+                host: terminal_state.host,
+                echoes: echoes(session, terminal_state.id),
+            })
+            .collect();
         for terminal in &mut session.terminals {
-            self.note_printed(terminal.id, std::mem::take(&mut terminal.output), position);
+            self.record_output(terminal.id, std::mem::take(&mut terminal.output), position);
         }
     }
 }

@@ -1,6 +1,8 @@
 //! Time travel: seek, step back, undo, fork and switching branches.
 
-use super::{BRANCHES, Branch, Forked, NEAR, NOW, Timeline, TravelError, journal, offer};
+use super::{
+    Branch, ForkOutcome, MAX_BRANCHES, NOW, SNAPSHOT_SPACING, Timeline, TravelError, checkpoint_if_due, journal,
+};
 use crate::engine::{Duration, EventId, Time};
 use crate::i18n::{Text, t};
 use crate::observe::decision::NodeScores;
@@ -8,23 +10,23 @@ use crate::observe::nearest;
 use crate::session::replay::Script;
 use crate::session::shell::verb::SeekTarget;
 use crate::session::shell::{Verb, parse_script};
-use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId, is_reading_line};
+use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId, is_read_only_line};
 use std::sync::Arc;
 
 /// Maximum number of Ctrl-C presses to return a terminal to its prompt. One is not enough when several commands are
 /// queued.
-const INTERRUPTS: usize = 1_000;
+const MAX_INTERRUPTS: usize = 1_000;
 
 impl Timeline {
     pub(super) fn travel(&mut self, id: TerminalId, verb: &Verb) -> Result<Text, TravelError> {
         match verb {
             Verb::Undo => {
-                let (taken_back, branch) = self.undo()?;
-                let line = taken_back.lines().next().unwrap_or_default();
+                let (undone, branch) = self.undo()?;
+                let line = undone.lines().next().unwrap_or_default();
                 Ok(t!(travel_undone, at = self.now(), line, branch))
             }
             Verb::Fork => {
-                let Forked { kept, given_up } = self.fork_at(id);
+                let ForkOutcome { kept, given_up } = self.fork_at(id);
                 let at = self.now();
                 Ok(match given_up {
                     Some(line) => t!(travel_forked_interrupting, at, line, kept),
@@ -37,17 +39,17 @@ impl Timeline {
                     return Err(TravelError::Future { to, present });
                 }
                 self.seek(to)?;
-                Ok(self.whereabouts())
+                Ok(self.position_message())
             }
             Verb::Seek { to: SeekTarget::Mark(name) } => {
                 self.seek_name(name)?;
-                Ok(self.whereabouts())
+                Ok(self.position_message())
             }
             _ => Ok(Text::default()),
         }
     }
 
-    fn whereabouts(&self) -> Text {
+    fn position_message(&self) -> Text {
         let (at, present) = (self.now(), self.head.world().now());
         if self.is_past() { t!(travel_past, at, present) } else { t!(travel_present, at) }
     }
@@ -70,7 +72,7 @@ impl Timeline {
         let script = self.script();
         let nearest = self.checkpoints.nearest_time(time).cloned();
         let mut session = nearest.unwrap_or_else(|| Session::new(&self.head.start));
-        self.pass(&script, &mut session, time)?;
+        self.replay_until(&script, &mut session, time)?;
         session.marks = self.head.marks.clone();
         self.view = Some(session);
         Ok(())
@@ -81,21 +83,21 @@ impl Timeline {
         let Some(mut session) = self.view.take() else { return Ok(()) };
         if until < self.head.world().now() {
             let script = self.script();
-            self.pass(&script, &mut session, until)?;
+            self.replay_until(&script, &mut session, until)?;
             self.view = Some(session);
         }
         Ok(())
     }
 
     /// Replays all events and inputs due up to `time`.
-    fn pass(&mut self, script: &Script, session: &mut Session, time: Time) -> Result<(), TravelError> {
+    fn replay_until(&mut self, script: &Script, session: &mut Session, time: Time) -> Result<(), TravelError> {
         while script.next_at(session).is_some_and(|at| at <= time) && script.step(session)? {
-            offer(&mut self.checkpoints, session);
+            checkpoint_if_due(&mut self.checkpoints, session);
         }
         if session.world.now() < time {
             session.world.env.kernel.advance_to(time);
         }
-        session.forget_output();
+        session.discard_output();
         Ok(())
     }
 
@@ -105,7 +107,7 @@ impl Timeline {
     ///
     /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek_event(&mut self, number: u64) -> Result<(), TravelError> {
-        self.go(number, |session| session.moment().event >= number)
+        self.seek_until(number, |session| session.moment().event >= number)
     }
 
     /// Steps back by one event or input.
@@ -114,17 +116,17 @@ impl Timeline {
     ///
     /// Fails if replay diverges, which indicates a bug in the model.
     pub fn step_back(&mut self) -> Result<(), TravelError> {
-        let here = self.session().position();
+        let current = self.session().position();
         let script = self.script();
-        let mut scout = self.nearest(here.saturating_sub(1));
-        let mut before = scout.position();
-        while scout.position() < here {
-            before = scout.position();
-            if !script.step(&mut scout)? {
+        let mut probe = self.nearest(current.saturating_sub(1));
+        let mut before = probe.position();
+        while probe.position() < current {
+            before = probe.position();
+            if !script.step(&mut probe)? {
                 break;
             }
-            if scout.position() < here {
-                self.leave_behind(&scout, here);
+            if probe.position() < current {
+                self.snapshot_on_the_way(&probe, current);
             }
         }
         self.seek_position(before)
@@ -138,11 +140,11 @@ impl Timeline {
     pub fn step_on(&mut self) -> Result<(), TravelError> {
         let Some(mut session) = self.view.take() else {
             self.head.step();
-            offer(&mut self.checkpoints, &self.head);
+            checkpoint_if_due(&mut self.checkpoints, &self.head);
             return Ok(());
         };
         if self.script().step(&mut session)? && session.position() < self.head.position() {
-            session.forget_output();
+            session.discard_output();
             self.view = Some(session);
         }
         Ok(())
@@ -155,20 +157,20 @@ impl Timeline {
     /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek_after(&mut self, event: EventId, at: Time) -> Result<(), TravelError> {
         let script = self.script();
-        let looked_at = self.view.as_ref().filter(|view| view.world.now() < at);
-        let known = self.checkpoints.nearest_time(at - Duration::from_nanos(1)).into_iter().chain(looked_at);
-        let nearest = known.max_by_key(|session| session.position()).cloned();
+        let viewed = self.view.as_ref().filter(|view| view.world.now() < at);
+        let candidates = self.checkpoints.nearest_time(at - Duration::from_nanos(1)).into_iter().chain(viewed);
+        let nearest = candidates.max_by_key(|session| session.position()).cloned();
         let mut session = nearest.unwrap_or_else(|| Session::new(&self.head.start));
         let mut pushed = session.world.env.trace.pushed();
         while script.next_at(&mut session).is_some_and(|next| next <= at) && script.step(&mut session)? {
-            offer(&mut self.checkpoints, &session);
+            checkpoint_if_due(&mut self.checkpoints, &session);
             let trace = &session.world.env.trace;
             if trace.pushed() != pushed && trace.get(event).is_some() {
                 break;
             }
             pushed = trace.pushed();
         }
-        session.forget_output();
+        session.discard_output();
         session.marks = self.head.marks.clone();
         self.view = (session.position() < self.head.position()).then_some(session);
         Ok(())
@@ -192,7 +194,7 @@ impl Timeline {
     /// Fails if the subject is unknown.
     pub fn why(&mut self, subject: &str) -> Result<String, String> {
         if let Ok(list) = parse_script(&format!("why {subject}")) {
-            self.keep_near(&list);
+            self.prepare_why(&list);
         }
         crate::observe::why::explanation::rendered(self.session().explain(subject), self.locale())
     }
@@ -200,7 +202,7 @@ impl Timeline {
     /// Like [`Session::node_scores`] at the displayed moment, replaying from the nearest checkpoint.
     pub(crate) fn node_scores(&mut self, task: &str, known: Option<NodeScores>) -> Option<NodeScores> {
         if let Ok(list) = parse_script(&format!("why {task}")) {
-            self.keep_near(&list);
+            self.prepare_why(&list);
         }
         self.session().node_scores(task, known)
     }
@@ -211,34 +213,36 @@ impl Timeline {
     ///
     /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek_position(&mut self, position: u64) -> Result<(), TravelError> {
-        self.go(position, |session| session.position() >= position)
+        self.seek_until(position, |session| session.position() >= position)
     }
 
     fn nearest(&self, position: u64) -> Session {
         let checkpoint = self.checkpoints.nearest(position);
-        let near = self.near.as_ref().filter(|near| near.position() <= position);
+        let near = self.nearby_snapshot.as_ref().filter(|near| near.position() <= position);
         let nearest = checkpoint.into_iter().chain(near).max_by_key(|session| session.position());
         nearest.cloned().unwrap_or_else(|| Session::new(&self.head.start))
     }
 
     /// Takes checkpoints and snapshots while replaying to `target`, so that later seeks nearby are fast.
-    fn leave_behind(&mut self, session: &Session, target: u64) {
-        offer(&mut self.checkpoints, session);
+    fn snapshot_on_the_way(&mut self, session: &Session, target: u64) {
+        checkpoint_if_due(&mut self.checkpoints, session);
         let position = session.position();
-        let close = target.saturating_sub(position) < 2 * NEAR;
-        if close && self.near.as_ref().is_none_or(|near| near.position().abs_diff(position) >= NEAR) {
-            self.near = Some(session.clone());
+        let close = target.saturating_sub(position) < 2 * SNAPSHOT_SPACING;
+        if close
+            && self.nearby_snapshot.as_ref().is_none_or(|near| near.position().abs_diff(position) >= SNAPSHOT_SPACING)
+        {
+            self.nearby_snapshot = Some(session.clone());
         }
     }
 
-    /// Replays from the nearest checkpoint at or before `position` until `there` returns true.
-    fn go(&mut self, position: u64, there: impl Fn(&Session) -> bool) -> Result<(), TravelError> {
+    /// Replays from the nearest checkpoint at or before `position` until `is_target` returns true.
+    fn seek_until(&mut self, position: u64, is_target: impl Fn(&Session) -> bool) -> Result<(), TravelError> {
         let script = self.script();
         let mut session = self.nearest(position);
-        while !there(&session) && script.step(&mut session)? {
-            self.leave_behind(&session, position);
+        while !is_target(&session) && script.step(&mut session)? {
+            self.snapshot_on_the_way(&session, position);
         }
-        session.forget_output();
+        session.discard_output();
         session.marks = self.head.marks.clone();
         self.view = (session.position() < self.head.position()).then_some(session);
         Ok(())
@@ -282,7 +286,7 @@ impl Timeline {
             return Err(TravelError::Past(view.world().now()));
         }
         let changes = |(number, entry): (usize, &Entry)| match &entry.input {
-            Input::Typed { text, .. } => !self.head.was_in_vain(number) && !is_reading_line(text),
+            Input::Typed { text, .. } => !self.head.had_no_effect(number) && !is_read_only_line(text),
             Input::Put { .. } => true,
             Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::HandIn { .. } => false,
         };
@@ -297,7 +301,7 @@ impl Timeline {
             _ => String::new(),
         };
         let position = at.event + number as u64;
-        if position < self.first() {
+        if position < self.first_position() {
             return Err(TravelError::NothingToUndo);
         }
         self.seek_position(position)?;
@@ -309,7 +313,7 @@ impl Timeline {
     }
 
     /// The position at which the timeline starts.
-    fn first(&self) -> u64 {
+    fn first_position(&self) -> u64 {
         self.checkpoints.numbers().next().unwrap_or(0)
     }
 
@@ -320,26 +324,27 @@ impl Timeline {
             None => self.head.clone(),
         };
         let position = self.head.position();
-        let mark_known = |mark: &Mark| mark.position <= position;
-        if !self.head.marks.iter().all(mark_known) {
-            Arc::make_mut(&mut self.head.marks).retain(mark_known);
+        let is_before_fork = |mark: &Mark| mark.position <= position;
+        if !self.head.marks.iter().all(is_before_fork) {
+            Arc::make_mut(&mut self.head.marks).retain(is_before_fork);
         }
         let journal = self.journal.clone();
         self.journal.retain(|entry| entry.position <= position);
         self.checkpoints.truncate_after(position);
-        (self.near, self.due) = (None, 0);
-        let left = self.head.moment();
-        self.keep(head, left, journal)
+        (self.nearby_snapshot, self.next_checkpoint) = (None, 0);
+        let forked_at = self.head.moment();
+        self.add_branch(head, forked_at, journal)
     }
 
     /// Forks as the `fork` command does. Interrupts any command that was running on terminal `id` at the viewed moment,
     /// so that the next line does not have to wait for it.
-    pub fn fork_at(&mut self, id: TerminalId) -> Forked {
+    pub fn fork_at(&mut self, id: TerminalId) -> ForkOutcome {
         let past_shell = self.past_shell(id).cloned();
         let kept = self.fork();
-        let left = self.branches.last().map(|branch| &branch.head);
+        let old_head = self.branches.last().map(|branch| &branch.head);
         // Reopen the terminals that were opened after the fork point.
-        let later: Vec<_> = left.into_iter().flat_map(|left| &left.terminals).skip(self.head.terminals.len()).collect();
+        let later: Vec<_> =
+            old_head.into_iter().flat_map(|old_head| &old_head.terminals).skip(self.head.terminals.len()).collect();
         for (host, width) in later.into_iter().map(|terminal| (terminal.host, terminal.width)).collect::<Vec<_>>() {
             self.head.open(host, width);
         }
@@ -350,21 +355,21 @@ impl Timeline {
             });
             typed.unwrap_or_default().to_owned()
         });
-        for _ in 0..INTERRUPTS {
+        for _ in 0..MAX_INTERRUPTS {
             if self.head.is_idle(id) {
                 break;
             }
             self.head.interrupt(id);
         }
         self.restore_shell(id, past_shell);
-        Forked { kept, given_up: running }
+        ForkOutcome { kept, given_up: running }
     }
 
-    fn keep(&mut self, head: Session, left: Moment, journal: Vec<journal::Entry>) -> String {
-        self.made += 1;
-        let name = format!("branch-{}", self.made);
-        self.branches.push(Branch { name: name.clone(), left, head, journal });
-        if self.branches.len() > BRANCHES {
+    fn add_branch(&mut self, head: Session, forked_at: Moment, journal: Vec<journal::Entry>) -> String {
+        self.branches_created += 1;
+        let name = format!("branch-{}", self.branches_created);
+        self.branches.push(Branch { name: name.clone(), left: forked_at, head, journal });
+        if self.branches.len() > MAX_BRANCHES {
             self.branches.remove(0);
         }
         name
@@ -376,9 +381,9 @@ impl Timeline {
         std::mem::swap(&mut self.head, &mut branch.head);
         std::mem::swap(&mut self.journal, &mut branch.journal);
         self.view = None;
-        let shared = shared(&self.head, &branch.head);
+        let shared = common_position(&self.head, &branch.head);
         self.checkpoints.truncate_after(shared);
-        (self.near, self.due) = (None, 0);
+        (self.nearby_snapshot, self.next_checkpoint) = (None, 0);
         true
     }
 }
@@ -387,13 +392,13 @@ impl Timeline {
     /// Returns a copy of the timeline switched to the named branch, for side-by-side viewing, or `None` if there is no
     /// such branch.
     pub fn beside(&self, name: &str) -> Option<Self> {
-        let mut other = Self { view: None, near: None, ..self.clone() };
+        let mut other = Self { view: None, nearby_snapshot: None, ..self.clone() };
         other.switch(name).then_some(other)
     }
 }
 
 /// Returns the last position up to which two sessions have the same history.
-fn shared(a: &Session, b: &Session) -> u64 {
+fn common_position(a: &Session, b: &Session) -> u64 {
     let same = a.inputs.iter().zip(&*b.inputs).take_while(|(a, b)| a == b).count();
     let until = |session: &Session| match session.inputs.get(same) {
         Some(entry) => entry.at.event + same as u64,

@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn weights_follow_the_averages_of_the_real_ones() {
+    fn weights_match_swarmkit() {
         let mut remotes = Remotes::default();
         let manager = (NodeKey(0), HostId(0));
         let weight = |remotes: &Remotes| remotes.weights[&HostId(0)].1;

@@ -5,14 +5,16 @@
 //! current operation, and the next step runs one second later. Stopping a running task therefore takes one second
 //! longer than stopping its container.
 
-use super::{AgentAlarm, AgentOutbox};
+use super::{AgentOutbox, AgentTimer};
 use crate::engine::{Duration, Time};
 use crate::swarm::dispatcher::Report;
-use crate::swarm::object::{Attachment, ContainerId, FileKey, Guest, StoredFile, Task, TaskKey, TaskState};
+use crate::swarm::object::{
+    Attachment, ContainerAttachment, ContainerId, FileKey, StoredFile, Task, TaskKey, TaskState,
+};
 use std::sync::Arc;
 
 /// Delay after a cancelled operation or a temporary error.
-const RETRY: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// A request to the engine. The `operation` ID is returned with the [`Outcome`].
 #[derive(Clone, Debug)]
@@ -56,7 +58,7 @@ pub enum Action {
         task: Arc<Task>,
     },
     /// Set the network attachments of the node and of its standalone containers.
-    Attach(Arc<[Attachment]>, Arc<[Guest]>),
+    Attach(Arc<[Attachment]>, Arc<[ContainerAttachment]>),
     /// Update the secrets and configs available to tasks.
     Provide {
         /// Whether `files` is the complete set.
@@ -115,7 +117,7 @@ pub struct AgentTask {
     operation: u32,
     /// Waiting for the retry timer.
     sleeping: bool,
-    news: bool,
+    status_changed: bool,
 }
 
 impl AgentTask {
@@ -133,7 +135,7 @@ impl AgentTask {
             busy: false,
             operation: 0,
             sleeping: false,
-            news: false,
+            status_changed: false,
             task,
         }
     }
@@ -177,7 +179,7 @@ impl AgentTask {
 
     /// Returns whether the status has changed since the last call.
     pub fn take_news(&mut self) -> bool {
-        std::mem::take(&mut self.news)
+        std::mem::take(&mut self.status_changed)
     }
 
     fn set(&mut self, state: TaskState, message: &'static str, now: Time) {
@@ -185,7 +187,7 @@ impl AgentTask {
         self.message = message;
         self.err = None;
         self.timestamp = now;
-        self.news = true;
+        self.status_changed = true;
     }
 
     fn fail(&mut self, state: TaskState, err: Arc<str>, now: Time) {
@@ -193,7 +195,7 @@ impl AgentTask {
         self.state = state;
         self.err = Some(err);
         self.timestamp = now;
-        self.news = true;
+        self.status_changed = true;
     }
 
     /// Applies a new assignment of the task. Returns whether it must be stepped now.
@@ -213,10 +215,10 @@ impl AgentTask {
             self.operation += 1;
             self.sleeping = true;
             out.actions.push(Action::Cancel { task: self.task.key });
-            out.alarms.push((now + RETRY, AgentAlarm::Task(self.task.key, self.operation)));
+            out.alarms.push((now + RETRY_DELAY, AgentTimer::Task(self.task.key, self.operation)));
             // The cancelled step reports the unchanged state with a new timestamp.
             self.timestamp = now;
-            self.news = true;
+            self.status_changed = true;
             return true;
         }
         // Another update ends the retry delay early.
@@ -226,23 +228,23 @@ impl AgentTask {
 
     /// Handles a retry timer. Returns false if it is stale.
     pub fn wake(&mut self, operation: u32) -> bool {
-        let meant = self.sleeping && operation == self.operation;
-        if meant {
+        let is_current = self.sleeping && operation == self.operation;
+        if is_current {
             self.sleeping = false;
         }
-        meant
+        is_current
     }
 
     fn stopping(&self) -> bool {
-        self.busy && self.stop_asked()
+        self.busy && self.is_stop_operation()
     }
 
-    fn stop_asked(&self) -> bool {
+    fn is_stop_operation(&self) -> bool {
         // A stop operation has `STOP_BIT` set in its ID.
         self.operation & STOP_BIT != 0
     }
 
-    fn begin(&mut self, stop: bool) -> u32 {
+    fn begin_operation(&mut self, stop: bool) -> u32 {
         self.operation = ((self.operation & !STOP_BIT) + 1) | if stop { STOP_BIT } else { 0 };
         self.busy = true;
         self.operation
@@ -251,7 +253,7 @@ impl AgentTask {
     /// Advances the task until it blocks. Returns whether its status changed.
     pub fn step(&mut self, now: Time, out: &mut AgentOutbox) -> bool {
         while self.step_once(now, out) {}
-        self.news
+        self.status_changed
     }
 
     /// Advances the task by one step, and returns whether another may follow. Intermediate states are reported only if
@@ -262,7 +264,7 @@ impl AgentTask {
         }
         if self.desired >= TaskState::Shutdown {
             if self.state < TaskState::Complete {
-                let operation = self.begin(true);
+                let operation = self.begin_operation(true);
                 out.actions.push(Action::Stop { task: self.task.clone(), operation });
             }
             return false;
@@ -272,15 +274,15 @@ impl AgentTask {
         }
         match self.state {
             TaskState::Preparing => {
-                let operation = self.begin(false);
+                let operation = self.begin_operation(false);
                 out.actions.push(Action::Prepare { task: self.task.clone(), operation });
             }
             TaskState::Starting => {
-                let operation = self.begin(false);
+                let operation = self.begin_operation(false);
                 out.actions.push(Action::Start { task: self.task.clone(), operation });
             }
             TaskState::Running => {
-                let operation = self.begin(false);
+                let operation = self.begin_operation(false);
                 out.actions.push(Action::Wait { task: self.task.key, operation });
             }
             state if state >= self.desired => return false,
@@ -308,11 +310,11 @@ impl AgentTask {
                 if self.err.as_ref() != Some(&err) {
                     self.err = Some(err);
                     self.timestamp = now;
-                    self.news = true;
+                    self.status_changed = true;
                 }
                 self.operation += 1;
                 self.sleeping = true;
-                out.alarms.push((now + RETRY, AgentAlarm::Task(self.task.key, self.operation)));
+                out.alarms.push((now + RETRY_DELAY, AgentTimer::Task(self.task.key, self.operation)));
                 return false;
             }
             Outcome::Started => self.set(TaskState::Running, "started", now),

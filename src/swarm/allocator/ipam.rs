@@ -35,9 +35,9 @@ pub(in crate::swarm) enum IpamError {
 
 /// The allocated subnets, keyed by first address.
 #[derive(Clone, Debug, Default)]
-pub(in crate::swarm) struct Blocks(BTreeMap<u32, Subnet>);
+pub(in crate::swarm) struct AllocatedSubnets(BTreeMap<u32, Subnet>);
 
-impl Blocks {
+impl AllocatedSubnets {
     /// An allocated subnet that overlaps `block`.
     fn overlapping(&self, block: Subnet) -> Option<Subnet> {
         // Allocated subnets are disjoint, so only the last one that starts before the end of `block` matters.
@@ -231,10 +231,10 @@ mod tests {
     }
 
     #[test]
-    fn the_lowest_free_block_is_given() {
-        let mut blocks = Blocks::default();
+    fn the_lowest_free_subnet_is_allocated() {
+        let mut blocks = AllocatedSubnets::default();
         let pools = [subnet("10.0.0.0/8")];
-        let take = |blocks: &mut Blocks| blocks.take_lowest(&pools, 24).map(|block| block.to_string());
+        let take = |blocks: &mut AllocatedSubnets| blocks.take_lowest(&pools, 24).map(|block| block.to_string());
         assert_eq!(take(&mut blocks), Ok("10.0.0.0/24".into()));
         assert_eq!(take(&mut blocks), Ok("10.0.1.0/24".into()));
         assert_eq!(take(&mut blocks), Ok("10.0.2.0/24".into()));
@@ -249,7 +249,7 @@ mod tests {
 
     #[test]
     fn pools_are_used_up_in_their_order() {
-        let mut blocks = Blocks::default();
+        let mut blocks = AllocatedSubnets::default();
         let pools = [subnet("20.20.0.0/28"), subnet("255.255.255.240/28")];
         let all: Vec<_> =
             (0..5).map(|_| blocks.take_lowest(&pools, 29).map_or_else(|e| e.to_string(), |b| b.to_string())).collect();
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_are_given_serially() {
+    fn addresses_are_allocated_serially() {
         let mut pool = Pool::new(subnet("10.0.1.0/29"), None);
         assert_eq!([next(&mut pool), next(&mut pool), next(&mut pool)], ["10.0.1.1", "10.0.1.2", "10.0.1.3"]);
         assert!(pool.free("10.0.1.2".parse().expect("an address")));
@@ -270,14 +270,14 @@ mod tests {
     }
 
     #[test]
-    fn an_address_may_be_asked_for() {
+    fn a_specific_address_can_be_requested() {
         let mut pool = Pool::new(subnet("10.0.1.0/24"), Some(subnet("10.0.1.128/25")));
         assert_eq!(pool.take("10.0.1.7".parse().expect("an address")), Ok(()));
         assert_eq!(pool.take("10.0.1.7".parse().expect("an address")), Err(IpamError::InUse));
         assert_eq!(pool.take("10.0.2.7".parse().expect("an address")), Err(IpamError::OutOfRange));
         assert_eq!(next(&mut pool), "10.0.1.128", "the others are from the range");
-        let mut one = Pool::new(subnet("10.0.1.9/32"), None);
-        assert_eq!([next(&mut one), next(&mut one)], ["10.0.1.9", "could not find an available IP"]);
+        let mut single = Pool::new(subnet("10.0.1.9/32"), None);
+        assert_eq!([next(&mut single), next(&mut single)], ["10.0.1.9", "could not find an available IP"]);
     }
 
     #[test]
@@ -295,24 +295,24 @@ mod tests {
 
         /// The range representation agrees with a plain set of addresses.
         #[test]
-        fn a_pool_is_a_set(steps in prop::collection::vec((any::<bool>(), 0u32..32), 1..200)) {
+        fn a_pool_matches_a_set_model(steps in prop::collection::vec((any::<bool>(), 0u32..32), 1..200)) {
             let block = subnet("10.9.0.0/27");
             let mut pool = Pool::new(block, None);
-            let mut known: BTreeSet<u32> = [block.first(), block.last()].into();
-            for (give, offset) in steps {
+            let mut model: BTreeSet<u32> = [block.first(), block.last()].into();
+            for (allocate, offset) in steps {
                 let number = block.first() + offset;
-                if give {
-                    let given = pool.take_any().map(u32::from);
-                    prop_assert_eq!(given.is_err(), known.len() == 32);
-                    if let Ok(given) = given {
-                        prop_assert!(known.insert(given), "{given} was given twice");
+                if allocate {
+                    let allocated = pool.take_any().map(u32::from);
+                    prop_assert_eq!(allocated.is_err(), model.len() == 32);
+                    if let Ok(allocated) = allocated {
+                        prop_assert!(model.insert(allocated), "{allocated} was given twice");
                     }
                 } else if offset != 0 && offset != 31 {
-                    prop_assert_eq!(pool.free(number.into()), known.remove(&number));
+                    prop_assert_eq!(pool.free(number.into()), model.remove(&number));
                 }
-                prop_assert_eq!(pool.in_use(), known.len() as u64);
+                prop_assert_eq!(pool.in_use(), model.len() as u64);
                 for number in block.first()..=block.last() {
-                    prop_assert_eq!(pool.is_taken(number), known.contains(&number));
+                    prop_assert_eq!(pool.is_taken(number), model.contains(&number));
                 }
             }
         }

@@ -5,26 +5,26 @@
 //!
 //! Source: networking.md §1.2-§1.4; libnetwork's `cnmallocator`, `drivers/overlay/ovmanager`.
 
-use super::ipam::{Blocks, IpamError, Pool, VxlanIds};
+use super::ipam::{AllocatedSubnets, IpamError, Pool, VxlanIds};
 use crate::swarm::object::{AllocatedPool, Attachment, Cluster, Network, NetworkKey, NetworkState, Subnet, VXLAN_IDS};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// The default address pool.
-const BUILT_IN_POOL: Subnet = Subnet { base: Ipv4Addr::new(10, 0, 0, 0), length: 8 };
+const DEFAULT_POOL: Subnet = Subnet { base: Ipv4Addr::new(10, 0, 0, 0), length: 8 };
 
 /// The allocation state of all swarm networks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Networks {
-    blocks: Blocks,
+    blocks: AllocatedSubnets,
     vxlan_ids: VxlanIds,
-    known: BTreeMap<NetworkKey, Known>,
+    by_key: BTreeMap<NetworkKey, AllocatedNetwork>,
 }
 
 /// An allocated network.
 #[derive(Clone, Debug)]
-struct Known {
+struct AllocatedNetwork {
     /// The network object as it was allocated, shared by its attachments.
     network: Arc<Network>,
     pools: Vec<Pool>,
@@ -35,7 +35,7 @@ fn cluster_pools(cluster: Option<&Cluster>) -> (Vec<Subnet>, u8) {
     let texts = cluster.map(|cluster| &*cluster.default_addr_pool).unwrap_or_default();
     let mut pools: Vec<Subnet> = texts.iter().filter_map(|text| text.parse().ok()).collect();
     if pools.is_empty() {
-        pools.push(BUILT_IN_POOL);
+        pools.push(DEFAULT_POOL);
     }
     let length = cluster.map_or(24, |cluster| cluster.subnet_size);
     (pools, u8::try_from(length).unwrap_or(24))
@@ -56,14 +56,14 @@ impl Networks {
         for id in &state.vxlan_ids {
             self.vxlan_ids.take(*id);
         }
-        self.known.insert(network.key, Known { network: network.clone(), pools });
+        self.by_key.insert(network.key, AllocatedNetwork { network: network.clone(), pools });
     }
 
     /// Restores an allocated address from the store.
     pub(super) fn restore_address(&mut self, attachment: &Attachment) {
-        let Some(known) = self.known.get_mut(&attachment.network.key) else { return };
+        let Some(entry) = self.by_key.get_mut(&attachment.network.key) else { return };
         if let Some(address) = attachment.address {
-            let _ = known.pools.iter_mut().any(|pool| pool.take(address).is_ok());
+            let _ = entry.pools.iter_mut().any(|pool| pool.take(address).is_ok());
         }
     }
 
@@ -72,13 +72,13 @@ impl Networks {
         if network.is_node_local() {
             return Ok(NetworkState { driver: network.spec.driver.clone(), ..NetworkState::default() });
         }
-        if self.known.contains_key(&network.key) {
+        if self.by_key.contains_key(&network.key) {
             return Err(IpamError::Twice);
         }
         let mut state = NetworkState { driver: "overlay".into(), ..NetworkState::default() };
-        let done = self.allocate_pools(network, cluster, &mut state);
-        let done = done.and_then(|()| self.allocate_vxlan_ids(network, &mut state));
-        if let Err(error) = done {
+        let result = self.allocate_pools(network, cluster, &mut state);
+        let result = result.and_then(|()| self.allocate_vxlan_ids(network, &mut state));
+        if let Err(error) = result {
             self.release(&state);
             return Err(error);
         }
@@ -104,10 +104,10 @@ impl Networks {
         }
         for config in &network.spec.ipam {
             self.blocks.take(config.subnet)?;
-            let place = state.pools.len();
+            let index = state.pools.len();
             state.pools.push(AllocatedPool { subnet: config.subnet, range: config.range, gateway: config.subnet.base });
             let mut pool = Pool::new(config.subnet, config.range);
-            state.pools[place].gateway = match config.gateway {
+            state.pools[index].gateway = match config.gateway {
                 Some(gateway) => pool.take(gateway).map(|()| gateway)?,
                 None => pool.take_any()?,
             };
@@ -117,10 +117,10 @@ impl Networks {
 
     /// Allocates one VXLAN ID per subnet: the user's IDs first, then free ones.
     fn allocate_vxlan_ids(&mut self, network: &Network, state: &mut NetworkState) -> Result<(), IpamError> {
-        let named = network.spec.options.get(VXLAN_IDS).map(String::as_str).unwrap_or_default();
-        let mut named = named.split(',').filter_map(|id| id.trim().parse::<u32>().ok());
+        let requested = network.spec.options.get(VXLAN_IDS).map(String::as_str).unwrap_or_default();
+        let mut requested = requested.split(',').filter_map(|id| id.trim().parse::<u32>().ok());
         for _ in 0..state.pools.len() {
-            let id = match named.next() {
+            let id = match requested.next() {
                 Some(id) => self.vxlan_ids.take(id).then_some(id),
                 None => self.vxlan_ids.take_any(),
             };
@@ -130,15 +130,15 @@ impl Networks {
     }
 
     /// Enables address allocation on a network whose own allocation has committed.
-    pub(super) fn allocated(&mut self, network: &Arc<Network>) {
+    pub(super) fn on_allocated(&mut self, network: &Arc<Network>) {
         let Some(state) = &network.allocated else { return };
-        if self.known.contains_key(&network.key) {
+        if self.by_key.contains_key(&network.key) {
             return;
         }
-        let pools = state.pools.iter().enumerate().map(|(place, allocated)| {
+        let pools = state.pools.iter().enumerate().map(|(index, allocated)| {
             let mut pool = Pool::new(allocated.subnet, allocated.range);
             // A default gateway takes the first address and advances the cursor. An explicit one does not move it.
-            if network.spec.ipam.get(place).is_some_and(|config| config.gateway.is_some()) {
+            if network.spec.ipam.get(index).is_some_and(|config| config.gateway.is_some()) {
                 let _ = pool.take(allocated.gateway);
             } else {
                 let _ = pool.take_any();
@@ -146,7 +146,7 @@ impl Networks {
             pool
         });
         let pools = pools.collect();
-        self.known.insert(network.key, Known { network: network.clone(), pools });
+        self.by_key.insert(network.key, AllocatedNetwork { network: network.clone(), pools });
     }
 
     fn release(&mut self, state: &NetworkState) {
@@ -160,7 +160,7 @@ impl Networks {
 
     /// Releases a removed network's subnets, VXLAN IDs and addresses.
     pub(super) fn remove(&mut self, network: &Network) {
-        self.known.remove(&network.key);
+        self.by_key.remove(&network.key);
         if let Some(state) = &network.allocated {
             self.release(state);
         }
@@ -173,12 +173,12 @@ impl Networks {
     ///
     /// The network is unallocated or has no free address.
     pub(super) fn attach(&mut self, key: NetworkKey) -> Result<Attachment, IpamError> {
-        let known = self.known.get_mut(&key).ok_or(IpamError::NoPool)?;
-        let network = known.network.clone();
-        if known.pools.is_empty() {
+        let entry = self.by_key.get_mut(&key).ok_or(IpamError::NoPool)?;
+        let network = entry.network.clone();
+        if entry.pools.is_empty() {
             return Ok(Attachment { network, address: None });
         }
-        let address = known.pools.iter_mut().find_map(|pool| pool.take_any().ok()).ok_or(IpamError::NoAddress)?;
+        let address = entry.pools.iter_mut().find_map(|pool| pool.take_any().ok()).ok_or(IpamError::NoAddress)?;
         Ok(Attachment { network, address: Some(address) })
     }
 
@@ -188,23 +188,23 @@ impl Networks {
     ///
     /// The network is unallocated, or the address is out of range or in use.
     pub(super) fn attach_at(&mut self, key: NetworkKey, address: Ipv4Addr) -> Result<Attachment, IpamError> {
-        let known = self.known.get_mut(&key).ok_or(IpamError::NoPool)?;
-        let pool = known.pools.iter_mut().find(|pool| pool.subnet.contains(address)).ok_or(IpamError::OutOfRange)?;
+        let entry = self.by_key.get_mut(&key).ok_or(IpamError::NoPool)?;
+        let pool = entry.pools.iter_mut().find(|pool| pool.subnet.contains(address)).ok_or(IpamError::OutOfRange)?;
         pool.take(address)?;
-        Ok(Attachment { network: known.network.clone(), address: Some(address) })
+        Ok(Attachment { network: entry.network.clone(), address: Some(address) })
     }
 
     /// Releases an attachment. Returns whether an address was freed.
     pub(super) fn detach(&mut self, attachment: &Attachment) -> bool {
-        let Some(known) = self.known.get_mut(&attachment.network.key) else { return false };
+        let Some(entry) = self.by_key.get_mut(&attachment.network.key) else { return false };
         let Some(address) = attachment.address else { return false };
-        known.pools.iter_mut().any(|pool| pool.subnet.contains(address) && pool.free(address))
+        entry.pools.iter_mut().any(|pool| pool.subnet.contains(address) && pool.free(address))
     }
 
     /// The number of allocated addresses on all networks.
     #[cfg(test)]
     pub(super) fn in_use(&self) -> u64 {
-        self.known.values().flat_map(|known| known.pools.iter()).map(Pool::in_use).sum()
+        self.by_key.values().flat_map(|entry| entry.pools.iter()).map(Pool::in_use).sum()
     }
 
     /// Allocates an attachment on each network atomically.
@@ -213,19 +213,19 @@ impl Networks {
     ///
     /// Returns the first network that is unallocated or has no free address.
     pub(super) fn attach_all(&mut self, keys: &[NetworkKey]) -> Result<Vec<Attachment>, NetworkKey> {
-        let mut given: Vec<Attachment> = Vec::with_capacity(keys.len());
+        let mut attachments: Vec<Attachment> = Vec::with_capacity(keys.len());
         for &key in keys {
             match self.attach(key) {
-                Ok(attachment) => given.push(attachment),
+                Ok(attachment) => attachments.push(attachment),
                 Err(_) => {
-                    for attachment in &given {
+                    for attachment in &attachments {
                         self.detach(attachment);
                     }
                     return Err(key);
                 }
             }
         }
-        Ok(given)
+        Ok(attachments)
     }
 }
 
@@ -240,7 +240,7 @@ mod tests {
         let network = Network { key: NetworkKey(1), id: Id(1), meta: Meta::default(), spec, allocated: None };
         let mut networks = Networks::default();
         let state = networks.allocate(&network, None).expect("there is room");
-        networks.allocated(&Arc::new(Network { allocated: Some(Arc::new(state)), ..network.clone() }));
+        networks.on_allocated(&Arc::new(Network { allocated: Some(Arc::new(state)), ..network.clone() }));
         let again = networks.allocate(&network, None).expect_err("it has all that it needs");
         assert_eq!(again.to_string(), "network ID already allocated");
     }

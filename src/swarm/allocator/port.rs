@@ -42,13 +42,13 @@ impl Ports {
 
     /// Allocates the ports atomically, assigning dynamic numbers where needed.
     pub(super) fn take_all(&mut self, wanted: Vec<PortConfig>) -> Result<Arc<[PortConfig]>, PortError> {
-        let mut given: Vec<PortConfig> = Vec::new();
+        let mut allocated: Vec<PortConfig> = Vec::new();
         for mut port in wanted {
             if port.ingress {
                 match self.choose(&port) {
                     Ok(published) => port.published = published,
                     Err(error) => {
-                        for port in &given {
+                        for port in &allocated {
                             self.free(port);
                         }
                         return Err(error);
@@ -56,9 +56,9 @@ impl Ports {
                 }
                 self.take(&port);
             }
-            given.push(port);
+            allocated.push(port);
         }
-        Ok(given.into())
+        Ok(allocated.into())
     }
 
     fn choose(&mut self, port: &PortConfig) -> Result<u16, PortError> {
@@ -76,47 +76,47 @@ impl Ports {
 
 /// Removes and returns the allocated port that satisfies `wanted`: same protocol and target, and the same number unless
 /// that is dynamic.
-fn take_match(given: &mut Vec<PortConfig>, wanted: &PortConfig) -> Option<PortConfig> {
-    let place = given.iter().position(|port| {
+fn take_match(allocated: &mut Vec<PortConfig>, wanted: &PortConfig) -> Option<PortConfig> {
+    let index = allocated.iter().position(|port| {
         port.ingress
             && (port.protocol, port.target) == (wanted.protocol, wanted.target)
             && (wanted.published == 0 || wanted.published == port.published)
     })?;
-    Some(given.remove(place))
+    Some(allocated.remove(index))
 }
 
 /// Whether the service's allocated ports match its spec.
 pub(super) fn is_allocated(service: &Service) -> bool {
     let wanted = &service.spec.task.ports;
-    let Some(given) = &service.endpoint.ports else { return wanted.is_empty() };
-    if wanted.len() != given.len() {
+    let Some(allocated) = &service.endpoint.ports else { return wanted.is_empty() };
+    if wanted.len() != allocated.len() {
         return false;
     }
-    let mut left = given.to_vec();
+    let mut unmatched = allocated.to_vec();
     let host = |port: &&PortConfig| !port.ingress;
     // Match explicit numbers first, so that a dynamic port does not consume their entry.
-    let ingress = |chosen: bool| wanted.iter().filter(move |port| port.ingress && (port.published == 0) == chosen);
-    wanted.iter().filter(host).all(|port| given.contains(port))
-        && ingress(false).chain(ingress(true)).all(|port| take_match(&mut left, port).is_some())
+    let ingress = |dynamic: bool| wanted.iter().filter(move |port| port.ingress && (port.published == 0) == dynamic);
+    wanted.iter().filter(host).all(|port| allocated.contains(port))
+        && ingress(false).chain(ingress(true)).all(|port| take_match(&mut unmatched, port).is_some())
 }
 
 /// The ports to allocate for a service's spec. Dynamic ports keep their previous numbers if the number of ports is
 /// unchanged.
 pub(super) fn reconcile(service: &Service) -> Vec<PortConfig> {
     let wanted = &service.spec.task.ports;
-    let mut given = match &service.endpoint.ports {
-        Some(given) if given.len() == wanted.len() => given.to_vec(),
+    let mut allocated = match &service.endpoint.ports {
+        Some(allocated) if allocated.len() == wanted.len() => allocated.to_vec(),
         _ => return wanted.to_vec(),
     };
     let mut ports = Vec::new();
     for port in wanted.iter().filter(|port| !port.ingress || port.published != 0) {
         if port.ingress {
-            take_match(&mut given, port);
+            take_match(&mut allocated, port);
         }
         ports.push(port.clone());
     }
     for port in wanted.iter().filter(|port| port.ingress && port.published == 0) {
-        ports.push(take_match(&mut given, port).unwrap_or_else(|| port.clone()));
+        ports.push(take_match(&mut allocated, port).unwrap_or_else(|| port.clone()));
     }
     ports
 }

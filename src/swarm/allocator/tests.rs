@@ -130,7 +130,7 @@ fn test_allocate() {
 #[test]
 fn automatic_ports_go_upwards_and_wrap() {
     let mut ports = Ports::default();
-    let next = |ports: &mut Ports| ports.take_all(vec![port(80, 0)]).map(|given| given[0].published);
+    let next = |ports: &mut Ports| ports.take_all(vec![port(80, 0)]).map(|allocated| allocated[0].published);
     assert_eq!(next(&mut ports), Ok(30_000));
     assert_eq!(next(&mut ports), Ok(30_001));
     ports.free(&port(80, 30_000));
@@ -145,7 +145,7 @@ fn automatic_ports_go_upwards_and_wrap() {
 }
 
 #[test]
-fn a_failure_takes_nothing() {
+fn a_failed_allocation_reserves_nothing() {
     let mut ports = Ports::default();
     assert!(ports.take_all(vec![port(80, 8080)]).is_ok());
     assert_eq!(ports.take_all(vec![port(80, 9090), port(81, 8080)]), Err(PortError::Taken));
@@ -174,7 +174,7 @@ fn a_service_gets_its_ports_and_its_tasks_get_them_too() {
 }
 
 #[test]
-fn automatic_ports_stay_over_updates() {
+fn dynamic_ports_survive_updates() {
     let mut bench = Bench::new();
     let key = bench.create(&[port(80, 0), port(81, 0)]);
     assert_eq!(bench.ports(key), Some(vec![30_000, 30_001]));
@@ -192,7 +192,7 @@ fn automatic_ports_stay_over_updates() {
 }
 
 #[test]
-fn what_cannot_be_had_is_tried_again_when_something_was_freed_or_after_five_minutes() {
+fn failed_allocations_are_retried_after_a_release_or_five_minutes() {
     let mut bench = Bench::new();
     let first = bench.create(&[port(80, 8080)]);
     let second = bench.create(&[port(80, 8080)]);
@@ -211,7 +211,7 @@ fn what_cannot_be_had_is_tried_again_when_something_was_freed_or_after_five_minu
 }
 
 #[test]
-fn a_new_leader_knows_what_is_given_and_searches_from_the_lowest() {
+fn a_new_leader_restores_ports_and_resets_the_cursor() {
     let mut bench = Bench::new();
     let first = bench.create(&[port(80, 0)]);
     let second = bench.create(&[port(80, 0)]);
@@ -231,13 +231,13 @@ proptest! {
     fn ports_are_unique(steps in prop::collection::vec((0usize..6, prop::collection::vec((80u16..84, prop::sample::select(vec![0, 0, 8080, 8081, 30_000, 30_001]), any::<bool>()), 0..4)), 1..30)) {
         let mut bench = Bench::new();
         let mut keys: Vec<ServiceKey> = Vec::new();
-        for (which, ports) in steps {
+        for (index, ports) in steps {
             let ports: Vec<_> = ports.into_iter().map(|(target, published, ingress)| PortConfig { ingress, ..port(target, published) }).collect();
-            match keys.get(which).copied() {
+            match keys.get(index).copied() {
                 None => keys.push(bench.create(&ports)),
                 Some(key) if ports.is_empty() && bench.state.services.get(key).is_some() => {
                     bench.write(|tx| tx.remove_service(key, Why::Request));
-                    keys.retain(|known| *known != key);
+                    keys.retain(|existing| *existing != key);
                 }
                 Some(key) => bench.update(key, &ports),
             }

@@ -134,11 +134,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn content_is_shown_in_base_64() {
+    fn data_is_base64_encoded() {
         for (data, text) in [("{\"k\":1}\n", "eyJrIjoxfQo="), ("a", "YQ=="), ("ab", "YWI="), ("abc", "YWJj")] {
             let spec = FileSpec { data: data.into(), ..FileSpec::default() };
-            let shown = serde_json::to_value(&spec).expect("plain data");
-            assert_eq!(shown["Data"], text);
+            let json = serde_json::to_value(&spec).expect("plain data");
+            assert_eq!(json["Data"], text);
         }
     }
 }

@@ -42,8 +42,8 @@ impl Filters {
         if values.is_empty() {
             return Ok(None);
         }
-        let given = |words: [&str; 2]| values.iter().any(|value| words.contains(&value.as_str()));
-        match (given(["1", "true"]), given(["0", "false"])) {
+        let has_any = |words: [&str; 2]| values.iter().any(|value| words.contains(&value.as_str()));
+        match (has_any(["1", "true"]), has_any(["0", "false"])) {
             (true, false) => Ok(Some(true)),
             (false, true) => Ok(Some(false)),
             _ => Err(ApiError::new(400, format!("invalid filter '{key}=[{}]'", values.join(" ")))),
@@ -61,13 +61,13 @@ impl Filters {
         self.any(key, |value| {
             let plain = regex::escape(value) == *value;
             value == text
-                || if plain { text.contains(value) } else { Regex::new(value).is_ok_and(|it| it.is_match(text)) }
+                || if plain { text.contains(value) } else { Regex::new(value).is_ok_and(|regex| regex.is_match(text)) }
         })
     }
 
     /// Whether `labels` satisfies every `KEY` or `KEY=VALUE` in the filter.
     pub fn labelled(&self, key: &str, labels: &super::Labels) -> bool {
-        self.get(key).iter().all(|wanted| has_label(labels, wanted))
+        self.get(key).iter().all(|required| has_label(labels, required))
     }
 
     /// Whether the labels match every `label` filter and no `label!` filter.
@@ -108,10 +108,10 @@ mod tests {
     }
 
     #[test]
-    fn what_is_neither_true_nor_false_is_refused() {
+    fn invalid_boolean_is_rejected() {
         assert_eq!(filters(&[("dangling", "true")]).truth("dangling").unwrap(), Some(true));
         assert_eq!(Filters::default().truth("dangling").unwrap(), None);
-        let refused = filters(&[("dangling", "x"), ("dangling", "y")]).truth("dangling").unwrap_err();
-        assert_eq!(refused.message, "invalid filter 'dangling=[x y]'");
+        let error = filters(&[("dangling", "x"), ("dangling", "y")]).truth("dangling").unwrap_err();
+        assert_eq!(error.message, "invalid filter 'dangling=[x y]'");
     }
 }

@@ -53,21 +53,21 @@ impl GenericResource {
                 _ => return failed(format!("incorrect term {term}, missing '=' or malformed expression")),
             }
         }
-        let mut all = Vec::new();
+        let mut resources = Vec::new();
         for (kind, values) in kinds {
             match (&values[..], values.iter().any(|value| value.parse::<i64>().is_ok())) {
                 ([value], true) => match value.parse() {
-                    Ok(amount) if amount >= 0 => all.push(Self::discrete(kind, amount)),
+                    Ok(amount) if amount >= 0 => resources.push(Self::discrete(kind, amount)),
                     _ => return failed(format!("cannot ask for negative resource {kind}")),
                 },
-                (_, false) => all.extend(values.iter().map(|name| Self::named(kind, name))),
+                (_, false) => resources.extend(values.iter().map(|name| Self::named(kind, name))),
                 _ => {
                     let values = values.join(" ");
                     return failed(format!("mixed discrete and named resources in expression '{kind}=[{values}]'"));
                 }
             }
         }
-        Ok(all)
+        Ok(resources)
     }
 
     /// Creates a discrete resource.
@@ -93,13 +93,13 @@ mod tests {
         let (gpu, ssd) = (|name| GenericResource::named("GPU", name), GenericResource::discrete("SSD", 3));
         assert_eq!(read(&["SSD=3", "GPU = b", "GPU=a"]), Ok(vec![gpu("b"), gpu("a"), ssd]));
         assert_eq!(read(&["GPU=a,b"]), Ok(vec![gpu("a,b")]), "commas are nothing to the daemon");
-        let refused = |terms: &[&str], text: &str| {
+        let assert_rejected = |terms: &[&str], text: &str| {
             assert_eq!(read(terms).unwrap_err(), format!("could not parse GenericResource: {text}"));
         };
-        refused(&["GPU"], "incorrect term GPU, missing '=' or malformed expression");
-        refused(&["GPU=a=b"], "incorrect term GPU=a=b, missing '=' or malformed expression");
-        refused(&["GPU=-1"], "cannot ask for negative resource GPU");
-        refused(&["GPU=a", "GPU=1"], "mixed discrete and named resources in expression 'GPU=[a 1]'");
-        refused(&["GPU=1", "GPU=2"], "mixed discrete and named resources in expression 'GPU=[1 2]'");
+        assert_rejected(&["GPU"], "incorrect term GPU, missing '=' or malformed expression");
+        assert_rejected(&["GPU=a=b"], "incorrect term GPU=a=b, missing '=' or malformed expression");
+        assert_rejected(&["GPU=-1"], "cannot ask for negative resource GPU");
+        assert_rejected(&["GPU=a", "GPU=1"], "mixed discrete and named resources in expression 'GPU=[a 1]'");
+        assert_rejected(&["GPU=1", "GPU=2"], "mixed discrete and named resources in expression 'GPU=[1 2]'");
     }
 }

@@ -31,7 +31,7 @@ pub(super) const ESCAPES: [(char, char); 8] =
 pub(super) fn quote_with(text: &str, delimiter: char, ascii: bool) -> String {
     let mut out = String::from(delimiter);
     for c in text.chars() {
-        match (ESCAPES.iter().find(|(_, known)| *known == c), u32::from(c)) {
+        match (ESCAPES.iter().find(|(_, escaped)| *escaped == c), u32::from(c)) {
             (Some((letter, _)), _) => out.extend(['\\', *letter]),
             _ if c == delimiter => out.extend(['\\', c]),
             (_, code) if c.is_ascii_control() => out += &format!("\\x{code:02x}"),

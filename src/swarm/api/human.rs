@@ -27,7 +27,7 @@ mod tests {
     use super::human_duration;
 
     #[test]
-    fn units_change_where_dockers_do() {
+    fn unit_boundaries_match_docker() {
         let seconds = |s: i64| human_duration(s * 1_000_000_000);
         assert_eq!(human_duration(999_999_999), "Less than a second");
         assert_eq!(

@@ -76,7 +76,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn go_writes_it_so() {
+    fn output_matches_go() {
         let value = json!({"A": "a>b", "B": [], "C": {"D": [1, 0.25_f32, 0.1_f32, 0.0_f32]}});
         assert_eq!(compact(&value, true), r#"{"A":"a\u003eb","B":[],"C":{"D":[1,0.25,0.1,0]}}"#);
         assert_eq!(compact(&value, false), r#"{"A":"a>b","B":[],"C":{"D":[1,0.25,0.1,0]}}"#);

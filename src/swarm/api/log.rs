@@ -43,31 +43,32 @@ impl LogLine {
 
     /// Like [`Self::attributes`], plus the node, service and task IDs that service logs include.
     pub fn attributes_in_swarm(&self) -> String {
-        let mut all = self.details.clone();
+        let mut attributes = self.details.clone();
         for (key, value) in [("node", &self.node), ("service", &self.service), ("task", &self.task)] {
-            all.insert(format!("com.docker.swarm.{key}.id"), value.clone().unwrap_or_default());
+            attributes.insert(format!("com.docker.swarm.{key}.id"), value.clone().unwrap_or_default());
         }
-        pairs(&all)
+        pairs(&attributes)
     }
 }
 
-fn pairs(all: &Labels) -> String {
-    let pairs: Vec<String> = all.iter().map(|(key, value)| format!("{}={}", escaped(key), escaped(value))).collect();
+fn pairs(attributes: &Labels) -> String {
+    let pairs: Vec<String> =
+        attributes.iter().map(|(key, value)| format!("{}={}", query_escape(key), query_escape(value))).collect();
     pairs.join(",")
 }
 
 /// Go's `url.QueryEscape`.
-fn escaped(text: &str) -> String {
-    let mut escaped = String::new();
+fn query_escape(text: &str) -> String {
+    let mut query_escape = String::new();
     for byte in text.bytes() {
         match byte {
-            b' ' => escaped.push('+'),
-            b'-' | b'_' | b'.' | b'~' => escaped.push(char::from(byte)),
-            _ if byte.is_ascii_alphanumeric() => escaped.push(char::from(byte)),
-            _ => escaped += &format!("%{byte:02X}"),
+            b' ' => query_escape.push('+'),
+            b'-' | b'_' | b'.' | b'~' => query_escape.push(char::from(byte)),
+            _ if byte.is_ascii_alphanumeric() => query_escape.push(char::from(byte)),
+            _ => query_escape += &format!("%{byte:02X}"),
         }
     }
-    escaped
+    query_escape
 }
 
 /// A chunk of a service or task log stream.
@@ -86,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn details_are_escaped_and_stand_in_the_order_of_their_keys() {
+    fn details_are_escaped_and_sorted_by_key() {
         let mut line = LogLine { task: Some("t1".into()), node: Some("n1".into()), ..LogLine::default() };
         assert_eq!(line.attributes(), "");
         line.details.insert("team".into(), "a b/c".into());

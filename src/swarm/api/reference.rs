@@ -6,7 +6,7 @@
 const HUB: &str = "docker.io";
 /// The namespace of Docker Hub's official images.
 const OFFICIAL: &str = "library/";
-const LONGEST_NAME: usize = 255;
+const MAX_NAME_LEN: usize = 255;
 
 /// Whether `text` is not empty and every byte passes `test` or is one of `others`.
 fn made_of(text: &str, test: impl Fn(&u8) -> bool, others: &[u8]) -> bool {
@@ -62,7 +62,7 @@ pub enum BadReference {
     #[error("invalid repository name ({0}), cannot specify 64-byte hexadecimal strings")]
     Id(String),
     /// The repository name is too long.
-    #[error("repository name must not be more than {LONGEST_NAME} characters")]
+    #[error("repository name must not be more than {MAX_NAME_LEN} characters")]
     Long,
     /// The digest has the wrong length for its algorithm.
     #[error("invalid checksum digest length")]
@@ -110,12 +110,12 @@ impl Reference {
         {
             return Err(BadReference::Format);
         }
-        if path.len() > LONGEST_NAME {
+        if path.len() > MAX_NAME_LEN {
             return Err(BadReference::Long);
         }
         digest.map_or(Ok(()), check_digest)?;
         let name = match path.strip_prefix(OFFICIAL) {
-            Some(own) if domain == HUB && !own.contains('/') => own.to_owned(),
+            Some(short_name) if domain == HUB && !short_name.contains('/') => short_name.to_owned(),
             _ if domain == HUB => path.to_owned(),
             _ => format!("{domain}/{path}"),
         };
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_taken_apart() {
+    fn parses_name_tag_and_digest() {
         let name = |text: &str| {
             let Reference { name, tag, .. } = Reference::parse(text).expect(text);
             (name, tag)
@@ -195,19 +195,19 @@ mod tests {
     }
 
     #[test]
-    fn what_is_none_is_refused_in_dockers_words() {
-        let said = |text: &str| Reference::parse(text).expect_err(text).to_string();
-        assert_eq!(said("NGINX"), "invalid reference format: repository name (library/NGINX) must be lowercase");
-        assert_eq!(said("a/Bc:1"), "invalid reference format: repository name (a/Bc) must be lowercase");
+    fn invalid_references_report_docker_errors() {
+        let error_of = |text: &str| Reference::parse(text).expect_err(text).to_string();
+        assert_eq!(error_of("NGINX"), "invalid reference format: repository name (library/NGINX) must be lowercase");
+        assert_eq!(error_of("a/Bc:1"), "invalid reference format: repository name (a/Bc) must be lowercase");
         for bad in
             ["", "nginx:", "nginx@sha256:abc", "a//b", "-x", "a b", "a...b", "nginx:.x", ":80", "https://x/y", "a/"]
         {
-            assert_eq!(said(bad), "invalid reference format", "{bad}");
+            assert_eq!(error_of(bad), "invalid reference format", "{bad}");
         }
         let id = "0a".repeat(32);
-        assert!(said(&id).ends_with("cannot specify 64-byte hexadecimal strings"));
-        assert_eq!(said(&format!("nginx@sha256:{}", "0".repeat(40))), "invalid checksum digest length");
-        assert_eq!(said(&format!("nginx@md5:{}", "0".repeat(32))), "unsupported digest algorithm");
-        assert_eq!(said(&"a".repeat(256)), "repository name must not be more than 255 characters");
+        assert!(error_of(&id).ends_with("cannot specify 64-byte hexadecimal strings"));
+        assert_eq!(error_of(&format!("nginx@sha256:{}", "0".repeat(40))), "invalid checksum digest length");
+        assert_eq!(error_of(&format!("nginx@md5:{}", "0".repeat(32))), "unsupported digest algorithm");
+        assert_eq!(error_of(&"a".repeat(256)), "repository name must not be more than 255 characters");
     }
 }

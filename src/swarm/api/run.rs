@@ -1,6 +1,8 @@
 //! Engine API types for standalone containers (moby `api/types/container`: create, exec, wait, top), volumes and
 //! events.
 
+#[doc(hidden)]
+pub use self::{AttachChunk as Attached, ExecResult as Executed};
 use super::{ContainerSpec, Labels, LogLine, Resources};
 use serde::Serialize;
 use std::sync::Arc;
@@ -170,7 +172,7 @@ impl ShellState {
 
 /// The result of an [`ExecRequest`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Executed {
+pub struct ExecResult {
     /// Standard output.
     pub stdout: String,
     /// Standard error.
@@ -185,7 +187,7 @@ pub struct Executed {
 
 /// A chunk of an attached container's output.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Attached {
+pub struct AttachChunk {
     /// New output lines.
     pub lines: Arc<Vec<LogLine>>,
     /// Cursor to pass when requesting the next chunk.
@@ -194,7 +196,7 @@ pub struct Attached {
     pub ended: Option<i32>,
 }
 
-impl Attached {
+impl AttachChunk {
     /// Detail key that marks a line without a trailing newline.
     pub(crate) const PARTIAL: &str = "partial_message";
 }

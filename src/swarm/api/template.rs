@@ -12,7 +12,7 @@ mod printf;
 mod typed;
 mod types;
 
-use parse::{Command, Node, Pipeline, Place, Term};
+use parse::{Command, Node, Pipeline, SourcePosition, Term};
 use serde_json::Value;
 use typed::Typed;
 
@@ -41,19 +41,19 @@ impl Template {
     pub fn written(&self, value: &Value, kind: &'static str) -> (String, Result<(), String>) {
         let dot = Typed::new(value.clone(), kind);
         let variables = if self.has_variables { vec![("$".into(), dot.clone())] } else { Vec::new() };
-        let mut run =
-            Run { steps: 0, call: &functions::call, strict: false, out: String::with_capacity(128), variables };
-        let result = run.nodes(&self.nodes, &dot);
-        (run.out, result)
+        let mut executor =
+            Executor { steps: 0, call: &functions::call, strict: false, out: String::with_capacity(128), variables };
+        let result = executor.nodes(&self.nodes, &dot);
+        (executor.out, result)
     }
 
     /// Fast path for list rows: appends the output if the template only prints string fields and tests boolean fields,
     /// as the default tables do. Otherwise appends nothing and returns false, and [`Self::execute`] is needed.
     pub(crate) fn substitute(&self, row: &[(&str, Value)], out: &mut String) -> bool {
         let start = out.len();
-        let done = substitute(&self.nodes, row, out, start + MAX_BYTES).is_some();
-        out.truncate(if done { out.len() } else { start });
-        done
+        let succeeded = substitute(&self.nodes, row, out, start + MAX_BYTES).is_some();
+        out.truncate(if succeeded { out.len() } else { start });
+        succeeded
     }
 
     /// Executes like `docker inspect`: on the typed object, then, if that fails, on its raw JSON, whose error is
@@ -101,7 +101,7 @@ fn check_size(bytes: usize) -> Result<(), String> {
 /// Calls the function with this name.
 type Functions<'a> = &'a dyn Fn(&str, &[Typed]) -> Result<Typed, String>;
 
-struct Run<'a> {
+struct Executor<'a> {
     call: Functions<'a>,
     /// Go's `missingkey=error`.
     strict: bool,
@@ -110,7 +110,7 @@ struct Run<'a> {
     variables: Vec<(String, Typed)>,
 }
 
-impl Run<'_> {
+impl Executor<'_> {
     fn nodes(&mut self, nodes: &[Node], dot: &Typed) -> Result<(), String> {
         self.steps += 1;
         if self.steps > MAX_STEPS {
@@ -167,8 +167,8 @@ impl Run<'_> {
     }
 
     fn assign(&mut self, name: &str, value: Typed, declares: bool) {
-        let known = self.variables.iter_mut().rev().find(|(known, _)| known == name);
-        match known {
+        let existing = self.variables.iter_mut().rev().find(|(existing, _)| existing == name);
+        match existing {
             Some((_, slot)) if !declares => *slot = value,
             _ => self.variables.push((name.to_owned(), value)),
         }
@@ -184,7 +184,7 @@ impl Run<'_> {
 
     fn command(&mut self, command: &Command, dot: &Typed, last: Option<Typed>) -> Result<Typed, String> {
         let Some((first, rest)) = command.terms.split_first() else { return Ok(Value::Null.into()) };
-        if let Term::Function(name, place) = first {
+        if let Term::Function(name, position) = first {
             if name == "and" || name == "or" {
                 return self.short_circuit(name, rest, dot, last);
             }
@@ -193,7 +193,7 @@ impl Run<'_> {
                 arguments.push(self.term(term, dot)?);
             }
             arguments.extend(last);
-            let result = (self.call)(name, &arguments).map_err(|error| place.call_error(name, command, &error))?;
+            let result = (self.call)(name, &arguments).map_err(|error| position.call_error(name, command, &error))?;
             let bytes = result.value.as_str().map_or(0, str::len);
             self.steps += bytes / 64;
             return check_size(bytes).map(|()| result);
@@ -204,18 +204,18 @@ impl Run<'_> {
             let key = self.term(argument, dot)?.display();
             return Ok(Value::String(if dot.is_row() { label(&dot.value, &key) } else { heading(&key) }).into());
         }
-        if let (Term::Field(names, place), [argument]) = (first, rest)
+        if let (Term::Field(names, position), [argument]) = (first, rest)
             && let Some(("Format", before)) = names.split_last().map(|(last, before)| (last.as_str(), before))
         {
-            let time = fields(dot, before, place)?;
+            let time = fields(dot, before, position)?;
             let layout = self.term(argument, dot)?.display();
             if let Some(text) = time.formatted(&layout) {
                 return Ok(Value::String(text).into());
             }
         }
-        if let (Some(_), Term::Field(names, place)) = (rest.first(), first) {
+        if let (Some(_), Term::Field(names, position)) = (rest.first(), first) {
             let name = names.last().map_or("", String::as_str);
-            return Err(place.error(&format!("{name} has arguments but cannot be invoked as function")));
+            return Err(position.error(&format!("{name} has arguments but cannot be invoked as function")));
         }
         self.term(first, dot)
     }
@@ -235,32 +235,32 @@ impl Run<'_> {
         let value = match term {
             Term::Dot => Ok(dot.clone()),
             Term::Literal(value) => Ok(value.clone().into()),
-            Term::Field(names, place) => fields(dot, names, place),
-            Term::Variable(name, names, place) => {
-                let value = self.variables.iter().rev().find(|(known, _)| known == name).map(|(_, v)| v.clone());
-                fields(&value.unwrap_or_else(|| Value::Null.into()), names, place)
+            Term::Field(names, position) => fields(dot, names, position),
+            Term::Variable(name, names, position) => {
+                let value = self.variables.iter().rev().find(|(variable, _)| variable == name).map(|(_, v)| v.clone());
+                fields(&value.unwrap_or_else(|| Value::Null.into()), names, position)
             }
-            Term::Parenthesis(pipeline, names, place) => {
+            Term::Parenthesis(pipeline, names, position) => {
                 let value = self.pipeline(pipeline, dot)?;
-                fields(&value, names, place)
+                fields(&value, names, position)
             }
-            Term::Function(name, place) => (self.call)(name, &[]).map_err(|error| place.error(&error)),
+            Term::Function(name, position) => (self.call)(name, &[]).map_err(|error| position.error(&error)),
         }?;
-        if let Term::Field(names, place) | Term::Variable(_, names, place) = term
+        if let Term::Field(names, position) | Term::Variable(_, names, position) = term
             && self.strict
-            && value.kind == typed::NOTHING
+            && value.kind == typed::NO_VALUE
             && let Some(key) = names.last()
         {
-            return Err(place.error(&format!("map has no entry for key {key:?}")));
+            return Err(position.error(&format!("map has no entry for key {key:?}")));
         }
         Ok(value)
     }
 }
 
-fn fields(value: &Typed, names: &[String], place: &Place) -> Result<Typed, String> {
+fn fields(value: &Typed, names: &[String], position: &SourcePosition) -> Result<Typed, String> {
     let Some((first, rest)) = names.split_first() else { return Ok(value.clone()) };
     let found = value.field(first).and_then(|value| rest.iter().try_fold(value, |value, name| value.field(name)));
-    found.map_err(|error| place.error(&error))
+    found.map_err(|error| position.error(&error))
 }
 
 /// The column header for a label: the last component of its key.
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_documented_works() {
+    fn documented_features_work() {
         for (template, output) in [
             ("{{.Name}}-{{.N}}", "web-3"),
             ("{{.S.T.U}}", "1"),
@@ -343,7 +343,7 @@ mod tests {
     #[test]
     fn errors_are_those_of_go() {
         let error = |template: &str| run(template).unwrap_err();
-        for (template, what) in [
+        for (template, message) in [
             (
                 "{{lt 1 \"a\"}}",
                 r#"1:2: executing "" at <lt 1 "a">: error calling lt: incompatible types for comparison"#,
@@ -357,7 +357,7 @@ mod tests {
             ("{{range .Name}}{{end}}", r#"1:8: executing "" at <.Name>: range can't iterate over web"#),
             ("{{if}}{{end}}", "1: missing value for if"),
         ] {
-            assert_eq!(error(template), format!("template: :{what}"));
+            assert_eq!(error(template), format!("template: :{message}"));
         }
         assert_eq!(
             error("{{.Foo}}"),
@@ -447,15 +447,15 @@ mod tests {
     }
 
     #[test]
-    fn what_an_object_does_not_have_is_looked_for_in_its_json() {
+    fn missing_fields_fall_back_to_raw_json() {
         let error = |template: &str| inspect(template).unwrap_err();
         assert!(error("{{.Spec.Foo}}").ends_with(r#"at <.Spec.Foo>: map has no entry for key "Foo""#));
         assert!(error("{{.UpdateStatus.State}}").ends_with(r#"map has no entry for key "UpdateStatus""#));
         // `info` has no raw JSON fallback.
         let info = json!({"Swarm": {"LocalNodeState": "active"}});
-        let run = |text: &str| Template::parse(text)?.execute(&info, "system.dockerInfo");
-        assert_eq!(run("{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}").as_deref(), Ok("active 0"));
-        assert!(run("{{.Foo}}").unwrap_err().ends_with("can't evaluate field Foo in type system.dockerInfo"));
-        assert!(run("{{.Swarm.Foo}}").unwrap_err().ends_with("can't evaluate field Foo in type swarm.Info"));
+        let executor = |text: &str| Template::parse(text)?.execute(&info, "system.dockerInfo");
+        assert_eq!(executor("{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}").as_deref(), Ok("active 0"));
+        assert!(executor("{{.Foo}}").unwrap_err().ends_with("can't evaluate field Foo in type system.dockerInfo"));
+        assert!(executor("{{.Swarm.Foo}}").unwrap_err().ends_with("can't evaluate field Foo in type swarm.Info"));
     }
 }

@@ -56,7 +56,7 @@ pub fn rfc1123(nanos: i64) -> String {
 }
 
 /// Formats with a `strftime` pattern, like `date +FORMAT`. Unknown conversions are copied unchanged.
-pub fn date(nanos: i64, form: &str) -> String {
+pub fn date(nanos: i64, format: &str) -> String {
     const DAYS: [&str; 7] = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
     const MONTHS: [&str; 12] = [
         "January",
@@ -79,13 +79,13 @@ pub fn date(nanos: i64, form: &str) -> String {
     let weekday = (days + 4).rem_euclid(7);
     let (day_name, month_name) = (DAYS[weekday as usize], MONTHS[month as usize - 1]);
     let mut out = String::new();
-    let mut letters = form.chars();
-    while let Some(letter) = letters.next() {
-        if letter != '%' {
-            out.push(letter);
+    let mut chars = format.chars();
+    while let Some(c) = chars.next() {
+        if c != '%' {
+            out.push(c);
             continue;
         }
-        out += &match letters.next() {
+        out += &match chars.next() {
             Some('a') => day_name[..3].to_owned(),
             Some('A') => day_name.to_owned(),
             Some('b' | 'h') => month_name[..3].to_owned(),
@@ -128,7 +128,7 @@ pub fn parse_rfc3339(text: &str) -> Option<i64> {
         }
         digits.parse().ok()
     };
-    let sign = |at: usize, wanted: u8| (text.as_bytes().get(at) == Some(&wanted)).then_some(());
+    let sign = |at: usize, expected: u8| (text.as_bytes().get(at) == Some(&expected)).then_some(());
     sign(4, b'-')?;
     sign(7, b'-')?;
     sign(10, b'T')?;
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read_back() {
+    fn rfc3339_round_trips() {
         for nanos in [0, 1, -1, 123_456_789_012_345, -123_456_789_012_345, 59 * DAY * NANOS + 7] {
             assert_eq!(parse_rfc3339(&rfc3339(nanos)), Some(nanos));
             assert_eq!(parse_rfc3339(&rfc3339_fixed(nanos)), Some(nanos));

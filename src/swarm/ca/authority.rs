@@ -6,11 +6,11 @@
 use super::certificate::Certificate;
 use super::key::Kek;
 use super::rotation::{PERIOD, Progress, Reconciliation, reconcile};
-use super::server::{Authority as Stage, Decision, IssuanceState, IssueRequest, Realm, decide};
+use super::server::{Authority as Stage, CaContext, Decision, IssuanceState, IssueRequest, decide};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::swarm::api::{ApiError, Code};
-use crate::swarm::component::{Alarm, Ids, Outbox, Writer};
+use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
 use crate::swarm::object::Id;
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::sync::Arc;
@@ -31,18 +31,18 @@ pub struct RenewCall {
 }
 
 /// The result of a renewal: the certificate and the cluster's KEK, or an error message.
-pub type Renewed = Result<(Certificate, Kek), String>;
+pub type RenewalResult = Result<(Certificate, Kek), String>;
 
 /// The leader's CA server.
 #[derive(Clone, Debug, Default)]
 pub struct CaServer {
-    waiting: Vec<RenewCall>,
-    written: Vec<(RenewCall, Renewed)>,
-    armed: bool,
+    requests: Vec<RenewCall>,
+    uncommitted: Vec<(RenewCall, RenewalResult)>,
+    timer_set: bool,
     /// The root rotation has a step to write.
-    due: bool,
+    rotation_due: bool,
     /// Responses to send.
-    pub outgoing: Vec<(RenewCall, Renewed)>,
+    pub outgoing: Vec<(RenewCall, RenewalResult)>,
     /// The signed certificates and their requesting hosts, for the invariant checks.
     pub signed: Vec<(HostId, Certificate)>,
 }
@@ -52,33 +52,33 @@ impl CaServer {
     pub fn start(state: &State, now: Time, out: &mut Outbox) -> Self {
         let mut server = Self::default();
         if state.cluster.as_ref().is_some_and(|cluster| cluster.root_rotation.is_some()) {
-            server.arm(now, out);
+            server.set_timer(now, out);
         }
         server
     }
 
-    fn arm(&mut self, at: Time, out: &mut Outbox) {
-        if !self.armed {
-            self.armed = true;
-            out.alarm(at, Alarm::RootRotation);
+    fn set_timer(&mut self, at: Time, out: &mut Outbox) {
+        if !self.timer_set {
+            self.timer_set = true;
+            out.alarm(at, LeaderTimer::RootRotation);
         }
     }
 
     /// Queues a renewal request.
     pub fn receive(&mut self, call: RenewCall, out: &mut Outbox) {
-        self.waiting.push(call);
+        self.requests.push(call);
         out.turn(Writer::Authority);
     }
 
     /// Checks the progress of the root rotation.
     pub fn alarm(&mut self, state: &State, now: Time, out: &mut Outbox) {
-        self.armed = false;
+        self.timer_set = false;
         let Some(rotation) = state.cluster.as_ref().and_then(|cluster| cluster.root_rotation) else { return };
         if reconcile(rotation.next.id, progress(state)) != Reconciliation::Tell(Vec::new()) {
-            self.due = true;
+            self.rotation_due = true;
             out.turn(Writer::Authority);
         }
-        self.arm(now + PERIOD, out);
+        self.set_timer(now + PERIOD, out);
     }
 
     /// Handles a store event.
@@ -86,21 +86,21 @@ impl CaServer {
         if let Event::Cluster(cluster) = event
             && cluster.root_rotation.is_some()
         {
-            self.arm(now, out);
+            self.set_timer(now, out);
         }
     }
 
     /// Writes the next rotation step and the queued renewals to `tx`.
     pub fn write(&mut self, tx: &mut Transaction, ids: &mut Ids) {
-        if std::mem::take(&mut self.due) {
+        if std::mem::take(&mut self.rotation_due) {
             self.rotate(tx, ids);
         }
-        for call in std::mem::take(&mut self.waiting) {
+        for call in std::mem::take(&mut self.requests) {
             let renewed = renew(&call, tx).map_err(|error| error.message);
             if let Ok((certificate, _)) = &renewed {
                 self.signed.push((call.host, *certificate));
             }
-            self.written.push((call, renewed));
+            self.uncommitted.push((call, renewed));
         }
     }
 
@@ -130,7 +130,7 @@ impl CaServer {
 
     /// Releases the responses once the transaction has committed.
     pub fn written(&mut self) {
-        self.outgoing.append(&mut self.written);
+        self.outgoing.append(&mut self.uncommitted);
     }
 }
 
@@ -145,7 +145,7 @@ fn progress(state: &State) -> impl Iterator<Item = Progress> + '_ {
 fn renew(call: &RenewCall, tx: &mut Transaction) -> Result<(Certificate, Kek), ApiError> {
     let stage = if tx.state().cluster.is_some() { Stage::Running } else { Stage::Starting };
     let cluster = tx.state().cluster.clone().unwrap_or_default();
-    let realm = Realm {
+    let realm = CaContext {
         organization: cluster.id,
         root: &cluster.root,
         worker_secret: cluster.worker_secret,

@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn the_texts_are_swarms() {
+    fn errors_match_swarmkit() {
         let none = Blacklist::default();
         let mut removed = Blacklist::default();
         removed.add(Id(5), Duration::from_hours(2160), Time::ZERO);
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_removed_node_is_forgotten_when_its_certificate_cannot_be_valid_any_more() {
+    fn blacklist_entries_expire_after_the_certificate() {
         let mut list = Blacklist::default();
         let hour = Duration::from_hours(1);
         list.add(Id(1), hour, Time::ZERO);

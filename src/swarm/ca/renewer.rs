@@ -4,6 +4,8 @@
 //! (role change, root rotation) preempts it. Failures are retried with backoff while the daemon runs, even after the
 //! certificate has expired and peers reject it.
 
+#[doc(hidden)]
+pub use self::RenewerTimer as RenewerAlarm;
 use super::certificate::{CertStatus, Certificate};
 use crate::engine::{Duration, Stream, Time};
 use crate::swarm::object::Role;
@@ -21,7 +23,7 @@ const BACKOFF_MAX: Duration = Duration::from_hours(1);
 
 /// A renewer timer. The number identifies its generation, so that stale timers are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum RenewerAlarm {
+pub enum RenewerTimer {
     /// Request a new certificate.
     Wake(u32),
     /// A request timed out.
@@ -34,17 +36,17 @@ pub struct RenewerOutbox {
     /// A request to send: its ID, and whether it must go to a remote manager.
     pub ask: Option<(u32, bool)>,
     /// A timer to set, relative to now.
-    pub alarm: Option<(Duration, RenewerAlarm)>,
+    pub alarm: Option<(Duration, RenewerTimer)>,
     /// The certificate to use from now on.
     pub install: Option<Certificate>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Doing {
+enum RenewerState {
     Sleeping,
     /// Waiting for `PAUSE` before a forced renewal.
     Pausing,
-    Asking {
+    Requesting {
         attempt: u32,
     },
 }
@@ -53,22 +55,29 @@ enum Doing {
 #[derive(Clone, Debug)]
 pub struct Renewer {
     certificate: Certificate,
-    draws: Stream,
-    doing: Doing,
+    rng: Stream,
+    state: RenewerState,
     /// Incremented for each timer and request, to detect stale timers and responses.
-    stamp: u32,
+    generation: u32,
     /// A forced renewal is outstanding.
-    ordered: bool,
+    forced: bool,
     /// The role that the new certificate must have.
-    expected: Option<Role>,
+    expected_role: Option<Role>,
     failures: u32,
 }
 
 impl Renewer {
     /// Starts a renewer for the current certificate.
-    pub fn start(certificate: Certificate, draws: Stream, wall: Time, out: &mut RenewerOutbox) -> Self {
-        let mut renewer =
-            Self { certificate, draws, doing: Doing::Sleeping, stamp: 0, ordered: false, expected: None, failures: 0 };
+    pub fn start(certificate: Certificate, rng: Stream, wall: Time, out: &mut RenewerOutbox) -> Self {
+        let mut renewer = Self {
+            certificate,
+            rng,
+            state: RenewerState::Sleeping,
+            generation: 0,
+            forced: false,
+            expected_role: None,
+            failures: 0,
+        };
         renewer.sleep(wall, out);
         renewer
     }
@@ -86,35 +95,35 @@ impl Renewer {
     /// Forces a renewal. If `role` is given, it is repeated until the certificate has that role.
     pub fn order(&mut self, role: Option<Role>, out: &mut RenewerOutbox) {
         if role.is_some() {
-            self.expected = role;
+            self.expected_role = role;
         }
-        self.ordered = true;
+        self.forced = true;
         // A renewal that is already pausing or in flight covers this one.
-        if self.doing == Doing::Sleeping {
-            self.doing = Doing::Pausing;
-            self.alarm(PAUSE, out);
+        if self.state == RenewerState::Sleeping {
+            self.state = RenewerState::Pausing;
+            self.set_timer(PAUSE, out);
         }
     }
 
     /// Cancels a forced renewal. A request in flight continues as an ordinary renewal.
     pub fn call_off(&mut self) {
-        self.ordered = false;
-        self.expected = None;
+        self.forced = false;
+        self.expected_role = None;
         self.failures = 0;
     }
 
     /// Handles a timer.
-    pub fn alarm_rings(&mut self, alarm: RenewerAlarm, wall: Time, out: &mut RenewerOutbox) {
+    pub fn alarm_rings(&mut self, alarm: RenewerTimer, wall: Time, out: &mut RenewerOutbox) {
         match alarm {
-            RenewerAlarm::Wake(stamp) if stamp == self.stamp => self.ask(0, out),
-            RenewerAlarm::Timeout(stamp) if stamp == self.stamp => self.attempt_failed(wall, out),
+            RenewerTimer::Wake(generation) if generation == self.generation => self.send_request(0, out),
+            RenewerTimer::Timeout(generation) if generation == self.generation => self.attempt_failed(wall, out),
             _ => {}
         }
     }
 
     /// Handles the response to request `number`. `None` means that the request failed.
     pub fn answer(&mut self, number: u32, certificate: Option<Certificate>, wall: Time, out: &mut RenewerOutbox) {
-        if number != self.stamp || !matches!(self.doing, Doing::Asking { .. }) {
+        if number != self.generation || !matches!(self.state, RenewerState::Requesting { .. }) {
             return;
         }
         let Some(certificate) = certificate else { return self.attempt_failed(wall, out) };
@@ -125,13 +134,13 @@ impl Renewer {
         }
         out.install = Some(certificate);
         self.certificate = certificate;
-        if self.expected.is_some_and(|role| role != certificate.role) {
+        if self.expected_role.is_some_and(|role| role != certificate.role) {
             // The leader has not committed the new role yet. Use the certificate, but retry.
-            self.ordered = true;
+            self.forced = true;
             self.failures += 1;
         } else {
-            self.ordered = false;
-            self.expected = None;
+            self.forced = false;
+            self.expected_role = None;
             self.failures = 0;
         }
         self.sleep(wall, out);
@@ -139,49 +148,49 @@ impl Renewer {
 
     /// Handles the loss of the connection to the manager.
     pub fn connection_lost(&mut self, wall: Time, out: &mut RenewerOutbox) {
-        if matches!(self.doing, Doing::Asking { .. }) {
+        if matches!(self.state, RenewerState::Requesting { .. }) {
             self.attempt_failed(wall, out);
         }
     }
 
-    fn ask(&mut self, attempt: u32, out: &mut RenewerOutbox) {
-        self.doing = Doing::Asking { attempt };
-        self.stamp += 1;
-        out.ask = Some((self.stamp, attempt > 0));
-        out.alarm = Some((TIMEOUT, RenewerAlarm::Timeout(self.stamp)));
+    fn send_request(&mut self, attempt: u32, out: &mut RenewerOutbox) {
+        self.state = RenewerState::Requesting { attempt };
+        self.generation += 1;
+        out.ask = Some((self.generation, attempt > 0));
+        out.alarm = Some((TIMEOUT, RenewerTimer::Timeout(self.generation)));
     }
 
     fn attempt_failed(&mut self, wall: Time, out: &mut RenewerOutbox) {
-        let Doing::Asking { attempt } = self.doing else { return };
+        let RenewerState::Requesting { attempt } = self.state else { return };
         if attempt + 1 < ATTEMPTS {
-            return self.ask(attempt + 1, out);
+            return self.send_request(attempt + 1, out);
         }
         self.failures += 1;
         self.sleep(wall, out);
     }
 
     fn sleep(&mut self, wall: Time, out: &mut RenewerOutbox) {
-        self.doing = Doing::Sleeping;
-        let wait = if self.ordered || self.certificate.status(wall) == CertStatus::Expired {
+        self.state = RenewerState::Sleeping;
+        let wait = if self.forced || self.certificate.status(wall) == CertStatus::Expired {
             self.backoff()
         } else {
-            (self.moment() - wall).max(Duration::ZERO)
+            (self.renewal_time() - wall).max(Duration::ZERO)
         };
-        self.alarm(wait, out);
+        self.set_timer(wait, out);
     }
 
-    fn alarm(&mut self, wait: Duration, out: &mut RenewerOutbox) {
-        self.stamp += 1;
-        out.alarm = Some((wait, RenewerAlarm::Wake(self.stamp)));
+    fn set_timer(&mut self, wait: Duration, out: &mut RenewerOutbox) {
+        self.generation += 1;
+        out.alarm = Some((wait, RenewerTimer::Wake(self.generation)));
     }
 
     /// Picks the renewal time: a whole minute, uniformly between 50 % and 80 % of the validity period.
-    fn moment(&mut self) -> Time {
+    fn renewal_time(&mut self) -> Time {
         let minute = Duration::from_minutes(1);
         let minutes = u64::try_from(self.certificate.validity().as_nanos() / minute.as_nanos()).unwrap_or(0);
         let (low, high) = (minutes / 2, minutes * 4 / 5);
-        let drawn = low + if high > low { self.draws.below(high - low) } else { 0 };
-        self.certificate.not_before + minute * i64::try_from(drawn).unwrap_or(i64::MAX)
+        let offset = low + if high > low { self.rng.below(high - low) } else { 0 };
+        self.certificate.not_before + minute * i64::try_from(offset).unwrap_or(i64::MAX)
     }
 
     fn backoff(&mut self) -> Duration {
@@ -190,7 +199,7 @@ impl Renewer {
         }
         let doublings = (self.failures - 1).min(20);
         let limit = (BACKOFF + BACKOFF * (1i64 << doublings)).min(BACKOFF_MAX);
-        self.draws.between(Duration::ZERO, limit)
+        self.rng.between(Duration::ZERO, limit)
     }
 }
 
@@ -225,14 +234,14 @@ mod tests {
         (renewer, out)
     }
 
-    fn wake(out: &RenewerOutbox) -> (Duration, RenewerAlarm) {
+    fn pending_timer(out: &RenewerOutbox) -> (Duration, RenewerTimer) {
         out.alarm.expect("an alarm is set")
     }
 
     /// Fires the timer in `out` and returns the new outputs.
-    fn ring(renewer: &mut Renewer, out: &RenewerOutbox, wall: Time) -> RenewerOutbox {
+    fn fire_timer(renewer: &mut Renewer, out: &RenewerOutbox, wall: Time) -> RenewerOutbox {
         let mut next = RenewerOutbox::default();
-        renewer.alarm_rings(wake(out).1, wall, &mut next);
+        renewer.alarm_rings(pending_timer(out).1, wall, &mut next);
         next
     }
 
@@ -254,11 +263,11 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_sleeps_until_the_second_half_of_validity(seed: u64, hours in 1i64..5000) {
+        fn renewal_falls_in_the_second_half_of_validity(seed: u64, hours in 1i64..5000) {
             let expiry = Duration::from_hours(hours);
             let (_, out) = start(expiry, Time::ZERO, seed);
             let life = expiry + BACKDATE;
-            let at = wake(&out).0 + BACKDATE;
+            let at = pending_timer(&out).0 + BACKDATE;
             prop_assert!(at >= life / 2 - Duration::from_minutes(1), "{at:?} of {life:?}");
             prop_assert!(at < life / 5 * 4, "{at:?} of {life:?}");
             prop_assert_eq!(at.as_nanos() % Duration::from_minutes(1).as_nanos(), 0);
@@ -270,13 +279,13 @@ mod tests {
         fn waits_are_bounded(seed: u64, failures in 1u32..60) {
             let wall = Time::ZERO + DEFAULT_EXPIRY + SECOND;
             let (mut renewer, mut out) = start(DEFAULT_EXPIRY, wall, seed);
-            prop_assert_eq!(wake(&out).0, Duration::ZERO);
+            prop_assert_eq!(pending_timer(&out).0, Duration::ZERO);
             for failure in 1..=failures {
-                out = ring(&mut renewer, &out, wall);
+                out = fire_timer(&mut renewer, &out, wall);
                 out = fail(&mut renewer, out, wall);
                 prop_assert_eq!(renewer.failures(), failure);
                 let limit = SECOND * (5 + 5 * (1i64 << (failure - 1).min(20))).min(3600);
-                prop_assert!(wake(&out).0 < limit, "{:?}", wake(&out));
+                prop_assert!(pending_timer(&out).0 < limit, "{:?}", pending_timer(&out));
             }
         }
     }
@@ -286,85 +295,85 @@ mod tests {
         let day = Duration::from_hours(24);
         for seed in 0..200 {
             let (_, out) = start(DEFAULT_EXPIRY, Time::ZERO, seed);
-            let wait = wake(&out).0;
+            let wait = pending_timer(&out).0;
             assert!(wait > day * 44 && wait < day * 72 + Duration::from_hours(1), "{wait:?}");
         }
     }
 
     #[test]
-    fn a_renewal_that_works_sleeps_again() {
+    fn a_successful_renewal_schedules_the_next() {
         let (mut renewer, out) = start(DEFAULT_EXPIRY, Time::ZERO, 3);
-        let wall = Time::ZERO + wake(&out).0;
-        let out = ring(&mut renewer, &out, wall);
+        let wall = Time::ZERO + pending_timer(&out).0;
+        let out = fire_timer(&mut renewer, &out, wall);
         assert_eq!(out.ask, Some((2, false)));
-        assert_eq!(wake(&out), (SECOND * 5, RenewerAlarm::Timeout(2)));
+        assert_eq!(pending_timer(&out), (SECOND * 5, RenewerTimer::Timeout(2)));
         let new = certificate(Role::Worker, wall, DEFAULT_EXPIRY);
         let out = answer(&mut renewer, &out, Some(new), wall);
         assert_eq!(out.install, Some(new));
-        assert!(wake(&out).0 > Duration::from_hours(1000));
+        assert!(pending_timer(&out).0 > Duration::from_hours(1000));
         // Stale timers and responses are ignored.
         let mut late = RenewerOutbox::default();
-        renewer.alarm_rings(RenewerAlarm::Timeout(2), wall, &mut late);
+        renewer.alarm_rings(RenewerTimer::Timeout(2), wall, &mut late);
         renewer.answer(2, None, wall, &mut late);
         assert_eq!(late, RenewerOutbox::default());
     }
 
     #[test]
-    fn an_order_waits_a_moment_and_stands_until_the_role_is_right() {
+    fn a_forced_renewal_repeats_until_the_role_matches() {
         let (mut renewer, _) = start(DEFAULT_EXPIRY, Time::ZERO, 4);
         let mut out = RenewerOutbox::default();
         renewer.order(Some(Role::Manager), &mut out);
-        assert_eq!(wake(&out).0, PAUSE);
+        assert_eq!(pending_timer(&out).0, PAUSE);
         // A second forced renewal while the first is pending has no effect.
         let mut again = RenewerOutbox::default();
         renewer.order(Some(Role::Manager), &mut again);
         assert_eq!(again, RenewerOutbox::default());
-        let out = ring(&mut renewer, &out, Time::ZERO);
+        let out = fire_timer(&mut renewer, &out, Time::ZERO);
         let wrong = certificate(Role::Worker, Time::ZERO, DEFAULT_EXPIRY);
         let out = answer(&mut renewer, &out, Some(wrong), Time::ZERO);
         assert_eq!(renewer.failures(), 1);
-        assert!(wake(&out).0 < SECOND * 10);
-        let out = ring(&mut renewer, &out, Time::ZERO);
+        assert!(pending_timer(&out).0 < SECOND * 10);
+        let out = fire_timer(&mut renewer, &out, Time::ZERO);
         let right = certificate(Role::Manager, Time::ZERO, DEFAULT_EXPIRY);
         let out = answer(&mut renewer, &out, Some(right), Time::ZERO);
         assert_eq!((renewer.failures(), renewer.certificate().role), (0, Role::Manager));
-        assert!(wake(&out).0 > Duration::from_hours(1000));
+        assert!(pending_timer(&out).0 > Duration::from_hours(1000));
     }
 
     #[test]
-    fn a_certificate_of_another_time_is_not_taken() {
+    fn a_not_yet_valid_certificate_is_rejected() {
         let (mut renewer, _) = start(DEFAULT_EXPIRY, Time::ZERO, 7);
         let mut out = RenewerOutbox::default();
         renewer.order(None, &mut out);
-        let out = ring(&mut renewer, &out, Time::ZERO);
+        let out = fire_timer(&mut renewer, &out, Time::ZERO);
         // The leader's clock is two hours ahead, so the certificate becomes valid here in one hour.
         let early = certificate(Role::Worker, Time::ZERO + Duration::from_hours(2), DEFAULT_EXPIRY);
         let out = answer(&mut renewer, &out, Some(early), Time::ZERO);
         assert_eq!((out.install, out.ask, renewer.failures()), (None, None, 1));
-        assert!(wake(&out).0 < SECOND * 10);
+        assert!(pending_timer(&out).0 < SECOND * 10);
         let later = Time::ZERO + Duration::from_hours(1);
-        let out = ring(&mut renewer, &out, later);
+        let out = fire_timer(&mut renewer, &out, later);
         let out = answer(&mut renewer, &out, Some(early), later);
         assert_eq!((out.install, renewer.failures()), (Some(early), 0));
     }
 
     #[test]
-    fn silence_costs_five_seconds_an_attempt() {
+    fn each_attempt_times_out_after_five_seconds() {
         let (mut renewer, out) = start(DEFAULT_EXPIRY, Time::ZERO, 5);
-        let mut out = ring(&mut renewer, &out, Time::ZERO);
+        let mut out = fire_timer(&mut renewer, &out, Time::ZERO);
         let mut waited = Duration::ZERO;
         while out.ask.is_some() {
-            waited += wake(&out).0;
-            out = ring(&mut renewer, &out, Time::ZERO);
+            waited += pending_timer(&out).0;
+            out = fire_timer(&mut renewer, &out, Time::ZERO);
         }
         assert_eq!(waited, SECOND * 25);
         // Neither forced nor expired: a new renewal time is picked, as in SwarmKit.
-        assert!(wake(&out).0 > Duration::from_hours(1000));
+        assert!(pending_timer(&out).0 > Duration::from_hours(1000));
     }
 
     #[test]
-    fn a_clock_that_is_behind_is_no_reason_to_hurry() {
+    fn a_slow_clock_does_not_trigger_renewal() {
         let (_, out) = start(DEFAULT_EXPIRY, Time::ZERO - Duration::from_hours(48), 6);
-        assert!(wake(&out).0 > Duration::from_hours(1000));
+        assert!(pending_timer(&out).0 > Duration::from_hours(1000));
     }
 }

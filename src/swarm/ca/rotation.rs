@@ -4,6 +4,8 @@
 //! by the old. Every few seconds a batch of nodes with old certificates is asked to renew. The new root takes over only
 //! when all have done so; a node that is down blocks the rotation.
 
+#[doc(hidden)]
+pub use self::CurrentCa as Present;
 use super::root::{RootCa, RootId};
 use super::server::IssuanceState;
 use crate::engine::{Duration, Time};
@@ -15,7 +17,7 @@ pub const PERIOD: Duration = Duration::from_secs(3);
 /// Maximum number of nodes asked to renew per pass.
 pub const BATCH: usize = 30;
 /// Minimum remaining validity of a new root.
-const LEAST_VALIDITY: Duration = Duration::from_hours(365 * 24);
+const MIN_VALIDITY: Duration = Duration::from_hours(365 * 24);
 
 /// The result of a reconciliation pass.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,8 +45,11 @@ pub fn reconcile(next: RootId, nodes: impl Iterator<Item = Progress>) -> Reconci
     if unconverged.peek().is_none() {
         return Reconciliation::Complete;
     }
-    let told = |state| matches!(state, IssuanceState::Renew | IssuanceState::Pending | IssuanceState::Rotate);
-    Reconciliation::Tell(unconverged.filter(|node| !told(node.state)).map(|node| node.node).take(BATCH).collect())
+    let already_requested =
+        |state| matches!(state, IssuanceState::Renew | IssuanceState::Pending | IssuanceState::Rotate);
+    Reconciliation::Tell(
+        unconverged.filter(|node| !already_requested(node.state)).map(|node| node.node).take(BATCH).collect(),
+    )
 }
 
 /// A user-supplied root certificate.
@@ -80,7 +85,7 @@ pub struct RotationRequest {
 
 /// The cluster's current CA state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Present {
+pub struct CurrentCa {
     /// The trusted root.
     pub root: RootCa,
     /// Whether the managers hold the root's key, rather than an external CA.
@@ -133,19 +138,19 @@ pub enum RotationError {
 }
 
 /// Validates a request and returns the action to take.
-pub fn plan(present: &Present, request: &RotationRequest, wall: Time) -> Result<Plan, RotationError> {
+pub fn plan(current: &CurrentCa, request: &RotationRequest, wall: Time) -> Result<Plan, RotationError> {
     if request.key.is_some() && request.cert.is_none() {
         return Err(RotationError::KeyWithoutCert);
     }
     let has_external = |root: RootId| request.external.contains(&root);
     let Some(cert) = request.cert else {
         if request.force {
-            if !present.has_key && !has_external(present.root.id) {
+            if !current.has_key && !has_external(current.root.id) {
                 return Err(RotationError::NobodyVouches);
             }
             return Ok(Plan::Begin { next: None });
         }
-        if !present.has_key && !has_external(present.root.id) {
+        if !current.has_key && !has_external(current.root.id) {
             return Err(RotationError::NoExternal("current"));
         }
         return Ok(Plan::Keep);
@@ -155,33 +160,33 @@ pub fn plan(present: &Present, request: &RotationRequest, wall: Time) -> Result<
         ProvidedCert::Several => return Err(RotationError::Several),
         ProvidedCert::One { id, not_before, not_after } => (id, not_before, not_after),
     };
-    if wall + LEAST_VALIDITY > not_after {
+    if wall + MIN_VALIDITY > not_after {
         return Err(RotationError::TooSoon);
     }
     let next = RootCa { id, not_before };
-    let same = next == present.root;
-    let under_way = present.rotation.is_some_and(|rotation| rotation.next == next);
+    let same = next == current.root;
+    let in_progress = current.rotation.is_some_and(|rotation| rotation.next == next);
     if request.key.is_none() && !has_external(id) {
         return Err(RotationError::NoExternal(match () {
             _ if same => "current",
-            _ if under_way => "next",
+            _ if in_progress => "next",
             _ => "desired",
         }));
     }
     if same {
-        return Ok(if present.rotation.is_some() { Plan::Abort } else { Plan::Keep });
+        return Ok(if current.rotation.is_some() { Plan::Abort } else { Plan::Keep });
     }
-    if under_way {
+    if in_progress {
         return Ok(Plan::Keep);
     }
-    if id == present.root.id {
+    if id == current.root.id {
         return Err(RotationError::SameKey);
     }
-    if !present.has_key {
+    if !current.has_key {
         if request.key.is_none() {
             return Err(RotationError::ExternalToExternal);
         }
-        if !has_external(present.root.id) {
+        if !has_external(current.root.id) {
             return Err(RotationError::NobodyVouches);
         }
     }
@@ -201,17 +206,17 @@ mod tests {
     }
 
     #[test]
-    fn thirty_nodes_are_told_at_once() {
+    fn nodes_renew_in_batches_of_thirty() {
         let nodes = (0..60).map(|number| progress(number, Some(OLD), IssuanceState::Issued));
-        let Reconciliation::Tell(told) = reconcile(NEW, nodes) else { panic!("not complete") };
-        assert_eq!(told, (0..30).map(NodeKey).collect::<Vec<_>>());
+        let Reconciliation::Tell(batch) = reconcile(NEW, nodes) else { panic!("not complete") };
+        assert_eq!(batch, (0..30).map(NodeKey).collect::<Vec<_>>());
     }
 
     proptest! {
         /// From any state, the rotation completes exactly when all nodes have the new issuer. No node is asked twice or
         /// after converging, and the rotation terminates if nodes comply.
         #[test]
-        fn it_ends_with_everybody(states in prop::collection::vec((0u8..3, 0u8..5), 0..100)) {
+        fn rotation_completes_when_all_nodes_converge(states in prop::collection::vec((0u8..3, 0u8..5), 0..100)) {
             let mut nodes: Vec<Progress> = states
                 .iter()
                 .enumerate()
@@ -234,9 +239,9 @@ mod tests {
                         prop_assert!(done);
                         return Ok(());
                     }
-                    Reconciliation::Tell(told) => {
-                        prop_assert!(!done && told.len() <= BATCH);
-                        for key in &told {
+                    Reconciliation::Tell(batch) => {
+                        prop_assert!(!done && batch.len() <= BATCH);
+                        for key in &batch {
                             let node = &mut nodes[key.0 as usize];
                             prop_assert!(node.issuer != Some(NEW) && node.state.is_final());
                             prop_assert!(node.state != IssuanceState::Rotate);
@@ -255,73 +260,73 @@ mod tests {
     }
 
     fn year() -> Time {
-        Time::ZERO + LEAST_VALIDITY
+        Time::ZERO + MIN_VALIDITY
     }
 
-    fn one(id: RootId, not_after: Time) -> Option<ProvidedCert> {
+    fn single_cert(id: RootId, not_after: Time) -> Option<ProvidedCert> {
         Some(ProvidedCert::One { id, not_before: Time::ZERO, not_after })
     }
 
-    fn text(present: &Present, request: RotationRequest) -> String {
-        match plan(present, &request, Time::ZERO) {
+    fn text(current: &CurrentCa, request: RotationRequest) -> String {
+        match plan(current, &request, Time::ZERO) {
             Ok(plan) => format!("{plan:?}"),
             Err(error) => error.to_string(),
         }
     }
 
     #[test]
-    fn what_may_be_asked_for() {
+    fn requests_are_validated() {
         let root = RootCa { id: OLD, not_before: Time::ZERO };
-        let present = Present { root, has_key: true, rotation: None };
-        let outside = Present { has_key: false, ..present };
+        let current = CurrentCa { root, has_key: true, rotation: None };
+        let external_root = CurrentCa { has_key: false, ..current };
         let rotating =
-            Present { rotation: Some(RootRotation { next: RootCa { id: NEW, not_before: Time::ZERO } }), ..present };
-        let ask = |cert, key: Option<RootId>, external: &[RootId], force| RotationRequest {
+            CurrentCa { rotation: Some(RootRotation { next: RootCa { id: NEW, not_before: Time::ZERO } }), ..current };
+        let make_request = |cert, key: Option<RootId>, external: &[RootId], force| RotationRequest {
             cert,
             key,
             external: external.to_vec(),
             force,
         };
-        let good = one(NEW, year());
+        let good = single_cert(NEW, year());
         let cases = [
-            (&present, ask(None, None, &[], false), "Keep"),
-            (&present, ask(None, None, &[], true), "Begin { next: None }"),
+            (&current, make_request(None, None, &[], false), "Keep"),
+            (&current, make_request(None, None, &[], true), "Begin { next: None }"),
             (
-                &present,
-                ask(None, Some(NEW), &[], true),
+                &current,
+                make_request(None, Some(NEW), &[], true),
                 "if a signing CA key is provided, the signing CA cert must also be provided",
             ),
             (
-                &present,
-                ask(Some(ProvidedCert::Several), Some(NEW), &[], false),
+                &current,
+                make_request(Some(ProvidedCert::Several), Some(NEW), &[], false),
                 "the desired CA certificate cannot contain multiple certificates",
             ),
             (
-                &present,
-                ask(Some(ProvidedCert::Unreadable), Some(NEW), &[], false),
+                &current,
+                make_request(Some(ProvidedCert::Unreadable), Some(NEW), &[], false),
                 "could not parse the desired CA certificate",
             ),
             (
-                &present,
-                ask(one(NEW, year() - Duration::from_nanos(1)), Some(NEW), &[], false),
+                &current,
+                make_request(single_cert(NEW, year() - Duration::from_nanos(1)), Some(NEW), &[], false),
                 "CA certificate expires too soon",
             ),
             (
-                &present,
-                ask(good, None, &[], false),
+                &current,
+                make_request(good, None, &[], false),
                 "there must be at least one valid, reachable external CA corresponding to the desired CA certificate",
             ),
             (
                 &rotating,
-                ask(good, None, &[], false),
+                make_request(good, None, &[], false),
                 "there must be at least one valid, reachable external CA corresponding to the next CA certificate",
             ),
-            (&rotating, ask(good, Some(NEW), &[], false), "Keep"),
-            (&rotating, ask(one(OLD, year()), Some(OLD), &[], false), "Abort"),
-            (&present, ask(one(OLD, year()), Some(OLD), &[], false), "Keep"),
+            (&rotating, make_request(good, Some(NEW), &[], false), "Keep"),
+            (&rotating, make_request(single_cert(OLD, year()), Some(OLD), &[], false), "Abort"),
+            (&current, make_request(single_cert(OLD, year()), Some(OLD), &[], false), "Keep"),
             (
-                &present,
-                ask(
+                &current,
+                make_request(
                     Some(ProvidedCert::One { id: OLD, not_before: year(), not_after: Time::MAX }),
                     Some(OLD),
                     &[],
@@ -330,25 +335,28 @@ mod tests {
                 "Cannot update to a cert with an identical key",
             ),
             (
-                &outside,
-                ask(good, None, &[NEW], false),
+                &external_root,
+                make_request(good, None, &[NEW], false),
                 "rotating from one external CA to a different external CA is not supported",
             ),
             (
-                &outside,
-                ask(good, Some(NEW), &[], false),
+                &external_root,
+                make_request(good, Some(NEW), &[], false),
                 "must provide an external CA for the current external root CA to generate a cross-signed certificate",
             ),
             (
-                &outside,
-                ask(None, None, &[], false),
+                &external_root,
+                make_request(None, None, &[], false),
                 "there must be at least one valid, reachable external CA corresponding to the current CA certificate",
             ),
         ];
-        for (present, request, expected) in cases {
-            assert_eq!(text(present, request.clone()), expected, "{request:?}");
+        for (current, request, expected) in cases {
+            assert_eq!(text(current, request.clone()), expected, "{request:?}");
         }
-        assert!(text(&outside, ask(good, Some(NEW), &[OLD], false)).starts_with("Begin { next: Some"));
-        assert!(text(&rotating, ask(one(RootId(3), year()), Some(RootId(3)), &[], false)).starts_with("Begin"));
+        assert!(text(&external_root, make_request(good, Some(NEW), &[OLD], false)).starts_with("Begin { next: Some"));
+        assert!(
+            text(&rotating, make_request(single_cert(RootId(3), year()), Some(RootId(3)), &[], false))
+                .starts_with("Begin")
+        );
     }
 }

@@ -1,5 +1,7 @@
 //! The CA's decision on a certificate request: renew, admit or reject (raft-and-security.md §6.2).
 
+#[doc(hidden)]
+pub use self::CaContext as Realm;
 use super::authorize::{Blacklist, NODES, authorize};
 use super::certificate::Certificate;
 use super::root::RootCa;
@@ -25,7 +27,7 @@ pub enum Authority {
 
 /// The cluster state that the CA needs to decide on a request.
 #[derive(Clone, Copy, Debug)]
-pub struct Realm<'a> {
+pub struct CaContext<'a> {
     /// The cluster ID.
     pub organization: Id,
     /// The currently trusted root.
@@ -73,7 +75,7 @@ pub enum Decision {
 pub fn decide(
     authority: Authority,
     request: &IssueRequest<'_>,
-    realm: &Realm<'_>,
+    context: &CaContext<'_>,
     wall: Time,
     role_of: impl Fn(Id) -> Option<Role>,
 ) -> Result<Decision, ApiError> {
@@ -85,19 +87,19 @@ pub fn decide(
         Authority::Starting => return Err(ApiError::grpc(Code::Aborted, "CA signer is still starting")),
         Authority::Running => {}
     }
-    let known = request.local.or_else(|| {
-        let shown = request.shown.filter(|shown| shown.verify(realm.root.id, wall).is_ok())?;
-        authorize(Some(shown), NODES, realm.organization, realm.blacklist).ok()
+    let existing_node = request.local.or_else(|| {
+        let presented = request.shown.filter(|presented| presented.verify(context.root.id, wall).is_ok())?;
+        authorize(Some(presented), NODES, context.organization, context.blacklist).ok()
     });
-    if let Some(node) = known {
+    if let Some(node) = existing_node {
         let role = role_of(node).ok_or_else(|| {
             ApiError::grpc(Code::NotFound, format!("node {node} not found when attempting to renew certificate"))
         })?;
         return Ok(Decision::Renew { node, role });
     }
-    if request.token == token(realm.root, realm.manager_secret) {
+    if request.token == token(context.root, context.manager_secret) {
         Ok(Decision::Admit { role: Role::Manager })
-    } else if request.token == token(realm.root, realm.worker_secret) {
+    } else if request.token == token(context.root, context.worker_secret) {
         Ok(Decision::Admit { role: Role::Worker })
     } else {
         Err(ApiError::grpc(Code::InvalidArgument, "A valid join token is necessary to join this cluster"))
@@ -113,22 +115,22 @@ mod tests {
 
     const NODE: Id = Id(5);
 
-    struct Lab {
+    struct CaFixture {
         root: RootCa,
         blacklist: Blacklist,
         signer: Signer,
     }
 
-    fn lab() -> Lab {
+    fn lab() -> CaFixture {
         let root = RootCa::new(RootId(1), Time::ZERO);
         let signer =
             Signer { organization: Id(9), issuer: root.id, cross_signed_by: None, expiry: Duration::from_hours(10) };
-        Lab { root, blacklist: Blacklist::default(), signer }
+        CaFixture { root, blacklist: Blacklist::default(), signer }
     }
 
-    impl Lab {
-        fn realm(&self) -> Realm<'_> {
-            Realm {
+    impl CaFixture {
+        fn context(&self) -> CaContext<'_> {
+            CaContext {
                 organization: Id(9),
                 root: &self.root,
                 worker_secret: Id(1),
@@ -137,10 +139,10 @@ mod tests {
             }
         }
 
-        fn ask(&self, shown: Option<&Certificate>, token: &str, hours: i64) -> Result<Decision, String> {
-            let request = IssueRequest { has_csr: true, local: None, shown, token };
+        fn request(&self, presented: Option<&Certificate>, token: &str, hours: i64) -> Result<Decision, String> {
+            let request = IssueRequest { has_csr: true, local: None, shown: presented, token };
             let wall = Time::ZERO + Duration::from_hours(hours);
-            decide(Authority::Running, &request, &self.realm(), wall, |id| (id == NODE).then_some(Role::Manager))
+            decide(Authority::Running, &request, &self.context(), wall, |id| (id == NODE).then_some(Role::Manager))
                 .map_err(|error| error.message)
         }
 
@@ -153,16 +155,16 @@ mod tests {
         "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this cluster";
 
     #[test]
-    fn a_valid_certificate_needs_no_token_and_gets_the_present_role() {
+    fn a_valid_certificate_renews_with_the_current_role() {
         let lab = lab();
         // The certificate has the worker role, but the node object has the manager role.
-        let shown = lab.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
+        let presented = lab.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
         let renewed = Ok(Decision::Renew { node: NODE, role: Role::Manager });
-        assert_eq!(lab.ask(Some(&shown), "", 1), renewed);
-        assert_eq!(lab.ask(Some(&shown), "nonsense", 1), renewed);
-        let gone = lab.signer.sign(Id(6), Role::Worker, Time::ZERO, 1);
+        assert_eq!(lab.request(Some(&presented), "", 1), renewed);
+        assert_eq!(lab.request(Some(&presented), "nonsense", 1), renewed);
+        let removed = lab.signer.sign(Id(6), Role::Worker, Time::ZERO, 1);
         assert_eq!(
-            lab.ask(Some(&gone), &lab.token(1), 1),
+            lab.request(Some(&removed), &lab.token(1), 1),
             Err(format!(
                 "rpc error: code = NotFound desc = node {} not found when attempting to renew certificate",
                 Id(6)
@@ -173,30 +175,31 @@ mod tests {
     #[test]
     fn without_a_good_certificate_the_token_decides() {
         let mut lab = lab();
-        let shown = lab.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
-        let foreign = Certificate { organization: Id(8), ..shown };
+        let presented = lab.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
+        let foreign = Certificate { organization: Id(8), ..presented };
         let (worker, manager) = (lab.token(1), lab.token(2));
         let admitted = |role| Ok(Decision::Admit { role });
-        assert_eq!(lab.ask(None, &worker, 0), admitted(Role::Worker));
-        assert_eq!(lab.ask(None, &manager, 0), admitted(Role::Manager));
-        assert_eq!(lab.ask(Some(&foreign), &worker, 0), admitted(Role::Worker));
+        assert_eq!(lab.request(None, &worker, 0), admitted(Role::Worker));
+        assert_eq!(lab.request(None, &manager, 0), admitted(Role::Manager));
+        assert_eq!(lab.request(Some(&foreign), &worker, 0), admitted(Role::Worker));
         // The certificate is expired or not yet valid.
-        assert_eq!(lab.ask(Some(&shown), &worker, 11), admitted(Role::Worker));
-        for (shown, hours) in [(None, 0), (Some(&foreign), 0), (Some(&shown), 11), (Some(&shown), -2)] {
+        assert_eq!(lab.request(Some(&presented), &worker, 11), admitted(Role::Worker));
+        for (presented, hours) in [(None, 0), (Some(&foreign), 0), (Some(&presented), 11), (Some(&presented), -2)] {
             for token in ["", "foobaz", &lab.token(3)] {
-                assert_eq!(lab.ask(shown, token, hours), Err(REFUSED.to_owned()), "{token}");
+                assert_eq!(lab.request(presented, token, hours), Err(REFUSED.to_owned()), "{token}");
             }
         }
         lab.blacklist.add(NODE, Duration::from_hours(10), Time::ZERO);
-        assert_eq!(lab.ask(Some(&shown), "", 1), Err(REFUSED.to_owned()));
+        assert_eq!(lab.request(Some(&presented), "", 1), Err(REFUSED.to_owned()));
     }
 
     #[test]
-    fn an_authority_that_does_not_run_says_so_first() {
+    fn a_stopped_or_starting_ca_rejects_requests() {
         let lab = lab();
         let text = |authority, has_csr| {
             let request = IssueRequest { has_csr, local: Some(NODE), shown: None, token: "" };
-            decide(authority, &request, &lab.realm(), Time::ZERO, |_| Some(Role::Worker)).map_err(|error| error.message)
+            decide(authority, &request, &lab.context(), Time::ZERO, |_| Some(Role::Worker))
+                .map_err(|error| error.message)
         };
         assert_eq!(text(Authority::Stopped, true), Err("rpc error: code = Aborted desc = CA signer is stopped".into()));
         assert_eq!(
@@ -208,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn a_signer_that_is_given_too_little_falls_back() {
+    fn a_too_short_expiry_falls_back_to_the_default() {
         let short = Signer { expiry: Duration::from_minutes(5), ..lab().signer };
         assert_eq!(short.sign(NODE, Role::Worker, Time::ZERO, 1).validity(), DEFAULT_EXPIRY + BACKDATE);
         assert_eq!(lab().signer.sign(NODE, Role::Worker, Time::ZERO, 1).validity(), Duration::from_hours(11));
@@ -217,17 +220,17 @@ mod tests {
     proptest! {
         /// For any certificate and token, admission requires a valid token and renewal requires a valid certificate.
         #[test]
-        fn nobody_comes_in_by_another_door(
+        fn access_requires_a_valid_token_or_certificate(
             organization in 8u128..10, issuer in 0u128..3, node in 4u128..7, hours in -3i64..15, secret in 0u128..4,
         ) {
             let lab = lab();
-            let shown = Certificate {
+            let presented = Certificate {
                 organization: Id(organization),
                 issuer: RootId(issuer),
                 ..lab.signer.sign(Id(node), Role::Worker, Time::ZERO, 1)
             };
             let good = organization == 9 && issuer == 1 && (-1..=10).contains(&hours);
-            match lab.ask(Some(&shown), &lab.token(secret), hours) {
+            match lab.request(Some(&presented), &lab.token(secret), hours) {
                 Ok(Decision::Renew { node, .. }) => prop_assert!(good && node == NODE),
                 Ok(Decision::Admit { role }) => {
                     prop_assert!(!good);

@@ -4,7 +4,7 @@
 
 use crate::engine::{Duration, Seed, Time};
 use crate::swarm::api::{self, ApiError, ClusterSpec, Code, Response, RotateFlags, SwarmInitRequest};
-use crate::swarm::ca::rotation::{Plan, Present, ProvidedCert, RotationRequest, plan};
+use crate::swarm::ca::rotation::{CurrentCa, Plan, ProvidedCert, RotationRequest, plan};
 use crate::swarm::ca::{RootCa, RootId, RootRotation, UnlockKey};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{Cluster, Id};
@@ -13,7 +13,7 @@ use crate::swarm::store::{State, Transaction, Why};
 use std::sync::Arc;
 
 /// The minimum node certificate validity: one hour, in nanoseconds.
-const SHORTEST_CERT: i64 = 3_600_000_000_000;
+const MIN_CERT_EXPIRY_NANOS: i64 = 3_600_000_000_000;
 
 fn invalid(text: &str) -> ApiError {
     ApiError::grpc(Code::InvalidArgument, text)
@@ -55,9 +55,9 @@ pub fn unlock_key(state: &State) -> String {
 }
 
 /// Validates the certificate expiry and heartbeat period.
-fn check(cert_expiry: i64, heartbeat_period: i64) -> Result<(), ApiError> {
+fn validate(cert_expiry: i64, heartbeat_period: i64) -> Result<(), ApiError> {
     // Zero selects the default for both.
-    if cert_expiry != 0 && cert_expiry < SHORTEST_CERT {
+    if cert_expiry != 0 && cert_expiry < MIN_CERT_EXPIRY_NANOS {
         return Err(invalid("minimum certificate expiry time is: 1h0m0s"));
     }
     if heartbeat_period < 0 {
@@ -66,12 +66,12 @@ fn check(cert_expiry: i64, heartbeat_period: i64) -> Result<(), ApiError> {
     Ok(())
 }
 
-fn or(nanos: i64, default: Duration) -> Duration {
+fn duration_or(nanos: i64, default: Duration) -> Duration {
     if nanos == 0 { default } else { Duration::from_nanos(nanos) }
 }
 
 /// Enables or disables autolock. Enabling generates a key if there is none or `renew` is set; disabling drops it.
-fn lock(cluster: &mut Cluster, on: bool, renew: bool, ids: &mut Ids) {
+fn set_autolock(cluster: &mut Cluster, on: bool, renew: bool, ids: &mut Ids) {
     cluster.autolock = on;
     cluster.unlock_keys = match cluster.unlock_keys.filter(|_| !renew) {
         _ if !on => None,
@@ -91,7 +91,7 @@ pub fn update(
     if !matches!(spec.name.as_str(), "" | "default") {
         return Err(ApiError::new(400, "swarm spec must be named \"default\""));
     }
-    check(spec.node_cert_expiry, spec.heartbeat_period)?;
+    validate(spec.node_cert_expiry, spec.heartbeat_period)?;
     let Some(old) = tx.state().cluster.clone() else {
         return Err(ApiError::grpc(Code::Unavailable, "the cluster is not ready"));
     };
@@ -105,8 +105,8 @@ pub fn update(
     cluster.task_history_limit = spec.task_history_retention_limit;
     cluster.snapshot_interval = spec.snapshot_interval;
     cluster.keep_old_snapshots = spec.keep_old_snapshots;
-    cluster.heartbeat_period = or(spec.heartbeat_period, defaults.heartbeat_period);
-    cluster.node_cert_expiry = or(spec.node_cert_expiry, defaults.node_cert_expiry);
+    cluster.heartbeat_period = duration_or(spec.heartbeat_period, defaults.heartbeat_period);
+    cluster.node_cert_expiry = duration_or(spec.node_cert_expiry, defaults.node_cert_expiry);
     cluster.external_cas = spec.external_cas.as_slice().into();
     cluster.force_rotate = spec.force_rotate;
     cluster.signing_ca = (!spec.signing_ca_cert.is_empty())
@@ -118,7 +118,7 @@ pub fn update(
     if rotate.manager_token {
         cluster.manager_secret = ids.secret("secret.manager", &owner);
     }
-    lock(&mut cluster, spec.auto_lock_managers, rotate.unlock_key, ids);
+    set_autolock(&mut cluster, spec.auto_lock_managers, rotate.unlock_key, ids);
     tx.put_cluster(cluster, Why::Request);
     Ok(Response::Done)
 }
@@ -130,7 +130,7 @@ pub fn update(
 ///
 /// The daemon's error message.
 pub fn check_at_init(init: &SwarmInitRequest) -> Result<(), ApiError> {
-    let checked = check(init.cert_expiry.unwrap_or(0), init.heartbeat_period.unwrap_or(0));
+    let checked = validate(init.cert_expiry.unwrap_or(0), init.heartbeat_period.unwrap_or(0));
     checked
         .map_err(|error| ApiError { message: format!("error updating cluster settings: {}", error.message), ..error })
 }
@@ -148,7 +148,7 @@ pub fn at_init(cluster: &mut Cluster, init: &SwarmInitRequest, ids: &mut Ids) {
         cluster.data_path_port = init.data_path_port;
     }
     if init.autolock {
-        lock(cluster, true, false, ids);
+        set_autolock(cluster, true, false, ids);
     }
     if check_at_init(init).is_err() {
         return;
@@ -157,7 +157,7 @@ pub fn at_init(cluster: &mut Cluster, init: &SwarmInitRequest, ids: &mut Ids) {
         cluster.task_history_limit = limit;
     }
     if let Some(period) = init.heartbeat_period {
-        cluster.heartbeat_period = or(period, cluster.heartbeat_period);
+        cluster.heartbeat_period = duration_or(period, cluster.heartbeat_period);
     }
     if let Some(interval) = init.snapshot_interval.filter(|interval| *interval != 0) {
         cluster.snapshot_interval = interval;
@@ -166,7 +166,7 @@ pub fn at_init(cluster: &mut Cluster, init: &SwarmInitRequest, ids: &mut Ids) {
         cluster.keep_old_snapshots = kept;
     }
     if let Some(expiry) = init.cert_expiry {
-        cluster.node_cert_expiry = or(expiry, cluster.node_cert_expiry);
+        cluster.node_cert_expiry = duration_or(expiry, cluster.node_cert_expiry);
     }
     if !init.external_cas.is_empty() {
         cluster.external_cas = init.external_cas.as_slice().into();
@@ -184,14 +184,14 @@ pub fn blacklist(node: Id, tx: &mut Transaction) {
 /// The root rotation after an update with `spec`. A supplied certificate's text identifies its key pair, and it is
 /// assumed to be valid as long as a generated root.
 fn rotation(old: &Cluster, spec: &ClusterSpec, now: Time, ids: &mut Ids) -> Result<Option<RootRotation>, ApiError> {
-    let present = Present { root: old.root, has_key: true, rotation: old.root_rotation };
-    let given = (!spec.signing_ca_cert.is_empty()).then(|| {
-        let normal = |text: &str| text.trim().to_owned();
-        let same = [Some(old.root), old.root_rotation.map(|rotation| rotation.next)]
+    let current = CurrentCa { root: old.root, has_key: true, rotation: old.root_rotation };
+    let supplied = (!spec.signing_ca_cert.is_empty()).then(|| {
+        let trimmed = |text: &str| text.trim().to_owned();
+        let existing = [Some(old.root), old.root_rotation.map(|rotation| rotation.next)]
             .into_iter()
             .flatten()
-            .find(|root| normal(&root.pem()) == normal(&spec.signing_ca_cert));
-        same.unwrap_or_else(|| {
+            .find(|root| trimmed(&root.pem()) == trimmed(&spec.signing_ca_cert));
+        existing.unwrap_or_else(|| {
             let key = Seed(0).key("ca.given", spec.signing_ca_cert.trim());
             RootCa::new(RootId(key.at_u128(0)), Time::ZERO)
         })
@@ -200,18 +200,18 @@ fn rotation(old: &Cluster, spec: &ClusterSpec, now: Time, ids: &mut Ids) -> Resu
         cert: match spec.signing_ca_cert.matches("-----BEGIN CERTIFICATE-----").count() {
             0 if spec.signing_ca_cert.is_empty() => None,
             0 => Some(ProvidedCert::Unreadable),
-            1 => given.map(|root| ProvidedCert::One {
+            1 => supplied.map(|root| ProvidedCert::One {
                 id: root.id,
                 not_before: root.not_before,
                 not_after: root.not_after(),
             }),
             _ => Some(ProvidedCert::Several),
         },
-        key: (!spec.signing_ca_key.is_empty()).then(|| given.unwrap_or_default().id),
-        external: given.filter(|_| !spec.external_cas.is_empty()).map(|root| root.id).into_iter().collect(),
+        key: (!spec.signing_ca_key.is_empty()).then(|| supplied.unwrap_or_default().id),
+        external: supplied.filter(|_| !spec.external_cas.is_empty()).map(|root| root.id).into_iter().collect(),
         force: spec.force_rotate != old.force_rotate,
     };
-    Ok(match plan(&present, &request, now).map_err(|error| invalid(&error.to_string()))? {
+    Ok(match plan(&current, &request, now).map_err(|error| invalid(&error.to_string()))? {
         Plan::Keep => old.root_rotation,
         Plan::Abort => None,
         Plan::Begin { next: Some(next) } => Some(RootRotation { next }),

@@ -1,7 +1,7 @@
 //! Control API handlers for secrets and configs (control-plane.md §1.5).
 
-use super::list::{any, check_keys, labels};
-use super::present::{moment, version};
+use super::list::{check_keys, matches_any, matches_labels};
+use super::present::{timestamp, version};
 use super::spec::invalid;
 use crate::swarm::api::{self, ApiError, Code, FileKind, Filters, Response};
 use crate::swarm::component::Ids;
@@ -88,14 +88,14 @@ pub fn update(
 /// Removes a secret or config, unless a service references it.
 pub fn remove(kind: FileKind, name: &str, tx: &mut Transaction) -> Result<Response, ApiError> {
     let file = find(kind, tx.state(), name)?;
-    let named = |service: &&Arc<Service>| service.spec.task.uses.files.contains(&file.key);
-    let mut services: Vec<_> = tx.state().services.values().filter(named).collect();
+    let references_file = |service: &&Arc<Service>| service.spec.task.uses.files.contains(&file.key);
+    let mut services: Vec<_> = tx.state().services.values().filter(references_file).collect();
     if !services.is_empty() {
         services.sort_by_key(|service| service.id.text());
         let names: Vec<&str> = services.iter().map(|service| &**service.name()).collect();
-        let which = if names.len() == 1 { "service" } else { "services" };
+        let plural = if names.len() == 1 { "service" } else { "services" };
         return Err(invalid(format!(
-            "{} '{}' is in use by the following {which}: {}",
+            "{} '{}' is in use by the following {plural}: {}",
             kind.noun(),
             file.name(),
             names.join(", ")
@@ -112,13 +112,13 @@ pub fn list(kind: FileKind, filters: &Filters, state: &State) -> Result<Vec<api:
         filters,
         if kind == FileKind::Secret { &["names", "name", "id", "label"] } else { &["name", "id", "label"] },
     )?;
-    let wanted = |file: &&Arc<StoredFile>| {
-        any(filters, "id", |id| file.id.text().starts_with(id))
-            && any(filters, "name", |name| file.name().starts_with(name))
-            && any(filters, "names", |name| **file.name() == *name)
-            && labels(filters, "label", &file.spec.labels)
+    let matches_filters = |file: &&Arc<StoredFile>| {
+        matches_any(filters, "id", |id| file.id.text().starts_with(id))
+            && matches_any(filters, "name", |name| file.name().starts_with(name))
+            && matches_any(filters, "names", |name| **file.name() == *name)
+            && matches_labels(filters, "label", &file.spec.labels)
     };
-    Ok(state.files_of(kind).filter(wanted).map(|file| present(file)).collect())
+    Ok(state.files_of(kind).filter(matches_filters).map(|file| present(file)).collect())
 }
 
 /// Converts to the Engine API type. A secret's data is omitted.
@@ -127,8 +127,8 @@ pub fn present(file: &StoredFile) -> api::File {
     api::File {
         id: file.id.text(),
         version: version(&file.meta),
-        created_at: moment(file.meta.created_at),
-        updated_at: moment(file.meta.updated_at),
+        created_at: timestamp(file.meta.created_at),
+        updated_at: timestamp(file.meta.updated_at),
         spec: api::FileSpec {
             name: file.spec.name.to_string(),
             labels: file.spec.labels.clone(),

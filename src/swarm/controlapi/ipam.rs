@@ -57,7 +57,7 @@ pub fn read(configs: &[api::IpamConfig]) -> Result<Vec<IpamConfig>, ApiError> {
     }
     match errors.as_slice() {
         [] => Ok(subnets),
-        [one] => Err(ApiError::new(400, format!("invalid network config:\n{one}"))),
+        [error_text] => Err(ApiError::new(400, format!("invalid network config:\n{error_text}"))),
         all => Err(ApiError::new(400, format!("invalid network config:\n* {}", all.join("\n* ")))),
     }
 }
@@ -80,30 +80,30 @@ fn check_range(text: &str, subnet: Subnet) -> Result<Subnet, String> {
 mod tests {
     use super::*;
 
-    fn wrong(subnet: &str, ip_range: &str, gateway: &str) -> String {
+    fn error_for(subnet: &str, ip_range: &str, gateway: &str) -> String {
         let config = api::IpamConfig { subnet: subnet.into(), ip_range: ip_range.into(), gateway: gateway.into() };
         read(&[config]).map_or_else(|error| error.message, |read| format!("{read:?}"))
     }
 
     #[test]
-    fn each_mistake_is_named() {
-        let one = |text: &str| format!("invalid network config:\n{text}");
-        assert_eq!(wrong("10.1.0.7/24", "", ""), one("invalid subnet 10.1.0.7/24: it should be 10.1.0.0/24"));
-        assert_eq!(wrong("10.1.0", "", ""), one("invalid subnet 10.1.0: invalid CIDR block notation"));
+    fn each_invalid_field_is_reported() {
+        let message = |text: &str| format!("invalid network config:\n{text}");
+        assert_eq!(error_for("10.1.0.7/24", "", ""), message("invalid subnet 10.1.0.7/24: it should be 10.1.0.0/24"));
+        assert_eq!(error_for("10.1.0", "", ""), message("invalid subnet 10.1.0: invalid CIDR block notation"));
         assert_eq!(
-            wrong("10.1.0.0/24", "10.0.0.0/8", ""),
-            one("invalid ip-range 10.0.0.0/8: CIDR block is bigger than its parent subnet 10.1.0.0/24")
+            error_for("10.1.0.0/24", "10.0.0.0/8", ""),
+            message("invalid ip-range 10.0.0.0/8: CIDR block is bigger than its parent subnet 10.1.0.0/24")
         );
         assert_eq!(
-            wrong("10.1.0.0/24", "10.2.0.0/25", ""),
-            one("invalid ip-range 10.2.0.0/25: parent subnet 10.1.0.0/24 doesn't contain ip-range")
+            error_for("10.1.0.0/24", "10.2.0.0/25", ""),
+            message("invalid ip-range 10.2.0.0/25: parent subnet 10.1.0.0/24 doesn't contain ip-range")
         );
         assert_eq!(
-            wrong("10.1.0.0/24", "", "10.2.0.1"),
-            one("invalid gateway 10.2.0.1: parent subnet 10.1.0.0/24 doesn't contain this address")
+            error_for("10.1.0.0/24", "", "10.2.0.1"),
+            message("invalid gateway 10.2.0.1: parent subnet 10.1.0.0/24 doesn't contain this address")
         );
         assert_eq!(
-            wrong("10.1.0.9/24", "", "x"),
+            error_for("10.1.0.9/24", "", "x"),
             "invalid network config:\n* invalid subnet 10.1.0.9/24: it should be 10.1.0.0/24\n* invalid gateway x: invalid address"
         );
     }

@@ -1,6 +1,6 @@
 //! List requests and their filters (cli.md §5.2, §5.3, §9).
 
-use super::{View, nodes, present, services};
+use super::{ReadContext, nodes, present, services};
 use crate::swarm::api::{self, ApiError, Filters};
 use crate::swarm::object::{Mode, Service, Task, TaskState};
 use crate::swarm::orchestrator::DirtyTest;
@@ -8,30 +8,30 @@ use crate::swarm::store::State;
 use std::sync::Arc;
 
 /// Rejects unsupported filter keys.
-pub(super) fn check_keys(filters: &Filters, known: &[&str]) -> Result<(), ApiError> {
-    match filters.0.keys().find(|key| !known.contains(&key.as_str())) {
+pub(super) fn check_keys(filters: &Filters, supported: &[&str]) -> Result<(), ApiError> {
+    match filters.0.keys().find(|key| !supported.contains(&key.as_str())) {
         Some(key) => Err(ApiError::new(400, format!("invalid filter '{key}'"))),
         None => Ok(()),
     }
 }
 
 /// Whether the filter `key` is absent or any of its values passes `test`.
-pub(super) fn any(filters: &Filters, key: &str, test: impl Fn(&str) -> bool) -> bool {
+pub(super) fn matches_any(filters: &Filters, key: &str, test: impl Fn(&str) -> bool) -> bool {
     let values = filters.get(key);
     values.is_empty() || values.iter().any(|value| test(value))
 }
 
 /// Like [`any`], but ignores empty values.
-fn word(filters: &Filters, key: &str, test: impl Fn(&str) -> bool) -> bool {
-    let mut words = filters.get(key).iter().filter(|word| !word.is_empty()).peekable();
-    words.peek().is_none() || words.any(|word| test(word))
+fn matches_any_nonempty(filters: &Filters, key: &str, test: impl Fn(&str) -> bool) -> bool {
+    let mut words = filters.get(key).iter().filter(|matches_any_nonempty| !matches_any_nonempty.is_empty()).peekable();
+    words.peek().is_none() || words.any(|matches_any_nonempty| test(matches_any_nonempty))
 }
 
-/// Whether `labels` matches all values of the filter `key`, each either `name` or `name=value`.
-pub(super) fn labels(filters: &Filters, key: &str, labels: &api::Labels) -> bool {
+/// Whether `matches_labels` matches all values of the filter `key`, each either `name` or `name=value`.
+pub(super) fn matches_labels(filters: &Filters, key: &str, matches_labels: &api::Labels) -> bool {
     filters.get(key).iter().all(|wanted| match wanted.split_once('=') {
-        Some((name, value)) => labels.get(name).is_some_and(|found| found == value),
-        None => labels.contains_key(wanted),
+        Some((name, value)) => matches_labels.get(name).is_some_and(|found| found == value),
+        None => matches_labels.contains_key(wanted),
     })
 }
 
@@ -53,18 +53,18 @@ pub fn check_node_filters(filters: &Filters) -> Result<(), ApiError> {
 }
 
 /// Lists the nodes that match `filters`.
-pub fn nodes(filters: &Filters, view: &View<'_>) -> Vec<api::Node> {
+pub fn nodes(filters: &Filters, view: &ReadContext<'_>) -> Vec<api::Node> {
     let state = view.state;
     let mut nodes: Vec<api::Node> = state
         .nodes
         .values()
         .filter(|node| {
-            any(filters, "id", |id| node.id.text().starts_with(id))
-                && any(filters, "name", |name| node.display_name().starts_with(name))
-                && word(filters, "role", |role| role.eq_ignore_ascii_case(node.role.as_str()))
-                && word(filters, "membership", |membership| membership.eq_ignore_ascii_case("accepted"))
-                && labels(filters, "node.label", &node.spec.labels)
-                && labels(filters, "label", &node.description.engine_labels)
+            matches_any(filters, "id", |id| node.id.text().starts_with(id))
+                && matches_any(filters, "name", |name| node.display_name().starts_with(name))
+                && matches_any_nonempty(filters, "role", |role| role.eq_ignore_ascii_case(node.role.as_str()))
+                && matches_any_nonempty(filters, "membership", |membership| membership.eq_ignore_ascii_case("accepted"))
+                && matches_labels(filters, "node.label", &node.spec.labels)
+                && matches_labels(filters, "label", &node.description.engine_labels)
         })
         .map(|node| present::node(node, view))
         .collect();
@@ -84,19 +84,19 @@ pub fn services(filters: &Filters, status: bool, state: &State) -> Vec<api::Serv
         .services
         .values()
         .filter(|service| {
-            any(filters, "id", |id| service.id.text().starts_with(id))
+            matches_any(filters, "id", |id| service.id.text().starts_with(id))
                 // Plugin services are not simulated.
-                && any(filters, "runtime", |runtime| runtime == "container")
-                && any(filters, "name", |name| service.name().starts_with(name))
-                && labels(filters, "label", &service.spec.api.labels)
-                && any(filters, "mode", |mode| mode == service.spec.mode.as_str())
+                && matches_any(filters, "runtime", |runtime| runtime == "container")
+                && matches_any(filters, "name", |name| service.name().starts_with(name))
+                && matches_labels(filters, "label", &service.spec.api.labels)
+                && matches_any(filters, "mode", |mode| mode == service.spec.mode.as_str())
         })
         .map(|service| {
-            let mut shown = present::service(service, false);
+            let mut listed = present::service(service, false);
             if status {
-                shown.service_status = Some(counts(service, state));
+                listed.service_status = Some(counts(service, state));
             }
-            shown
+            listed
         })
         .collect()
 }
@@ -148,22 +148,22 @@ pub fn tasks(filters: &Filters, state: &State) -> Result<Vec<api::Task>, ApiErro
         wanted_nodes.push(nodes::find(state, name)?.key);
     }
     let up_to_date = filters.get("_up-to-date").iter().any(|value| value == "true");
-    let wanted = |task: &Arc<Task>| {
+    let matches_filters = |task: &Arc<Task>| {
         (wanted_services.is_empty() || wanted_services.contains(&task.service))
             && (wanted_nodes.is_empty() || task.node.is_some_and(|node| wanted_nodes.contains(&node)))
-            && any(filters, "id", |id| task.id.text().starts_with(id))
-            && any(filters, "name", |name| format!("{}.{}", task.name(), task.id).starts_with(name))
-            && labels(filters, "label", &task.spec.api.container_spec.labels)
-            && word(filters, "desired-state", |desired| desired.eq_ignore_ascii_case(task.desired.as_str()))
+            && matches_any(filters, "id", |id| task.id.text().starts_with(id))
+            && matches_any(filters, "name", |name| format!("{}.{}", task.name(), task.id).starts_with(name))
+            && matches_labels(filters, "label", &task.spec.api.container_spec.labels)
+            && matches_any_nonempty(filters, "desired-state", |desired| desired.eq_ignore_ascii_case(task.desired.as_str()))
             // Up to date means not dirty, so tasks of an older spec version still match after scaling.
             && (!up_to_date
-                || state.services.get(task.service).is_some_and(|service| !DirtyTest::new(service, state).task(task)))
+                || state.services.get(task.service).is_some_and(|service| !DirtyTest::new(service, state).is_task_dirty(task)))
     };
     let all: Box<dyn Iterator<Item = &Arc<Task>>> = match wanted_services.as_slice() {
         [service] => Box::new(state.tasks_of_service(*service)),
         _ => Box::new(state.tasks.values()),
     };
-    Ok(all.filter(|task| wanted(task)).map(|task| present::task(task, state)).collect())
+    Ok(all.filter(|task| matches_filters(task)).map(|task| present::task(task, state)).collect())
 }
 
 /// Looks up a task by ID or unique ID prefix.

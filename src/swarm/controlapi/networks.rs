@@ -2,7 +2,7 @@
 //!
 //! Creating a network only stores its spec. The allocator assigns its subnets later, and fails silently.
 
-use super::present::{moment, version};
+use super::present::{timestamp, version};
 use super::{ipam, spec};
 use crate::swarm::api::{self, ApiError, Code, Filters, NetworkCreateRequest, Response};
 use crate::swarm::component::Ids;
@@ -69,14 +69,14 @@ pub fn create(request: &NetworkCreateRequest, tx: &mut Transaction, ids: &mut Id
     if request.attachable && request.ingress {
         return Err(spec::invalid("ingress network cannot be attachable"));
     }
-    spec::name(&request.name)?;
+    spec::validate_name(&request.name)?;
     if request.labels.contains_key(PREDEFINED) {
         let text =
             format!("label {PREDEFINED} is for internally created predefined networks and cannot be applied by users");
         return Err(ApiError::grpc(Code::PermissionDenied, text));
     }
-    if let Some(present) = tx.state().ingress().filter(|_| request.ingress) {
-        let text = format!("ingress network ({}) is already present", present.id);
+    if let Some(existing) = tx.state().ingress().filter(|_| request.ingress) {
+        let text = format!("ingress network ({}) is already present", existing.id);
         return Err(ApiError::grpc(Code::AlreadyExists, text));
     }
     if tx.state().networks.values().any(|network| network.name().eq_ignore_ascii_case(&request.name)) {
@@ -118,8 +118,8 @@ pub fn reserved_name(name: &str) -> Result<(), ApiError> {
 
 /// The services that reference a network, in ID order as in SwarmKit.
 fn services_on<'a>(network: &Network, state: &'a State) -> Vec<&'a Arc<Service>> {
-    let on_it = |service: &&Arc<Service>| service.spec.task.uses.networks.contains(&network.key);
-    let mut services: Vec<_> = state.services.values().filter(on_it).collect();
+    let uses_network = |service: &&Arc<Service>| service.spec.task.uses.networks.contains(&network.key);
+    let mut services: Vec<_> = state.services.values().filter(uses_network).collect();
     services.sort_by_key(|service| service.id.text());
     services
 }
@@ -153,9 +153,10 @@ fn check_unused(network: &Network, state: &State) -> Result<(), ApiError> {
             && task.status.state <= TaskState::Running
             && task.spec.uses.networks.contains(&network.key)
     });
-    let mut guests = state.nodes.values().flat_map(|node| node.guests.iter());
-    let guest = || guests.find(|guest| guest.place.network.key == network.key).map(|guest| guest.id);
-    match task.map(|task| task.id).or_else(guest) {
+    let mut containers = state.nodes.values().flat_map(|node| node.guests.iter());
+    let container =
+        || containers.find(|container| container.place.network.key == network.key).map(|container| container.id);
+    match task.map(|task| task.id).or_else(container) {
         Some(task) => refuse(format!("network {id} is in use by task {task}")),
         None => Ok(()),
     }
@@ -178,8 +179,9 @@ pub fn prune(filters: &Filters, tx: &mut Transaction) -> Result<Response, ApiErr
         .values()
         .filter(|network| !network.spec.ingress && !network.is_predefined())
         .filter(|network| {
-            super::list::labels(filters, "label", &network.spec.labels)
-                && (filters.get("label!").is_empty() || !super::list::labels(filters, "label!", &network.spec.labels))
+            super::list::matches_labels(filters, "label", &network.spec.labels)
+                && (filters.get("label!").is_empty()
+                    || !super::list::matches_labels(filters, "label!", &network.spec.labels))
         })
         .filter(|network| check_unused(network, tx.state()).is_ok())
         .cloned()
@@ -204,7 +206,7 @@ pub fn present(network: &Network) -> api::Network {
     api::Network {
         name: spec.name.to_string(),
         id: network.id.text(),
-        created: moment(network.meta.created_at),
+        created: timestamp(network.meta.created_at),
         scope: "swarm".into(),
         driver: state.map(|state| state.driver.to_string()).unwrap_or_default(),
         enable_ipv4: true,
@@ -241,9 +243,11 @@ pub fn status(network: &Network, state: &State) -> Option<api::NetworkStatus> {
     let nodes = state.nodes.values().flat_map(|node| node.attachments.iter());
     let live = state.tasks.values().filter(|task| task.status.state <= TaskState::Running);
     let tasks = live.flat_map(|task| task.networks.iter());
-    let guests = state.nodes.values().flat_map(|node| node.guests.iter().map(|guest| &guest.place));
-    for place in services.chain(nodes).chain(tasks).chain(guests).filter(|place| place.network.key == network.key) {
-        let subnet = place.address.and_then(|address| network.subnet_of(address));
+    let containers = state.nodes.values().flat_map(|node| node.guests.iter().map(|container| &container.place));
+    for attached in
+        services.chain(nodes).chain(tasks).chain(containers).filter(|attached| attached.network.key == network.key)
+    {
+        let subnet = attached.address.and_then(|address| network.subnet_of(address));
         if let Some(count) = subnet.and_then(|subnet| used.get_mut(&subnet)) {
             *count += 1;
         }
@@ -262,8 +266,8 @@ pub fn inspect(name: &str, state: &State) -> Result<api::Network, ApiError> {
 }
 
 /// Converts a task's attachment to the Engine API type.
-pub fn attachment(place: &Attachment) -> api::NetworkAttachment {
-    let network = &place.network;
+pub fn attachment(attached: &Attachment) -> api::NetworkAttachment {
+    let network = &attached.network;
     let (spec, state) = (&network.spec, network.allocated.as_deref());
     let configs = |state: &NetworkState| {
         let configs = state.pools.iter().map(|pool| api::SwarmIpamConfig {
@@ -273,19 +277,19 @@ pub fn attachment(place: &Attachment) -> api::NetworkAttachment {
         });
         configs.collect()
     };
-    let wanted = spec.ipam.iter().map(|config| api::SwarmIpamConfig {
+    let requested = spec.ipam.iter().map(|config| api::SwarmIpamConfig {
         subnet: config.subnet.to_string(),
         range: config.range.map(|range| range.to_string()).unwrap_or_default(),
         gateway: config.gateway.map(|gateway| gateway.to_string()).unwrap_or_default(),
     });
     let driver = |name: &str| api::Driver { name: name.into(), ..api::Driver::default() };
-    let wanted = api::IpamOptions { driver: api::Driver::default(), configs: wanted.collect() };
+    let requested = api::IpamOptions { driver: api::Driver::default(), configs: requested.collect() };
     api::NetworkAttachment {
         network: api::SwarmNetwork {
             id: network.id.text(),
             version: version(&network.meta),
-            created_at: moment(network.meta.created_at),
-            updated_at: moment(network.meta.updated_at),
+            created_at: timestamp(network.meta.created_at),
+            updated_at: timestamp(network.meta.updated_at),
             spec: api::SwarmNetworkSpec {
                 name: spec.name.to_string(),
                 labels: spec.labels.clone(),
@@ -296,7 +300,7 @@ pub fn attachment(place: &Attachment) -> api::NetworkAttachment {
                 internal: spec.internal,
                 attachable: spec.attachable,
                 ingress: spec.ingress,
-                ipam_options: (!network.is_predefined()).then_some(wanted),
+                ipam_options: (!network.is_predefined()).then_some(requested),
                 scope: if network.is_predefined() || spec.ingress { "" } else { "swarm" }.into(),
             },
             driver_state: api::Driver {
@@ -308,6 +312,6 @@ pub fn attachment(place: &Attachment) -> api::NetworkAttachment {
                 configs: configs(state),
             }),
         },
-        addresses: place.cidr().into_iter().collect(),
+        addresses: attached.cidr().into_iter().collect(),
     }
 }

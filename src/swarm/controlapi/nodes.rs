@@ -39,11 +39,11 @@ pub fn update(
     members: &MembersView,
     tx: &mut Transaction,
 ) -> Result<Response, ApiError> {
-    let role = role(&spec.role)?;
+    let role = parse_role(&spec.role)?;
     let availability = availability(&spec.availability)?;
     let node = find(tx.state(), id)?;
     if role == Role::Worker && node.spec.role == Role::Manager {
-        may_demote(&node, members, tx.state())?;
+        check_demotion(&node, members, tx.state())?;
     }
     if node.meta.version != version {
         return Err(ApiError::grpc(Code::Unknown, "update out of sequence"));
@@ -55,7 +55,7 @@ pub fn update(
 }
 
 /// Checks that a manager can be demoted: it is not the last one, is a Raft member, and quorum survives its removal.
-fn may_demote(node: &Node, members: &MembersView, state: &State) -> Result<(), ApiError> {
+fn check_demotion(node: &Node, members: &MembersView, state: &State) -> Result<(), ApiError> {
     let refused = |text| Err(ApiError::grpc(Code::FailedPrecondition, text));
     let mut managers = state.nodes.values().filter(|node| node.role == Role::Manager);
     if managers.next().is_some_and(|first| first.key == node.key) && managers.next().is_none() {
@@ -70,7 +70,7 @@ fn may_demote(node: &Node, members: &MembersView, state: &State) -> Result<(), A
     Ok(())
 }
 
-fn role(text: &str) -> Result<Role, ApiError> {
+fn parse_role(text: &str) -> Result<Role, ApiError> {
     match text.to_ascii_lowercase().as_str() {
         "worker" => Ok(Role::Worker),
         "manager" => Ok(Role::Manager),

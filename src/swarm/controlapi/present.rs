@@ -1,6 +1,6 @@
 //! Conversion of store objects to Engine API types.
 
-use super::{View, cluster, networks};
+use super::{ReadContext, cluster, networks};
 use crate::engine::Time;
 use crate::memo::Memo;
 use crate::swarm::api::{self, time::rfc3339};
@@ -16,12 +16,12 @@ pub(super) fn version(meta: &Meta) -> api::ObjectVersion {
 }
 
 /// Formats a time as RFC 3339.
-pub fn moment(time: Time) -> String {
+pub fn timestamp(time: Time) -> String {
     rfc3339(time.nanos())
 }
 
 /// Converts a node, including its manager status.
-pub fn node(node: &Node, view: &View<'_>) -> api::Node {
+pub fn node(node: &Node, view: &ReadContext<'_>) -> api::Node {
     let description = &node.description;
     let reported = !description.hostname.is_empty();
     let plugins = description.plugins.iter().flat_map(|plugins| plugins.iter());
@@ -41,8 +41,8 @@ pub fn node(node: &Node, view: &View<'_>) -> api::Node {
     api::Node {
         id: node.id.text(),
         version: version(&node.meta),
-        created_at: moment(node.meta.created_at),
-        updated_at: moment(node.meta.updated_at),
+        created_at: timestamp(node.meta.created_at),
+        updated_at: timestamp(node.meta.updated_at),
         spec: api::NodeSpec {
             name: node.spec.name.to_string(),
             labels: (*node.spec.labels).clone(),
@@ -84,7 +84,7 @@ fn tls_info(cluster: Option<&Cluster>, issuer: Option<RootId>) -> api::TlsInfo {
     let Some(cluster) = cluster else { return api::TlsInfo::default() };
     thread_local! {
         // Cached, because it is the same for almost all nodes in a list.
-        static KNOWN: Memo<(RootCa, RootId), api::TlsInfo> = const { Memo::new() };
+        static CACHE: Memo<(RootCa, RootId), api::TlsInfo> = const { Memo::new() };
     }
     let issuer = issuer.unwrap_or(cluster.signer().issuer);
     let info = || api::TlsInfo {
@@ -92,21 +92,21 @@ fn tls_info(cluster: Option<&Cluster>, issuer: Option<RootId>) -> api::TlsInfo {
         cert_issuer_subject: RootId::subject(),
         cert_issuer_public_key: issuer.public_key(),
     };
-    KNOWN.with(|memo| memo.get(&(cluster.root, issuer), info))
+    CACHE.with(|memo| memo.get(&(cluster.root, issuer), info))
 }
 
 /// Converts a service. `insert_defaults` fills omitted fields with SwarmKit's defaults.
 pub fn service(service: &Service, insert_defaults: bool) -> api::Service {
     // The previous spec gets only the defaults that result from the conversion itself.
     let present = |spec: &ServiceSpec| if insert_defaults { with_defaults(spec) } else { (*spec.api).clone() };
-    let previous = |spec: &ServiceSpec| if insert_defaults { converted(spec) } else { (*spec.api).clone() };
+    let previous = |spec: &ServiceSpec| if insert_defaults { round_tripped(spec) } else { (*spec.api).clone() };
     let ports = |ports: &[PortConfig]| ports.iter().map(port).collect::<Vec<_>>();
     let allocated = service.endpoint.ports.as_deref().unwrap_or_default();
     api::Service {
         id: service.id.text(),
         version: version(&service.meta),
-        created_at: moment(service.meta.created_at),
-        updated_at: moment(service.meta.updated_at),
+        created_at: timestamp(service.meta.created_at),
+        updated_at: timestamp(service.meta.updated_at),
         spec: present(&service.spec),
         previous_spec: service.previous_spec.as_deref().map(previous),
         endpoint: api::Endpoint {
@@ -126,17 +126,17 @@ pub fn service(service: &Service, insert_defaults: bool) -> api::Service {
         },
         update_status: service.update_status.as_ref().map(|status| api::UpdateStatus {
             state: status.state.as_str().into(),
-            started_at: Some(moment(status.started_at)),
+            started_at: Some(timestamp(status.started_at)),
             completed_at: status
                 .completed_at
                 .filter(|_| matches!(status.state, UpdateState::Completed | UpdateState::RollbackCompleted))
-                .map(moment),
+                .map(timestamp),
             message: status.message.to_string(),
         }),
         service_status: None,
         job_status: service.job_status.map(|status| api::JobStatus {
             job_iteration: api::ObjectVersion { index: status.iteration },
-            last_execution: moment(status.last_execution),
+            last_execution: timestamp(status.last_execution),
         }),
     }
 }
@@ -154,8 +154,8 @@ pub fn port(port: &PortConfig) -> api::PortConfig {
 
 /// The spec as `service inspect` shows it (cli.md, example 12.50).
 fn with_defaults(spec: &ServiceSpec) -> api::ServiceSpec {
-    let mut shown = converted(spec);
-    let template = &mut shown.task_template;
+    let mut result = round_tripped(spec);
+    let template = &mut result.task_template;
     template.container_spec.stop_grace_period.get_or_insert(spec.task.stop_grace_period.as_nanos());
     template.container_spec.dns_config.get_or_insert_default();
     template.resources.get_or_insert_default();
@@ -167,43 +167,43 @@ fn with_defaults(spec: &ServiceSpec) -> api::ServiceSpec {
     restart.delay.get_or_insert(5_000_000_000);
     restart.max_attempts.get_or_insert(0);
     // SwarmKit fills these in for every service mode.
-    for config in [&mut shown.update_config, &mut shown.rollback_config] {
+    for config in [&mut result.update_config, &mut result.rollback_config] {
         let config = config.get_or_insert_with(|| update_config(&UpdateConfig::default()));
         if config.monitor == 0 {
             config.monitor = UpdateConfig::default().monitor.as_nanos();
         }
     }
-    shown
+    result
 }
 
 /// The spec after a round trip through SwarmKit's types, which fills in some omitted fields.
-fn converted(spec: &ServiceSpec) -> api::ServiceSpec {
-    let mut shown = (*spec.api).clone();
-    let template = &mut shown.task_template;
-    isolated(template);
+fn round_tripped(spec: &ServiceSpec) -> api::ServiceSpec {
+    let mut result = (*spec.api).clone();
+    let template = &mut result.task_template;
+    default_isolation(template);
     if template.runtime.is_empty() {
         template.runtime = "container".into();
     }
-    if let api::ServiceMode::Replicated { replicas } = &mut shown.mode {
+    if let api::ServiceMode::Replicated { replicas } = &mut result.mode {
         replicas.get_or_insert(1);
     }
     // SwarmKit stores these as enums, so omitted values come back as the zero variant.
-    for config in [&mut shown.update_config, &mut shown.rollback_config].into_iter().flatten() {
-        for (word, first) in [(&mut config.failure_action, "pause"), (&mut config.order, "stop-first")] {
-            if word.is_empty() {
-                *word = first.into();
+    for config in [&mut result.update_config, &mut result.rollback_config].into_iter().flatten() {
+        for (value, default) in [(&mut config.failure_action, "pause"), (&mut config.order, "stop-first")] {
+            if value.is_empty() {
+                *value = default.into();
             }
         }
     }
-    let endpoint = shown.endpoint_spec.get_or_insert_default();
+    let endpoint = result.endpoint_spec.get_or_insert_default();
     if endpoint.mode.is_empty() {
         endpoint.mode = "vip".into();
     }
-    shown
+    result
 }
 
 /// SwarmKit stores the isolation as an enum, so an omitted value comes back as `default`.
-fn isolated(template: &mut api::TaskSpec) {
+fn default_isolation(template: &mut api::TaskSpec) {
     if template.container_spec.isolation.is_empty() {
         template.container_spec.isolation = "default".into();
     }
@@ -233,33 +233,33 @@ fn update_config(config: &UpdateConfig) -> api::UpdateConfig {
 /// Converts a task.
 pub fn task(task: &Task, state: &State) -> api::Task {
     let status = &task.status;
-    let runs = status.state == crate::swarm::object::TaskState::Running;
+    let is_running = status.state == crate::swarm::object::TaskState::Running;
     let mut spec = (*task.spec.api).clone();
-    isolated(&mut spec);
+    default_isolation(&mut spec);
     api::Task {
         id: task.id.text(),
         version: version(&task.meta),
-        created_at: moment(task.meta.created_at),
-        updated_at: moment(task.meta.updated_at),
+        created_at: timestamp(task.meta.created_at),
+        updated_at: timestamp(task.meta.updated_at),
         labels: api::Labels::new(),
         spec,
         service_id: task.service_id.text(),
         slot: u64::from(task.slot),
         node_id: task.node.and_then(|node| state.node_id(node)).map(|id| id.text()).unwrap_or_default(),
         status: api::TaskStatus {
-            timestamp: moment(status.timestamp),
+            timestamp: timestamp(status.timestamp),
             timestamp_nanos: status.timestamp.nanos(),
             state: status.state.as_str().into(),
             message: status.message.into(),
             err: status.err.as_deref().unwrap_or_default().into(),
             container_status: status.container.map(|container| api::ContainerStatus {
                 container_id: container.text(),
-                pid: if runs { i64::from(1000 + task.key.0) } else { 0 },
+                pid: if is_running { i64::from(1000 + task.key.0) } else { 0 },
                 exit_code: i64::from(status.exit_code),
             }),
             port_status: api::PortStatus {
                 // The engine reports each port twice, for IPv4 and for IPv6 (recording docker-29/05).
-                ports: if runs {
+                ports: if is_running {
                     PortConfig::on_node(&task.ports, status.chosen_ports.as_deref())
                         .flat_map(|config| [port(&config), port(&config)])
                         .collect()
@@ -276,14 +276,14 @@ pub fn task(task: &Task, state: &State) -> api::Task {
 }
 
 /// Converts the cluster object and its join tokens. `None` until the first leader has created it.
-pub fn swarm(view: &View<'_>) -> Option<api::Swarm> {
+pub fn swarm(view: &ReadContext<'_>) -> Option<api::Swarm> {
     let cluster = view.state.cluster.as_deref()?;
     Some(api::Swarm {
         cluster: api::ClusterInfo {
             id: cluster.id.text(),
             version: version(&cluster.meta),
-            created_at: moment(cluster.meta.created_at),
-            updated_at: moment(cluster.meta.updated_at),
+            created_at: timestamp(cluster.meta.created_at),
+            updated_at: timestamp(cluster.meta.updated_at),
             spec: cluster::spec(cluster, view.settings),
             tls_info: tls_info(Some(cluster), None),
             root_rotation_in_progress: cluster.root_rotation.is_some(),

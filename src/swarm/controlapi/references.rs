@@ -3,7 +3,7 @@
 
 use super::{networks, spec};
 use crate::swarm::api::{self, ApiError, Code, FileKind};
-use crate::swarm::object::{FileKey, ServiceSpec, Uses};
+use crate::swarm::object::{FileKey, ServiceSpec, TaskReferences};
 use crate::swarm::store::State;
 use std::sync::Arc;
 
@@ -12,9 +12,9 @@ use std::sync::Arc;
 /// # Errors
 ///
 /// A network does not exist.
-pub fn name_networks(spec: &mut api::ServiceSpec, state: &State) -> Result<(), ApiError> {
-    for wanted in &mut spec.task_template.networks {
-        wanted.target = networks::find(state, &wanted.target)?.id.text();
+pub fn resolve_network_names(spec: &mut api::ServiceSpec, state: &State) -> Result<(), ApiError> {
+    for attachment in &mut spec.task_template.networks {
+        attachment.target = networks::find(state, &attachment.target)?.id.text();
     }
     Ok(())
 }
@@ -44,7 +44,7 @@ fn check<'a>(
         if target.is_empty() {
             return Err(spec::invalid(format!("malformed file {noun} reference, invalid target file name provided")));
         }
-        if let Some((_, other)) = targets.iter().find(|(known, _)| *known == target) {
+        if let Some((_, other)) = targets.iter().find(|(existing, _)| *existing == target) {
             return Err(spec::invalid(format!(
                 "{noun} references '{other}' and '{name}' have a conflicting target: '{target}'"
             )));
@@ -60,8 +60,8 @@ fn check<'a>(
 ///
 /// The spec references the ingress network.
 pub fn check_networks(spec: &ServiceSpec, state: &State) -> Result<(), ApiError> {
-    for wanted in &spec.task.api.networks {
-        if let Some(network) = state.network_by_id(&wanted.target).filter(|network| network.spec.ingress) {
+    for attachment in &spec.task.api.networks {
+        if let Some(network) = state.network_by_id(&attachment.target).filter(|network| network.spec.ingress) {
             let text = format!("Service cannot be explicitly attached to the ingress network \"{}\"", network.name());
             return Err(spec::invalid(text));
         }
@@ -93,22 +93,23 @@ pub fn resolve(spec: &mut ServiceSpec, state: &State) -> Result<(), ApiError> {
     if api.networks.is_empty() && container.secrets.is_empty() && container.configs.is_empty() {
         return Ok(());
     }
-    let networks = api.networks.iter().filter_map(|wanted| Some(state.network_by_id(&wanted.target)?.key)).collect();
+    let networks =
+        api.networks.iter().filter_map(|attachment| Some(state.network_by_id(&attachment.target)?.key)).collect();
     let secrets = container.secrets.iter().map(|secret| (&secret.id, &secret.name));
     let configs = container.configs.iter().map(|config| (&config.id, &config.name));
     let mut files = find(FileKind::Secret, secrets, state)?;
     files.extend(find(FileKind::Config, configs, state)?);
-    Arc::make_mut(&mut spec.task).uses = Arc::new(Uses { networks, files });
+    Arc::make_mut(&mut spec.task).uses = Arc::new(TaskReferences { networks, files });
     Ok(())
 }
 
 fn find<'a>(
     kind: FileKind,
-    wanted: impl Iterator<Item = (&'a String, &'a String)>,
+    references: impl Iterator<Item = (&'a String, &'a String)>,
     state: &State,
 ) -> Result<Vec<FileKey>, ApiError> {
     let (mut keys, mut missing) = (Vec::new(), Vec::new());
-    for (id, name) in wanted {
+    for (id, name) in references {
         match state.files_of(kind).find(|file| file.id.text() == *id && **file.name() == **name) {
             Some(file) => keys.push(file.key),
             None => missing.push(name.as_str()),

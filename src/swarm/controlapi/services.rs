@@ -35,7 +35,7 @@ pub fn create(spec: &api::ServiceSpec, tx: &mut Transaction, ids: &mut Ids, seed
     if spec.name.is_empty() {
         spec.name = random_name(tx.state(), seed);
     }
-    references::name_networks(&mut spec, tx.state())?;
+    references::resolve_network_names(&mut spec, tx.state())?;
     let mut spec = spec::service(&spec)?;
     references::check_networks(&spec, tx.state())?;
     check_ports(&spec.task.ports, None, tx.state())?;
@@ -82,7 +82,7 @@ pub fn update(
         return roll_back(&service, version, tx);
     }
     let mut spec = spec.clone();
-    references::name_networks(&mut spec, tx.state())?;
+    references::resolve_network_names(&mut spec, tx.state())?;
     let mut spec = spec::service(&spec)?;
     references::check_networks(&spec, tx.state())?;
     if spec.task.ports != service.spec.task.ports {
@@ -104,13 +104,13 @@ pub fn update(
     updated.spec = Arc::new(spec);
     updated.spec_version = version;
     updated.update_status = None;
-    run_again(&mut updated, tx);
+    next_job_iteration(&mut updated, tx);
     tx.put_service(updated, Why::Request);
     Ok(Response::ServiceUpdated { warnings: Vec::new() })
 }
 
 /// Starts a new iteration if the service is a job. Every update of a job reruns it.
-fn run_again(service: &mut Service, tx: &Transaction) {
+fn next_job_iteration(service: &mut Service, tx: &Transaction) {
     if let Some(status) = &mut service.job_status {
         *status = JobStatus { iteration: status.iteration + 1, last_execution: tx.wall() };
     }
@@ -147,19 +147,19 @@ fn roll_back(service: &Service, version: u64, tx: &mut Transaction) -> Result<Re
     };
     check_version(service, version)?;
     check_limits(previous.mode, Some(service), tx.state())?;
-    let mut back = service.clone();
-    back.previous_spec = Some(service.spec.clone());
-    back.spec = previous;
-    std::mem::swap(&mut back.spec_version, &mut back.previous_spec_version);
-    back.update_status = Some(UpdateStatus {
+    let mut rolled_back = service.clone();
+    rolled_back.previous_spec = Some(service.spec.clone());
+    rolled_back.spec = previous;
+    std::mem::swap(&mut rolled_back.spec_version, &mut rolled_back.previous_spec_version);
+    rolled_back.update_status = Some(UpdateStatus {
         state: UpdateState::RollbackStarted,
         started_at: tx.now(),
         completed_at: None,
         message: "manually requested rollback".into(),
         failures: None,
     });
-    run_again(&mut back, tx);
-    tx.put_service(back, Why::Request);
+    next_job_iteration(&mut rolled_back, tx);
+    tx.put_service(rolled_back, Why::Request);
     Ok(Response::ServiceUpdated { warnings: Vec::new() })
 }
 
@@ -172,20 +172,20 @@ pub fn remove(id: &str, tx: &mut Transaction) -> Result<Response, ApiError> {
 
 /// Rejects a port conflict with another service if either port is in ingress mode. The scheduler handles host-mode
 /// conflicts.
-fn check_ports(ports: &[PortConfig], own: Option<ServiceKey>, state: &State) -> Result<(), ApiError> {
+fn check_ports(ports: &[PortConfig], exclude: Option<ServiceKey>, state: &State) -> Result<(), ApiError> {
     for port in ports.iter().filter(|port| port.published != 0) {
-        for other in state.services.values().filter(|service| Some(service.key) != own) {
+        for other in state.services.values().filter(|service| Some(service.key) != exclude) {
             let taken = other.spec.task.ports.iter().chain(other.endpoint.ports.iter().flat_map(|ports| ports.iter()));
             for taken in taken {
                 let clash = taken.published == port.published
                     && taken.protocol == port.protocol
                     && (taken.ingress || port.ingress);
                 if clash {
-                    let how = if taken.ingress { "an ingress port" } else { "a host-published port" };
+                    let port_kind = if taken.ingress { "an ingress port" } else { "a host-published port" };
                     return Err(ApiError::grpc(
                         Code::InvalidArgument,
                         format!(
-                            "port '{}' is already in use by service '{}' ({}) as {how}",
+                            "port '{}' is already in use by service '{}' ({}) as {port_kind}",
                             port.published,
                             other.name(),
                             other.id
@@ -237,10 +237,10 @@ mod tests {
     /// Runs a request and commits its changes if it succeeds.
     fn write(
         state: &mut State,
-        ask: impl FnOnce(&mut Transaction, &mut Ids) -> Result<Response, ApiError>,
+        handler: impl FnOnce(&mut Transaction, &mut Ids) -> Result<Response, ApiError>,
     ) -> Result<(), String> {
         let mut tx = Transaction::new(state, crate::engine::Time::ZERO);
-        let answer = ask(&mut tx, &mut Ids::new(Seed(1)));
+        let answer = handler(&mut tx, &mut Ids::new(Seed(1)));
         let changes: Vec<(Change, Why)> = tx.into_changes();
         let answer = answer.map(|_| ()).map_err(|error| error.message);
         if answer.is_ok() {
@@ -250,31 +250,33 @@ mod tests {
         answer
     }
 
-    fn made(mode: api::ServiceMode) -> Result<State, String> {
+    fn state_with_service(mode: api::ServiceMode) -> Result<State, String> {
         let mut state = State::default();
         write(&mut state, |tx, ids| create(&spec(mode), tx, ids, Seed(1)))?;
         Ok(state)
     }
 
-    fn the(state: &State) -> Arc<Service> {
+    fn only_service(state: &State) -> Arc<Service> {
         state.services.values().next().expect("it was made").clone()
     }
 
     #[test]
-    fn the_engine_fills_in_a_jobs_numbers() {
-        for (asked, filled) in
+    fn job_counts_get_defaults() {
+        for (requested, filled) in
             [((None, None), (1, 1)), ((Some(3), None), (3, 3)), ((None, Some(5)), (1, 5)), ((Some(2), Some(7)), (2, 7))]
         {
-            let state = made(job(asked.0, asked.1)).expect("a job");
-            assert_eq!(the(&state).spec.api.mode, job(Some(filled.0), Some(filled.1)));
-            assert_eq!(the(&state).job_status.map(|status| status.iteration), Some(0));
+            let state = state_with_service(job(requested.0, requested.1)).expect("a job");
+            assert_eq!(only_service(&state).spec.api.mode, job(Some(filled.0), Some(filled.1)));
+            assert_eq!(only_service(&state).job_status.map(|status| status.iteration), Some(0));
         }
-        assert!(the(&made(api::ServiceMode::Global {}).expect("a service")).job_status.is_none());
+        assert!(
+            only_service(&state_with_service(api::ServiceMode::Global {}).expect("a service")).job_status.is_none()
+        );
     }
 
     #[test]
-    fn what_a_mode_forbids_is_refused_in_swarmkits_words() {
-        let refused = |mode| made(mode).map(|_| ()).unwrap_err();
+    fn invalid_modes_are_rejected_with_swarmkit_errors() {
+        let refused = |mode| state_with_service(mode).map(|_| ()).unwrap_err();
         let invalid = |text: &str| format!("rpc error: code = InvalidArgument desc = {text}");
         assert_eq!(refused(job(Some(1 << 63), Some(1))), invalid("Maximum concurrent jobs must not be negative"));
         assert_eq!(refused(job(Some(1), Some(1 << 63))), invalid("Total completed jobs must not be negative"));
@@ -296,7 +298,7 @@ mod tests {
 
     #[test]
     fn a_mode_never_changes() {
-        let mut state = made(api::ServiceMode::Replicated { replicas: Some(2) }).expect("a service");
+        let mut state = state_with_service(api::ServiceMode::Replicated { replicas: Some(2) }).expect("a service");
         let text = "rpc error: code = Unimplemented desc = service mode change is not allowed";
         for mode in [api::ServiceMode::Global {}, job(None, None), api::ServiceMode::GlobalJob {}] {
             // The mode is checked before the name and the version.
@@ -308,18 +310,18 @@ mod tests {
 
     /// §1.4: every update of a job, including a rollback, starts a new iteration.
     #[test]
-    fn an_update_of_a_job_counts_its_iteration() {
-        let mut state = made(job(Some(1), Some(1))).expect("a job");
+    fn updating_a_job_increments_its_iteration() {
+        let mut state = state_with_service(job(Some(1), Some(1))).expect("a job");
         for (iteration, total) in [(1, 2), (2, 3)] {
-            let version = the(&state).meta.version;
+            let version = only_service(&state).meta.version;
             let next = spec(job(Some(1), Some(total)));
             assert_eq!(write(&mut state, |tx, _| update("web", version, &next, false, tx)), Ok(()));
-            assert_eq!(the(&state).job_status.map(|status| status.iteration), Some(iteration));
+            assert_eq!(only_service(&state).job_status.map(|status| status.iteration), Some(iteration));
         }
-        let version = the(&state).meta.version;
+        let version = only_service(&state).meta.version;
         let same = spec(job(None, None));
         assert_eq!(write(&mut state, |tx, _| update("web", version, &same, true, tx)), Ok(()));
-        assert_eq!(the(&state).spec.api.mode, job(Some(1), Some(2)));
-        assert_eq!(the(&state).job_status.map(|status| status.iteration), Some(3));
+        assert_eq!(only_service(&state).spec.api.mode, job(Some(1), Some(2)));
+        assert_eq!(only_service(&state).job_status.map(|status| status.iteration), Some(3));
     }
 }

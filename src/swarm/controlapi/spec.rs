@@ -36,9 +36,9 @@ pub fn service(spec: &api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
     {
         return Err(ApiError::new(400, format!("invalid resolution mode: \"{}\"", endpoint.mode)));
     }
-    swap(template)?;
-    mount_kinds(&template.container_spec.mounts)?;
-    name(&spec.name)?;
+    validate_swap(template)?;
+    validate_mount_types(&template.container_spec.mounts)?;
+    validate_name(&spec.name)?;
     let reserved = resources(template)?;
     if restart.delay.is_negative() {
         return Err(invalid("TaskSpec: restart-delay cannot be negative"));
@@ -55,9 +55,9 @@ pub fn service(spec: &api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
         .map_err(|text| ApiError::grpc(Code::Unknown, text))?;
     super::references::check_targets(&template.container_spec)?;
     api::template::expand::validate(&template.container_spec).map_err(invalid)?;
-    image(&template.container_spec.image)?;
-    mounts(&template.container_spec.mounts)?;
-    healthcheck(template.container_spec.healthcheck.as_ref())?;
+    validate_image(&template.container_spec.image)?;
+    validate_mounts(&template.container_spec.mounts)?;
+    validate_healthcheck(template.container_spec.healthcheck.as_ref())?;
     let mode = mode(&spec.mode)?;
     if spec.update_config.is_some() {
         if mode.is_job() {
@@ -85,8 +85,8 @@ pub fn service(spec: &api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
     };
     Ok(ServiceSpec {
         api: Arc::new(api::ServiceSpec {
-            mode: filled(&spec.mode),
-            endpoint_spec: spec.endpoint_spec.as_ref().map(whole_ports),
+            mode: with_job_defaults(&spec.mode),
+            endpoint_spec: spec.endpoint_spec.as_ref().map(with_port_defaults),
             ..spec.clone()
         }),
         name: spec.name.as_str().into(),
@@ -98,48 +98,48 @@ pub fn service(spec: &api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
 }
 
 /// Validates a service or network name: a DNS label that may also contain `_`.
-pub(super) fn name(name: &str) -> Result<(), ApiError> {
-    if name.is_empty() {
+pub(super) fn validate_name(validate_name: &str) -> Result<(), ApiError> {
+    if validate_name.is_empty() {
         return Err(invalid("meta: name must be provided"));
     }
-    let parts = name.split(['-', '_']);
+    let parts = validate_name.split(['-', '_']);
     let well_formed = parts.clone().all(|part| part.bytes().all(|b| b.is_ascii_alphanumeric()))
         && parts.clone().next().is_some_and(|part| !part.is_empty())
         && parts.clone().next_back().is_some_and(|part| !part.is_empty());
     if !well_formed {
         return Err(invalid("name must be valid as a DNS name component"));
     }
-    if name.len() > 63 {
+    if validate_name.len() > 63 {
         return Err(invalid("name must be 63 characters or fewer"));
     }
     Ok(())
 }
 
 /// Validates the mount types. This is the engine's check, which precedes SwarmKit's.
-fn mount_kinds(mounts: &[api::Mount]) -> Result<(), ApiError> {
-    let known = ["", "bind", "volume", "tmpfs", "npipe", "cluster", "image"];
-    match mounts.iter().find(|mount| !known.contains(&mount.kind.as_str())) {
+fn validate_mount_types(validate_mounts: &[api::Mount]) -> Result<(), ApiError> {
+    let supported = ["", "bind", "volume", "tmpfs", "npipe", "cluster", "image"];
+    match validate_mounts.iter().find(|mount| !supported.contains(&mount.kind.as_str())) {
         Some(mount) => Err(ApiError::new(400, format!("invalid MountType: \"{}\"", mount.kind))),
         None => Ok(()),
     }
 }
 
-fn mounts(mounts: &[api::Mount]) -> Result<(), ApiError> {
-    for (place, mount) in mounts.iter().enumerate() {
-        if mounts[..place].iter().any(|other| other.target == mount.target) {
+fn validate_mounts(validate_mounts: &[api::Mount]) -> Result<(), ApiError> {
+    for (index, mount) in validate_mounts.iter().enumerate() {
+        if validate_mounts[..index].iter().any(|other| other.target == mount.target) {
             return Err(invalid(format!("ContainerSpec: duplicate mount point: {}", mount.target)));
         }
     }
     Ok(())
 }
 
-fn image(image: &str) -> Result<(), ApiError> {
-    if image.is_empty() {
+fn validate_image(validate_image: &str) -> Result<(), ApiError> {
+    if validate_image.is_empty() {
         return Err(invalid("ContainerSpec: image reference must be provided"));
     }
-    match api::Reference::parse(image) {
+    match api::Reference::parse(validate_image) {
         Ok(_) => Ok(()),
-        Err(_) => Err(invalid(format!("ContainerSpec: \"{image}\" is not a valid repository/tag"))),
+        Err(_) => Err(invalid(format!("ContainerSpec: \"{validate_image}\" is not a valid repository/tag"))),
     }
 }
 
@@ -147,7 +147,10 @@ fn resources(template: &api::TaskSpec) -> Result<Resources, ApiError> {
     let requirements = template.resources.clone().unwrap_or_default();
     for amount in [&requirements.limits, &requirements.reservations].into_iter().flatten() {
         if amount.nano_cpus != 0 && amount.nano_cpus < MIN_CPU {
-            return Err(invalid(format!("invalid cpu value {}: Must be at least 0.001", cpus(amount.nano_cpus))));
+            return Err(invalid(format!(
+                "invalid cpu value {}: Must be at least 0.001",
+                format_cpus(amount.nano_cpus)
+            )));
         }
         if amount.memory_bytes != 0 && amount.memory_bytes < MIN_MEMORY {
             return Err(invalid(format!("invalid memory value {}: Must be at least 4MiB", amount.memory_bytes)));
@@ -160,10 +163,10 @@ fn resources(template: &api::TaskSpec) -> Result<Resources, ApiError> {
 /// The generic resource reservations. [quirk] Entries that are not discrete are silently ignored.
 fn generic(template: &api::TaskSpec) -> Vec<GenericRequest> {
     let reservations = template.resources.as_ref().and_then(|requirements| requirements.reservations.as_ref());
-    let wanted = reservations.iter().flat_map(|reservations| &reservations.generic_resources);
-    wanted
-        .filter_map(|wanted| wanted.discrete_resource_spec.as_ref())
-        .map(|wanted| GenericRequest { kind: wanted.kind.as_str().into(), amount: wanted.value })
+    let resource = reservations.iter().flat_map(|reservations| &reservations.generic_resources);
+    resource
+        .filter_map(|resource| resource.discrete_resource_spec.as_ref())
+        .map(|resource| GenericRequest { kind: resource.kind.as_str().into(), amount: resource.value })
         .collect()
 }
 
@@ -176,15 +179,16 @@ fn platform(platform: &api::Platform) -> Platform {
 fn plugins(template: &api::TaskSpec) -> Vec<Plugin> {
     let volumes = template.container_spec.mounts.iter().filter(|mount| mount.kind == "volume");
     let volumes = volumes.filter_map(|mount| mount.volume_options.as_ref()?.driver_config.as_ref());
-    let volumes = volumes.map(|driver| driver.name.as_str()).filter(|name| !matches!(*name, "" | "local"));
+    let volumes =
+        volumes.map(|driver| driver.name.as_str()).filter(|validate_name| !matches!(*validate_name, "" | "local"));
     let log = template.log_driver.as_ref().map(|driver| driver.name.as_str());
-    let log = log.filter(|name| !matches!(*name, "" | "none"));
-    let plugin = |kind| move |name: &str| Plugin { kind, name: name.into() };
+    let log = log.filter(|validate_name| !matches!(*validate_name, "" | "none"));
+    let plugin = |kind| move |validate_name: &str| Plugin { kind, name: validate_name.into() };
     volumes.map(plugin(PluginKind::Volume)).chain(log.map(plugin(PluginKind::Log))).collect()
 }
 
 /// Validates the swap limit. This is the engine's check, so the error has no gRPC prefix.
-fn swap(template: &api::TaskSpec) -> Result<(), ApiError> {
+fn validate_swap(template: &api::TaskSpec) -> Result<(), ApiError> {
     let Some(resources) = &template.resources else { return Ok(()) };
     let limited = resources.limits.as_ref().is_some_and(|limits| limits.memory_bytes != 0);
     match resources.swap_bytes {
@@ -193,7 +197,7 @@ fn swap(template: &api::TaskSpec) -> Result<(), ApiError> {
     }
 }
 
-fn healthcheck(check: Option<&api::HealthConfig>) -> Result<(), ApiError> {
+fn validate_healthcheck(check: Option<&api::HealthConfig>) -> Result<(), ApiError> {
     let Some(check) = check else { return Ok(()) };
     let spans = [
         ("Interval", check.interval),
@@ -201,9 +205,9 @@ fn healthcheck(check: Option<&api::HealthConfig>) -> Result<(), ApiError> {
         ("StartPeriod", check.start_period),
         ("StartInterval", check.start_interval),
     ];
-    for (name, span) in spans {
+    for (validate_name, span) in spans {
         if span != 0 && span < 1_000_000 {
-            return Err(invalid(format!("ContainerSpec: {name} in HealthConfig cannot be less than 1ms")));
+            return Err(invalid(format!("ContainerSpec: {validate_name} in HealthConfig cannot be less than 1ms")));
         }
     }
     if check.retries < 0 {
@@ -213,7 +217,7 @@ fn healthcheck(check: Option<&api::HealthConfig>) -> Result<(), ApiError> {
 }
 
 /// Formats nano-CPUs like Go's `%g`, with an exponent below 0.0001.
-fn cpus(nano: i64) -> String {
+fn format_cpus(nano: i64) -> String {
     let value = nano as f64 / 1e9;
     if value != 0.0 && value.abs() < 1e-4 {
         let text = format!("{value:e}");
@@ -303,22 +307,22 @@ fn mode(mode: &api::ServiceMode) -> Result<Mode, ApiError> {
             if total > i64::MAX as u64 {
                 return Err(invalid("Total completed jobs must not be negative"));
             }
-            let most = max_concurrent.max(total);
-            if most > MAX_REPLICAS {
+            let largest = max_concurrent.max(total);
+            if largest > MAX_REPLICAS {
                 return Err(ApiError::new(
                     400,
-                    format!("swarmlab: a job of {most} tasks is more than this simulator takes ({MAX_REPLICAS})"),
+                    format!("swarmlab: a job of {largest} tasks is more than this simulator takes ({MAX_REPLICAS})"),
                 ));
             }
-            let small = |number| u32::try_from(number).expect("below the limit");
-            Ok(Mode::ReplicatedJob { max_concurrent: small(max_concurrent), total: small(total) })
+            let to_u32 = |number| u32::try_from(number).expect("below the limit");
+            Ok(Mode::ReplicatedJob { max_concurrent: to_u32(max_concurrent), total: to_u32(total) })
         }
         api::ServiceMode::GlobalJob {} => Ok(Mode::GlobalJob),
     }
 }
 
 /// Fills in a replicated job's default counts, as the engine does before storing the spec.
-fn filled(mode: &api::ServiceMode) -> api::ServiceMode {
+fn with_job_defaults(mode: &api::ServiceMode) -> api::ServiceMode {
     match mode {
         api::ServiceMode::ReplicatedJob { max_concurrent, total_completions } => {
             let max_concurrent = max_concurrent.unwrap_or(1);
@@ -332,11 +336,11 @@ fn filled(mode: &api::ServiceMode) -> api::ServiceMode {
 }
 
 /// Fills in each port's default protocol and publish mode, which SwarmKit stores as enums.
-fn whole_ports(endpoint: &api::EndpointSpec) -> api::EndpointSpec {
-    let or = |text: &String, usual: &str| if text.is_empty() { usual.to_owned() } else { text.clone() };
+fn with_port_defaults(endpoint: &api::EndpointSpec) -> api::EndpointSpec {
+    let or_default = |text: &String, default: &str| if text.is_empty() { default.to_owned() } else { text.clone() };
     let ports = endpoint.ports.iter().map(|port| api::PortConfig {
-        protocol: or(&port.protocol, "tcp"),
-        publish_mode: or(&port.publish_mode, "ingress"),
+        protocol: or_default(&port.protocol, "tcp"),
+        publish_mode: or_default(&port.publish_mode, "ingress"),
         ..port.clone()
     });
     api::EndpointSpec { ports: ports.collect(), ..endpoint.clone() }
@@ -377,32 +381,32 @@ mod tests {
     #[test]
     fn names_follow_the_rule_of_dns_labels_with_underscores() {
         for good in ["web", "a", "web_1", "web-front-2", "A1", &"x".repeat(63)] {
-            assert_eq!(name(good), Ok(()), "{good}");
+            assert_eq!(validate_name(good), Ok(()), "{good}");
         }
         for bad in ["-web", "web-", "web.front", "we b", "_x"] {
             assert_eq!(
-                name(bad).unwrap_err().message,
+                validate_name(bad).unwrap_err().message,
                 "rpc error: code = InvalidArgument desc = name must be valid as a DNS name component",
                 "{bad}"
             );
         }
-        assert!(name(&"x".repeat(64)).unwrap_err().message.ends_with("name must be 63 characters or fewer"));
+        assert!(validate_name(&"x".repeat(64)).unwrap_err().message.ends_with("name must be 63 characters or fewer"));
     }
 
     #[test]
     fn images_are_references() {
         for good in ["nginx", "nginx:1.25", "diamol/ch12-timecheck:1.0", "localhost:5000/a/b:x"] {
-            assert_eq!(image(good), Ok(()), "{good}");
+            assert_eq!(validate_image(good), Ok(()), "{good}");
         }
         for bad in ["Nginx", "nginx:", "a//b", "-x", "a b", "a.b/c@sha256:00"] {
-            assert!(image(bad).unwrap_err().message.ends_with("is not a valid repository/tag"), "{bad}");
+            assert!(validate_image(bad).unwrap_err().message.ends_with("is not a valid repository/tag"), "{bad}");
         }
     }
 
     #[test]
     fn health_checks_and_swap_are_refused_as_recorded() {
         let check = |interval, retries| api::HealthConfig { interval, retries, ..Default::default() };
-        let text = |check: api::HealthConfig| healthcheck(Some(&check)).map_err(|error| error.message);
+        let text = |check: api::HealthConfig| validate_healthcheck(Some(&check)).map_err(|error| error.message);
         assert_eq!((text(check(0, 0)), text(check(1_000_000, 3))), (Ok(()), Ok(())));
         assert_eq!(
             text(check(999_999, 0)).unwrap_err(),
@@ -411,14 +415,17 @@ mod tests {
         assert!(text(check(0, -1)).unwrap_err().ends_with("Retries in HealthConfig cannot be negative"));
         let mut template = api::TaskSpec { resources: Some(Default::default()), ..Default::default() };
         template.resources.as_mut().expect("just set").swap_bytes = Some(128 << 20);
-        assert_eq!(swap(&template).unwrap_err().message, "memory swap provided, but no memory-limit was set");
+        assert_eq!(validate_swap(&template).unwrap_err().message, "memory swap provided, but no memory-limit was set");
         template.resources.as_mut().expect("just set").limits =
             Some(api::Resources { memory_bytes: 64 << 20, ..Default::default() });
-        assert_eq!(swap(&template), Ok(()));
+        assert_eq!(validate_swap(&template), Ok(()));
     }
 
     #[test]
     fn small_cpu_values_are_written_as_go_writes_them() {
-        assert_eq!((cpus(100_000), cpus(10_000), cpus(-1_000_000_000)), ("0.0001".into(), "1e-05".into(), "-1".into()));
+        assert_eq!(
+            (format_cpus(100_000), format_cpus(10_000), format_cpus(-1_000_000_000)),
+            ("0.0001".into(), "1e-05".into(), "-1".into())
+        );
     }
 }

@@ -21,12 +21,12 @@ pub(in crate::swarm) struct AttachCall {
 
 impl AttachCall {
     pub fn refused(&self, status: u16, text: &str) -> ApiError {
-        let text = if self.starts { format!("{SETTING_UP}{text}") } else { text.to_owned() };
+        let text = if self.starts { format!("{NETWORK_SETUP_ERROR}{text}") } else { text.to_owned() };
         ApiError::new(status, text)
     }
 }
 
-const SETTING_UP: &str = "failed to set up container networking: ";
+const NETWORK_SETUP_ERROR: &str = "failed to set up container networking: ";
 
 impl Daemon<'_> {
     /// Requests the overlay addresses that a container lacks. Returns whether `request`, which starts it, has to wait for them.
@@ -36,7 +36,12 @@ impl Daemon<'_> {
         request: Request,
         request_id: RequestId,
     ) -> bool {
-        let endpoints = self.engine.containers.get(&container).and_then(|found| found.own()).map(|own| &own.endpoints);
+        let endpoints = self
+            .engine
+            .containers
+            .get(&container)
+            .and_then(|found| found.own())
+            .map(|standalone| &standalone.endpoints);
         let missing = |endpoint: &&EndpointRequest| {
             !self.engine.bridges.knows(&endpoint.network)
                 && self.engine.provision.guest_on(container, &endpoint.network).is_none()

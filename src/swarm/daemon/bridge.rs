@@ -20,11 +20,11 @@ pub const POOL_OVERLAPS: &str = "invalid pool request: Pool overlaps with other 
 pub struct Bridges {
     /// Creation time and subnet of `docker_gwbridge`.
     gateway: Option<(Time, Subnet)>,
-    made: Vec<Bridge>,
+    user_defined: Vec<Bridge>,
     /// Addresses allocated to running containers, by network.
     leases: BTreeMap<String, Leases>,
     /// Number of daemon restarts. Each one recreates `bridge` with a new ID.
-    starts: u64,
+    restarts: u64,
 }
 
 /// The addresses allocated on one bridge.
@@ -73,10 +73,11 @@ pub struct Lease {
 /// Computes the address usage of each `(subnet, allocation range, gateway)` pool.
 pub(super) fn status(
     pools: impl Iterator<Item = (Subnet, Option<Subnet>, Ipv4Addr)>,
-    given: &[Ipv4Addr],
+    allocated: &[Ipv4Addr],
 ) -> api::NetworkStatus {
     let subnets = pools.map(|(subnet, range, gateway)| {
-        let mut used: BTreeSet<Ipv4Addr> = given.iter().copied().filter(|address| subnet.contains(*address)).collect();
+        let mut used: BTreeSet<Ipv4Addr> =
+            allocated.iter().copied().filter(|address| subnet.contains(*address)).collect();
         used.insert(gateway);
         if subnet.length < 31 {
             used.extend([subnet.first(), subnet.last()].map(Ipv4Addr::from));
@@ -135,36 +136,37 @@ impl Bridges {
 
     /// Records a daemon restart.
     pub fn started_anew(&mut self) {
-        self.starts += 1;
+        self.restarts += 1;
     }
 
     /// The address of the ingress sandbox on `docker_gwbridge`.
     pub fn mesh_entry(&self) -> Option<Lease> {
-        let (subnet, gateway) = self.block_of(GATEWAY_BRIDGE)?;
+        let (subnet, gateway) = self.subnet_and_gateway(GATEWAY_BRIDGE)?;
         Some(Lease { address: Ipv4Addr::from(subnet.first() + 2), subnet, gateway })
     }
 
     /// The name and gateway of the bridge whose subnet contains `address`.
     pub fn bridge_at(&self, address: Ipv4Addr) -> Option<(&str, Ipv4Addr)> {
-        let names = [BRIDGE, GATEWAY_BRIDGE].into_iter().chain(self.made.iter().map(|made| &*made.request.name));
+        let names =
+            [BRIDGE, GATEWAY_BRIDGE].into_iter().chain(self.user_defined.iter().map(|bridge| &*bridge.request.name));
         names
-            .filter_map(|name| Some((name, self.block_of(name)?)))
+            .filter_map(|name| Some((name, self.subnet_and_gateway(name)?)))
             .find_map(|(name, (subnet, gateway))| subnet.contains(address).then_some((name, gateway)))
     }
 
     /// Validates a static address on a local network, returning Docker's error if it is invalid.
     pub fn refuses_address(&self, network: &str, address: &str) -> Option<String> {
-        let wanted = address.parse::<Ipv4Addr>().ok()?;
+        let requested = address.parse::<Ipv4Addr>().ok()?;
         let mut errors = Vec::new();
         if matches!(network, BRIDGE | "default" | "host" | "none") {
             errors.push("user specified IP address is supported on user defined networks only".to_owned());
         }
-        let made = self.made.iter().find(|made| made.request.name == network);
+        let bridge = self.user_defined.iter().find(|bridge| bridge.request.name == network);
         // Docker treats the default bridge's subnet as user-configured.
-        let configured = network == BRIDGE || made.is_some_and(|made| !made.request.ipam.is_empty());
-        let block = self.block_of(network);
-        if block.is_some_and(|(subnet, _)| configured && !subnet.contains(wanted)) {
-            errors.push(format!("no configured subnet or ip-range contain the IP address {wanted}"));
+        let configured = network == BRIDGE || bridge.is_some_and(|bridge| !bridge.request.ipam.is_empty());
+        let block = self.subnet_and_gateway(network);
+        if block.is_some_and(|(subnet, _)| configured && !subnet.contains(requested)) {
+            errors.push(format!("no configured subnet or ip-range contain the IP address {requested}"));
         } else if !configured && (block.is_some() || matches!(network, "host" | "none")) {
             errors.push(
                 "user specified IP address is supported only when connecting to networks with user configured subnets"
@@ -179,7 +181,7 @@ impl Bridges {
     }
 
     /// A bridge's subnet and gateway, or `None` if there is no such bridge.
-    fn block_of(&self, network: &str) -> Option<(Subnet, Ipv4Addr)> {
+    fn subnet_and_gateway(&self, network: &str) -> Option<(Subnet, Ipv4Addr)> {
         if network == BRIDGE {
             let subnet = block(172, 17, 0, 16);
             return Some((subnet, first_address(subnet)));
@@ -187,31 +189,32 @@ impl Bridges {
         if network == GATEWAY_BRIDGE {
             return self.gateway.map(|(_, subnet)| (subnet, first_address(subnet)));
         }
-        let made = self.made.iter().find(|made| made.request.name == network)?;
-        Some((made.ipam.subnet, made.ipam.gateway.unwrap_or_else(|| first_address(made.ipam.subnet))))
+        let bridge = self.user_defined.iter().find(|bridge| bridge.request.name == network)?;
+        Some((bridge.ipam.subnet, bridge.ipam.gateway.unwrap_or_else(|| first_address(bridge.ipam.subnet))))
     }
 
     /// The ID of a user-defined bridge.
     pub fn id_of(&self, network: &str) -> Option<String> {
-        self.made.iter().find(|made| made.request.name == network).map(|made| made.id.clone())
+        self.user_defined.iter().find(|bridge| bridge.request.name == network).map(|bridge| bridge.id.clone())
     }
 
     /// Resolves the name or ID prefix of a user-defined bridge to its name. Other references are returned unchanged.
     pub fn name_of(&self, reference: &str) -> String {
-        let found = self.made.iter().find(|made| made.request.name == reference);
-        let found =
-            found.or_else(|| self.made.iter().find(|made| reference.len() > 3 && made.id.starts_with(reference)));
-        found.map_or_else(|| reference.to_owned(), |made| made.request.name.clone())
+        let found = self.user_defined.iter().find(|bridge| bridge.request.name == reference);
+        let found = found.or_else(|| {
+            self.user_defined.iter().find(|bridge| reference.len() > 3 && bridge.id.starts_with(reference))
+        });
+        found.map_or_else(|| reference.to_owned(), |bridge| bridge.request.name.clone())
     }
 
     /// Whether `network` is an internal user-defined bridge.
     pub fn is_internal(&self, network: &str) -> bool {
-        self.made.iter().any(|made| made.request.internal && made.request.name == network)
+        self.user_defined.iter().any(|bridge| bridge.request.internal && bridge.request.name == network)
     }
 
     /// Whether there is such a network.
     pub fn knows(&self, network: &str) -> bool {
-        matches!(network, "host" | "none") || self.block_of(network).is_some()
+        matches!(network, "host" | "none") || self.subnet_and_gateway(network).is_some()
     }
 
     /// Allocates an address to a container: the requested one, or else the lowest free one.
@@ -219,17 +222,22 @@ impl Bridges {
     /// # Errors
     ///
     /// Fails if the network does not exist, the address is in use, or the pool is exhausted.
-    pub fn lease(&mut self, network: &str, container: ContainerId, wanted: Option<Ipv4Addr>) -> Result<(), ApiError> {
+    pub fn lease(
+        &mut self,
+        network: &str,
+        container: ContainerId,
+        requested: Option<Ipv4Addr>,
+    ) -> Result<(), ApiError> {
         if matches!(network, "host" | "none") {
             return Ok(());
         }
-        let Some((subnet, gateway)) = self.block_of(network) else {
+        let Some((subnet, gateway)) = self.subnet_and_gateway(network) else {
             return Err(ApiError::new(404, format!("network {network} not found")));
         };
         let leases = self.leases.entry(network.to_owned()).or_default();
         // Release the container's current address first, so that it can request it again.
         let before = leases.remove(container);
-        let address = match wanted {
+        let address = match requested {
             Some(address) if leases.taken.contains(&address) || address == gateway => {
                 Err(ApiError::new(403, "Address already in use"))
             }
@@ -250,14 +258,14 @@ impl Bridges {
     /// A container's allocation on a bridge.
     pub fn leased(&self, network: &str, container: ContainerId) -> Option<Lease> {
         let address = *self.leases.get(network)?.by_container.get(&container)?;
-        let (subnet, gateway) = self.block_of(network)?;
+        let (subnet, gateway) = self.subnet_and_gateway(network)?;
         Some(Lease { address, subnet, gateway })
     }
 
     /// The containers on a bridge, with their allocations.
     pub fn users<'a>(&'a self, network: &'a str) -> impl Iterator<Item = (ContainerId, Lease)> + 'a {
-        let of = self.leases.get(network).into_iter().flat_map(|leases| leases.by_container.keys().copied());
-        of.filter_map(move |container| Some((container, self.leased(network, container)?)))
+        let containers = self.leases.get(network).into_iter().flat_map(|leases| leases.by_container.keys().copied());
+        containers.filter_map(move |container| Some((container, self.leased(network, container)?)))
     }
 
     /// Releases all of a container's addresses.
@@ -282,7 +290,7 @@ impl Bridges {
     pub(super) fn subnets(&self) -> impl Iterator<Item = Subnet> {
         let first = [block(172, 17, 0, 16)];
         let gateway = self.gateway.map(|(_, subnet)| subnet);
-        first.into_iter().chain(gateway).chain(self.made.iter().map(|bridge| bridge.ipam.subnet))
+        first.into_iter().chain(gateway).chain(self.user_defined.iter().map(|bridge| bridge.ipam.subnet))
     }
 
     /// The first default address pool that no bridge uses.
@@ -297,12 +305,12 @@ impl Bridges {
         let key = seed.key("network.local", host);
         let in_use = |name: &str, config: &IpamConfig| {
             let gateway = config.gateway.unwrap_or_else(|| first_address(config.subnet));
-            let mut given: Vec<Ipv4Addr> =
+            let mut allocated: Vec<Ipv4Addr> =
                 self.leases.get(name).map(|leases| leases.taken.iter().copied().collect()).unwrap_or_default();
             if name == GATEWAY_BRIDGE && mesh {
-                given.extend(self.mesh_entry().map(|entry| entry.address));
+                allocated.extend(self.mesh_entry().map(|entry| entry.address));
             }
-            Some(status([(config.subnet, config.range, gateway)].into_iter(), &given))
+            Some(status([(config.subnet, config.range, gateway)].into_iter(), &allocated))
         };
         let network = |number: u64, name: &str, driver: &str, created_at: Time| api::Network {
             name: name.into(),
@@ -334,7 +342,7 @@ impl Bridges {
             ])),
             status: in_use(BRIDGE, &default),
             // IDs 1 to 3 belong to `host`, `none` and `docker_gwbridge`.
-            ..network(if self.starts == 0 { 0 } else { 3 + self.starts }, "bridge", "bridge", Time::ZERO)
+            ..network(if self.restarts == 0 { 0 } else { 3 + self.restarts }, "bridge", "bridge", Time::ZERO)
         };
         let mut all = vec![bridge, network(1, "host", "host", Time::ZERO), network(2, "none", "null", Time::ZERO)];
         if let Some((since, subnet)) = self.gateway {
@@ -350,15 +358,15 @@ impl Bridges {
                 ..network(3, GATEWAY_BRIDGE, "bridge", since)
             });
         }
-        all.extend(self.made.iter().map(|made| api::Network {
-            id: made.id.clone(),
-            ipam: api::Ipam { options: Some(Labels::new()), ..ipam(&made.ipam) },
-            status: in_use(&made.request.name, &made.ipam),
-            internal: made.request.internal,
-            attachable: made.request.attachable,
-            options: Some(made.request.options.clone()),
-            labels: Some(made.request.labels.clone()),
-            ..network(0, &made.request.name, "bridge", made.created_at)
+        all.extend(self.user_defined.iter().map(|bridge_state| api::Network {
+            id: bridge_state.id.clone(),
+            ipam: api::Ipam { options: Some(Labels::new()), ..ipam(&bridge_state.ipam) },
+            status: in_use(&bridge_state.request.name, &bridge_state.ipam),
+            internal: bridge_state.request.internal,
+            attachable: bridge_state.request.attachable,
+            options: Some(bridge_state.request.options.clone()),
+            labels: Some(bridge_state.request.labels.clone()),
+            ..network(0, &bridge_state.request.name, "bridge", bridge_state.created_at)
         }));
         all
     }
@@ -384,7 +392,7 @@ impl Bridges {
         if request.ingress {
             return Err(ApiError::new(403, "Ingress network can only be global scope network"));
         }
-        let taken = self.made.iter().any(|made| made.request.name == request.name);
+        let taken = self.user_defined.iter().any(|bridge| bridge.request.name == request.name);
         if taken || (request.name == GATEWAY_BRIDGE && self.gateway.is_some()) {
             return Err(name_taken(&request.name));
         }
@@ -403,10 +411,10 @@ impl Bridges {
         &mut self,
         id: String,
         request: &NetworkCreateRequest,
-        wanted: &[IpamConfig],
+        requested: &[IpamConfig],
         now: Time,
     ) -> Result<String, ApiError> {
-        let mut config = match wanted.first() {
+        let mut config = match requested.first() {
             Some(config) => config.clone(),
             None => IpamConfig {
                 subnet: self
@@ -420,7 +428,7 @@ impl Bridges {
             return Err(ApiError::new(403, POOL_OVERLAPS));
         }
         config.gateway.get_or_insert(first_address(config.subnet));
-        self.made.push(Bridge { id: id.clone(), created_at: now, request: request.clone(), ipam: config });
+        self.user_defined.push(Bridge { id: id.clone(), created_at: now, request: request.clone(), ipam: config });
         Ok(id)
     }
 
@@ -434,8 +442,8 @@ impl Bridges {
             let text = format!("{} is a pre-defined network and cannot be removed", network.name);
             return Err(ApiError::new(403, text));
         }
-        let made = self.made.iter().any(|made| made.id == network.id);
-        if let Some(endpoint) = network.containers.values().next().filter(|_| made) {
+        let is_user_defined = self.user_defined.iter().any(|is_user_defined| is_user_defined.id == network.id);
+        if let Some(endpoint) = network.containers.values().next().filter(|_| is_user_defined) {
             let text = format!(
                 "error while removing network: network {} has active endpoints (name:\"{}\" id:\"{}\")",
                 network.name,
@@ -444,8 +452,8 @@ impl Bridges {
             );
             return Err(ApiError::new(403, text));
         }
-        if let Some(place) = self.made.iter().position(|made| made.id == network.id) {
-            self.made.remove(place);
+        if let Some(index) = self.user_defined.iter().position(|is_user_defined| is_user_defined.id == network.id) {
+            self.user_defined.remove(index);
         } else if in_swarm {
             let id = &network.id;
             let text = format!(
@@ -461,14 +469,14 @@ impl Bridges {
     }
 
     /// Removes the unused user-defined bridges whose labels match, and returns their names.
-    pub fn prune(&mut self, wanted: impl Fn(&Labels) -> bool) -> Vec<String> {
+    pub fn prune(&mut self, matches: impl Fn(&Labels) -> bool) -> Vec<String> {
         let leases = &self.leases;
         let used = |name: &str| leases.get(name).is_some_and(|leases| !leases.by_container.is_empty());
-        let (gone, kept): (Vec<_>, Vec<_>) = std::mem::take(&mut self.made)
+        let (removed, kept): (Vec<_>, Vec<_>) = std::mem::take(&mut self.user_defined)
             .into_iter()
-            .partition(|made| wanted(&made.request.labels) && !used(&made.request.name));
-        self.made = kept;
-        gone.into_iter().map(|made| made.request.name).collect()
+            .partition(|bridge| matches(&bridge.request.labels) && !used(&bridge.request.name));
+        self.user_defined = kept;
+        removed.into_iter().map(|bridge| bridge.request.name).collect()
     }
 }
 
@@ -487,7 +495,7 @@ mod tests {
     }
 
     #[test]
-    fn the_lowest_free_address_is_given_and_given_again() {
+    fn lowest_free_address_is_allocated_and_reused() {
         let mut bridges = host();
         for container in 1..=3 {
             bridges.lease(BRIDGE, ContainerId(container), None).unwrap();
@@ -502,13 +510,13 @@ mod tests {
     }
 
     #[test]
-    fn what_a_container_has_is_no_obstacle_to_itself() {
+    fn container_can_request_its_own_address_again() {
         let mut bridges = host();
         let wanted = Some(Ipv4Addr::new(172, 17, 0, 9));
         bridges.lease(BRIDGE, ContainerId(1), wanted).unwrap();
         bridges.lease(BRIDGE, ContainerId(1), wanted).unwrap();
-        let refused = bridges.lease(BRIDGE, ContainerId(2), wanted).unwrap_err();
-        assert_eq!((refused.status, refused.message.as_str()), (403, "Address already in use"));
+        let error = bridges.lease(BRIDGE, ContainerId(2), wanted).unwrap_err();
+        assert_eq!((error.status, error.message.as_str()), (403, "Address already in use"));
         bridges.lease(BRIDGE, ContainerId(2), None).unwrap();
         let gateway = Some(Ipv4Addr::new(172, 17, 0, 1));
         assert!(bridges.lease(BRIDGE, ContainerId(2), gateway).is_err());

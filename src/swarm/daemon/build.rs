@@ -9,7 +9,7 @@ use super::image::local::Image;
 use super::image::schema::health_durations;
 use super::image::{Contents, DEFAULT_COMMAND, ImageBehaviour};
 use super::registry::hash;
-use super::tree::{Entry, File, Tree, whole};
+use super::tree::{Entry, File, Tree, normalize_path};
 use crate::engine::{Duration, Time, limits::MAX_DURATION};
 use crate::i18n::{Text, t};
 use crate::swarm::api::distribution::Build;
@@ -68,7 +68,7 @@ impl Builder<'_> {
                 self.steps.push(format!("{keyword} {}", instruction.arguments));
             }
             let result = match (keyword, stages.split_last_mut()) {
-                ("FROM", _) => self.begin(&instruction, &globals, &stages).map(|stage| stages.push(stage)),
+                ("FROM", _) => self.begin_stage(&instruction, &globals, &stages).map(|stage| stages.push(stage)),
                 ("ARG", None) => self.declare(&instruction, &globals, &[]).map(|pairs| globals.extend(pairs)),
                 (_, None) => Err("no build stage in current context".into()),
                 ("ARG", Some((stage, _))) => {
@@ -87,7 +87,12 @@ impl Builder<'_> {
     }
 
     /// `FROM`
-    fn begin(&mut self, instruction: &Instruction, globals: &[String], earlier: &[Stage]) -> Result<Stage, String> {
+    fn begin_stage(
+        &mut self,
+        instruction: &Instruction,
+        globals: &[String],
+        earlier: &[Stage],
+    ) -> Result<Stage, String> {
         let words = words(&instruction.arguments, globals)?;
         let name = match words.as_slice() {
             [_] => String::new(),
@@ -135,17 +140,17 @@ impl Builder<'_> {
     ) -> Result<(), String> {
         let keyword = &instruction.keyword;
         let paths = stage.list(instruction)?;
-        let Some((written, sources)) = paths.split_last().filter(|(_, sources)| !sources.is_empty()) else {
+        let Some((destination, sources)) = paths.split_last().filter(|(_, sources)| !sources.is_empty()) else {
             return Err(format!("{keyword} requires at least two arguments, but only one was provided"));
         };
-        let known = ["from", "chmod", "chown", "link", "checksum"];
-        if let Some((name, _)) = instruction.flags.iter().find(|(name, _)| !known.contains(&name.as_str())) {
+        let supported_flags = ["from", "chmod", "chown", "link", "checksum"];
+        if let Some((name, _)) = instruction.flags.iter().find(|(name, _)| !supported_flags.contains(&name.as_str())) {
             return Err(format!("swarmlab: {keyword} --{name} is not modelled yet"));
         }
         let other = instruction.flag("from").map(|name| self.source(name, earlier)).transpose()?;
         let from = other.as_ref().map_or(&self.context, |other| &other.contents.files);
-        let target = stage.path(written);
-        let into_folder = written.ends_with(['/', '.']) || sources.len() > 1 || stage.has_folder(&target);
+        let target = stage.path(destination);
+        let into_folder = destination.ends_with(['/', '.']) || sources.len() > 1 || stage.has_folder(&target);
         let mode = instruction.flag("chmod").map(|mode| u32::from_str_radix(mode, 8).unwrap_or(0o755));
         let mut documents = instruction.documents.iter();
         stage.record(&format!("{} {:?}", instruction.cache_key(), other.as_ref().map(|other| &other.contents.id)));
@@ -157,14 +162,14 @@ impl Builder<'_> {
                     let quoted = instruction.arguments.contains(['"', '\'']);
                     let body = if quoted { body.clone() } else { expand(body, &stage.variables())? };
                     let file = File { content: body.into_bytes().into(), mode: 0o644, owner: (0, 0), at: self.now };
-                    let path = if into_folder { whole(&format!("{target}/{name}")) } else { target.clone() };
+                    let path = if into_folder { normalize_path(&format!("{target}/{name}")) } else { target.clone() };
                     vec![(path, Entry::File(file))]
                 }
                 None => context::select(from, source, &target, into_folder)?,
             };
-            let optional = other.is_some() || source.contains(['*', '?', '[', ':']) || whole(source) == "/";
+            let optional = other.is_some() || source.contains(['*', '?', '[', ':']) || normalize_path(source) == "/";
             if entries.is_empty() && !optional {
-                return Err(format!("failed to compute cache key: {:?}: not found", whole(source)));
+                return Err(format!("failed to compute cache key: {:?}: not found", normalize_path(source)));
             }
             if opaque || (entries.is_empty() && other.is_some()) {
                 stage.contents.skipped_run = true;
@@ -220,17 +225,17 @@ impl Stage {
     }
 
     fn path(&self, path: &str) -> String {
-        whole(&format!("{}/{path}", if path.starts_with('/') { "" } else { &self.contents.workdir }))
+        normalize_path(&format!("{}/{path}", if path.starts_with('/') { "" } else { &self.contents.workdir }))
     }
 
     /// Whether a path is known to be a folder, in this stage or in its base image.
     fn has_folder(&self, path: &str) -> bool {
         let image = &self.contents;
-        let mut usual =
+        let mut standard_folders =
             lookup(&image.env, "PATH").unwrap_or_default().split(':').chain(["/etc", "/opt", "/srv", "/tmp"]);
         image.files.has_folder(path)
             || image.workdir == path
-            || usual.any(|folder| folder == path)
+            || standard_folders.any(|folder| folder == path)
             || image.config.iter().any(|file| file.starts_with(&format!("{path}/")))
     }
 
@@ -317,7 +322,7 @@ impl Stage {
                 self.put(self.contents.workdir.clone(), Entry::Folder(now));
             }
             "VOLUME" => {
-                for volume in self.list(instruction)?.iter().map(|path| whole(path)) {
+                for volume in self.list(instruction)?.iter().map(|path| normalize_path(path)) {
                     self.contents.volumes.retain(|known| *known != volume);
                     self.contents.volumes.push(volume);
                 }
@@ -381,9 +386,9 @@ pub(crate) fn commit(
     if !spec.command.is_empty() || !spec.args.is_empty() {
         stage.set_command(Some(spec.command.clone()).filter(|words| !words.is_empty()), spec.args.clone());
     }
-    for (own, given) in [(&mut stage.contents.workdir, &spec.dir), (&mut stage.contents.user, &spec.user)] {
-        if !given.is_empty() {
-            own.clone_from(given);
+    for (field, value) in [(&mut stage.contents.workdir, &spec.dir), (&mut stage.contents.user, &spec.user)] {
+        if !value.is_empty() {
+            field.clone_from(value);
         }
     }
     if spec.healthcheck.is_some() {

@@ -2,8 +2,8 @@
 
 mod create;
 mod inspect;
+mod lifecycle;
 mod list;
-mod orders;
 
 use super::Daemon;
 use super::engine::networking::bound_ports;
@@ -35,12 +35,12 @@ impl Daemon<'_> {
         if !container.has_log() {
             return Err(ApiError::new(501, "configured logging driver does not support reading").into());
         }
-        Ok(Response::Logs(Arc::new(chosen(log_of(container, self.cx.now), options))))
+        Ok(Response::Logs(Arc::new(filter_log(log_of(container, self.cx.now), options))))
     }
 }
 
 /// Applies `--since` and `--tail`.
-pub(super) fn chosen(lines: Vec<LogLine>, options: &LogOptions) -> Vec<LogLine> {
+pub(super) fn filter_log(lines: Vec<LogLine>, options: &LogOptions) -> Vec<LogLine> {
     let since = options.since.unwrap_or(i64::MIN);
     let mut lines: Vec<_> = lines.into_iter().filter(|line| line.at >= since).collect();
     if let Some(tail) = options.tail {
@@ -51,10 +51,10 @@ pub(super) fn chosen(lines: Vec<LogLine>, options: &LogOptions) -> Vec<LogLine> 
 }
 
 /// The size of a container's writable layer: one block for an empty directory.
-const WRITTEN: i64 = 4096;
+const WRITABLE_LAYER_SIZE: i64 = 4096;
 
 /// Maximum number of periodic lines in a container's log.
-const LOG_LINES: i64 = 1000;
+const MAX_PERIODIC_LOG_LINES: i64 = 1000;
 
 /// A container's log: its command's output, and the lines that its image's server would have written by `now`.
 pub(super) fn log_of(container: &Container, now: Time) -> Vec<LogLine> {
@@ -68,7 +68,7 @@ pub(super) fn log_since(container: &Container, since: Time, now: Time) -> Vec<Lo
         ContainerState::Exited { at, .. } => (container.started_at.unwrap_or(container.created_at), at),
         ContainerState::Created | ContainerState::Starting => return Vec::new(),
     };
-    let details = details_of(container);
+    let details = log_attributes(container);
     let line = |at: Time, text: &str| LogLine {
         at: at.nanos(),
         stderr: false,
@@ -80,13 +80,13 @@ pub(super) fn log_since(container: &Container, since: Time, now: Time) -> Vec<Lo
     };
     let (output, blank) =
         (container.runtime.output.iter().flat_map(|output| output.between(since, until)), line(from, ""));
-    let written = |(at, stderr, text): (Time, bool, Arc<str>)| LogLine {
+    let output_line = |(at, stderr, text): (Time, bool, Arc<str>)| LogLine {
         at: at.nanos(),
         stderr,
         text: text.to_string(),
         ..blank.clone()
     };
-    let mut lines: Vec<LogLine> = output.map(written).collect();
+    let mut lines: Vec<LogLine> = output.map(output_line).collect();
     let Some(from) = container.runtime.serving_since.or(container.program.own.then_some(from)) else { return lines };
     lines.extend(container.behaviour.log.iter().map(|text| line(from, text)));
     lines.extend(container.behaviour.log_errors.iter().map(|text| LogLine { stderr: true, ..line(from, text) }));
@@ -94,12 +94,12 @@ pub(super) fn log_since(container: &Container, since: Time, now: Time) -> Vec<Lo
         let step = every.as_nanos().max(1_000_000);
         let count = (until - from).as_nanos() / step;
         // The line at time zero is among the startup lines above.
-        for number in (count - LOG_LINES).max(1)..=count {
+        for number in (count - MAX_PERIODIC_LOG_LINES).max(1)..=count {
             lines.push(line(from + Duration::from_nanos(number * step), text));
         }
     }
-    let visits = container.visits.iter().filter(|visit| visit.at <= until);
-    lines.extend(visits.map(|visit| LogLine { text: visit.line(container), ..line(visit.at, "") }));
+    let accesses = container.visits.iter().filter(|access| access.at <= until);
+    lines.extend(accesses.map(|access| LogLine { text: access.line(container), ..line(access.at, "") }));
     if container.script {
         lines.sort_by_key(|line| line.at);
     }
@@ -107,18 +107,18 @@ pub(super) fn log_since(container: &Container, since: Time, now: Time) -> Vec<Lo
 }
 
 /// The attributes that the log driver adds to each line: the configured labels, variables and tag.
-fn details_of(container: &Container) -> Labels {
+fn log_attributes(container: &Container) -> Labels {
     let Some(driver) = container.task().and_then(|task| task.log_driver.as_ref()) else { return Labels::new() };
     let mut details = Labels::new();
-    let wanted = |option: &str| driver.options.get(option).map(|all| all.split(',')).into_iter().flatten();
+    let option_values = |option: &str| driver.options.get(option).map(|all| all.split(',')).into_iter().flatten();
     let labels = labels(container);
-    for key in wanted("labels") {
+    for key in option_values("labels") {
         details.extend(labels.get(key).map(|value| (key.to_owned(), value.clone())));
     }
     let variables = container.task().map_or(&[] as &[String], |task| &task.spec.api.container_spec.env);
-    for key in wanted("env") {
-        let set = variables.iter().filter_map(|set| set.split_once('=')).find(|(name, _)| *name == key);
-        details.extend(set.map(|(_, value)| (key.to_owned(), value.to_owned())));
+    for key in option_values("env") {
+        let variable = variables.iter().filter_map(|variable| variable.split_once('=')).find(|(name, _)| *name == key);
+        details.extend(variable.map(|(_, value)| (key.to_owned(), value.to_owned())));
     }
     details.extend(driver.options.get("tag").map(|tag| ("tag".to_owned(), tag.clone())));
     details
@@ -132,7 +132,7 @@ pub(super) fn labels(container: &Container) -> Labels {
 /// Like [`labels`], for a container that may have been removed.
 pub(super) fn labels_of(owner: &Owner, name: &str, node_id: Id) -> Labels {
     let task = match owner {
-        Owner::User(own) => return own.order.spec.labels.clone(),
+        Owner::User(standalone) => return standalone.order.spec.labels.clone(),
         Owner::Task(task) => task,
     };
     let mut labels = task.spec.api.container_spec.labels.clone();
@@ -149,14 +149,14 @@ pub(super) fn labels_of(owner: &Owner, name: &str, node_id: Id) -> Labels {
     labels
 }
 
-/// Builds a row of `docker ps`. Ages are relative to `shown`, the current time on the host's clock.
-fn summary(container: &Container, now: Time, shown: Time) -> ContainerSummary {
-    let age = || human_duration((shown - container.state_stamp).as_nanos());
+/// Builds a row of `docker ps`. Ages are relative to `wall_time`, the current time on the host's clock.
+fn summary(container: &Container, now: Time, wall_time: Time) -> ContainerSummary {
+    let age = || human_duration((wall_time - container.state_stamp).as_nanos());
     let health = container.health_now(now).map(|health| health.status());
     let (state, status) = match container.state {
         ContainerState::Created | ContainerState::Starting => ("created", "Created".to_owned()),
         ContainerState::Running { .. } if container.paused.is_some() => ("paused", format!("Up {} (Paused)", age())),
-        ContainerState::Running { .. } => ("running", format!("Up {}{}", age(), of_health(health))),
+        ContainerState::Running { .. } => ("running", format!("Up {}{}", age(), health_suffix(health))),
         ContainerState::Exited { code, .. } if container.is_restarting() => {
             ("restarting", format!("Restarting ({code}) {} ago", age()))
         }
@@ -167,8 +167,8 @@ fn summary(container: &Container, now: Time, shown: Time) -> ContainerSummary {
         ports = port_column(container);
     }
     let mut networks: Vec<String> = match (container.own(), container.task()) {
-        (Some(own), _) => own.endpoints.iter().map(|endpoint| endpoint.network.clone()).collect(),
-        (None, Some(task)) => task.networks.iter().map(|place| place.network.name().to_string()).collect(),
+        (Some(standalone), _) => standalone.endpoints.iter().map(|endpoint| endpoint.network.clone()).collect(),
+        (None, Some(task)) => task.networks.iter().map(|attachment| attachment.network.name().to_string()).collect(),
         (None, None) => Vec::new(),
     };
     networks.sort();
@@ -186,8 +186,8 @@ fn summary(container: &Container, now: Time, shown: Time) -> ContainerSummary {
         health: health.map_or("none", HealthStatus::as_str).into(),
         ports: ports.join(", "),
         labels: labels(container),
-        size_rw: WRITTEN,
-        size_root_fs: WRITTEN + crate::swarm::daemon::images::unpacked(&container.behaviour),
+        size_rw: WRITABLE_LAYER_SIZE,
+        size_root_fs: WRITABLE_LAYER_SIZE + crate::swarm::daemon::images::unpacked(&container.behaviour),
         mounts: container
             .mounts
             .iter()
@@ -201,26 +201,28 @@ fn summary(container: &Container, now: Time, shown: Time) -> ContainerSummary {
 
 /// The `PORTS` column: exposed ports, and the bindings of those that are published.
 fn port_column(container: &Container) -> Vec<String> {
-    let on_host = container.own().is_some_and(|own| own.endpoints.iter().any(|endpoint| endpoint.network == "host"));
+    let on_host = container
+        .own()
+        .is_some_and(|standalone| standalone.endpoints.iter().any(|endpoint| endpoint.network == "host"));
     if on_host {
         return Vec::new();
     }
     let mut ports: Vec<String> = container.exposed().iter().map(|port| format!("{port}/tcp")).collect();
-    for bound in bound_ports(container) {
-        let (published, target, protocol) = (bound.published, bound.target, bound.protocol);
+    for binding in bound_ports(container) {
+        let (published, target, protocol) = (binding.published, binding.target, binding.protocol);
         ports.retain(|exposed| *exposed != format!("{target}/{protocol}"));
-        if bound.address.is_empty() {
+        if binding.address.is_empty() {
             ports.push(format!("0.0.0.0:{published}->{target}/{protocol}"));
             ports.push(format!("[::]:{published}->{target}/{protocol}"));
         } else {
-            ports.push(format!("{}:{published}->{target}/{protocol}", bound.address));
+            ports.push(format!("{}:{published}->{target}/{protocol}", binding.address));
         }
     }
     ports
 }
 
 /// The health suffix of the `STATUS` column.
-fn of_health(health: Option<HealthStatus>) -> &'static str {
+fn health_suffix(health: Option<HealthStatus>) -> &'static str {
     match health {
         None => "",
         Some(HealthStatus::Starting) => " (health: starting)",

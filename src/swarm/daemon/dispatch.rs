@@ -48,8 +48,8 @@ impl Daemon<'_> {
                 api_version: "1.55".into(),
                 min_api_version: "1.40".into(),
             })))),
-            Request::Events(wanted) => {
-                self.read_events(request_id, wanted.clone());
+            Request::Events(options) => {
+                self.read_events(request_id, options.clone());
                 Started(Ok(()))
             }
 
@@ -62,7 +62,7 @@ impl Daemon<'_> {
             Request::ContainerRename { id, name } => Answered(self.container_rename(id, name)),
             Request::ContainerKill { id, signal } => Answered(self.container_kill(id, signal.as_deref())),
             Request::ContainerPrune(filters) => Answered(self.container_prune(filters)),
-            Request::ContainerCreate(order) => Started(self.container_create(order, request_id)),
+            Request::ContainerCreate(create) => Started(self.container_create(create, request_id)),
             Request::ContainerStart(id) => Started(self.container_start(id, request_id)),
             Request::ContainerStop { id, timeout, signal } | Request::ContainerRestart { id, timeout, signal } => {
                 let restart = matches!(request, Request::ContainerRestart { .. });
@@ -86,7 +86,7 @@ impl Daemon<'_> {
                 Started(Ok(()))
             }
 
-            Request::VolumeCreate(wanted) => Answered(self.volume_create(wanted)),
+            Request::VolumeCreate(options) => Answered(self.volume_create(options)),
             Request::VolumeList(filters) => Answered(self.volume_list(filters)),
             Request::VolumeInspect(name) => Answered(self.volume_inspect(name)),
             Request::VolumeRemove { name, force } => Answered(self.volume_remove(name, *force)),

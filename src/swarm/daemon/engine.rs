@@ -9,21 +9,27 @@
 //! Source: control-plane.md §2.1, §2.4; cli.md §5.8; recording docker-29/12.
 
 pub mod access_log;
-mod asked;
 mod command;
 mod container;
 mod events;
 mod exec;
+pub mod filesystem;
 mod follow;
 mod health;
-pub mod mounting;
 pub mod networking;
 pub(super) mod output;
 mod process;
 mod pull;
+mod settings;
 mod standalone;
-pub mod written;
+pub mod volume_mounts;
 
+#[doc(hidden)]
+pub use self::{
+    AttachedClient as Attacher, ContainerEvent as Happened, EngineContext as Surroundings, EngineEvent as Occurrence,
+    EngineTimer as EngineAlarm, EventNetwork as Wire, EventSubject as Subject, RunningExec as Executing,
+    Standalone as Own, container_subject as to_container, filesystem as written, volume_mounts as mounting,
+};
 use super::bridge::Bridges;
 use super::image::{Catalogue, ImageNames, canonical};
 use super::limits;
@@ -36,31 +42,31 @@ use crate::swarm::agent::{Action, Outcome};
 use crate::swarm::api::{ApiError, LogLine, Response};
 use crate::swarm::client::ClientId;
 use crate::swarm::component::Ids;
-use crate::swarm::network::Sandbox;
-use crate::swarm::network::view::Known;
+use crate::swarm::network::SandboxEvent;
+use crate::swarm::network::view::NetworkView;
 use crate::swarm::object::{ContainerId, Id, NodeDescription, Task, TaskKey};
-pub use container::{Container, ContainerState, Own, Owner};
-pub use events::{Occurrence, Subject, Wire, exec_line, to_container};
-pub use exec::Executing;
-use follow::Following;
+pub use container::{Container, ContainerState, Owner, Standalone};
+pub use events::{EngineEvent, EventNetwork, EventSubject, container_subject, exec_line};
+pub use exec::RunningExec;
+use follow::LogFollowers;
 use pull::Pull;
-pub use standalone::Attacher;
+pub use standalone::AttachedClient;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 #[doc(hidden)]
 pub use {access_log as visits, networking as plug};
 
 /// Minimum time to create a container. The maximum is twice this.
-const CREATE: Duration = Duration::from_millis(60);
+const CREATE_TIME: Duration = Duration::from_millis(60);
 /// Time for SIGKILL to take effect.
-const KILL: Duration = Duration::from_millis(150);
+const KILL_TIME: Duration = Duration::from_millis(150);
 /// Delay between removing a task from service discovery and stopping it, which lets gossip propagate. Applies to tasks
 /// with an overlay network or an ingress port.
 const GOSSIP_PAUSE: Duration = Duration::from_secs(2);
 
 /// An engine timer. A number after a task or container is an operation or generation, used to ignore stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum EngineAlarm {
+pub enum EngineTimer {
     /// Recheck a task that is waiting for its node's network attachments.
     Attached(TaskKey, u32),
     /// A task's image pull has succeeded or failed.
@@ -97,7 +103,7 @@ pub enum EngineAlarm {
 
 /// An agent operation that awaits its outcome.
 #[derive(Clone, Copy, Debug)]
-struct Waiting {
+struct PendingOperation {
     task: TaskKey,
     operation: u32,
 }
@@ -120,11 +126,11 @@ pub struct Engine {
     pub images: BTreeMap<String, ImageNames>,
     /// Images built, committed or tagged in the lab, by canonical reference including any digest.
     pub(crate) custom_images: BTreeMap<String, super::image::local::Image>,
-    pub(crate) plugins: Vec<super::plugins::Installed>,
+    pub(crate) plugins: Vec<super::plugins::InstalledPlugin>,
     /// Offset of the host's clock from virtual time. The host sets it before each call.
     pub ahead: Duration,
     /// Files on the host's disk, available to mounts.
-    pub paths: super::mounts::Paths,
+    pub paths: super::mounts::HostFileSystem,
     /// All containers, including exited ones.
     pub containers: BTreeMap<ContainerId, Container>,
     /// The container of each task.
@@ -137,23 +143,23 @@ pub struct Engine {
     pull_errors: BTreeMap<TaskKey, Arc<str>>,
     /// `docker pull` requests in progress, by number.
     client_pulls: BTreeMap<u32, (ClientId, u64, String, String)>,
-    starting: BTreeMap<ContainerId, Waiting>,
-    waiting: BTreeMap<ContainerId, Waiting>,
-    stopping: BTreeMap<ContainerId, Waiting>,
+    starting: BTreeMap<ContainerId, PendingOperation>,
+    waiting: BTreeMap<ContainerId, PendingOperation>,
+    stopping: BTreeMap<ContainerId, PendingOperation>,
     clients: BTreeMap<ContainerId, Vec<WaitingClient>>,
     /// Clients waiting for a container's exit or removal.
     waiters: BTreeMap<ContainerId, Vec<(ClientId, u64, bool)>>,
     /// Attached clients and log subscriptions.
-    following: Following,
+    log_followers: LogFollowers,
     /// Standalone containers being created.
-    making: BTreeMap<u32, (ClientId, u64, Box<Container>)>,
+    creating: BTreeMap<u32, (ClientId, u64, Box<Container>)>,
     /// Commands running in containers.
-    executing: BTreeMap<u32, Executing>,
+    executing: BTreeMap<u32, RunningExec>,
     /// Volumes.
     pub volumes: super::volumes::Volumes,
     /// Containers to remove once they have stopped.
-    condemned: BTreeSet<ContainerId>,
-    numbers: u32,
+    pending_removal: BTreeSet<ContainerId>,
+    last_number: u32,
     /// Assumptions made during the current operation. The host passes them on to `Env::assume`.
     pub(crate) assumptions: Vec<crate::i18n::Text>,
     /// Network attachments, secrets and configs received from the managers.
@@ -166,24 +172,24 @@ pub struct Engine {
 #[derive(Clone, Debug, Default)]
 pub struct EngineOutbox {
     /// Timers to set.
-    pub alarms: Vec<(Time, EngineAlarm)>,
+    pub alarms: Vec<(Time, EngineTimer)>,
     /// Results for the agent: task, operation and outcome.
     pub outcomes: Vec<(TaskKey, u32, Outcome)>,
     /// Events for the trace.
-    pub happened: Vec<Happened>,
+    pub happened: Vec<ContainerEvent>,
     /// Responses to client requests.
     pub answers: Vec<(ClientId, u64, Result<Response, ApiError>)>,
     /// Events for `docker events`.
-    pub events: Vec<Occurrence>,
+    pub events: Vec<EngineEvent>,
     /// Sandbox lifecycle changes for the overlay networks.
-    pub sandboxes: Vec<(ContainerId, Sandbox)>,
+    pub sandboxes: Vec<(ContainerId, SandboxEvent)>,
     /// Messages for the log broker: subscription, lines, and whether the stream is complete.
     pub published: Vec<(u64, Vec<LogLine>, bool)>,
 }
 
 /// A container event for the trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Happened {
+pub enum ContainerEvent {
     /// The container started, with these host ports.
     Started(Arc<str>, Arc<[u16]>),
     /// The container exited.
@@ -202,7 +208,7 @@ pub enum Happened {
 }
 
 /// The context of an engine operation.
-pub struct Surroundings<'a> {
+pub struct EngineContext<'a> {
     /// Virtual time.
     pub now: Time,
     /// Seed for random draws.
@@ -220,7 +226,7 @@ pub struct Surroundings<'a> {
     /// The node's id.
     pub node_id: Id,
     /// The node's view of the routing mesh, whose published ports containers cannot bind.
-    pub mesh: Option<&'a Known>,
+    pub mesh: Option<&'a NetworkView>,
     /// Whether the disk is full.
     pub disk_full: bool,
     /// Whether the daemon is running. Restart policies apply only then.
@@ -236,7 +242,7 @@ impl Engine {
     }
 
     /// Carries out an action from the agent.
-    pub fn act(&mut self, action: Action, around: &mut Surroundings<'_>, out: &mut EngineOutbox) {
+    pub fn act(&mut self, action: Action, cx: &mut EngineContext<'_>, out: &mut EngineOutbox) {
         if matches!(action, Action::Prepare { .. } | Action::Attach(..)) {
             self.provision.bridge_subnets.clear();
             self.provision.bridge_subnets.extend(self.bridges.subnets());
@@ -244,93 +250,93 @@ impl Engine {
         match action {
             Action::Prepare { task, operation } => {
                 let key = task.key;
-                match self.provision.admit(task, operation, around.now) {
-                    Some(task) => self.prepare(task, operation, around, out),
+                match self.provision.admit(task, operation, cx.now) {
+                    Some(task) => self.prepare(task, operation, cx, out),
                     None => {
-                        let alarm = EngineAlarm::Attached(key, operation);
-                        out.alarms.push((around.now + ATTACHMENT_TIMEOUT, alarm));
+                        let timer = EngineTimer::Attached(key, operation);
+                        out.alarms.push((cx.now + ATTACHMENT_TIMEOUT, timer));
                     }
                 }
             }
             Action::Attach(attachments, guests) => {
-                for (at, task, operation) in self.provision.attach(attachments, guests, around.now) {
-                    out.alarms.push((at, EngineAlarm::Attached(task, operation)));
+                for (at, task, operation) in self.provision.attach(attachments, guests, cx.now) {
+                    out.alarms.push((at, EngineTimer::Attached(task, operation)));
                 }
             }
             Action::Provide { complete, files, gone } => self.provision.provide(complete, files, &gone),
-            Action::Start { task, operation } => self.start_task(&task, operation, around, out),
+            Action::Start { task, operation } => self.start_task(&task, operation, cx, out),
             Action::Wait { task, operation } => self.wait(task, operation, out),
-            Action::Stop { task, operation } => self.stop_task(&task, operation, around, out),
+            Action::Stop { task, operation } => self.stop_task(&task, operation, cx, out),
             Action::Cancel { task } => self.cancel(task),
-            Action::Remove { task } => self.remove_task(&task, around, out),
+            Action::Remove { task } => self.remove_task(&task, cx, out),
         }
     }
 
     /// Handles a timer.
-    pub fn alarm(&mut self, alarm: EngineAlarm, around: &mut Surroundings<'_>, out: &mut EngineOutbox) {
-        match alarm {
-            EngineAlarm::Attached(task, operation) => match self.provision.look(task, operation, around.now) {
-                Some((task, true)) => self.prepare(task, operation, around, out),
+    pub fn alarm(&mut self, timer: EngineTimer, cx: &mut EngineContext<'_>, out: &mut EngineOutbox) {
+        match timer {
+            EngineTimer::Attached(task, operation) => match self.provision.poll_waiting(task, operation, cx.now) {
+                Some((task, true)) => self.prepare(task, operation, cx, out),
                 Some((task, false)) => {
                     out.outcomes.push((task.key, operation, Outcome::Refused(NO_ATTACHMENT.into())));
                 }
                 None => {}
             },
-            EngineAlarm::Pulled(task, operation) => self.pulled(task, operation, around, out),
-            EngineAlarm::ClientPulled(number) => self.client_pulled(number, around, out),
-            EngineAlarm::Prepared(task, operation) => {
+            EngineTimer::Pulled(task, operation) => self.on_task_pull_timer(task, operation, cx, out),
+            EngineTimer::ClientPulled(number) => self.on_client_pull_timer(number, cx, out),
+            EngineTimer::Prepared(task, operation) => {
                 if self.preparing.get(&task).is_some_and(|(current, _)| *current == operation) {
                     let (_, task) = self.preparing.remove(&task).expect("looked up just now");
-                    let filled = self.provision.expanded_spec(&task);
-                    let spec = filled.as_deref().unwrap_or(&task.spec.api.container_spec);
-                    let outcome = match limits::refused(&task.spec.api, spec, around.description, &self.paths) {
-                        None => Outcome::Prepared(self.create(&task, around, out)),
+                    let expanded = self.provision.expanded_spec(&task);
+                    let spec = expanded.as_deref().unwrap_or(&task.spec.api.container_spec);
+                    let outcome = match limits::refused(&task.spec.api, spec, cx.description, &self.paths) {
+                        None => Outcome::Prepared(self.create(&task, cx, out)),
                         Some(err) => Outcome::Refused(err.into()),
                     };
                     out.outcomes.push((task.key, operation, outcome));
                 }
             }
-            EngineAlarm::Started(id, stamp) => self.started(id, stamp, around, out),
-            EngineAlarm::Ended(id, stamp) => self.ended(id, stamp, around, out),
-            EngineAlarm::Health(id, stamp) => self.health_changes(id, stamp, around, out),
-            EngineAlarm::Again(id, stamp) => self.again(id, stamp, around, out),
-            EngineAlarm::Gone(id) => self.gone(id, around, out),
-            EngineAlarm::Made(number) => self.made(number, around, out),
-            EngineAlarm::Writes(id) => self.writes(id, around, out),
+            EngineTimer::Started(id, generation) => self.on_start_timer(id, generation, cx, out),
+            EngineTimer::Ended(id, generation) => self.on_exit_timer(id, generation, cx, out),
+            EngineTimer::Health(id, generation) => self.on_health_timer(id, generation, cx, out),
+            EngineTimer::Again(id, generation) => self.on_restart_timer(id, generation, cx, out),
+            EngineTimer::Gone(id) => self.on_removal_timer(id, cx, out),
+            EngineTimer::Made(number) => self.finish_create(number, cx, out),
+            EngineTimer::Writes(id) => self.on_output_timer(id, cx, out),
             // The host handles these, because they depend on state outside the engine.
-            EngineAlarm::Exec(_) | EngineAlarm::Changes(..) | EngineAlarm::EventsOver => {}
-            EngineAlarm::ExecWrites(number) => self.exec_writes(number, around),
-            EngineAlarm::ExecDone(number) => self.exec_done(number, around, out),
+            EngineTimer::Exec(_) | EngineTimer::Changes(..) | EngineTimer::EventsOver => {}
+            EngineTimer::ExecWrites(number) => self.exec_writes(number, cx),
+            EngineTimer::ExecDone(number) => self.exec_done(number, cx, out),
         }
     }
 
-    fn meant(&mut self, id: ContainerId, stamp: u32) -> Option<&mut Container> {
-        self.containers.get_mut(&id).filter(|container| container.stamp == stamp)
+    fn container_at_generation(&mut self, id: ContainerId, generation: u32) -> Option<&mut Container> {
+        self.containers.get_mut(&id).filter(|container| container.generation == generation)
     }
 
-    fn create(&mut self, task: &Arc<Task>, around: &mut Surroundings<'_>, out: &mut EngineOutbox) -> ContainerId {
-        let id = around.ids.container(task.id);
-        let (behaviour, contents) = self.resolve_image(&task.spec.image, around.catalogue);
-        let filled = self.provision.expanded_spec(task);
-        let spec = filled.as_deref().unwrap_or(&task.spec.api.container_spec);
+    fn create(&mut self, task: &Arc<Task>, cx: &mut EngineContext<'_>, out: &mut EngineOutbox) -> ContainerId {
+        let id = cx.ids.container(task.id);
+        let (behaviour, contents) = self.resolve_image(&task.spec.image, cx.catalogue);
+        let expanded = self.provision.expanded_spec(task);
+        let spec = expanded.as_deref().unwrap_or(&task.spec.api.container_spec);
         let program = Program::server(&behaviour, &contents, spec);
         let name = format!("{}.{}", task.name(), task.id).into();
         let owner = Owner::Task(task.clone());
         let image = (task.spec.image.clone(), behaviour, contents);
-        let mut container = Container::of_image(id, name, image, program, owner, around.node_id);
-        (container.created_at, container.created_stamp) = (around.now, around.now + self.ahead);
+        let mut container = Container::with_contents(id, name, image, program, owner, cx.node_id);
+        (container.created_at, container.created_stamp) = (cx.now, cx.now + self.ahead);
         container.state_stamp = container.created_stamp;
         container.files = self.provision.mounted(task);
-        container.mounts = self.mount_of_task(id, spec, &container.contents, around, out);
-        container.filled = filled;
-        self.fill_volumes(&container);
-        events::container(&container, "create", &[], self.ahead, around, out);
+        container.mounts = self.task_mounts(id, spec, &container.contents, cx, out);
+        container.expanded_spec = expanded;
+        self.populate_volumes(&container);
+        events::container(&container, "create", &[], self.ahead, cx, out);
         self.containers.insert(id, container);
         self.by_task.insert(task.key, id);
         id
     }
 
-    fn start_task(&mut self, task: &Arc<Task>, operation: u32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    fn start_task(&mut self, task: &Arc<Task>, operation: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some(&id) = self.by_task.get(&task.key) else {
             let err = format!("No such container: {}.{}", task.name(), task.id);
             out.outcomes.push((task.key, operation, Outcome::StartFailed(err.into())));
@@ -338,20 +344,20 @@ impl Engine {
         };
         let container = &self.containers[&id];
         match container.state {
-            ContainerState::Exited { code, .. } => out.outcomes.push((task.key, operation, exit(code, false))),
+            ContainerState::Exited { code, .. } => out.outcomes.push((task.key, operation, exit_outcome(code, false))),
             // moby's controller returns ErrTaskStarted: it neither waits for health nor activates the service binding.
             ContainerState::Running { .. } if container.health.is_some() => {
                 let outcome = container.chosen_ports.clone().map_or(Outcome::Started, Outcome::StartedOn);
                 out.outcomes.push((task.key, operation, outcome));
             }
             ContainerState::Running { .. } => {
-                self.starting.insert(id, Waiting { task: task.key, operation });
-                self.answer_start(id, out);
+                self.starting.insert(id, PendingOperation { task: task.key, operation });
+                self.complete_start(id, out);
             }
             ContainerState::Created | ContainerState::Starting => {
-                self.starting.insert(id, Waiting { task: task.key, operation });
+                self.starting.insert(id, PendingOperation { task: task.key, operation });
                 if container.state == ContainerState::Created {
-                    self.begin_start(id, around, out);
+                    self.begin_start(id, cx, out);
                 }
             }
         }
@@ -360,19 +366,19 @@ impl Engine {
     fn wait(&mut self, task: TaskKey, operation: u32, out: &mut EngineOutbox) {
         match self.by_task.get(&task).and_then(|id| self.containers.get(id)) {
             Some(Container { state: ContainerState::Exited { code, .. }, .. }) => {
-                out.outcomes.push((task, operation, exit(*code, false)));
+                out.outcomes.push((task, operation, exit_outcome(*code, false)));
             }
             Some(container) => {
-                self.waiting.insert(container.id, Waiting { task, operation });
+                self.waiting.insert(container.id, PendingOperation { task, operation });
             }
             // The container was removed outside Swarm. Docker reports this as a SIGKILL exit.
-            None => out.outcomes.push((task, operation, exit(137, false))),
+            None => out.outcomes.push((task, operation, exit_outcome(137, false))),
         }
     }
 
-    fn stop_task(&mut self, task: &Arc<Task>, operation: u32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    fn stop_task(&mut self, task: &Arc<Task>, operation: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         self.cancel(task.key);
-        self.give_up_pull(task);
+        self.cancel_pull(task);
         let Some(&id) = self.by_task.get(&task.key) else {
             out.outcomes.push((task.key, operation, Outcome::Stopped { code: 0 }));
             return;
@@ -380,23 +386,23 @@ impl Engine {
         match self.containers[&id].state {
             ContainerState::Exited { code, .. } => {
                 // It exited before the stop request, so the task reports the exit rather than a shutdown.
-                out.outcomes.push((task.key, operation, exit(code, false)));
+                out.outcomes.push((task.key, operation, exit_outcome(code, false)));
             }
             ContainerState::Created => out.outcomes.push((task.key, operation, Outcome::Stopped { code: 0 })),
             ContainerState::Running { .. } | ContainerState::Starting => {
-                self.stopping.insert(id, Waiting { task: task.key, operation });
-                self.tell_networks(id, Sandbox::Stops, out);
+                self.stopping.insert(id, PendingOperation { task: task.key, operation });
+                self.notify_networks(id, SandboxEvent::Stops, out);
                 let pause = gossip_pause(task);
-                self.tell_signal_after(id, pause, around, out);
-                self.begin_stop(id, pause, task.spec.stop_grace_period, None, around, out);
+                self.emit_kill_event_after(id, pause, cx, out);
+                self.begin_stop(id, pause, task.spec.stop_grace_period, None, cx, out);
             }
         }
     }
 
     /// Reports a sandbox change, if the container is on a swarm network.
-    fn tell_networks(&self, id: ContainerId, step: Sandbox, out: &mut EngineOutbox) {
+    fn notify_networks(&self, id: ContainerId, step: SandboxEvent, out: &mut EngineOutbox) {
         let task = self.containers.get(&id).and_then(Container::task);
-        if task.is_some_and(|task| task.networks.iter().any(|place| !place.network.is_node_local()))
+        if task.is_some_and(|task| task.networks.iter().any(|attachment| !attachment.network.is_node_local()))
             || self.provision.guest(id).next().is_some()
         {
             out.sandboxes.push((id, step));
@@ -412,34 +418,34 @@ impl Engine {
         self.waiting.retain(|_, waiting| waiting.task != task);
     }
 
-    fn remove_task(&mut self, task: &Arc<Task>, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    fn remove_task(&mut self, task: &Arc<Task>, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         self.cancel(task.key);
-        self.give_up_pull(task);
+        self.cancel_pull(task);
         let Some(&id) = self.by_task.get(&task.key) else { return };
         self.stopping.remove(&id);
         match self.containers[&id].state {
             ContainerState::Running { .. } | ContainerState::Starting => {
-                self.condemned.insert(id);
-                self.begin_stop(id, Duration::ZERO, task.spec.stop_grace_period, None, around, out);
+                self.pending_removal.insert(id);
+                self.begin_stop(id, Duration::ZERO, task.spec.stop_grace_period, None, cx, out);
             }
-            _ => self.delete(id, around, out),
+            _ => self.delete(id, cx, out),
         }
     }
 
-    fn delete(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    fn delete(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         if let Some(container) = self.containers.remove(&id) {
             self.bridges.release(id);
-            events::container(&container, "destroy", &[], self.ahead, around, out);
+            events::container(&container, "destroy", &[], self.ahead, cx, out);
             if let Some(task) = container.task() {
                 self.provision.take_down(task);
                 if self.by_task.get(&task.key) == Some(&id) {
                     self.by_task.remove(&task.key);
                 }
             }
-            self.drop_volumes(&container, around.now, out);
-            self.farewell(&container, around, out);
+            self.drop_volumes(&container, cx.now, out);
+            self.notify_removed(&container, cx, out);
         }
-        self.condemned.remove(&id);
+        self.pending_removal.remove(&id);
     }
 
     /// Whether the agent is stopping the container.
@@ -460,7 +466,7 @@ impl Engine {
     pub(crate) fn forget_agent(&mut self) {
         self.provision.forget_agent();
         self.preparing.clear();
-        self.pulls.retain(|reference, _| self.client_pulls.values().any(|(_, _, wanted, _)| wanted == reference));
+        self.pulls.retain(|reference, _| self.client_pulls.values().any(|(_, _, pulled, _)| pulled == reference));
         self.pull_errors.clear();
         self.starting.clear();
         self.waiting.clear();
@@ -471,16 +477,16 @@ impl Engine {
     /// Discards the daemon's in-memory state when it dies: pending operations, preparations and health probes.
     /// Containers keep running, including those that it was about to kill.
     pub fn forget_daemon(&mut self) {
-        self.making.clear();
+        self.creating.clear();
         self.client_pulls.clear();
-        self.condemned.clear();
+        self.pending_removal.clear();
         self.forget_agent();
         for container in self.containers.values_mut() {
-            if let Some(own) = container.own_mut() {
-                own.again = None;
+            if let Some(standalone) = container.standalone_mut() {
+                standalone.again = None;
             }
             container.unhealthy = false;
-            container.health_stamp += 1;
+            container.health_generation += 1;
             if let Some(health) = &mut container.health {
                 health.unwatch();
             }
@@ -489,30 +495,30 @@ impl Engine {
 
     /// Takes the pending client requests. The caller must respond to them.
     pub fn take_clients(&mut self) -> Vec<(ClientId, u64)> {
-        let own = self.take_own_clients();
+        let standalone = self.take_container_clients();
         let pulls = std::mem::take(&mut self.client_pulls).into_values().map(|(client, number, ..)| (client, number));
         let waiting = std::mem::take(&mut self.clients).into_values().flatten();
-        pulls.chain(waiting.map(|waiting| (waiting.client, waiting.number))).chain(own).collect()
+        pulls.chain(waiting.map(|waiting| (waiting.client, waiting.number))).chain(standalone).collect()
     }
 
     /// The time that a starting daemon needs to stop the containers left running by its predecessor.
     pub fn stop_leftovers(&self) -> Duration {
         let grace = Duration::from_secs(10);
         let running = self.containers.values().filter(|container| container.runs());
-        running.map(|container| leftover(container, grace).0).max().unwrap_or(Duration::ZERO)
+        running.map(|container| leftover_exit(container, grace).0).max().unwrap_or(Duration::ZERO)
     }
 
     /// Ends the containers left running by the previous daemon, by their stop signal or else by SIGKILL.
-    pub fn end_leftovers(&mut self, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    pub fn end_leftovers(&mut self, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let grace = Duration::from_secs(10);
         let running: Vec<_> = self
             .containers
             .values()
             .filter(|container| matches!(container.state, ContainerState::Running { .. } | ContainerState::Starting))
-            .map(|container| (container.id, leftover(container, grace).1))
+            .map(|container| (container.id, leftover_exit(container, grace).1))
             .collect();
         for (id, code) in running {
-            self.end(id, code, around, out);
+            self.end(id, code, cx, out);
         }
     }
 
@@ -521,12 +527,12 @@ impl Engine {
         self.forget_daemon();
         self.provision = Provision::default();
         self.executing.retain(|_, exec| exec.client.is_some());
-        let shown = now + self.ahead;
+        let host_time = now + self.ahead;
         for container in self.containers.values_mut() {
             if matches!(container.state, ContainerState::Running { .. } | ContainerState::Starting) {
-                (container.state, container.state_stamp) = (ContainerState::Exited { code: 255, at: now }, shown);
-                container.stamp += 1;
-                (container.paused, container.fate, container.own_fate) = (None, None, None);
+                (container.state, container.state_stamp) = (ContainerState::Exited { code: 255, at: now }, host_time);
+                container.generation += 1;
+                (container.paused, container.scheduled_exit, container.natural_exit) = (None, None, None);
                 container.close_runtime(now);
             }
         }
@@ -534,51 +540,51 @@ impl Engine {
     }
 
     /// Removes all task containers when the node leaves its swarm.
-    pub fn remove_all(&mut self, around: &Surroundings<'_>, out: &mut EngineOutbox) {
-        let of_tasks = self.containers.values().filter(|container| container.task().is_some());
-        let all: Vec<_> = of_tasks.map(|container| container.id).collect();
+    pub fn remove_all(&mut self, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
+        let task_containers = self.containers.values().filter(|container| container.task().is_some());
+        let all: Vec<_> = task_containers.map(|container| container.id).collect();
         self.forget_agent();
         for id in all {
-            self.remove(id, true, around, out);
+            self.remove(id, true, cx, out);
         }
         self.provision.leave_swarm();
         // Standalone containers keep running, but lose their swarm networks.
-        for own in self.containers.values_mut().filter_map(Container::own_mut) {
-            own.endpoints.retain(|endpoint| self.bridges.knows(&endpoint.network));
+        for standalone in self.containers.values_mut().filter_map(Container::standalone_mut) {
+            standalone.endpoints.retain(|endpoint| self.bridges.knows(&endpoint.network));
         }
     }
 
     /// Emits events for the swarm networks created or removed on this host.
     pub fn tell_provision(&mut self, now: Time, out: &mut EngineOutbox) {
-        for (made, network) in self.provision.take_news() {
-            let action = if made { "create" } else { "destroy" };
-            let subject = Subject::Network { action, network: Wire::Swarm(network), container: None };
-            out.events.push(Occurrence { at: now + self.ahead, subject });
+        for (created, network) in self.provision.take_network_events() {
+            let action = if created { "create" } else { "destroy" };
+            let subject = EventSubject::Network { action, network: EventNetwork::Swarm(network), container: None };
+            out.events.push(EngineEvent { at: now + self.ahead, subject });
         }
     }
 
     fn next_number(&mut self) -> u32 {
-        self.numbers += 1;
-        self.numbers
+        self.last_number += 1;
+        self.last_number
     }
 }
 
 /// How long a starting daemon takes to stop a leftover container, and the exit code.
-fn leftover(container: &Container, grace: Duration) -> (Duration, i32) {
+fn leftover_exit(container: &Container, grace: Duration) -> (Duration, i32) {
     match container.ended_by(container.stop_signal()) {
         Some((after, code)) if after <= grace => (after, code),
-        _ => (grace + KILL, 137),
+        _ => (grace + KILL_TIME, 137),
     }
 }
 
 /// The delay before a task is stopped, during which its removal from service discovery propagates.
 fn gossip_pause(task: &Task) -> Duration {
     // A task that is only on the default bridge has no gossip entries.
-    let known = task.networks.iter().any(|place| &**place.network.name() != "bridge");
-    if known || task.ports.iter().any(|port| port.ingress) { GOSSIP_PAUSE } else { Duration::ZERO }
+    let is_gossiped = task.networks.iter().any(|attachment| &**attachment.network.name() != "bridge");
+    if is_gossiped || task.ports.iter().any(|port| port.ingress) { GOSSIP_PAUSE } else { Duration::ZERO }
 }
 
-fn exit(code: i32, unhealthy: bool) -> Outcome {
+fn exit_outcome(code: i32, unhealthy: bool) -> Outcome {
     let detail = if unhealthy && code != 0 { ": dockerexec: unhealthy container" } else { "" };
     Outcome::Exited { code, detail }
 }

@@ -5,7 +5,7 @@
 mod probes;
 
 use super::containers::labels_of;
-use super::engine::{Occurrence, Subject, Wire};
+use super::engine::{EngineEvent, EventNetwork, EventSubject};
 use super::{Daemon, Output};
 use crate::engine::{Duration, Time};
 use crate::swarm::api::{EventMessage, Events, EventsRequest, Filters, Labels, Response};
@@ -15,7 +15,7 @@ use crate::swarm::store::{Change, Event as Stored, ProposalKind, State};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-const KEPT: usize = 256;
+const MAX_EVENTS: usize = 256;
 const FILTERS: [&str; 14] = [
     "config",
     "container",
@@ -36,23 +36,23 @@ const FILTERS: [&str; 14] = [
 /// A daemon's recent events, and the clients that wait for more.
 #[derive(Clone, Debug, Default)]
 pub struct EventLog {
-    kept: VecDeque<(u64, Arc<Occurrence>)>,
-    /// The entries after `kept`, which no client has read yet.
+    entries: VecDeque<(u64, Arc<EngineEvent>)>,
+    /// The entries after `entries`, which no client has read yet.
     unread: VecDeque<(u64, Unread)>,
     last: u64,
     /// The time and the event number up to which health probes have been merged in.
     probed: (Time, u64),
     /// When the next health probe wakes the waiting clients.
-    look: Option<Time>,
-    /// Future events, earliest first. `alarm` is the time of the one that a timer is set for.
-    coming: Vec<Occurrence>,
-    alarm: Option<Time>,
+    next_probe_wake: Option<Time>,
+    /// Future events, earliest first. `timer_at` is the time of the one that a timer is set for.
+    scheduled: Vec<EngineEvent>,
+    timer_at: Option<Time>,
     waiting: Vec<(RequestId, EventsRequest)>,
 }
 
 #[derive(Clone, Debug)]
 enum Unread {
-    Local(Arc<Occurrence>),
+    Local(Arc<EngineEvent>),
     /// Its attributes are built only when it is read, which most runs never do.
     Store(Stored, Time),
 }
@@ -60,20 +60,20 @@ enum Unread {
 impl EventLog {
     /// Clears the log when the daemon exits. Returns the requests that were waiting.
     pub fn forget(&mut self) -> Vec<(ClientId, u64)> {
-        self.kept.clear();
+        self.entries.clear();
         self.unread.clear();
         self.probed.1 = self.last;
-        self.look = None;
-        self.coming.clear();
+        self.next_probe_wake = None;
+        self.scheduled.clear();
         std::mem::take(&mut self.waiting).into_iter().map(|(id, _)| id.into()).collect()
     }
 
-    fn keep(&mut self, occurrence: Occurrence) {
-        self.push(Unread::Local(Arc::new(occurrence)));
+    fn push_local(&mut self, engine_event: EngineEvent) {
+        self.push(Unread::Local(Arc::new(engine_event)));
     }
 
     fn push(&mut self, entry: Unread) {
-        if self.kept.len() + self.unread.len() >= KEPT && self.kept.pop_front().is_none() {
+        if self.entries.len() + self.unread.len() >= MAX_EVENTS && self.entries.pop_front().is_none() {
             self.unread.pop_front();
         }
         self.last += 1;
@@ -81,49 +81,50 @@ impl EventLog {
     }
 
     fn mark_read(&mut self) {
-        self.kept.extend(self.unread.drain(..).filter_map(|(number, entry)| match entry {
-            Unread::Local(occurrence) => Some((number, occurrence)),
+        self.entries.extend(self.unread.drain(..).filter_map(|(number, entry)| match entry {
+            Unread::Local(engine_event) => Some((number, engine_event)),
             Unread::Store(change, at) => Some((number, Arc::new(of_change(&change, at)?))),
         }));
     }
 
     /// Moves the future events that are due into the log.
-    fn ripen(&mut self, now: Time) {
-        let ripe = self.coming.partition_point(|occurrence| occurrence.at <= now);
-        if ripe == 0 {
+    fn flush_due(&mut self, now: Time) {
+        let due = self.scheduled.partition_point(|engine_event| engine_event.at <= now);
+        if due == 0 {
             return;
         }
-        let ripe: Vec<Occurrence> = self.coming.drain(..ripe).collect();
-        ripe.into_iter().for_each(|occurrence| self.keep(occurrence));
+        let due: Vec<EngineEvent> = self.scheduled.drain(..due).collect();
+        due.into_iter().for_each(|engine_event| self.push_local(engine_event));
     }
 
     /// Adds a present or future event.
-    fn take(&mut self, occurrence: Occurrence, now: Time) {
-        if occurrence.at > now {
-            let place = self.coming.partition_point(|known| known.at <= occurrence.at);
-            return self.coming.insert(place, occurrence);
+    fn add(&mut self, engine_event: EngineEvent, now: Time) {
+        if engine_event.at > now {
+            let index = self.scheduled.partition_point(|pending| pending.at <= engine_event.at);
+            return self.scheduled.insert(index, engine_event);
         }
         // A container that has exited gets no further signals.
-        if let Subject::Container { action, id: ended, .. } = &occurrence.subject
+        if let EventSubject::Container { action, id: ended, .. } = &engine_event.subject
             && action == "die"
         {
-            self.coming.retain(|known| !matches!(&known.subject, Subject::Container { id, .. } if id == ended));
+            self.scheduled
+                .retain(|pending| !matches!(&pending.subject, EventSubject::Container { id, .. } if id == ended));
         }
-        self.keep(occurrence);
+        self.push_local(engine_event);
     }
 }
 
 impl Daemon<'_> {
     /// Logs events and answers the clients that wait for them.
-    pub fn events_happened(&mut self, happened: Vec<Occurrence>) {
-        if happened.is_empty() || !self.cx.running {
+    pub fn events_happened(&mut self, new_events: Vec<EngineEvent>) {
+        if new_events.is_empty() || !self.cx.running {
             return;
         }
         let now = self.wall();
         let log = &mut self.events;
-        log.ripen(now);
-        for occurrence in happened {
-            log.take(occurrence, now);
+        log.flush_due(now);
+        for engine_event in new_events {
+            log.add(engine_event, now);
         }
         self.notify_event_readers();
     }
@@ -134,7 +135,7 @@ impl Daemon<'_> {
             return;
         }
         let now = self.wall();
-        self.events.ripen(now);
+        self.events.flush_due(now);
         changes.into_iter().for_each(|change| self.events.push(Unread::Store(change, now)));
         self.notify_event_readers();
     }
@@ -151,11 +152,11 @@ impl Daemon<'_> {
         if let Err(error) = request.filters.check(&FILTERS) {
             return self.reply(request_id, Err(error.into()));
         }
-        let shown = self.wall();
-        self.events.ripen(shown);
+        let wall_now = self.wall();
+        self.events.flush_due(wall_now);
         self.events.mark_read();
         self.add_probes();
-        let over = request.until.is_some_and(|until| shown.nanos() >= until);
+        let finished = request.until.is_some_and(|until| wall_now.nanos() >= until);
         let first = match (request.after, request.since) {
             (Some(after), _) => after,
             (None, Some(_)) => 0,
@@ -163,34 +164,34 @@ impl Daemon<'_> {
         };
         let since = request.since.unwrap_or(i64::MIN);
         let until = request.until.unwrap_or(i64::MAX);
-        let told = self
+        let in_range = self
             .events
-            .kept
+            .entries
             .iter()
-            .filter(|(number, occurrence)| *number > first && (since..=until).contains(&occurrence.at.nanos()));
-        let events: Vec<EventMessage> = told
-            .map(|(_, occurrence)| self.message(occurrence))
-            .filter(|event| wanted(event, &request.filters))
+            .filter(|(number, engine_event)| *number > first && (since..=until).contains(&engine_event.at.nanos()));
+        let events: Vec<EventMessage> = in_range
+            .map(|(_, engine_event)| self.message(engine_event))
+            .filter(|event| matches_filters(event, &request.filters))
             .collect();
-        if events.is_empty() && !over {
+        if events.is_empty() && !finished {
             let after = request.after.or(Some(self.events.last));
             if let Some(until) = request.until {
-                let rest = Duration::from_nanos(until - shown.nanos());
-                self.wake_readers_in(rest);
+                let remaining = Duration::from_nanos(until - wall_now.nanos());
+                self.wake_readers_in(remaining);
             }
             if request.filters.get("type").is_empty() || request.filters.get("type").iter().any(|t| t == "container") {
                 self.await_probes();
             }
             if let Some(next) =
-                self.events.coming.first().map(|next| next.at).filter(|at| self.events.alarm != Some(*at))
+                self.events.scheduled.first().map(|next| next.at).filter(|at| self.events.timer_at != Some(*at))
             {
-                self.events.alarm = Some(next);
-                self.wake_readers_in(next - shown);
+                self.events.timer_at = Some(next);
+                self.wake_readers_in(next - wall_now);
             }
             self.events.waiting.push((request_id, EventsRequest { after, ..request }));
             return;
         }
-        let answer = Events { events, last: self.events.last, over };
+        let answer = Events { events, last: self.events.last, over: finished };
         self.reply(request_id, Ok(Response::Events(Arc::new(answer))));
     }
 
@@ -201,12 +202,12 @@ impl Daemon<'_> {
 
     /// Handles [`Output::EventTimer`].
     pub fn events_over(&mut self) {
-        self.events.look.take_if(|look| *look <= self.cx.now);
+        self.events.next_probe_wake.take_if(|wake_at| *wake_at <= self.cx.now);
         self.notify_event_readers();
     }
 
-    fn message(&self, occurrence: &Occurrence) -> EventMessage {
-        let at = occurrence.at.nanos();
+    fn message(&self, engine_event: &EngineEvent) -> EventMessage {
+        let at = engine_event.at.nanos();
         let event = |kind, action: &str, id: String, attributes, scope| EventMessage {
             kind,
             action: action.to_owned(),
@@ -215,36 +216,38 @@ impl Daemon<'_> {
             scope,
             at,
         };
-        let one = |key: &str, value: String| Labels::from([(key.to_owned(), value)]);
-        match &occurrence.subject {
-            Subject::Container { action, id, name, image, owner, node_id, more } => {
+        let attribute = |key: &str, value: String| Labels::from([(key.to_owned(), value)]);
+        match &engine_event.subject {
+            EventSubject::Container { action, id, name, image, owner, node_id, more } => {
                 let mut attributes = labels_of(owner, name, *node_id);
                 attributes.insert("image".into(), super::image::without_digest(image).to_owned());
                 attributes.insert("name".into(), name.to_string());
                 attributes.extend(more.iter().map(|(key, value)| ((*key).to_owned(), value.clone())));
                 event("container", action, id.text(), attributes, "local")
             }
-            Subject::Network { action, network, container } => {
+            EventSubject::Network { action, network, container } => {
                 let (id, name, driver) = match network {
-                    Wire::Local { name, id, driver } => {
+                    EventNetwork::Local { name, id, driver } => {
                         let builtin = || self.engine.bridges.list(self.cx.seed, self.name, false);
                         let id = id.clone().or_else(|| builtin().into_iter().find(|n| n.name == **name).map(|n| n.id));
                         (id.unwrap_or_default(), name.to_string(), (*driver).to_owned())
                     }
-                    Wire::Swarm(network) => (network.id.text(), network.name().to_string(), "overlay".to_owned()),
+                    EventNetwork::Swarm(network) => {
+                        (network.id.text(), network.name().to_string(), "overlay".to_owned())
+                    }
                 };
-                let mut attributes = one("name", name);
+                let mut attributes = attribute("name", name);
                 attributes.insert("type".into(), driver);
                 if let Some(container) = container {
                     attributes.insert("container".into(), container.text());
                 }
                 event("network", action, id, attributes, "local")
             }
-            Subject::Image { action, id, name } => {
-                event("image", action, id.clone(), one("name", name.clone()), "local")
+            EventSubject::Image { action, id, name } => {
+                event("image", action, id.clone(), attribute("name", name.clone()), "local")
             }
-            Subject::Volume { action, name, container, place } => {
-                let mut attributes = one("driver", "local".into());
+            EventSubject::Volume { action, name, container, place } => {
+                let mut attributes = attribute("driver", "local".into());
                 if let Some(container) = container {
                     attributes.insert("container".into(), container.text());
                 }
@@ -255,28 +258,28 @@ impl Daemon<'_> {
                 }
                 event("volume", action, name.clone(), attributes, "local")
             }
-            Subject::Swarm { kind, action, id, attributes } => {
+            EventSubject::Swarm { kind, action, id, attributes } => {
                 let attributes = attributes.iter().map(|(key, value)| ((*key).to_owned(), value.to_string())).collect();
                 event(kind, action, id.text(), attributes, "swarm")
             }
             // `add_probes` has already replaced this placeholder.
-            Subject::Probed { .. } => event("container", "", String::new(), Labels::new(), "local"),
+            EventSubject::Probed { .. } => event("container", "", String::new(), Labels::new(), "local"),
         }
     }
 }
 
 /// Whether an event matches all filters. Object filters match a prefix of an ID or a name.
-fn wanted(event: &EventMessage, filters: &Filters) -> bool {
+fn matches_filters(event: &EventMessage, filters: &Filters) -> bool {
     let name = event.attributes.get("name").map_or("", String::as_str);
     let named = |key: &str| filters.any(key, |value| event.id.starts_with(value) || name.starts_with(value));
     let image = if event.kind == "image" { name } else { event.attributes.get("image").map_or("", String::as_str) };
     let bare = |reference: &str| super::image::repository(super::image::familiar(reference)).to_owned();
     // These actions have a suffix. Filtering by one of them enables prefix matching for all actions.
-    const SAID: [&str; 3] = ["health_status", "exec_create", "exec_start"];
-    let open = filters.get("event").iter().any(|action| SAID.contains(&action.as_str()));
+    const ACTIONS_WITH_SUFFIX: [&str; 3] = ["health_status", "exec_create", "exec_start"];
+    let match_prefix = filters.get("event").iter().any(|action| ACTIONS_WITH_SUFFIX.contains(&action.as_str()));
     filters.any("type", |kind| event.kind == kind)
         && filters.any("scope", |scope| event.scope == scope)
-        && filters.any("event", |action| event.action == action || (open && event.action.starts_with(action)))
+        && filters.any("event", |action| event.action == action || (match_prefix && event.action.starts_with(action)))
         && ["daemon", "container", "plugin", "volume", "network", "node", "service", "secret", "config"]
             .into_iter()
             .all(named)
@@ -285,7 +288,7 @@ fn wanted(event: &EventMessage, filters: &Filters) -> bool {
 }
 
 /// The event for a change to the store. Tasks and the cluster object have none.
-pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
+pub fn of_change(event: &Stored, at: Time) -> Option<EngineEvent> {
     let mut attributes: Vec<(&'static str, Arc<str>)> = Vec::new();
     let mut pair = |old: &'static str, new: &'static str, before: Option<&str>, after: Option<&str>| {
         if before != after {
@@ -295,9 +298,9 @@ pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
             }
         }
     };
-    let (kind, id, name, was, is): (&'static str, Id, Arc<str>, bool, bool) = match event {
+    let (kind, id, name, existed, exists): (&'static str, Id, Arc<str>, bool, bool) = match event {
         Stored::Service { old, new } => {
-            let either = new.as_ref().or(old.as_ref())?;
+            let object = new.as_ref().or(old.as_ref())?;
             if let (Some(old), Some(new)) = (old, new) {
                 let image = |service: &crate::swarm::object::Service| service.spec.task.image.to_string();
                 let replicas = |service: &crate::swarm::object::Service| match service.spec.api.mode {
@@ -315,21 +318,21 @@ pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
                     pair("updatestate.old", "updatestate.new", before.as_deref(), after.as_deref());
                 }
             }
-            ("service", either.id, either.name().clone(), old.is_some(), new.is_some())
+            ("service", object.id, object.name().clone(), old.is_some(), new.is_some())
         }
         Stored::Network { old, new } => {
-            let either = new.as_ref().or(old.as_ref())?;
-            ("network", either.id, either.name().clone(), old.is_some(), new.is_some())
+            let object = new.as_ref().or(old.as_ref())?;
+            ("network", object.id, object.name().clone(), old.is_some(), new.is_some())
         }
         Stored::File { old, new } => {
-            let either = new.as_ref().or(old.as_ref())?;
-            let kind = if either.kind == FileKind::Secret { "secret" } else { "config" };
-            (kind, either.id, either.spec.name.clone(), old.is_some(), new.is_some())
+            let object = new.as_ref().or(old.as_ref())?;
+            let kind = if object.kind == FileKind::Secret { "secret" } else { "config" };
+            (kind, object.id, object.spec.name.clone(), old.is_some(), new.is_some())
         }
         Stored::Node { old, new } => {
-            let either = new.as_ref().or(old.as_ref())?;
+            let object = new.as_ref().or(old.as_ref())?;
             if let (Some(old), Some(new)) = (old, new) {
-                let told = |node: &crate::swarm::object::Node| {
+                let fields = |node: &crate::swarm::object::Node| {
                     (
                         node.spec.availability.as_str().to_owned(),
                         // The observed role, not the desired one.
@@ -337,28 +340,28 @@ pub fn of_change(event: &Stored, at: Time) -> Option<Occurrence> {
                         node.status.state.as_str().to_owned(),
                     )
                 };
-                let (before, after) = (told(old), told(new));
+                let (before, after) = (fields(old), fields(new));
                 pair("availability.old", "availability.new", Some(&before.0), Some(&after.0));
                 pair("role.old", "role.new", Some(&before.1), Some(&after.1));
                 pair("state.old", "state.new", Some(&before.2), Some(&after.2));
             }
-            let name = either.display_name().into();
-            ("node", either.id, name, old.is_some(), new.is_some())
+            let name = object.display_name().into();
+            ("node", object.id, name, old.is_some(), new.is_some())
         }
         _ => return None,
     };
-    let action = match (was, is) {
+    let action = match (existed, exists) {
         (false, _) => "create",
         (true, true) => "update",
         (true, false) => "remove",
     };
     attributes.push(("name", name));
-    Some(Occurrence { at, subject: Subject::Swarm { kind, action, id, attributes } })
+    Some(EngineEvent { at, subject: EventSubject::Swarm { kind, action, id, attributes } })
 }
 
 /// The events for a proposal. `old` is the store before it is applied.
 #[deprecated(note = "the simulator does not use it")]
-pub fn of_proposal(old: &State, proposal: &ProposalKind, at: Time) -> Vec<Occurrence> {
+pub fn of_proposal(old: &State, proposal: &ProposalKind, at: Time) -> Vec<EngineEvent> {
     store_changes(old, proposal).iter().filter_map(|event| of_change(event, at)).collect()
 }
 

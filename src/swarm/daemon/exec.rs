@@ -15,12 +15,14 @@ pub(super) mod programs;
 mod ps;
 mod start;
 
+#[doc(hidden)]
+pub use self::{CommandOutput as Left, is_standard_utility as is_usual};
 pub use crate::compat::world::condition;
 #[allow(deprecated, reason = "released path")]
 pub use crate::compat::world::exec::{Look, caller, run};
-pub use crate::swarm::requests::Left;
+pub use crate::swarm::requests::CommandOutput;
 use crate::swarm::requests::NOTICE;
 pub(crate) use context::ExecContext;
 pub(crate) use process::{Process, Progress, Role};
-pub use programs::{is_script, is_shell, is_usual, not_modelled};
+pub use programs::{is_script, is_shell, is_standard_utility, not_modelled};
 pub(super) use start::environment;

@@ -1,19 +1,21 @@
 //! Health checks: the state machine of one container, as the engine runs it.
 //!
 //! A probe runs every interval, counted from the end of the previous one. The engine runs the command only when its result
-//! may have changed. Until then every probe repeats the last result (see [`Answers`]) and is not an event: the state is
+//! may have changed. Until then every probe repeats the last result (see [`ProbeBehaviour`]) and is not an event: the state is
 //! computed when it is needed, with the same outcome as running each probe
 //! (`tests::the_outcome_is_that_of_probing_each_time`).
 //!
 //! Source: the engine's own rules (defaults 30 s, 30 s, 3, 0 s, 5 s); control-plane.md §2.1; recording docker-29/04.
 
+#[doc(hidden)]
+pub use self::ProbeBehaviour as Answers;
 use crate::engine::{Duration, Time};
 use crate::swarm::api::HealthConfig;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Number of probe results that the engine keeps.
-const LOG: usize = 5;
+const MAX_LOG_ENTRIES: usize = 5;
 
 /// A health check with defaults applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,19 +38,21 @@ impl HealthCheck {
     /// Merges the configurations: the service's values override the image's, which override the engine's defaults.
     /// Returns `None` if there is no check.
     pub fn merged(image: Option<&HealthConfig>, service: Option<&HealthConfig>) -> Option<Self> {
-        let both = [service, image];
-        let test = both.iter().flatten().map(|config| &config.test).find(|test| !test.is_empty())?.clone();
+        let configs = [service, image];
+        let test = configs.iter().flatten().map(|config| &config.test).find(|test| !test.is_empty())?.clone();
         if test[0] == "NONE" {
             return None;
         }
-        let number = |of: fn(&HealthConfig) -> i64| both.iter().flatten().map(|config| of(config)).find(|n| *n != 0);
-        let span = |of, usual| number(of).map_or(Duration::from_secs(usual), Duration::from_nanos);
+        let number =
+            |field: fn(&HealthConfig) -> i64| configs.iter().flatten().map(|config| field(config)).find(|n| *n != 0);
+        let duration =
+            |field, default_secs| number(field).map_or(Duration::from_secs(default_secs), Duration::from_nanos);
         Some(Self {
             test,
-            interval: span(|config| config.interval, 30),
-            timeout: span(|config| config.timeout, 30),
-            start_period: span(|config| config.start_period, 0),
-            start_interval: span(|config| config.start_interval, 5),
+            interval: duration(|config| config.interval, 30),
+            timeout: duration(|config| config.timeout, 30),
+            start_period: duration(|config| config.start_period, 0),
+            start_interval: duration(|config| config.start_interval, 5),
             retries: number(|config| config.retries).and_then(|n| u64::try_from(n).ok()).unwrap_or(3),
         })
     }
@@ -56,7 +60,7 @@ impl HealthCheck {
 
 /// The results of probes as a function of their start time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Answers {
+pub struct ProbeBehaviour {
     /// Probes succeed from this time, if ever.
     pub good_from: Option<Time>,
     /// Probes fail again from this time, if ever.
@@ -65,7 +69,7 @@ pub struct Answers {
     pub takes: Duration,
 }
 
-impl Answers {
+impl ProbeBehaviour {
     /// Whether a probe that starts at `time` succeeds, and when that result next changes, if ever.
     fn at(&self, time: Time) -> (bool, Option<Time>) {
         match (self.good_from, self.bad_from) {
@@ -80,9 +84,9 @@ impl Answers {
 
     /// Delays the transitions after `frozen_at` by the length of a pause.
     pub fn shift(&mut self, frozen_at: Time, by: Duration) {
-        for moment in [&mut self.good_from, &mut self.bad_from].into_iter().flatten() {
-            if *moment > frozen_at {
-                *moment = moment.saturating_add(by);
+        for transition in [&mut self.good_from, &mut self.bad_from].into_iter().flatten() {
+            if *transition > frozen_at {
+                *transition = transition.saturating_add(by);
             }
         }
     }
@@ -129,16 +133,16 @@ pub struct Health {
     check: HealthCheck,
     started: Time,
     /// The results of future probes.
-    pub answers: Answers,
+    pub answers: ProbeBehaviour,
     status: HealthStatus,
     streak: u64,
     /// Start of the next probe, or `None` while the container is stopped or paused.
     next: Option<Time>,
     log: VecDeque<ProbeResult>,
     /// Maximum length of `log`.
-    keeps: usize,
+    log_capacity: usize,
     /// The time at which probing last started or resumed, and the status at that time.
-    watched: (Time, HealthStatus),
+    probing_since: (Time, HealthStatus),
     /// `answers` does not apply to probes from this time on: the command has to run.
     expired: Option<Time>,
     /// The exit code and output of the last runs, each with the time from which it applies.
@@ -147,7 +151,7 @@ pub struct Health {
 
 impl Health {
     /// Creates the state of a container that starts at `now`.
-    pub fn new(check: HealthCheck, answers: Answers, now: Time) -> Self {
+    pub fn new(check: HealthCheck, answers: ProbeBehaviour, now: Time) -> Self {
         let mut health = Self {
             check,
             started: now,
@@ -156,8 +160,8 @@ impl Health {
             streak: 0,
             next: None,
             log: VecDeque::new(),
-            keeps: LOG,
-            watched: (now, HealthStatus::Starting),
+            log_capacity: MAX_LOG_ENTRIES,
+            probing_since: (now, HealthStatus::Starting),
             expired: None,
             outputs: Vec::new(),
         };
@@ -187,8 +191,8 @@ impl Health {
 
     /// Starts probing, or resumes it after a pause.
     pub fn watch(&mut self, now: Time) {
-        self.watched = (now, self.status);
-        self.next = Some(now.saturating_add(self.pause(now)));
+        self.probing_since = (now, self.status);
+        self.next = Some(now.saturating_add(self.next_interval(now)));
     }
 
     /// Makes the next probe run its command, and returns when it starts.
@@ -204,13 +208,14 @@ impl Health {
     }
 
     /// Records a run of the command, which later probes repeat. If the result is new, returns the state before it.
-    pub(crate) fn report(&mut self, start: Time, takes: Duration, code: i32, output: &str) -> Option<Self> {
+    pub(crate) fn report(&mut self, start: Time, duration: Duration, code: i32, output: &str) -> Option<Self> {
         self.advance(start);
-        let answers = Answers { good_from: (code == 0).then_some(self.started), takes, ..self.answers };
-        let previous_end = self.log.back().map(|probe| probe.end).filter(|end| *end > self.watched.0);
+        let answers =
+            ProbeBehaviour { good_from: (code == 0).then_some(self.started), takes: duration, ..self.answers };
+        let previous_end = self.log.back().map(|probe| probe.end).filter(|end| *end > self.probing_since.0);
         let before = previous_end.filter(|_| answers != self.answers).map(|end| {
             let before = self.clone();
-            self.watched = (end, self.status);
+            self.probing_since = (end, self.status);
             before
         });
         (self.answers, self.next, self.expired) = (answers, Some(start), None);
@@ -220,7 +225,7 @@ impl Health {
 
     pub(crate) fn set_output(&mut self, from: Time, code: i32, output: &str) {
         if self.outputs.last().is_none_or(|last| (last.1, &*last.2) != (code, output)) {
-            self.outputs.drain(..self.outputs.len().saturating_sub(LOG));
+            self.outputs.drain(..self.outputs.len().saturating_sub(MAX_LOG_ENTRIES));
             self.outputs.push((from, code, output.into()));
         }
     }
@@ -241,11 +246,11 @@ impl Health {
         self.next.is_some()
     }
 
-    /// Returns up to `most` of the latest probes that ended by `until` since probing last started, and the start of the
+    /// Returns up to `max` of the latest probes that ended by `until` since probing last started, and the start of the
     /// next probe.
-    pub fn probes(&self, until: Time, most: usize) -> (VecDeque<ProbeResult>, Option<Time>) {
-        let (since, status) = self.watched;
-        let mut past = Self { status, streak: 0, log: VecDeque::new(), keeps: most, ..self.clone() };
+    pub fn probes(&self, until: Time, max: usize) -> (VecDeque<ProbeResult>, Option<Time>) {
+        let (since, status) = self.probing_since;
+        let mut past = Self { status, streak: 0, log: VecDeque::new(), log_capacity: max, ..self.clone() };
         past.watch(since);
         past.advance(until);
         (past.log, past.next)
@@ -267,7 +272,7 @@ impl Health {
     }
 
     /// The delay before the next probe.
-    fn pause(&self, now: Time) -> Duration {
+    fn next_interval(&self, now: Time) -> Duration {
         let starting = self.status == HealthStatus::Starting && now - self.started < self.check.start_period;
         if starting { self.check.start_interval } else { self.check.interval }
     }
@@ -288,17 +293,17 @@ impl Health {
         self.clone().run(None, true)
     }
 
-    /// Applies the probes that end by `until`. With `to_change`, stops at the first status change and returns its time.
-    fn run(&mut self, until: Option<Time>, to_change: bool) -> Option<Time> {
+    /// Applies the probes that end by `until`. With `stop_at_change`, stops at the first status change and returns its time.
+    fn run(&mut self, until: Option<Time>, stop_at_change: bool) -> Option<Time> {
         loop {
             let start = self.next.filter(|start| self.expired.is_none_or(|expired| *start < expired))?;
-            let (takes, timed_out) = self.probe();
-            let end = start.saturating_add(takes);
+            let (duration, timed_out) = self.probe();
+            let end = start.saturating_add(duration);
             if until.is_some_and(|until| end > until) || end == Time::MAX {
                 return None;
             }
-            let (answers, same_until) = self.answers.at(start);
-            let good = answers && !timed_out;
+            let (succeeds, same_until) = self.answers.at(start);
+            let good = succeeds && !timed_out;
             let in_start_period = start - self.started < self.check.start_period;
             let uncounted = !good && self.status == HealthStatus::Starting && in_start_period;
             // Number of consecutive probes with this result that leave the status unchanged; `None` if unbounded.
@@ -310,28 +315,28 @@ impl Health {
                 }
                 (HealthStatus::Starting | HealthStatus::Unhealthy, true) => Some(0),
             };
-            let cycle = takes + self.pause(end);
-            let fits = |limit: Time| {
+            let cycle = duration + self.next_interval(end);
+            let probes_before = |limit: Time| {
                 // Number of probes that start before the limit, including this one.
                 let span = (limit - start).as_nanos();
                 u64::try_from((span + cycle.as_nanos() - 1) / cycle.as_nanos()).unwrap_or(0)
             };
             let mut count = steady;
-            let mut bound = |most: u64| count = Some(count.map_or(most, |count| count.min(most)));
+            let mut bound = |max: u64| count = Some(count.map_or(max, |count| count.min(max)));
             for limit in same_until.into_iter().chain(self.expired) {
-                bound(fits(limit));
+                bound(probes_before(limit));
             }
             if uncounted {
                 // The next interval is chosen when a probe ends, so the end must also be within the start period.
-                let over = self.started.saturating_add(self.check.start_period);
-                bound(fits(over.saturating_sub(takes)));
+                let start_period_end = self.started.saturating_add(self.check.start_period);
+                bound(probes_before(start_period_end.saturating_sub(duration)));
             }
             if let Some(until) = until {
-                bound(fits(until.saturating_sub(takes) + Duration::from_nanos(1)));
+                bound(probes_before(until.saturating_sub(duration) + Duration::from_nanos(1)));
             }
             let count = count?;
             if count >= 2 {
-                let last = self.skip(start, takes, cycle, count, good, timed_out);
+                let last = self.skip(start, duration, cycle, count, good, timed_out);
                 if good {
                     self.streak = 0;
                 } else if !uncounted {
@@ -351,24 +356,32 @@ impl Health {
                     self.status = HealthStatus::Unhealthy;
                 }
             }
-            self.next = Some(end.saturating_add(self.pause(end)));
-            if to_change && self.status != before {
+            self.next = Some(end.saturating_add(self.next_interval(end)));
+            if stop_at_change && self.status != before {
                 return Some(end);
             }
         }
     }
 
     /// Skips `count` identical probes, logging only the last few. Returns the start time of the last one.
-    fn skip(&mut self, start: Time, takes: Duration, cycle: Duration, count: u64, good: bool, timed_out: bool) -> Time {
+    fn skip(
+        &mut self,
+        start: Time,
+        duration: Duration,
+        cycle: Duration,
+        count: u64,
+        good: bool,
+        timed_out: bool,
+    ) -> Time {
         let nth = |n: u64| start.saturating_add(cycle * i64::try_from(n).unwrap_or(i64::MAX / cycle.as_nanos().max(1)));
-        for n in count.saturating_sub(self.keeps as u64)..count {
-            self.record(ProbeResult { start: nth(n), end: nth(n).saturating_add(takes), good, timed_out });
+        for n in count.saturating_sub(self.log_capacity as u64)..count {
+            self.record(ProbeResult { start: nth(n), end: nth(n).saturating_add(duration), good, timed_out });
         }
         nth(count - 1)
     }
 
     fn record(&mut self, result: ProbeResult) {
-        if self.log.len() == self.keeps {
+        if self.log.len() == self.log_capacity {
             self.log.pop_front();
         }
         self.log.push_back(result);

@@ -177,38 +177,38 @@ impl Default for ImageBehaviour {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Catalogue {
     images: Arc<BTreeMap<String, Arc<ImageBehaviour>>>,
-    other: Arc<ImageBehaviour>,
+    default_behaviour: Arc<ImageBehaviour>,
     /// Contents that a scenario describes: as written, and with the derived fields filled in.
     contents: BTreeMap<String, [Arc<Contents>; 2]>,
 }
 
 /// Key of the fallback entry for undescribed, unofficial images. Not a valid image name.
-const OTHERS: &str = "*";
+const FALLBACK_KEY: &str = "*";
 
 impl Catalogue {
     /// Closes the catalogue: only described and official images exist from now on.
     pub fn close(&mut self) {
         // Docker Hub reports an unknown repository as requiring a login.
-        self.add(OTHERS, ImageBehaviour { needs_login: true, ..ImageBehaviour::default() });
+        self.add(FALLBACK_KEY, ImageBehaviour { needs_login: true, ..ImageBehaviour::default() });
     }
 
     /// Whether [`Self::close`] has been called.
     pub fn is_closed(&self) -> bool {
-        self.images.contains_key(OTHERS)
+        self.images.contains_key(FALLBACK_KEY)
     }
 
     /// Whether the image's repository exists.
     pub fn has(&self, reference: &str) -> bool {
         let repository = repository(familiar(reference));
-        !self.is_closed() || official::exists(repository) || self.tells_of(repository)
+        !self.is_closed() || official::exists(repository) || self.has_repository(repository)
     }
 
     /// Whether the catalogue has an entry in this repository.
-    fn tells_of(&self, name: &str) -> bool {
+    fn has_repository(&self, name: &str) -> bool {
         self.images
             .range(name.to_owned()..)
-            .take_while(|(own, _)| own.starts_with(name))
-            .any(|(own, _)| repository(own) == name)
+            .take_while(|(key, _)| key.starts_with(name))
+            .any(|(key, _)| repository(key) == name)
     }
 
     /// Adds or replaces an image.
@@ -227,32 +227,36 @@ impl Catalogue {
         let tag = &tagged[repository.len() + 1..];
         let variant = |word: &str| tag.contains(word).then(|| self.images.get(&format!("{repository}:{word}")))?;
         let described = variant("fpm").or_else(|| variant("alpine")).or_else(|| self.images.get(repository));
-        let pushed = without_registry(name);
-        if described.is_none() && pushed != name && self.has(pushed) {
+        let unqualified = without_registry(name);
+        if described.is_none() && unqualified != name && self.has(unqualified) {
             // A copy in a private registry runs like the original, but does not inherit its availability.
             let (official, missing, needs_login) = (false, false, false);
             let (preloaded, reachable_from) = (Hosts::None, Hosts::All);
-            let own = self.behaviour(pushed);
+            let original = self.behaviour(unqualified);
             return Arc::new(ImageBehaviour {
                 official,
                 missing,
                 needs_login,
                 preloaded,
                 reachable_from,
-                ..(*own).clone()
+                ..(*original).clone()
             });
         }
-        let other = || self.images.get(OTHERS).filter(|_| !official::exists(repository));
-        if let Some(other) = other().filter(|_| described.is_none()) {
+        let fallback = || self.images.get(FALLBACK_KEY).filter(|_| !official::exists(repository));
+        if let Some(fallback) = fallback().filter(|_| described.is_none()) {
             // A known repository reports a missing tag.
-            let missing = self.tells_of(repository);
-            return if missing { Arc::new(ImageBehaviour { missing, ..(**other).clone() }) } else { other.clone() };
+            let missing = self.has_repository(repository);
+            return if missing {
+                Arc::new(ImageBehaviour { missing, ..(**fallback).clone() })
+            } else {
+                fallback.clone()
+            };
         }
-        let behaviour = described.unwrap_or(&self.other);
+        let behaviour = described.unwrap_or(&self.default_behaviour);
         // A repository described by a scenario has every tag.
-        let known =
+        let check_tag =
             tag != "latest" && described.is_none_or(|image| image.official) && official::of(repository).is_some();
-        if known && !official::has_tag(name) {
+        if check_tag && !official::has_tag(name) {
             return Arc::new(ImageBehaviour { missing: true, ..(**behaviour).clone() });
         }
         behaviour.clone()
@@ -390,7 +394,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn references_are_read_as_docker_reads_them() {
+    fn references_are_normalized_like_docker() {
         assert_eq!(canonical("nginx"), "docker.io/library/nginx:latest");
         assert_eq!(canonical("diamol/x:1.0@sha256:aa"), "docker.io/diamol/x:1.0");
         assert_eq!(canonical("10.0.0.1:5000/a/b"), "10.0.0.1:5000/a/b:latest");
@@ -400,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn the_very_tag_wins_over_the_repository() {
+    fn exact_tag_overrides_repository() {
         let mut catalogue = Catalogue::default();
         catalogue.add("app", ImageBehaviour { pull: Duration::from_secs(9), ..ImageBehaviour::default() });
         catalogue.add("app:bad", ImageBehaviour { missing: true, ..ImageBehaviour::default() });
@@ -412,12 +416,12 @@ mod tests {
         assert!(!catalogue.behaviour("httpd:nosuch").missing, "a scenario has its own tags");
         catalogue.close();
         catalogue.add("shop/web:1.0", ImageBehaviour::default());
-        let there = |name: &str| (catalogue.behaviour(name).needs_login, catalogue.behaviour(name).missing);
+        let availability = |name: &str| (catalogue.behaviour(name).needs_login, catalogue.behaviour(name).missing);
         assert_eq!(
-            (there("app:1"), there("elasticsearch:8.11"), there("shop/web:1.0")),
+            (availability("app:1"), availability("elasticsearch:8.11"), availability("shop/web:1.0")),
             ((false, false), (false, false), (false, false))
         );
-        assert_eq!((there("ap:1"), there("shop/we:1.0")), ((true, false), (true, false)));
-        assert!(there("shop/web:1.1").1, "the registry knows the repository, and no such tag");
+        assert_eq!((availability("ap:1"), availability("shop/we:1.0")), ((true, false), (true, false)));
+        assert!(availability("shop/web:1.1").1, "the registry knows the repository, and no such tag");
     }
 }

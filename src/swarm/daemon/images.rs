@@ -2,7 +2,7 @@
 //!
 //! Sizes derive from pull times: one second is 12.5 MB, as on a 100 Mbit/s link, and unpacking doubles that.
 
-use super::engine::{Occurrence, Subject};
+use super::engine::{EngineEvent, EventSubject};
 use super::image::local::{Image, full_name};
 use super::image::{ImageBehaviour, canonical, familiar, repository, without_digest};
 use super::{Container, Daemon, Output, build};
@@ -35,8 +35,8 @@ impl Daemon<'_> {
 
     fn image_event(&mut self, action: &'static str, id: &str, reference: &str) {
         let name = familiar(without_digest(reference)).to_owned();
-        let subject = Subject::Image { action, id: format!("sha256:{id}"), name };
-        self.events_happened(vec![Occurrence { at: self.wall(), subject }]);
+        let subject = EventSubject::Image { action, id: format!("sha256:{id}"), name };
+        self.events_happened(vec![EngineEvent { at: self.wall(), subject }]);
     }
 
     pub(super) fn image_list(&self) -> Answer {
@@ -56,7 +56,7 @@ impl Daemon<'_> {
     }
 
     /// The canonical reference of a local image, given its name, digest or id prefix.
-    pub(super) fn image_named(&self, name: &str) -> Option<String> {
+    pub(super) fn resolve_image_name(&self, name: &str) -> Option<String> {
         let (engine, reference) = (&self.engine, canonical(name));
         if engine.custom_image(name).is_some() {
             return Some(full_name(name));
@@ -71,7 +71,7 @@ impl Daemon<'_> {
     }
 
     fn find_image(&self, name: &str) -> Result<String, ApiError> {
-        self.image_named(name).ok_or_else(|| ApiError::new(404, format!("No such image: {}", with_tag(name))))
+        self.resolve_image_name(name).ok_or_else(|| ApiError::new(404, format!("No such image: {}", with_tag(name))))
     }
 
     /// An image from this host or else from its registry, and how long it takes to fetch. It is not stored.
@@ -81,8 +81,8 @@ impl Daemon<'_> {
         }
         let found = self.cx.registry.locate(name, self.cx.registry.client(self.id, self.name, name), self.cx.catalogue);
         let image = found.map_err(|(_, text)| text)?.unwrap_or_else(|| Image::from_catalogue(name, self.cx.catalogue));
-        let took = image.behaviour.pull + self.cx.registry.delay();
-        Ok((image, took))
+        let duration = image.behaviour.pull + self.cx.registry.delay();
+        Ok((image, duration))
     }
 
     /// Tags an image. The name is recorded as local-only unless a registry is known to have it too.
@@ -111,7 +111,7 @@ impl Daemon<'_> {
     ) -> Result<String, ApiError> {
         let mut assumptions = Vec::new();
         let image = build::commit(self.find_container(container)?, changes, self.wall(), &mut assumptions);
-        let image = image.map_err(|why| ApiError::new(400, why))?;
+        let image = image.map_err(|reason| ApiError::new(400, reason))?;
         self.outputs.extend(assumptions.into_iter().map(Output::Assume));
         let line = format!("sha256:{}\n", image.id());
         match name {
@@ -127,7 +127,7 @@ impl Daemon<'_> {
         let repo_tags: Vec<String> = self.names_of_image(&contents.id).iter().map(|name| with_tag(name)).collect();
         let mut repo_digests: Vec<String> = repo_tags.iter().map(|name| format!("{}@{id}", repository(name))).collect();
         repo_digests.dedup();
-        let (entrypoint, cmd) = contents.made_from(&behaviour);
+        let (entrypoint, cmd) = contents.entrypoint_and_cmd(&behaviour);
         Ok(Response::Image(Arc::new(ImageInspect {
             repo_tags,
             repo_digests,
@@ -167,9 +167,9 @@ impl Daemon<'_> {
             }
             None => shared.then(|| "image is referenced in multiple repositories".to_owned()),
         };
-        if let Some(why) = conflict.filter(|_| !force) {
+        if let Some(reason) = conflict.filter(|_| !force) {
             return Err(
-                ApiError::new(409, format!("conflict: unable to delete {name} (must be forced) - {why}")).into()
+                ApiError::new(409, format!("conflict: unable to delete {name} (must be forced) - {reason}")).into()
             );
         }
         names.iter().for_each(|name| self.engine.untag(name));

@@ -3,17 +3,22 @@
 //!
 //! Source: recording docker-29/14 (swappiness, oom score); the engine's own checks for the others.
 
-use super::mounts::Paths;
+use super::mounts::HostFileSystem;
 use super::program::signal;
 use crate::swarm::api::{ContainerSpec, HostOptions, Resources, TaskSpec};
 use crate::swarm::object::NodeDescription;
 
 /// Minimum memory limit.
-const LEAST_MEMORY: i64 = 6 << 20;
+const MIN_MEMORY_LIMIT: i64 = 6 << 20;
 
 /// Validates a task's container, returning the engine's error message if it is invalid.
-pub fn refused(spec: &TaskSpec, container: &ContainerSpec, host: &NodeDescription, paths: &Paths) -> Option<String> {
-    if let Some(text) = of_container(container, paths) {
+pub fn refused(
+    spec: &TaskSpec,
+    container: &ContainerSpec,
+    host: &NodeDescription,
+    paths: &HostFileSystem,
+) -> Option<String> {
+    if let Some(text) = container_error(container, paths) {
         return Some(text);
     }
     let resources = spec.resources.as_ref()?;
@@ -22,11 +27,11 @@ pub fn refused(spec: &TaskSpec, container: &ContainerSpec, host: &NodeDescriptio
     if let Some(swappiness) = resources.memory_swappiness.filter(|value| !(-1..=100).contains(value)) {
         return Some(format!("Invalid value: {swappiness}, valid memory swappiness range is 0-100"));
     }
-    limits.and_then(|limits| beyond(limits, host))
+    limits.and_then(|limits| limits_error(limits, host))
 }
 
 /// Validates the settings shared by task and standalone containers.
-pub fn of_container(container: &ContainerSpec, paths: &Paths) -> Option<String> {
+pub fn container_error(container: &ContainerSpec, paths: &HostFileSystem) -> Option<String> {
     if !container.stop_signal.is_empty() && signal(&container.stop_signal).is_none() {
         return Some(format!("invalid signal: {}", container.stop_signal));
     }
@@ -36,14 +41,14 @@ pub fn of_container(container: &ContainerSpec, paths: &Paths) -> Option<String> 
     }
     unknown_capability(container)
         .or_else(|| windows_only(container))
-        .or_else(|| super::mounts::refused(&container.mounts, paths))
+        .or_else(|| super::mounts::mounts_error(&container.mounts, paths))
 }
 
 /// Validates the logging driver, runtime, memory and swap options (moby `daemon/daemon_unix.go`, `daemon/logger`).
-pub fn of_host(options: &HostOptions, memory: i64) -> Option<String> {
+pub fn host_options_error(options: &HostOptions, memory: i64) -> Option<String> {
     const DRIVERS: [&str; 11] =
         ["", "none", "awslogs", "fluentd", "gcplogs", "gelf", "journald", "json-file", "local", "splunk", "syslog"];
-    const OF_FILES: [&str; 10] = [
+    const JSON_FILE_OPTIONS: [&str; 10] = [
         "max-file",
         "max-size",
         "compress",
@@ -59,7 +64,7 @@ pub fn of_host(options: &HostOptions, memory: i64) -> Option<String> {
     if !DRIVERS.contains(&log.driver.as_str()) {
         return Some(format!("logger: no log driver named '{}' is registered", log.driver));
     }
-    let unknown = log.config.keys().find(|key| !OF_FILES.contains(&key.as_str()));
+    let unknown = log.config.keys().find(|key| !JSON_FILE_OPTIONS.contains(&key.as_str()));
     if let (Some(key), "" | "json-file") = (unknown, log.driver.as_str()) {
         return Some(format!("unknown log opt '{key}' for json-file log driver"));
     }
@@ -79,8 +84,8 @@ pub fn of_host(options: &HostOptions, memory: i64) -> Option<String> {
 }
 
 /// Validates resource limits against the minimum memory and the host's CPU count.
-pub fn beyond(limits: &Resources, host: &NodeDescription) -> Option<String> {
-    if limits.memory_bytes != 0 && limits.memory_bytes < LEAST_MEMORY {
+pub fn limits_error(limits: &Resources, host: &NodeDescription) -> Option<String> {
+    if limits.memory_bytes != 0 && limits.memory_bytes < MIN_MEMORY_LIMIT {
         return Some("Minimum memory limit allowed is 6MB".into());
     }
     let cpus = host.nano_cpus / 1_000_000_000;
@@ -134,11 +139,11 @@ const CAPABILITIES: [&str; 41] = [
 ];
 
 fn unknown_capability(container: &ContainerSpec) -> Option<String> {
-    let known =
+    let is_valid =
         |name: &str| name == "ALL" || name.strip_prefix("CAP_").is_some_and(|name| CAPABILITIES.contains(&name));
     [("CapAdd", &container.capability_add), ("CapDrop", &container.capability_drop)].into_iter().find_map(
         |(list, names)| {
-            let name = names.iter().find(|name| !known(name))?;
+            let name = names.iter().find(|name| !is_valid(name))?;
             Some(format!("invalid {list}: unknown capability: \"{name}\""))
         },
     )
@@ -162,7 +167,7 @@ mod tests {
     }
 
     fn refused(spec: &TaskSpec, host: &NodeDescription) -> Option<String> {
-        super::refused(spec, &spec.container_spec, host, &Paths::default())
+        super::refused(spec, &spec.container_spec, host, &HostFileSystem::default())
     }
 
     fn with(resources: ResourceRequirements) -> Option<String> {
@@ -174,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn values_out_of_range_are_refused_with_the_engines_words() {
+    fn out_of_range_values_are_rejected() {
         let swappiness = |value| ResourceRequirements { memory_swappiness: Some(value), ..Default::default() };
         assert_eq!(
             with(swappiness(200)).as_deref(),
@@ -199,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn rights_have_to_be_linuxs() {
+    fn unknown_capabilities_and_credential_specs_are_rejected() {
         let with = |container_spec| refused(&TaskSpec { container_spec, ..TaskSpec::default() }, &host());
         let names = |name: &str| vec![name.to_owned()];
         let add = |name: &str| with(ContainerSpec { capability_add: names(name), ..ContainerSpec::default() });
@@ -214,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_signal_has_to_be_one() {
+    fn invalid_stop_signal_is_rejected() {
         let spec = |stop_signal: &str| TaskSpec {
             container_spec: ContainerSpec { stop_signal: stop_signal.into(), ..ContainerSpec::default() },
             ..TaskSpec::default()

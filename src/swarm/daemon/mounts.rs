@@ -2,8 +2,10 @@
 //!
 //! Source: recording docker/05 for a missing path, and the engine's own checks for the rest (cli.md §7.3).
 
+#[doc(hidden)]
+pub use self::{HostFileSystem as Paths, mounts_error as refused};
 use crate::swarm::api::Mount;
-pub use crate::swarm::filesystem::Paths;
+pub use crate::swarm::filesystem::HostFileSystem;
 
 /// The error for a missing bind mount source.
 pub fn no_source(source: &str) -> String {
@@ -11,11 +13,11 @@ pub fn no_source(source: &str) -> String {
 }
 
 /// Returns the error for the first invalid mount, if any.
-pub fn refused(mounts: &[Mount], paths: &Paths) -> Option<String> {
-    mounts.iter().find_map(|mount| one(mount, paths))
+pub fn mounts_error(mounts: &[Mount], paths: &HostFileSystem) -> Option<String> {
+    mounts.iter().find_map(|mount| mount_error(mount, paths))
 }
 
-fn one(mount: &Mount, paths: &Paths) -> Option<String> {
+fn mount_error(mount: &Mount, paths: &HostFileSystem) -> Option<String> {
     let (source, target) = (mount.source.as_str(), mount.target.as_str());
     if !target.starts_with('/') && mount.kind != "npipe" {
         return Some(format!("invalid mount target, must be an absolute path: {target}"));
@@ -30,7 +32,7 @@ fn one(mount: &Mount, paths: &Paths) -> Option<String> {
         "volume" | "" if source.starts_with('/') => {
             Some(format!("invalid volume mount source, must not be an absolute path: {source}"))
         }
-        "volume" | "" if !source.is_empty() => super::volumes::bad_name(source),
+        "volume" | "" if !source.is_empty() => super::volumes::name_error(source),
         "tmpfs" if !source.is_empty() => Some("invalid tmpfs source, source must be empty".into()),
         _ => None,
     }
@@ -43,15 +45,15 @@ mod tests {
     use crate::swarm::api::BindOptions;
     use std::sync::Arc;
 
-    fn told(kind: &str, source: &str, target: &str) -> Option<String> {
-        let mut paths = Paths::default();
+    fn error_for(kind: &str, source: &str, target: &str) -> Option<String> {
+        let mut paths = HostFileSystem::default();
         paths.put_file("/home/lab/site/index.html", Arc::default(), Time::ZERO);
         let mount = Mount { kind: kind.into(), source: source.into(), target: target.into(), ..Mount::default() };
-        refused(&[mount], &paths)
+        mounts_error(&[mount], &paths)
     }
 
     #[test]
-    fn sources_and_targets_have_to_fit_their_kind() {
+    fn source_and_target_must_match_the_mount_type() {
         for (kind, source, target, text) in [
             ("bind", "/x", "/y", "invalid mount config for type \"bind\": bind source path does not exist: /x"),
             (
@@ -71,7 +73,7 @@ mod tests {
                 "create v: volume name is too short, names should be at least two alphanumeric characters",
             ),
         ] {
-            assert_eq!(told(kind, source, target).as_deref(), Some(text));
+            assert_eq!(error_for(kind, source, target).as_deref(), Some(text));
         }
         for (kind, source) in [
             ("bind", "/var/run/docker.sock"),
@@ -81,22 +83,22 @@ mod tests {
             ("volume", "data"),
             ("tmpfs", ""),
         ] {
-            assert_eq!(told(kind, source, "/y"), None);
+            assert_eq!(error_for(kind, source, "/y"), None);
         }
-        let made = BindOptions { create_mountpoint: true, ..BindOptions::default() };
+        let options = BindOptions { create_mountpoint: true, ..BindOptions::default() };
         let bind = Mount {
             kind: "bind".into(),
             source: "/x".into(),
             target: "/y".into(),
-            bind_options: Some(made),
+            bind_options: Some(options),
             ..Mount::default()
         };
-        assert_eq!(refused(&[bind], &Paths::default()), None);
+        assert_eq!(mounts_error(&[bind], &HostFileSystem::default()), None);
     }
 
     #[test]
-    fn what_is_made_is_there_until_it_is_removed() {
-        let mut paths = Paths::default();
+    fn created_paths_exist_until_removed() {
+        let mut paths = HostFileSystem::default();
         paths.put_folder("/srv/data/", Time::ZERO);
         paths.put_file("/srv/data/a/b", Arc::default(), Time::ZERO);
         assert!(paths.has("/srv/data/a") && paths.has_folder("/srv/data") && !paths.has_folder("/srv/data/a/b"));

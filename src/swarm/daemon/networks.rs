@@ -4,7 +4,7 @@
 //! Source: networking.md §1.8, cli.md §5.5; moby `daemon/server/router/network`.
 
 use super::bridge::{GATEWAY_BRIDGE, status};
-use super::provision::Instance;
+use super::provision::NetworkInstance;
 use super::{Daemon, NOT_IN_SWARM};
 use crate::net::HostId;
 use crate::swarm::api::{
@@ -37,15 +37,15 @@ pub(super) fn mac(address: Ipv4Addr) -> String {
 
 /// The MAC address of a bridge endpoint: random and locally administered.
 pub(super) fn bridge_mac(container: ContainerId, address: Ipv4Addr) -> String {
-    let drawn = container.0 as u64 ^ u64::from(u32::from(address));
-    let [_, _, a, b, c, d, e, f] = drawn.to_be_bytes();
+    let bits = container.0 as u64 ^ u64::from(u32::from(address));
+    let [_, _, a, b, c, d, e, f] = bits.to_be_bytes();
     format!("{:02x}:{b:02x}:{c:02x}:{d:02x}:{e:02x}:{f:02x}", (a & 0xfc) | 2)
 }
 
 /// `inspect` reports the same error as `rm`, with its two parts swapped.
-fn as_inspected(error: &ApiError) -> ApiError {
+fn inspect_error(error: &ApiError) -> ApiError {
     match error.message.split_once(" (") {
-        Some((what, why)) => ApiError::new(error.status, format!("{}: {what}", why.trim_end_matches(')'))),
+        Some((message, detail)) => ApiError::new(error.status, format!("{}: {message}", detail.trim_end_matches(')'))),
         None => error.clone(),
     }
 }
@@ -75,11 +75,11 @@ impl Daemon<'_> {
                     swarm_networks::reserved_name(&request.name)?;
                     Err(ApiError::new(403, NOT_IN_SWARM).into())
                 }
-                refused => refused,
+                error => error,
             },
             Request::NetworkCreate(request) => match leader {
                 Err(api::Failure::Api(error)) if error.status == 409 => Err(error.into()),
-                _ => self.create_own_network(request),
+                _ => self.create_local_network(request),
             },
             Request::NetworkPrune(filters) => self.network_prune(filters, leader),
             _ => leader,
@@ -87,14 +87,14 @@ impl Daemon<'_> {
     }
 
     /// The local networks, and the overlay networks set up on this host.
-    fn networks_here(&self) -> Vec<api::Network> {
-        let mut networks = self.own_networks();
-        networks.extend(self.engine.provision.instances().map(|instance| self.instance(instance)));
+    fn host_networks(&self) -> Vec<api::Network> {
+        let mut networks = self.local_networks();
+        networks.extend(self.engine.provision.instances().map(|instance| self.describe_instance(instance)));
         networks
     }
 
     /// The local networks, with their containers.
-    pub(super) fn own_networks(&self) -> Vec<api::Network> {
+    pub(super) fn local_networks(&self) -> Vec<api::Network> {
         let mut networks =
             self.engine.bridges.list(self.cx.seed, self.name, self.engine.ingress_gateway(self.cx.overlays).is_some());
         for network in &mut networks {
@@ -131,66 +131,68 @@ impl Daemon<'_> {
     }
 
     /// Describes an overlay network that is set up on this host.
-    fn instance(&self, instance: &Instance) -> api::Network {
+    fn describe_instance(&self, instance: &NetworkInstance) -> api::Network {
         let network = &instance.network;
         let id = network.id.text();
         let key = self.cx.seed.key("network.endpoint", &(self.name, &id));
-        let endpoint = |name: String, endpoint_id: String, place: &Attachment| NetworkEndpoint {
+        let endpoint = |name: String, endpoint_id: String, attachment: &Attachment| NetworkEndpoint {
             name,
             endpoint_id,
-            mac_address: place.address.map(mac).unwrap_or_default(),
-            ipv4_address: place.cidr().unwrap_or_default(),
+            mac_address: attachment.address.map(mac).unwrap_or_default(),
+            ipv4_address: attachment.cidr().unwrap_or_default(),
             ipv6_address: String::new(),
         };
-        let here = |place: &&Attachment| place.network.key == network.key;
-        let mut shown = api::Network {
+        let on_this_network = |attachment: &&Attachment| attachment.network.key == network.key;
+        let mut described = api::Network {
             created: rfc3339(self.cx.clock.wall(instance.created_at).nanos()),
             labels: Some(network.spec.labels.clone()),
             ..swarm_networks::present(network)
         };
         for container in self.engine.containers.values().filter(|container| container.runs()) {
-            if let Some(place) = self.engine.places(container).find(here) {
+            if let Some(attachment) = self.engine.places(container).find(on_this_network) {
                 let name = container.name.to_string();
-                let own = endpoint_id(self.cx.seed, &id, container.id);
-                shown.containers.insert(container.id.text(), endpoint(name, own, place));
+                let id_of_endpoint = endpoint_id(self.cx.seed, &id, container.id);
+                described.containers.insert(container.id.text(), endpoint(name, id_of_endpoint, attachment));
             }
         }
-        if let Some(place) = self.engine.provision.attachments().iter().find(here) {
+        if let Some(attachment) = self.engine.provision.attachments().iter().find(on_this_network) {
             let balancer = format!("{:032x}{:032x}", key.at_u128(0), key.at_u128(1));
             let sandbox = if network.spec.ingress { "ingress-sbox".into() } else { format!("lb-{}", network.name()) };
-            shown.containers.insert(sandbox, endpoint(format!("{}-endpoint", network.name()), balancer, place));
+            described
+                .containers
+                .insert(sandbox, endpoint(format!("{}-endpoint", network.name()), balancer, attachment));
         }
         // Only a manager knows the addresses allocated on other nodes.
-        shown.status = network.allocated.as_ref().map(|state| {
-            let given: Vec<Ipv4Addr> = shown.containers.values().filter_map(NetworkEndpoint::address).collect();
+        described.status = network.allocated.as_ref().map(|state| {
+            let used: Vec<Ipv4Addr> = described.containers.values().filter_map(NetworkEndpoint::address).collect();
             let pools = state.pools.iter().map(|pool| (pool.subnet, pool.range, pool.gateway));
-            status(pools, &given)
+            status(pools, &used)
         });
-        shown.peers = self.peers(network.key);
-        shown
+        described.peers = self.peers(network.key);
+        described
     }
 
     /// The services on a network, according to this node. Docker lists their tasks in no fixed order; this sorts by
     /// node.
     fn services_on(&self, network: &str) -> BTreeMap<String, NetworkService> {
         let mut services: BTreeMap<String, NetworkService> = BTreeMap::new();
-        let Some(known) = self.cx.overlays.networks().find(|known| known.network.id.text() == network) else {
+        let Some(view) = self.cx.overlays.networks().find(|view| view.network.id.text() == network) else {
             return services;
         };
-        for (endpoint, served) in known.served() {
-            let Some((key, name)) = &served.service else { continue };
-            let balancer = known.balancers().iter().find(|balancer| balancer.service == *key);
+        for (endpoint, record) in view.served() {
+            let Some((key, name)) = &record.service else { continue };
+            let balancer = view.balancers().iter().find(|balancer| balancer.service == *key);
             let port = |port: &PortConfig| format!("Target: {}, Publish: {}", port.target, port.published);
             let service = services.entry(name.to_string()).or_insert_with(|| NetworkService {
-                vip: served.vip.map_or_else(String::new, |vip| vip.to_string()),
-                ports: served.ports.iter().map(port).collect(),
+                vip: record.vip.map_or_else(String::new, |vip| vip.to_string()),
+                ports: record.ports.iter().map(port).collect(),
                 index: balancer.map_or(0, |balancer| balancer.mark),
                 tasks: Vec::new(),
             });
             service.tasks.push(NetworkTask {
-                name: served.names.first().map_or_else(String::new, |name| name.to_string()),
+                name: record.names.first().map_or_else(String::new, |name| name.to_string()),
                 endpoint_id: endpoint_id(self.cx.seed, network, endpoint.container),
-                address: served.address.to_string(),
+                address: record.address.to_string(),
                 info: BTreeMap::from([("Host IP".to_owned(), self.cx.net.address(endpoint.host).to_string())]),
             });
         }
@@ -218,12 +220,12 @@ impl Daemon<'_> {
             Ok(Response::Networks(networks)) => Arc::unwrap_or_clone(networks),
             _ => Vec::new(),
         };
-        for network in self.networks_here() {
-            if !networks.iter().any(|known| known.id == network.id) {
+        for network in self.host_networks() {
+            if !networks.iter().any(|listed| listed.id == network.id) {
                 networks.push(network);
             }
         }
-        let none = api::Labels::new();
+        let no_labels = api::Labels::new();
         networks.retain(|network| {
             let builtin = matches!(network.name.as_str(), "bridge" | "host" | "none" | "default");
             filters.any("driver", |driver| network.driver == driver)
@@ -232,40 +234,41 @@ impl Daemon<'_> {
                 && filters.any("scope", |scope| network.scope == scope)
                 && filters.any("type", |kind| (kind == "builtin") == builtin)
                 && dangling.is_none_or(|wanted| wanted == (!builtin && network.containers.is_empty()))
-                && filters.labelled("label", network.labels.as_ref().unwrap_or(&none))
+                && filters.labelled("label", network.labels.as_ref().unwrap_or(&no_labels))
         });
         Ok(Response::Networks(Arc::new(networks)))
     }
 
     /// Finds a network by full ID, name or ID prefix, among this host's and the leader's.
     fn network_inspect(&self, name: &str, scope: &str, leader: Answer) -> Answer {
-        let mut here = self.networks_here();
-        here.retain(|network| scope.is_empty() || network.scope == scope);
+        let mut local = self.host_networks();
+        local.retain(|network| scope.is_empty() || network.scope == scope);
         let found = |network: &api::Network| Ok(Response::Network(Arc::new(network.clone())));
-        if let Some(network) = here.iter().find(|network| network.id == name) {
+        if let Some(network) = local.iter().find(|network| network.id == name) {
             return found(network);
         }
-        let told = match &leader {
-            Ok(Response::Network(told)) => Some(&**told),
+        let remote = match &leader {
+            Ok(Response::Network(remote)) => Some(&**remote),
             _ => None,
         };
         // The leader's count of allocated addresses takes precedence.
-        for network in &mut here {
-            if let Some(told) = told.filter(|told| told.id == network.id) {
-                network.status.clone_from(&told.status);
+        for network in &mut local {
+            if let Some(remote) = remote.filter(|remote| remote.id == network.id) {
+                network.status.clone_from(&remote.status);
             }
         }
         // The swarm's placeholders for `bridge` and `host` are found only with the swarm scope.
-        let stands_in = |told: &&api::Network| matches!(told.driver.as_str(), "bridge" | "host");
-        if let Some(told) = told.filter(|told| told.id.starts_with(name) || scope == "swarm") {
-            return found(here.iter().find(|network| network.id == told.id).unwrap_or(told));
+        let is_placeholder = |remote: &&api::Network| matches!(remote.driver.as_str(), "bridge" | "host");
+        if let Some(remote) = remote.filter(|remote| remote.id.starts_with(name) || scope == "swarm") {
+            return found(local.iter().find(|network| network.id == remote.id).unwrap_or(remote));
         }
-        let elsewhere = told.filter(|told| !stands_in(told) && (scope.is_empty() || told.scope == scope));
-        let elsewhere = elsewhere.filter(|told| here.iter().all(|network| network.id != told.id));
-        let all = || here.iter().chain(elsewhere);
-        let named: Vec<_> = all().filter(|network| network.name == name).collect();
-        let begun: Vec<_> = all().filter(|network| !name.is_empty() && network.id.starts_with(name)).collect();
-        for (matches, by) in [(named, "name"), (begun, "ID prefix")] {
+        let remote_only =
+            remote.filter(|remote| !is_placeholder(remote) && (scope.is_empty() || remote.scope == scope));
+        let remote_only = remote_only.filter(|remote| local.iter().all(|network| network.id != remote.id));
+        let all = || local.iter().chain(remote_only);
+        let by_name: Vec<_> = all().filter(|network| network.name == name).collect();
+        let by_prefix: Vec<_> = all().filter(|network| !name.is_empty() && network.id.starts_with(name)).collect();
+        for (matches, by) in [(by_name, "name"), (by_prefix, "ID prefix")] {
             match matches[..] {
                 [] => {}
                 [network] => return found(network),
@@ -276,28 +279,28 @@ impl Daemon<'_> {
             }
         }
         match &leader {
-            Err(api::Failure::Api(error)) if error.status == 400 => Err(as_inspected(error).into()),
+            Err(api::Failure::Api(error)) if error.status == 400 => Err(inspect_error(error).into()),
             _ => Err(not_found(name).into()),
         }
     }
 
-    fn create_own_network(&mut self, request: &NetworkCreateRequest) -> Answer {
+    fn create_local_network(&mut self, request: &NetworkCreateRequest) -> Answer {
         self.engine.bridges.check(request)?;
-        let wanted = crate::swarm::controlapi::ipam::read(&request.ipam)?;
-        if wanted.iter().any(|config| self.engine.provision.uses_subnet(config.subnet)) {
+        let ipam = crate::swarm::controlapi::ipam::read(&request.ipam)?;
+        if ipam.iter().any(|config| self.engine.provision.uses_subnet(config.subnet)) {
             return Err(ApiError::new(403, super::bridge::POOL_OVERLAPS).into());
         }
         let id = self.cx.ids.local_network(self.name, &request.name);
         let now = self.wall();
-        Ok(Response::Created(self.engine.bridges.create(id, request, &wanted, now)?))
+        Ok(Response::Created(self.engine.bridges.create(id, request, &ipam, now)?))
     }
 
     /// Removes a local network. Returns `None` if `name` matches none.
     pub fn remove_own_network(&mut self, name: &str) -> Option<Answer> {
-        let own = self.own_networks();
-        let exact = own.iter().find(|network| network.id == name || network.name == name);
+        let local = self.local_networks();
+        let exact = local.iter().find(|network| network.id == name || network.name == name);
         let network = exact.or_else(|| {
-            let mut matches = own.iter().filter(|network| !name.is_empty() && network.id.starts_with(name));
+            let mut matches = local.iter().filter(|network| !name.is_empty() && network.id.starts_with(name));
             matches.next().filter(|_| matches.next().is_none())
         })?;
         let in_swarm = self.cx.node.is_some();

@@ -1,11 +1,13 @@
 //! A public view of the official Docker Hub images in the built-in catalogue.
 
+#[doc(hidden)]
+pub use self::{DEFAULT_PAGE_MARKER as ITSELF, OfficialImage as Official, ROOT_DIRECTORIES as FOLDERS};
 use super::image::{Contents, built_in, familiar, repository, tag};
 use std::sync::{Arc, LazyLock};
 
 /// An official image.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Official {
+pub struct OfficialImage {
     /// Repository name.
     pub name: &'static str,
     /// The entrypoint.
@@ -28,14 +30,14 @@ pub struct Official {
 
 /// Placeholder in an image's pages for the server's default response, which names the responding container so that load
 /// balancing is visible.
-pub const ITSELF: char = '\u{f8f4}';
+pub const DEFAULT_PAGE_MARKER: char = '\u{f8f4}';
 
 /// The images whose tags are checked, by name.
-static IMAGES: LazyLock<Vec<Official>> = LazyLock::new(|| {
+static IMAGES: LazyLock<Vec<OfficialImage>> = LazyLock::new(|| {
     fn leak(lists: &[&'static [String]]) -> &'static [&'static str] {
         lists.iter().copied().flatten().map(String::as_str).collect::<Vec<_>>().leak()
     }
-    let view = |image: &'static Arc<Contents>| Official {
+    let view = |image: &'static Arc<Contents>| OfficialImage {
         name: &image.name,
         entrypoint: leak(&[&image.entrypoint]),
         command: leak(&[&image.cmd]),
@@ -59,7 +61,7 @@ pub fn exists(reference: &str) -> bool {
 }
 
 /// The official image that a reference names.
-pub fn of(reference: &str) -> Option<&'static Official> {
+pub fn of(reference: &str) -> Option<&'static OfficialImage> {
     let name = repository(familiar(reference));
     IMAGES.iter().find(|image| image.name == name)
 }
@@ -96,7 +98,7 @@ pub fn has_tag(reference: &str) -> bool {
     Contents::of(reference).has_tag(tag(reference))
 }
 
-impl Official {
+impl OfficialImage {
     fn contents(&self, reference: &str) -> Arc<Contents> {
         Contents::of(&format!("{}:{}", self.name, tag(reference)))
     }
@@ -120,7 +122,7 @@ impl Official {
 }
 
 /// The folders at the root of a Linux system, and those that images commonly add.
-pub const FOLDERS: [&str; 21] = [
+pub const ROOT_DIRECTORIES: [&str; 21] = [
     "app", "bin", "code", "data", "dev", "docker", "etc", "home", "lib", "lib64", "media", "mnt", "opt", "proc",
     "root", "run", "sbin", "srv", "tmp", "usr", "var",
 ];
@@ -143,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn tags_are_versions_and_the_usual_words() {
+    fn plausible_tags_are_accepted() {
         for good in [
             "nginx",
             "nginx:1",

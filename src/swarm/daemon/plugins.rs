@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// A plugin on a host.
 #[derive(Clone, Debug)]
-pub(crate) struct Installed {
+pub(crate) struct InstalledPlugin {
     plugin: Plugin,
     enabled: bool,
 }
@@ -20,10 +20,10 @@ impl Daemon<'_> {
     /// Returns how long the download takes.
     pub fn plugin_install(&mut self, reference: &str, name: &str) -> Result<Duration, ApiError> {
         let name = with_tag(name);
-        if self.engine.plugins.iter().any(|own| *own.plugin.name == name) {
+        if self.engine.plugins.iter().any(|installed| *installed.plugin.name == name) {
             return Err(ApiError::new(409, format!("plugin {name} already exists")));
         }
-        let (_, took) = self.base_image(reference).map_err(|why| ApiError::new(404, why))?;
+        let (_, duration) = self.base_image(reference).map_err(|reason| ApiError::new(404, reason))?;
         let logs = reference.split(['/', '-', '_', ':']).any(|word| matches!(word, "log" | "logging" | "loki"));
         self.outputs.push(Output::Assume(if logs {
             t!(images_log_plugin, name)
@@ -31,18 +31,19 @@ impl Daemon<'_> {
             t!(images_volume_plugin, name)
         }));
         let kind = if logs { PluginKind::Log } else { PluginKind::Volume };
-        self.engine.plugins.push(Installed { plugin: Plugin { kind, name: name.into() }, enabled: false });
-        Ok(took)
+        self.engine.plugins.push(InstalledPlugin { plugin: Plugin { kind, name: name.into() }, enabled: false });
+        Ok(duration)
     }
 
     /// Enables or disables a plugin, or removes it if `state` is `None`.
     pub fn plugin_change(&mut self, name: &str, state: Option<bool>, force: bool) -> Result<(), ApiError> {
         let plugins = &mut self.engine.plugins;
-        let is_meant = |own: &str| own == with_tag(name) || (name.len() >= 4 && digest(own).starts_with(name));
-        let index = plugins.iter().position(|own| is_meant(&own.plugin.name));
+        let matches_name =
+            |installed: &str| installed == with_tag(name) || (name.len() >= 4 && digest(installed).starts_with(name));
+        let index = plugins.iter().position(|installed| matches_name(&installed.plugin.name));
         let index = index.ok_or_else(|| ApiError::new(404, format!("plugin \"{name}\" not found")))?;
-        let Installed { plugin: Plugin { name, .. }, enabled } = plugins[index].clone();
-        let conflict = |why| Err(ApiError::new(409, format!("plugin {name} is {why}")));
+        let InstalledPlugin { plugin: Plugin { name, .. }, enabled } = plugins[index].clone();
+        let conflict = |reason| Err(ApiError::new(409, format!("plugin {name} is {reason}")));
         match state {
             Some(state) if state == enabled => {
                 return conflict(if state { "already enabled" } else { "already disabled" });
@@ -52,7 +53,7 @@ impl Daemon<'_> {
             None => drop(plugins.remove(index)),
             Some(state) => plugins[index].enabled = state,
         }
-        let enabled = plugins.iter().filter(|own| own.enabled).map(|own| &own.plugin);
+        let enabled = plugins.iter().filter(|installed| installed.enabled).map(|installed| &installed.plugin);
         let all = Plugin::of_every_engine().iter().chain(enabled).cloned().collect();
         Arc::make_mut(self.description).plugins = Some(all);
         self.outputs.push(Output::Describe);
@@ -60,7 +61,9 @@ impl Daemon<'_> {
     }
 
     pub fn plugin_list(&self) -> String {
-        let line = |own: &Installed| format!("{} {} {}\n", digest(&own.plugin.name), own.plugin.name, own.enabled);
+        let line = |installed: &InstalledPlugin| {
+            format!("{} {} {}\n", digest(&installed.plugin.name), installed.plugin.name, installed.enabled)
+        };
         self.engine.plugins.iter().map(line).collect()
     }
 

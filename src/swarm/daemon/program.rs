@@ -5,16 +5,21 @@
 //!
 //! Source: recordings docker-29/04 and 12; signal(7).
 
-mod course;
+mod prediction;
 
-use super::exec::programs::{self, Found, basename};
+#[doc(hidden)]
+pub use self::{
+    HandledSignals as Handles, NaturalExit as Ending, OutputLine as Said, PredictedRun as Course,
+    entrypoint_and_cmd as made_from,
+};
+use super::exec::programs::{self, ProgramLookup, basename};
 use super::image::{Contents, ImageBehaviour};
 use super::{exec, official};
 use crate::engine::Duration;
 use crate::shell::{self, Environment};
 use crate::swarm::api::ContainerSpec;
-pub(crate) use course::is_last_command;
-pub use course::{Course, DATE, DATE_END, HOSTNAME, Said};
+pub(crate) use prediction::is_last_command;
+pub use prediction::{DATE, DATE_END, HOSTNAME, OutputLine, PredictedRun};
 use std::sync::Arc;
 
 /// The main program of a container.
@@ -27,20 +32,20 @@ pub struct Program {
     /// The error that prevents it from starting, if any.
     pub missing: Option<Arc<str>>,
     /// Set if it exits on its own.
-    pub ends: Option<Ending>,
+    pub ends: Option<NaturalExit>,
     /// The signals that terminate it.
-    pub handles: Handles,
+    pub handles: HandledSignals,
     /// Delay from such a signal to the exit, and the exit code (`None` means 128 plus the signal number).
     pub stops: (Duration, Option<i32>),
     /// Whether this is the image's own server, to which the catalogue's logs, ports, health and memory apply.
     pub own: bool,
     /// The predicted behaviour of a command that is not the image's server.
-    pub course: Arc<Course>,
+    pub course: Arc<PredictedRun>,
 }
 
 /// How a process exits on its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ending {
+pub struct NaturalExit {
     /// Time from start to exit.
     pub after: Duration,
     /// Exit code.
@@ -49,7 +54,7 @@ pub struct Ending {
 
 /// The signals that terminate a process, besides SIGKILL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Handles {
+pub enum HandledSignals {
     /// No signals.
     Nothing,
     /// The usual termination signals: HUP, INT, QUIT and TERM.
@@ -64,7 +69,7 @@ pub const KILL: i32 = 9;
 pub const TERM: i32 = 15;
 
 /// Time for an entrypoint script to fail, or for an init process to forward a signal.
-const MOMENT: Duration = Duration::from_millis(10);
+const SHORT_DELAY: Duration = Duration::from_millis(10);
 
 /// The number of a signal: `SIGTERM`, `term`, `15`.
 pub fn signal(text: &str) -> Option<i32> {
@@ -92,7 +97,7 @@ pub(super) struct Launcher<'a> {
     pub spec: &'a ContainerSpec,
     /// A client has supplied its standard input.
     pub piped: bool,
-    pub find: &'a dyn Fn(&str) -> Found,
+    pub find: &'a dyn Fn(&str) -> ProgramLookup,
     pub environment: &'a dyn Fn() -> Environment,
 }
 
@@ -100,7 +105,7 @@ impl Launcher<'_> {
     /// Completes a program from [`Program::server`]. Returns the number of leading words that are only entrypoint
     /// wrappers, and how to run the rest.
     pub fn launch(&self, program: &mut Program) -> (usize, Launch) {
-        self.launch_within(program, course::BRIEF)
+        self.launch_within(program, prediction::STARTUP_LIMIT)
     }
 
     fn launch_within(&self, program: &mut Program, limit: u32) -> (usize, Launch) {
@@ -111,16 +116,17 @@ impl Launcher<'_> {
             let name = basename(name);
             name.ends_with("entrypoint.sh") || matches!(name, "tini" | "dumb-init" | "--")
         };
-        let passes_on = |name: &&String| {
-            *name == "--" || (wraps(name) && matches!((self.find)(name), Found::Present | Found::Unknown))
+        let is_wrapper = |name: &&String| {
+            *name == "--"
+                || (wraps(name) && matches!((self.find)(name), ProgramLookup::Present | ProgramLookup::Unknown))
         };
-        let skipped = words.iter().take_while(passes_on).count().min(words.len().saturating_sub(1));
+        let skipped = words.iter().take_while(is_wrapper).count().min(words.len().saturating_sub(1));
         let (wrapper, argv) = (words[..skipped].first(), &words[skipped..]);
         let launch = self.classify(program, wrapper, argv, limit);
-        let ignores = program.course.ignored & course::bit(TERM) != 0;
-        if self.spec.init == Some(true) && program.handles == Handles::Nothing && !ignores {
+        let ignores = program.course.ignored & prediction::bit(TERM) != 0;
+        if self.spec.init == Some(true) && program.handles == HandledSignals::Nothing && !ignores {
             // The init process is process 1, so signals have their default effect.
-            (program.handles, program.stops) = (Handles::Usual, (MOMENT, None));
+            (program.handles, program.stops) = (HandledSignals::Usual, (SHORT_DELAY, None));
         }
         (skipped, launch)
     }
@@ -128,22 +134,22 @@ impl Launcher<'_> {
     fn classify(&self, program: &mut Program, wrapper: Option<&String>, argv: &[String], limit: u32) -> Launch {
         let (spec, contents) = (self.spec, self.contents);
         let name = argv.first().map_or("", String::as_str);
-        let given =
+        let is_custom =
             (self.piped && exec::is_shell(name)) || contents.built || !spec.command.is_empty() || !spec.args.is_empty();
         // `/app` is also a common name for a compiled program.
-        let is_program = name == "/app" && (self.find)(name) != Found::Missing;
-        if !is_program && name.strip_prefix('/').is_some_and(|dir| official::FOLDERS.contains(&dir)) {
+        let is_program = name == "/app" && (self.find)(name) != ProgramLookup::Missing;
+        if !is_program && name.strip_prefix('/').is_some_and(|dir| official::ROOT_DIRECTORIES.contains(&dir)) {
             program.missing = Some(format!("exec: \"{name}\": is a directory: permission denied").into());
             return Launch::Waits;
         }
         // Entrypoint scripts pass options on to their server, except the one of nginx.
         let option = name.starts_with('-');
         let found = match wrapper {
-            Some(script) if option && script != "/docker-entrypoint.sh" => Found::Present,
-            _ if option => Found::Missing,
+            Some(script) if option && script != "/docker-entrypoint.sh" => ProgramLookup::Present,
+            _ if option => ProgramLookup::Missing,
             _ => (self.find)(name),
         };
-        if found == Found::Missing {
+        if found == ProgramLookup::Missing {
             if let Some(script) = wrapper {
                 return program.fail(format!("{script}: 47: exec: {name}: not found"), 127);
             }
@@ -152,20 +158,20 @@ impl Launcher<'_> {
         }
         if !self.piped && (spec.tty || spec.open_stdin) && argv.len() == 1 && (exec::is_shell(name) || name == "cat") {
             // Its input stays open.
-            program.follow(Course::default());
+            program.apply_prediction(PredictedRun::default());
             return Launch::Waits;
         }
         let described =
             self.behaviour.command.split(' ').next() == Some(name) && !programs::is_modelled(basename(name));
         // The default command of a language runtime is its interpreter, not a server.
         let runtime = self.behaviour.official && self.behaviour.guesses_ports && contents.servers.is_empty();
-        let server = (!given && !runtime) || option || described || contents.is_server(name);
+        let server = (!is_custom && !runtime) || option || described || contents.is_server(name);
         let client = || contents.reply(argv).is_some() || contents.probe(argv, &spec.env, None).is_some();
-        let script = found == Found::Script && (given || wrapper.is_none());
-        if script || (given && client()) || (!server && programs::is_tool(contents, basename(name))) {
-            let course = predict(argv, (self.environment)(), limit, self.find);
-            let waits = !self.piped && course.as_ref().is_some_and(Course::only_waits);
-            program.follow(course.unwrap_or_default());
+        let script = found == ProgramLookup::Script && (is_custom || wrapper.is_none());
+        if script || (is_custom && client()) || (!server && programs::is_tool(contents, basename(name))) {
+            let prediction = predict(argv, (self.environment)(), limit, self.find);
+            let waits = !self.piped && prediction.as_ref().is_some_and(PredictedRun::only_waits);
+            program.apply_prediction(prediction.unwrap_or_default());
             return if waits { Launch::Waits } else { Launch::Script };
         }
         if !server {
@@ -176,8 +182,15 @@ impl Launcher<'_> {
     }
 }
 
-fn predict(argv: &[String], environment: Environment, limit: u32, find: &dyn Fn(&str) -> Found) -> Option<Course> {
-    Course::predict(argv, environment, limit, &|name| matches!(find(name), Found::Present | Found::Unknown))
+fn predict(
+    argv: &[String],
+    environment: Environment,
+    limit: u32,
+    find: &dyn Fn(&str) -> ProgramLookup,
+) -> Option<PredictedRun> {
+    PredictedRun::predict(argv, environment, limit, &|name| {
+        matches!(find(name), ProgramLookup::Present | ProgramLookup::Unknown)
+    })
 }
 
 impl Program {
@@ -190,17 +203,17 @@ impl Program {
             contents: &contents,
             spec,
             piped: false,
-            find: &|name| Found::in_image(image, &contents, name),
+            find: &|name| ProgramLookup::in_image(image, &contents, name),
             environment: &|| Environment::new("/", variables().map(|(key, value)| (key.into(), value.into()))),
         };
         let mut program = Self::server(image, &contents, spec);
-        launcher.launch_within(&mut program, course::THOROUGH);
+        launcher.launch_within(&mut program, prediction::FULL_LIMIT);
         program
     }
 
     /// The container's command line, with the behaviour of the image's server.
     pub(super) fn server(image: &ImageBehaviour, contents: &Contents, spec: &ContainerSpec) -> Self {
-        let (entrypoint, cmd) = contents.made_from(image);
+        let (entrypoint, cmd) = contents.entrypoint_and_cmd(image);
         // If the real entrypoint is unknown, options are meant for the image's program.
         let options = spec.args.first().is_some_and(|first| first.starts_with('-'));
         let words = match () {
@@ -210,11 +223,11 @@ impl Program {
             () => [&entrypoint[..], &spec.args].concat(),
         };
         let mut program = Self {
-            command: line(&words).into(),
+            command: join_command_line(&words).into(),
             words: words.into(),
             missing: None,
             ends: None,
-            handles: Handles::Nothing,
+            handles: HandledSignals::Nothing,
             stops: (Duration::ZERO, None),
             own: true,
             course: Arc::default(),
@@ -226,39 +239,40 @@ impl Program {
     /// Takes on the behaviour of the image's server.
     pub(super) fn serve(&mut self, image: &ImageBehaviour) {
         self.own = true;
-        self.ends = image.exit.map(|exit| Ending { after: exit.after, code: exit.code });
-        self.handles = if image.stop.is_some() { Handles::Usual } else { Handles::Nothing };
+        self.ends = image.exit.map(|exit| NaturalExit { after: exit.after, code: exit.code });
+        self.handles = if image.stop.is_some() { HandledSignals::Usual } else { HandledSignals::Nothing };
         self.stops = (image.stop.unwrap_or_default(), Some(image.stop_code));
     }
 
     /// Whether `command` is a script whose end cannot be predicted. If so, it is no longer treated as the image's server.
     #[deprecated(note = "the simulator does not use it")]
     pub fn carried_out(&mut self, command: &[String]) -> bool {
-        let script = *self.course == Course::default() && self.missing.is_none() && exec::is_script(command);
+        let script = *self.course == PredictedRun::default() && self.missing.is_none() && exec::is_script(command);
         if script {
-            self.follow(Course::default());
+            self.apply_prediction(PredictedRun::default());
         }
         script
     }
 
-    fn follow(&mut self, course: Course) {
-        self.handles = if course.handled == 0 { Handles::Nothing } else { Handles::These(course.handled) };
-        (self.own, self.ends, self.stops) = (false, course.ends, (course.stops.0, Some(course.stops.1)));
-        self.course = Arc::new(course);
+    fn apply_prediction(&mut self, prediction: PredictedRun) {
+        self.handles =
+            if prediction.handled == 0 { HandledSignals::Nothing } else { HandledSignals::These(prediction.handled) };
+        (self.own, self.ends, self.stops) = (false, prediction.ends, (prediction.stops.0, Some(prediction.stops.1)));
+        self.course = Arc::new(prediction);
     }
 
     fn fail(&mut self, error: String, code: i32) -> Launch {
-        self.follow(Course::default());
-        self.ends = Some(Ending { after: MOMENT, code });
+        self.apply_prediction(PredictedRun::default());
+        self.ends = Some(NaturalExit { after: SHORT_DELAY, code });
         Launch::Fails(error)
     }
 
     /// The delay and exit code if `signal` terminates the program.
     pub fn ended_by(&self, signal: i32) -> Option<(Duration, i32)> {
         let handled = match self.handles {
-            Handles::Nothing => false,
-            Handles::Usual => matches!(signal, 1 | 2 | 3 | TERM),
-            Handles::These(signals) => signals & course::bit(signal) != 0,
+            HandledSignals::Nothing => false,
+            HandledSignals::Usual => matches!(signal, 1 | 2 | 3 | TERM),
+            HandledSignals::These(signals) => signals & prediction::bit(signal) != 0,
         };
         match signal {
             KILL => Some((Duration::ZERO, 137)),
@@ -277,18 +291,18 @@ pub(super) fn not_found(name: &str) -> String {
 }
 
 /// The entrypoint and the default command of an image.
-pub fn made_from(image: &ImageBehaviour, reference: &str) -> (Vec<String>, Vec<String>) {
-    Contents::of(reference).made_from(image)
+pub fn entrypoint_and_cmd(image: &ImageBehaviour, reference: &str) -> (Vec<String>, Vec<String>) {
+    Contents::of(reference).entrypoint_and_cmd(image)
 }
 
 /// Joins a command line as Docker displays it: arguments that contain a space are quoted, without escaping.
-fn line(words: &[String]) -> String {
-    let mut line = String::with_capacity(words.iter().map(|word| word.len() + 1).sum());
-    for (place, word) in words.iter().enumerate() {
-        let quote = if place > 0 && word.contains(' ') { "'" } else { "" };
-        line.extend([if place > 0 { " " } else { "" }, quote, word, quote]);
+fn join_command_line(words: &[String]) -> String {
+    let mut join_command_line = String::with_capacity(words.iter().map(|word| word.len() + 1).sum());
+    for (index, word) in words.iter().enumerate() {
+        let quote = if index > 0 && word.contains(' ') { "'" } else { "" };
+        join_command_line.extend([if index > 0 { " " } else { "" }, quote, word, quote]);
     }
-    line
+    join_command_line
 }
 
 /// The command line of a health check's `test`.
@@ -304,16 +318,17 @@ pub(super) fn test_command(test: &[String]) -> Vec<String> {
 pub(super) fn predict_test(
     test: &[String],
     environment: Environment,
-    find: &dyn Fn(&str) -> Found,
-) -> Option<(Ending, bool)> {
-    let course = predict(&test_command(test), environment, course::BRIEF, find).filter(|course| course.certain)?;
+    find: &dyn Fn(&str) -> ProgramLookup,
+) -> Option<(NaturalExit, bool)> {
+    let prediction = predict(&test_command(test), environment, prediction::STARTUP_LIMIT, find)
+        .filter(|prediction| prediction.certain)?;
     // A check that never ends exceeds any timeout.
-    Some((course.ends.unwrap_or(Ending { after: Duration::from_hours(24), code: 1 }), course.only_waits()))
+    Some((prediction.ends.unwrap_or(NaturalExit { after: Duration::from_hours(24), code: 1 }), prediction.only_waits()))
 }
 
 /// How long a health check takes and whether it succeeds, or `None` if that depends on the container.
 pub fn test(words: &[String]) -> Option<(Duration, bool)> {
-    let (ending, _) = predict_test(words, Environment::new("/", []), &|_| Found::Present)?;
+    let (ending, _) = predict_test(words, Environment::new("/", []), &|_| ProgramLookup::Present)?;
     Some((ending.after, ending.code == 0))
 }
 
@@ -337,7 +352,7 @@ mod tests {
 
     /// The commands used in the recordings.
     #[test]
-    fn recorded_commands_do_what_they_did() {
+    fn recorded_commands_match() {
         assert_eq!(ends(&["sh", "-c", "exit 2"]), Some((0, 2)));
         assert_eq!(ends(&["/bin/sh", "-c", "exit 3"]), Some((0, 3)));
         assert_eq!(ends(&["sh", "-c", "sleep 1; exit 1"]), Some((1000, 1)));
@@ -357,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_understood_behaves_like_the_image() {
+    fn unknown_commands_behave_like_the_image() {
         let own = run(&["redis-server", "--appendonly", "yes"]);
         assert_eq!((own.own, own.missing.as_deref(), own.ends), (true, None, None));
         assert_eq!(&*run(&["-g", "daemon off;"]).command, "/entrypoint.sh -g 'daemon off;'");
@@ -372,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_the_image_lacks_cannot_be_started() {
+    fn missing_program_cannot_start() {
         let image = ImageBehaviour { lacks: vec!["curl".into(), "/entrypoint.sh".into()], ..Default::default() };
         let spec = |args: &[&str]| ContainerSpec {
             args: args.iter().map(|word| (*word).to_owned()).collect(),
@@ -387,8 +402,8 @@ mod tests {
     }
 
     #[test]
-    fn a_test_of_health_that_needs_no_program_is_known_beforehand() {
-        let shell = |line: &str| test(&["CMD-SHELL".into(), line.into()]);
+    fn shell_only_health_checks_are_predicted() {
+        let shell = |join_command_line: &str| test(&["CMD-SHELL".into(), join_command_line.into()]);
         assert_eq!((shell("false"), shell("exit 0")), (Some((Duration::ZERO, false)), Some((Duration::ZERO, true))));
         assert_eq!(shell("sleep 3; exit 0"), Some((Duration::from_secs(3), true)));
         assert_eq!(shell("curl -f http://localhost/ || exit 1"), None);

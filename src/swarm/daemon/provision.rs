@@ -8,10 +8,13 @@
 
 mod templates;
 
+#[doc(hidden)]
+pub use self::NetworkInstance as Instance;
 use crate::engine::{Duration, Time};
 use crate::swarm::api::FileTarget;
 use crate::swarm::object::{
-    Attachment, ContainerId, FileKey, FileKind, Guest, Network, NetworkKey, StoredFile, Subnet, Task, TaskKey,
+    Attachment, ContainerAttachment, ContainerId, FileKey, FileKind, Network, NetworkKey, StoredFile, Subnet, Task,
+    TaskKey,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,13 +22,13 @@ use std::sync::Arc;
 /// How long a task waits for its node's network attachments.
 pub(super) const ATTACHMENT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval at which a waiting task rechecks them.
-const POLL: Duration = Duration::from_millis(100);
+const ATTACHMENT_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The task's error after that timeout.
 pub(super) const NO_ATTACHMENT: &str = "node is missing network attachments, ip addresses may be exhausted";
 
 /// A swarm network instantiated on a host.
 #[derive(Clone, Debug)]
-pub struct Instance {
+pub struct NetworkInstance {
     /// The network.
     pub network: Arc<Network>,
     /// When it was instantiated.
@@ -53,12 +56,12 @@ pub struct Provision {
     /// The node's network attachments, as last sent by the manager.
     attachments: Arc<[Attachment]>,
     /// Attachments of local standalone containers, as last sent by the manager.
-    guests: Arc<[Guest]>,
-    instances: BTreeMap<NetworkKey, Instance>,
+    container_attachments: Arc<[ContainerAttachment]>,
+    instances: BTreeMap<NetworkKey, NetworkInstance>,
     /// The subnets of the host's bridges, which share one address space with its overlay networks.
     pub(super) bridge_subnets: Vec<Subnet>,
     /// Networks created (`true`) or removed whose events have not been emitted yet.
-    news: Vec<(bool, Arc<Network>)>,
+    pending_events: Vec<(bool, Arc<Network>)>,
     /// The time as of which the kernel's overlay encryption keys are frozen while the daemon is down.
     pub keys_of: Time,
     files: BTreeMap<FileKey, Arc<StoredFile>>,
@@ -78,41 +81,49 @@ impl Provision {
     }
 
     /// The swarm networks instantiated on this host.
-    pub fn instances(&self) -> impl Iterator<Item = &Instance> {
+    pub fn instances(&self) -> impl Iterator<Item = &NetworkInstance> {
         self.instances.values()
     }
 
     /// A standalone container's usable attachments: those with an address, on an instantiated network.
     pub fn guest(&self, container: ContainerId) -> impl Iterator<Item = &Attachment> {
-        let own = self.guests.iter().filter(move |guest| guest.container == container && guest.place.address.is_some());
-        own.map(|guest| &guest.place).filter(|place| self.instances.contains_key(&place.network.key))
+        let matching = self
+            .container_attachments
+            .iter()
+            .filter(move |entry| entry.container == container && entry.place.address.is_some());
+        matching.map(|entry| &entry.place).filter(|attachment| self.instances.contains_key(&attachment.network.key))
     }
 
     /// A standalone container's attachment to the network with this name or ID.
     pub fn guest_on(&self, container: ContainerId, network: &str) -> Option<&Attachment> {
-        self.guest(container).find(|place| place.network.is_called(network))
+        self.guest(container).find(|attachment| attachment.network.is_called(network))
     }
 
     /// Standalone containers that have attachments.
-    pub(in crate::swarm) fn guests(&self) -> impl Iterator<Item = ContainerId> {
-        self.guests.iter().map(|guest| guest.container)
+    pub(in crate::swarm) fn container_attachments(&self) -> impl Iterator<Item = ContainerId> {
+        self.container_attachments.iter().map(|entry| entry.container)
     }
 
     /// Releases a standalone container's attachment to `network`, or all of them if `None`.
-    pub(in crate::swarm) fn forget_guest(&mut self, container: ContainerId, network: Option<NetworkKey>) {
-        let gone =
-            |guest: &Guest| guest.container == container && network.is_none_or(|key| guest.place.network.key == key);
-        self.guests = self.guests.iter().filter(|guest| !gone(guest)).cloned().collect();
+    pub(in crate::swarm) fn release_attachments(&mut self, container: ContainerId, network: Option<NetworkKey>) {
+        let is_released = |entry: &ContainerAttachment| {
+            entry.container == container && network.is_none_or(|key| entry.place.network.key == key)
+        };
+        self.container_attachments =
+            self.container_attachments.iter().filter(|entry| !is_released(entry)).cloned().collect();
     }
 
-    fn has_places(&self, task: &Task) -> bool {
-        let there = |key: NetworkKey| self.attachments.iter().any(|place| place.network.key == key);
-        task.networks.iter().filter(|place| !place.network.is_node_local()).all(|place| there(place.network.key))
+    fn has_attachments(&self, task: &Task) -> bool {
+        let is_attached = |key: NetworkKey| self.attachments.iter().any(|attachment| attachment.network.key == key);
+        task.networks
+            .iter()
+            .filter(|attachment| !attachment.network.is_node_local())
+            .all(|attachment| is_attached(attachment.network.key))
     }
 
     /// Returns the task if the node is attached to all of its networks. Otherwise queues it to wait.
     pub(super) fn admit(&mut self, task: Arc<Task>, operation: u32, now: Time) -> Option<Arc<Task>> {
-        if self.has_places(&task) {
+        if self.has_attachments(&task) {
             self.join(&task, now);
             return Some(task);
         }
@@ -121,10 +132,10 @@ impl Provision {
     }
 
     /// Rechecks a waiting task. Returns it with `true` if it is ready, or `false` if it has timed out.
-    pub(super) fn look(&mut self, task: TaskKey, operation: u32, now: Time) -> Option<(Arc<Task>, bool)> {
-        let (since, known, waiting) = self.waiting.get(&task)?;
-        let ready = self.has_places(waiting);
-        if *known != operation || !(ready || now >= *since + ATTACHMENT_TIMEOUT) {
+    pub(super) fn poll_waiting(&mut self, task: TaskKey, operation: u32, now: Time) -> Option<(Arc<Task>, bool)> {
+        let (since, waiting_operation, waiting) = self.waiting.get(&task)?;
+        let ready = self.has_attachments(waiting);
+        if *waiting_operation != operation || !(ready || now >= *since + ATTACHMENT_TIMEOUT) {
             return None;
         }
         let (_, _, task) = self.waiting.remove(&task)?;
@@ -144,31 +155,34 @@ impl Provision {
     pub(super) fn attach(
         &mut self,
         attachments: Arc<[Attachment]>,
-        guests: Arc<[Guest]>,
+        container_attachments: Arc<[ContainerAttachment]>,
         now: Time,
     ) -> Vec<(Time, TaskKey, u32)> {
-        (self.attachments, self.guests) = (attachments, guests);
-        let visited = |place: &Attachment| {
-            self.guests
+        (self.attachments, self.container_attachments) = (attachments, container_attachments);
+        let has_container = |attachment: &Attachment| {
+            self.container_attachments
                 .iter()
-                .any(|guest| guest.place.address.is_some() && guest.place.network.key == place.network.key)
+                .any(|entry| entry.place.address.is_some() && entry.place.network.key == attachment.network.key)
         };
-        let places = self.attachments.clone();
-        let wanted: Vec<_> = places.iter().filter(|place| place.network.spec.ingress || visited(place)).collect();
-        for place in wanted {
-            if !(place.network.spec.ingress && self.overlaps_bridge(&place.network)) {
-                self.set_up(&place.network, now);
+        let node_attachments = self.attachments.clone();
+        let needed: Vec<_> = node_attachments
+            .iter()
+            .filter(|attachment| attachment.network.spec.ingress || has_container(attachment))
+            .collect();
+        for attachment in needed {
+            if !(attachment.network.spec.ingress && self.overlaps_bridge(&attachment.network)) {
+                self.instantiate(&attachment.network, now);
             }
         }
-        let kept = |key: NetworkKey| places.iter().any(|place| place.network.key == key);
-        let gone = self.instances.iter().filter(|(key, instance)| instance.users.is_empty() && !kept(**key));
-        for key in gone.map(|(key, _)| *key).collect::<Vec<_>>() {
+        let kept = |key: NetworkKey| node_attachments.iter().any(|attachment| attachment.network.key == key);
+        let unused = self.instances.iter().filter(|(key, instance)| instance.users.is_empty() && !kept(**key));
+        for key in unused.map(|(key, _)| *key).collect::<Vec<_>>() {
             self.drop_network(key);
         }
-        let ready = self.waiting.iter().filter(|(_, (_, _, task))| self.has_places(task));
+        let ready = self.waiting.iter().filter(|(_, (_, _, task))| self.has_attachments(task));
         let ready = ready.map(|(key, (since, operation, _))| {
-            let polls = (now - *since).as_nanos().div_euclid(POLL.as_nanos()) + 1;
-            (*since + POLL * polls, *key, *operation)
+            let polls = (now - *since).as_nanos().div_euclid(ATTACHMENT_POLL_INTERVAL.as_nanos()) + 1;
+            (*since + ATTACHMENT_POLL_INTERVAL * polls, *key, *operation)
         });
         ready.collect()
     }
@@ -182,54 +196,56 @@ impl Provision {
         self.instances().any(|instance| overlaps(&instance.network, subnet))
     }
 
-    fn set_up(&mut self, network: &Arc<Network>, now: Time) -> &mut Instance {
+    fn instantiate(&mut self, network: &Arc<Network>, now: Time) -> &mut NetworkInstance {
         self.instances.entry(network.key).or_insert_with(|| {
-            self.news.push((true, network.clone()));
-            Instance { network: network.clone(), created_at: now, users: BTreeSet::new() }
+            self.pending_events.push((true, network.clone()));
+            NetworkInstance { network: network.clone(), created_at: now, users: BTreeSet::new() }
         })
     }
 
     fn drop_network(&mut self, key: NetworkKey) {
-        self.news.extend(self.instances.remove(&key).map(|instance| (false, instance.network)));
+        self.pending_events.extend(self.instances.remove(&key).map(|instance| (false, instance.network)));
     }
 
     /// Drops all state when the host leaves the swarm.
     pub(super) fn leave_swarm(&mut self) {
-        let gone = std::mem::take(self);
-        self.news = gone.instances.into_values().map(|instance| (false, instance.network)).collect();
+        let previous = std::mem::take(self);
+        self.pending_events = previous.instances.into_values().map(|instance| (false, instance.network)).collect();
     }
 
     /// Takes the networks created (`true`) or removed since the last call.
-    pub(super) fn take_news(&mut self) -> Vec<(bool, Arc<Network>)> {
-        std::mem::take(&mut self.news)
+    pub(super) fn take_network_events(&mut self) -> Vec<(bool, Arc<Network>)> {
+        std::mem::take(&mut self.pending_events)
     }
 
     /// Instantiates a task's networks, skipping any whose subnet is in use on this host. That can happen if the swarm
     /// removed a network and reallocated its subnet while containers were still attached.
     pub(super) fn join(&mut self, task: &Task, now: Time) {
-        for place in task.networks.iter().filter(|place| !place.network.is_node_local()) {
-            if self.overlaps_bridge(&place.network)
-                || self.instances.values().any(|other| other.network.overlaps(&place.network))
+        for attachment in task.networks.iter().filter(|attachment| !attachment.network.is_node_local()) {
+            if self.overlaps_bridge(&attachment.network)
+                || self.instances.values().any(|other| other.network.overlaps(&attachment.network))
             {
                 continue;
             }
-            self.set_up(&place.network, now).users.insert(task.key);
+            self.instantiate(&attachment.network, now).users.insert(task.key);
         }
     }
 
     /// Whether all of a task's networks are instantiated.
     pub(super) fn has_joined(&self, task: &Task) -> bool {
-        let here = |place: &Attachment| {
-            self.instances.get(&place.network.key).is_some_and(|instance| instance.network.id == place.network.id)
+        let is_instantiated = |attachment: &Attachment| {
+            self.instances
+                .get(&attachment.network.key)
+                .is_some_and(|instance| instance.network.id == attachment.network.id)
         };
-        task.networks.iter().filter(|place| !place.network.is_node_local()).all(here)
+        task.networks.iter().filter(|attachment| !attachment.network.is_node_local()).all(is_instantiated)
     }
 
     /// Detaches a task from its networks when its container exits.
     pub(super) fn leave(&mut self, task: &Task) {
         self.expansions.remove(&task.key);
-        for place in task.networks.iter() {
-            if let Some(instance) = self.instances.get_mut(&place.network.key) {
+        for attachment in task.networks.iter() {
+            if let Some(instance) = self.instances.get_mut(&attachment.network.key) {
                 instance.users.remove(&task.key);
             }
         }
@@ -238,21 +254,21 @@ impl Provision {
     /// Detaches a task that the agent stopped or removed, and removes its networks if they are now unused.
     pub(super) fn take_down(&mut self, task: &Task) {
         self.leave(task);
-        for place in task.networks.iter().filter(|place| !place.network.spec.ingress) {
-            let key = place.network.key;
-            let visited = self.guests.iter().any(|guest| guest.place.network.key == key);
-            if !visited && self.instances.get(&key).is_some_and(|instance| instance.users.is_empty()) {
+        for attachment in task.networks.iter().filter(|attachment| !attachment.network.spec.ingress) {
+            let key = attachment.network.key;
+            let has_container = self.container_attachments.iter().any(|entry| entry.place.network.key == key);
+            if !has_container && self.instances.get(&key).is_some_and(|instance| instance.users.is_empty()) {
                 self.drop_network(key);
             }
         }
     }
 
     /// Applies a complete or incremental update of the secrets and configs.
-    pub(super) fn provide(&mut self, complete: bool, files: Vec<Arc<StoredFile>>, gone: &[FileKey]) {
+    pub(super) fn provide(&mut self, complete: bool, files: Vec<Arc<StoredFile>>, removed: &[FileKey]) {
         if complete {
             self.files.clear();
         }
-        for key in gone {
+        for key in removed {
             self.files.remove(key);
         }
         self.files.extend(files.into_iter().map(|file| (file.key, file)));
@@ -292,7 +308,7 @@ impl Provision {
 
     /// The error if a task's secrets or configs are unavailable. A rollback can restore a reference to one that has
     /// since been removed.
-    pub(super) fn lacks(&self, task: &Task) -> Option<String> {
+    pub(super) fn files_error(&self, task: &Task) -> Option<String> {
         let container = &task.spec.api.container_spec;
         let has = |kind: FileKind, id: &str| self.file(kind, id).is_some();
         let secret = container.secrets.iter().find(|secret| !has(FileKind::Secret, &secret.id));

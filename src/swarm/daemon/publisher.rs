@@ -9,15 +9,15 @@ use super::Engine;
 use super::engine::Container;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::swarm::network::Sandbox;
-use crate::swarm::network::record::{Endpoint, Record, RecordKey, Served, Table};
+use crate::swarm::network::SandboxEvent;
+use crate::swarm::network::record::{Endpoint, EndpointRecord, Record, RecordKey, Table};
 use crate::swarm::network::spread::Update;
 use crate::swarm::network::view::View;
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
 /// Delay between the exit of a container's process and the removal of its sandbox.
-pub(crate) const TEAR_DOWN: Duration = Duration::from_millis(100);
+pub(crate) const SANDBOX_TEARDOWN_DELAY: Duration = Duration::from_millis(100);
 
 /// Applies a node's own changes to its view, and collects the updates for the other nodes.
 pub(crate) struct Publisher<'a> {
@@ -29,28 +29,34 @@ pub(crate) struct Publisher<'a> {
 }
 
 impl Publisher<'_> {
-    /// Handles a step in a container's life. `Ended` is expected [`TEAR_DOWN`] after the exit.
-    pub(crate) fn container(&mut self, container: ContainerId, step: Sandbox) {
+    /// Handles a step in a container's life. `Ended` is expected [`SANDBOX_TEARDOWN_DELAY`] after the exit.
+    pub(crate) fn container(&mut self, container: ContainerId, step: SandboxEvent) {
         let endpoint = Endpoint { host: self.host, container };
         let found = self.engine.containers.get(&container);
         match step {
             // It may have been disabled since it first became healthy.
-            Sandbox::Serves if self.view.is_served(endpoint) => {}
-            Sandbox::Joined | Sandbox::Serves => {
+            SandboxEvent::Serves if self.view.is_served(endpoint) => {}
+            SandboxEvent::Joined | SandboxEvent::Serves => {
                 if let Some(container) = found {
                     self.started(container, step);
                 }
             }
-            Sandbox::Stops => {
+            SandboxEvent::Stops => {
                 for (key, record) in self.view.records_of(endpoint) {
-                    if let Record::Served(served) = record {
-                        self.put(key, Record::Served(Arc::new(Served { disabled: true, ..Served::clone(&served) })));
+                    if let Record::Served(endpoint_record) = record {
+                        self.put(
+                            key,
+                            Record::Served(Arc::new(EndpointRecord {
+                                disabled: true,
+                                ..EndpointRecord::clone(&endpoint_record)
+                            })),
+                        );
                     }
                 }
             }
-            Sandbox::Leaves(network) => self.delete(endpoint, &|key| key.network == network),
-            Sandbox::Ended if found.is_some_and(|container| container.runs()) => {}
-            Sandbox::Ended => self.delete(endpoint, &|_| true),
+            SandboxEvent::Leaves(network) => self.delete(endpoint, &|key| key.network == network),
+            SandboxEvent::Ended if found.is_some_and(|container| container.runs()) => {}
+            SandboxEvent::Ended => self.delete(endpoint, &|_| true),
         }
     }
 
@@ -58,7 +64,7 @@ impl Publisher<'_> {
     pub(crate) fn follow_networks(&mut self) {
         let provision = &self.engine.provision;
         let wanted = || provision.instances().map(|instance| instance.network.key);
-        let joined = || self.view.networks().map(|known| known.network.key);
+        let joined = || self.view.networks().map(|network_view| network_view.network.key);
         if wanted().eq(joined()) {
             return;
         }
@@ -79,19 +85,19 @@ impl Publisher<'_> {
         }
     }
 
-    fn started(&mut self, container: &Container, step: Sandbox) {
+    fn started(&mut self, container: &Container, step: SandboxEvent) {
         let Some(task) = container.task() else { return self.standalone_started(container) };
         let endpoint = Endpoint { host: self.host, container: container.id };
-        if step == Sandbox::Joined && self.view.is_served(endpoint) {
+        if step == SandboxEvent::Joined && self.view.is_served(endpoint) {
             // Left over from a run that has just ended.
             self.delete(endpoint, &|key| key.table == Table::Endpoint);
         }
         for attachment in task.networks.iter().filter(|attachment| !attachment.network.is_node_local()) {
             let key = |table| RecordKey { network: attachment.network.key, table, endpoint };
-            if let (Sandbox::Joined, Some(address)) = (step, attachment.address) {
+            if let (SandboxEvent::Joined, Some(address)) = (step, attachment.address) {
                 self.put(key(Table::Peer), Record::Peer(address));
-            } else if let Some(served) = Served::of(task, attachment, names(container)) {
-                self.put(key(Table::Endpoint), Record::Served(Arc::new(served)));
+            } else if let Some(endpoint_record) = EndpointRecord::of(task, attachment, names(container)) {
+                self.put(key(Table::Endpoint), Record::Served(Arc::new(endpoint_record)));
             }
         }
     }
@@ -102,14 +108,14 @@ impl Publisher<'_> {
         for attachment in self.engine.provision.guest(container.id) {
             let Some(address) = attachment.address else { continue };
             let mut names = names(container);
-            for request in container.own().iter().flat_map(|own| &own.endpoints) {
+            for request in container.own().iter().flat_map(|standalone| &standalone.endpoints) {
                 if attachment.network.is_called(&request.network) {
                     names.extend(request.aliases.iter().map(|alias| Arc::from(alias.as_str())));
                 }
             }
             let key = |table| RecordKey { network: attachment.network.key, table, endpoint };
             self.put(key(Table::Peer), Record::Peer(address));
-            self.put(key(Table::Endpoint), Record::Served(Arc::new(Served::of_guest(address, names))));
+            self.put(key(Table::Endpoint), Record::Served(Arc::new(EndpointRecord::of_guest(address, names))));
         }
     }
 

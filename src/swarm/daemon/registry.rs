@@ -27,7 +27,7 @@ pub struct Registry {
     down: bool,
     delay: Duration,
     /// Hosts that cannot reach the registries.
-    lost: BTreeSet<HostId>,
+    unreachable_from: BTreeSet<HostId>,
     /// The number of outages so far: global, and per host.
     outages: (u64, BTreeMap<HostId, u64>),
     pub(crate) distribution: Arc<distribution::Distribution>,
@@ -66,20 +66,24 @@ impl Registry {
                 self.outages.0 += 1;
             }
             (RegistryChange::Down, false) => {
-                self.lost.extend(hosts);
+                self.unreachable_from.extend(hosts);
                 for host in hosts {
                     *self.outages.1.entry(*host).or_default() += 1;
                 }
             }
-            (RegistryChange::Up | RegistryChange::Slow(_), false) => self.lost.retain(|host| !hosts.contains(host)),
-            (RegistryChange::Up, true) => (self.down, self.delay, self.lost) = (false, Duration::ZERO, BTreeSet::new()),
-            (RegistryChange::Slow(by), true) => (self.down, self.delay) = (false, by),
+            (RegistryChange::Up | RegistryChange::Slow(_), false) => {
+                self.unreachable_from.retain(|host| !hosts.contains(host))
+            }
+            (RegistryChange::Up, true) => {
+                (self.down, self.delay, self.unreachable_from) = (false, Duration::ZERO, BTreeSet::new())
+            }
+            (RegistryChange::Slow(delay), true) => (self.down, self.delay) = (false, delay),
         }
     }
 
     /// Whether `host` can reach the registries.
     pub fn reaches(&self, host: HostId) -> bool {
-        !self.down && !self.lost.contains(&host)
+        !self.down && !self.unreachable_from.contains(&host)
     }
 
     /// Whether the registries are down for all hosts.
@@ -89,7 +93,7 @@ impl Registry {
 
     /// The hosts that are individually cut off from the registries.
     pub fn lost(&self) -> impl Iterator<Item = HostId> {
-        self.lost.iter().copied()
+        self.unreachable_from.iter().copied()
     }
 
     /// The delay added to every response.
@@ -135,8 +139,8 @@ impl PullError {
         let name = repository(rest);
         let tag = rest.strip_prefix(name).and_then(|tag| tag.strip_prefix(':')).unwrap_or("latest");
         // An IP address needs no DNS lookup.
-        let address = domain.split(':').next().unwrap_or(domain).parse::<std::net::Ipv4Addr>().is_ok();
-        let dial = if address {
+        let is_ip = domain.split(':').next().unwrap_or(domain).parse::<std::net::Ipv4Addr>().is_ok();
+        let dial = if is_ip {
             format!("dial tcp {host}: connect: network is unreachable")
         } else {
             let bare = host.split(':').next().unwrap_or(host);
@@ -168,7 +172,7 @@ pub(crate) fn pin_image(
     catalogue: &Catalogue,
 ) -> (Request, Vec<String>) {
     let mut request = request.clone();
-    let (spec, asked) = match &mut request {
+    let (spec, query) = match &mut request {
         Request::ServiceCreate { spec, query_registry } | Request::ServiceUpdate { spec, query_registry, .. } => {
             (spec, *query_registry)
         }
@@ -176,12 +180,12 @@ pub(crate) fn pin_image(
     };
     let image = &mut spec.task_template.container_spec.image;
     // An invalid reference is passed on for the manager to reject.
-    if !asked || image.contains('@') || Reference::parse(image).is_err() {
+    if !query || image.contains('@') || Reference::parse(image).is_err() {
         return (request, Vec::new());
     }
-    let mut by = registry.client(host, name, image);
-    by.logged_in &= with_credentials;
-    let Ok(pushed) = registry.locate(image, by, catalogue) else {
+    let mut requester = registry.client(host, name, image);
+    requester.logged_in &= with_credentials;
+    let Ok(pushed) = registry.locate(image, requester, catalogue) else {
         let warning = format!(
             "image {image} could not be accessed on a registry to record\nits digest. Each node will access {image} independently,\npossibly leading to different nodes running different\nversions of the image.\n"
         );
@@ -197,8 +201,11 @@ pub(crate) fn pin_image(
 /// represent their many platforms, and all others only amd64.
 fn platforms(image: &str) -> Vec<Platform> {
     let official = !repository(familiar(image)).contains('/');
-    let built: &[&str] = if official { &["amd64", "arm64"] } else { &["amd64"] };
-    built.iter().map(|built| Platform { architecture: (*built).into(), os: "linux".into() }).collect()
+    let architecture: &[&str] = if official { &["amd64", "arm64"] } else { &["amd64"] };
+    architecture
+        .iter()
+        .map(|architecture| Platform { architecture: (*architecture).into(), os: "linux".into() })
+        .collect()
 }
 
 /// Returns the digest of a reference. It does not depend on the seed or the registry.
@@ -232,7 +239,7 @@ mod tests {
 
     /// The expected messages were recorded from Docker 29.
     #[test]
-    fn the_texts_are_as_recorded() {
+    fn pull_errors_match_docker() {
         assert_eq!(
             PullError::Unreachable.text("docker.io/diamol/nope:1.0", RESOLVER),
             "failed to resolve reference \"docker.io/diamol/nope:1.0\": failed to do request: Head \"https://registry-1.docker.io/v2/diamol/nope/manifests/1.0\": dial tcp: lookup registry-1.docker.io on 10.255.255.53:53: dial udp 10.255.255.53:53: connect: network is unreachable"
@@ -256,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_lost_by_all_or_by_some_and_found_again() {
+    fn outages_apply_globally_or_per_host() {
         let (one, two) = (HostId(0), HostId(1));
         let mut registry = Registry::default();
         registry.change(RegistryChange::Down, &[one]);
@@ -273,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn what_it_says_of_an_image_depends_on_the_host_first() {
+    fn unreachable_takes_precedence_over_missing() {
         let image = ImageBehaviour {
             missing: true,
             reachable_from: Hosts::Named(vec!["w1".into()]),

@@ -2,9 +2,11 @@
 //!
 //! Source: moby `volume/service`; cli.md §13.
 
+#[doc(hidden)]
+pub use self::{anonymous_name as unnamed, is_anonymous_name as is_unnamed};
 use super::Daemon;
-use super::engine::written::folder_of;
-use super::engine::{Occurrence, Subject};
+use super::engine::filesystem::volume_path;
+use super::engine::{EngineEvent, EventSubject};
 use crate::engine::{Seed, Time};
 use crate::swarm::api::{Answer, ApiError, Filters, Labels, Pruned, Response, Volume, VolumeCreate, time::rfc3339};
 use crate::swarm::object::ContainerId;
@@ -13,10 +15,10 @@ use std::sync::Arc;
 
 /// The volumes of a host, by name.
 #[derive(Clone, Debug, Default)]
-pub struct Volumes(BTreeMap<String, Kept>);
+pub struct Volumes(BTreeMap<String, VolumeRecord>);
 
 #[derive(Clone, Debug)]
-struct Kept {
+struct VolumeRecord {
     created_at: Time,
     driver: String,
     labels: Option<Labels>,
@@ -31,30 +33,35 @@ impl Volumes {
         if self.0.contains_key(name) {
             return false;
         }
-        let anonymous = is_unnamed(name);
+        let anonymous = is_anonymous_name(name);
         if anonymous {
             labels.insert("com.docker.volume.anonymous".into(), String::new());
         }
-        let some = |labels: Labels| Some(labels).filter(|labels| !labels.is_empty());
-        let kept =
-            Kept { created_at: now, driver: "local".into(), labels: some(labels), options: some(options), anonymous };
-        self.0.insert(name.to_owned(), kept);
+        let non_empty = |labels: Labels| Some(labels).filter(|labels| !labels.is_empty());
+        let record = VolumeRecord {
+            created_at: now,
+            driver: "local".into(),
+            labels: non_empty(labels),
+            options: non_empty(options),
+            anonymous,
+        };
+        self.0.insert(name.to_owned(), record);
         true
     }
 
     /// Records the plugin that a new volume belongs to.
     pub(crate) fn set_driver(&mut self, name: &str, driver: &str) {
-        if let Some(kept) = self.0.get_mut(name).filter(|_| !matches!(driver, "" | "local")) {
-            kept.driver = super::images::with_tag(driver);
+        if let Some(record) = self.0.get_mut(name).filter(|_| !matches!(driver, "" | "local")) {
+            record.driver = super::images::with_tag(driver);
         }
     }
 
     pub(crate) fn driver(&self, name: &str) -> &str {
-        self.0.get(name).map_or("local", |kept| &kept.driver)
+        self.0.get(name).map_or("local", |record| &record.driver)
     }
 
     pub(crate) fn uses_driver(&self, driver: &str) -> bool {
-        self.0.values().any(|kept| kept.driver == driver)
+        self.0.values().any(|record| record.driver == driver)
     }
 
     /// Whether the volume exists.
@@ -69,39 +76,39 @@ impl Volumes {
 
     /// Whether the volume is on a file server, where all hosts would share it.
     pub fn is_remote(&self, name: &str) -> bool {
-        let options = self.0.get(name).and_then(|kept| kept.options.as_ref());
+        let options = self.0.get(name).and_then(|record| record.options.as_ref());
         let kind = options.and_then(|options| options.get("type")).map_or("", String::as_str);
         ["nfs", "cifs", "smb"].iter().any(|remote| kind.starts_with(remote))
     }
 
-    fn show(&self, name: &str) -> Option<Volume> {
-        let kept = self.0.get(name)?;
-        let whole = kept.created_at.nanos() - kept.created_at.nanos().rem_euclid(1_000_000_000);
+    fn inspect(&self, name: &str) -> Option<Volume> {
+        let record = self.0.get(name)?;
+        let truncated = record.created_at.nanos() - record.created_at.nanos().rem_euclid(1_000_000_000);
         Some(Volume {
-            created_at: rfc3339(whole),
-            driver: kept.driver.clone(),
-            labels: kept.labels.clone(),
-            mountpoint: folder_of(name),
+            created_at: rfc3339(truncated),
+            driver: record.driver.clone(),
+            labels: record.labels.clone(),
+            mountpoint: volume_path(name),
             name: name.to_owned(),
-            options: kept.options.clone(),
+            options: record.options.clone(),
             scope: "local".into(),
         })
     }
 }
 
 /// The name of an anonymous volume.
-pub fn unnamed(seed: Seed, container: ContainerId, place: usize) -> String {
-    let key = seed.key("volume.anonymous", &(container.0, place));
+pub fn anonymous_name(seed: Seed, container: ContainerId, index: usize) -> String {
+    let key = seed.key("volume.anonymous", &(container.0, index));
     format!("{:032x}{:032x}", key.at_u128(0), key.at_u128(1))
 }
 
 /// Whether this is the name of an anonymous volume.
-pub fn is_unnamed(name: &str) -> bool {
+pub fn is_anonymous_name(name: &str) -> bool {
     name.len() == 64 && name.bytes().all(|b| b.is_ascii_hexdigit())
 }
 
 /// The error for an invalid volume name.
-pub(super) fn bad_name(name: &str) -> Option<String> {
+pub(super) fn name_error(name: &str) -> Option<String> {
     if name.chars().count() == 1 {
         return Some(format!(
             "create {name}: volume name is too short, names should be at least two alphanumeric characters"
@@ -115,14 +122,17 @@ pub(super) fn bad_name(name: &str) -> Option<String> {
     })
 }
 
-fn no_such(name: &str) -> ApiError {
+fn no_such_volume(name: &str) -> ApiError {
     ApiError::new(404, format!("get {name}: no such volume"))
 }
 
 impl Daemon<'_> {
-    fn volume_event(&self, action: &'static str, name: &str) -> Occurrence {
+    fn volume_event(&self, action: &'static str, name: &str) -> EngineEvent {
         let at = self.wall();
-        Occurrence { at, subject: Subject::Volume { action, name: name.to_owned(), container: None, place: None } }
+        EngineEvent {
+            at,
+            subject: EventSubject::Volume { action, name: name.to_owned(), container: None, place: None },
+        }
     }
 
     /// The containers that mount a volume.
@@ -133,25 +143,25 @@ impl Daemon<'_> {
         self.engine.containers.values().filter(mounts).map(|container| container.id.text()).collect()
     }
 
-    pub(super) fn volume_create(&mut self, wanted: &VolumeCreate) -> Answer {
-        if !self.has_volume_driver(&wanted.driver) {
+    pub(super) fn volume_create(&mut self, request: &VolumeCreate) -> Answer {
+        if !self.has_volume_driver(&request.driver) {
             let text = format!(
                 "create {}: error looking up volume plugin {}: plugin \"{}\" not found",
-                wanted.name, wanted.driver, wanted.driver
+                request.name, request.driver, request.driver
             );
             return Err(ApiError::new(404, text).into());
         }
-        let name = match wanted.name.as_str() {
+        let name = match request.name.as_str() {
             "" => self.cx.ids.local_network(self.name, "volume"),
-            name => match bad_name(name) {
+            name => match name_error(name) {
                 Some(text) => return Err(ApiError::new(400, text).into()),
                 None => name.to_owned(),
             },
         };
         let now = self.wall();
-        if self.engine.volumes.add(&name, wanted.labels.clone(), wanted.options.clone(), now) {
-            self.engine.volumes.set_driver(&name, &wanted.driver);
-            self.engine.paths.put_folder(&folder_of(&name), now);
+        if self.engine.volumes.add(&name, request.labels.clone(), request.options.clone(), now) {
+            self.engine.volumes.set_driver(&name, &request.driver);
+            self.engine.paths.put_folder(&volume_path(&name), now);
             let event = self.volume_event("create", &name);
             self.events_happened(vec![event]);
         }
@@ -159,26 +169,27 @@ impl Daemon<'_> {
     }
 
     pub(super) fn volume_inspect(&self, name: &str) -> Answer {
-        let volume = self.engine.volumes.show(name).ok_or_else(|| no_such(name))?;
+        let volume = self.engine.volumes.inspect(name).ok_or_else(|| no_such_volume(name))?;
         Ok(Response::Volume(Arc::new(volume)))
     }
 
     pub(super) fn volume_list(&self, filters: &Filters) -> Answer {
         filters.check(&["dangling", "driver", "label", "name"])?;
         let dangling = filters.truth("dangling")?;
-        let none = Labels::new();
-        let shown = self.engine.volumes.0.keys().filter_map(|name| self.engine.volumes.show(name)).filter(|volume| {
-            filters.finds("name", &volume.name)
-                && filters.any("driver", |driver| volume.driver == driver)
-                && dangling.is_none_or(|wanted| wanted == self.volume_users(&volume.name).is_empty())
-                && filters.labelled("label", volume.labels.as_ref().unwrap_or(&none))
-        });
-        Ok(Response::Volumes(Arc::new(shown.collect())))
+        let no_labels = Labels::new();
+        let volumes =
+            self.engine.volumes.0.keys().filter_map(|name| self.engine.volumes.inspect(name)).filter(|volume| {
+                filters.finds("name", &volume.name)
+                    && filters.any("driver", |driver| volume.driver == driver)
+                    && dangling.is_none_or(|wanted| wanted == self.volume_users(&volume.name).is_empty())
+                    && filters.labelled("label", volume.labels.as_ref().unwrap_or(&no_labels))
+            });
+        Ok(Response::Volumes(Arc::new(volumes.collect())))
     }
 
     pub(super) fn volume_remove(&mut self, name: &str, force: bool) -> Answer {
-        if self.engine.volumes.show(name).is_none() {
-            return if force { Ok(Response::Done) } else { Err(no_such(name).into()) };
+        if self.engine.volumes.inspect(name).is_none() {
+            return if force { Ok(Response::Done) } else { Err(no_such_volume(name).into()) };
         }
         let users = self.volume_users(name);
         if !users.is_empty() {
@@ -194,15 +205,15 @@ impl Daemon<'_> {
     pub(super) fn volume_prune(&mut self, filters: &Filters) -> Answer {
         filters.check(&["all", "label", "label!"])?;
         let all = filters.get("all").iter().any(|value| matches!(value.as_str(), "1" | "true"));
-        let none = Labels::new();
+        let no_labels = Labels::new();
         let unused: Vec<String> = self
             .engine
             .volumes
             .0
             .iter()
-            .filter(|(name, kept)| {
-                let labels = kept.labels.as_ref().unwrap_or(&none);
-                (all || kept.anonymous)
+            .filter(|(name, record)| {
+                let labels = record.labels.as_ref().unwrap_or(&no_labels);
+                (all || record.anonymous)
                     && self.volume_users(name).is_empty()
                     && filters.labelled("label", labels)
                     && (filters.get("label!").is_empty() || !filters.labelled("label!", labels))

@@ -2,7 +2,7 @@
 //!
 //! Source: SwarmKit's `manager/dispatcher/assignments.go`.
 
-use crate::swarm::object::{FileKey, StoredFile, Task, TaskKey, TaskState, Uses};
+use crate::swarm::object::{FileKey, StoredFile, Task, TaskKey, TaskReferences, TaskState};
 use crate::swarm::store::State;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Dependencies {
     users: BTreeMap<FileKey, BTreeSet<TaskKey>>,
-    tasks: BTreeMap<TaskKey, Arc<Uses>>,
+    tasks: BTreeMap<TaskKey, Arc<TaskReferences>>,
 }
 
 impl Dependencies {
@@ -34,17 +34,17 @@ impl Dependencies {
     /// Unregisters a task. Returns the secrets and configs that no other task uses.
     pub(super) fn release(&mut self, task: TaskKey) -> Vec<FileKey> {
         let Some(uses) = self.tasks.remove(&task) else { return Vec::new() };
-        let mut gone = Vec::new();
+        let mut unused = Vec::new();
         for key in &uses.files {
             if let Some(users) = self.users.get_mut(key) {
                 users.remove(&task);
                 if users.is_empty() {
                     self.users.remove(key);
-                    gone.push(*key);
+                    unused.push(*key);
                 }
             }
         }
-        gone
+        unused
     }
 
     /// Resets the state for a new session.

@@ -3,11 +3,11 @@
 //!
 //! Source: control-plane.md §7.5, §7.7.
 
-use super::protocol::{CertificateNews, ToAgent};
+use super::protocol::{CertificateUpdate, ToAgent};
 use super::{ASSIGNMENT_WAIT, Dispatcher, managers};
 use crate::engine::Time;
 use crate::swarm::ca::IssuanceState;
-use crate::swarm::component::{Alarm, Outbox};
+use crate::swarm::component::{LeaderTimer, Outbox};
 use crate::swarm::object::{Node, NodeKey, Task, TaskKey, TaskState};
 use crate::swarm::store::State;
 use std::sync::Arc;
@@ -16,13 +16,13 @@ impl Dispatcher {
     /// Sends the node's pending assignment changes once the debounce delay has elapsed.
     pub(super) fn assignments_due(&mut self, node: NodeKey, state: &State, now: Time, out: &mut Outbox) {
         let Some(session) = self.sessions.get_mut(&node) else { return };
-        session.armed = false;
-        if session.pending.is_empty() && session.gone.is_empty() {
+        session.assignments_scheduled = false;
+        if session.pending.is_empty() && session.released_files.is_empty() {
             return;
         }
-        if session.due > now {
-            session.armed = true;
-            out.alarm(session.due, Alarm::Assignments(node));
+        if session.assignments_due > now {
+            session.assignments_scheduled = true;
+            out.alarm(session.assignments_due, LeaderTimer::Assignments(node));
             return;
         }
         let mut tasks = Vec::new();
@@ -37,7 +37,7 @@ impl Dispatcher {
                 None => removed.push(key),
             }
         }
-        let mut gone = std::mem::take(&mut session.gone);
+        let mut gone = std::mem::take(&mut session.released_files);
         // A file released by one task may be needed by a new one.
         gone.retain(|key| !files.iter().any(|file| file.key == *key));
         session.sequence += 1;
@@ -54,10 +54,10 @@ impl Dispatcher {
             return;
         }
         session.pending.insert(key, task);
-        session.due = now + ASSIGNMENT_WAIT;
-        if !session.armed {
-            session.armed = true;
-            out.alarm(session.due, Alarm::Assignments(node));
+        session.assignments_due = now + ASSIGNMENT_WAIT;
+        if !session.assignments_scheduled {
+            session.assignments_scheduled = true;
+            out.alarm(session.assignments_due, LeaderTimer::Assignments(node));
         }
     }
 
@@ -70,17 +70,17 @@ impl Dispatcher {
         }
         let Some(node) = old.node else { return };
         let Some(session) = self.sessions.get_mut(&node) else { return };
-        session.gone.extend(session.dependencies.release(old.key));
-        if !session.gone.is_empty() && !session.armed {
-            session.armed = true;
-            session.due = now + ASSIGNMENT_WAIT;
-            out.alarm(session.due, Alarm::Assignments(node));
+        session.released_files.extend(session.dependencies.release(old.key));
+        if !session.released_files.is_empty() && !session.assignments_scheduled {
+            session.assignments_scheduled = true;
+            session.assignments_due = now + ASSIGNMENT_WAIT;
+            out.alarm(session.assignments_due, LeaderTimer::Assignments(node));
         }
     }
 
     /// Sends the node's certificate status, if it has a session.
-    pub(super) fn tell_news(&mut self, node: &Node) {
-        let news = self.news(node);
+    pub(super) fn send_certificate_update(&mut self, node: &Node) {
+        let news = self.certificate_update(node);
         if self.registering.contains(&node.key) || self.registered.contains(&node.key) {
             // The registration response will include it.
             return;
@@ -90,13 +90,13 @@ impl Dispatcher {
         }
     }
 
-    pub(super) fn news(&self, node: &Node) -> CertificateNews {
-        CertificateNews { rotate: node.certificate.state == IssuanceState::Rotate, root: self.root }
+    pub(super) fn certificate_update(&self, node: &Node) -> CertificateUpdate {
+        CertificateUpdate { rotate: node.certificate.state == IssuanceState::Rotate, root: self.root }
     }
 
     /// The node that owns a session.
     pub fn node_of(&self, session: u64) -> Option<NodeKey> {
-        self.sessions.iter().find(|(_, known)| known.id == session).map(|(node, _)| *node)
+        self.sessions.iter().find(|(_, entry)| entry.id == session).map(|(node, _)| *node)
     }
 
     /// Whether the node has a session.

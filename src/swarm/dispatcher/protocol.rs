@@ -5,8 +5,8 @@ use crate::net::HostId;
 use crate::swarm::api::{ApiError, LogLine, LogOptions};
 use crate::swarm::ca::{Certificate, RootCa};
 use crate::swarm::object::{
-    Attachment, ContainerId, FileKey, Guest, Id, NetworkKey, NodeDescription, NodeKey, Role, StoredFile, Task, TaskKey,
-    TaskState, TaskStatus,
+    Attachment, ContainerAttachment, ContainerId, FileKey, Id, NetworkKey, NodeDescription, NodeKey, Role, StoredFile,
+    Task, TaskKey, TaskState, TaskStatus,
 };
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -61,7 +61,7 @@ pub enum ToDispatcher {
         /// The session ID.
         session: u64,
         /// The request.
-        order: GuestOrder,
+        order: AttachmentRequest,
     },
     /// Container logs for the log broker.
     Logs {
@@ -80,7 +80,7 @@ pub enum ToDispatcher {
 
 /// A network attachment request for a standalone container.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum GuestOrder {
+pub enum AttachmentRequest {
     /// Attach the container to a network.
     Attach {
         /// The container.
@@ -113,11 +113,11 @@ pub enum ToAgent {
         /// The node's desired role.
         role: Role,
         /// The node's certificate status.
-        news: CertificateNews,
+        news: CertificateUpdate,
         /// The node's load balancer attachments.
         attachments: Arc<[Attachment]>,
         /// The attachments of its standalone containers.
-        guests: Arc<[Guest]>,
+        guests: Arc<[ContainerAttachment]>,
     },
     /// The node's network attachments changed.
     Attachments {
@@ -126,7 +126,7 @@ pub enum ToAgent {
         /// All of the node's load balancer attachments.
         attachments: Arc<[Attachment]>,
         /// All attachments of its standalone containers.
-        guests: Arc<[Guest]>,
+        guests: Arc<[ContainerAttachment]>,
     },
     /// An attach request for a standalone container was rejected.
     NotAttached {
@@ -144,7 +144,7 @@ pub enum ToAgent {
         /// The session ID.
         session: u64,
         /// The current status.
-        news: CertificateNews,
+        news: CertificateUpdate,
     },
     /// The node's desired role changed.
     DesiredRole {
@@ -196,14 +196,14 @@ pub enum ToAgent {
         /// The session ID.
         session: u64,
         /// The subscription change.
-        order: LogOrder,
+        order: SubscriptionChange,
     },
     /// The request was rejected.
     Refused {
         /// The session ID in the request, or 0 if it had none.
         session: u64,
         /// The reason.
-        refusal: Refusal,
+        refusal: DispatcherError,
     },
     /// The manager closed the session.
     Closed {
@@ -214,7 +214,7 @@ pub enum ToAgent {
 
 /// A node's certificate status, as sent over its session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct CertificateNews {
+pub struct CertificateUpdate {
     /// The node must renew its certificate for a root rotation.
     pub rotate: bool,
     /// The root CA to trust.
@@ -223,7 +223,7 @@ pub struct CertificateNews {
 
 /// Why the dispatcher rejected a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Refusal {
+pub enum DispatcherError {
     /// `node not registered`
     NotRegistered,
     /// `session invalid`
@@ -315,7 +315,7 @@ pub struct SubscriptionMessage {
 
 /// A log subscription message for a node's agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum LogOrder {
+pub enum SubscriptionChange {
     /// Start a subscription.
     Subscribe(Arc<SubscriptionMessage>),
     /// End the subscription with this ID.

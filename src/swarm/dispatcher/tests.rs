@@ -46,12 +46,12 @@ impl Bench {
         Self { state, dispatcher, now: Time::ZERO, out }
     }
 
-    fn say(&mut self, from: NodeKey, message: &ToDispatcher) -> Vec<ToAgent> {
+    fn send(&mut self, from: NodeKey, message: &ToDispatcher) -> Vec<ToAgent> {
         self.dispatcher.receive(message, route(from), &self.state, self.now, &mut self.out);
-        self.heard()
+        self.take_outgoing()
     }
 
-    fn heard(&mut self) -> Vec<ToAgent> {
+    fn take_outgoing(&mut self) -> Vec<ToAgent> {
         self.dispatcher.outgoing.drain(..).map(|(_, message)| message).collect()
     }
 
@@ -64,13 +64,13 @@ impl Bench {
             description: Arc::default(),
             shown: None,
         };
-        self.say(from, &register)
+        self.send(from, &register)
     }
 
     /// Advances time, firing timers and committing writes. Returns the messages sent to agents.
     fn wait(&mut self, time: Duration) -> Vec<ToAgent> {
         let end = self.now + time;
-        let mut heard = Vec::new();
+        let mut messages = Vec::new();
         loop {
             for _ in std::mem::take(&mut self.out.turns) {
                 let mut tx = Transaction::new(&self.state, self.now);
@@ -83,7 +83,7 @@ impl Bench {
                 }
                 self.dispatcher.written(&self.state, self.now, &mut self.out);
             }
-            heard.append(&mut self.heard());
+            messages.append(&mut self.take_outgoing());
             let Some(next) = (0..self.out.alarms.len()).min_by_key(|&at| self.out.alarms[at].0) else { break };
             if self.out.alarms[next].0 > end {
                 break;
@@ -93,14 +93,14 @@ impl Bench {
             self.dispatcher.alarm(alarm, &self.state, self.now, &mut self.out);
         }
         self.now = end;
-        heard
+        messages
     }
 
     /// Registers the node and returns its session ID.
     fn session(&mut self, from: NodeKey) -> u64 {
         self.register(from);
-        let heard = self.wait(Duration::from_millis(150));
-        let session = heard.iter().find_map(|message| match message {
+        let messages = self.wait(Duration::from_millis(150));
+        let session = messages.iter().find_map(|message| match message {
             ToAgent::Registered { session, .. } => Some(*session),
             _ => None,
         });
@@ -123,10 +123,10 @@ impl Bench {
             exit_code: 0,
             chosen_ports: None,
         };
-        let mut heard =
-            self.say(from, &ToDispatcher::Reports { node: from, session, number: 1, reports: vec![(TASK, report)] });
-        heard.append(&mut self.wait(Duration::from_millis(150)));
-        heard
+        let mut messages =
+            self.send(from, &ToDispatcher::Reports { node: from, session, number: 1, reports: vec![(TASK, report)] });
+        messages.append(&mut self.wait(Duration::from_millis(150)));
+        messages
     }
 
     fn stored(&self) -> TaskState {
@@ -134,8 +134,8 @@ impl Bench {
     }
 }
 
-fn refused(heard: &[ToAgent]) -> Option<Refusal> {
-    heard.iter().find_map(|message| match message {
+fn refused(messages: &[ToAgent]) -> Option<DispatcherError> {
+    messages.iter().find_map(|message| match message {
         ToAgent::Refused { refusal, .. } => Some(*refusal),
         _ => None,
     })
@@ -150,7 +150,7 @@ fn test_register_exceed_rate_limit() {
     for _ in 0..3 {
         assert_eq!(refused(&bench.register(NODE)), None);
     }
-    assert_eq!(refused(&bench.register(NODE)), Some(Refusal::RateLimit));
+    assert_eq!(refused(&bench.register(NODE)), Some(DispatcherError::RateLimit));
     assert_eq!(refused(&bench.register(NodeKey(1))), None, "another node is not concerned");
     bench.wait(Duration::from_millis(8001));
     assert_eq!(refused(&bench.register(NODE)), None);
@@ -164,15 +164,15 @@ fn test_heartbeat_timeout() {
     assert_eq!(bench.node_state(NODE), (NodeState::Ready, ""));
     for _ in 0..4 {
         bench.wait(Duration::from_secs(5));
-        assert_eq!(refused(&bench.say(NODE, &ToDispatcher::Heartbeat { node: NODE, session })), None);
+        assert_eq!(refused(&bench.send(NODE, &ToDispatcher::Heartbeat { node: NODE, session })), None);
     }
     // The grace period is three heartbeat periods of 4.5 s to 5.5 s.
     bench.wait(Duration::from_millis(13_400));
     assert_eq!(bench.node_state(NODE).0, NodeState::Ready);
     bench.wait(Duration::from_millis(3_300));
     assert_eq!(bench.node_state(NODE), (NodeState::Down, "heartbeat failure"));
-    let answer = bench.say(NODE, &ToDispatcher::Heartbeat { node: NODE, session });
-    assert_eq!(refused(&answer), Some(Refusal::NotRegistered));
+    let answer = bench.send(NODE, &ToDispatcher::Heartbeat { node: NODE, session });
+    assert_eq!(refused(&answer), Some(DispatcherError::NotRegistered));
     bench.session(NODE);
     assert_eq!(bench.node_state(NODE).0, NodeState::Ready, "it registers anew");
 }
@@ -181,11 +181,11 @@ fn test_heartbeat_timeout() {
 #[test]
 fn test_task_update() {
     let mut bench = Bench::new();
-    let mut theirs = task(TaskState::Running);
-    (theirs.key, theirs.id, theirs.node) = (TaskKey(1), Id(101), Some(NodeKey(1)));
-    bench.state.apply(&Change::Task(Arc::new(theirs)));
+    let mut other_task = task(TaskState::Running);
+    (other_task.key, other_task.id, other_task.node) = (TaskKey(1), Id(101), Some(NodeKey(1)));
+    bench.state.apply(&Change::Task(Arc::new(other_task)));
     let (own, other) = (bench.session(NODE), bench.session(NodeKey(1)));
-    assert_eq!(refused(&bench.report(NodeKey(1), other, TaskState::Failed)), Some(Refusal::OtherNodesTask));
+    assert_eq!(refused(&bench.report(NodeKey(1), other, TaskState::Failed)), Some(DispatcherError::OtherNodesTask));
     assert_eq!(bench.stored(), TaskState::Running);
     // One update for another node's task invalidates the whole message.
     let report = Report {
@@ -201,15 +201,15 @@ fn test_task_update() {
     let own_task = Report { id: Id(101), ..report.clone() };
     let reports = vec![(TaskKey(1), own_task.clone()), (TASK, report.clone())];
     let message = ToDispatcher::Reports { node: NodeKey(1), session: other, number: 2, reports };
-    assert_eq!(refused(&bench.say(NodeKey(1), &message)), Some(Refusal::OtherNodesTask));
+    assert_eq!(refused(&bench.send(NodeKey(1), &message)), Some(DispatcherError::OtherNodesTask));
     bench.wait(Duration::from_millis(150));
     let state = |bench: &Bench, key| bench.state.tasks.get(key).expect("it is there").status.state;
     assert_eq!([TASK, TaskKey(1)].map(|key| state(&bench, key)), [TaskState::Running; 2]);
     // Updates for deleted tasks are skipped, even if another node's task now has the key. The rest are accepted.
-    let gone = Report { id: Id(7), ..report };
-    let reports = vec![(TaskKey(7), gone.clone()), (TASK, gone), (TaskKey(1), own_task)];
+    let stale = Report { id: Id(7), ..report };
+    let reports = vec![(TaskKey(7), stale.clone()), (TASK, stale), (TaskKey(1), own_task)];
     let message = ToDispatcher::Reports { node: NodeKey(1), session: other, number: 3, reports };
-    assert_eq!(refused(&bench.say(NodeKey(1), &message)), None);
+    assert_eq!(refused(&bench.send(NodeKey(1), &message)), None);
     bench.wait(Duration::from_millis(150));
     assert_eq!(state(&bench, TaskKey(1)), TaskState::Failed);
     assert_eq!(refused(&bench.report(NODE, own, TaskState::Starting)), None);
@@ -225,7 +225,7 @@ fn test_task_update() {
 fn after_a_day_the_tasks_of_a_node_are_orphans() {
     let mut bench = Bench::new();
     let session = bench.session(NODE);
-    assert_eq!(refused(&bench.say(NODE, &ToDispatcher::Heartbeat { node: NODE, session })), None);
+    assert_eq!(refused(&bench.send(NODE, &ToDispatcher::Heartbeat { node: NODE, session })), None);
     bench.wait(Duration::from_minutes(24 * 60));
     assert_eq!((bench.node_state(NODE).0, bench.stored()), (NodeState::Down, TaskState::Running));
     bench.wait(Duration::from_minutes(1));
@@ -234,7 +234,7 @@ fn after_a_day_the_tasks_of_a_node_are_orphans() {
 
 /// Quirk 14 (control-plane.md §14): only the last update within a 100 ms batch is stored.
 #[test]
-fn quirk_14_states_between_are_often_absent_from_the_store() {
+fn quirk_14_intermediate_states_are_not_stored() {
     let mut bench = Bench::new();
     bench.state.apply(&Change::Task(Arc::new(task(TaskState::Assigned))));
     let session = bench.session(NODE);
@@ -246,7 +246,7 @@ fn quirk_14_states_between_are_often_absent_from_the_store() {
         let (id, timestamp) = (Id(100), bench.now);
         let report =
             Report { id, state, message: "x", err: None, timestamp, container: None, exit_code: 0, chosen_ports: None };
-        bench.say(NODE, &ToDispatcher::Reports { node: NODE, session, number: 1, reports: vec![(TASK, report)] });
+        bench.send(NODE, &ToDispatcher::Reports { node: NODE, session, number: 1, reports: vec![(TASK, report)] });
         assert_eq!(bench.stored(), TaskState::Assigned, "it waits for the batch");
         bench.wait(Duration::from_millis(5));
     }

@@ -3,6 +3,8 @@
 //!
 //! Clones are copy-on-write. Source: moby `volume/local` (a volume is a host directory) and overlayfs (whiteouts).
 
+#[doc(hidden)]
+pub use self::{dir_prefix as inside, normalize_path as whole, parent_dir as above};
 use crate::engine::Time;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -72,20 +74,20 @@ impl Change {
 pub struct Tree(Arc<BTreeMap<String, Entry>>);
 
 /// Normalises a path to an absolute one without `.` and `..`.
-pub fn whole(path: &str) -> String {
+pub fn normalize_path(path: &str) -> String {
     crate::shell::absolute("/", path)
 }
 
 /// The prefix of the paths in a directory: its path with a trailing slash.
-pub fn inside(folder: &str) -> String {
+pub fn dir_prefix(folder: &str) -> String {
     format!("{}/", folder.trim_end_matches('/'))
 }
 
 /// The parent directory of a path.
-pub fn above(path: &str) -> &str {
+pub fn parent_dir(path: &str) -> &str {
     match path.rsplit_once('/') {
         Some(("", _)) | None => "/",
-        Some((above, _)) => above,
+        Some((parent, _)) => parent,
     }
 }
 
@@ -105,9 +107,9 @@ impl Tree {
 
     /// All entries below a directory, in path order.
     pub fn within(&self, folder: &str) -> impl Iterator<Item = (&str, &Entry)> {
-        let inside = inside(folder);
-        let all = self.0.range(inside.clone()..).map(|(path, entry)| (path.as_str(), entry));
-        all.take_while(move |(path, _)| path.starts_with(&inside))
+        let prefix = dir_prefix(folder);
+        let all = self.0.range(prefix.clone()..).map(|(path, entry)| (path.as_str(), entry));
+        all.take_while(move |(path, _)| path.starts_with(&prefix))
     }
 
     /// Whether a directory exists, explicitly or because it contains something.
@@ -118,14 +120,14 @@ impl Tree {
 
     /// The names in a directory, each with whether it is a directory.
     pub fn names(&self, folder: &str) -> BTreeMap<String, bool> {
-        let length = inside(folder).len();
+        let length = dir_prefix(folder).len();
         let mut names = BTreeMap::new();
         for (path, entry) in self.within(folder).filter(|(_, entry)| !matches!(entry, Entry::Gone)) {
-            let (name, deeper) = match path[length..].split_once('/') {
+            let (name, is_dir) = match path[length..].split_once('/') {
                 Some((name, _)) => (name, true),
                 None => (&path[length..], matches!(entry, Entry::Folder(_))),
             };
-            *names.entry(name.to_owned()).or_default() |= deeper;
+            *names.entry(name.to_owned()).or_default() |= is_dir;
         }
         names
     }
@@ -146,10 +148,10 @@ impl Tree {
 
     /// Removes the entry at a path and everything below it.
     pub fn take(&mut self, path: &str) {
-        let lies = self.0.contains_key(path) || self.within(path).next().is_some();
-        if lies {
-            let inside = inside(path);
-            Arc::make_mut(&mut self.0).retain(|known, _| known != path && !known.starts_with(&inside));
+        let exists = self.0.contains_key(path) || self.within(path).next().is_some();
+        if exists {
+            let prefix = dir_prefix(path);
+            Arc::make_mut(&mut self.0).retain(|entry_path, _| entry_path != path && !entry_path.starts_with(&prefix));
         }
     }
 
@@ -181,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_there_until_it_is_taken_away() {
+    fn writes_persist_until_removed() {
         let mut tree = Tree::default();
         for change in [write("/a/b", "1", true), write("/a/b", "2", true), write("/ab", "3", false)] {
             tree.apply(&change, Time::ZERO);
@@ -194,8 +196,8 @@ mod tests {
     }
 
     #[test]
-    fn a_path_has_one_way_to_be_written() {
-        assert_eq!(whole("/a/./b/../c//"), "/a/c");
-        assert_eq!((whole("/.."), inside("/"), inside("/a")), ("/".into(), "/".into(), "/a/".into()));
+    fn paths_are_normalized() {
+        assert_eq!(normalize_path("/a/./b/../c//"), "/a/c");
+        assert_eq!((normalize_path("/.."), dir_prefix("/"), dir_prefix("/a")), ("/".into(), "/".into(), "/a/".into()));
     }
 }

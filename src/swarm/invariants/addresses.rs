@@ -5,7 +5,7 @@
 //!
 //! Source: control-plane.md §12 (14), networking.md §10 (1-6).
 
-use super::objects::{Broken, broken};
+use super::objects::{InvariantViolation, violated};
 use crate::swarm::object::{Attachment, ContainerId, NetworkKey, Node, NodeKey, ServiceKey, TaskKey};
 use crate::swarm::store::{Event, State};
 use std::collections::BTreeMap;
@@ -22,97 +22,101 @@ enum Holder {
     /// A node's load balancer.
     Node(NodeKey),
     /// A standalone container on a node.
-    Guest(NodeKey, ContainerId),
+    Container(NodeKey, ContainerId),
 }
 
 /// The most recent holder of each address.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Addresses {
-    given: BTreeMap<(NetworkKey, Ipv4Addr), Holder>,
+    holders: BTreeMap<(NetworkKey, Ipv4Addr), Holder>,
 }
 
 impl Addresses {
     /// Indexes all addresses in the store, and returns the first violation.
-    pub(super) fn of(state: &State) -> (Self, Option<Broken>) {
+    pub(super) fn build(state: &State) -> (Self, Option<InvariantViolation>) {
         let mut addresses = Self::default();
-        let mut wrong = None;
+        let mut violation = None;
         for node in state.nodes.values() {
-            wrong = wrong.or(addresses.give(&node.attachments, Holder::Node(node.key), state));
-            wrong = wrong.or(addresses.give_guests(node, state));
+            violation = violation.or(addresses.record(&node.attachments, Holder::Node(node.key), state));
+            violation = violation.or(addresses.record_containers(node, state));
         }
         for service in state.services.values() {
-            wrong = wrong.or(addresses.give(&service.endpoint.vips, Holder::Service(service.key), state));
+            violation = violation.or(addresses.record(&service.endpoint.vips, Holder::Service(service.key), state));
         }
         for task in state.tasks.values().filter(|task| !task.status.state.is_terminal()) {
-            wrong = wrong.or(addresses.give(&task.networks, Holder::Task(task.key), state));
+            violation = violation.or(addresses.record(&task.networks, Holder::Task(task.key), state));
         }
-        (addresses, wrong)
+        (addresses, violation)
     }
 
     /// Checks the addresses that a change allocates. `state` includes the change.
-    pub(super) fn look(&mut self, event: &Event, state: &State) -> Option<Broken> {
+    pub(super) fn check_event(&mut self, event: &Event, state: &State) -> Option<InvariantViolation> {
         match event {
             Event::Task { old, new: Some(new) } if !new.status.state.is_terminal() => {
-                let same = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.networks, &new.networks));
-                if same { None } else { self.give(&new.networks, Holder::Task(new.key), state) }
+                let unchanged = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.networks, &new.networks));
+                if unchanged { None } else { self.record(&new.networks, Holder::Task(new.key), state) }
             }
             Event::Service { old, new: Some(new) } => {
-                let same = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.endpoint.vips, &new.endpoint.vips));
-                if same { None } else { self.give(&new.endpoint.vips, Holder::Service(new.key), state) }
+                let unchanged = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.endpoint.vips, &new.endpoint.vips));
+                if unchanged { None } else { self.record(&new.endpoint.vips, Holder::Service(new.key), state) }
             }
             Event::Node { old, new: Some(new) } => {
-                let same = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.attachments, &new.attachments));
-                let places = if same { None } else { self.give(&new.attachments, Holder::Node(new.key), state) };
-                let same = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.guests, &new.guests));
-                if same { places } else { self.give_guests(new, state).or(places) }
+                let unchanged = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.attachments, &new.attachments));
+                let violation =
+                    if unchanged { None } else { self.record(&new.attachments, Holder::Node(new.key), state) };
+                let unchanged = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.guests, &new.guests));
+                if unchanged { violation } else { self.record_containers(new, state).or(violation) }
             }
             _ => None,
         }
     }
 
-    fn give_guests(&mut self, node: &Node, state: &State) -> Option<Broken> {
-        let mut wrong = None;
-        for guest in node.guests.iter() {
-            let holder = Holder::Guest(node.key, guest.container);
-            wrong = wrong.or(self.give(std::slice::from_ref(&guest.place), holder, state));
+    fn record_containers(&mut self, node: &Node, state: &State) -> Option<InvariantViolation> {
+        let mut violation = None;
+        for attached in node.guests.iter() {
+            let holder = Holder::Container(node.key, attached.container);
+            violation = violation.or(self.record(std::slice::from_ref(&attached.place), holder, state));
         }
-        wrong
+        violation
     }
 
-    fn give(&mut self, places: &[Attachment], holder: Holder, state: &State) -> Option<Broken> {
-        let mut wrong = None;
-        for place in places {
-            let Some(address) = place.address else { continue };
-            let network = &place.network;
-            let before = self.given.insert((network.key, address), holder);
+    fn record(&mut self, attachments: &[Attachment], holder: Holder, state: &State) -> Option<InvariantViolation> {
+        let mut violation = None;
+        for attachment in attachments {
+            let Some(address) = attachment.address else { continue };
+            let network = &attachment.network;
+            let before = self.holders.insert((network.key, address), holder);
             let pools = network.allocated.iter().flat_map(|allocated| allocated.pools.iter());
             if let Some(other) = before.filter(|&other| other != holder && other.holds(network.key, address, state)) {
                 let detail = format!("{address} on {} is allocated to both {holder:?} and {other:?}", network.name());
-                wrong = wrong.or(broken("an IP address is allocated only once", detail));
+                violation = violation.or(violated("an IP address is allocated only once", detail));
             } else if network.subnet_of(address).is_none() || pools.into_iter().any(|pool| pool.gateway == address) {
                 let detail = format!("{address} of {}, {holder:?}'s", network.name());
-                wrong = wrong.or(broken("allocated addresses are in the subnet and exclude the gateway", detail));
+                violation =
+                    violation.or(violated("allocated addresses are in the subnet and exclude the gateway", detail));
             }
         }
-        wrong
+        violation
     }
 }
 
 impl Holder {
     /// Whether the holder still has the address in the store.
     fn holds(self, network: NetworkKey, address: Ipv4Addr, state: &State) -> bool {
-        let among = |places: &[Attachment]| {
-            places.iter().any(|place| place.network.key == network && place.address == Some(address))
+        let contains = |attachments: &[Attachment]| {
+            attachments
+                .iter()
+                .any(|attachment| attachment.network.key == network && attachment.address == Some(address))
         };
         match self {
             Holder::Task(key) => {
-                state.tasks.get(key).is_some_and(|task| !task.status.state.is_terminal() && among(&task.networks))
+                state.tasks.get(key).is_some_and(|task| !task.status.state.is_terminal() && contains(&task.networks))
             }
-            Holder::Service(key) => state.services.get(key).is_some_and(|service| among(&service.endpoint.vips)),
-            Holder::Node(key) => state.nodes.get(key).is_some_and(|node| among(&node.attachments)),
-            Holder::Guest(key, container) => state.nodes.get(key).is_some_and(|node| {
-                let own = node.guests.iter().filter(|guest| guest.container == container);
-                own.into_iter().any(|guest| among(std::slice::from_ref(&guest.place)))
+            Holder::Service(key) => state.services.get(key).is_some_and(|service| contains(&service.endpoint.vips)),
+            Holder::Node(key) => state.nodes.get(key).is_some_and(|node| contains(&node.attachments)),
+            Holder::Container(key, container) => state.nodes.get(key).is_some_and(|node| {
+                let own = node.guests.iter().filter(|attached| attached.container == container);
+                own.into_iter().any(|attached| contains(std::slice::from_ref(&attached.place)))
             }),
         }
     }

@@ -14,36 +14,36 @@ use crate::swarm::store::{Event, State, Why};
 use std::collections::BTreeSet;
 
 /// The range of automatically assigned ports.
-const AUTOMATIC: std::ops::RangeInclusive<u16> = 30_000..=32_767;
+const DYNAMIC_PORTS: std::ops::RangeInclusive<u16> = 30_000..=32_767;
 
 /// The name of a violated invariant, and the details.
-pub(super) type Broken = (&'static str, String);
+pub(super) type InvariantViolation = (&'static str, String);
 
 /// Checks one change. `state` includes the change.
-pub(in crate::swarm) fn broken_by(event: &Event, why: Why, state: &State) -> Option<Broken> {
+pub(in crate::swarm) fn check_change(event: &Event, reason: Why, state: &State) -> Option<InvariantViolation> {
     match event {
-        Event::Task { old: None, new: Some(new) } => made(new, state),
-        Event::Task { old: Some(old), new: Some(new) } => written(old, new, why, state),
+        Event::Task { old: None, new: Some(new) } => check_created(new, state),
+        Event::Task { old: Some(old), new: Some(new) } => check_task_update(old, new, reason, state),
         Event::Service { old: Some(old), new: Some(new) } => {
-            service_written(old, new, why).or_else(|| ports_taken(old, new, state))
+            check_service_update(old, new, reason).or_else(|| check_ports(old, new, state))
         }
-        Event::Service { old: None, new: Some(new) } => ports_taken(new, new, state),
+        Event::Service { old: None, new: Some(new) } => check_ports(new, new, state),
         _ => None,
     }
 }
 
-pub(super) fn broken(promise: &'static str, detail: String) -> Option<Broken> {
-    Some((promise, detail))
+pub(super) fn violated(invariant: &'static str, detail: String) -> Option<InvariantViolation> {
+    Some((invariant, detail))
 }
 
-pub(super) fn name(task: &Task) -> String {
+pub(super) fn task_label(task: &Task) -> String {
     format!("{} ({})", task.name(), task.id)
 }
 
 /// Invariants 6 and 7.
-fn made(task: &Task, state: &State) -> Option<Broken> {
+fn check_created(task: &Task, state: &State) -> Option<InvariantViolation> {
     let Some(service) = state.services.get(task.service) else {
-        return broken("a task is made for a service that exists", name(task));
+        return violated("a task is made for a service that exists", task_label(task));
     };
     let fits = match service.spec.mode {
         Mode::Replicated { .. } => task.slot >= 1 && task.node.is_none(),
@@ -52,47 +52,52 @@ fn made(task: &Task, state: &State) -> Option<Broken> {
         Mode::Global => task.slot == 0 && task.node.is_some(),
         Mode::GlobalJob => task.slot == 0 && task.node.is_some() && task.job_iteration.is_some(),
     };
-    if fits { None } else { broken("a task has the slot or the node that its service's mode asks for", name(task)) }
+    if fits {
+        None
+    } else {
+        violated("a task has the slot or the node that its service's mode asks for", task_label(task))
+    }
 }
 
 /// Checks a task update: a placement is valid (invariants 11 and 13), and an orchestrator's write changes something.
-fn written(old: &Task, new: &Task, why: Why, state: &State) -> Option<Broken> {
-    if matches!(why, Why::Placed(_)) && new.status.state == TaskState::Assigned {
+fn check_task_update(old: &Task, new: &Task, reason: Why, state: &State) -> Option<InvariantViolation> {
+    if matches!(reason, Why::Placed(_)) && new.status.state == TaskState::Assigned {
         let node = new.node.and_then(|node| state.nodes.get(node))?;
-        return placed(new, node, state);
+        return check_placement(new, node, state);
     }
-    let told_anew = old.desired == new.desired && old.status == new.status && old.node == new.node;
-    let from_here = matches!(why, Why::Restart(_) | Why::NodeInvalid(_) | Why::Update | Why::ScaleDown);
-    if told_anew && from_here { broken("no write is redundant", name(new)) } else { None }
+    let unchanged = old.desired == new.desired && old.status == new.status && old.node == new.node;
+    let by_orchestrator = matches!(reason, Why::Restart(_) | Why::NodeInvalid(_) | Why::Update | Why::ScaleDown);
+    if unchanged && by_orchestrator { violated("no write is redundant", task_label(new)) } else { None }
 }
 
 /// Invariants 11 and 13 for a placement. The scheduler decides during its write turn, so `state` is what it saw.
-fn placed(task: &Task, node: &Node, state: &State) -> Option<Broken> {
-    let on = |what: &'static str| broken(what, format!("{} on {}", name(task), node.display_name()));
+fn check_placement(task: &Task, node: &Node, state: &State) -> Option<InvariantViolation> {
+    let fail =
+        |invariant: &'static str| violated(invariant, format!("{} on {}", task_label(task), node.display_name()));
     if !task.spec.constraints.iter().all(|constraint| constraint.matches(node)) {
-        return on("tasks go to nodes that satisfy their constraints");
+        return fail("tasks go to nodes that satisfy their constraints");
     }
     let description = &node.description;
     let platforms = &task.spec.platforms;
     let runs_here =
         |platform: &crate::swarm::object::Platform| platform.runs_on(&description.os, &description.architecture);
     if !platforms.is_empty() && !platforms.iter().any(runs_here) {
-        return on("tasks go to nodes of a platform that their image is built for");
+        return fail("tasks go to nodes of a platform that their image is built for");
     }
-    let there = || {
+    let others = || {
         state.tasks_of_node(node.key).filter(|other| {
             other.key != task.key && (TaskState::Assigned..=TaskState::Running).contains(&other.status.state)
         })
     };
-    let mine: Vec<_> = host_ports(&task.ports).collect();
-    let clashes = || there().any(|other| host_ports(&other.ports).any(|port| mine.contains(&port)));
-    if !mine.is_empty() && clashes() && !has_uneven_ports(task, state) {
-        return on("no two tasks hold one host port of a node");
+    let own_ports: Vec<_> = host_ports(&task.ports).collect();
+    let clashes = || others().any(|other| host_ports(&other.ports).any(|port| own_ports.contains(&port)));
+    if !own_ports.is_empty() && clashes() && !has_uneven_ports(task, state) {
+        return fail("no two tasks hold one host port of a node");
     }
     let siblings =
         |other: &&std::sync::Arc<Task>| other.service == task.service && other.desired <= TaskState::Complete;
-    if task.spec.max_replicas > 0 && there().filter(siblings).count() >= task.spec.max_replicas as usize {
-        return on("a node has no more tasks of a service than the service allows");
+    if task.spec.max_replicas > 0 && others().filter(siblings).count() >= task.spec.max_replicas as usize {
+        return fail("a node has no more tasks of a service than the service allows");
     }
     None
 }
@@ -110,18 +115,21 @@ fn host_ports(ports: &[PortConfig]) -> impl Iterator<Item = (Protocol, u16)> {
 }
 
 /// Invariants 17 and 18.
-fn service_written(old: &Service, new: &Service, why: Why) -> Option<Broken> {
+fn check_service_update(old: &Service, new: &Service, reason: Why) -> Option<InvariantViolation> {
     let iteration = |service: &Service| service.job_status.map(|status| status.iteration);
     if iteration(new) < iteration(old) {
-        return broken("a job's iteration never goes back", old.name().to_string());
+        return violated("a job's iteration never goes back", old.name().to_string());
     }
     let (from, to) = (state_of(&old.update_status), state_of(&new.update_status));
-    let rolled_back = to == Some(UpdateState::RollbackStarted) || why == Why::Request;
+    let rolled_back = to == Some(UpdateState::RollbackStarted) || reason == Why::Request;
     if new.spec_version < old.spec_version && !rolled_back {
-        return broken("a spec's version goes back by a rollback only", old.name().to_string());
+        return violated("a spec's version goes back by a rollback only", old.name().to_string());
     }
-    if !may_become(from, to, why) {
-        return broken("update state transitions are valid", format!("{}: {from:?} to {to:?} by {why:?}", old.name()));
+    if !is_valid_transition(from, to, reason) {
+        return violated(
+            "update state transitions are valid",
+            format!("{}: {from:?} to {to:?} by {reason:?}", old.name()),
+        );
     }
     None
 }
@@ -130,10 +138,10 @@ fn state_of(status: &Option<UpdateStatus>) -> Option<UpdateState> {
     status.as_ref().map(|status| status.state)
 }
 
-fn may_become(from: Option<UpdateState>, to: Option<UpdateState>, why: Why) -> bool {
+fn is_valid_transition(from: Option<UpdateState>, to: Option<UpdateState>, reason: Why) -> bool {
     use UpdateState::{Completed, Paused, RollbackCompleted, RollbackPaused, RollbackStarted, Updating};
     match (from, to) {
-        _ if why == Why::Request => matches!(to, None | Some(RollbackStarted)),
+        _ if reason == Why::Request => matches!(to, None | Some(RollbackStarted)),
         _ if from == to => true,
         (None, Some(Updating)) | (Some(Updating), Some(Completed | Paused | RollbackStarted)) => true,
         (Some(RollbackStarted), Some(RollbackCompleted | RollbackPaused)) => true,
@@ -146,33 +154,34 @@ fn may_become(from: Option<UpdateState>, to: Option<UpdateState>, why: Why) -> b
 }
 
 /// Invariant 14, checked when a service's ports change.
-fn ports_taken(old: &Service, new: &Service, state: &State) -> Option<Broken> {
+fn check_ports(old: &Service, new: &Service, state: &State) -> Option<InvariantViolation> {
     let ports = new.endpoint.ports.as_deref().unwrap_or_default();
     if ports.is_empty() || (!std::ptr::eq(old, new) && old.endpoint.ports == new.endpoint.ports) {
         return None;
     }
-    for (port, asked) in ports.iter().zip(new.spec.task.ports.iter()) {
-        if port.ingress && asked.published == 0 && !AUTOMATIC.contains(&port.published) {
-            return broken("ports that the allocator chooses lie between 30000 and 32767", format!("{port:?}"));
+    for (port, requested) in ports.iter().zip(new.spec.task.ports.iter()) {
+        if port.ingress && requested.published == 0 && !DYNAMIC_PORTS.contains(&port.published) {
+            return violated("ports that the allocator chooses lie between 30000 and 32767", format!("{port:?}"));
         }
     }
     let ingress = |service: &Service| -> Vec<(Protocol, u16)> {
         let ports = service.endpoint.ports.as_deref().unwrap_or_default();
         ports.iter().filter(|port| port.ingress).map(|port| (port.protocol, port.published)).collect()
     };
-    let mine = ingress(new);
+    let own_ports = ingress(new);
     let other = state.services.values().filter(|other| other.key != new.key);
-    let clash = other.filter(|other| ingress(other).iter().any(|port| mine.contains(port))).map(|other| other.name());
+    let clash =
+        other.filter(|other| ingress(other).iter().any(|port| own_ports.contains(port))).map(|other| other.name());
     let clash = clash.last()?;
-    broken("a published port belongs to one service", format!("{} and {clash}", new.name()))
+    violated("a published port belongs to one service", format!("{} and {clash}", new.name()))
 }
 
 /// Checks invariants 8 and 13-16 on the whole store.
-pub(in crate::swarm) fn broken_whole(state: &State) -> Option<Broken> {
-    let (_, addresses) = super::addresses::Addresses::of(state);
+pub(in crate::swarm) fn check_store(state: &State) -> Option<InvariantViolation> {
+    let (_, addresses) = super::addresses::Addresses::build(state);
     addresses
-        .or_else(|| state.nodes.values().find_map(|node| clashing(node, state)))
-        .or_else(|| state.services.values().find_map(|service| doubled(service, state)))
+        .or_else(|| state.nodes.values().find_map(|node| check_host_ports(node, state)))
+        .or_else(|| state.services.values().find_map(|service| check_slots(service, state)))
 }
 
 /// Whether a slot may have two tasks desired to run: during an update, or after an interrupted start-first update. A
@@ -182,15 +191,15 @@ fn is_changing(service: &Service, state: &State) -> bool {
         |spec: &ServiceSpec| [spec.update, spec.rollback].iter().any(|config| config.order == UpdateOrder::StartFirst);
     let outdated =
         |task: &std::sync::Arc<Task>| task.desired <= TaskState::Running && task.spec_version != service.spec_version;
-    let at_rest = match state_of(&service.update_status) {
+    let settled = match state_of(&service.update_status) {
         None => !state.tasks_of_service(service.key).any(outdated),
         Some(status) => matches!(status, UpdateState::Completed | UpdateState::RollbackCompleted),
     };
-    !at_rest || starts_first(&service.spec) || service.previous_spec.as_deref().is_some_and(starts_first)
+    !settled || starts_first(&service.spec) || service.previous_spec.as_deref().is_some_and(starts_first)
 }
 
 /// Invariant 13. Invariant 12 depends on the node's history, so it is checked at each placement instead.
-fn clashing(node: &Node, state: &State) -> Option<Broken> {
+fn check_host_ports(node: &Node, state: &State) -> Option<InvariantViolation> {
     let mut held = BTreeSet::new();
     for task in state.tasks_of_node(node.key) {
         if (TaskState::Assigned..=TaskState::Running).contains(&task.status.state) {
@@ -198,8 +207,8 @@ fn clashing(node: &Node, state: &State) -> Option<Broken> {
                 let mut holders =
                     state.tasks_of_node(node.key).filter(|other| host_ports(&other.ports).any(|p| p == port));
                 if !held.insert(port) && !holders.any(|other| has_uneven_ports(other, state)) {
-                    let detail = format!("{} on {}", name(task), node.display_name());
-                    return broken("no two tasks hold one host port of a node", detail);
+                    let detail = format!("{} on {}", task_label(task), node.display_name());
+                    return violated("no two tasks hold one host port of a node", detail);
                 }
             }
         }
@@ -208,7 +217,7 @@ fn clashing(node: &Node, state: &State) -> Option<Broken> {
 }
 
 /// Invariants 8, 15 and 16.
-fn doubled(service: &Service, state: &State) -> Option<Broken> {
+fn check_slots(service: &Service, state: &State) -> Option<InvariantViolation> {
     let mut live: BTreeSet<(u32, Option<NodeKey>)> = BTreeSet::new();
     let (mut complete, mut seen) = (BTreeSet::new(), 0u32);
     let iteration = service.job_status.map(|status| status.iteration);
@@ -216,16 +225,16 @@ fn doubled(service: &Service, state: &State) -> Option<Broken> {
     for task in state.tasks_of_service(service.key).filter(|task| task.job_iteration == iteration) {
         let node = task.node.filter(|_| service.spec.mode.is_by_node());
         if task.desired == TaskState::Running && !live.insert((task.slot, node)) && !changing {
-            return broken("a slot has one task that should run", name(task));
+            return violated("a slot has one task that should run", task_label(task));
         }
         if let Mode::ReplicatedJob { total, .. } = service.spec.mode {
             let done = task.status.state == TaskState::Complete;
             if done && !complete.insert(task.slot) {
-                return broken("a slot of a job completes once", name(task));
+                return violated("a slot of a job completes once", task_label(task));
             }
             seen += u32::from(done || task.desired <= TaskState::Complete);
             if seen > total {
-                return broken("a job begins no more tasks than it needs", name(task));
+                return violated("a job begins no more tasks than it needs", task_label(task));
             }
         }
     }

@@ -1,7 +1,7 @@
 //! Steady-state invariants: every service has converged or reports why not, and reconciling again changes nothing.
 //!
 //! They hold only at quiescence (control-plane.md §12) and are checked periodically, with the whole-store invariants. A
-//! cluster is quiescent when the leader has proposed nothing for [`QUIET`], no delayed start or update is pending, and
+//! cluster is quiescent when the leader has proposed nothing for [`QUIET_PERIOD`], no delayed start or update is pending, and
 //! no task is in transition.
 //!
 //! Jobs are exempt, as in SwarmKit: they ignore node events, and an exhausted slot blocks them (§4.3). The second
@@ -10,7 +10,7 @@
 //!
 //! Source: control-plane.md §12 (27, 28).
 
-use super::objects::{Broken, broken, name};
+use super::objects::{InvariantViolation, task_label, violated};
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Ids, Outbox};
 use crate::swarm::object::{
@@ -22,25 +22,28 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Time without proposals after which a cluster may be quiescent. Longer than any wait that is not tracked explicitly.
-pub(in crate::swarm) const QUIET: Duration = Duration::from_minutes(2);
+pub(in crate::swarm) const QUIET_PERIOD: Duration = Duration::from_minutes(2);
 
-/// Checks the steady-state invariants if the cluster is quiescent. `changed` is the time of the last proposal.
-pub(in crate::swarm) fn broken_at_rest(
+/// Checks the steady-state invariants if the cluster is quiescent. `last_proposal` is the time of the last proposal.
+pub(in crate::swarm) fn check_steady_state(
     state: &State,
     orchestrators: &Orchestrators,
     ids: &Ids,
-    changed: Time,
+    last_proposal: Time,
     now: Time,
-) -> Option<Broken> {
-    let between = |task: &&Arc<Task>| is_between(task, state);
-    if now - changed < QUIET || !orchestrators.is_at_rest() || state.tasks.values().any(|task| between(&task)) {
+) -> Option<InvariantViolation> {
+    let in_transition = |task: &&Arc<Task>| is_in_transition(task, state);
+    if now - last_proposal < QUIET_PERIOD
+        || !orchestrators.is_at_rest()
+        || state.tasks.values().any(|task| in_transition(&task))
+    {
         return None;
     }
     state
         .services
         .values()
-        .find_map(|service| wanting(service, state))
-        .or_else(|| restless(state, orchestrators, ids, now))
+        .find_map(|service| check_converged(service, state))
+        .or_else(|| check_idempotent(state, orchestrators, ids, now))
 }
 
 fn on_a_ready_node(task: &Task, state: &State) -> bool {
@@ -49,20 +52,20 @@ fn on_a_ready_node(task: &Task, state: &State) -> bool {
 }
 
 /// Whether the task's agent is about to change its state.
-fn is_between(task: &Task, state: &State) -> bool {
+fn is_in_transition(task: &Task, state: &State) -> bool {
     let stops = task.desired >= TaskState::Shutdown;
     match task.status.state {
         TaskState::New | TaskState::Pending => false,
         TaskState::Running => stops && on_a_ready_node(task, state),
         // Stuck retrying an image pull.
         TaskState::Preparing if task.status.err.is_some() && !stops => false,
-        state_of if state_of < TaskState::Running => on_a_ready_node(task, state),
+        observed if observed < TaskState::Running => on_a_ready_node(task, state),
         _ => false,
     }
 }
 
 /// Invariant 27: each live task is running or explained, and the slot count matches the spec.
-fn wanting(service: &Service, state: &State) -> Option<Broken> {
+fn check_converged(service: &Service, state: &State) -> Option<InvariantViolation> {
     if service.spec.mode.is_job() {
         return None;
     }
@@ -74,28 +77,28 @@ fn wanting(service: &Service, state: &State) -> Option<Broken> {
             // An unschedulable task with an outdated spec is not retried and gets no error (§3.7).
             TaskState::Pending => task.status.err.is_some() || task.meta.created_at < service.meta.updated_at,
             TaskState::Preparing => task.status.err.is_some() || !on_a_ready_node(task, state),
-            state_of => !state_of.is_terminal() && !on_a_ready_node(task, state),
+            observed => !observed.is_terminal() && !on_a_ready_node(task, state),
         };
         if live && !explained {
-            let detail = format!("{} is {:?}, {:?}", name(task), task.status.state, task.status.err);
-            return broken("in a steady state, a task is running or reports an error", detail);
+            let detail = format!("{} is {:?}, {:?}", task_label(task), task.status.state, task.status.err);
+            return violated("in a steady state, a task is running or reports an error", detail);
         }
         slots.entry(task.slot).or_default().push(task);
     }
     let Mode::Replicated { replicas } = service.spec.mode else { return None };
     let is_live = |tasks: &&Vec<&Arc<Task>>| tasks.iter().any(|task| task.desired <= TaskState::Running);
     let live = slots.values().filter(is_live).count();
-    let given_up =
-        slots.values().filter(|tasks| !is_live(tasks) && tasks.iter().any(|task| may_be_given_up(task))).count();
-    if live > replicas as usize || live + given_up < replicas as usize {
-        let detail = format!("{}: {live} slots, {given_up} given up, {replicas} wanted", service.name());
-        return broken("in a steady state, a service has its desired number of slots", detail);
+    let exhausted =
+        slots.values().filter(|tasks| !is_live(tasks) && tasks.iter().any(|task| may_be_exhausted(task))).count();
+    if live > replicas as usize || live + exhausted < replicas as usize {
+        let detail = format!("{}: {live} slots, {exhausted} given up, {replicas} wanted", service.name());
+        return violated("in a steady state, a service has its desired number of slots", detail);
     }
     None
 }
 
 /// Whether the task's restart policy may forbid a replacement.
-fn may_be_given_up(task: &Task) -> bool {
+fn may_be_exhausted(task: &Task) -> bool {
     let policy = &task.spec.restart;
     match policy.condition {
         RestartCondition::None => true,
@@ -105,11 +108,11 @@ fn may_be_given_up(task: &Task) -> bool {
 }
 
 /// Invariant 28: reconciling every service again writes nothing, except to remove leftovers of scaled-down slots.
-fn restless(state: &State, orchestrators: &Orchestrators, ids: &Ids, now: Time) -> Option<Broken> {
-    let sound = |node: &Arc<crate::swarm::object::Node>| {
+fn check_idempotent(state: &State, orchestrators: &Orchestrators, ids: &Ids, now: Time) -> Option<InvariantViolation> {
+    let is_available = |node: &Arc<crate::swarm::object::Node>| {
         node.status.state == NodeState::Ready && node.spec.availability == Availability::Active
     };
-    if !state.nodes.values().all(sound) {
+    if !state.nodes.values().all(is_available) {
         return None;
     }
     let (mut loops, mut ids, mut out) = (orchestrators.clone(), ids.clone(), Outbox::default());
@@ -121,16 +124,16 @@ fn restless(state: &State, orchestrators: &Orchestrators, ids: &Ids, now: Time) 
     while let Some(writer) = out.turns.pop() {
         let mut tx = Transaction::new(state, now);
         loops.write(writer, &mut tx, &mut ids, &mut out);
-        for (change, why) in tx.changes() {
-            let goes = match change {
+        for (change, reason) in tx.changes() {
+            let is_removal = match change {
                 Change::RemoveTask(_) => true,
                 Change::Task(task) => task.desired == TaskState::Remove,
                 _ => false,
             };
-            if !goes {
-                return broken(
+            if !is_removal {
+                return violated(
                     "in a steady state, reconciliation changes nothing",
-                    format!("{writer:?}, {why:?}: {change:?}"),
+                    format!("{writer:?}, {reason:?}: {change:?}"),
                 );
             }
         }

@@ -38,8 +38,8 @@ impl Manager {
             cx.emit(Output::Applied(self.state.clone(), proposal.clone()));
         }
         let shared = cx.lineages[self.lineage.0 as usize].state_at(entry.index).cloned();
-        let leads = self.leader.is_some();
-        if let (Some(state), false) = (&shared, leads) {
+        let is_leader = self.leader.is_some();
+        if let (Some(state), false) = (&shared, is_leader) {
             self.state = state.clone();
             return;
         }
@@ -52,11 +52,11 @@ impl Manager {
             EntryKind::Normal(proposal) => match &proposal.kind {
                 ProposalKind::Changes(changes) => {
                     events.reserve(changes.len());
-                    for (change, why) in changes {
+                    for (change, reason) in changes {
                         let event = state.apply(change);
-                        if leads {
+                        if is_leader {
                             // This check needs the store as it is between two changes.
-                            cx.report(invariants::broken_by(&event, *why, &state));
+                            cx.report(invariants::check_change(&event, *reason, &state));
                         }
                         events.push(event);
                     }
@@ -72,27 +72,33 @@ impl Manager {
             }
         };
         if let EntryKind::ConfChange(change) = &entry.kind {
-            self.record_member(change, cx);
+            self.trace_membership_change(change, cx);
             // Skip the bootstrap entries: the initial members are voters before those are applied.
             if entry.term > 1 {
                 cx.audit(Audit::MembersChanged);
             }
-            if leads {
+            if is_leader {
                 self.member_changed(change, cx);
             }
         }
         if let EntryKind::Normal(proposal) = &entry.kind {
             let (events, state) = (Arc::new(events), self.state.clone());
-            let asked_by = self.leader.as_ref().and_then(|leader| leader.asked_by(proposal.id));
-            cx.audit(Audit::Changes { proposal: proposal.clone(), events: events.clone(), state, leads, asked_by });
-            if leads && !events.is_empty() {
+            let asked_by = self.leader.as_ref().and_then(|leader| leader.proposal_cause(proposal.id));
+            cx.audit(Audit::Changes {
+                proposal: proposal.clone(),
+                events: events.clone(),
+                state,
+                leads: is_leader,
+                asked_by,
+            });
+            if is_leader && !events.is_empty() {
                 self.leader_committed(proposal.id, &events, cx);
             }
         }
     }
 
     /// Traces a membership change. Only the leader does, so that it appears once.
-    fn record_member(&mut self, change: &ConfChange, cx: &mut Context<'_>) {
+    fn trace_membership_change(&mut self, change: &ConfChange, cx: &mut Context<'_>) {
         if self.raft.role() != Role::Leader {
             return;
         }
@@ -110,13 +116,13 @@ impl Manager {
     pub(super) fn restore(&mut self, snapshot: &Snapshot<Arc<Proposal>>, cx: &mut Context<'_>) {
         self.state = snapshot.data.clone();
         let members = self.state.members.clone();
-        self.peers.retain(|known| members.iter().any(|member| member.raft == known));
+        self.peers.retain(|id| members.iter().any(|member| member.raft == id));
         self.meet(&members);
         cx.trace(Trace::SnapshotRestored { index: snapshot.index });
     }
 
     /// Takes a snapshot if one is due, and compacts the log except for the entries kept for slow followers.
-    pub(super) fn snapshot(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn maybe_snapshot(&mut self, cx: &mut Context<'_>) {
         let Some(disk) = &mut cx.storage.raft else { return };
         let interval = self.state.cluster.as_ref().map_or(0, |cluster| cluster.snapshot_interval);
         let last = disk.stored.snapshot.as_ref().map_or(0, |snapshot| snapshot.index);

@@ -6,7 +6,7 @@ use super::context::{Audit, Context, Registration, Trace};
 use crate::net::HostId;
 use crate::swarm::ca::RenewCall;
 use crate::swarm::ca::authorize::{NODES, authorize};
-use crate::swarm::dispatcher::{Refusal, Route, ToAgent, ToDispatcher};
+use crate::swarm::dispatcher::{DispatcherError, Route, ToAgent, ToDispatcher};
 use crate::swarm::rpc::Body;
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ const NO_LEADER: &str = "rpc error: code = Unknown desc = The swarm does not hav
 
 impl Manager {
     /// Handles a certificate request, or relays it to the leader.
-    pub(crate) fn renew_asked(&mut self, call: RenewCall, from: HostId, cx: &mut Context<'_>) {
+    pub(crate) fn on_renew_request(&mut self, call: RenewCall, from: HostId, cx: &mut Context<'_>) {
         if self.leads() {
             return self.leader_renew(call, cx);
         }
@@ -26,13 +26,14 @@ impl Manager {
     }
 
     /// Authorises an agent's registration. Returns false after rejecting and tracing an unauthorised one.
-    pub(super) fn admit(&mut self, route: Route, message: &ToDispatcher, cx: &mut Context<'_>) -> bool {
+    pub(super) fn authorize_agent(&mut self, route: Route, message: &ToDispatcher, cx: &mut Context<'_>) -> bool {
         let ToDispatcher::Register { node, shown: Some(shown), .. } = message else { return true };
         let Some(cluster) = &self.state.cluster else { return true };
         match authorize(Some(shown), NODES, cluster.id, &cluster.blacklist) {
             Ok(id) => {
                 let node = self.state.nodes.get(*node).map(|node| (node.id, node.host));
-                let registration = Registration { shown: *shown, id, node, from: route.host, cluster: cluster.clone() };
+                let registration =
+                    Registration { certificate: *shown, id, node, from: route.host, cluster: cluster.clone() };
                 cx.audit(Audit::Registered(Box::new(registration)));
                 true
             }
@@ -41,7 +42,7 @@ impl Manager {
                 if self.denied.insert(route.host, shown.serial) != Some(shown.serial) {
                     cx.trace(Trace::Refused { peer: route.host, text });
                 }
-                let message = ToAgent::Refused { session: 0, refusal: Refusal::Denied };
+                let message = ToAgent::Refused { session: 0, refusal: DispatcherError::Denied };
                 cx.send_to_agent(route, message);
                 false
             }

@@ -7,9 +7,9 @@ use crate::raft::{Index, Term};
 use crate::swarm::api::{Answer, Failure, LogPart, SwarmInitRequest};
 use crate::swarm::ca::{Certificate, Credentials};
 use crate::swarm::clock::Clock;
-use crate::swarm::component::{Alarm, Ids, Outbox};
+use crate::swarm::component::{Ids, LeaderTimer, Outbox};
 use crate::swarm::controlapi::Setup;
-use crate::swarm::dispatcher::{Refusal, Route, ToAgent};
+use crate::swarm::dispatcher::{DispatcherError, Route, ToAgent};
 use crate::swarm::object::{Cluster, Id, Role};
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::rpc::{Body, JoinRequest, Packet, PacketPool};
@@ -64,7 +64,7 @@ pub(crate) struct Storage<'a> {
 pub(crate) enum Output {
     Send(Arc<Packet>),
     /// Set a timer for the leader of a term, on the host's monotonic clock.
-    Alarm(Term, Alarm, Time),
+    Alarm(Term, LeaderTimer, Time),
     /// Flush the pending Raft write, and report when that is done.
     Flush,
     /// The disk has accepted a write.
@@ -147,7 +147,7 @@ pub(crate) enum Audit {
 /// An agent that was admitted. It is boxed to keep every [`Output`] small.
 #[derive(Clone, Debug)]
 pub(crate) struct Registration {
-    pub(crate) shown: Certificate,
+    pub(crate) certificate: Certificate,
     /// The node that the certificate names.
     pub(crate) id: Id,
     /// The node that the agent claims to be, and its host.
@@ -198,6 +198,6 @@ impl Context<'_> {
 
 /// Tells an agent that there is no leader to relay its session to.
 pub(crate) fn no_leader(agent: HostId) -> Body {
-    let message = ToAgent::Refused { session: 0, refusal: Refusal::NoLeader };
+    let message = ToAgent::Refused { session: 0, refusal: DispatcherError::NoLeader };
     Body::ToAgent { route: Route { host: agent, via: None }, message }
 }

@@ -16,32 +16,32 @@ use crate::swarm::store::Proposal;
 use std::sync::Arc;
 
 /// Initial delay before a failed node is restarted. It doubles with each failure.
-const FIRST_PAUSE: Duration = Duration::from_millis(200);
+const INITIAL_RESTART_DELAY: Duration = Duration::from_millis(200);
 /// Upper bound of the restart delay.
-const LONGEST_PAUSE: Duration = Duration::from_secs(30);
+const MAX_RESTART_DELAY: Duration = Duration::from_secs(30);
 
-pub(super) const FULL: &str = "manager stopped: failed to save entries to storage: write /var/lib/docker/swarm/raft/wal-v3-encrypted: no space left on device";
+pub(super) const DISK_FULL_ERROR: &str = "manager stopped: failed to save entries to storage: write /var/lib/docker/swarm/raft/wal-v3-encrypted: no space left on device";
 
 /// The error that stopped a daemon's swarm component, and the number of consecutive failures.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Broken {
+pub struct SwarmFailure {
     /// The error, as shown by `docker info`.
     pub error: Arc<str>,
     /// Whether a restart is pending.
     pub waits: bool,
-    times: u32,
+    failures: u32,
 }
 
-impl Broken {
+impl SwarmFailure {
     /// A failure that follows `previous` without a successful write in between.
     pub(crate) fn after(previous: Option<&Self>, error: Arc<str>) -> Self {
-        Self { error, waits: true, times: previous.map_or(1, |previous| previous.times + 1) }
+        Self { error, waits: true, failures: previous.map_or(1, |previous| previous.failures + 1) }
     }
 
     /// How long the daemon waits before it starts the node again.
-    pub(crate) fn pause(&self) -> Duration {
-        let pause = FIRST_PAUSE.as_nanos() << (self.times - 1).min(20);
-        Duration::from_nanos(pause.min(LONGEST_PAUSE.as_nanos()))
+    pub(crate) fn restart_delay(&self) -> Duration {
+        let delay = INITIAL_RESTART_DELAY.as_nanos() << (self.failures - 1).min(20);
+        Duration::from_nanos(delay.min(MAX_RESTART_DELAY.as_nanos()))
     }
 }
 
@@ -71,7 +71,7 @@ pub(super) fn log_lost(commit: u64, last: u64) -> Arc<str> {
 impl Manager {
     /// Takes the write that is waiting for its flush.
     pub(crate) fn take_pending_write(&mut self) -> Option<Ready<Arc<Proposal>>> {
-        self.writing.take()
+        self.pending_ready.take()
     }
 
     /// Protects the keys on the disk with the cluster's current unlock key.

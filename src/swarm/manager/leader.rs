@@ -12,32 +12,32 @@ mod logs;
 mod redraw;
 
 use super::context::{Audit, Context, Output, Trace};
-use crate::swarm::invariants::{LeaderChecks, broken_at_rest, broken_whole};
+use crate::swarm::invariants::{LeaderChecks, check_steady_state, check_store};
 use crate::swarm::rpc::Body;
 use call::lost_leadership;
-pub use call::{LeaderCall, ReplyTo};
+pub use call::{LeaderCall, ReplyTarget};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::members::{Members, MembersView};
-use super::roles::Roles;
+use super::members::{MembersView, MembershipChanges};
+use super::roles::RoleManager;
 use super::{Input, Manager};
 use crate::engine::{EventId, Time};
 use crate::raft::Term;
 use crate::swarm::allocator::Allocator;
 use crate::swarm::ca::{CaServer, RenewCall};
-use crate::swarm::component::{Alarm, Ids, Writer};
+use crate::swarm::component::{Ids, LeaderTimer, Writer};
 use crate::swarm::controlapi;
 use crate::swarm::dispatcher::{Dispatcher, Route, ToAgent, ToDispatcher};
 use crate::swarm::logbroker::LogBroker;
 use crate::swarm::object::{ServiceKey, TaskKey};
-use crate::swarm::orchestrator::{Orchestrators, Reaper, UpdatePause, Waits};
+use crate::swarm::orchestrator::{DelayedStartStatus, Orchestrators, Reaper, UpdatePause};
 use crate::swarm::rebalancer::{self, Rebalancer};
 use crate::swarm::scheduler::{Scheduler, Ties};
 use crate::swarm::store::{Change, Event as StoreEvent, Proposal, ProposalKind, State, Transaction, Why};
 use std::sync::Arc;
 
 /// The maximum number of changes per proposal for batching writers.
-const BATCH: usize = 200;
+const MAX_BATCH_CHANGES: usize = 200;
 
 /// The state of a manager while it is the leader.
 #[derive(Clone, Debug)]
@@ -48,25 +48,25 @@ pub struct Leader {
     pub since: Time,
     waiting: VecDeque<Writer>,
     queued: BTreeSet<Writer>,
-    turn: Option<Turn>,
+    turn: Option<WriteTurn>,
     /// The dispatcher, which serves the agents' sessions.
     pub dispatcher: Dispatcher,
     broker: LogBroker,
     ca: CaServer,
     /// `None` until the setup write has finished.
-    loops: Option<Loops>,
+    loops: Option<ControlLoops>,
     calls: BTreeMap<u64, LeaderCall>,
     next_call: u64,
     /// Raft membership changes in progress.
-    pub(super) members: Members,
+    pub(super) members: MembershipChanges,
     checks: LeaderChecks,
     /// When leadership was last transferred because a writer was stuck.
-    pub(super) unwedged: Option<Time>,
+    pub(super) last_wedge_transfer: Option<Time>,
 }
 
 #[derive(Clone, Debug)]
-struct Loops {
-    roles: Roles,
+struct ControlLoops {
+    roles: RoleManager,
     allocator: Allocator,
     scheduler: Scheduler,
     reaper: Reaper,
@@ -75,15 +75,15 @@ struct Loops {
 }
 
 #[derive(Clone, Debug)]
-struct Turn {
+struct WriteTurn {
     writer: Writer,
     /// The ID of the proposal in flight.
     proposal: u64,
     since: Time,
     /// For an API request, the trace event that caused it.
-    asked_by: Option<EventId>,
+    cause: Option<EventId>,
     /// The batches still to be proposed.
-    rest: VecDeque<Vec<(Change, Why)>>,
+    remaining_batches: VecDeque<Vec<(Change, Why)>>,
 }
 
 impl Leader {
@@ -93,21 +93,21 @@ impl Leader {
     }
 
     /// The trace event that caused a proposal, if it came from an API request.
-    pub(super) fn asked_by(&self, proposal: u64) -> Option<EventId> {
-        self.turn.as_ref().filter(|turn| turn.proposal == proposal).and_then(|turn| turn.asked_by)
+    pub(super) fn proposal_cause(&self, proposal: u64) -> Option<EventId> {
+        self.turn.as_ref().filter(|turn| turn.proposal == proposal).and_then(|turn| turn.cause)
     }
 
     /// Checks the quiescent-state invariants if no write is running or queued, and returns the first violation.
     pub fn broken_at_rest(&self, state: &State, ids: &Ids, now: Time) -> Option<(&'static str, String)> {
         let loops = self.loops.as_ref().filter(|_| self.turn.is_none() && self.waiting.is_empty())?;
-        broken_at_rest(state, &loops.orchestrators, ids, self.checks.changed(), now)
+        check_steady_state(state, &loops.orchestrators, ids, self.checks.last_proposal(), now)
     }
 
-    pub(super) fn roles_mut(&mut self) -> Option<&mut Roles> {
+    pub(super) fn roles_mut(&mut self) -> Option<&mut RoleManager> {
         self.loops.as_mut().map(|loops| &mut loops.roles)
     }
 
-    fn ask(&mut self, writer: Writer) {
+    fn request_turn(&mut self, writer: Writer) {
         if self.queued.insert(writer) {
             self.waiting.push_back(writer);
         }
@@ -142,7 +142,7 @@ impl Leader {
     }
 
     /// The conditions that a task's delayed start is waiting for.
-    pub fn waits(&self, task: TaskKey) -> Option<Waits> {
+    pub fn waits(&self, task: TaskKey) -> Option<DelayedStartStatus> {
         self.loops.as_ref()?.orchestrators.waits(task)
     }
 
@@ -188,19 +188,19 @@ impl Manager {
             loops: None,
             calls: BTreeMap::new(),
             next_call: 1,
-            members: Members::default(),
+            members: MembershipChanges::default(),
             checks: LeaderChecks::default(),
-            unwedged: None,
+            last_wedge_transfer: None,
         };
-        leader.ask(Writer::Setup);
+        leader.request_turn(Writer::Setup);
         self.leader = Some(Box::new(leader));
         self.leader_drain(cx);
     }
 
     #[inline(never)]
-    fn leader_loops(&mut self, cx: &mut Context<'_>) {
+    fn start_control_loops(&mut self, cx: &mut Context<'_>) {
         let (state, now) = (self.state.clone(), cx.monotonic());
-        cx.report(broken_whole(&state));
+        cx.report(check_store(&state));
         let Some(leader) = &mut self.leader else { return };
         let ties = if cx.settings.shuffle_ties {
             Ties::Shuffled(cx.seed.stream("scheduler.ties", &(cx.host, leader.term)))
@@ -217,11 +217,11 @@ impl Manager {
         if cx.settings.shuffle_ties {
             orchestrators.shuffle_slots(cx.seed);
         }
-        let roles = Roles::start(&state, now, cx.loops);
+        let roles = RoleManager::start(&state, now, cx.loops);
         let mut rebalancer = Rebalancer::default();
         rebalancer.configure(*cx.rebalancing, now, cx.loops);
         #[allow(unused_mut, reason = "only mutants change them")]
-        let mut loops = Loops { roles, allocator, scheduler, reaper, orchestrators, rebalancer };
+        let mut loops = ControlLoops { roles, allocator, scheduler, reaper, orchestrators, rebalancer };
         #[cfg(any(test, feature = "mutants"))]
         {
             loops.scheduler.set_mutant(cx.settings.mutants.scheduler);
@@ -229,9 +229,9 @@ impl Manager {
             loops.orchestrators.set_mutant(cx.settings.mutants.replicated);
         }
         leader.loops = Some(loops);
-        let (checks, found) = LeaderChecks::start(&state, now);
+        let (checks, violation) = LeaderChecks::start(&state, now);
         leader.checks = checks;
-        cx.report(found);
+        cx.report(violation);
         self.leader_drain(cx);
         self.leader_roles(cx);
     }
@@ -255,7 +255,7 @@ impl Manager {
         }
         leader.broker.stop();
         for (subscriber, part) in std::mem::take(&mut leader.broker.parts) {
-            logs::answer(subscriber, Ok(part), cx);
+            logs::send_to_subscriber(subscriber, Ok(part), cx);
         }
         for (_, call) in std::mem::take(&mut leader.calls) {
             self.leader_reply(call.reply, Err(lost_leadership()), None, cx);
@@ -278,7 +278,7 @@ impl Manager {
     pub(super) fn leader_drain(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         if !cx.loops.turns.is_empty() {
-            cx.loops.turns.drain(..).for_each(|writer| leader.ask(writer));
+            cx.loops.turns.drain(..).for_each(|writer| leader.request_turn(writer));
         }
         for &(at, alarm) in &cx.loops.alarms {
             cx.outputs.push_back(Output::Alarm(leader.term, alarm, at));
@@ -294,7 +294,7 @@ impl Manager {
     }
 
     /// Handles a control loop's timer.
-    pub(crate) fn leader_alarm(&mut self, term: Term, alarm: Alarm, at: Time, cx: &mut Context<'_>) {
+    pub(crate) fn leader_alarm(&mut self, term: Term, alarm: LeaderTimer, at: Time, cx: &mut Context<'_>) {
         if cx.monotonic() < at {
             // The host's clock was slowed after the timer was set.
             return cx.emit(Output::Alarm(term, alarm, at));
@@ -302,9 +302,9 @@ impl Manager {
         let (state, now) = (&*self.state, cx.monotonic());
         let Some(leader) = self.leader.as_mut().filter(|leader| leader.term == term) else { return };
         match alarm {
-            Alarm::MemberCheck(number) => return self.member_check_over(number, cx),
-            Alarm::LogStream(node, session) => return self.leader_log_doubt(node, session, cx),
-            Alarm::Roles => {
+            LeaderTimer::MemberCheck(number) => return self.on_member_check_timeout(number, cx),
+            LeaderTimer::LogStream(node, session) => return self.leader_log_timeout(node, session, cx),
+            LeaderTimer::Roles => {
                 if let Some(roles) = leader.roles_mut() {
                     roles.alarm();
                     self.leader_roles(cx);
@@ -315,25 +315,31 @@ impl Manager {
             _ => {}
         }
         match (alarm, &mut leader.loops) {
-            (Alarm::DispatcherFlush | Alarm::Heartbeat(_) | Alarm::Assignments(_) | Alarm::Orphan(_), _) => {
+            (
+                LeaderTimer::DispatcherFlush
+                | LeaderTimer::Heartbeat(_)
+                | LeaderTimer::Assignments(_)
+                | LeaderTimer::Orphan(_),
+                _,
+            ) => {
                 leader.dispatcher.alarm(alarm, state, now, cx.loops);
                 // The session close is sent to a node that may be unreachable.
-                if let Alarm::Heartbeat(node) = alarm
+                if let LeaderTimer::Heartbeat(node) = alarm
                     && !leader.dispatcher.hears_from(node)
                 {
                     leader.broker.doubt(node, now);
                 }
             }
-            (Alarm::RootRotation, _) => leader.ca.alarm(state, now, cx.loops),
-            (Alarm::Scheduler, Some(loops)) => {
+            (LeaderTimer::RootRotation, _) => leader.ca.alarm(state, now, cx.loops),
+            (LeaderTimer::Scheduler, Some(loops)) => {
                 loops.scheduler.alarm(state, now, cx.loops);
                 loops.rebalancer.alarm(now, cx.loops);
             }
-            (Alarm::Reaper, Some(loops)) => loops.reaper.alarm(state, now, cx.loops),
-            (Alarm::RestartDelay(_) | Alarm::RestartGiveUp(_) | Alarm::Update(..), Some(loops)) => {
+            (LeaderTimer::Reaper, Some(loops)) => loops.reaper.alarm(state, now, cx.loops),
+            (LeaderTimer::RestartDelay(_) | LeaderTimer::RestartGiveUp(_) | LeaderTimer::Update(..), Some(loops)) => {
                 loops.orchestrators.alarm(alarm, now, cx.loops);
             }
-            (Alarm::Roles | Alarm::MemberCheck(_) | Alarm::LogStream(..), _) | (_, None) => {}
+            (LeaderTimer::Roles | LeaderTimer::MemberCheck(_) | LeaderTimer::LogStream(..), _) | (_, None) => {}
         }
         self.leader_drain(cx);
         self.leader_grant(cx);
@@ -341,7 +347,7 @@ impl Manager {
 
     /// Handles a message from an agent.
     pub(crate) fn leader_from_agent(&mut self, route: Route, message: &ToDispatcher, cx: &mut Context<'_>) {
-        if !self.admit(route, message, cx) {
+        if !self.authorize_agent(route, message, cx) {
             return;
         }
         if let ToDispatcher::Logs { .. } = message {
@@ -374,8 +380,8 @@ impl Manager {
     fn grant_next(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &self.leader else { return };
         // Only API requests need the membership view.
-        let asks = matches!(leader.waiting.front(), Some(Writer::Api(_)));
-        let view = if asks { self.members_view() } else { MembersView::default() };
+        let is_api_request = matches!(leader.waiting.front(), Some(Writer::Api(_)));
+        let view = if is_api_request { self.members_view() } else { MembersView::default() };
         let Some(leader) = &mut self.leader else { return };
         let Some(writer) = leader.waiting.pop_front() else { return };
         leader.queued.remove(&writer);
@@ -394,7 +400,7 @@ impl Manager {
             }
             (Writer::Api(number) | Writer::Join(number), _) => {
                 if let Some(call) = leader.calls.get_mut(&number) {
-                    call.carry_out(&mut tx, &view, cx);
+                    call.execute(&mut tx, &view, cx);
                 }
             }
             (Writer::Roles, Some(loops)) => loops.roles.write(&mut tx),
@@ -408,7 +414,7 @@ impl Manager {
                 }
             }
             (Writer::Reaper, Some(loops)) => loops.reaper.write(&mut tx),
-            (rebalancer::WRITER, Some(Loops { scheduler, orchestrators, rebalancer, .. })) => {
+            (rebalancer::WRITER, Some(ControlLoops { scheduler, orchestrators, rebalancer, .. })) => {
                 orchestrators.write(writer, &mut tx, cx.ids, cx.loops);
                 scheduler.set_strategy(cx.strategy());
                 rebalancer.write(scheduler, orchestrators, &mut tx, cx.ids, cx.loops);
@@ -417,34 +423,41 @@ impl Manager {
             (_, None) => {}
         }
         if let Some(loops) = &leader.loops {
-            let found = leader.checks.look(&self.state, &tx, writer, &loops.orchestrators);
-            cx.report(found);
+            let violation = leader.checks.check_proposal(&self.state, &tx, writer, &loops.orchestrators);
+            cx.report(violation);
         }
-        let mut first = tx.into_changes();
+        let mut first_batch = tx.into_changes();
         let mut rest: VecDeque<Vec<(Change, Why)>> = VecDeque::new();
-        if first.len() > BATCH && !matches!(writer, Writer::Api(_) | Writer::Join(_) | Writer::Setup) {
-            let mut changes = first.split_off(BATCH).into_iter().peekable();
-            first.shrink_to_fit();
+        if first_batch.len() > MAX_BATCH_CHANGES && !matches!(writer, Writer::Api(_) | Writer::Join(_) | Writer::Setup)
+        {
+            let mut changes = first_batch.split_off(MAX_BATCH_CHANGES).into_iter().peekable();
+            first_batch.shrink_to_fit();
             while changes.peek().is_some() {
-                rest.push_back(changes.by_ref().take(BATCH).collect());
+                rest.push_back(changes.by_ref().take(MAX_BATCH_CHANGES).collect());
             }
         }
         self.leader_drain(cx);
-        if first.is_empty() {
-            return self.leader_written(writer, cx);
+        if first_batch.is_empty() {
+            return self.finish_turn(writer, cx);
         }
-        let turn = Turn { writer, proposal: 0, since: cx.now, asked_by: self.asked_by(writer), rest };
-        self.leader_propose(turn, first, cx);
+        let turn = WriteTurn {
+            writer,
+            proposal: 0,
+            since: cx.now,
+            cause: self.request_cause(writer),
+            remaining_batches: rest,
+        };
+        self.leader_propose(turn, first_batch, cx);
     }
 
     /// The trace event that caused a writer's API request.
-    fn asked_by(&self, writer: Writer) -> Option<EventId> {
+    fn request_cause(&self, writer: Writer) -> Option<EventId> {
         let (Writer::Api(call) | Writer::Join(call)) = writer else { return None };
         let leader = self.leader.as_ref()?;
-        leader.calls.get(&call).map(|call| call.asked_by)
+        leader.calls.get(&call).map(|call| call.cause)
     }
 
-    fn leader_propose(&mut self, mut turn: Turn, changes: Vec<(Change, Why)>, cx: &mut Context<'_>) {
+    fn leader_propose(&mut self, mut turn: WriteTurn, changes: Vec<(Change, Why)>, cx: &mut Context<'_>) {
         *cx.last_proposal += 1;
         let id = *cx.last_proposal;
         turn.proposal = id;
@@ -478,22 +491,22 @@ impl Manager {
             self.leader_roles(cx);
         }
         let Some(mut turn) = turn else { return };
-        match turn.rest.pop_front() {
+        match turn.remaining_batches.pop_front() {
             Some(changes) => self.leader_propose(turn, changes, cx),
-            None => self.leader_written(turn.writer, cx),
+            None => self.finish_turn(turn.writer, cx),
         }
     }
 
-    fn leader_written(&mut self, writer: Writer, cx: &mut Context<'_>) {
+    fn finish_turn(&mut self, writer: Writer, cx: &mut Context<'_>) {
         let (state, now) = (&*self.state, cx.monotonic());
         let Some(leader) = &mut self.leader else { return };
         match (writer, &mut leader.loops) {
-            (Writer::Setup, None) => return self.leader_loops(cx),
+            (Writer::Setup, None) => return self.start_control_loops(cx),
             (Writer::Dispatcher, _) => leader.dispatcher.written(state, now, cx.loops),
             (Writer::Authority, _) => leader.ca.written(),
             (Writer::Api(number) | Writer::Join(number), _) => {
                 if let Some(call) = leader.calls.remove(&number) {
-                    let answer = call.answer.map_or_else(|| Err(lost_leadership()), |answer| (*answer).clone());
+                    let answer = call.response.map_or_else(|| Err(lost_leadership()), |answer| (*answer).clone());
                     self.leader_reply(call.reply, answer, call.grant, cx);
                 }
                 return;

@@ -14,7 +14,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Timeout of the health check that a candidate must pass to get a vote.
-const VOTE_CHECK: Duration = Duration::from_secs(2);
+const VOTE_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A vote request waiting for its sender's health check.
 #[derive(Clone, Debug)]
@@ -69,18 +69,18 @@ impl Manager {
         if message.kind == MessageKind::Heartbeat && message.term >= self.raft.term() && message.commit > last {
             return cx.emit(Output::Failed(super::disk::log_lost(message.commit, last)));
         }
-        if self.writing.is_some() {
+        if self.pending_ready.is_some() {
             return self.inbox.push_back(Input::Message(message.clone()));
         }
         self.step(message, cx);
-        self.pass(cx);
+        self.process_ready(cx);
     }
 
     /// Passes a message to Raft, and audits that a vote request does not break the leader lease.
     pub(super) fn step(&mut self, message: &Message<Arc<Proposal>>, cx: &mut Context<'_>) {
         let ticks = self.ticks;
         if let Some(peer) = self.peers.get_mut(message.from) {
-            peer.heard = ticks;
+            peer.last_heard = ticks;
         }
         let raft = &self.raft;
         let (elapsed, term) = (raft.election_elapsed(), raft.term());
@@ -108,19 +108,19 @@ impl Manager {
         if !peer.may_send(cx.net.holds(cx.host, cx.boot, host), now) {
             return;
         }
-        self.checks += 1;
-        let number = self.checks;
+        self.vote_check_count += 1;
+        let number = self.vote_check_count;
         self.vote_checks.retain(|check| check.until > now);
-        self.vote_checks.push(VoteCheck { number, until: now + VOTE_CHECK, message });
+        self.vote_checks.push(VoteCheck { number, until: now + VOTE_CHECK_TIMEOUT, message });
         cx.send(host, Body::HealthCheck { number });
     }
 
     /// Handles a successful health check.
-    pub(crate) fn healthy(&mut self, number: u64, cx: &mut Context<'_>) {
+    pub(crate) fn on_health_check_ok(&mut self, number: u64, cx: &mut Context<'_>) {
         let now = cx.now;
         match self.vote_checks.iter().position(|check| check.number == number) {
-            Some(place) => {
-                let check = self.vote_checks.remove(place);
+            Some(index) => {
+                let check = self.vote_checks.remove(index);
                 if check.until > now {
                     self.input(Input::Message(check.message), cx);
                 }
@@ -130,10 +130,10 @@ impl Manager {
     }
 
     /// Handles a peer's notice that `member` was removed. Ignored if that is an earlier Raft ID of this manager.
-    pub(crate) fn told_removed(&mut self, member: u64, cx: &mut Context<'_>) {
+    pub(crate) fn on_removed(&mut self, member: u64, cx: &mut Context<'_>) {
         if self.member == member {
             self.removed = true;
-            self.pass(cx);
+            self.process_ready(cx);
         }
     }
 
@@ -141,15 +141,15 @@ impl Manager {
     pub(crate) fn peer_failed(&mut self, host: HostId, refused: bool, cx: &mut Context<'_>) {
         let (own, now) = (cx.host, cx.now);
         let mut members = Vec::new();
-        let mut news = false;
+        let mut changed = false;
         for (member, peer) in self.peers.on_mut(host) {
-            news |= peer.lost();
+            changed |= peer.lost();
             if refused {
                 peer.refused(now, cx.seed.key("raft.dial", &(own.0, cx.boot, host.0)));
             }
             members.push(member);
         }
-        if news {
+        if changed {
             cx.trace(Trace::Reachable { peer: host, active: false });
         }
         for member in members {
@@ -159,11 +159,11 @@ impl Manager {
 
     /// Handles a successful send to a peer.
     pub(crate) fn peer_reached(&mut self, host: HostId, snapshot: bool, cx: &mut Context<'_>) {
-        let Some(member) = self.served_on(host) else { return };
+        let Some(member) = self.member_on_host(host) else { return };
         let Some(peer) = self.peers.get_mut(member) else { return };
-        let news = !peer.active;
+        let changed = !peer.active;
         peer.reached();
-        if news {
+        if changed {
             cx.trace(Trace::Reachable { peer: host, active: true });
         }
         if snapshot {
@@ -172,9 +172,9 @@ impl Manager {
     }
 
     /// Whether the member on `host` is marked unreachable, so that a successful send must be reported.
-    pub(crate) fn misses(&self, host: HostId) -> bool {
+    pub(crate) fn is_unreachable(&self, host: HostId) -> bool {
         self.peers.on(host).any(|peer| !peer.active)
-            && self.served_on(host).and_then(|member| self.peers.get(member)).is_some_and(|peer| !peer.active)
+            && self.member_on_host(host).and_then(|member| self.peers.get(member)).is_some_and(|peer| !peer.active)
     }
 
     /// On the leader: the number of ticks without contact from a majority, if that exceeds what CheckQuorum allows.
@@ -185,8 +185,8 @@ impl Manager {
         let limit = 2 * u64::from(self.raft.config().election_tick);
         let silences = || {
             self.raft.voters().map(|member| {
-                let heard = self.peers.get(member).map_or(self.ticks, |peer| peer.heard);
-                self.ticks - heard.max(self.leads_since)
+                let last_heard = self.peers.get(member).map_or(self.ticks, |peer| peer.last_heard);
+                self.ticks - last_heard.max(self.leads_since)
             })
         };
         let majority = self.raft.voters().len() / 2 + 1;
@@ -201,10 +201,10 @@ impl Manager {
 
     /// The member currently running on `host`: the one with the newest node. An earlier member on that host stays
     /// listed, unreachable, until it is demoted.
-    fn served_on(&self, host: HostId) -> Option<u64> {
+    fn member_on_host(&self, host: HostId) -> Option<u64> {
         let node = |member: u64| {
-            let known = self.state.members.iter().find(|known| known.raft == member);
-            known.map_or(NodeKey(u32::MAX), |known| known.node)
+            let entry = self.state.members.iter().find(|entry| entry.raft == member);
+            entry.map_or(NodeKey(u32::MAX), |entry| entry.node)
         };
         self.peers.iter().filter(|(_, peer)| peer.host == host).map(|(member, _)| member).max_by_key(|&m| node(m))
     }

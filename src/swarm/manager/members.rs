@@ -9,7 +9,7 @@ use super::{Input, Manager, member_context};
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::raft::{ConfChange, ConfChangeKind, MemberId};
-use crate::swarm::component::Alarm;
+use crate::swarm::component::LeaderTimer;
 pub use crate::swarm::controlapi::MembersView;
 use crate::swarm::object::{Id, NodeKey};
 use crate::swarm::rpc::{Body, MemberGrant};
@@ -17,21 +17,21 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 /// Timeout of a prospective member's health check.
-const HEALTH_CHECK: Duration = Duration::from_secs(5);
+const HEALTH_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
-const LOST: &str =
+const LOST_LEADERSHIP: &str =
     "rpc error: code = FailedPrecondition desc = raft: failed to process the request: node lost leader status";
 
 /// The manager that requested to join Raft.
 #[derive(Clone, Copy, Debug)]
-struct Asker {
+struct JoinRequester {
     host: HostId,
     number: u64,
     via: Option<HostId>,
 }
 
-impl Asker {
-    fn answer(self, result: Result<MemberGrant, String>, cx: &mut Context<'_>) {
+impl JoinRequester {
+    fn respond(self, result: Result<MemberGrant, String>, cx: &mut Context<'_>) {
         let Self { host, number, via } = self;
         cx.send(via.unwrap_or(host), Body::MemberJoined { number, host, result: Arc::new(result), via });
     }
@@ -40,18 +40,18 @@ impl Asker {
 /// A pending membership change.
 #[derive(Clone, Copy, Debug)]
 enum Change {
-    Add { asker: Asker, node: NodeKey },
+    Add { requester: JoinRequester, node: NodeKey },
     Remove { member: MemberId },
 }
 
 /// The leader's pending membership changes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Members {
+pub(super) struct MembershipChanges {
     /// Join requests waiting for a health check, by check ID.
-    checking: BTreeMap<u64, (Asker, NodeKey)>,
+    checking: BTreeMap<u64, (JoinRequester, NodeKey)>,
     waiting: VecDeque<Change>,
     /// The change that is being committed.
-    running: Option<(Change, MemberId)>,
+    in_flight: Option<(Change, MemberId)>,
     checks: u64,
 }
 
@@ -64,7 +64,7 @@ impl Manager {
     }
 
     /// Handles a manager's request to join Raft. A follower forwards it to the leader.
-    pub(crate) fn member_asked(
+    pub(crate) fn on_member_join_request(
         &mut self,
         number: u64,
         host: HostId,
@@ -72,7 +72,7 @@ impl Manager {
         via: Option<HostId>,
         cx: &mut Context<'_>,
     ) {
-        let asker = Asker { host, number, via };
+        let requester = JoinRequester { host, number, via };
         if !self.leads() {
             return match self.remote_leader(cx.host) {
                 Some(leader) if via.is_none() => {
@@ -80,46 +80,46 @@ impl Manager {
                     let body = Body::MemberJoin { number, host, node, id, via: Some(cx.host) };
                     cx.send(leader, body);
                 }
-                _ => asker.answer(Err(LOST.into()), cx),
+                _ => requester.respond(Err(LOST_LEADERSHIP.into()), cx),
             };
         }
         let (node, id) = node;
         // Only a node of this cluster can hold the manager certificate that the call requires.
-        if self.state.nodes.get(node).is_none_or(|known| known.id != id) {
+        if self.state.nodes.get(node).is_none_or(|existing| existing.id != id) {
             let text = "rpc error: code = PermissionDenied desc = Permission denied: unauthorized peer role: rpc error: code = PermissionDenied desc = Permission denied: remote certificate not part of OUs: [swarm-manager]";
-            return asker.answer(Err(text.into()), cx);
+            return requester.respond(Err(text.into()), cx);
         }
-        if let Some(known) = self.state.member_of_node(node).copied()
-            && known.host == host
+        if let Some(existing) = self.state.member_of_node(node).copied()
+            && existing.host == host
         {
-            let grant = self.member_grant(known.raft);
-            return asker.answer(Ok(grant), cx);
+            let grant = self.member_grant(existing.raft);
+            return requester.respond(Ok(grant), cx);
         }
         let Some(leader) = &mut self.leader else { return };
         leader.members.checks += 1;
         // The top bit separates these IDs from those of vote checks.
         let check = leader.members.checks | 1 << 63;
-        leader.members.checking.insert(check, (asker, node));
+        leader.members.checking.insert(check, (requester, node));
         let term = leader.term;
         cx.send(host, Body::HealthCheck { number: check });
-        cx.emit(Output::Alarm(term, Alarm::MemberCheck(check), cx.monotonic() + HEALTH_CHECK));
+        cx.emit(Output::Alarm(term, LeaderTimer::MemberCheck(check), cx.monotonic() + HEALTH_CHECK_TIMEOUT));
     }
 
     /// Handles a prospective member's successful health check.
     pub(super) fn member_healthy(&mut self, number: u64, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
-        if let Some((asker, node)) = leader.members.checking.remove(&number) {
-            leader.members.waiting.push_back(Change::Add { asker, node });
-            self.members_next(cx);
+        if let Some((requester, node)) = leader.members.checking.remove(&number) {
+            leader.members.waiting.push_back(Change::Add { requester, node });
+            self.propose_next_member_change(cx);
         }
     }
 
     /// Handles the timeout of a prospective member's health check.
-    pub(super) fn member_check_over(&mut self, number: u64, cx: &mut Context<'_>) {
+    pub(super) fn on_member_check_timeout(&mut self, number: u64, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
-        if let Some((asker, _)) = leader.members.checking.remove(&number) {
+        if let Some((requester, _)) = leader.members.checking.remove(&number) {
             let text = "rpc error: code = Unknown desc = could not connect to prospective new cluster member using its advertised address: rpc error: code = DeadlineExceeded desc = context deadline exceeded";
-            asker.answer(Err(text.into()), cx);
+            requester.respond(Err(text.into()), cx);
         }
     }
 
@@ -127,40 +127,43 @@ impl Manager {
     pub(super) fn member_remove(&mut self, member: MemberId, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         let same = |change: &Change| matches!(change, Change::Remove { member: other } if *other == member);
-        let running = leader.members.running.as_ref().is_some_and(|(change, _)| same(change));
+        let running = leader.members.in_flight.as_ref().is_some_and(|(change, _)| same(change));
         if !running && !leader.members.waiting.iter().any(same) {
             leader.members.waiting.push_back(Change::Remove { member });
-            self.members_next(cx);
+            self.propose_next_member_change(cx);
         }
     }
 
     /// Proposes the next queued change, unless one is in flight.
-    fn members_next(&mut self, cx: &mut Context<'_>) {
+    fn propose_next_member_change(&mut self, cx: &mut Context<'_>) {
         loop {
             let view = self.members_view();
             let Some(leader) = &mut self.leader else { return };
-            if leader.members.running.is_some() {
+            if leader.members.in_flight.is_some() {
                 return;
             }
             let Some(change) = leader.members.waiting.pop_front() else { return };
             let conf = match change {
-                Change::Add { asker, node } => {
+                Change::Add { requester, node } => {
                     // A node that moved keeps its Raft ID and updates its address.
-                    let known = self.state.member_of_node(node).map(|member| member.raft);
-                    let kind = if known.is_some() { ConfChangeKind::UpdateMember } else { ConfChangeKind::AddMember };
-                    let member = known.unwrap_or_else(|| cx.ids.member(&cx.names[asker.host.index()]));
-                    ConfChange { kind, member, context: member_context(node, asker.host) }
+                    let existing = self.state.member_of_node(node).map(|member| member.raft);
+                    let kind =
+                        if existing.is_some() { ConfChangeKind::UpdateMember } else { ConfChangeKind::AddMember };
+                    let member = existing.unwrap_or_else(|| cx.ids.member(&cx.names[requester.host.index()]));
+                    ConfChange { kind, member, context: member_context(node, requester.host) }
                 }
                 Change::Remove { member } => {
-                    let Some(known) = self.state.members.iter().find(|known| known.raft == member) else { continue };
+                    let Some(existing) = self.state.members.iter().find(|existing| existing.raft == member) else {
+                        continue;
+                    };
                     if !view.can_remove(member) {
                         continue;
                     }
-                    let context = member_context(known.node, known.host);
+                    let context = member_context(existing.node, existing.host);
                     ConfChange { kind: ConfChangeKind::RemoveMember, member, context }
                 }
             };
-            leader.members.running = Some((change, conf.member));
+            leader.members.in_flight = Some((change, conf.member));
             return self.input(Input::ProposeMember(conf), cx);
         }
     }
@@ -169,21 +172,21 @@ impl Manager {
     pub(super) fn member_changed(&mut self, conf: &ConfChange, cx: &mut Context<'_>) {
         let state = self.state.clone();
         let Some(leader) = &mut self.leader else { return };
-        let done = leader.members.running.take_if(|(_, member)| *member == conf.member);
+        let done = leader.members.in_flight.take_if(|(_, member)| *member == conf.member);
         leader.dispatcher.members_changed(&state);
-        if let Some((Change::Add { asker, .. }, member)) = done {
+        if let Some((Change::Add { requester, .. }, member)) = done {
             let grant = self.member_grant(member);
-            asker.answer(Ok(grant), cx);
+            requester.respond(Ok(grant), cx);
         }
         self.leader_drain(cx);
-        self.members_next(cx);
+        self.propose_next_member_change(cx);
     }
 
     /// Called when Raft rejects the proposed change.
     pub(super) fn member_change_lost(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
-        if let Some((Change::Add { asker, .. }, _)) = leader.members.running.take() {
-            asker.answer(Err(LOST.into()), cx);
+        if let Some((Change::Add { requester, .. }, _)) = leader.members.in_flight.take() {
+            requester.respond(Err(LOST_LEADERSHIP.into()), cx);
         }
     }
 
@@ -192,17 +195,17 @@ impl Manager {
     }
 }
 
-impl Members {
+impl MembershipChanges {
     /// Fails all pending join requests when leadership is lost.
     pub(super) fn stop(self, cx: &mut Context<'_>) {
-        let checking = self.checking.into_values().map(|(asker, _)| asker);
-        let changes = self.running.map(|(change, _)| change).into_iter().chain(self.waiting);
+        let checking = self.checking.into_values().map(|(requester, _)| requester);
+        let changes = self.in_flight.map(|(change, _)| change).into_iter().chain(self.waiting);
         let waiting = changes.filter_map(|change| match change {
-            Change::Add { asker, .. } => Some(asker),
+            Change::Add { requester, .. } => Some(requester),
             Change::Remove { .. } => None,
         });
-        for asker in checking.chain(waiting) {
-            asker.answer(Err(LOST.into()), cx);
+        for requester in checking.chain(waiting) {
+            requester.respond(Err(LOST_LEADERSHIP.into()), cx);
         }
     }
 }
@@ -213,7 +216,7 @@ mod tests {
 
     /// The table in raft-and-security.md §3.3: (members, down, member to remove, allowed).
     #[test]
-    fn a_member_may_go_while_those_that_are_reached_without_it_are_a_majority_of_the_rest() {
+    fn a_member_can_be_removed_only_if_quorum_remains() {
         let table = [
             (1u32, vec![], 0u32, false),
             (2, vec![], 1, true),

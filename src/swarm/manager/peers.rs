@@ -21,9 +21,9 @@ pub struct Peer {
     /// Whether the last send succeeded.
     pub active: bool,
     /// Number of consecutive failed dials.
-    failed: u32,
+    failed_dials: u32,
     /// The manager's tick at the last message from this peer.
-    pub(super) heard: u64,
+    pub(super) last_heard: u64,
     /// The end of the dial backoff. Sends fail immediately until then.
     dial_at: Time,
 }
@@ -31,7 +31,7 @@ pub struct Peer {
 impl Peer {
     /// Creates a peer, initially inactive, at tick `heard`.
     pub fn new(host: HostId, heard: u64) -> Self {
-        Self { host, active: false, failed: 0, heard, dial_at: Time::MIN }
+        Self { host, active: false, failed_dials: 0, last_heard: heard, dial_at: Time::MIN }
     }
 
     /// Whether a message can be sent: a connection exists, or the dial backoff has elapsed.
@@ -41,7 +41,7 @@ impl Peer {
 
     /// Records a successful send and resets the backoff.
     pub fn reached(&mut self) {
-        self.failed = 0;
+        self.failed_dials = 0;
         self.dial_at = Time::MIN;
         self.active = true;
     }
@@ -54,12 +54,12 @@ impl Peer {
     /// Records a refused connection and increases the backoff.
     pub fn refused(&mut self, now: Time, key: Key) {
         let mut pause = BACKOFF.as_nanos();
-        for _ in 0..self.failed.min(8) {
+        for _ in 0..self.failed_dials.min(8) {
             pause = (pause * 8 / 5).min(BACKOFF_MAX.as_nanos());
         }
-        let spread = key.below(u64::from(self.failed), (pause / 5 * 2) as u64) as i64;
-        self.failed += 1;
-        self.dial_at = now + Duration::from_nanos(pause - pause / 5 + spread);
+        let jitter = key.below(u64::from(self.failed_dials), (pause / 5 * 2) as u64) as i64;
+        self.failed_dials += 1;
+        self.dial_at = now + Duration::from_nanos(pause - pause / 5 + jitter);
     }
 }
 
@@ -70,20 +70,20 @@ pub struct Peers(Vec<(MemberId, Peer)>);
 impl Peers {
     /// Adds or replaces a peer.
     pub fn put(&mut self, member: MemberId, peer: Peer) {
-        match self.0.binary_search_by_key(&member, |(known, _)| *known) {
-            Ok(place) => self.0[place].1 = peer,
-            Err(place) => self.0.insert(place, (member, peer)),
+        match self.0.binary_search_by_key(&member, |(id, _)| *id) {
+            Ok(index) => self.0[index].1 = peer,
+            Err(index) => self.0.insert(index, (member, peer)),
         }
     }
 
     /// Removes a peer.
     pub fn remove(&mut self, member: MemberId) {
-        self.0.retain(|(known, _)| *known != member);
+        self.0.retain(|(id, _)| *id != member);
     }
 
     /// Keeps only the peers for which `keep` returns true.
     pub fn retain(&mut self, keep: impl Fn(MemberId) -> bool) {
-        self.0.retain(|(known, _)| keep(*known));
+        self.0.retain(|(id, _)| keep(*id));
     }
 
     /// Iterates over the peers in ID order.
@@ -93,7 +93,7 @@ impl Peers {
 
     /// Looks up a peer.
     pub fn get(&self, member: MemberId) -> Option<&Peer> {
-        self.0.iter().find(|(known, _)| *known == member).map(|(_, peer)| peer)
+        self.0.iter().find(|(id, _)| *id == member).map(|(_, peer)| peer)
     }
 
     /// The peers on a host. There are several if the host left and rejoined.
@@ -108,7 +108,7 @@ impl Peers {
 
     /// Looks up a peer mutably.
     pub fn get_mut(&mut self, member: MemberId) -> Option<&mut Peer> {
-        self.0.iter_mut().find(|(known, _)| *known == member).map(|(_, peer)| peer)
+        self.0.iter_mut().find(|(id, _)| *id == member).map(|(_, peer)| peer)
     }
 }
 
@@ -118,7 +118,7 @@ mod tests {
     use crate::engine::Seed;
 
     #[test]
-    fn dials_that_fail_come_less_often_up_to_every_eight_seconds() {
+    fn dial_backoff_grows_to_eight_seconds() {
         let mut peer = Peer::new(HostId(1), 0);
         let key = Seed(1).key("test", &0u8);
         let mut pauses = Vec::new();

@@ -10,43 +10,43 @@ use super::context::Context;
 use super::{Input, Manager, MembersView};
 use crate::engine::{Duration, Time};
 use crate::raft::MemberId;
-use crate::swarm::component::{Alarm, Outbox, Writer};
+use crate::swarm::component::{LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{NodeKey, Role};
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::collections::BTreeSet;
 
 /// Retry interval.
-const TICK: Duration = Duration::from_secs(5);
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 /// How long a demoted leader waits for the leadership transfer before it removes itself.
-const TRANSFER: Duration = Duration::from_secs(25);
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(25);
 /// A write turn held for longer than this counts as wedged, and triggers a leadership transfer.
-const WEDGED: Duration = Duration::from_secs(30);
+const WEDGE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Minimum interval between such transfers.
-const WEDGED_PAUSE: Duration = Duration::from_secs(60);
+const UNWEDGE_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A Raft action that a role change requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Step {
+enum RaftAction {
     /// Remove this member from Raft.
     Remove(MemberId),
     /// Transfer leadership.
-    HandOn,
+    TransferLeadership,
 }
 
 /// The role manager.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Roles {
+pub(super) struct RoleManager {
     pending: BTreeSet<NodeKey>,
     armed: bool,
     /// Deadline of a leadership transfer in progress, which suspends other work.
-    handing_on: Option<Time>,
+    transfer_deadline: Option<Time>,
     /// Nodes deleted since the last pass, which may still be Raft members.
     deleted: BTreeSet<NodeKey>,
     /// Raft members whose node has been deleted.
-    homeless: BTreeSet<MemberId>,
+    orphaned_members: BTreeSet<MemberId>,
 }
 
-impl Roles {
+impl RoleManager {
     /// Scans all nodes, and marks members without a node object for removal.
     pub fn start(state: &State, now: Time, out: &mut Outbox) -> Self {
         let mut roles = Self::default();
@@ -55,17 +55,17 @@ impl Roles {
                 roles.pending.insert(node.key);
             }
         }
-        let homeless = state.members.iter().filter(|member| state.nodes.get(member.node).is_none());
-        roles.homeless = homeless.map(|member| member.raft).collect();
+        let orphaned = state.members.iter().filter(|member| state.nodes.get(member.node).is_none());
+        roles.orphaned_members = orphaned.map(|member| member.raft).collect();
         roles.arm(now, out);
         roles
     }
 
     fn arm(&mut self, now: Time, out: &mut Outbox) {
-        let idle = self.pending.is_empty() && self.homeless.is_empty();
+        let idle = self.pending.is_empty() && self.orphaned_members.is_empty();
         if !idle && !self.armed {
             self.armed = true;
-            out.alarm(now + TICK, Alarm::Roles);
+            out.alarm(now + RETRY_INTERVAL, LeaderTimer::Roles);
         }
     }
 
@@ -96,17 +96,24 @@ impl Roles {
 
     /// Reconciles the pending nodes. Requests a write turn if a role can be written, and returns the Raft actions to
     /// take.
-    fn pass(&mut self, state: &State, own: NodeKey, view: &MembersView, now: Time, out: &mut Outbox) -> Vec<Step> {
+    fn pass(
+        &mut self,
+        state: &State,
+        self_node: NodeKey,
+        view: &MembersView,
+        now: Time,
+        out: &mut Outbox,
+    ) -> Vec<RaftAction> {
         let deleted = std::mem::take(&mut self.deleted);
-        self.homeless.extend(deleted.iter().filter_map(|node| Some(state.member_of_node(*node)?.raft)));
-        self.homeless.retain(|member| state.members.iter().any(|known| known.raft == *member));
+        self.orphaned_members.extend(deleted.iter().filter_map(|node| Some(state.member_of_node(*node)?.raft)));
+        self.orphaned_members.retain(|member| state.members.iter().any(|listed| listed.raft == *member));
         self.arm(now, out);
-        let mut steps: Vec<_> = self.homeless.iter().map(|member| Step::Remove(*member)).collect();
+        let mut steps: Vec<_> = self.orphaned_members.iter().map(|member| RaftAction::Remove(*member)).collect();
         for &key in &self.pending {
             let Some(node) = state.nodes.get(key) else { continue };
             match (node.spec.role, view.of_node(key)) {
-                (Role::Worker, Some(_)) if key == own => steps.push(Step::HandOn),
-                (Role::Worker, Some(member)) => steps.push(Step::Remove(member)),
+                (Role::Worker, Some(_)) if key == self_node => steps.push(RaftAction::TransferLeadership),
+                (Role::Worker, Some(member)) => steps.push(RaftAction::Remove(member)),
                 (Role::Worker, None) | (Role::Manager, _) => out.turn(Writer::Roles),
             }
         }
@@ -117,8 +124,8 @@ impl Roles {
     pub fn write(&mut self, tx: &mut Transaction) {
         for &key in &self.pending {
             let Some(node) = tx.state().nodes.get(key).cloned() else { continue };
-            let gone = tx.state().member_of_node(key).is_none();
-            if node.spec.role == node.role || (node.spec.role == Role::Worker && !gone) {
+            let left_raft = tx.state().member_of_node(key).is_none();
+            if node.spec.role == node.role || (node.spec.role == Role::Worker && !left_raft) {
                 continue;
             }
             let mut node = (*node).clone();
@@ -133,33 +140,33 @@ impl Manager {
     pub(super) fn leader_roles(&mut self, cx: &mut Context<'_>) {
         let view = self.members_view();
         let now = cx.monotonic();
-        let Some(own) = self.state.members.iter().find(|known| known.raft == self.member) else { return };
-        let (own, member, state) = (own.node, self.member, self.state.clone());
+        let Some(self_node) = self.state.members.iter().find(|listed| listed.raft == self.member) else { return };
+        let (self_node, member, state) = (self_node.node, self.member, self.state.clone());
         let Some(roles) = self.leader.as_mut().and_then(|leader| leader.roles_mut()) else { return };
-        if roles.handing_on.is_some_and(|until| now < until) {
+        if roles.transfer_deadline.is_some_and(|until| now < until) {
             roles.arm(now, cx.loops);
             return self.leader_drain(cx);
         }
-        let gave_up = roles.handing_on.take().is_some();
-        let steps = roles.pass(&state, own, &view, now, cx.loops);
+        let transfer_timed_out = roles.transfer_deadline.take().is_some();
+        let steps = roles.pass(&state, self_node, &view, now, cx.loops);
         self.leader_drain(cx);
         for step in steps {
             match step {
-                Step::Remove(member) => self.member_remove(member, cx),
-                Step::HandOn if gave_up => self.member_remove(member, cx),
-                Step::HandOn => {
+                RaftAction::Remove(member) => self.member_remove(member, cx),
+                RaftAction::TransferLeadership if transfer_timed_out => self.member_remove(member, cx),
+                RaftAction::TransferLeadership => {
                     let roles = self.leader.as_mut().and_then(|leader| leader.roles_mut());
                     if let Some(roles) = roles {
-                        roles.handing_on = Some(now + TRANSFER);
+                        roles.transfer_deadline = Some(now + TRANSFER_TIMEOUT);
                     }
-                    return self.leader_hand_on(cx);
+                    return self.transfer_leadership(cx);
                 }
             }
         }
     }
 
     /// Transfers leadership to a random reachable member. SwarmKit's choice depends on map order.
-    fn leader_hand_on(&mut self, cx: &mut Context<'_>) {
+    fn transfer_leadership(&mut self, cx: &mut Context<'_>) {
         let active: Vec<_> = self.peers.iter().filter(|(_, peer)| peer.active).map(|(member, _)| member).collect();
         if active.is_empty() {
             return;
@@ -173,11 +180,11 @@ impl Manager {
     pub(super) fn leader_unwedge(&mut self, cx: &mut Context<'_>) {
         let now = cx.now;
         let Some(leader) = &mut self.leader else { return };
-        if leader.turn_since().is_some_and(|since| now - since > WEDGED)
-            && leader.unwedged.is_none_or(|last| now - last > WEDGED_PAUSE)
+        if leader.turn_since().is_some_and(|since| now - since > WEDGE_TIMEOUT)
+            && leader.last_wedge_transfer.is_none_or(|last| now - last > UNWEDGE_INTERVAL)
         {
-            leader.unwedged = Some(now);
-            self.leader_hand_on(cx);
+            leader.last_wedge_transfer = Some(now);
+            self.transfer_leadership(cx);
         }
     }
 }
@@ -197,12 +204,12 @@ mod tests {
     /// Three managers, of which the first is the leader.
     struct Bench {
         state: State,
-        roles: Roles,
+        roles: RoleManager,
         now: Time,
     }
 
     /// The result of a pass: the Raft actions, and whether a role can be written.
-    type Passed = (Vec<Step>, bool);
+    type PassResult = (Vec<RaftAction>, bool);
 
     const DEMOTED: NodeKey = NodeKey(2);
 
@@ -226,7 +233,7 @@ mod tests {
 
     impl Bench {
         fn start(state: State) -> Self {
-            let roles = Roles::start(&state, Time::ZERO, &mut Outbox::default());
+            let roles = RoleManager::start(&state, Time::ZERO, &mut Outbox::default());
             Self { state, roles, now: Time::ZERO }
         }
 
@@ -236,22 +243,22 @@ mod tests {
             self.roles.watch(&event, self.now, &mut Outbox::default())
         }
 
-        fn wants(&mut self, role: Role) -> bool {
+        fn set_desired_role(&mut self, role: Role) -> bool {
             let mut node = (**self.state.nodes.get(DEMOTED).expect("it is there")).clone();
             node.spec.role = role;
             self.change(&Change::Node(Arc::new(node)))
         }
 
-        fn pass(&mut self) -> Passed {
-            let members = self.state.members.iter().map(|known| (known.node, known.raft, true)).collect();
+        fn pass(&mut self) -> PassResult {
+            let members = self.state.members.iter().map(|listed| (listed.node, listed.raft, true)).collect();
             let mut out = Outbox::default();
             let steps = self.roles.pass(&self.state, NodeKey(0), &MembersView { members }, self.now, &mut out);
             (steps, out.turns.contains(&Writer::Roles))
         }
 
         /// Simulates Raft removing a member.
-        fn taken_out(&mut self, node: NodeKey) {
-            Arc::make_mut(&mut self.state.members).retain(|known| known.node != node);
+        fn remove_member(&mut self, node: NodeKey) {
+            Arc::make_mut(&mut self.state.members).retain(|listed| listed.node != node);
         }
 
         fn write(&mut self) {
@@ -271,15 +278,15 @@ mod tests {
     fn test_role_manager_removes_demoted_nodes_and_adds_promoted_nodes() {
         let mut bench = Bench::start(cluster());
         assert_eq!(bench.pass(), (vec![], false));
-        assert!(bench.wants(Role::Worker), "a pass is due at once");
-        assert_eq!(bench.pass(), (vec![Step::Remove(member(DEMOTED))], false), "first out of the members");
+        assert!(bench.set_desired_role(Role::Worker), "a pass is due at once");
+        assert_eq!(bench.pass(), (vec![RaftAction::Remove(member(DEMOTED))], false), "first out of the members");
         bench.write();
         assert_eq!(bench.role(), Role::Manager, "while it is a member it keeps its role");
-        bench.taken_out(DEMOTED);
+        bench.remove_member(DEMOTED);
         assert_eq!(bench.pass(), (vec![], true), "a later pass finds it gone");
         bench.write();
         assert_eq!((bench.role(), bench.pass()), (Role::Worker, (vec![], false)));
-        assert!(bench.wants(Role::Manager));
+        assert!(bench.set_desired_role(Role::Manager));
         assert_eq!(bench.pass(), (vec![], true), "a promotion is written at once");
         bench.write();
         assert_eq!((bench.role(), bench.state.members.len()), (Role::Manager, 2), "and makes it no member");
@@ -288,10 +295,10 @@ mod tests {
     #[test]
     fn test_role_manager_removes_demoted_nodes_on_startup() {
         let mut bench = Bench::start(cluster());
-        bench.wants(Role::Worker);
+        bench.set_desired_role(Role::Worker);
         let mut bench = Bench::start(bench.state);
-        assert_eq!(bench.pass(), (vec![Step::Remove(member(DEMOTED))], false));
-        bench.taken_out(DEMOTED);
+        assert_eq!(bench.pass(), (vec![RaftAction::Remove(member(DEMOTED))], false));
+        bench.remove_member(DEMOTED);
         assert_eq!(bench.pass(), (vec![], true));
         bench.write();
         assert_eq!(bench.role(), Role::Worker);
@@ -301,10 +308,10 @@ mod tests {
     fn test_role_manager_removes_deleted_nodes() {
         let mut bench = Bench::start(cluster());
         assert!(bench.change(&Change::RemoveNode(DEMOTED)), "a pass is due at once");
-        let evicted = (vec![Step::Remove(member(DEMOTED))], false);
+        let evicted = (vec![RaftAction::Remove(member(DEMOTED))], false);
         assert_eq!(bench.pass(), evicted);
         assert_eq!(bench.pass(), evicted, "again, until Raft has done it");
-        bench.taken_out(DEMOTED);
+        bench.remove_member(DEMOTED);
         assert_eq!(bench.pass(), (vec![], false));
     }
 
@@ -313,6 +320,6 @@ mod tests {
         let mut state = cluster();
         state.apply(&Change::RemoveNode(DEMOTED));
         let mut bench = Bench::start(state);
-        assert_eq!(bench.pass(), (vec![Step::Remove(member(DEMOTED))], false));
+        assert_eq!(bench.pass(), (vec![RaftAction::Remove(member(DEMOTED))], false));
     }
 }

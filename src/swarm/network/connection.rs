@@ -6,26 +6,28 @@
 //!
 //! Source: networking.md §7.
 
-use super::path::{Entry, Fate, Hop, Narrow, Place, Step};
+#[doc(hidden)]
+pub use self::{ARP_TIMEOUT as NO_ROUTE, ConnectStep as Next, HttpPage as Page, RequestTimeouts as Patience};
+use super::path::{Hop, IpvsEntry, MtuBottleneck, PacketOutcome, RequestSource, Step};
 use super::record::Endpoint;
 use crate::engine::{Duration, Time};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// Number of SYN retransmissions.
-const REPEATS: u32 = 6;
+const MAX_SYN_RETRIES: u32 = 6;
 /// Time after the first SYN at which the kernel gives up.
-const GIVE_UP: Duration = Duration::from_secs(127);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
 /// Time after which ARP resolution fails.
-pub const NO_ROUTE: Duration = Duration::from_millis(3_070);
+pub const ARP_TIMEOUT: Duration = Duration::from_millis(3_070);
 /// Interval for rechecking a connection to a paused server.
-const HELD: Duration = Duration::from_secs(1);
+const PAUSED_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The result of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// The server responded.
-    Answered(Arc<Page>),
+    Answered(Arc<HttpPage>),
     /// Connection refused.
     Refused,
     /// No route to host.
@@ -66,7 +68,7 @@ impl Outcome {
 
 /// An HTTP response.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Page {
+pub struct HttpPage {
     /// The status code.
     pub status: u16,
     /// A summary: the image and container, or the first line of the file.
@@ -79,7 +81,7 @@ pub struct Page {
     pub seen: Ipv4Addr,
 }
 
-impl Page {
+impl HttpPage {
     /// The response body.
     pub fn html(&self) -> String {
         match &self.file {
@@ -106,16 +108,16 @@ impl Page {
 
 /// A client's timeouts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Patience {
+pub struct RequestTimeouts {
     /// Timeout for connecting.
     pub connect: Option<Duration>,
     /// Timeout for the whole request.
     pub whole: Option<Duration>,
 }
 
-impl From<Option<Duration>> for Patience {
-    fn from(whole: Option<Duration>) -> Self {
-        Self { connect: None, whole }
+impl From<Option<Duration>> for RequestTimeouts {
+    fn from(total: Option<Duration>) -> Self {
+        Self { connect: None, whole: total }
     }
 }
 
@@ -123,7 +125,7 @@ impl From<Option<Duration>> for Patience {
 #[derive(Clone, Debug)]
 pub struct Connection {
     /// The source.
-    pub from: Place,
+    pub from: RequestSource,
     /// The destination address and port.
     pub to: (Ipv4Addr, u16),
     /// When the first packet was sent.
@@ -133,9 +135,9 @@ pub struct Connection {
     /// Deadline for connecting.
     pub connect_by: Option<Time>,
     /// The load balancer's choice.
-    pub entry: Option<Entry>,
+    pub entry: Option<IpvsEntry>,
     /// Set if large response packets exceed a link's MTU.
-    pub narrow: Option<Narrow>,
+    pub narrow: Option<MtuBottleneck>,
     /// The time and path of each packet sent.
     pub tries: Vec<(Time, Vec<Hop>)>,
     /// The paths of `tries`, with untranslated messages.
@@ -147,16 +149,16 @@ pub struct Connection {
     /// It is left out of `why request` and of access logs, as the requests of health checks are.
     pub(crate) unlisted: bool,
     /// Number of SYN retransmissions so far.
-    repeats: u32,
+    syn_retries: u32,
     /// When ARP resolution started.
-    asked: Option<Time>,
+    arp_since: Option<Time>,
     /// Whether the server's kernel has accepted the connection.
-    held: bool,
+    established: bool,
 }
 
 /// The next step of a connection attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Next {
+pub enum ConnectStep {
     /// Evaluate the path again at this time.
     Look(Time),
     /// A server accepted the connection.
@@ -187,14 +189,15 @@ impl Connection {
 
     /// Whether this path evaluation sent no packet, because ARP resolution is pending or the connection is already
     /// established.
-    pub fn only_waits(&self, fate: Fate) -> bool {
-        fate == Fate::NoRoute && self.asked.is_some() || fate == Fate::Held && self.held
+    pub fn only_waits(&self, packet_outcome: PacketOutcome) -> bool {
+        packet_outcome == PacketOutcome::NoRoute && self.arp_since.is_some()
+            || packet_outcome == PacketOutcome::Held && self.established
     }
 
     /// Starts an attempt whose first packet is sent at `now`.
-    pub fn new(from: Place, to: (Ipv4Addr, u16), now: Time, patience: impl Into<Patience>) -> Self {
-        let Patience { connect, whole } = patience.into();
-        let limit = whole.map(|limit| now + limit);
+    pub fn new(from: RequestSource, to: (Ipv4Addr, u16), now: Time, timeouts: impl Into<RequestTimeouts>) -> Self {
+        let RequestTimeouts { connect, whole: total } = timeouts.into();
+        let limit = total.map(|limit| now + limit);
         let connect_by = connect.map(|limit| now + limit).into_iter().chain(limit).min();
         Self {
             from,
@@ -209,63 +212,67 @@ impl Connection {
             keepalive: false,
             accepted_port: 0,
             unlisted: false,
-            repeats: 0,
-            asked: None,
-            held: false,
+            syn_retries: 0,
+            arp_since: None,
+            established: false,
         }
     }
 
     /// Whether ARP resolution is in progress.
     pub fn has_asked(&self) -> bool {
-        self.asked.is_some()
+        self.arp_since.is_some()
     }
 
     /// Joins the ARP resolution that an earlier connection from the same source started at `since`, so that both fail
     /// together.
     pub fn joins_question(&mut self, since: Time) {
-        self.asked = Some(since);
+        self.arp_since = Some(since);
     }
 
     /// Handles the outcome of the packet sent at `now`.
-    pub fn looked(&mut self, fate: Fate, now: Time) -> Next {
-        let next = match fate {
-            Fate::Taken { by, seen, port } => {
+    pub fn looked(&mut self, packet_outcome: PacketOutcome, now: Time) -> ConnectStep {
+        let next = match packet_outcome {
+            PacketOutcome::Taken { by: server, seen: source, port } => {
                 self.accepted_port = port;
-                return Next::Taken { by, seen };
+                return ConnectStep::Taken { by: server, seen: source };
             }
-            Fate::Held => {
-                self.held = true;
-                Next::Look(now + HELD)
+            PacketOutcome::Held => {
+                self.established = true;
+                ConnectStep::Look(now + PAUSED_POLL_INTERVAL)
             }
             // Nothing listens on the port.
-            Fate::Refused | Fate::Echo => Next::Over(now, Outcome::Refused),
-            Fate::Reset => Next::Over(now, Outcome::Reset),
-            Fate::Unreachable => Next::Over(now, Outcome::Unreachable),
-            Fate::NoRoute => {
-                let since = *self.asked.get_or_insert(now);
+            PacketOutcome::Refused | PacketOutcome::Echo => ConnectStep::Over(now, Outcome::Refused),
+            PacketOutcome::Reset => ConnectStep::Over(now, Outcome::Reset),
+            PacketOutcome::Unreachable => ConnectStep::Over(now, Outcome::Unreachable),
+            PacketOutcome::NoRoute => {
+                let since = *self.arp_since.get_or_insert(now);
                 match now - since {
-                    gone if gone >= NO_ROUTE => Next::Over(now, Outcome::NoRoute),
-                    gone => Next::Look((now + Duration::from_secs(1)).min(now + (NO_ROUTE - gone))),
+                    elapsed if elapsed >= ARP_TIMEOUT => ConnectStep::Over(now, Outcome::NoRoute),
+                    elapsed => ConnectStep::Look((now + Duration::from_secs(1)).min(now + (ARP_TIMEOUT - elapsed))),
                 }
             }
-            Fate::Silence => {
-                self.asked = None;
+            PacketOutcome::Silence => {
+                self.arp_since = None;
                 // Exponential backoff, starting at one second.
-                let mut again = self.begun;
-                while again <= now && self.repeats < REPEATS {
-                    self.repeats += 1;
-                    again = self.begun + Duration::from_secs((1 << self.repeats) - 1);
+                let mut retry_at = self.begun;
+                while retry_at <= now && self.syn_retries < MAX_SYN_RETRIES {
+                    self.syn_retries += 1;
+                    retry_at = self.begun + Duration::from_secs((1 << self.syn_retries) - 1);
                 }
-                if again > now { Next::Look(again) } else { Next::Over(self.begun + GIVE_UP, Outcome::GaveUp) }
+                if retry_at > now {
+                    ConnectStep::Look(retry_at)
+                } else {
+                    ConnectStep::Over(self.begun + CONNECT_TIMEOUT, Outcome::GaveUp)
+                }
             }
         };
         let at = match &next {
-            Next::Look(at) | Next::Over(at, _) => *at,
-            Next::Taken { .. } => now,
+            ConnectStep::Look(at) | ConnectStep::Over(at, _) => *at,
+            ConnectStep::Taken { .. } => now,
         };
-        match if self.held { self.limit } else { self.connect_by } {
+        match if self.established { self.limit } else { self.connect_by } {
             Some(limit) if limit <= at => {
-                Next::Over(limit, if self.held { Outcome::NoAnswer } else { Outcome::TimedOut })
+                ConnectStep::Over(limit, if self.established { Outcome::NoAnswer } else { Outcome::TimedOut })
             }
             _ => next,
         }
@@ -277,51 +284,60 @@ mod tests {
     use super::*;
     use crate::net::HostId;
 
-    /// Runs an attempt to its end. `fate` gives the outcome of a packet sent at a time in milliseconds.
-    fn played(limit: Option<i64>, fate: impl Fn(i64) -> Fate) -> (Vec<i64>, Next) {
+    /// Runs an attempt to its end. `packet_outcome` gives the outcome of a packet sent at a time in milliseconds.
+    fn simulate(limit: Option<i64>, packet_outcome: impl Fn(i64) -> PacketOutcome) -> (Vec<i64>, ConnectStep) {
         let mut now = Time::ZERO;
         let limit = limit.map(Duration::from_millis);
-        let mut connection = Connection::new(Place::Outside, (Ipv4Addr::LOCALHOST, 80), now, limit);
-        let mut looks = Vec::new();
+        let mut connection = Connection::new(RequestSource::Outside, (Ipv4Addr::LOCALHOST, 80), now, limit);
+        let mut send_times = Vec::new();
         loop {
             let millis = (now - Time::ZERO).as_millis();
-            looks.push(millis);
-            match connection.looked(fate(millis), now) {
-                Next::Look(at) => now = at,
-                over => return (looks, over),
+            send_times.push(millis);
+            match connection.looked(packet_outcome(millis), now) {
+                ConnectStep::Look(at) => now = at,
+                end => return (send_times, end),
             }
         }
     }
 
-    fn over(millis: i64, outcome: Outcome) -> Next {
-        Next::Over(Time::ZERO + Duration::from_millis(millis), outcome)
+    fn ends_at(millis: i64, outcome: Outcome) -> ConnectStep {
+        ConnectStep::Over(Time::ZERO + Duration::from_millis(millis), outcome)
     }
 
     #[test]
-    fn silence_is_asked_again_for_two_minutes() {
-        let (looks, end) = played(None, |_| Fate::Silence);
-        assert_eq!(looks, [0, 1_000, 3_000, 7_000, 15_000, 31_000, 63_000]);
-        assert_eq!(end, over(127_000, Outcome::GaveUp));
-        assert_eq!(played(Some(2_400), |_| Fate::Silence), (vec![0, 1_000], over(2_400, Outcome::TimedOut)));
+    fn lost_syn_is_retried_for_two_minutes() {
+        let (send_times, end) = simulate(None, |_| PacketOutcome::Silence);
+        assert_eq!(send_times, [0, 1_000, 3_000, 7_000, 15_000, 31_000, 63_000]);
+        assert_eq!(end, ends_at(127_000, Outcome::GaveUp));
+        assert_eq!(
+            simulate(Some(2_400), |_| PacketOutcome::Silence),
+            (vec![0, 1_000], ends_at(2_400, Outcome::TimedOut))
+        );
     }
 
     #[test]
-    fn what_is_mended_meanwhile_is_found() {
-        let by = Endpoint { host: HostId(1), container: crate::swarm::object::ContainerId(1) };
-        let taken = Fate::Taken { by, port: 80, seen: Ipv4Addr::LOCALHOST };
-        let (looks, end) = played(None, |at| if at < 2_000 { Fate::Silence } else { taken });
-        assert_eq!((looks.as_slice(), end), (&[0, 1_000, 3_000][..], Next::Taken { by, seen: Ipv4Addr::LOCALHOST }));
+    fn retry_succeeds_after_the_path_heals() {
+        let server = Endpoint { host: HostId(1), container: crate::swarm::object::ContainerId(1) };
+        let taken = PacketOutcome::Taken { by: server, port: 80, seen: Ipv4Addr::LOCALHOST };
+        let (send_times, end) = simulate(None, |at| if at < 2_000 { PacketOutcome::Silence } else { taken });
+        assert_eq!(
+            (send_times.as_slice(), end),
+            (&[0, 1_000, 3_000][..], ConnectStep::Taken { by: server, seen: Ipv4Addr::LOCALHOST })
+        );
     }
 
     #[test]
-    fn an_address_that_nobody_has_is_given_up_after_three_seconds() {
-        let (looks, end) = played(None, |_| Fate::NoRoute);
-        assert_eq!((looks.as_slice(), end), (&[0, 1_000, 2_000, 3_000, 3_070][..], over(3_070, Outcome::NoRoute)));
-        assert_eq!(played(None, |_| Fate::Refused).1, over(0, Outcome::Refused));
+    fn unassigned_address_fails_after_three_seconds() {
+        let (send_times, end) = simulate(None, |_| PacketOutcome::NoRoute);
+        assert_eq!(
+            (send_times.as_slice(), end),
+            (&[0, 1_000, 2_000, 3_000, 3_070][..], ends_at(3_070, Outcome::NoRoute))
+        );
+        assert_eq!(simulate(None, |_| PacketOutcome::Refused).1, ends_at(0, Outcome::Refused));
     }
 
     #[test]
-    fn a_program_that_stands_still_is_waited_for() {
-        assert_eq!(played(Some(2_500), |_| Fate::Held).1, over(2_500, Outcome::NoAnswer));
+    fn paused_server_causes_a_response_timeout() {
+        assert_eq!(simulate(Some(2_500), |_| PacketOutcome::Held).1, ends_at(2_500, Outcome::NoAnswer));
     }
 }

@@ -4,7 +4,7 @@ use crate::swarm::object::{ContainerId, NetworkKey};
 
 /// A lifecycle event of a container's sandbox.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sandbox {
+pub enum SandboxEvent {
     /// The container has its addresses.
     Joined,
     /// The container is running and healthy, so it can be discovered.
@@ -19,7 +19,7 @@ pub enum Sandbox {
 
 /// A timer of a node's networks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum NetworkAlarm {
+pub enum NetworkTimer {
     /// Remove the sandbox of a container that has exited.
     Leave(ContainerId),
     /// Remove the networks that a killed daemon left behind.

@@ -2,7 +2,7 @@
 //!
 //! Source: networking.md §3.
 
-use super::view::Known;
+use super::view::NetworkView;
 use std::net::Ipv4Addr;
 
 pub use crate::compat::world::network::{lookup, resolve, reverse, why_unknown};
@@ -18,24 +18,26 @@ pub enum Answer {
     Failed,
 }
 
-impl Known {
+impl NetworkView {
     /// The addresses of a lowercase name on this network.
     pub fn find(&self, name: &str) -> Vec<Ipv4Addr> {
-        let is = |own: &str, wanted: &str| own.eq_ignore_ascii_case(wanted);
+        let same_name = |candidate: &str, query: &str| candidate.eq_ignore_ascii_case(query);
         let tasks = name.strip_prefix("tasks.");
         let mut found = Vec::new();
-        for (_, served) in self.served() {
-            let named = |wanted| served.service.as_ref().is_some_and(|(_, name)| is(name, wanted));
-            let of_service = |wanted| named(wanted) || served.aliases.iter().any(|own| is(own, wanted));
-            match served.vip {
+        for (_, record) in self.served() {
+            let is_service_name = |query| record.service.as_ref().is_some_and(|(_, name)| same_name(name, query));
+            let matches_service =
+                |query| is_service_name(query) || record.aliases.iter().any(|candidate| same_name(candidate, query));
+            match record.vip {
                 // The virtual IP resolves until the last container has exited, even if all are being stopped.
-                Some(vip) if of_service(name) => found.push(vip),
-                None if of_service(name) && !served.disabled => found.push(served.address),
+                Some(vip) if matches_service(name) => found.push(vip),
+                None if matches_service(name) && !record.disabled => found.push(record.address),
                 _ => {}
             }
-            let own = served.names.iter().any(|own| is(own, name)) || tasks.is_some_and(of_service);
-            if own && !served.disabled {
-                found.push(served.address);
+            let candidate =
+                record.names.iter().any(|candidate| same_name(candidate, name)) || tasks.is_some_and(matches_service);
+            if candidate && !record.disabled {
+                found.push(record.address);
             }
         }
         // Two containers may briefly have the same address.
@@ -46,7 +48,7 @@ impl Known {
 
     /// The name of the container that has an address.
     pub fn name_of(&self, address: Ipv4Addr) -> Option<String> {
-        let (_, served) = self.served().find(|(_, served)| served.address == address && !served.disabled)?;
-        Some(format!("{}.{}", served.names.first()?, self.network.name()))
+        let (_, record) = self.served().find(|(_, record)| record.address == address && !record.disabled)?;
+        Some(format!("{}.{}", record.names.first()?, self.network.name()))
     }
 }

@@ -9,16 +9,21 @@ use crate::net::HostId;
 use crate::swarm::object::{ContainerId, NetworkKey};
 use std::net::Ipv4Addr;
 
-pub use crate::compat::world::network::{Walk, walk};
+#[doc(hidden)]
+pub use self::{
+    DropCause as Trouble, IpvsEntry as Entry, MtuBottleneck as Narrow, PacketOutcome as Fate, PacketWalk as Walk,
+    RequestSource as Place,
+};
+pub use crate::compat::world::network::{PacketWalk, walk};
 pub(crate) use hop::Step;
-pub use hop::{Hop, Trouble};
+pub use hop::{DropCause, Hop};
 
 /// Represents `::1`, the only IPv6 address in the model.
 pub const LOOPBACK_V6: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 6);
 
 /// The source of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Place {
+pub enum RequestSource {
     /// A machine outside the cluster, on the hosts' subnet.
     Outside,
     /// A host's own network namespace.
@@ -29,7 +34,7 @@ pub enum Place {
 
 /// The outcome of a connection's first packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum PacketOutcome {
     /// A program accepts the connection.
     Taken {
         /// Its container.
@@ -57,7 +62,7 @@ pub enum Fate {
 
 /// A link on the path whose MTU is too small for the packets sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Narrow {
+pub struct MtuBottleneck {
     /// Size of the largest packet that arrives, in bytes.
     pub fits: u16,
     /// Size of the largest packet sent, in bytes.
@@ -72,7 +77,7 @@ pub struct Narrow {
 
 /// An IPVS connection entry: the backend chosen for a connection. It applies as long as the node knows that backend.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Entry {
+pub struct IpvsEntry {
     /// The node whose load balancer made the choice.
     pub host: HostId,
     /// The load balancer's network.
@@ -80,7 +85,7 @@ pub struct Entry {
     /// The chosen container.
     pub backend: Endpoint,
     /// The index of the load balancer on its network, and of the backend in its list.
-    pub(crate) turn: (usize, usize),
+    pub(crate) indices: (usize, usize),
 }
 
 impl Endpoint {

@@ -6,7 +6,7 @@
 //!
 //! Source: networking.md §4.2; Linux `ip_vs_rr.c`.
 
-use super::record::{Endpoint, Served};
+use super::record::{Endpoint, EndpointRecord};
 use crate::swarm::object::{PortConfig, ServiceKey};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -43,12 +43,12 @@ pub struct Balancer {
 
 impl Balancer {
     /// Creates a balancer without backends.
-    pub fn new((service, name): &(ServiceKey, Arc<str>), served: &Served, mark: u32) -> Self {
+    pub fn new((service, name): &(ServiceKey, Arc<str>), record: &EndpointRecord, mark: u32) -> Self {
         Self {
             service: *service,
             name: name.clone(),
-            vip: served.vip,
-            ports: served.ports.clone(),
+            vip: record.vip,
+            ports: record.ports.clone(),
             mark,
             backends: Arc::default(),
             last: None,
@@ -61,10 +61,10 @@ impl Balancer {
     }
 
     /// Whether an endpoint record belongs to this balancer.
-    pub fn is_for(&self, served: &Served) -> bool {
-        served.service.as_ref().is_some_and(|(service, _)| *service == self.service)
-            && self.ports == served.ports
-            && self.vip == served.vip
+    pub fn is_for(&self, record: &EndpointRecord) -> bool {
+        record.service.as_ref().is_some_and(|(service, _)| *service == self.service)
+            && self.ports == record.ports
+            && self.vip == record.vip
     }
 
     /// The backends, the newest first.
@@ -73,12 +73,12 @@ impl Balancer {
     }
 
     /// Adds a backend, or updates its weight.
-    pub fn put(&mut self, endpoint: Endpoint, served: &Served) {
-        let weight = u8::from(!served.disabled);
+    pub fn put(&mut self, endpoint: Endpoint, record: &EndpointRecord) {
+        let weight = u8::from(!record.disabled);
         match Arc::make_mut(&mut self.backends).iter_mut().find(|backend| backend.endpoint == endpoint) {
-            Some(known) => known.weight = weight,
+            Some(existing) => existing.weight = weight,
             None => {
-                Arc::make_mut(&mut self.backends).insert(0, Backend { endpoint, address: served.address, weight });
+                Arc::make_mut(&mut self.backends).insert(0, Backend { endpoint, address: record.address, weight });
                 self.last = self.last.map(|last| last + 1);
             }
         }
@@ -123,8 +123,8 @@ mod tests {
         Endpoint { host: HostId(u16::from(last)), container: ContainerId(u128::from(last)) }
     }
 
-    pub(super) fn served(last: u8, disabled: bool) -> Served {
-        Served {
+    pub(super) fn endpoint_record(last: u8, disabled: bool) -> EndpointRecord {
+        EndpointRecord {
             address: Ipv4Addr::new(10, 0, 1, last),
             names: Vec::new(),
             service: Some((ServiceKey(0), "web".into())),
@@ -135,10 +135,10 @@ mod tests {
         }
     }
 
-    fn learnt(order: &[u8]) -> Balancer {
-        let mut balancer = Balancer::new(&(ServiceKey(0), "web".into()), &served(0, false), 256);
+    fn balancer_with(order: &[u8]) -> Balancer {
+        let mut balancer = Balancer::new(&(ServiceKey(0), "web".into()), &endpoint_record(0, false), 256);
         for last in order {
-            balancer.put(endpoint(*last), &served(*last, false));
+            balancer.put(endpoint(*last), &endpoint_record(*last, false));
         }
         balancer
     }
@@ -154,29 +154,29 @@ mod tests {
 
     /// The rotations recorded on real nodes, given the order in which each node learned of the tasks.
     #[test]
-    fn the_newest_is_first_and_the_own_task_last() {
-        assert_eq!(picks(&mut learnt(&[24, 23, 22]), 6), [22, 23, 24, 22, 23, 24]);
-        assert_eq!(picks(&mut learnt(&[22, 23, 24]), 3), [24, 23, 22]);
-        assert_eq!(picks(&mut learnt(&[23, 24, 22]), 3), [22, 24, 23]);
+    fn backends_are_picked_newest_first() {
+        assert_eq!(picks(&mut balancer_with(&[24, 23, 22]), 6), [22, 23, 24, 22, 23, 24]);
+        assert_eq!(picks(&mut balancer_with(&[22, 23, 24]), 3), [24, 23, 22]);
+        assert_eq!(picks(&mut balancer_with(&[23, 24, 22]), 3), [22, 24, 23]);
     }
 
     #[test]
-    fn a_newcomer_has_its_turn_when_the_round_begins_anew() {
-        let mut balancer = learnt(&[3, 2, 1]);
+    fn new_backend_is_picked_after_wraparound() {
+        let mut balancer = balancer_with(&[3, 2, 1]);
         assert_eq!(picks(&mut balancer, 2), [1, 2]);
-        balancer.put(endpoint(9), &served(9, false));
+        balancer.put(endpoint(9), &endpoint_record(9, false));
         assert_eq!(picks(&mut balancer, 5), [3, 9, 1, 2, 3]);
     }
 
     #[test]
-    fn who_stops_gets_nothing_new_and_who_is_gone_steps_the_round_back() {
-        let mut balancer = learnt(&[3, 2, 1]);
+    fn disabled_and_removed_backends_are_skipped() {
+        let mut balancer = balancer_with(&[3, 2, 1]);
         assert_eq!(picks(&mut balancer, 2), [1, 2]);
-        balancer.put(endpoint(3), &served(3, true));
+        balancer.put(endpoint(3), &endpoint_record(3, true));
         assert_eq!(picks(&mut balancer, 2), [1, 2]);
         balancer.remove(endpoint(2));
         assert_eq!(picks(&mut balancer, 2), [1, 1]);
-        balancer.put(endpoint(1), &served(1, true));
+        balancer.put(endpoint(1), &endpoint_record(1, true));
         assert_eq!((balancer.next(), balancer.has(endpoint(1))), (None, true));
     }
 
@@ -184,13 +184,13 @@ mod tests {
         /// Over k rotations, each backend is picked k times, whatever changes came before (networking.md §10, invariant
         /// 14).
         #[test]
-        fn a_round_is_fair(before in prop::collection::vec((0u8..8, 0u8..3), 0..30), rounds in 1usize..4) {
-            let mut balancer = learnt(&[1]);
-            for (who, what) in before {
-                match what {
-                    0 => balancer.put(endpoint(who), &served(who, false)),
-                    1 => balancer.remove(endpoint(who)),
-                    _ => drop(picks(&mut balancer, usize::from(who))),
+        fn rotation_is_fair(before in prop::collection::vec((0u8..8, 0u8..3), 0..30), rounds in 1usize..4) {
+            let mut balancer = balancer_with(&[1]);
+            for (id, op) in before {
+                match op {
+                    0 => balancer.put(endpoint(id), &endpoint_record(id, false)),
+                    1 => balancer.remove(endpoint(id)),
+                    _ => drop(picks(&mut balancer, usize::from(id))),
                 }
             }
             let count = balancer.backends().len();
@@ -198,7 +198,7 @@ mod tests {
             got.sort_unstable();
             let mut fair: Vec<u8> = balancer.backends().iter().map(|backend| backend.address.octets()[3]).collect();
             fair.sort_unstable();
-            prop_assert_eq!(got, fair.iter().flat_map(|who| vec![*who; rounds]).collect::<Vec<_>>());
+            prop_assert_eq!(got, fair.iter().flat_map(|id| vec![*id; rounds]).collect::<Vec<_>>());
         }
     }
 }

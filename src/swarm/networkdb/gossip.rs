@@ -2,14 +2,14 @@
 //! network, and which endpoints back each service name. Managers take no part in this.
 //!
 //! A [`Gossip`] is the state machine of one daemon start and does no I/O. It takes packets and the current time, and
-//! returns packets to send, its next wake-up time and [`News`]. Its owner delivers the packets, and builds DNS names
+//! returns packets to send, its next wake-up time and [`GossipEvent`]. Its owner delivers the packets, and builds DNS names
 //! and backends from the records.
 //!
 //! - `members`: member states and refutation. `probe`: failure detection. `suspicion`: the suspicion timeout.
-//! - `records`: a network's tables, with Lamport times and tombstones. `attendance`: network membership.
+//! - `records`: a network's tables, with Lamport times and tombstones. `network_membership`: network membership.
 //! - `stream`: TCP traffic for joins, push/pull, bulk syncs and reconnects.
 //! - `queue` and `spread`: broadcast queues and dissemination. `wave`: precomputed dissemination delays.
-//! - `plane`: the driver for all machines of a swarm. `calm`: quiescence detection. `cluster`: a gossip-only cluster
+//! - `plane`: the driver for all machines of a swarm. `quiescence`: quiescence detection. `cluster`: a gossip-only cluster
 //!   for tests and benchmarks.
 //!
 //! # Two fidelities
@@ -21,30 +21,32 @@
 //!
 //! Follows networking.md §2, §9, §10 (11 to 13, 17) and the measurements in §8.1.
 
-mod alarm;
-mod attendance;
-mod calm;
 pub mod cluster;
 mod members;
 mod message;
+mod network_membership;
 mod node;
 pub mod plane;
 mod probe;
 mod queue;
+mod quiescence;
 mod records;
 mod spread;
 mod stream;
 mod suspicion;
+mod timers;
 pub mod timing;
 mod wave;
 
 #[cfg(test)]
 mod tests;
 
-pub use calm::settled;
-pub use members::{Member, Standing};
-pub use message::{Body, Known, Packet, Rumour, Send, Transport};
+#[doc(hidden)]
+pub use self::{GossipEvent as News, MemberState as Standing, MemberUpdate as Rumour, MembershipState as Known};
+pub use members::{Member, MemberState};
+pub use message::{Body, MemberUpdate, MembershipState, Packet, Send, Transport};
 pub use node::Gossip;
+pub use quiescence::settled;
 pub use records::Record;
 use std::sync::Arc;
 
@@ -68,7 +70,7 @@ pub struct Key(pub u8, pub u128);
 
 /// An event that a machine reports to watchers on its own host.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum News<V> {
+pub enum GossipEvent<V> {
     /// Another node's record became visible: it is new, or its owner has recovered.
     Appeared(NetworkId, Peer, Key, Arc<V>),
     /// A visible record has a new value.
@@ -87,15 +89,15 @@ pub enum News<V> {
 
 /// The outputs of a machine.
 #[derive(Clone, Debug)]
-pub struct Out<V> {
+pub struct GossipOutput<V> {
     /// Packets, in the order of sending.
     pub sends: Vec<Send<V>>,
     /// Events for watchers, in order.
-    pub news: Vec<News<V>>,
+    pub news: Vec<GossipEvent<V>>,
 }
 
-impl<V> Default for Out<V> {
+impl<V> Default for GossipOutput<V> {
     fn default() -> Self {
-        Out { sends: Vec::new(), news: Vec::new() }
+        GossipOutput { sends: Vec::new(), news: Vec::new() }
     }
 }

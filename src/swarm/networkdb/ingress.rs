@@ -5,16 +5,16 @@
 //!
 //! Source: networking.md §5.2, §5.3.
 
-use super::view::Known;
+use super::view::NetworkView;
 use crate::swarm::object::{PortConfig, Protocol};
 
-impl Known {
+impl NetworkView {
     /// The balancer index and configuration of a published port, or `None` if it is closed. Of several the newest wins,
     /// because its rule marks the packet last.
     pub fn published(&self, port: u16, protocol: Protocol) -> Option<(usize, &PortConfig)> {
         self.tables.services().enumerate().rev().find_map(|(at, balancer)| {
-            let wanted = |own: &&PortConfig| own.published == port && own.protocol == protocol;
-            balancer.ports.iter().find(wanted).map(|own| (at, own))
+            let wanted = |config: &&PortConfig| config.published == port && config.protocol == protocol;
+            balancer.ports.iter().find(wanted).map(|config| (at, config))
         })
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! Source: networking.md §2.
 
-use super::gossip::plane::{Around, Plane};
-use super::gossip::{Key, NetworkId, News, Peer};
+use super::gossip::plane::{GossipContext, Plane};
+use super::gossip::{GossipEvent, Key, NetworkId, Peer};
 use super::record::{Endpoint, Record, RecordKey, Table};
 use super::spread::{Update, Watch};
 use crate::net::HostId;
@@ -17,7 +17,7 @@ fn id(network: NetworkKey) -> NetworkId {
     NetworkId(u128::from(network.0))
 }
 
-fn own_key(key: RecordKey) -> Key {
+fn gossip_key(key: RecordKey) -> Key {
     Key(u8::from(key.table == Table::Endpoint), key.endpoint.container.0)
 }
 
@@ -32,31 +32,31 @@ impl Packets {
     /// The live nodes on a network, according to `observer`.
     pub(crate) fn peers(&self, observer: HostId, network: NetworkKey) -> Vec<HostId> {
         let Some(gossip) = self.gossip(observer.0) else { return Vec::new() };
-        let on_it = gossip.members().iter().filter(|member| member.lives() && gossip.has(id(network), member.peer));
-        on_it.map(|member| HostId(member.peer.host)).collect()
+        let members = gossip.members().iter().filter(|member| member.lives() && gossip.has(id(network), member.peer));
+        members.map(|member| HostId(member.peer.host)).collect()
     }
 
     /// Announces a node's update.
-    pub(crate) fn update(&mut self, around: &mut impl Around<Record>, host: HostId, update: Update) {
-        self.act(around, host.0, |gossip, now, out| match update {
+    pub(crate) fn update(&mut self, cx: &mut impl GossipContext<Record>, host: HostId, update: Update) {
+        self.act(cx, host.0, |gossip, now, out| match update {
             Update::Join(network) => gossip.join_network(now, id(network), out),
             Update::Leave(network) => gossip.leave_network(now, id(network)),
-            Update::Put(key, record) => gossip.put(now, id(key.network), own_key(key), Arc::new(record)),
-            Update::Delete(key) => gossip.delete(now, id(key.network), own_key(key)),
+            Update::Put(key, record) => gossip.put(now, id(key.network), gossip_key(key), Arc::new(record)),
+            Update::Delete(key) => gossip.delete(now, id(key.network), gossip_key(key)),
             Update::Reset => gossip.leave(now),
         });
     }
 
     /// Takes the changes that have reached nodes since the last call.
     pub(crate) fn watches(&mut self) -> Vec<(HostId, Watch)> {
-        let watch = |news| match news {
-            News::Appeared(network, owner, key, record) | News::Changed(network, owner, key, record) => {
+        let watch = |event| match event {
+            GossipEvent::Appeared(network, owner, key, record) | GossipEvent::Changed(network, owner, key, record) => {
                 Some(Watch::Put(record_key(network, owner, key), Arc::unwrap_or_clone(record)))
             }
-            News::Vanished(network, owner, key) => Some(Watch::Removed(record_key(network, owner, key))),
+            GossipEvent::Vanished(network, owner, key) => Some(Watch::Removed(record_key(network, owner, key))),
             // The records of these nodes are reported one by one.
-            News::Joined(_) | News::Failed(_) | News::Returned(_) | News::Left(_) => None,
+            GossipEvent::Joined(_) | GossipEvent::Failed(_) | GossipEvent::Returned(_) | GossipEvent::Left(_) => None,
         };
-        self.heard().into_iter().filter_map(|(host, news)| Some((HostId(host), watch(news)?))).collect()
+        self.heard().into_iter().filter_map(|(host, event)| Some((HostId(host), watch(event)?))).collect()
     }
 }

@@ -6,6 +6,8 @@
 //!
 //! Source: networking.md §1.6, §2.1, §2.7; moby `daemon/libnetwork/agent.go`.
 
+#[doc(hidden)]
+pub use self::EndpointRecord as Served;
 use crate::net::HostId;
 use crate::swarm::object::{Attachment, ContainerId, NetworkKey, PortConfig, ServiceKey, Task};
 use std::net::Ipv4Addr;
@@ -46,12 +48,12 @@ pub enum Record {
     /// A peer record. The MAC address is derived from the IP address, and the VTEP is the owner's address.
     Peer(Ipv4Addr),
     /// An endpoint record.
-    Served(Arc<Served>),
+    Served(Arc<EndpointRecord>),
 }
 
 /// The service discovery data of a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Served {
+pub struct EndpointRecord {
     /// Its address on this network.
     pub address: Ipv4Addr,
     /// The container's DNS names: its task name, short id and hostname.
@@ -68,19 +70,19 @@ pub struct Served {
     pub disabled: bool,
 }
 
-impl Served {
+impl EndpointRecord {
     /// The endpoint record of a task on one of its networks.
-    pub fn of(task: &Task, place: &Attachment, names: Vec<Arc<str>>) -> Option<Self> {
-        let network = &place.network;
-        let meant = |target: &str| network.id.text() == target || &**network.name() == target;
-        let wanted = task.spec.api.networks.iter().filter(|wanted| meant(&wanted.target));
+    pub fn of(task: &Task, attachment: &Attachment, names: Vec<Arc<str>>) -> Option<Self> {
+        let network = &attachment.network;
+        let is_this_network = |target: &str| network.id.text() == target || &**network.name() == target;
+        let config = task.spec.api.networks.iter().filter(|config| is_this_network(&config.target));
         let vip = task.vips.iter().find(|vip| vip.network.key == network.key);
         let ports = task.ports.iter().filter(|port| port.ingress && network.spec.ingress);
         Some(Self {
-            address: place.address?,
+            address: attachment.address?,
             names,
             service: Some((task.service, task.service_name.clone())),
-            aliases: wanted.flat_map(|wanted| wanted.aliases.iter().map(|alias| alias.as_str().into())).collect(),
+            aliases: config.flat_map(|config| config.aliases.iter().map(|alias| alias.as_str().into())).collect(),
             vip: vip.and_then(|vip| vip.address),
             ports: ports.cloned().collect(),
             disabled: false,

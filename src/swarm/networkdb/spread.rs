@@ -313,13 +313,13 @@ impl Spread {
         }
     }
 
-    /// Schedules a delivery after `least` plus up to `jitter`, unless one is pending.
-    fn schedule(&mut self, from: HostId, observer: Observer, least: Duration, jitter: Duration, step: &mut Step) {
+    /// Schedules a delivery after `min_delay` plus up to `jitter`, unless one is pending.
+    fn schedule(&mut self, from: HostId, observer: Observer, min_delay: Duration, jitter: Duration, step: &mut Step) {
         let to = self.representative(observer);
         let progress = self.follow(observer, from);
         if progress.due.is_none() {
             let key = step.seed.key("gossip.news", &(from, to, step.now.nanos()));
-            let at = step.now + least + Duration::from_nanos(key.below(0, jitter.as_nanos().unsigned_abs()) as i64);
+            let at = step.now + min_delay + Duration::from_nanos(key.below(0, jitter.as_nanos().unsigned_abs()) as i64);
             progress.due = Some(at);
             self.set_timer(observer, at, Timer::Deliver { from, to }, step);
         }

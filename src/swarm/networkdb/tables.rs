@@ -6,7 +6,7 @@
 //! Source: networking.md §1.6, §2.7.
 
 use super::balancer::{Backend, Balancer};
-use super::record::{Endpoint, Record, RecordKey, Served, Table};
+use super::record::{Endpoint, EndpointRecord, Record, RecordKey, Table};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::swarm::object::{ContainerId, PortConfig};
@@ -61,7 +61,7 @@ struct PeerRow {
 #[derive(Clone, Debug)]
 struct EndpointRow {
     container: ContainerId,
-    served: Arc<Served>,
+    record: Arc<EndpointRecord>,
     sequence: u64,
     /// The mark of its balancer. Standalone containers have none.
     mark: Option<u32>,
@@ -92,8 +92,8 @@ impl Tables {
         let Endpoint { host, container } = endpoint;
         self.sequence += 1;
         let sequence = self.sequence;
-        let served = match record {
-            Record::Served(served) => served,
+        let endpoint_record = match record {
+            Record::Served(endpoint_record) => endpoint_record,
             &Record::Peer(address) => {
                 self.addresses.take();
                 return self.edit(host, |rows| {
@@ -106,16 +106,16 @@ impl Tables {
                 });
             }
         };
-        if self.get(endpoint).is_some_and(|old| old == served) {
+        if self.get(endpoint).is_some_and(|old| old == endpoint_record) {
             return false;
         }
         self.lists.take();
-        let mark = self.count_backend(served, marks);
-        let new = EndpointRow { container, served: served.clone(), sequence, mark };
+        let mark = self.count_backend(endpoint_record, marks);
+        let new = EndpointRow { container, record: endpoint_record.clone(), sequence, mark };
         let old_mark = self.edit(host, |rows| match rows.find(container) {
             Ok(at) => {
                 let row = &mut rows.endpoints[at];
-                row.served = new.served;
+                row.record = new.record;
                 std::mem::replace(&mut row.mark, mark)
             }
             Err(at) => {
@@ -164,15 +164,15 @@ impl Tables {
     }
 
     /// Returns the mark of a new backend's balancer, which is created with its first backend.
-    fn count_backend(&mut self, served: &Served, marks: &mut u32) -> Option<u32> {
-        let service = served.service.as_ref()?;
-        if let Some((balancer, backends)) = self.services.iter_mut().find(|(balancer, _)| balancer.is_for(served)) {
+    fn count_backend(&mut self, record: &EndpointRecord, marks: &mut u32) -> Option<u32> {
+        let service = record.service.as_ref()?;
+        if let Some((balancer, backends)) = self.services.iter_mut().find(|(balancer, _)| balancer.is_for(record)) {
             *backends += 1;
             return Some(balancer.mark);
         }
         let mark = FIRST_MARK + *marks;
         *marks += 1;
-        self.services.push((Balancer::new(service, served, mark), 1));
+        self.services.push((Balancer::new(service, record, mark), 1));
         Some(mark)
     }
 
@@ -198,9 +198,9 @@ impl Tables {
         self.sequence == 0
     }
 
-    pub(super) fn get(&self, endpoint: Endpoint) -> Option<&Arc<Served>> {
+    pub(super) fn get(&self, endpoint: Endpoint) -> Option<&Arc<EndpointRecord>> {
         let rows = self.owners.get(Owner(endpoint.host))?;
-        Some(&rows.endpoints[rows.find(endpoint.container).ok()?].served)
+        Some(&rows.endpoints[rows.find(endpoint.container).ok()?].record)
     }
 
     pub(super) fn address_of(&self, endpoint: Endpoint) -> Option<Ipv4Addr> {
@@ -214,8 +214,8 @@ impl Tables {
         })
     }
 
-    pub(super) fn served(&self) -> impl Iterator<Item = (Endpoint, &Arc<Served>)> {
-        self.rows().map(|(endpoint, row)| (endpoint, &row.served))
+    pub(super) fn endpoint_records(&self) -> impl Iterator<Item = (Endpoint, &Arc<EndpointRecord>)> {
+        self.rows().map(|(endpoint, row)| (endpoint, &row.record))
     }
 
     /// Whether a balancer has a backend that arrived no earlier than `sequence`.
@@ -250,8 +250,8 @@ impl Tables {
                 let (backends, sequences) = &mut lists[at];
                 backends.push(Backend {
                     endpoint,
-                    address: row.served.address,
-                    weight: u8::from(!row.served.disabled),
+                    address: row.record.address,
+                    weight: u8::from(!row.record.disabled),
                 });
                 sequences.push(row.sequence);
             }

@@ -1,7 +1,7 @@
 //! Tests of a node's view of its records (networking.md §3.2, §4.4, §5.2 and cases 23 to 26 and 41 of §11).
 
-use super::record::{Endpoint, Record, RecordKey, Served, Table};
-use super::view::{Known, View};
+use super::record::{Endpoint, EndpointRecord, Record, RecordKey, Table};
+use super::view::{NetworkView, View};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::swarm::object::{ContainerId, Id, Meta, Network, NetworkKey, NetworkSpec, PortConfig, Protocol, ServiceKey};
@@ -20,8 +20,8 @@ fn key(number: u8, table: Table) -> RecordKey {
     RecordKey { network: NET, table, endpoint }
 }
 
-fn served(number: u8, alias: &str) -> Served {
-    Served {
+fn endpoint_record(number: u8, alias: &str) -> EndpointRecord {
+    EndpointRecord {
         address: address(number),
         names: vec![format!("web.{number}.abc").as_str().into()],
         service: Some((ServiceKey(7), "web".into())),
@@ -40,96 +40,107 @@ fn view() -> View {
     view
 }
 
-fn put(view: &mut View, number: u8, served: Served) -> bool {
+fn put(view: &mut View, number: u8, endpoint_record: EndpointRecord) -> bool {
     view.put(key(number, Table::Peer), &Record::Peer(address(number)));
-    view.put(key(number, Table::Endpoint), &Record::Served(Arc::new(served)))
+    view.put(key(number, Table::Endpoint), &Record::Served(Arc::new(endpoint_record)))
 }
 
-fn known(view: &View) -> &Known {
+fn network_view(view: &View) -> &NetworkView {
     view.network(NET).expect("it was joined")
 }
 
 #[test]
-fn a_name_and_a_port_live_from_the_first_container_to_the_end_of_the_last() {
+fn name_and_port_exist_while_any_endpoint_does() {
     let mut view = view();
-    assert!(known(&view).find("web").is_empty() && known(&view).published(8010, Protocol::Tcp).is_none());
-    assert!(put(&mut view, 3, served(3, "www")));
-    assert_eq!(known(&view).find("web"), [address(2)]);
-    assert_eq!(known(&view).find("tasks.web"), [address(3)]);
+    assert!(network_view(&view).find("web").is_empty() && network_view(&view).published(8010, Protocol::Tcp).is_none());
+    assert!(put(&mut view, 3, endpoint_record(3, "www")));
+    assert_eq!(network_view(&view).find("web"), [address(2)]);
+    assert_eq!(network_view(&view).find("tasks.web"), [address(3)]);
     assert!(
-        known(&view).published(8010, Protocol::Tcp).is_some() && known(&view).published(8010, Protocol::Udp).is_none()
+        network_view(&view).published(8010, Protocol::Tcp).is_some()
+            && network_view(&view).published(8010, Protocol::Udp).is_none()
     );
     // A disabled endpoint keeps the service name resolving, but gets no new connections.
-    assert!(put(&mut view, 3, Served { disabled: true, ..served(3, "www") }));
-    assert_eq!((known(&view).find("web"), known(&view).find("tasks.web")), (vec![address(2)], vec![]));
-    assert_eq!(known(&view).balancers()[0].next(), None);
+    assert!(put(&mut view, 3, EndpointRecord { disabled: true, ..endpoint_record(3, "www") }));
+    assert_eq!((network_view(&view).find("web"), network_view(&view).find("tasks.web")), (vec![address(2)], vec![]));
+    assert_eq!(network_view(&view).balancers()[0].next(), None);
     view.remove(key(3, Table::Endpoint), Time::ZERO);
-    assert!(known(&view).find("web").is_empty() && known(&view).balancers().is_empty());
+    assert!(network_view(&view).find("web").is_empty() && network_view(&view).balancers().is_empty());
     // Its peer record is independent.
-    assert!(known(&view).peer(address(3)).is_some());
+    assert!(network_view(&view).peer(address(3)).is_some());
 }
 
 #[test]
-fn who_stops_when_first_heard_of_is_never_asked_and_nothing_new_is_no_news() {
+fn new_disabled_and_duplicate_records_are_ignored() {
     let mut view = view();
-    assert!(!put(&mut view, 3, Served { disabled: true, ..served(3, "www") }));
-    assert!(known(&view).balancers().is_empty());
-    assert!(put(&mut view, 4, served(4, "www")) && !put(&mut view, 4, served(4, "www")));
+    assert!(!put(&mut view, 3, EndpointRecord { disabled: true, ..endpoint_record(3, "www") }));
+    assert!(network_view(&view).balancers().is_empty());
+    assert!(put(&mut view, 4, endpoint_record(4, "www")) && !put(&mut view, 4, endpoint_record(4, "www")));
 }
 
 #[test]
-fn in_the_middle_of_an_update_both_aliases_stand_for_the_service() {
+fn old_and_new_aliases_resolve_during_an_update() {
     let mut view = view();
-    put(&mut view, 3, served(3, "old"));
-    put(&mut view, 4, served(4, "new"));
-    assert_eq!((known(&view).find("old"), known(&view).find("new")), (vec![address(2)], vec![address(2)]));
+    put(&mut view, 3, endpoint_record(3, "old"));
+    put(&mut view, 4, endpoint_record(4, "new"));
+    assert_eq!(
+        (network_view(&view).find("old"), network_view(&view).find("new")),
+        (vec![address(2)], vec![address(2)])
+    );
     view.remove(key(3, Table::Endpoint), Time::ZERO);
-    assert_eq!((known(&view).find("old"), known(&view).find("new")), (vec![], vec![address(2)]));
+    assert_eq!((network_view(&view).find("old"), network_view(&view).find("new")), (vec![], vec![address(2)]));
 }
 
 #[test]
-fn a_failed_node_is_forgotten_with_all_that_it_told() {
+fn failed_nodes_records_are_removed() {
     let mut view = view();
-    put(&mut view, 3, served(3, "www"));
-    put(&mut view, 4, served(4, "www"));
+    put(&mut view, 3, endpoint_record(3, "www"));
+    put(&mut view, 4, endpoint_record(4, "www"));
     view.forget_host(HostId(3), Time::ZERO);
-    assert_eq!((known(&view).find("tasks.www"), known(&view).peer(address(3))), (vec![address(4)], None));
-    assert_eq!(known(&view).name_of(address(4)).as_deref(), Some("web.4.abc.app"));
+    assert_eq!((network_view(&view).find("tasks.www"), network_view(&view).peer(address(3))), (vec![address(4)], None));
+    assert_eq!(network_view(&view).name_of(address(4)).as_deref(), Some("web.4.abc.app"));
 }
 
 #[test]
-fn of_two_that_claim_an_address_the_first_has_it_until_it_is_gone() {
+fn first_claim_on_an_address_wins() {
     let mut view = view();
     let claim = Record::Peer(address(5));
     view.put(key(3, Table::Peer), &claim);
     view.put(key(4, Table::Peer), &claim);
-    assert_eq!(known(&view).peer(address(5)), Some(key(3, Table::Peer).endpoint));
+    assert_eq!(network_view(&view).peer(address(5)), Some(key(3, Table::Peer).endpoint));
     view.remove(key(3, Table::Peer), Time::ZERO);
-    assert_eq!(known(&view).peer(address(5)), Some(key(4, Table::Peer).endpoint));
+    assert_eq!(network_view(&view).peer(address(5)), Some(key(4, Table::Peer).endpoint));
 }
 
 /// networking.md §11, case 25: two services briefly share a name, and their containers share an address.
 #[test]
 fn an_address_is_answered_once() {
     let mut view = view();
-    let other = Served { service: Some((ServiceKey(8), "web".into())), vip: Some(address(6)), ..served(3, "www") };
-    assert!(put(&mut view, 3, served(3, "www")) && put(&mut view, 4, other));
-    assert_eq!(known(&view).find("tasks.web"), [address(3)]);
-    assert_eq!(known(&view).find("web"), [address(2), address(6)]);
+    let other = EndpointRecord {
+        service: Some((ServiceKey(8), "web".into())),
+        vip: Some(address(6)),
+        ..endpoint_record(3, "www")
+    };
+    assert!(put(&mut view, 3, endpoint_record(3, "www")) && put(&mut view, 4, other));
+    assert_eq!(network_view(&view).find("tasks.web"), [address(3)]);
+    assert_eq!(network_view(&view).find("web"), [address(2), address(6)]);
     view.remove(key(3, Table::Endpoint), Time::ZERO);
-    assert_eq!((known(&view).find("tasks.web"), known(&view).find("web")), (vec![address(3)], vec![address(6)]));
+    assert_eq!(
+        (network_view(&view).find("tasks.web"), network_view(&view).find("web")),
+        (vec![address(3)], vec![address(6)])
+    );
 }
 
 /// The backend lists that a view derives behave like an IPVS list that is edited in place.
 #[test]
 fn derived_backend_lists_match_incremental_ones() {
-    let mut draws = crate::engine::Seed(1).stream("test", &());
+    let mut rng = crate::engine::Seed(1).stream("test", &());
     let mut view = view();
-    let mut expected = super::balancer::Balancer::new(&(ServiceKey(7), "web".into()), &served(0, "www"), 0);
+    let mut expected = super::balancer::Balancer::new(&(ServiceKey(7), "web".into()), &endpoint_record(0, "www"), 0);
     for _ in 0..3_000 {
-        let number = draws.below(5) as u8;
+        let number = rng.below(5) as u8;
         let key = key(number, Table::Endpoint);
-        match draws.below(6) {
+        match rng.below(6) {
             0 => {
                 view.remove(key, Time::ZERO);
                 expected.remove(key.endpoint);
@@ -139,9 +150,9 @@ fn derived_backend_lists_match_incremental_ones() {
                 expected.remove(key.endpoint);
             }
             2 | 3 => {
-                let served = Served { disabled: draws.chance(1, 4), ..served(number, "www") };
-                if put(&mut view, number, served.clone()) {
-                    expected.put(key.endpoint, &served);
+                let record = EndpointRecord { disabled: rng.chance(1, 4), ..endpoint_record(number, "www") };
+                if put(&mut view, number, record.clone()) {
+                    expected.put(key.endpoint, &record);
                 }
             }
             _ => {
@@ -150,7 +161,7 @@ fn derived_backend_lists_match_incremental_ones() {
                 expected.take(at);
             }
         }
-        let actual = known(&view).balancers().first().map(|balancer| (balancer.backends(), balancer.next()));
+        let actual = network_view(&view).balancers().first().map(|balancer| (balancer.backends(), balancer.next()));
         assert_eq!(actual.unwrap_or_default(), (expected.backends(), expected.next()));
     }
 }

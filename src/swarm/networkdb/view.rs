@@ -5,8 +5,10 @@
 //!
 //! Source: networking.md §1.5, §1.6, §2.7.
 
+#[doc(hidden)]
+pub use self::NetworkView as Known;
 use super::balancer::Balancer;
-use super::record::{Endpoint, Record, RecordKey, Served, Table};
+use super::record::{Endpoint, EndpointRecord, Record, RecordKey, Table};
 use super::spread::Watch;
 use super::tables::Tables;
 use crate::engine::{Seed, Time};
@@ -19,13 +21,13 @@ use std::sync::{Arc, OnceLock};
 /// A node's view of all its networks.
 #[derive(Clone, Debug, Default)]
 pub struct View {
-    networks: BTreeMap<NetworkKey, Known>,
+    networks: BTreeMap<NetworkKey, NetworkView>,
     marks: u32,
 }
 
 /// A node's view of one network.
 #[derive(Clone, Debug)]
-pub struct Known {
+pub struct NetworkView {
     /// The network.
     pub network: Arc<Network>,
     /// The address of the node's own load balancer there.
@@ -63,7 +65,7 @@ impl SharedTables {
 impl View {
     /// Sets up a network on the node.
     pub fn join(&mut self, network: Arc<Network>, balancer: Option<Ipv4Addr>) {
-        let known = || Known {
+        let view = || NetworkView {
             network: network.clone(),
             balancer,
             tables: Arc::default(),
@@ -71,7 +73,7 @@ impl View {
             start: None,
             balancers: OnceLock::new(),
         };
-        self.networks.entry(network.key).or_insert_with(known).balancer = balancer;
+        self.networks.entry(network.key).or_insert_with(view).balancer = balancer;
     }
 
     /// Removes a network from the node.
@@ -80,45 +82,45 @@ impl View {
     }
 
     /// The networks that are set up, ordered by key.
-    pub fn networks(&self) -> impl Iterator<Item = &Known> {
+    pub fn networks(&self) -> impl Iterator<Item = &NetworkView> {
         self.networks.values()
     }
 
     /// A network that is set up.
-    pub fn network(&self, network: NetworkKey) -> Option<&Known> {
+    pub fn network(&self, network: NetworkKey) -> Option<&NetworkView> {
         self.networks.get(&network)
     }
 
     /// The network of the routing mesh.
-    pub fn ingress(&self) -> Option<&Known> {
-        self.networks.values().find(|known| known.network.spec.ingress)
+    pub fn ingress(&self) -> Option<&NetworkView> {
+        self.networks.values().find(|view| view.network.spec.ingress)
     }
 
     /// Inserts or updates a record, and returns whether that changed anything.
     pub fn put(&mut self, key: RecordKey, record: &Record) -> bool {
-        let Some(known) = self.networks.get_mut(&key.network) else { return false };
+        let Some(view) = self.networks.get_mut(&key.network) else { return false };
         // A container that is already stopping never becomes a backend.
-        if matches!(record, Record::Served(served) if served.disabled) && known.tables.get(key.endpoint).is_none() {
+        if matches!(record, Record::Served(served) if served.disabled) && view.tables.get(key.endpoint).is_none() {
             return false;
         }
-        known.balancers.take();
-        Arc::make_mut(&mut known.tables).put(key.endpoint, record, &mut self.marks)
+        view.balancers.take();
+        Arc::make_mut(&mut view.tables).put(key.endpoint, record, &mut self.marks)
     }
 
     /// Removes a record.
     pub fn remove(&mut self, key: RecordKey, now: Time) {
-        let Some(known) = self.networks.get_mut(&key.network) else { return };
-        Arc::make_mut(&mut known.tables).remove(key, now);
+        let Some(view) = self.networks.get_mut(&key.network) else { return };
+        Arc::make_mut(&mut view.tables).remove(key, now);
         if key.table == Table::Endpoint {
-            known.backends_removed();
+            view.backends_removed();
         }
     }
 
     /// Removes all records of another node.
     pub fn forget_host(&mut self, host: HostId, now: Time) {
-        for known in self.networks.values_mut() {
-            known.tables.remove_owner(host, now);
-            known.backends_removed();
+        for view in self.networks.values_mut() {
+            view.tables.remove_owner(host, now);
+            view.backends_removed();
         }
     }
 
@@ -133,8 +135,8 @@ impl View {
     /// Replaces all tables by those of the node's group, which must include the node's own changes.
     pub(crate) fn adopt(&mut self, shared: &SharedTables, host: HostId, seed: Seed) {
         self.marks = self.marks.max(shared.marks);
-        for known in self.networks.values_mut() {
-            known.adopt(shared, host, seed);
+        for view in self.networks.values_mut() {
+            view.adopt(shared, host, seed);
         }
     }
 
@@ -148,28 +150,28 @@ impl View {
         now: Time,
     ) {
         self.marks = self.marks.max(shared.marks);
-        if let Some(known) = self.networks.get_mut(&network) {
-            known.adopt(shared, host, seed);
+        if let Some(view) = self.networks.get_mut(&network) {
+            view.adopt(shared, host, seed);
             // The group may not have heard yet that the node left this network.
-            known.tables.remove_owner(host, now);
+            view.tables.remove_owner(host, now);
         }
     }
 
     /// Whether a container has an endpoint record, even a disabled one.
     pub fn is_served(&self, endpoint: Endpoint) -> bool {
-        self.networks.values().any(|known| known.tables.get(endpoint).is_some())
+        self.networks.values().any(|view| view.tables.get(endpoint).is_some())
     }
 
     /// The known records of one container.
     pub fn records_of(&self, endpoint: Endpoint) -> Vec<(RecordKey, Record)> {
         let mut found = Vec::new();
-        for (&network, known) in &self.networks {
+        for (&network, view) in &self.networks {
             let key = |table| RecordKey { network, table, endpoint };
-            if let Some(address) = known.tables.address_of(endpoint) {
+            if let Some(address) = view.tables.address_of(endpoint) {
                 found.push((key(Table::Peer), Record::Peer(address)));
             }
-            if let Some(served) = known.tables.get(endpoint) {
-                found.push((key(Table::Endpoint), Record::Served(served.clone())));
+            if let Some(record) = view.tables.get(endpoint) {
+                found.push((key(Table::Endpoint), Record::Served(record.clone())));
             }
         }
         found
@@ -177,7 +179,7 @@ impl View {
 
     /// Records that a balancer gave a connection to its backend at index `at`.
     pub fn take(&mut self, network: NetworkKey, balancer: usize, at: usize) {
-        let Some(Known { tables, cursors, balancers, .. }) = self.networks.get_mut(&network) else { return };
+        let Some(NetworkView { tables, cursors, balancers, .. }) = self.networks.get_mut(&network) else { return };
         let list = &tables.lists()[balancer];
         let Some(&sequence) = list.sequences.get(at) else { return };
         cursors.retain(|(mark, _)| *mark != list.balancer.mark && tables.position(*mark).is_some());
@@ -188,7 +190,7 @@ impl View {
     }
 }
 
-impl Known {
+impl NetworkView {
     fn adopt(&mut self, shared: &SharedTables, host: HostId, seed: Seed) {
         match shared.networks.get(&self.network.key) {
             Some(tables) if Arc::ptr_eq(tables, &self.tables) => return,
@@ -212,14 +214,14 @@ impl Known {
 
     /// When a published port lost its last backend, unless another port has done so since.
     pub fn closed_at(&self, port: u16, protocol: Protocol) -> Option<Time> {
-        let is = |own: &PortConfig| own.published == port && own.protocol == protocol;
-        self.tables.closing.iter().find(|(ports, _)| ports.iter().any(is)).map(|(_, at)| *at)
+        let matches_port = |config: &PortConfig| config.published == port && config.protocol == protocol;
+        self.tables.closing.iter().find(|(ports, _)| ports.iter().any(matches_port)).map(|(_, at)| *at)
     }
 
     /// Describes how the balancers contradict a container's record, if they do.
     pub fn broken(&self, endpoint: Endpoint) -> Option<String> {
-        let served = self.tables.get(endpoint);
-        let wanted = served.filter(|served| served.service.is_some()).map(|served| u8::from(!served.disabled));
+        let record = self.tables.get(endpoint);
+        let wanted = record.filter(|record| record.service.is_some()).map(|record| u8::from(!record.disabled));
         let all = self.balancers().iter().flat_map(|balancer| balancer.backends());
         let mut weights = all.filter(|backend| backend.endpoint == endpoint).map(|backend| backend.weight);
         let (found, more) = (weights.next(), weights.next());
@@ -230,18 +232,18 @@ impl Known {
 
     /// Whether two nodes know the same enabled endpoints. Disabled ones never reach a node that joins later.
     pub(crate) fn agrees_with(&self, other: &Self) -> bool {
-        let enabled = |(_, served): &(Endpoint, &Arc<Served>)| !served.disabled;
+        let enabled = |(_, record): &(Endpoint, &Arc<EndpointRecord>)| !record.disabled;
         Arc::ptr_eq(&self.tables, &other.tables) || self.served().filter(enabled).eq(other.served().filter(enabled))
     }
 
     /// A container's endpoint record.
-    pub(crate) fn endpoint(&self, endpoint: Endpoint) -> Option<&Arc<Served>> {
+    pub(crate) fn endpoint(&self, endpoint: Endpoint) -> Option<&Arc<EndpointRecord>> {
         self.tables.get(endpoint)
     }
 
     /// Whether a container is discoverable and not stopping.
     pub fn takes_new(&self, endpoint: Endpoint) -> bool {
-        self.endpoint(endpoint).is_some_and(|served| !served.disabled)
+        self.endpoint(endpoint).is_some_and(|record| !record.disabled)
     }
 
     /// The container that has an address.
@@ -250,8 +252,8 @@ impl Known {
     }
 
     /// The discoverable containers.
-    pub fn served(&self) -> impl Iterator<Item = (Endpoint, &Arc<Served>)> {
-        self.tables.served()
+    pub fn served(&self) -> impl Iterator<Item = (Endpoint, &Arc<EndpointRecord>)> {
+        self.tables.endpoint_records()
     }
 
     /// The load balancers, the newest last.

@@ -190,7 +190,7 @@ mod tests {
 
     /// The error messages in recording 11.
     #[test]
-    fn errors_are_swarmkits() {
+    fn errors_match_swarmkit() {
         let error = |text| Constraint::parse(text).unwrap_err();
         assert_eq!(error("node.labels.zone=a"), "constraint expected one operator from ==, !=");
         assert_eq!(error("node.labels.zone~=a"), "constraint expected one operator from ==, !=");

@@ -15,13 +15,13 @@ pub const VXLAN_IDS: &str = "com.docker.network.driver.overlay.vxlanid_list";
 pub const PREDEFINED: &str = "com.docker.swarm.predefined";
 
 /// The driver option that enables overlay encryption.
-const ENCRYPTED: &str = "encrypted";
+const ENCRYPTED_OPTION: &str = "encrypted";
 /// The driver option that gives the underlay MTU.
-const MTU: &str = "com.docker.network.driver.mtu";
+const MTU_OPTION: &str = "com.docker.network.driver.mtu";
 /// VXLAN overhead per packet, in bytes.
-const VXLAN: u16 = 50;
+const VXLAN_OVERHEAD: u16 = 50;
 /// IPsec ESP overhead per packet, in bytes.
-const ESP: u16 = 26;
+const ESP_OVERHEAD: u16 = 26;
 
 /// A swarm-scoped network.
 #[derive(Clone, Debug)]
@@ -117,20 +117,20 @@ impl Network {
 
     /// Whether traffic between nodes is encrypted.
     pub fn is_encrypted(&self) -> bool {
-        self.spec.options.contains_key(ENCRYPTED)
+        self.spec.options.contains_key(ENCRYPTED_OPTION)
     }
 
     /// The MTU inside the overlay, in bytes: the underlay MTU minus the encapsulation overhead.
     pub fn mtu(&self) -> u16 {
-        let wire = self.spec.options.get(MTU).and_then(|text| text.parse().ok()).filter(|bytes| *bytes > 0);
-        let inner = wire.unwrap_or(1_500_u16).saturating_sub(VXLAN);
+        let underlay = self.spec.options.get(MTU_OPTION).and_then(|text| text.parse().ok()).filter(|bytes| *bytes > 0);
+        let inner = underlay.unwrap_or(1_500_u16).saturating_sub(VXLAN_OVERHEAD);
         // ESP pads its payload to a multiple of four bytes.
-        if self.is_encrypted() { inner.saturating_sub(ESP) / 4 * 4 } else { inner }
+        if self.is_encrypted() { inner.saturating_sub(ESP_OVERHEAD) / 4 * 4 } else { inner }
     }
 
     /// The size of a container's packet after encapsulation.
     pub fn on_the_wire(&self, packet: u16) -> u16 {
-        packet.saturating_add(VXLAN).saturating_add(if self.is_encrypted() { ESP } else { 0 })
+        packet.saturating_add(VXLAN_OVERHEAD).saturating_add(if self.is_encrypted() { ESP_OVERHEAD } else { 0 })
     }
 
     /// Whether a different network has a subnet that overlaps one of this network's.
@@ -243,7 +243,7 @@ mod tests {
 
     /// The expected values were recorded on a real cluster.
     #[test]
-    fn packets_are_as_large_as_the_wire_allows() {
+    fn overlay_mtu_accounts_for_encapsulation() {
         let mtu = |options: &[(&str, &str)]| {
             let options = options.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
             let spec = Arc::new(NetworkSpec { options, ..NetworkSpec::default() });
@@ -251,8 +251,8 @@ mod tests {
             (network.mtu(), network.on_the_wire(network.mtu()))
         };
         assert_eq!(mtu(&[]), (1450, 1500));
-        assert_eq!(mtu(&[(ENCRYPTED, "")]), (1424, 1500));
-        assert_eq!(mtu(&[(MTU, "1300")]), (1250, 1300));
+        assert_eq!(mtu(&[(ENCRYPTED_OPTION, "")]), (1424, 1500));
+        assert_eq!(mtu(&[(MTU_OPTION, "1300")]), (1250, 1300));
     }
 
     #[test]
@@ -264,8 +264,8 @@ mod tests {
         assert!(block.overlaps(subnet("10.0.0.0/16")) && block.overlaps(subnet("10.0.1.128/25")));
         assert!(!block.overlaps(subnet("10.0.2.0/24")));
         assert_eq!((subnet("0.0.0.0/0").last(), subnet("1.2.3.4/32").size()), (u32::MAX, 1));
-        for wrong in ["", "10.0.0.0", "10.0.0.0/33", "10.0.0/8", "fd00::/64", "a/b"] {
-            assert_eq!(wrong.parse::<Subnet>(), Err(NotASubnet), "{wrong}");
+        for invalid in ["", "10.0.0.0", "10.0.0.0/33", "10.0.0/8", "fd00::/64", "a/b"] {
+            assert_eq!(invalid.parse::<Subnet>(), Err(NotASubnet), "{invalid}");
         }
     }
 }

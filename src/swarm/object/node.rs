@@ -1,5 +1,7 @@
 //! Nodes (control-plane.md §1.2, §7.2, §8).
 
+#[doc(hidden)]
+pub use self::ContainerAttachment as Guest;
 use super::pki::IssuanceState;
 use super::pki::root::RootId;
 use super::{Attachment, ContainerId, Id, Meta, NodeKey};
@@ -29,7 +31,7 @@ pub struct Node {
     /// The node's load balancer addresses, one per network in use on it.
     pub attachments: Arc<[Attachment]>,
     /// The network attachments of the node's standalone containers.
-    pub guests: Arc<[Guest]>,
+    pub guests: Arc<[ContainerAttachment]>,
     /// The simulated host that runs the node. A real swarm knows only `status.addr`.
     pub host: HostId,
 }
@@ -37,7 +39,7 @@ pub struct Node {
 /// A standalone container's attachment to an attachable network. SwarmKit represents it as a special task that no
 /// command lists.
 #[derive(Clone, Debug)]
-pub struct Guest {
+pub struct ContainerAttachment {
     /// The ID of that task, which appears in `docker network rm` errors.
     pub id: Id,
     /// The attached container.
@@ -48,7 +50,7 @@ pub struct Guest {
     pub wanted: Option<Ipv4Addr>,
 }
 
-impl Guest {
+impl ContainerAttachment {
     /// Whether both attach the same container to the same network.
     pub fn is_same(&self, other: &Self) -> bool {
         self.container == other.container && self.place.network.key == other.place.network.key

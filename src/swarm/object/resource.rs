@@ -43,8 +43,8 @@ impl Generic {
     pub fn parse<'a>(terms: impl IntoIterator<Item = &'a str>) -> Result<Vec<Generic>, String> {
         let read =
             |resource: api::GenericResource| match (resource.discrete_resource_spec, resource.named_resource_spec) {
-                (Some(of), _) => Some(Generic::Discrete { kind: of.kind.into(), amount: of.value }),
-                (None, Some(of)) => Some(Generic::Named { kind: of.kind.into(), name: of.value.into() }),
+                (Some(spec), _) => Some(Generic::Discrete { kind: spec.kind.into(), amount: spec.value }),
+                (None, Some(spec)) => Some(Generic::Named { kind: spec.kind.into(), name: spec.value.into() }),
                 (None, None) => None,
             };
         Ok(api::GenericResource::parse(terms)?.into_iter().filter_map(read).collect())
@@ -59,9 +59,9 @@ impl Generic {
     }
 
     /// The container's environment variables for its assigned resources, such as `DOCKER_RESOURCE_GPU=a,b`.
-    pub fn environment(given: &[Generic]) -> Vec<String> {
+    pub fn environment(assigned: &[Generic]) -> Vec<String> {
         let mut kinds: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for generic in given {
+        for generic in assigned {
             let (kind, value) = match generic {
                 Generic::Discrete { kind, amount } => (kind, amount.to_string()),
                 Generic::Named { kind, name } => (kind, name.to_string()),
@@ -88,21 +88,23 @@ impl Generic {
     }
 
     /// Whether the list has this named resource, or at least this discrete amount.
-    pub fn is_in(&self, there: &[Generic]) -> bool {
-        there.iter().any(|other| match (self, other) {
-            (Generic::Discrete { kind, amount }, Generic::Discrete { kind: of, amount: has }) => {
-                kind == of && has >= amount
+    pub fn is_in(&self, available: &[Generic]) -> bool {
+        available.iter().any(|other| match (self, other) {
+            (Generic::Discrete { kind, amount }, Generic::Discrete { kind: other_kind, amount: other_amount }) => {
+                kind == other_kind && other_amount >= amount
             }
             _ => self == other,
         })
     }
 
     /// Subtracts this resource from the list. A missing resource is ignored.
-    pub fn take_from(&self, there: &mut Vec<Generic>) {
-        there.retain_mut(|other| match (self, other) {
-            (Generic::Discrete { kind, amount }, Generic::Discrete { kind: of, amount: has }) if kind == of => {
-                *has -= amount;
-                *has > 0
+    pub fn take_from(&self, available: &mut Vec<Generic>) {
+        available.retain_mut(|other| match (self, other) {
+            (Generic::Discrete { kind, amount }, Generic::Discrete { kind: other_kind, amount: other_amount })
+                if kind == other_kind =>
+            {
+                *other_amount -= amount;
+                *other_amount > 0
             }
             (_, other) => *self != *other,
         });
@@ -174,8 +176,8 @@ impl Plugin {
 
     /// Whether the installed plugins include this one, by name or as `name:latest`. An engine that reports no log
     /// drivers accepts any.
-    pub fn is_met_by(&self, there: &[Plugin]) -> bool {
-        let mut of_kind = there.iter().filter(|plugin| plugin.kind == self.kind).peekable();
+    pub fn is_met_by(&self, installed: &[Plugin]) -> bool {
+        let mut of_kind = installed.iter().filter(|plugin| plugin.kind == self.kind).peekable();
         if self.kind == PluginKind::Log && of_kind.peek().is_none() {
             return true;
         }
@@ -198,12 +200,13 @@ impl Platform {
     /// Whether an image for this platform runs on the given OS and architecture.
     pub fn runs_on(&self, os: &str, architecture: &str) -> bool {
         (self.os.is_empty() || *self.os == *os)
-            && (self.architecture.is_empty() || normal(&self.architecture) == normal(architecture))
+            && (self.architecture.is_empty()
+                || normalize_architecture(&self.architecture) == normalize_architecture(architecture))
     }
 }
 
 /// Maps kernel architecture names to Go's.
-fn normal(architecture: &str) -> &str {
+fn normalize_architecture(architecture: &str) -> &str {
     match architecture {
         "x86_64" => "amd64",
         "aarch64" => "arm64",
@@ -241,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_nodes_resources_survive_being_written_down() {
+    fn resources_round_trip_through_text() {
         let all = Generic::parse(["SSD=3", "GPU=b", "GPU=a"]).expect("they are right");
         assert_eq!(all, [named("b"), named("a"), discrete(3)]);
         let terms: Vec<String> = all.iter().map(Generic::term).collect();
@@ -249,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn containers_are_told_what_they_were_given() {
+    fn assigned_resources_become_environment_variables() {
         assert_eq!(
             Generic::environment(&[discrete(2), named("a"), named("b")]),
             ["DOCKER_RESOURCE_GPU=a,b", "DOCKER_RESOURCE_SSD=2"]
@@ -257,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn plugins_match_by_name_or_its_latest() {
+    fn plugins_match_by_name_or_latest_tag() {
         let need = |kind, name: &str| Plugin { kind, name: name.into() };
         let engine = [need(PluginKind::Volume, "local"), need(PluginKind::Volume, "ebs:latest")];
         assert!(need(PluginKind::Volume, "ebs").is_met_by(&engine));
@@ -269,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn platforms_have_wildcards_and_two_words_for_one_thing() {
+    fn platforms_support_wildcards_and_aliases() {
         let platform = |os: &str, architecture: &str| Platform { os: os.into(), architecture: architecture.into() };
         assert!(platform("linux", "amd64").runs_on("linux", "x86_64"));
         assert!(platform("", "arm64").runs_on("linux", "aarch64"));

@@ -1,5 +1,7 @@
 //! Parsed service specs, with SwarmKit's defaults applied (control-plane.md §1.3).
 
+#[doc(hidden)]
+pub use self::TaskReferences as Uses;
 use super::constraint::Constraint;
 use super::{FileKey, GenericRequest, NetworkKey, Platform, Plugin};
 use crate::engine::Duration;
@@ -105,12 +107,12 @@ pub struct TaskSpec {
     /// Whether the endpoint mode is DNS round-robin rather than VIP.
     pub dnsrr: bool,
     /// The networks, secrets and configs that the spec references.
-    pub uses: Arc<Uses>,
+    pub uses: Arc<TaskReferences>,
 }
 
 /// Keys of the objects that a task spec references, resolved when the spec is accepted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Uses {
+pub struct TaskReferences {
     /// Networks, in the order of the spec.
     pub networks: Vec<NetworkKey>,
     /// Secrets, then configs.

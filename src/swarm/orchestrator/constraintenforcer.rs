@@ -33,7 +33,7 @@ impl Enforcer {
     pub fn start(state: &State, out: &mut Outbox) -> Self {
         let nodes = state.nodes.values().filter(|node| has_tasks(node.key, state)).map(|node| node.key).collect();
         let enforcer = Self { nodes, rejects: BTreeSet::new(), by_id: false };
-        enforcer.ask(out);
+        enforcer.request_turn(out);
         enforcer
     }
 
@@ -42,7 +42,7 @@ impl Enforcer {
         self.by_id = true;
     }
 
-    fn ask(&self, out: &mut Outbox) {
+    fn request_turn(&self, out: &mut Outbox) {
         if !self.nodes.is_empty() || !self.rejects.is_empty() {
             out.turn(Writer::Enforcer);
         }
@@ -54,7 +54,7 @@ impl Enforcer {
             Event::Node { old: Some(_), new: Some(node) } if has_tasks(node.key, state) => {
                 self.nodes.insert(node.key);
             }
-            Event::Commit => self.ask(out),
+            Event::Commit => self.request_turn(out),
             _ => {}
         }
     }
@@ -76,7 +76,7 @@ impl Enforcer {
             rejected.status.err = Some(ERR.into());
             tx.put_task(rejected, Why::NonCompliant);
         }
-        self.ask(out);
+        self.request_turn(out);
     }
 }
 
@@ -93,7 +93,7 @@ fn noncompliant(node: &Node, state: &State, by_id: bool) -> Vec<TaskKey> {
     let mut nano_cpus = node.description.nano_cpus;
     let mut memory_bytes = node.description.memory_bytes;
     let mut generic = node.description.generic.clone();
-    let mut found = Vec::new();
+    let mut rejected = Vec::new();
     let mut tasks: Vec<_> = state.tasks_of_node(node.key).filter(|task| is_enforced(task)).collect();
     if by_id {
         tasks.sort_by_key(|task| task.id);
@@ -106,12 +106,12 @@ fn noncompliant(node: &Node, state: &State, by_id: bool) -> Vec<TaskKey> {
         };
         let reserved = &task.spec.reserved;
         if !node_matches(constraints, node) || reserved.memory_bytes > memory_bytes || reserved.nano_cpus > nano_cpus {
-            found.push(task.key);
+            rejected.push(task.key);
             continue;
         }
         if task.assigned_generic.iter().any(|assigned| !assigned.is_in(&generic)) {
             // [quirk] The node's remaining tasks are not checked.
-            found.push(task.key);
+            rejected.push(task.key);
             break;
         }
         memory_bytes -= reserved.memory_bytes;
@@ -120,7 +120,7 @@ fn noncompliant(node: &Node, state: &State, by_id: bool) -> Vec<TaskKey> {
             assigned.take_from(&mut generic);
         }
     }
-    found
+    rejected
 }
 
 fn is_enforced(task: &Arc<Task>) -> bool {

@@ -30,15 +30,15 @@ impl<'a> DirtyTest<'a> {
     }
 
     /// A slot is dirty if it has several tasks or its only task is dirty.
-    pub(super) fn slot(&mut self, slot: &[Arc<Task>]) -> bool {
+    pub(super) fn is_slot_dirty(&mut self, slot: &[Arc<Task>]) -> bool {
         match slot {
-            [task] => self.task(task),
+            [task] => self.is_task_dirty(task),
             tasks => tasks.len() > 1,
         }
     }
 
     /// Whether the task is outdated with respect to the service's current spec.
-    pub(crate) fn task(&mut self, task: &Task) -> bool {
+    pub(crate) fn is_task_dirty(&mut self, task: &Task) -> bool {
         if task.spec_version == self.service.spec_version {
             return false;
         }
@@ -53,8 +53,8 @@ impl<'a> DirtyTest<'a> {
     }
 
     fn difference(&mut self, old: &Arc<TaskSpec>) -> Difference {
-        if let Some((known, difference)) = &self.last
-            && Arc::ptr_eq(known, old)
+        if let Some((cached_spec, difference)) = &self.last
+            && Arc::ptr_eq(cached_spec, old)
         {
             return *difference;
         }

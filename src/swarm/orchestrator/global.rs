@@ -17,7 +17,7 @@ use super::restart::Supervisor;
 use super::slot::{Slot, SlotId, is_rolling_back, updatable_tasks};
 use super::taskinit;
 use crate::engine::Time;
-use crate::swarm::component::{Ids, Kind, Outbox, Writer};
+use crate::swarm::component::{Ids, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{Availability, Mode, Node, NodeKey, Service, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Table, Transaction, Why};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -32,7 +32,7 @@ pub struct Global {
     /// The global services as of the last event handled.
     services: BTreeMap<ServiceKey, Arc<Service>>,
     /// Events waiting to be handled.
-    happened: VecDeque<Happened>,
+    events: VecDeque<GlobalEvent>,
     /// Tasks to restart after the current event.
     restarts: BTreeSet<TaskKey>,
     /// Steps of the last event that are not written yet.
@@ -41,17 +41,17 @@ pub struct Global {
 
 /// A store event that may require reconciliation.
 #[derive(Clone, Debug)]
-enum Happened {
+enum GlobalEvent {
     /// A service was created or updated, or existed at startup.
     Service(Arc<Service>),
-    ServiceGone(ServiceKey),
+    ServiceRemoved(ServiceKey),
     /// A node was created or updated.
     Node(Arc<Node>),
-    NodeGone(NodeKey),
+    NodeRemoved(NodeKey),
     /// A task reached a terminal state.
     TaskEnded(TaskKey, ServiceKey),
     /// The tasks that existed when this manager became leader.
-    Found(Vec<Arc<Task>>),
+    InitialTasks(Vec<Arc<Task>>),
 }
 
 fn is_global(service: &Service) -> bool {
@@ -61,61 +61,61 @@ fn is_global(service: &Service) -> bool {
 impl Global {
     /// Starts the orchestrator on a new leader.
     pub fn start(state: &State, now: Time, wall: Time, out: &mut Outbox) -> Self {
-        let mut supervisor = Supervisor::new(Kind::Global);
-        taskinit::check_tasks(state, Kind::Global, &mut supervisor, now, wall, out);
+        let mut supervisor = Supervisor::new(OrchestratorKind::Global);
+        taskinit::check_tasks(state, OrchestratorKind::Global, &mut supervisor, now, wall, out);
         let mut global = Self {
             replacement: Replacement::new(supervisor),
             nodes: Table::default(),
             services: BTreeMap::new(),
-            happened: VecDeque::new(),
+            events: VecDeque::new(),
             restarts: BTreeSet::new(),
             plan: Plan::default(),
         };
         for node in state.nodes.values() {
-            global.see(node);
+            global.cache_node(node);
         }
         let services: Vec<_> = state.services.values().filter(|service| is_global(service)).cloned().collect();
         global.services = services.iter().map(|service| (service.key, service.clone())).collect();
-        let of_ours = |task: &&Arc<Task>| global.services.contains_key(&task.service);
-        let found: Vec<_> = state.tasks.values().filter(of_ours).cloned().collect();
-        if !found.is_empty() {
-            global.happened.push_back(Happened::Found(found));
+        let is_global_task = |task: &&Arc<Task>| global.services.contains_key(&task.service);
+        let tasks: Vec<_> = state.tasks.values().filter(is_global_task).cloned().collect();
+        if !tasks.is_empty() {
+            global.events.push_back(GlobalEvent::InitialTasks(tasks));
         }
-        global.happened.extend(services.into_iter().map(Happened::Service));
-        global.ask(out);
+        global.events.extend(services.into_iter().map(GlobalEvent::Service));
+        global.request_turn(out);
         global
     }
 
-    fn ask(&self, out: &mut Outbox) {
-        if !self.plan.is_empty() || !self.happened.is_empty() || !self.restarts.is_empty() {
-            out.turn(Writer::Orchestrator(Kind::Global));
+    fn request_turn(&self, out: &mut Outbox) {
+        if !self.plan.is_empty() || !self.events.is_empty() || !self.restarts.is_empty() {
+            out.turn(Writer::Orchestrator(OrchestratorKind::Global));
         }
     }
 
     /// Handles a store event.
     pub fn watch(&mut self, event: &Event, state: &State, now: Time, out: &mut Outbox) {
         self.replacement.supervisor.watch(event, now, out);
-        let happened = match event {
-            Event::Service { old: Some(old), new: None } if is_global(old) => Happened::ServiceGone(old.key),
-            Event::Service { new: Some(new), .. } if is_global(new) => Happened::Service(new.clone()),
-            Event::Node { new: Some(new), .. } => Happened::Node(new.clone()),
-            Event::Node { old: Some(old), new: None } => Happened::NodeGone(old.key),
+        let queued_event = match event {
+            Event::Service { old: Some(old), new: None } if is_global(old) => GlobalEvent::ServiceRemoved(old.key),
+            Event::Service { new: Some(new), .. } if is_global(new) => GlobalEvent::Service(new.clone()),
+            Event::Node { new: Some(new), .. } => GlobalEvent::Node(new.clone()),
+            Event::Node { old: Some(old), new: None } => GlobalEvent::NodeRemoved(old.key),
             Event::Task { old: Some(_), new: Some(new) } => {
                 self.replacement.updaters.task_written(new, now, out);
                 let ended = new.desired <= TaskState::Running && new.status.state.is_terminal();
                 if !ended || !state.services.get(new.service).is_some_and(|service| is_global(service)) {
                     return;
                 }
-                Happened::TaskEnded(new.key, new.service)
+                GlobalEvent::TaskEnded(new.key, new.service)
             }
             Event::Commit => {
-                self.ask(out);
+                self.request_turn(out);
                 self.replacement.updaters.committed(out);
                 return;
             }
             _ => return,
         };
-        self.happened.push_back(happened);
+        self.events.push_back(queued_event);
     }
 
     /// Handles queued events until one produces changes. Each event must see the previous one's changes, so they do not
@@ -123,50 +123,50 @@ impl Global {
     pub fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         while tx.is_empty() {
             if !self.plan.is_empty() {
-                self.plan.carry_out(tx, ids, &mut self.replacement.supervisor, out);
+                self.plan.apply(tx, ids, &mut self.replacement.supervisor, out);
             } else if !self.restarts.is_empty() {
                 self.restart(tx.state());
-            } else if let Some(happened) = self.happened.pop_front() {
-                self.handle(happened, tx, out);
+            } else if let Some(queued_event) = self.events.pop_front() {
+                self.handle(queued_event, tx, out);
             } else {
                 return;
             }
         }
-        self.ask(out);
+        self.request_turn(out);
     }
 
-    fn handle(&mut self, happened: Happened, tx: &mut Transaction, out: &mut Outbox) {
-        match happened {
-            Happened::Service(service) => {
+    fn handle(&mut self, queued_event: GlobalEvent, tx: &mut Transaction, out: &mut Outbox) {
+        match queued_event {
+            GlobalEvent::Service(service) => {
                 self.services.insert(service.key, service.clone());
                 self.reconcile(&service, tx.state(), out);
             }
-            Happened::ServiceGone(key) => {
+            GlobalEvent::ServiceRemoved(key) => {
                 self.services.remove(&key);
-                self.replacement.forget(key);
+                self.replacement.remove_service(key);
                 if remove_tasks(key, tx) {
-                    self.happened.push_front(Happened::ServiceGone(key));
+                    self.events.push_front(GlobalEvent::ServiceRemoved(key));
                 }
             }
-            Happened::Node(node) => {
-                self.see(&node);
+            GlobalEvent::Node(node) => {
+                self.cache_node(&node);
                 self.reconcile_node(&node, tx.state());
             }
-            Happened::NodeGone(key) => {
+            GlobalEvent::NodeRemoved(key) => {
                 self.nodes.remove(key);
-                self.of_node(key, tx.state(), |task| Some(Step::Delete(task.key, Why::NodeUnfit)));
+                self.plan_for_node(key, tx.state(), |task| Some(Step::Delete(task.key, Why::NodeUnfit)));
             }
-            Happened::TaskEnded(task, service) => {
+            GlobalEvent::TaskEnded(task, service) => {
                 if self.services.contains_key(&service) {
                     self.restarts.insert(task);
                 }
             }
-            Happened::Found(tasks) => self.fix(&tasks),
+            GlobalEvent::InitialTasks(tasks) => self.fix_tasks(&tasks),
         }
     }
 
     /// Updates the cached copy of a node.
-    fn see(&mut self, node: &Arc<Node>) {
+    fn cache_node(&mut self, node: &Arc<Node>) {
         if node.is_invalid() {
             self.nodes.remove(node.key);
         } else {
@@ -175,11 +175,11 @@ impl Global {
     }
 
     /// Startup check: shuts down tasks on invalid nodes and restarts terminated tasks.
-    fn fix(&mut self, tasks: &[Arc<Task>]) {
+    fn fix_tasks(&mut self, tasks: &[Arc<Task>]) {
         for task in tasks.iter().filter(|task| task.desired <= TaskState::Running) {
             let Some(service) = self.services.get(&task.service) else { continue };
             if task.node.is_none_or(|node| self.nodes.get(node).is_none()) {
-                let step = Step::Tell(task.key, TaskState::Shutdown, Why::NodeUnfit);
+                let step = Step::SetDesired(task.key, TaskState::Shutdown, Why::NodeUnfit);
                 self.plan.extend(service, [step]);
             } else if task.status.state.is_terminal() {
                 self.restarts.insert(task.key);
@@ -188,7 +188,7 @@ impl Global {
     }
 
     /// Plans `step` for each global-service task on the node.
-    fn of_node(&mut self, node: NodeKey, state: &State, step: impl Fn(&Task) -> Option<Step>) {
+    fn plan_for_node(&mut self, node: NodeKey, state: &State, step: impl Fn(&Task) -> Option<Step>) {
         for task in state.tasks_of_node(node) {
             if let (Some(service), Some(step)) = (self.services.get(&task.service), step(task)) {
                 self.plan.extend(service, [step]);
@@ -207,7 +207,8 @@ impl Global {
             };
             let unfit =
                 node.spec.availability == Availability::Pause || !node_matches(&service.spec.task.constraints, node);
-            let step = if unfit { Step::Tell(key, TaskState::Shutdown, Why::NodeUnfit) } else { Step::Restart(key) };
+            let step =
+                if unfit { Step::SetDesired(key, TaskState::Shutdown, Why::NodeUnfit) } else { Step::Restart(key) };
             self.plan.extend(service, [step]);
         }
     }
@@ -224,7 +225,7 @@ impl Global {
         }
         let mut steps = Vec::new();
         let mut slots = Vec::new();
-        let stop = |why| move |task: &Arc<Task>| Step::Tell(task.key, TaskState::Shutdown, why);
+        let stop = |why| move |task: &Arc<Task>| Step::SetDesired(task.key, TaskState::Shutdown, why);
         for node in self.nodes.values() {
             let tasks = by_node.remove(&Some(node.key)).unwrap_or_default();
             if !node_matches(&service.spec.task.constraints, node) {
@@ -251,8 +252,8 @@ impl Global {
     /// immediately, ignoring parallelism, and no update status is written.
     fn reconcile_node(&mut self, node: &Arc<Node>, state: &State) {
         if node.is_invalid() {
-            let stop = |task: &Task| Some(Step::Tell(task.key, TaskState::Shutdown, Why::NodeUnfit));
-            return self.of_node(node.key, state, stop);
+            let stop = |task: &Task| Some(Step::SetDesired(task.key, TaskState::Shutdown, Why::NodeUnfit));
+            return self.plan_for_node(node.key, state, stop);
         }
         if node.spec.availability == Availability::Pause || self.services.is_empty() {
             return;
@@ -269,23 +270,23 @@ impl Global {
             let tasks = by_service.get(&service.key).map_or(&[][..], |tasks| tasks);
             let tasks = updatable_tasks(tasks, is_rolling_back(service), &mut self.replacement.supervisor);
             let mut test = DirtyTest::new(service, state);
-            let (mut surplus, clean): (Slot, Slot) = tasks.into_iter().partition(|task| test.task(task));
+            let (mut surplus, clean): (Slot, Slot) = tasks.into_iter().partition(|task| test.is_task_dirty(task));
             if clean.is_empty() {
                 self.plan.extend(service, [create(node.key)]);
             }
             surplus.extend(clean.into_iter().skip(1));
-            let stop = surplus.iter().map(|task| Step::Tell(task.key, TaskState::Shutdown, Why::Surplus));
+            let stop = surplus.iter().map(|task| Step::SetDesired(task.key, TaskState::Shutdown, Why::Surplus));
             self.plan.extend(service, stop);
         }
     }
 
     /// Whether no work is queued and no delayed start or update is in progress.
-    pub(super) fn is_at_rest(&self) -> bool {
-        let queued = !(self.plan.is_empty() && self.happened.is_empty() && self.restarts.is_empty());
-        !queued && self.replacement.is_at_rest()
+    pub(super) fn is_idle(&self) -> bool {
+        let queued = !(self.plan.is_empty() && self.events.is_empty() && self.restarts.is_empty());
+        !queued && self.replacement.is_idle()
     }
 }
 
 fn create(node: NodeKey) -> Step {
-    Step::Create { place: SlotId::on(node), desired: TaskState::Running, why: Why::FillNode }
+    Step::Create { slot: SlotId::on(node), desired: TaskState::Running, why: Why::FillNode }
 }

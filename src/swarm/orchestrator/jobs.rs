@@ -12,10 +12,10 @@ use super::dirty::node_matches;
 use super::plan::{Plan, Step, remove_tasks};
 use super::restart::Supervisor;
 use super::slot::SlotId;
-use super::task::is_of;
+use super::task::is_managed_by;
 use super::taskinit;
 use crate::engine::Time;
-use crate::swarm::component::{Ids, Kind, Outbox, Writer};
+use crate::swarm::component::{Ids, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{Mode, NodeKey, Service, ServiceKey, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::collections::{BTreeSet, VecDeque};
@@ -25,63 +25,63 @@ use std::collections::{BTreeSet, VecDeque};
 pub struct Jobs {
     pub(super) supervisor: Supervisor,
     /// Events waiting to be handled.
-    happened: VecDeque<Happened>,
+    events: VecDeque<JobEvent>,
     /// Steps of the last reconciliation that are not written yet.
     plan: Plan,
 }
 
 /// A store event that requires work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Happened {
+enum JobEvent {
     /// The job changed or one of its tasks terminated.
-    Look(ServiceKey),
+    Reconcile(ServiceKey),
     /// The job was removed.
-    Gone(ServiceKey),
+    Removed(ServiceKey),
 }
 
 fn is_job(service: &Service) -> bool {
-    is_of(service, Kind::Jobs)
+    is_managed_by(service, OrchestratorKind::Jobs)
 }
 
 impl Jobs {
     /// Starts the orchestrator on a new leader.
     pub fn start(state: &State, now: Time, wall: Time, out: &mut Outbox) -> Self {
-        let mut supervisor = Supervisor::new(Kind::Jobs);
-        taskinit::check_tasks(state, Kind::Jobs, &mut supervisor, now, wall, out);
+        let mut supervisor = Supervisor::new(OrchestratorKind::Jobs);
+        taskinit::check_tasks(state, OrchestratorKind::Jobs, &mut supervisor, now, wall, out);
         let jobs = state.services.values().filter(|service| is_job(service));
-        let happened = jobs.map(|service| Happened::Look(service.key)).collect();
-        let jobs = Self { supervisor, happened, plan: Plan::default() };
-        jobs.ask(out);
+        let events = jobs.map(|service| JobEvent::Reconcile(service.key)).collect();
+        let jobs = Self { supervisor, events, plan: Plan::default() };
+        jobs.request_turn(out);
         jobs
     }
 
-    fn ask(&self, out: &mut Outbox) {
-        if !self.plan.is_empty() || !self.happened.is_empty() {
-            out.turn(Writer::Orchestrator(Kind::Jobs));
+    fn request_turn(&self, out: &mut Outbox) {
+        if !self.plan.is_empty() || !self.events.is_empty() {
+            out.turn(Writer::Orchestrator(OrchestratorKind::Jobs));
         }
     }
 
     /// Handles a store event.
     pub fn watch(&mut self, event: &Event, state: &State, now: Time, out: &mut Outbox) {
         self.supervisor.watch(event, now, out);
-        let happened = match event {
-            Event::Service { old: Some(old), new: None } if is_job(old) => Happened::Gone(old.key),
-            Event::Service { new: Some(new), .. } if is_job(new) => Happened::Look(new.key),
+        let job_event = match event {
+            Event::Service { old: Some(old), new: None } if is_job(old) => JobEvent::Removed(old.key),
+            Event::Service { new: Some(new), .. } if is_job(new) => JobEvent::Reconcile(new.key),
             Event::Task { old: Some(_), new: Some(new) }
                 if new.job_iteration.is_some()
                     && new.status.state.is_terminal()
                     && new.desired <= TaskState::Complete
                     && state.services.get(new.service).is_some() =>
             {
-                Happened::Look(new.service)
+                JobEvent::Reconcile(new.service)
             }
-            Event::Commit => return self.ask(out),
+            Event::Commit => return self.request_turn(out),
             _ => return,
         };
         // [quirk] The first reconciliation may decline to restart tasks, and the second then fills their slots. A third
         // in a row would change nothing.
-        if self.happened.iter().rev().take(2).filter(|last| **last == happened).count() < 2 {
-            self.happened.push_back(happened);
+        if self.events.iter().rev().take(2).filter(|last| **last == job_event).count() < 2 {
+            self.events.push_back(job_event);
         }
     }
 
@@ -89,21 +89,21 @@ impl Jobs {
     pub fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         while tx.is_empty() {
             if !self.plan.is_empty() {
-                self.plan.carry_out(tx, ids, &mut self.supervisor, out);
+                self.plan.apply(tx, ids, &mut self.supervisor, out);
                 continue;
             }
-            match self.happened.pop_front() {
-                Some(Happened::Look(key)) => self.reconcile(key, tx.state()),
-                Some(Happened::Gone(key)) => {
+            match self.events.pop_front() {
+                Some(JobEvent::Reconcile(key)) => self.reconcile(key, tx.state()),
+                Some(JobEvent::Removed(key)) => {
                     self.supervisor.forget_service(key);
                     if remove_tasks(key, tx) {
-                        self.happened.push_front(Happened::Gone(key));
+                        self.events.push_front(JobEvent::Removed(key));
                     }
                 }
                 None => return,
             }
         }
-        self.ask(out);
+        self.request_turn(out);
     }
 
     fn reconcile(&mut self, key: ServiceKey, state: &State) {
@@ -117,8 +117,8 @@ impl Jobs {
     }
 
     /// Whether no work is queued and no delayed start is in progress.
-    pub(super) fn is_at_rest(&self) -> bool {
-        self.plan.is_empty() && self.happened.is_empty() && self.supervisor.is_at_rest()
+    pub(super) fn is_idle(&self) -> bool {
+        self.plan.is_empty() && self.events.is_empty() && self.supervisor.is_idle()
     }
 }
 
@@ -126,8 +126,8 @@ fn iteration(service: &Service) -> Option<u64> {
     service.job_status.map(|status| status.iteration)
 }
 
-fn create(place: SlotId, why: Why) -> Step {
-    Step::Create { place, desired: TaskState::Complete, why }
+fn create(slot: SlotId, why: Why) -> Step {
+    Step::Create { slot, desired: TaskState::Complete, why }
 }
 
 /// Plans the missing tasks of a replicated job, bounded by `max_concurrent` and by the remaining completions.
@@ -165,7 +165,7 @@ fn replicated(service: &Service, max_concurrent: u32, total: u32, state: &State)
     let free = (0u32..).filter(|slot| !taken.contains(slot)).take(count);
     let mut steps: Vec<Step> = free.map(|slot| create(SlotId::numbered(slot), Why::FillSlot)).collect();
     steps.extend(restart.into_iter().map(Step::Restart));
-    steps.extend(outdated(remove));
+    steps.extend(remove_outdated(remove));
     steps
 }
 
@@ -193,15 +193,15 @@ fn global(service: &Service, state: &State) -> Vec<Step> {
         }
     }
     steps.extend(restart.into_iter().map(Step::Restart));
-    steps.extend(outdated(remove));
+    steps.extend(remove_outdated(remove));
     let lost = state
         .tasks_of_service(service.key)
         .filter(|task| task.status.state <= TaskState::Running && task.node.is_some_and(|node| unfit.contains(&node)));
-    steps.extend(lost.map(|task| Step::Tell(task.key, TaskState::Shutdown, Why::NodeUnfit)));
+    steps.extend(lost.map(|task| Step::SetDesired(task.key, TaskState::Shutdown, Why::NodeUnfit)));
     steps
 }
 
 /// Removes the tasks of earlier job iterations.
-fn outdated(tasks: Vec<TaskKey>) -> impl Iterator<Item = Step> {
-    tasks.into_iter().map(|task| Step::Tell(task, TaskState::Remove, Why::JobAgain))
+fn remove_outdated(tasks: Vec<TaskKey>) -> impl Iterator<Item = Step> {
+    tasks.into_iter().map(|task| Step::SetDesired(task, TaskState::Remove, Why::JobAgain))
 }

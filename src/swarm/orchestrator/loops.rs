@@ -8,12 +8,12 @@ use super::constraintenforcer::Enforcer;
 use super::global::Global;
 use super::jobs::Jobs;
 use super::replicated::Replicated;
-use super::restart::Waits;
+use super::restart::DelayedStartStatus;
 use super::slot::SlotId;
 use super::task;
 use super::update::UpdatePause;
 use crate::engine::{Duration, Seed, Time};
-use crate::swarm::component::{Alarm, Ids, Kind, Outbox, Writer};
+use crate::swarm::component::{Ids, LeaderTimer, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::sync::Arc;
@@ -50,8 +50,8 @@ impl Orchestrators {
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw_slots(&mut self, seed: Seed) {
         self.shuffle_slots(seed);
-        self.replicated.replacement.updaters.redraw(seed);
-        self.global.replacement.updaters.redraw(seed);
+        self.replicated.replacement.updaters.reshuffle(seed);
+        self.global.replacement.updaters.reshuffle(seed);
     }
 
     /// Injects a bug for mutation testing.
@@ -68,32 +68,33 @@ impl Orchestrators {
 
     /// The new tasks that the service's rolling update is waiting on to run or terminate.
     pub fn update_awaits(&self, service: ServiceKey) -> Vec<TaskKey> {
-        let replaced = [&self.replicated.replacement, &self.global.replacement];
-        replaced.iter().flat_map(|one| one.updaters.awaits(service)).collect()
+        let replacements = [&self.replicated.replacement, &self.global.replacement];
+        replacements.iter().flat_map(|replacement| replacement.updaters.awaited_tasks(service)).collect()
     }
 
     /// The delay that the service's rolling update is in, if it is doing nothing else.
     pub fn update_pause(&self, service: ServiceKey) -> Option<UpdatePause> {
-        let replaced = [&self.replicated.replacement, &self.global.replacement];
-        replaced.iter().find_map(|one| one.updaters.pause(service))
+        let replacements = [&self.replicated.replacement, &self.global.replacement];
+        replacements.iter().find_map(|replacement| replacement.updaters.pause(service))
     }
 
     /// Whether the task has a pending delayed start.
     pub fn is_delayed(&self, task: TaskKey) -> bool {
-        let replaced = [&self.replicated.replacement, &self.global.replacement];
-        replaced.iter().any(|one| one.supervisor.is_delayed(task)) || self.jobs.supervisor.is_delayed(task)
+        let replacements = [&self.replicated.replacement, &self.global.replacement];
+        replacements.iter().any(|replacement| replacement.supervisor.is_delayed(task))
+            || self.jobs.supervisor.is_delayed(task)
     }
 
     /// What the task's delayed start is waiting for, if it has one.
-    pub fn waits(&self, task: TaskKey) -> Option<Waits> {
-        let replaced = [&self.replicated.replacement, &self.global.replacement];
-        let waits = replaced.iter().find_map(|one| one.supervisor.waits(task));
+    pub fn waits(&self, task: TaskKey) -> Option<DelayedStartStatus> {
+        let replacements = [&self.replicated.replacement, &self.global.replacement];
+        let waits = replacements.iter().find_map(|replacement| replacement.supervisor.waits(task));
         waits.or_else(|| self.jobs.supervisor.waits(task))
     }
 
     /// Whether no work is queued and no delayed start or update is in progress.
     pub fn is_at_rest(&self) -> bool {
-        self.replicated.is_at_rest() && self.global.is_at_rest() && self.jobs.is_at_rest()
+        self.replicated.is_idle() && self.global.is_idle() && self.jobs.is_idle()
     }
 
     /// Handles a store event.
@@ -105,22 +106,22 @@ impl Orchestrators {
     }
 
     /// Handles a timer. Each loop ignores timers for tasks and services that it does not own.
-    pub fn alarm(&mut self, alarm: Alarm, now: Time, out: &mut Outbox) {
-        self.replicated.replacement.alarm(alarm, now, out);
-        self.jobs.supervisor.alarm(alarm, now, out);
-        self.global.replacement.alarm(alarm, now, out);
+    pub fn alarm(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
+        self.replicated.replacement.on_timer(alarm, now, out);
+        self.jobs.supervisor.on_timer(alarm, now, out);
+        self.global.replacement.on_timer(alarm, now, out);
     }
 
     /// Lets `writer` add its changes to `tx`.
     pub fn write(&mut self, writer: Writer, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         match writer {
             Writer::Enforcer => self.enforcer.write(tx, out),
-            Writer::Orchestrator(Kind::Replicated) => self.replicated.write(tx, ids, out),
-            Writer::Orchestrator(Kind::Jobs) => self.jobs.write(tx, ids, out),
-            Writer::Orchestrator(Kind::Global) => self.global.write(tx, ids, out),
-            Writer::Restart(Kind::Replicated) => self.replicated.replacement.write(writer, tx, ids, out),
-            Writer::Restart(Kind::Jobs) => self.jobs.supervisor.write(tx, ids, out),
-            Writer::Restart(Kind::Global) => self.global.replacement.write(writer, tx, ids, out),
+            Writer::Orchestrator(OrchestratorKind::Replicated) => self.replicated.write(tx, ids, out),
+            Writer::Orchestrator(OrchestratorKind::Jobs) => self.jobs.write(tx, ids, out),
+            Writer::Orchestrator(OrchestratorKind::Global) => self.global.write(tx, ids, out),
+            Writer::Restart(OrchestratorKind::Replicated) => self.replicated.replacement.write(writer, tx, ids, out),
+            Writer::Restart(OrchestratorKind::Jobs) => self.jobs.supervisor.write(tx, ids, out),
+            Writer::Restart(OrchestratorKind::Global) => self.global.replacement.write(writer, tx, ids, out),
             Writer::Update(service) if self.global.replacement.is_updating(service) => {
                 self.global.replacement.write(writer, tx, ids, out);
             }
@@ -148,14 +149,14 @@ impl Orchestrators {
     /// Called when `writer`'s transaction has committed or was empty.
     pub fn written(&mut self, writer: Writer, now: Time, out: &mut Outbox) {
         match writer {
-            Writer::Restart(Kind::Replicated) => self.replicated.replacement.written(writer, now, out),
-            Writer::Restart(Kind::Jobs) => {
-                self.jobs.supervisor.written(out);
+            Writer::Restart(OrchestratorKind::Replicated) => self.replicated.replacement.on_committed(writer, now, out),
+            Writer::Restart(OrchestratorKind::Jobs) => {
+                self.jobs.supervisor.on_committed(out);
             }
-            Writer::Restart(Kind::Global) => self.global.replacement.written(writer, now, out),
+            Writer::Restart(OrchestratorKind::Global) => self.global.replacement.on_committed(writer, now, out),
             Writer::Update(_) => {
-                self.replicated.replacement.written(writer, now, out);
-                self.global.replacement.written(writer, now, out);
+                self.replicated.replacement.on_committed(writer, now, out);
+                self.global.replacement.on_committed(writer, now, out);
             }
             _ => {}
         }
@@ -170,7 +171,7 @@ impl Orchestrators {
     /// Tasks with a pending delayed start.
     #[cfg(test)]
     pub(super) fn delayed(&self) -> std::collections::BTreeSet<TaskKey> {
-        let replaced = self.replicated.replacement.delayed().chain(self.global.replacement.delayed());
-        replaced.chain(self.jobs.supervisor.delayed()).collect()
+        let replacements = self.replicated.replacement.delayed().chain(self.global.replacement.delayed());
+        replacements.chain(self.jobs.supervisor.delayed()).collect()
     }
 }

@@ -17,11 +17,11 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Step {
     /// Create a task in this slot.
-    Create { place: SlotId, desired: TaskState, why: Why },
+    Create { slot: SlotId, desired: TaskState, why: Why },
     /// Delete the task from the store.
     Delete(TaskKey, Why),
     /// Advance the task's desired state to SHUTDOWN or REMOVE, unless it is already that far.
-    Tell(TaskKey, TaskState, Why),
+    SetDesired(TaskKey, TaskState, Why),
     /// Pass the task to the restart supervisor.
     Restart(TaskKey),
 }
@@ -42,18 +42,12 @@ impl Plan {
     }
 
     /// Applies as many steps as fit in the transaction.
-    pub(super) fn carry_out(
-        &mut self,
-        tx: &mut Transaction,
-        ids: &mut Ids,
-        supervisor: &mut Supervisor,
-        out: &mut Outbox,
-    ) {
+    pub(super) fn apply(&mut self, tx: &mut Transaction, ids: &mut Ids, supervisor: &mut Supervisor, out: &mut Outbox) {
         while tx.len() < MAX_CHANGES
             && let Some((service, step)) = self.steps.pop_front()
         {
             match step {
-                Step::Create { place, desired, why } => {
+                Step::Create { slot: place, desired, why } => {
                     if tx.state().services.get(service.key).is_some() {
                         task::create(&service, place, desired, why, tx, ids);
                     }
@@ -63,9 +57,9 @@ impl Plan {
                         tx.remove_task(key, why);
                     }
                 }
-                Step::Tell(key, desired, why) => {
-                    let found: Option<&Arc<Task>> = tx.state().tasks.get(key);
-                    if let Some(task) = found.filter(|task| task.desired < desired) {
+                Step::SetDesired(key, desired, why) => {
+                    let stored: Option<&Arc<Task>> = tx.state().tasks.get(key);
+                    if let Some(task) = stored.filter(|task| task.desired < desired) {
                         let task = task.with_desired(desired);
                         tx.put_task(task, why);
                     }

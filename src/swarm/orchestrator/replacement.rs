@@ -9,7 +9,7 @@ use super::Mutant;
 use super::restart::Supervisor;
 use super::updaters::Updaters;
 use crate::engine::{Seed, Time};
-use crate::swarm::component::{Alarm, Ids, Outbox, Writer};
+use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
 #[cfg(test)]
 use crate::swarm::object::TaskKey;
 use crate::swarm::object::{ServiceKey, Task};
@@ -46,26 +46,26 @@ impl Replacement {
     }
 
     /// Whether no delayed start or update is in progress.
-    pub(super) fn is_at_rest(&self) -> bool {
-        self.supervisor.is_at_rest() && self.updaters.is_empty()
+    pub(super) fn is_idle(&self) -> bool {
+        self.supervisor.is_idle() && self.updaters.is_empty()
     }
 
     /// Drops the state of a removed service.
-    pub(super) fn forget(&mut self, service: ServiceKey) {
-        self.updaters.forget(service);
+    pub(super) fn remove_service(&mut self, service: ServiceKey) {
+        self.updaters.cancel(service);
         self.supervisor.forget_service(service);
     }
 
     /// Cancels a deleted task's delayed start and unblocks the update that waits for it.
-    pub(super) fn task_gone(&mut self, task: &Task, now: Time, out: &mut Outbox) {
+    pub(super) fn on_task_deleted(&mut self, task: &Task, now: Time, out: &mut Outbox) {
         if let Some(service) = self.supervisor.cancel(task.key) {
-            self.updaters.drive(service, now, out, |updater, cx| updater.released(task.key, cx));
+            self.updaters.drive(service, now, out, |updater, cx| updater.on_delayed_start(task.key, cx));
         }
     }
 
-    pub(super) fn alarm(&mut self, alarm: Alarm, now: Time, out: &mut Outbox) {
-        self.supervisor.alarm(alarm, now, out);
-        self.updaters.alarm(alarm, now, out);
+    pub(super) fn on_timer(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
+        self.supervisor.on_timer(alarm, now, out);
+        self.updaters.on_timer(alarm, now, out);
     }
 
     /// Lets `writer` add its changes to `tx`.
@@ -78,14 +78,14 @@ impl Replacement {
     }
 
     /// Called when `writer`'s transaction has committed or was empty.
-    pub(super) fn written(&mut self, writer: Writer, now: Time, out: &mut Outbox) {
+    pub(super) fn on_committed(&mut self, writer: Writer, now: Time, out: &mut Outbox) {
         match writer {
             Writer::Restart(_) => {
-                for (task, service) in self.supervisor.written(out) {
-                    self.updaters.drive(service, now, out, |updater, cx| updater.released(task, cx));
+                for (task, service) in self.supervisor.on_committed(out) {
+                    self.updaters.drive(service, now, out, |updater, cx| updater.on_delayed_start(task, cx));
                 }
             }
-            Writer::Update(service) => self.updaters.drive(service, now, out, |updater, cx| updater.written(cx)),
+            Writer::Update(service) => self.updaters.drive(service, now, out, |updater, cx| updater.on_committed(cx)),
             _ => {}
         }
     }

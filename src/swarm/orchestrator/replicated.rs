@@ -16,7 +16,7 @@ use super::slot::{self, Slot, SlotId};
 use super::task::{needs_restart, replicas, replicated};
 use super::{MAX_CHANGES, taskinit};
 use crate::engine::Time;
-use crate::swarm::component::{Ids, Kind, Outbox, Writer};
+use crate::swarm::component::{Ids, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{ServiceKey, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::collections::BTreeSet;
@@ -32,7 +32,7 @@ pub struct Replicated {
     /// Removed services whose tasks must be removed too.
     removed: BTreeSet<ServiceKey>,
     /// Tasks whose service was removed before this manager became leader.
-    strays: BTreeSet<TaskKey>,
+    orphans: BTreeSet<TaskKey>,
     /// Steps of the current reconciliation that are not written yet.
     plan: Plan,
 }
@@ -40,8 +40,8 @@ pub struct Replicated {
 impl Replicated {
     /// Starts the orchestrator on a new leader.
     pub fn start(state: &State, now: Time, wall: Time, out: &mut Outbox) -> Self {
-        let mut supervisor = Supervisor::new(Kind::Replicated);
-        taskinit::check_tasks(state, Kind::Replicated, &mut supervisor, now, wall, out);
+        let mut supervisor = Supervisor::new(OrchestratorKind::Replicated);
+        taskinit::check_tasks(state, OrchestratorKind::Replicated, &mut supervisor, now, wall, out);
         let restarts = state
             .tasks
             .values()
@@ -54,29 +54,29 @@ impl Replicated {
             restarts,
             reconciles,
             removed: BTreeSet::new(),
-            strays: taskinit::strays(state),
+            orphans: taskinit::orphaned_tasks(state),
             plan: Plan::default(),
         };
-        orchestrator.ask(out);
+        orchestrator.request_turn(out);
         orchestrator
     }
 
     /// Whether no work is queued and no delayed start or update is in progress.
-    pub(super) fn is_at_rest(&self) -> bool {
-        !self.has_work() && self.replacement.is_at_rest()
+    pub(super) fn is_idle(&self) -> bool {
+        !self.has_work() && self.replacement.is_idle()
     }
 
     fn has_work(&self) -> bool {
         !(self.plan.is_empty()
-            && self.strays.is_empty()
+            && self.orphans.is_empty()
             && self.removed.is_empty()
             && self.restarts.is_empty()
             && self.reconciles.is_empty())
     }
 
-    fn ask(&self, out: &mut Outbox) {
+    fn request_turn(&self, out: &mut Outbox) {
         if self.has_work() {
-            out.turn(Writer::Orchestrator(Kind::Replicated));
+            out.turn(Writer::Orchestrator(OrchestratorKind::Replicated));
         }
     }
 
@@ -87,7 +87,7 @@ impl Replicated {
             Event::Service { old: Some(old), new: None } if replicas(old).is_some() => {
                 self.removed.insert(old.key);
                 self.reconciles.remove(&old.key);
-                self.replacement.forget(old.key);
+                self.replacement.remove_service(old.key);
             }
             Event::Service { new: Some(new), .. } if replicas(new).is_some() => {
                 self.reconciles.insert(new.key);
@@ -104,7 +104,7 @@ impl Replicated {
                 if old.desired <= TaskState::Running && replicated(state, old.service).is_some() {
                     self.reconciles.insert(old.service);
                 }
-                self.replacement.task_gone(old, now, out);
+                self.replacement.on_task_deleted(old, now, out);
             }
             Event::Node { old, new } => {
                 let lost = new.as_ref().or(old.as_ref()).filter(|_| new.as_ref().is_none_or(|new| new.is_invalid()));
@@ -117,7 +117,7 @@ impl Replicated {
                 self.rebalance(old.as_deref(), new.as_deref(), state);
             }
             Event::Commit => {
-                self.ask(out);
+                self.request_turn(out);
                 self.replacement.updaters.committed(out);
             }
             _ => {}
@@ -127,15 +127,15 @@ impl Replicated {
     /// Writes the next batch of queued work to `tx`.
     pub fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         self.write_next(tx, ids, out);
-        self.ask(out);
+        self.request_turn(out);
     }
 
     fn write_next(&mut self, tx: &mut Transaction, ids: &mut Ids, out: &mut Outbox) {
         if !self.plan.is_empty() {
-            self.plan.carry_out(tx, ids, &mut self.replacement.supervisor, out);
-        } else if !self.strays.is_empty() {
+            self.plan.apply(tx, ids, &mut self.replacement.supervisor, out);
+        } else if !self.orphans.is_empty() {
             while tx.len() < MAX_CHANGES
-                && let Some(key) = self.strays.pop_first()
+                && let Some(key) = self.orphans.pop_first()
             {
                 if tx.state().tasks.get(key).is_some() {
                     tx.remove_task(key, Why::ServiceRemoved);
@@ -153,7 +153,7 @@ impl Replicated {
             }
         } else if let Some(service) = self.reconciles.pop_first() {
             self.reconcile(service, tx, out);
-            self.plan.carry_out(tx, ids, &mut self.replacement.supervisor, out);
+            self.plan.apply(tx, ids, &mut self.replacement.supervisor, out);
         }
     }
 
@@ -169,30 +169,31 @@ impl Replicated {
     /// Reconciles a service's slots with its replica count, and passes the retained slots to the updater.
     fn reconcile(&mut self, key: ServiceKey, tx: &Transaction, out: &mut Outbox) {
         let Some(service) = replicated(tx.state(), key).cloned() else { return };
-        let wanted = replicas(&service).unwrap_or_default() as usize;
+        let desired_count = replicas(&service).unwrap_or_default() as usize;
         let mut slots = slot::of_service(&service, tx.state(), &mut self.replacement.supervisor);
         let occupied = slots.updatable.len();
         let mut steps = Vec::new();
         let mut surplus = Vec::new();
-        let staying: Vec<Slot>;
-        if wanted >= occupied {
-            for slot in slot::free_numbers(&slots.updatable, wanted - occupied) {
+        let retained: Vec<Slot>;
+        if desired_count >= occupied {
+            for slot in slot::free_numbers(&slots.updatable, desired_count - occupied) {
                 // Reusing the slot number keeps the slot's task history.
                 slots.dead.remove(&slot);
                 let place = SlotId::numbered(slot);
-                steps.push(Step::Create { place, desired: TaskState::Running, why: Why::FillSlot });
+                steps.push(Step::Create { slot: place, desired: TaskState::Running, why: Why::FillSlot });
             }
-            staying = self.replacement.updaters.in_order(&service, slots.updatable.into_values().collect());
+            retained = self.replacement.updaters.in_order(&service, slots.updatable.into_values().collect());
         } else {
-            let mut order = slot::in_keeping_order(slots.updatable);
-            surplus = order.split_off(wanted);
-            staying = order;
+            let mut order = slot::in_retention_order(slots.updatable);
+            surplus = order.split_off(desired_count);
+            retained = order;
         }
         steps.extend(slots.dead.values().flatten().map(|task| Step::Delete(task.key, Why::History)));
         // This includes a terminated, non-restartable task that alone keeps a surplus slot occupied.
-        steps.extend(surplus.iter().flatten().map(|task| Step::Tell(task.key, TaskState::Remove, Why::ScaleDown)));
+        steps
+            .extend(surplus.iter().flatten().map(|task| Step::SetDesired(task.key, TaskState::Remove, Why::ScaleDown)));
         self.plan.extend(&service, steps);
-        self.replacement.updaters.start(&service, staying, tx.state(), out);
+        self.replacement.updaters.start(&service, retained, tx.state(), out);
     }
 
     /// Implements `Mutant::Rebalances`.

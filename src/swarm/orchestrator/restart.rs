@@ -8,9 +8,9 @@
 
 use super::MAX_CHANGES;
 use super::slot::SlotId;
-use super::task::{self, is_of};
+use super::task::{self, is_managed_by};
 use crate::engine::{Duration, Time};
-use crate::swarm::component::{Alarm, Ids, Kind, Outbox, Writer};
+use crate::swarm::component::{Ids, LeaderTimer, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{
     Availability, NodeKey, NodeState, RestartCondition, Service, ServiceKey, Task, TaskKey, TaskState,
 };
@@ -25,7 +25,7 @@ const OLD_TASK_TIMEOUT: Duration = Duration::from_minutes(1);
 #[derive(Clone, Debug)]
 pub(super) struct Supervisor {
     /// The orchestrator that owns this supervisor.
-    kind: Kind,
+    kind: OrchestratorKind,
     /// Pending delayed starts, keyed by the task to start.
     delays: BTreeMap<TaskKey, Delay>,
     /// Pairs of (old task, replacement waiting for it to stop).
@@ -48,14 +48,14 @@ struct Delay {
     service: ServiceKey,
     /// When the restart delay ends.
     until: Time,
-    wait: Option<Wait>,
+    wait: Option<OldTaskWait>,
     /// The task failed during the delay and must be restarted when it ends.
-    waiter: bool,
+    restart_after: bool,
 }
 
 /// What a delayed start is waiting for. Times are on the leader's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Waits {
+pub struct DelayedStartStatus {
     /// When the restart delay ends.
     pub until: Time,
     /// The old task that must stop first, and the deadline for waiting.
@@ -66,11 +66,11 @@ pub struct Waits {
 
 /// The old task that a delayed start waits for.
 #[derive(Clone, Copy, Debug)]
-struct Wait {
+struct OldTaskWait {
     old: TaskKey,
     node: Option<NodeKey>,
     stopped: bool,
-    give_up: Time,
+    deadline: Time,
 }
 
 /// The restart history of one slot for one spec version.
@@ -83,13 +83,13 @@ struct History {
 }
 
 impl Delay {
-    fn is_over(&self, now: Time) -> bool {
-        now >= self.until && self.wait.is_none_or(|wait| wait.stopped || now >= wait.give_up)
+    fn is_due(&self, now: Time) -> bool {
+        now >= self.until && self.wait.is_none_or(|wait| wait.stopped || now >= wait.deadline)
     }
 }
 
 impl Supervisor {
-    pub(super) fn new(kind: Kind) -> Self {
+    pub(super) fn new(kind: OrchestratorKind) -> Self {
         Self {
             kind,
             delays: BTreeMap::new(),
@@ -114,26 +114,26 @@ impl Supervisor {
         // The task failed during its own delay (a missing image, for example). Wait for the delay to avoid a tight
         // loop.
         if let Some(delay) = self.delays.get_mut(&old.key) {
-            delay.waiter = true;
+            delay.restart_after = true;
             return;
         }
         if old.desired > TaskState::Complete {
             return;
         }
-        let why = if old.status.state.is_terminal() { Why::Restart(old.key) } else { Why::NodeInvalid(old.key) };
-        tx.put_task(old.with_desired(TaskState::Shutdown), why);
+        let reason = if old.status.state.is_terminal() { Why::Restart(old.key) } else { Why::NodeInvalid(old.key) };
+        tx.put_task(old.with_desired(TaskState::Shutdown), reason);
         if !self.should_restart(old) {
             return;
         }
-        let place = SlotId::of(old, service.spec.mode);
-        let new = task::create(service, place, TaskState::Ready, why, tx, ids);
+        let slot = SlotId::of(old, service.spec.mode);
+        let new = task::create(service, slot, TaskState::Ready, reason, tx, ids);
         let node = old.node.and_then(|node| tx.state().nodes.get(node));
         let drained = node.is_some_and(|node| node.spec.availability == Availability::Drain);
         let delay = if drained { Duration::ZERO } else { old.spec.restart.delay };
         let wait =
             old.status.state <= TaskState::Running && node.is_none_or(|node| node.status.state != NodeState::Down);
         let task = tx.state().tasks.get(new).expect("it was made just now").clone();
-        self.record(&task, place, task.meta.created_at);
+        self.record(&task, slot, task.meta.created_at);
         self.delay_start(&task, wait.then_some(old), delay, tx.now(), out);
     }
 
@@ -153,8 +153,8 @@ impl Supervisor {
             return true;
         }
         // [quirk] A global job's history is recorded per node but looked up without the node, so it is never found.
-        let place = SlotId { number: task.slot, node: task.node.filter(|_| self.kind == Kind::Global) };
-        let Some(history) = self.history.get_mut(&task.service).and_then(|slots| slots.get_mut(&place)) else {
+        let slot = SlotId { number: task.slot, node: task.node.filter(|_| self.kind == OrchestratorKind::Global) };
+        let Some(history) = self.history.get_mut(&task.service).and_then(|slots| slots.get_mut(&slot)) else {
             return true;
         };
         if history.spec_version != task.spec_version {
@@ -176,13 +176,13 @@ impl Supervisor {
     }
 
     /// Records that `task` was created at `time` as a replacement in its slot.
-    pub(super) fn record(&mut self, task: &Task, place: SlotId, time: Time) {
+    pub(super) fn record(&mut self, task: &Task, slot: SlotId, time: Time) {
         let policy = &task.spec.restart;
         if policy.max_attempts == 0 {
             return;
         }
         let fresh = || History { spec_version: task.spec_version, total: 0, times: VecDeque::new() };
-        let history = self.history.entry(task.service).or_default().entry(place).or_insert_with(fresh);
+        let history = self.history.entry(task.service).or_default().entry(slot).or_insert_with(fresh);
         if history.spec_version != task.spec_version {
             // Failures of another spec do not count against this one.
             *history = fresh();
@@ -196,41 +196,41 @@ impl Supervisor {
     /// Moves `new` from READY to RUNNING once `delay` has elapsed and `old`, if given, has stopped.
     pub(super) fn delay_start(&mut self, new: &Task, old: Option<&Task>, delay: Duration, now: Time, out: &mut Outbox) {
         // Replace any pending delayed start, carrying over its deferred restart.
-        let waiter = self.remove(new.key).is_some_and(|delay| delay.waiter);
-        let wait = old.filter(|old| !old.status.state.is_terminal()).map(|old| Wait {
+        let restart_after = self.remove(new.key).is_some_and(|delay| delay.restart_after);
+        let wait = old.filter(|old| !old.status.state.is_terminal()).map(|old| OldTaskWait {
             old: old.key,
             node: old.node,
             stopped: false,
-            give_up: now + OLD_TASK_TIMEOUT,
+            deadline: now + OLD_TASK_TIMEOUT,
         });
-        let entry = Delay { service: new.service, until: now + delay, wait, waiter };
+        let entry = Delay { service: new.service, until: now + delay, wait, restart_after };
         if let Some(wait) = wait {
             self.waits_for_task.insert((wait.old, new.key));
             if let Some(node) = wait.node {
                 self.waits_for_node.insert((node, new.key));
             }
-            out.alarm(wait.give_up, Alarm::RestartGiveUp(new.key));
+            out.alarm(wait.deadline, LeaderTimer::RestartGiveUp(new.key));
         }
         if delay > Duration::ZERO {
-            out.alarm(entry.until, Alarm::RestartDelay(new.key));
+            out.alarm(entry.until, LeaderTimer::RestartDelay(new.key));
         }
         self.delays.insert(new.key, entry);
-        self.look(new.key, now, out);
+        self.check_due(new.key, now, out);
     }
 
     /// Requests a write turn if the task's delayed start is due.
-    fn look(&mut self, key: TaskKey, now: Time, out: &mut Outbox) {
-        if self.delays.get(&key).is_some_and(|delay| delay.is_over(now)) {
+    fn check_due(&mut self, key: TaskKey, now: Time, out: &mut Outbox) {
+        if self.delays.get(&key).is_some_and(|delay| delay.is_due(now)) {
             self.due.insert(key);
             out.turn(Writer::Restart(self.kind));
         }
     }
 
     /// What the task's delayed start is waiting for.
-    pub(super) fn waits(&self, key: TaskKey) -> Option<Waits> {
+    pub(super) fn waits(&self, key: TaskKey) -> Option<DelayedStartStatus> {
         let delay = self.delays.get(&key)?;
-        let old = delay.wait.filter(|wait| !wait.stopped).map(|wait| (wait.old, wait.give_up));
-        Some(Waits { until: delay.until, old, replaced: delay.waiter })
+        let old = delay.wait.filter(|wait| !wait.stopped).map(|wait| (wait.old, wait.deadline));
+        Some(DelayedStartStatus { until: delay.until, old, replaced: delay.restart_after })
     }
 
     fn remove(&mut self, key: TaskKey) -> Option<Delay> {
@@ -261,30 +261,30 @@ impl Supervisor {
             Event::Task { old: Some(_), new: Some(task) } if task.status.state.is_terminal() => {
                 let range = (task.key, TaskKey(0))..=(task.key, TaskKey(u32::MAX));
                 let waiting: Vec<_> = self.waits_for_task.range(range).map(|&(_, new)| new).collect();
-                self.stopped(waiting, now, out);
+                self.mark_stopped(waiting, now, out);
             }
             Event::Node { old: Some(old), new } if new.as_ref().is_none_or(|n| n.status.state == NodeState::Down) => {
                 let range = (old.key, TaskKey(0))..=(old.key, TaskKey(u32::MAX));
                 let waiting: Vec<_> = self.waits_for_node.range(range).map(|&(_, new)| new).collect();
-                self.stopped(waiting, now, out);
+                self.mark_stopped(waiting, now, out);
             }
             _ => {}
         }
     }
 
-    fn stopped(&mut self, waiting: Vec<TaskKey>, now: Time, out: &mut Outbox) {
+    fn mark_stopped(&mut self, waiting: Vec<TaskKey>, now: Time, out: &mut Outbox) {
         for key in waiting {
             if let Some(wait) = self.delays.get_mut(&key).and_then(|delay| delay.wait.as_mut()) {
                 wait.stopped = true;
             }
-            self.look(key, now, out);
+            self.check_due(key, now, out);
         }
     }
 
     /// Handles the expiry of a restart delay or of `OLD_TASK_TIMEOUT`.
-    pub(super) fn alarm(&mut self, alarm: Alarm, now: Time, out: &mut Outbox) {
-        if let Alarm::RestartDelay(key) | Alarm::RestartGiveUp(key) = alarm {
-            self.look(key, now, out);
+    pub(super) fn on_timer(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
+        if let LeaderTimer::RestartDelay(key) | LeaderTimer::RestartGiveUp(key) = alarm {
+            self.check_due(key, now, out);
         }
     }
 
@@ -309,10 +309,10 @@ impl Supervisor {
         while tx.len() < MAX_CHANGES
             && let Some(key) = self.retries.pop_first()
         {
-            let found = tx.state().tasks.get(key).filter(|task| task.desired <= TaskState::Running).cloned();
-            if let Some(old) = found
+            let stored = tx.state().tasks.get(key).filter(|task| task.desired <= TaskState::Running).cloned();
+            if let Some(old) = stored
                 && let Some(service) =
-                    tx.state().services.get(old.service).filter(|service| is_of(service, self.kind)).cloned()
+                    tx.state().services.get(old.service).filter(|service| is_managed_by(service, self.kind)).cloned()
             {
                 self.restart(&service, &old, tx, ids, out);
             }
@@ -321,11 +321,11 @@ impl Supervisor {
 
     /// Completes the delayed starts that were just committed. Returns each task with its service, whose updater may be
     /// waiting for it.
-    pub(super) fn written(&mut self, out: &mut Outbox) -> Vec<(TaskKey, ServiceKey)> {
+    pub(super) fn on_committed(&mut self, out: &mut Outbox) -> Vec<(TaskKey, ServiceKey)> {
         let mut released = Vec::new();
         for key in std::mem::take(&mut self.starting) {
             let Some(delay) = self.remove(key) else { continue };
-            if delay.waiter {
+            if delay.restart_after {
                 self.retries.insert(key);
             }
             released.push((key, delay.service));
@@ -342,7 +342,7 @@ impl Supervisor {
     }
 
     /// Whether no delayed start or retry is pending.
-    pub(super) fn is_at_rest(&self) -> bool {
+    pub(super) fn is_idle(&self) -> bool {
         self.delays.is_empty() && self.due.is_empty() && self.retries.is_empty()
     }
 

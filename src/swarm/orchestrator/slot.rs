@@ -94,7 +94,7 @@ pub(super) fn free_numbers(updatable: &BTreeMap<u32, Slot>, count: usize) -> Vec
 /// prefer a running task, then the lower number. Slots without a node or with several tasks come last.
 ///
 /// SwarmKit's sort is unstable, so ties are arbitrary with more than 12 slots. This sort is stable.
-pub(super) fn in_keeping_order(updatable: BTreeMap<u32, Slot>) -> Vec<Slot> {
+pub(super) fn in_retention_order(updatable: BTreeMap<u32, Slot>) -> Vec<Slot> {
     let mut slots: Vec<Slot> = updatable.into_values().collect();
     slots.sort_by_key(|slot| !slot.iter().any(|task| task.status.state == TaskState::Running));
     let mut copies: BTreeMap<NodeKey, u32> = BTreeMap::new();

@@ -2,7 +2,7 @@
 
 use super::slot::SlotId;
 use crate::engine::Time;
-use crate::swarm::component::{Ids, Kind};
+use crate::swarm::component::{Ids, OrchestratorKind};
 use crate::swarm::object::{Meta, Mode, Service, ServiceKey, Task, TaskKey, TaskState, TaskStatus};
 use crate::swarm::store::{State, Transaction, Why};
 use std::sync::Arc;
@@ -16,11 +16,11 @@ pub(super) fn replicas(service: &Service) -> Option<u32> {
 }
 
 /// Whether the orchestrator `kind` is responsible for the service.
-pub(super) fn is_of(service: &Service, kind: Kind) -> bool {
+pub(super) fn is_managed_by(service: &Service, kind: OrchestratorKind) -> bool {
     kind == match service.spec.mode {
-        Mode::Replicated { .. } => Kind::Replicated,
-        Mode::Global => Kind::Global,
-        Mode::ReplicatedJob { .. } | Mode::GlobalJob => Kind::Jobs,
+        Mode::Replicated { .. } => OrchestratorKind::Replicated,
+        Mode::Global => OrchestratorKind::Global,
+        Mode::ReplicatedJob { .. } | Mode::GlobalJob => OrchestratorKind::Jobs,
     }
 }
 
@@ -32,28 +32,28 @@ pub(super) fn replicated(state: &State, key: ServiceKey) -> Option<&Arc<Service>
 /// Creates a task in a slot from `service`, which may be older than the stored version.
 pub(super) fn create(
     service: &Service,
-    place: SlotId,
+    slot: SlotId,
     desired: TaskState,
-    why: Why,
+    reason: Why,
     tx: &mut Transaction,
     ids: &mut Ids,
 ) -> TaskKey {
     let key = tx.state().tasks.next_key();
-    let own = service.spec.task.api.log_driver.clone().map(Arc::new);
-    let log_driver = own.or_else(|| tx.state().cluster.as_ref()?.task_log_driver.clone());
-    let node_id = place.node.and_then(|node| tx.state().node_id(node));
+    let service_driver = service.spec.task.api.log_driver.clone().map(Arc::new);
+    let log_driver = service_driver.or_else(|| tx.state().cluster.as_ref()?.task_log_driver.clone());
+    let node_id = slot.node.and_then(|node| tx.state().node_id(node));
     let task = Task {
         key,
         id: match node_id {
             Some(node) => ids.task_on(service.name(), node),
-            None => ids.task(service.name(), place.number),
+            None => ids.task(service.name(), slot.number),
         },
         meta: Meta::default(),
         service: service.key,
         service_id: service.id,
         service_name: service.name().clone(),
-        slot: place.number,
-        node: place.node,
+        slot: slot.number,
+        node: slot.node,
         node_id,
         job_iteration: service.job_status.map(|status| status.iteration),
         spec: service.spec.task.clone(),
@@ -75,16 +75,16 @@ pub(super) fn create(
         },
         desired,
     };
-    tx.put_task(task, why);
+    tx.put_task(task, reason);
     key
 }
 
 /// Whether the task should be running but has terminated or lost its node (control-plane.md §4.1).
 pub(super) fn needs_restart(state: &State, task: &Task) -> bool {
-    task.desired <= TaskState::Running && (task.status.state.is_terminal() || lost_its_node(state, task))
+    task.desired <= TaskState::Running && (task.status.state.is_terminal() || has_invalid_node(state, task))
 }
 
 /// Whether the task's node is down, drained or removed.
-pub(super) fn lost_its_node(state: &State, task: &Task) -> bool {
+pub(super) fn has_invalid_node(state: &State, task: &Task) -> bool {
     task.node.is_some_and(|node| state.nodes.get(node).is_none_or(|node| node.is_invalid()))
 }

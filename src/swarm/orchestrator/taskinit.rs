@@ -3,9 +3,9 @@
 
 use super::restart::Supervisor;
 use super::slot::SlotId;
-use super::task::is_of;
+use super::task::is_managed_by;
 use crate::engine::{Duration, Time};
-use crate::swarm::component::{Kind, Outbox};
+use crate::swarm::component::{OrchestratorKind, Outbox};
 use crate::swarm::object::{ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::State;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,7 +17,7 @@ use std::sync::Arc;
 /// `wall` is the leader's wall clock. Task timestamps also come from wall clocks, which may be skewed.
 pub(super) fn check_tasks(
     state: &State,
-    kind: Kind,
+    kind: OrchestratorKind,
     supervisor: &mut Supervisor,
     now: Time,
     wall: Time,
@@ -25,29 +25,31 @@ pub(super) fn check_tasks(
 ) {
     let mut slots: BTreeMap<(ServiceKey, SlotId), Vec<&Arc<Task>>> = BTreeMap::new();
     for task in state.tasks.values() {
-        let Some(service) = state.services.get(task.service).filter(|service| is_of(service, kind)) else { continue };
+        let Some(service) = state.services.get(task.service).filter(|service| is_managed_by(service, kind)) else {
+            continue;
+        };
         slots.entry((task.service, SlotId::of(task, service.spec.mode))).or_default().push(task);
         if task.desired == TaskState::Ready && task.status.state <= TaskState::Complete {
             // The delay counts from the last status. The predecessor is no longer known, so it is not waited for.
             let delay = task.spec.restart.delay;
-            let left = delay.min(task.age_stamp() + delay - wall).max(Duration::ZERO);
-            supervisor.delay_start(task, None, left, now, out);
+            let remaining = delay.min(task.age_stamp() + delay - wall).max(Duration::ZERO);
+            supervisor.delay_start(task, None, remaining, now, out);
         }
     }
-    for ((_, place), tasks) in slots {
-        rebuild_history(&tasks, place, supervisor);
+    for ((_, slot), tasks) in slots {
+        rebuild_history(&tasks, slot, supervisor);
     }
 }
 
 /// Tasks whose service was removed while there was no leader. The first orchestrator to run deletes them directly.
-pub(super) fn strays(state: &State) -> BTreeSet<TaskKey> {
+pub(super) fn orphaned_tasks(state: &State) -> BTreeSet<TaskKey> {
     state.tasks.values().filter(|task| state.services.get(task.service).is_none()).map(|task| task.key).collect()
 }
 
 /// Counts each task with the slot's newest spec, except the oldest, as a restart. `tasks` is in creation order.
-fn rebuild_history(tasks: &[&Arc<Task>], place: SlotId, supervisor: &mut Supervisor) {
+fn rebuild_history(tasks: &[&Arc<Task>], slot: SlotId, supervisor: &mut Supervisor) {
     let newest = tasks.iter().map(|task| task.spec_version).max();
     for task in tasks.iter().filter(|task| Some(task.spec_version) == newest).skip(1) {
-        supervisor.record(task, place, task.meta.created_at);
+        supervisor.record(task, slot, task.meta.created_at);
     }
 }

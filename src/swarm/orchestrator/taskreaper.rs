@@ -8,14 +8,14 @@ use super::MAX_CHANGES;
 use super::Mutant;
 use super::slot::SlotId;
 use crate::engine::{Duration, Time};
-use crate::swarm::component::{Alarm, Outbox, Writer};
+use crate::swarm::component::{LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Event, State, Transaction, Why};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Delay from the first event of a batch until the batch is processed.
-const BATCH: Duration = Duration::from_millis(250);
+const BATCH_INTERVAL: Duration = Duration::from_millis(250);
 /// A batch larger than this is processed immediately.
 const MAX_DIRTY: usize = 1000;
 /// Task history limit until the cluster object exists.
@@ -31,14 +31,14 @@ pub struct Reaper {
     /// Tasks to delete.
     cleanup: BTreeSet<TaskKey>,
     /// Historical tasks still to be deleted.
-    left_over: BTreeSet<TaskKey>,
+    expired_history: BTreeSet<TaskKey>,
     /// The last transaction was full and more deletions remain.
     unfinished: bool,
     /// When the current batch ends. Any task event starts a batch, but the timer is set only if there is work.
     batch_ends: Time,
-    armed: bool,
+    timer_set: bool,
     /// A write turn has been requested.
-    asked: bool,
+    turn_requested: bool,
     #[cfg(any(test, feature = "mutants"))]
     mutant: Option<Mutant>,
 }
@@ -46,21 +46,22 @@ pub struct Reaper {
 impl Reaper {
     /// Starts the reaper on a new leader. Tasks that are already removable are deleted without delay.
     pub fn start(state: &State, now: Time, out: &mut Outbox) -> Self {
-        let cleanup: BTreeSet<_> = state.tasks.values().filter(|task| is_gone(task)).map(|task| task.key).collect();
+        let cleanup: BTreeSet<_> =
+            state.tasks.values().filter(|task| is_removable(task)).map(|task| task.key).collect();
         let mut reaper = Self {
             limit: state.cluster.as_ref().map_or(DEFAULT_LIMIT, |cluster| cluster.task_history_limit),
             dirty: BTreeSet::new(),
             cleanup,
-            left_over: BTreeSet::new(),
+            expired_history: BTreeSet::new(),
             unfinished: false,
             batch_ends: now,
-            armed: false,
-            asked: false,
+            timer_set: false,
+            turn_requested: false,
             #[cfg(any(test, feature = "mutants"))]
             mutant: None,
         };
         if !reaper.cleanup.is_empty() {
-            reaper.ask(out);
+            reaper.request_turn(out);
         }
         reaper
     }
@@ -71,9 +72,9 @@ impl Reaper {
         self.mutant = mutant;
     }
 
-    fn ask(&mut self, out: &mut Outbox) {
-        if !self.asked {
-            self.asked = true;
+    fn request_turn(&mut self, out: &mut Outbox) {
+        if !self.turn_requested {
+            self.turn_requested = true;
             out.turn(Writer::Reaper);
         }
     }
@@ -86,67 +87,67 @@ impl Reaper {
                 self.dirty.insert((task.service, SlotId { number: task.slot, node: task.node }));
             }
             Event::Task { old: Some(_), new: Some(task) } => {
-                if is_gone(task) {
+                if is_removable(task) {
                     self.cleanup.insert(task.key);
                 }
             }
-            Event::Commit if std::mem::take(&mut self.unfinished) => return self.ask(out),
+            Event::Commit if std::mem::take(&mut self.unfinished) => return self.request_turn(out),
             _ => return,
         }
         let work = self.dirty.len() + self.cleanup.len();
         if work > MAX_DIRTY {
             self.batch_ends = now;
-            self.ask(out);
+            self.request_turn(out);
             return;
         }
         if now >= self.batch_ends {
-            self.batch_ends = now + BATCH;
+            self.batch_ends = now + BATCH_INTERVAL;
         }
-        if work > 0 && !self.armed {
-            self.armed = true;
-            out.alarm(self.batch_ends, Alarm::Reaper);
+        if work > 0 && !self.timer_set {
+            self.timer_set = true;
+            out.alarm(self.batch_ends, LeaderTimer::Reaper);
         }
     }
 
     /// Handles the batch timer.
     pub fn alarm(&mut self, _state: &State, now: Time, out: &mut Outbox) {
-        self.armed = false;
+        self.timer_set = false;
         if !self.dirty.is_empty() || !self.cleanup.is_empty() {
             if now < self.batch_ends {
                 // The timer belongs to a batch that filled up and ran early. Reset it for the current batch.
-                self.armed = true;
-                out.alarm(self.batch_ends, Alarm::Reaper);
+                self.timer_set = true;
+                out.alarm(self.batch_ends, LeaderTimer::Reaper);
             } else {
-                self.ask(out);
+                self.request_turn(out);
             }
         }
     }
 
     /// Writes the queued deletions to `tx`.
     pub fn write(&mut self, tx: &mut Transaction) {
-        self.asked = false;
+        self.turn_requested = false;
         #[cfg(any(test, feature = "mutants"))]
         if self.mutant == Some(Mutant::ReaperForgets) {
             self.dirty.clear();
             self.cleanup.clear();
             return;
         }
-        if self.left_over.is_empty() {
+        if self.expired_history.is_empty() {
             self.find_history(tx.state());
         }
         while tx.len() < MAX_CHANGES {
-            let (key, why) = if let Some(key) = self.cleanup.pop_first() {
+            let (key, reason) = if let Some(key) = self.cleanup.pop_first() {
                 (key, Why::Gone)
-            } else if let Some(key) = self.left_over.pop_first() {
+            } else if let Some(key) = self.expired_history.pop_first() {
                 (key, Why::History)
             } else {
                 break;
             };
             if tx.state().tasks.get(key).is_some() {
-                tx.remove_task(key, why);
+                tx.remove_task(key, reason);
             }
         }
-        self.unfinished = !self.cleanup.is_empty() || !self.left_over.is_empty();
+        self.unfinished = !self.cleanup.is_empty() || !self.expired_history.is_empty();
     }
 
     /// Marks the surplus history of the dirty slots for deletion.
@@ -154,19 +155,19 @@ impl Reaper {
         let dirty: Vec<_> = std::mem::take(&mut self.dirty).into_iter().collect();
         for dirty in dirty.chunk_by(|a, b| a.0 == b.0) {
             let key = dirty[0].0;
-            let Some(found) = state.services.get(key) else { continue };
+            let Some(service) = state.services.get(key) else { continue };
             // The history of jobs is never trimmed.
-            if found.spec.mode.is_job() {
+            if service.spec.mode.is_job() {
                 continue;
             }
-            let limit = limit_of(found, self.limit);
+            let limit = history_limit(service, self.limit);
             let Ok(limit) = usize::try_from(limit) else { continue };
             let mut slots: Vec<Vec<&Arc<Task>>> = vec![Vec::new(); dirty.len()];
             let numbers: Vec<u32> = dirty.iter().map(|(_, slot)| slot.number).collect();
             for task in state.tasks_in_slots(key, &numbers) {
-                let own = SlotId::of(task, found.spec.mode);
-                if let Ok(place) = dirty.binary_search_by_key(&own, |&(_, slot)| slot) {
-                    slots[place].push(task);
+                let slot_id = SlotId::of(task, service.spec.mode);
+                if let Ok(index) = dirty.binary_search_by_key(&slot_id, |&(_, slot)| slot) {
+                    slots[index].push(task);
                 }
             }
             for (&(_, slot), mut tasks) in dirty.iter().zip(slots) {
@@ -188,7 +189,7 @@ impl Reaper {
                 kept += 1;
                 continue;
             }
-            self.left_over.insert(task.key);
+            self.expired_history.insert(task.key);
             surplus -= 1;
             if surplus == 0 {
                 break;
@@ -200,13 +201,13 @@ impl Reaper {
     /// Whether no slots or tasks are queued.
     #[cfg(test)]
     pub(super) fn is_clean(&self) -> bool {
-        self.dirty.is_empty() && self.cleanup.is_empty() && self.left_over.is_empty()
+        self.dirty.is_empty() && self.cleanup.is_empty() && self.expired_history.is_empty()
     }
 }
 
 /// Whether the task has desired state REMOVE and was never assigned or has stopped. SwarmKit also reaps orphaned tasks
 /// without a service, but here every task has one.
-fn is_gone(task: &Task) -> bool {
+fn is_removable(task: &Task) -> bool {
     task.desired == TaskState::Remove
         && (task.status.state < TaskState::Assigned || task.status.state >= TaskState::Complete)
 }
@@ -217,7 +218,7 @@ fn will_never_run(task: &Task) -> bool {
 }
 
 /// The service's history limit. With `max_attempts`, enough tasks are kept for a new leader to count the restarts.
-fn limit_of(service: &Service, limit: i64) -> i64 {
+fn history_limit(service: &Service, limit: i64) -> i64 {
     match service.spec.task.restart.max_attempts {
         0 => limit,
         attempts => i64::try_from(attempts).unwrap_or(i64::MAX).saturating_add(1),

@@ -20,25 +20,25 @@
 //! | 72 | `allocator/tests.rs` |
 //! | 73 | `manager/roles.rs` (in a whole swarm: `tests/it/swarm/raft/membership.rs`) |
 
+mod actions;
 mod agents;
-mod bench;
 mod combined;
 mod conformance;
 mod enforcer;
 mod global;
+mod harness;
+mod invariant_checks;
 mod invariants;
 mod jobs;
-mod look;
 mod oracle;
-mod promises;
 mod properties;
+mod queries;
 mod quirks;
 mod reaper;
 mod restarts;
 mod services;
 mod specs;
 mod updates;
-mod users;
 
-use bench::World;
+use harness::World;
 use specs::{Image, global as global_spec, spec};

@@ -19,7 +19,7 @@ use super::update_worker::Workers;
 #[cfg(any(test, feature = "mutants"))]
 use crate::engine::Seed;
 use crate::engine::{Duration, Time};
-use crate::swarm::component::{Alarm, Ids, Outbox, Writer};
+use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
 #[cfg(any(test, feature = "mutants"))]
 use crate::swarm::object::Mode;
 use crate::swarm::object::{
@@ -39,7 +39,7 @@ pub(super) struct Context<'a> {
 #[derive(Clone, Debug)]
 pub(super) struct Updater {
     /// Distinguishes successive updates of one service.
-    pub(super) run: u32,
+    pub(super) run_id: u32,
     /// The service as of the update's start.
     pub(super) service: Arc<Service>,
     pub(super) config: UpdateConfig,
@@ -49,11 +49,11 @@ pub(super) struct Updater {
     next: usize,
     pub(super) workers: Workers,
     /// Writes waiting for a turn.
-    pub(super) wanted: VecDeque<Write>,
+    pub(super) pending_writes: VecDeque<Write>,
     /// The write in flight.
-    writing: Option<Write>,
+    in_flight: Option<Write>,
     /// Terminated tasks of this update that have not been evaluated yet.
-    ends: VecDeque<(TaskKey, Id)>,
+    terminated: VecDeque<(TaskKey, Id)>,
     /// Tasks already counted as failures.
     failed: BTreeSet<TaskKey>,
     /// A task that terminates within this period of starting counts as a failure.
@@ -71,7 +71,7 @@ enum Phase {
     /// The status "updating" is being written.
     Starting,
     /// Slots are waiting for workers.
-    Handing,
+    Dispatching,
     /// No more slots will be dispatched; waiting for the workers to finish.
     Finishing,
     /// Monitoring the last tasks until the given time.
@@ -121,7 +121,7 @@ pub(super) enum Write {
 
 impl Updater {
     /// Starts an update. Returns `None` if it is paused or there is nothing to do.
-    pub(super) fn start(run: u32, service: &Arc<Service>, dirty: Vec<Slot>, out: &mut Outbox) -> Option<Self> {
+    pub(super) fn start(run_id: u32, service: &Arc<Service>, dirty: Vec<Slot>, out: &mut Outbox) -> Option<Self> {
         let state = service.update_status.as_ref().map(|status| status.state);
         if matches!(state, Some(UpdateState::Paused | UpdateState::RollbackPaused)) {
             return None;
@@ -143,15 +143,15 @@ impl Updater {
             Ok(parallelism) => parallelism,
         };
         let mut updater = Self {
-            run,
+            run_id,
             service: service.clone(),
             config,
             slots: dirty.into(),
             next: 0,
             workers: Workers::new(parallelism),
-            wanted: VecDeque::new(),
-            writing: None,
-            ends: VecDeque::new(),
+            pending_writes: VecDeque::new(),
+            in_flight: None,
+            terminated: VecDeque::new(),
             failed: BTreeSet::new(),
             monitor: config.monitor,
             phase: Phase::Starting,
@@ -164,11 +164,11 @@ impl Updater {
                 if write == Write::Complete {
                     updater.phase = Phase::Completing;
                 }
-                updater.want(write, out);
+                updater.queue_write(write, out);
             }
             None => {
-                updater.phase = Phase::Handing;
-                updater.hand_out(out);
+                updater.phase = Phase::Dispatching;
+                updater.dispatch_slots(out);
             }
         }
         Some(updater)
@@ -182,7 +182,7 @@ impl Updater {
 
     /// Reshuffles the slots that are not dispatched yet, unless a scale-down determined their order.
     #[cfg(any(test, feature = "mutants"))]
-    pub(super) fn redraw(&mut self, seed: Seed) {
+    pub(super) fn reshuffle(&mut self, seed: Seed) {
         let before = self.service.previous_spec.as_ref().map(|spec| spec.mode);
         if let (Some(Mode::Replicated { replicas: before }), Mode::Replicated { replicas }) =
             (before, self.service.spec.mode)
@@ -209,7 +209,7 @@ impl Updater {
     pub(super) fn pause(&self) -> Option<UpdatePause> {
         match self.phase {
             Phase::Monitoring(until) => Some(UpdatePause::Monitor { until, lasts: self.monitor }),
-            _ => self.workers.sleeps().map(|until| UpdatePause::Delay { until, lasts: self.config.delay }),
+            _ => self.workers.next_wakeup().map(|until| UpdatePause::Delay { until, lasts: self.config.delay }),
         }
     }
 
@@ -217,15 +217,15 @@ impl Updater {
         self.service.update_status.as_ref().is_some_and(|status| status.state == UpdateState::RollbackStarted)
     }
 
-    pub(super) fn want(&mut self, write: Write, out: &mut Outbox) {
-        self.wanted.push_back(write);
+    pub(super) fn queue_write(&mut self, write: Write, out: &mut Outbox) {
+        self.pending_writes.push_back(write);
         out.turn(Writer::Update(self.service.key));
     }
 
     /// Dispatches slots while workers are free.
-    fn hand_out(&mut self, out: &mut Outbox) {
-        while self.next < self.slots.len() && self.workers.take(self.next) {
-            self.want(Write::Slot(self.next), out);
+    fn dispatch_slots(&mut self, out: &mut Outbox) {
+        while self.next < self.slots.len() && self.workers.try_assign(self.next) {
+            self.queue_write(Write::Slot(self.next), out);
             self.next += 1;
         }
         if self.next == self.slots.len() {
@@ -235,17 +235,17 @@ impl Updater {
 
     /// Advances the main loop until it blocks.
     pub(super) fn advance(&mut self, cx: &mut Context<'_>) {
-        if self.phase == Phase::Handing {
+        if self.phase == Phase::Dispatching {
             // Evaluate failures before dispatching, so that a failure can still stop the next slot.
-            if self.judge_all(cx) {
+            if self.evaluate_failures(cx) {
                 self.phase = Phase::Finishing;
             } else {
-                self.hand_out(cx.out);
+                self.dispatch_slots(cx.out);
             }
         }
         if self.phase == Phase::Finishing && self.workers.is_idle() {
             if self.stopped {
-                if self.wanted.is_empty() && self.writing.is_none() {
+                if self.pending_writes.is_empty() && self.in_flight.is_none() {
                     self.phase = Phase::Done;
                 }
                 return;
@@ -255,37 +255,37 @@ impl Updater {
             }
             let until = cx.now + self.monitor;
             self.phase = Phase::Monitoring(until);
-            cx.out.alarm(until, Alarm::Update(self.service.key, self.run));
+            cx.out.alarm(until, LeaderTimer::Update(self.service.key, self.run_id));
         }
         if let Phase::Monitoring(until) = self.phase {
-            let ended = self.judge_all(cx);
+            let interrupted = self.evaluate_failures(cx);
             if self.stopped {
                 self.phase = Phase::Finishing;
-            } else if ended || cx.now >= until {
+            } else if interrupted || cx.now >= until {
                 self.phase = Phase::Completing;
-                self.want(Write::Complete, cx.out);
+                self.queue_write(Write::Complete, cx.out);
             }
         }
     }
 
     /// Evaluates the terminated tasks. Returns true if dispatching or monitoring must stop.
-    fn judge_all(&mut self, cx: &mut Context<'_>) -> bool {
-        while let Some((task, id)) = self.ends.pop_front() {
-            if self.judge(task, id, cx) {
+    fn evaluate_failures(&mut self, cx: &mut Context<'_>) -> bool {
+        while let Some((task, id)) = self.terminated.pop_front() {
+            if self.evaluate_failure(task, id, cx) {
                 return true;
             }
         }
         false
     }
 
-    fn judge(&mut self, task: TaskKey, id: Id, cx: &mut Context<'_>) -> bool {
+    fn evaluate_failure(&mut self, task: TaskKey, id: Id, cx: &mut Context<'_>) -> bool {
         #[cfg(any(test, feature = "mutants"))]
         if self.mutant == Some(Mutant::UpdaterIgnoresFailures) {
             return false;
         }
         let Some(started) = self.workers.started(task) else { return false };
-        let in_time = started.is_none_or(|started| cx.now - started <= self.monitor);
-        if self.failed.contains(&task) || !in_time {
+        let within_monitor = started.is_none_or(|started| cx.now - started <= self.monitor);
+        if self.failed.contains(&task) || !within_monitor {
             return false;
         }
         self.failed.insert(task);
@@ -296,13 +296,13 @@ impl Updater {
             FailureAction::Continue => return false,
             FailureAction::Pause => {
                 self.stopped = true;
-                self.want(Write::Pause(id), cx.out);
+                self.queue_write(Write::Pause(id), cx.out);
             }
             // [quirk] A rollback is never rolled back. It is paused without being stopped, so it eventually completes.
-            FailureAction::Rollback if self.rolling_back() => self.want(Write::PauseRollback(id), cx.out),
+            FailureAction::Rollback if self.rolling_back() => self.queue_write(Write::PauseRollback(id), cx.out),
             FailureAction::Rollback => {
                 self.stopped = true;
-                self.want(Write::Rollback(id), cx.out);
+                self.queue_write(Write::Rollback(id), cx.out);
             }
         }
         true
@@ -310,56 +310,56 @@ impl Updater {
 
     /// Handles an update to one of the service's tasks.
     pub(super) fn task_updated(&mut self, task: &Task, cx: &mut Context<'_>) {
-        let mut news = false;
+        let mut has_failure = false;
         if task.status.state.is_terminal()
             && self.config.failure_action != FailureAction::Continue
             && self.workers.started(task.key).is_some()
         {
-            self.ends.push_back((task.key, task.id));
-            news = true;
-            if self.phase == Phase::Handing {
+            self.terminated.push_back((task.key, task.id));
+            has_failure = true;
+            if self.phase == Phase::Dispatching {
                 // The main loop sees the failure before the worker does.
                 self.advance(cx);
             }
         }
-        if self.worker_sees(task, cx) || news {
+        if self.worker_on_task_update(task, cx) || has_failure {
             self.advance(cx);
         }
     }
 
     /// Handles the end of a task's delayed start.
-    pub(super) fn released(&mut self, task: TaskKey, cx: &mut Context<'_>) {
-        if self.worker_released(task, cx) {
+    pub(super) fn on_delayed_start(&mut self, task: TaskKey, cx: &mut Context<'_>) {
+        if self.worker_on_delayed_start(task, cx) {
             self.advance(cx);
         }
     }
 
     /// Handles the expiry of an update delay or the monitor period.
-    pub(super) fn alarm(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn on_timer(&mut self, cx: &mut Context<'_>) {
         self.workers.wake(cx.now);
         self.advance(cx);
     }
 
     /// Writes the next pending write to `tx`.
     pub(super) fn write(&mut self, tx: &mut Transaction, ids: &mut Ids, supervisor: &mut Supervisor, out: &mut Outbox) {
-        let Some(write) = self.wanted.pop_front() else { return };
-        self.writing = Some(write);
+        let Some(write) = self.pending_writes.pop_front() else { return };
+        self.in_flight = Some(write);
         match write {
             Write::Slot(index) => self.write_slot(index, tx, ids, supervisor, out),
             Write::StopOld(index) => self.write_stop_old(index, tx, supervisor),
             _ => self.write_status(write, tx),
         }
-        if !self.wanted.is_empty() {
+        if !self.pending_writes.is_empty() {
             out.turn(Writer::Update(self.service.key));
         }
     }
 
     /// Called when the write in flight has committed.
-    pub(super) fn written(&mut self, cx: &mut Context<'_>) {
-        match self.writing.take() {
-            Some(Write::Start) => self.phase = Phase::Handing,
+    pub(super) fn on_committed(&mut self, cx: &mut Context<'_>) {
+        match self.in_flight.take() {
+            Some(Write::Start) => self.phase = Phase::Dispatching,
             Some(Write::Complete) => self.phase = Phase::Done,
-            Some(Write::Slot(index) | Write::StopOld(index)) => self.worker_written(index, cx),
+            Some(Write::Slot(index) | Write::StopOld(index)) => self.worker_on_committed(index, cx),
             Some(Write::Pause(_) | Write::PauseRollback(_) | Write::Rollback(_)) | None => {}
         }
         self.advance(cx);

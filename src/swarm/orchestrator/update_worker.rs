@@ -12,7 +12,7 @@ use super::slot::SlotId;
 use super::task;
 use super::update::{Context, Updater, Write};
 use crate::engine::{Duration, Time};
-use crate::swarm::component::{Alarm, Ids, Outbox};
+use crate::swarm::component::{Ids, LeaderTimer, Outbox};
 use crate::swarm::object::{Task, TaskKey, TaskState, UpdateOrder};
 use crate::swarm::store::{Transaction, Why};
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,7 +28,7 @@ pub(super) struct Workers {
     by_task: BTreeMap<TaskKey, usize>,
     sleeping: BTreeSet<(Time, usize)>,
     /// Tasks created by this update, with the time at which a worker saw them run or terminate.
-    made: BTreeMap<TaskKey, Option<Time>>,
+    created: BTreeMap<TaskKey, Option<Time>>,
 }
 
 /// The state of a worker.
@@ -39,9 +39,9 @@ enum Step {
     /// Only the update delay remains once the write commits.
     Written,
     /// Waiting for the task's delayed start. `seen` is the first state from RUNNING on that it reached meanwhile.
-    Release { task: TaskKey, seen: Option<TaskState>, made: bool },
+    AwaitingStart { task: TaskKey, seen: Option<TaskState>, created: bool },
     /// Waiting for the new task to run or terminate.
-    Up { task: TaskKey },
+    AwaitingRunning { task: TaskKey },
     /// Sleeping for the update delay.
     Sleeping,
 }
@@ -53,12 +53,12 @@ impl Workers {
             busy: BTreeMap::new(),
             by_task: BTreeMap::new(),
             sleeping: BTreeSet::new(),
-            made: BTreeMap::new(),
+            created: BTreeMap::new(),
         }
     }
 
     /// Assigns the slot to a worker. Returns false if none is free.
-    pub(super) fn take(&mut self, index: usize) -> bool {
+    pub(super) fn try_assign(&mut self, index: usize) -> bool {
         let free = self.busy.len() < self.parallelism;
         if free {
             self.busy.insert(index, Step::Writing);
@@ -71,22 +71,22 @@ impl Workers {
     }
 
     /// The earliest wake-up time, if all busy workers are sleeping.
-    pub(super) fn sleeps(&self) -> Option<Time> {
+    pub(super) fn next_wakeup(&self) -> Option<Time> {
         let all = !self.busy.is_empty() && self.busy.values().all(|step| *step == Step::Sleeping);
         self.sleeping.first().filter(|_| all).map(|(until, _)| *until)
     }
 
     /// The new tasks that workers are waiting on to run or terminate.
-    pub(super) fn awaits(&self) -> impl Iterator<Item = TaskKey> {
+    pub(super) fn awaited_tasks(&self) -> impl Iterator<Item = TaskKey> {
         self.busy.values().filter_map(|step| match step {
-            Step::Up { task } | Step::Release { task, made: true, .. } => Some(*task),
+            Step::AwaitingRunning { task } | Step::AwaitingStart { task, created: true, .. } => Some(*task),
             _ => None,
         })
     }
 
     /// When a worker saw the task run or terminate: `Some(None)` if not yet, `None` if this update did not create it.
     pub(super) fn started(&self, task: TaskKey) -> Option<Option<Time>> {
-        self.made.get(&task).copied()
+        self.created.get(&task).copied()
     }
 
     /// Frees the workers whose delay has elapsed.
@@ -101,11 +101,11 @@ impl Workers {
 }
 
 /// Whether a worker can take over a slot from its old tasks.
-enum Stopped {
+enum OldTasks {
     /// `stop` must be shut down, and the new task waits for `last`.
-    Yes { stop: Vec<Arc<Task>>, last: Arc<Task> },
+    Stoppable { stop: Vec<Arc<Task>>, last: Arc<Task> },
     /// A restart has taken over the slot, so the worker's transaction is abandoned.
-    No,
+    Superseded,
 }
 
 impl Updater {
@@ -114,26 +114,26 @@ impl Updater {
             let until = cx.now + self.config.delay;
             self.workers.busy.insert(index, Step::Sleeping);
             self.workers.sleeping.insert((until, index));
-            cx.out.alarm(until, Alarm::Update(self.service.key, self.run));
+            cx.out.alarm(until, LeaderTimer::Update(self.service.key, self.run_id));
         } else {
             self.workers.busy.remove(&index);
         }
     }
 
     /// Handles a task update. Returns true if a worker advanced.
-    pub(super) fn worker_sees(&mut self, task: &Task, cx: &mut Context<'_>) -> bool {
+    pub(super) fn worker_on_task_update(&mut self, task: &Task, cx: &mut Context<'_>) -> bool {
         let state = task.status.state;
         if state < TaskState::Running {
             return false;
         }
         let Some(&index) = self.workers.by_task.get(&task.key) else { return false };
         match self.workers.busy.get_mut(&index) {
-            Some(Step::Release { seen, .. }) => {
+            Some(Step::AwaitingStart { seen, .. }) => {
                 seen.get_or_insert(state);
                 false
             }
-            Some(&mut Step::Up { task }) => {
-                self.came_up(index, task, state, cx);
+            Some(&mut Step::AwaitingRunning { task }) => {
+                self.on_new_task_started(index, task, state, cx);
                 true
             }
             _ => false,
@@ -141,36 +141,36 @@ impl Updater {
     }
 
     /// Called when the new task is running or has terminated.
-    fn came_up(&mut self, index: usize, task: TaskKey, state: TaskState, cx: &mut Context<'_>) {
+    fn on_new_task_started(&mut self, index: usize, task: TaskKey, state: TaskState, cx: &mut Context<'_>) {
         self.workers.by_task.remove(&task);
-        self.workers.made.insert(task, Some(cx.now));
+        self.workers.created.insert(task, Some(cx.now));
         if self.config.order == UpdateOrder::StartFirst && state == TaskState::Running {
             self.workers.busy.insert(index, Step::Writing);
-            self.want(Write::StopOld(index), cx.out);
+            self.queue_write(Write::StopOld(index), cx.out);
         } else {
             self.sleep(index, cx);
         }
     }
 
     /// Handles the end of a delayed start. Returns true if a worker advanced.
-    pub(super) fn worker_released(&mut self, task: TaskKey, cx: &mut Context<'_>) -> bool {
+    pub(super) fn worker_on_delayed_start(&mut self, task: TaskKey, cx: &mut Context<'_>) -> bool {
         let Some(&index) = self.workers.by_task.get(&task) else { return false };
-        let Some(&Step::Release { seen, made, .. }) = self.workers.busy.get(&index) else { return false };
+        let Some(&Step::AwaitingStart { seen, created, .. }) = self.workers.busy.get(&index) else { return false };
         match seen {
-            _ if !made => {
+            _ if !created => {
                 self.workers.by_task.remove(&task);
                 self.sleep(index, cx);
             }
-            Some(state) => self.came_up(index, task, state, cx),
+            Some(state) => self.on_new_task_started(index, task, state, cx),
             None => {
-                self.workers.busy.insert(index, Step::Up { task });
+                self.workers.busy.insert(index, Step::AwaitingRunning { task });
             }
         }
         true
     }
 
     /// Called when a worker's write has committed.
-    pub(super) fn worker_written(&mut self, index: usize, cx: &mut Context<'_>) {
+    pub(super) fn worker_on_committed(&mut self, index: usize, cx: &mut Context<'_>) {
         if self.workers.busy.get(&index) == Some(&Step::Written) {
             self.sleep(index, cx);
         }
@@ -191,7 +191,7 @@ impl Updater {
             Some(task) => self.keep(slot, &task, tx, supervisor, out),
             None => self.replace(slot, tx, ids, supervisor, out),
         };
-        if let Step::Release { task, .. } = step {
+        if let Step::AwaitingStart { task, .. } = step {
             self.workers.by_task.insert(task, index);
         }
         self.workers.busy.insert(index, step);
@@ -202,7 +202,7 @@ impl Updater {
         let mut test = DirtyTest::new(&self.service, tx.state());
         let mut waiting = None;
         for task in slot.iter().filter(|task| task.desired <= TaskState::Running) {
-            if !test.task(task) {
+            if !test.is_task_dirty(task) {
                 if task.desired == TaskState::Running {
                     return Some(task.clone());
                 }
@@ -225,18 +225,18 @@ impl Updater {
         let mut last = None;
         if !others.is_empty() {
             match stoppable(&others, tx, supervisor) {
-                Stopped::Yes { stop, last: old } => {
+                OldTasks::Stoppable { stop, last: old } => {
                     stop_tasks(&stop, tx);
                     last = Some(old);
                 }
-                Stopped::No => return Step::Written,
+                OldTasks::Superseded => return Step::Written,
             }
         }
         if keep.desired == TaskState::Running {
             return Step::Written;
         }
         supervisor.delay_start(keep, last.as_deref(), Duration::ZERO, tx.now(), out);
-        Step::Release { task: keep.key, seen: None, made: false }
+        Step::AwaitingStart { task: keep.key, seen: None, created: false }
     }
 
     /// Creates a new task in the slot and, with stop-first, shuts down the old ones.
@@ -254,25 +254,25 @@ impl Updater {
         let stopped = match self.config.order {
             UpdateOrder::StartFirst => None,
             UpdateOrder::StopFirst => match stoppable(slot, tx, supervisor) {
-                Stopped::Yes { stop, last } => Some((stop, last)),
-                Stopped::No => return Step::Written,
+                OldTasks::Stoppable { stop, last } => Some((stop, last)),
+                OldTasks::Superseded => return Step::Written,
             },
         };
-        let place = SlotId::of(&slot[0], self.service.spec.mode);
-        let new = task::create(&self.service, place, TaskState::Ready, Why::Update, tx, ids);
-        self.workers.made.insert(new, None);
+        let slot_id = SlotId::of(&slot[0], self.service.spec.mode);
+        let new = task::create(&self.service, slot_id, TaskState::Ready, Why::Update, tx, ids);
+        self.workers.created.insert(new, None);
         let task = tx.state().tasks.get(new).expect("it was made just now").clone();
         let old = stopped.map(|(stop, last)| {
             stop_tasks(&stop, tx);
             last
         });
         supervisor.delay_start(&task, old.as_deref(), Duration::ZERO, tx.now(), out);
-        Step::Release { task: new, seen: None, made: true }
+        Step::AwaitingStart { task: new, seen: None, created: true }
     }
 
     /// Start-first: shuts down the old tasks once the new one is running.
     pub(super) fn write_stop_old(&mut self, index: usize, tx: &mut Transaction, supervisor: &mut Supervisor) {
-        if let Stopped::Yes { stop, .. } = stoppable(&self.slots[index].clone(), tx, supervisor) {
+        if let OldTasks::Stoppable { stop, .. } = stoppable(&self.slots[index].clone(), tx, supervisor) {
             stop_tasks(&stop, tx);
         }
         self.workers.busy.insert(index, Step::Written);
@@ -281,7 +281,7 @@ impl Updater {
 
 /// Selects the listed tasks to shut down. A task that is already shut down counts only if it will not be restarted;
 /// otherwise its replacement owns the slot.
-fn stoppable(tasks: &[Arc<Task>], tx: &Transaction, supervisor: &mut Supervisor) -> Stopped {
+fn stoppable(tasks: &[Arc<Task>], tx: &Transaction, supervisor: &mut Supervisor) -> OldTasks {
     let mut stop = Vec::new();
     let mut last = None;
     for listed in tasks {
@@ -294,8 +294,8 @@ fn stoppable(tasks: &[Arc<Task>], tx: &Transaction, supervisor: &mut Supervisor)
         }
     }
     match last {
-        Some(last) => Stopped::Yes { stop, last },
-        None => Stopped::No,
+        Some(last) => OldTasks::Stoppable { stop, last },
+        None => OldTasks::Superseded,
     }
 }
 

@@ -7,7 +7,7 @@ use super::restart::Supervisor;
 use super::slot::Slot;
 use super::update::{Context, UpdatePause, Updater};
 use crate::engine::{Seed, Time};
-use crate::swarm::component::{Alarm, Ids, Outbox, Writer};
+use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey};
 use crate::swarm::store::{State, Transaction};
 use std::collections::BTreeMap;
@@ -21,7 +21,7 @@ pub(super) struct Updaters {
     next_run: u32,
     /// Write turns requested while handling store events, deferred until the commit event. When a task failure causes
     /// both a restart and a rollback, SwarmKit was always observed to write the restart first.
-    after_restarts: Vec<Writer>,
+    deferred_turns: Vec<Writer>,
     /// If set, dirty slots are shuffled with this seed instead of being updated in order.
     shuffle: Option<Seed>,
     #[cfg(any(test, feature = "mutants"))]
@@ -35,9 +35,9 @@ impl Updaters {
 
     /// Reshuffles the remaining slots of running updates.
     #[cfg(any(test, feature = "mutants"))]
-    pub(super) fn redraw(&mut self, seed: Seed) {
+    pub(super) fn reshuffle(&mut self, seed: Seed) {
         for updater in self.running.values_mut() {
-            updater.redraw(seed);
+            updater.reshuffle(seed);
         }
     }
 
@@ -51,8 +51,8 @@ impl Updaters {
     }
 
     /// The new tasks that the service's update is waiting for.
-    pub(super) fn awaits(&self, service: ServiceKey) -> Vec<TaskKey> {
-        self.running.get(&service).map_or_else(Vec::new, |updater| updater.workers.awaits().collect())
+    pub(super) fn awaited_tasks(&self, service: ServiceKey) -> Vec<TaskKey> {
+        self.running.get(&service).map_or_else(Vec::new, |updater| updater.workers.awaited_tasks().collect())
     }
 
     /// The delay or monitor period that the service's update is in.
@@ -67,7 +67,7 @@ impl Updaters {
     }
 
     /// Cancels the update of a removed service.
-    pub(super) fn forget(&mut self, service: ServiceKey) {
+    pub(super) fn cancel(&mut self, service: ServiceKey) {
         self.running.remove(&service);
     }
 
@@ -88,7 +88,7 @@ impl Updaters {
         }
         self.running.remove(&service.key);
         let mut test = DirtyTest::new(service, state);
-        let dirty: Vec<Slot> = slots.into_iter().filter(|slot| test.slot(slot)).collect();
+        let dirty: Vec<Slot> = slots.into_iter().filter(|slot| test.is_slot_dirty(slot)).collect();
         let run = self.next_run;
         self.next_run += 1;
         if let Some(updater) = Updater::start(run, service, dirty, out) {
@@ -101,24 +101,24 @@ impl Updaters {
     /// Handles a task update. Resulting write requests are deferred until [`Self::committed`].
     pub(super) fn task_written(&mut self, task: &Task, now: Time, out: &mut Outbox) {
         if self.contains(task.service) {
-            let mut asked = Outbox::default();
-            self.drive(task.service, now, &mut asked, |updater, cx| updater.task_updated(task, cx));
-            self.after_restarts.append(&mut asked.turns);
-            out.alarms.append(&mut asked.alarms);
+            let mut deferred = Outbox::default();
+            self.drive(task.service, now, &mut deferred, |updater, cx| updater.task_updated(task, cx));
+            self.deferred_turns.append(&mut deferred.turns);
+            out.alarms.append(&mut deferred.alarms);
         }
     }
 
     /// Releases the deferred write requests, after the restarts have requested theirs.
     pub(super) fn committed(&mut self, out: &mut Outbox) {
-        out.turns.append(&mut self.after_restarts);
+        out.turns.append(&mut self.deferred_turns);
     }
 
     /// Forwards a timer to its updater, unless that has been replaced.
-    pub(super) fn alarm(&mut self, alarm: Alarm, now: Time, out: &mut Outbox) {
-        if let Alarm::Update(service, run) = alarm {
+    pub(super) fn on_timer(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
+        if let LeaderTimer::Update(service, run) = alarm {
             self.drive(service, now, out, |updater, cx| {
-                if updater.run == run {
-                    updater.alarm(cx);
+                if updater.run_id == run {
+                    updater.on_timer(cx);
                 }
             });
         }

@@ -5,33 +5,33 @@
 //!
 //! Source: docs/architecture.md §3; networking.md §3.3, §7.
 
-use super::Asked;
+use super::HttpRequest;
 use crate::engine::{Duration, Key, Time};
-use crate::swarm::filesystem::Paths;
+use crate::swarm::filesystem::HostFileSystem;
 use crate::swarm::filesystem::tree::Tree;
-use crate::swarm::network::connection::{Outcome, Patience};
+use crate::swarm::network::connection::{Outcome, RequestTimeouts};
 use crate::swarm::network::names::Answer;
-use crate::swarm::network::path::{Fate, LOOPBACK_V6};
+use crate::swarm::network::path::{LOOPBACK_V6, PacketOutcome};
 use std::cell::{Cell, RefCell};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// An entry in a program's journal: the result of one of its lookups or requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Heard {
+pub enum JournalEntry {
     /// A name and its DNS answer.
     Name(Arc<str>, Answer),
     /// The outcome and round-trip time of an echo request.
-    Echo(Fate, Duration),
+    Echo(PacketOutcome, Duration),
     /// The outcome, duration and number of a request.
     Page(Outcome, Duration, u64),
     /// The container's layer and its host's disk, as they were when the program read them.
-    Files(Tree, Paths),
+    Files(Tree, HostFileSystem),
 }
 
 /// What a program waits for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Wants {
+pub enum PendingOperation {
     /// A point in time.
     Moment(Time),
     /// The response to a request, which has yet to be sent.
@@ -39,11 +39,11 @@ pub enum Wants {
         /// The server's address and port.
         to: (Ipv4Addr, u16),
         /// The client's timeouts.
-        patience: Patience,
+        patience: RequestTimeouts,
         /// An earlier request whose connection is reused.
         on: Option<u64>,
         /// The request.
-        what: Arc<Asked>,
+        what: Arc<HttpRequest>,
     },
 }
 
@@ -62,14 +62,14 @@ pub(crate) trait Network {
     fn lookup(&self, name: &str, hosts_file: bool, order: Key) -> Answer;
     fn reverse_lookup(&self, address: Ipv4Addr) -> Option<String>;
     /// The outcome and round-trip time of the echo request with this sequence number.
-    fn echo(&self, address: Ipv4Addr, bytes: u16, random: Key, sequence: u64) -> (Fate, Duration);
+    fn echo(&self, address: Ipv4Addr, bytes: u16, random: Key, sequence: u64) -> (PacketOutcome, Duration);
 }
 
 /// One run of a client program.
 pub(crate) struct Client<'a> {
     pub network: &'a dyn Network,
     started: Time,
-    journal: &'a [Heard],
+    journal: &'a [JournalEntry],
     /// The program's running time at its next lookup or request.
     pub clock: Cell<Duration>,
     pub replay: RefCell<Replay>,
@@ -80,17 +80,17 @@ pub(crate) struct Client<'a> {
 pub(crate) struct Replay {
     /// The index of the next journal entry.
     position: usize,
-    new: Vec<Heard>,
-    pending: Option<Wants>,
+    new: Vec<JournalEntry>,
+    pending: Option<PendingOperation>,
 }
 
 impl<'a> Client<'a> {
-    pub fn new(network: &'a dyn Network, started: Time, journal: &'a [Heard]) -> Self {
+    pub fn new(network: &'a dyn Network, started: Time, journal: &'a [JournalEntry]) -> Self {
         Self { network, started, journal, clock: Cell::default(), replay: RefCell::default() }
     }
 
     /// Ends the run. Returns the new journal entries, and what the program waits for unless it has finished.
-    pub fn finish(&self) -> (Vec<Heard>, Option<Wants>) {
+    pub fn finish(&self) -> (Vec<JournalEntry>, Option<PendingOperation>) {
         let Replay { new, pending, .. } = self.replay.take();
         (new, pending)
     }
@@ -105,7 +105,7 @@ impl<'a> Client<'a> {
     }
 
     /// The next journal entry, or a new one from `query` if that is due. Returns `None` if the program has to wait.
-    pub fn next_result(&self, query: impl FnOnce() -> Result<Heard, Wants>) -> Option<Heard> {
+    pub fn next_result(&self, query: impl FnOnce() -> Result<JournalEntry, PendingOperation>) -> Option<JournalEntry> {
         if self.is_waiting() {
             return None;
         }
@@ -115,7 +115,7 @@ impl<'a> Client<'a> {
             return Some(entry.clone());
         }
         let due = self.started + self.clock.get();
-        let result = if due > self.network.now() { Err(Wants::Moment(due)) } else { query() };
+        let result = if due > self.network.now() { Err(PendingOperation::Moment(due)) } else { query() };
         let entry = result.map_err(|pending| replay.pending = Some(pending)).ok()?;
         replay.new.push(entry.clone());
         Some(entry)
@@ -135,22 +135,23 @@ impl<'a> Client<'a> {
         if name == "::1" {
             return Answer::Addresses(vec![LOOPBACK_V6]);
         }
-        let query = || Ok(Heard::Name(name.into(), self.network.lookup(name, hosts_file, self.random("dns.order"))));
+        let query =
+            || Ok(JournalEntry::Name(name.into(), self.network.lookup(name, hosts_file, self.random("dns.order"))));
         match self.next_result(query) {
-            Some(Heard::Name(_, answer)) => answer,
+            Some(JournalEntry::Name(_, answer)) => answer,
             _ => Answer::Failed,
         }
     }
 
     /// The outcome and round-trip time of an echo request.
-    pub fn echo(&self, address: Ipv4Addr, bytes: u16, sequence: u64) -> (Fate, Duration) {
+    pub fn echo(&self, address: Ipv4Addr, bytes: u16, sequence: u64) -> (PacketOutcome, Duration) {
         let query = || {
             let (outcome, round_trip) = self.network.echo(address, bytes, self.random("echo"), sequence);
-            Ok(Heard::Echo(outcome, round_trip))
+            Ok(JournalEntry::Echo(outcome, round_trip))
         };
         match self.next_result(query) {
-            Some(Heard::Echo(outcome, round_trip)) => (outcome, round_trip),
-            _ => (Fate::Silence, Duration::ZERO),
+            Some(JournalEntry::Echo(outcome, round_trip)) => (outcome, round_trip),
+            _ => (PacketOutcome::Silence, Duration::ZERO),
         }
     }
 
@@ -158,12 +159,14 @@ impl<'a> Client<'a> {
     pub fn request(
         &self,
         to: (Ipv4Addr, u16),
-        timeouts: Patience,
+        timeouts: RequestTimeouts,
         reuse: Option<u64>,
-        request: Asked,
+        request: HttpRequest,
     ) -> (Outcome, Duration, u64) {
-        match self.next_result(|| Err(Wants::Page { to, patience: timeouts, on: reuse, what: Arc::new(request) })) {
-            Some(Heard::Page(outcome, took, number)) => (outcome, took, number),
+        match self
+            .next_result(|| Err(PendingOperation::Page { to, patience: timeouts, on: reuse, what: Arc::new(request) }))
+        {
+            Some(JournalEntry::Page(outcome, took, number)) => (outcome, took, number),
             _ => (Outcome::TimedOut, Duration::ZERO, 0),
         }
     }

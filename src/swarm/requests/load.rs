@@ -5,7 +5,7 @@ mod stats;
 
 use crate::engine::{Duration, Time};
 use crate::swarm::client::ClientId;
-use crate::swarm::network::path::Place;
+use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use balancer::{Balancer, HealthChange};
 use stats::RequestResult;
@@ -16,13 +16,13 @@ pub use stats::RequestStats;
 pub(crate) use stats::Traffic;
 
 /// Failures within this interval of each other belong to the same outage.
-const GAP: Duration = Duration::from_secs(2);
+const OUTAGE_GAP: Duration = Duration::from_secs(2);
 /// Upper bound of the latency histogram, in microseconds.
-const LONGEST: u64 = 1_000_000_000;
+const MAX_LATENCY_MICROS: u64 = 1_000_000_000;
 
 /// A period in which requests failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Gap {
+pub struct Outage {
     /// When the first failed request was sent.
     pub first: Time,
     /// When the last failed request was sent.
@@ -33,9 +33,9 @@ pub struct Gap {
 
 /// The parameters of a load.
 #[derive(Clone, Copy, Debug)]
-pub struct Clients {
+pub struct LoadParameters {
     /// The source of the requests.
-    pub from: Place,
+    pub from: RequestSource,
     /// The target address and port.
     pub to: (Ipv4Addr, u16),
     /// The interval between requests.
@@ -49,52 +49,52 @@ pub struct Clients {
 /// A running or finished load and its results.
 #[derive(Clone, Debug)]
 pub struct Load {
-    pub(crate) clients: Clients,
-    begun: Time,
+    pub(crate) parameters: LoadParameters,
+    started: Time,
     /// Requests sent so far.
-    pub(crate) came: u64,
-    pub(crate) asker: ClientId,
+    pub(crate) sent: u64,
+    pub(crate) client: ClientId,
     /// The number of the terminal that started it.
     terminal: Option<usize>,
-    /// Chooses the address instead of `clients.to` if there are several targets.
+    /// Chooses the address instead of `parameters.to` if there are several targets.
     pub(crate) balancer: Option<Balancer>,
     pub(crate) stats: RequestStats,
     by: BTreeMap<Endpoint, u64>,
-    gaps: Vec<Gap>,
+    gaps: Vec<Outage>,
     /// The ID of the last failed request.
     pub(crate) last_failed: Option<u64>,
     /// Recent successful requests, for the servers' access logs: time, serving endpoint and source address as the
     /// server saw it.
-    pub(crate) visits: Vec<(Time, Endpoint, Ipv4Addr)>,
+    pub(crate) access_log: Vec<(Time, Endpoint, Ipv4Addr)>,
 }
 
 impl Load {
     /// With several `targets`, the requests go through an external load balancer.
     pub(crate) fn new(
-        clients: Clients,
+        parameters: LoadParameters,
         targets: &[Ipv4Addr],
         terminal: Option<usize>,
-        asker: ClientId,
+        client: ClientId,
         now: Time,
     ) -> Self {
         Self {
-            clients,
-            begun: now,
-            came: 0,
-            asker,
+            parameters,
+            started: now,
+            sent: 0,
+            client,
             terminal,
             balancer: (targets.len() > 1).then(|| Balancer::new(targets, now)),
             stats: RequestStats::default(),
             by: BTreeMap::new(),
             gaps: Vec::new(),
             last_failed: None,
-            visits: Vec::new(),
+            access_log: Vec::new(),
         }
     }
 
     /// The period covered by the requests sent so far.
     pub fn span(&self) -> (Time, Time) {
-        (self.begun, self.begun + self.clients.every * i64::try_from(self.came).unwrap_or(i64::MAX))
+        (self.started, self.started + self.parameters.every * i64::try_from(self.sent).unwrap_or(i64::MAX))
     }
 
     /// The number of successful requests.
@@ -123,7 +123,7 @@ impl Load {
     }
 
     /// The periods in which requests failed.
-    pub fn gaps(&self) -> &[Gap] {
+    pub fn gaps(&self) -> &[Outage] {
         &self.gaps
     }
 
@@ -137,23 +137,23 @@ impl Load {
         traffic.record(self.terminal, result);
     }
 
-    pub(crate) fn served_by(&mut self, by: Endpoint, took: Duration, traffic: &mut Traffic) {
-        self.record(RequestResult::Served(took), traffic);
-        *self.by.entry(by).or_default() += 1;
+    pub(crate) fn record_success(&mut self, endpoint: Endpoint, latency: Duration, traffic: &mut Traffic) {
+        self.record(RequestResult::Served(latency), traffic);
+        *self.by.entry(endpoint).or_default() += 1;
     }
 
-    pub(crate) fn fails(&mut self, begun: Time, kind: &'static str, traffic: &mut Traffic) {
-        self.record(RequestResult::Failed { sent: begun, next: begun + self.clients.every }, traffic);
+    pub(crate) fn record_failure(&mut self, sent_at: Time, kind: &'static str, traffic: &mut Traffic) {
+        self.record(RequestResult::Failed { sent: sent_at, next: sent_at + self.parameters.every }, traffic);
         // Requests can finish out of order.
-        let near = |gap: &&mut Gap| begun >= gap.first - GAP && begun <= gap.last + GAP;
+        let near = |gap: &&mut Outage| sent_at >= gap.first - OUTAGE_GAP && sent_at <= gap.last + OUTAGE_GAP;
         let gap = match self.gaps.iter_mut().rev().find(near) {
             Some(gap) => gap,
             None => {
-                self.gaps.push(Gap { first: begun, last: begun, kinds: BTreeMap::new() });
+                self.gaps.push(Outage { first: sent_at, last: sent_at, kinds: BTreeMap::new() });
                 self.gaps.last_mut().expect("pushed just now")
             }
         };
-        (gap.first, gap.last) = (gap.first.min(begun), gap.last.max(begun));
+        (gap.first, gap.last) = (gap.first.min(sent_at), gap.last.max(sent_at));
         *gap.kinds.entry(kind).or_default() += 1;
     }
 }

@@ -1,7 +1,7 @@
 //! BusyBox's `nc`. A connection carries one message in each direction: the standard input of either end.
 
-use super::Asked;
-use super::Left;
+use super::CommandOutput;
+use super::HttpRequest;
 use super::client::Client;
 use super::options::Options;
 use super::programs::connect_error;
@@ -10,7 +10,7 @@ use crate::i18n::t;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
 
-/// The [`Asked::method`] of a plain TCP connection. [`Asked::path`] holds the payload.
+/// The [`HttpRequest::method`] of a plain TCP connection. [`HttpRequest::path`] holds the payload.
 pub(crate) const TCP: &str = "TCP";
 /// Like [`TCP`], for a datagram.
 pub(crate) const UDP: &str = "UDP";
@@ -27,22 +27,22 @@ pub(crate) struct Listener {
     pub reply: String,
 }
 
-fn parse<'a>(args: &[&'a str]) -> Result<Options<'a>, Left> {
+fn parse<'a>(args: &[&'a str]) -> Result<Options<'a>, CommandOutput> {
     Options::parse("nc", args, "lukzvnN4p:w:q:", &[])
 }
 
-fn port(text: &str) -> Result<u16, Left> {
+fn port(text: &str) -> Result<u16, CommandOutput> {
     match text.parse() {
         Ok(port) if port > 0 => Ok(port),
         // A range of ports, or a name from /etc/services.
-        _ if text.contains(|c: char| !c.is_ascii_digit()) => Err(Left::unsupported("nc", text)),
-        _ => Err(Left::failed(1, format!("nc: bad port '{text}'\n"))),
+        _ if text.contains(|c: char| !c.is_ascii_digit()) => Err(CommandOutput::unsupported("nc", text)),
+        _ => Err(CommandOutput::failed(1, format!("nc: bad port '{text}'\n"))),
     }
 }
 
-fn usage() -> Left {
+fn usage() -> CommandOutput {
     let forms = "Usage: nc [OPTIONS] HOST PORT  - connect\nnc [OPTIONS] -l -p PORT [HOST] [PORT]  - listen\n";
-    Left::failed(1, format!("BusyBox v1.35.0 multi-call binary.\n\n{forms}"))
+    CommandOutput::failed(1, format!("BusyBox v1.35.0 multi-call binary.\n\n{forms}"))
 }
 
 pub(crate) fn reads_stdin(args: &[&str]) -> bool {
@@ -50,7 +50,7 @@ pub(crate) fn reads_stdin(args: &[&str]) -> bool {
 }
 
 /// The listener that the arguments describe, or `None` for a client.
-pub(crate) fn listener(args: &[&str], input: &str) -> Result<Option<Listener>, Left> {
+pub(crate) fn listener(args: &[&str], input: &str) -> Result<Option<Listener>, CommandOutput> {
     let options = parse(args)?;
     if !options.has('l') {
         return Ok(None);
@@ -61,35 +61,36 @@ pub(crate) fn listener(args: &[&str], input: &str) -> Result<Option<Listener>, L
     Ok(Some(Listener { port, udp, persistent, timeout, reply: input.to_owned() }))
 }
 
-pub(crate) fn connect(client: &Client<'_>, args: &[&str], input: &str) -> Result<Left, Left> {
+pub(crate) fn connect(client: &Client<'_>, args: &[&str], input: &str) -> Result<CommandOutput, CommandOutput> {
     let options = parse(args)?;
     if options.has('l') {
-        return Err(Left::notice(2, &t!(container_nc_listen_on_host)));
+        return Err(CommandOutput::notice(2, &t!(container_nc_listen_on_host)));
     }
     let [host, number] = options.operands[..] else { return Err(usage()) };
     let (port, timeout) = (port(number)?, options.seconds("nc", 'w')?);
     let (udp, scan, verbose) = (options.has('u'), options.has('z'), options.has('v'));
     if udp && scan {
-        return Err(Left::unsupported("nc", "-u -z"));
+        return Err(CommandOutput::unsupported("nc", "-u -z"));
     }
     let Answer::Addresses(found) = client.resolve(host) else {
-        return Err(Left::failed(1, format!("nc: bad address '{host}'\n")));
+        return Err(CommandOutput::failed(1, format!("nc: bad address '{host}'\n")));
     };
     let path = if scan { String::new() } else { input.to_owned() };
-    let message = Asked { method: if udp { UDP } else { TCP }, path, agent: "-" };
+    let message = HttpRequest { method: if udp { UDP } else { TCP }, path, agent: "-" };
     let (outcome, took, _) = client.request((found[0], port), timeout.into(), None, message);
     let peer = format!("{host} ({}:{port})", found[0]);
-    let mut result = Left::failed(0, if verbose { format!("{peer} open\n") } else { String::new() });
+    let mut result = CommandOutput::failed(0, if verbose { format!("{peer} open\n") } else { String::new() });
     match &outcome {
         Outcome::Answered(_) if scan => {}
         Outcome::Answered(page) if !page.text.is_empty() => result.out = super::curl::head(page) + &page.html(),
         Outcome::Answered(page) if page.file.is_some() => result.out = page.html(),
-        Outcome::Answered(_) => result = Left::notice(0, &t!(container_nc_reply_not_modelled, port = number)),
+        Outcome::Answered(_) => result = CommandOutput::notice(0, &t!(container_nc_reply_not_modelled, port = number)),
         // A UDP sender gets no delivery status.
         _ if udp => {}
         failed => {
             if let Some(error) = connect_error(failed) {
-                result = Left::failed(1, if verbose { format!("nc: {peer}: {error}\n") } else { String::new() });
+                result =
+                    CommandOutput::failed(1, if verbose { format!("nc: {peer}: {error}\n") } else { String::new() });
             }
         }
     }

@@ -1,6 +1,6 @@
 //! Command-line options of the programs in a container. An option that a program does not list is reported, never ignored.
 
-use super::Left;
+use super::CommandOutput;
 use crate::engine::Duration;
 
 /// Parsed arguments.
@@ -12,9 +12,10 @@ pub(crate) struct Options<'a> {
 
 impl<'a> Options<'a> {
     /// `short` is a `getopt` string. `long` maps each long option to one of its letters.
-    pub fn parse(program: &str, args: &[&'a str], short: &str, long: &[(&str, char)]) -> Result<Self, Left> {
+    pub fn parse(program: &str, args: &[&'a str], short: &str, long: &[(&str, char)]) -> Result<Self, CommandOutput> {
         let takes_value = |letter: char| short.split_once(letter).map(|(_, rest)| rest.starts_with(':'));
-        let missing = |letter: char| Left::failed(1, format!("{program}: option requires an argument: {letter}\n"));
+        let missing =
+            |letter: char| CommandOutput::failed(1, format!("{program}: option requires an argument: {letter}\n"));
         let mut options = Self::default();
         let mut words = args.iter().copied();
         while let Some(word) = words.next() {
@@ -23,13 +24,13 @@ impl<'a> Options<'a> {
             } else if let Some(name) = word.strip_prefix("--") {
                 let (name, value) = name.split_once('=').map_or((name, None), |(name, value)| (name, Some(value)));
                 let known = long.iter().find(|(known, _)| *known == name);
-                let letter = known.ok_or_else(|| Left::unsupported(program, word))?.1;
+                let letter = known.ok_or_else(|| CommandOutput::unsupported(program, word))?.1;
                 let value = if takes_value(letter) == Some(true) { value.or_else(|| words.next()) } else { Some("") };
                 options.given.push((letter, value.ok_or_else(|| missing(letter))?));
             } else if word.len() > 1 && word.starts_with('-') {
                 for (at, letter) in word.char_indices().skip(1) {
                     match takes_value(letter).filter(|_| letter.is_ascii_alphanumeric()) {
-                        None => return Err(Left::unsupported(program, &format!("-{letter}"))),
+                        None => return Err(CommandOutput::unsupported(program, &format!("-{letter}"))),
                         Some(false) => options.given.push((letter, "")),
                         Some(true) => {
                             let value = Some(&word[at + 1..]).filter(|rest| !rest.is_empty()).or_else(|| words.next());
@@ -58,18 +59,18 @@ impl<'a> Options<'a> {
     }
 
     /// A number of seconds. Zero counts as not given.
-    pub fn seconds(&self, program: &str, letter: char) -> Result<Option<Duration>, Left> {
+    pub fn seconds(&self, program: &str, letter: char) -> Result<Option<Duration>, CommandOutput> {
         let Some(text) = self.value(letter) else { return Ok(None) };
         let valid = Duration::ZERO..=Duration::from_hours(24 * 365);
         let time = Duration::parse(&format!("{text}s")).ok().filter(|time| valid.contains(time));
         Ok(Some(time.ok_or_else(|| invalid_number(program, text))?).filter(|time| *time > Duration::ZERO))
     }
 
-    pub fn number(&self, program: &str, letter: char) -> Result<Option<u32>, Left> {
+    pub fn number(&self, program: &str, letter: char) -> Result<Option<u32>, CommandOutput> {
         self.value(letter).map(|text| text.parse().map_err(|_| invalid_number(program, text))).transpose()
     }
 }
 
-fn invalid_number(program: &str, text: &str) -> Left {
-    Left::failed(1, format!("{program}: invalid number '{text}'\n"))
+fn invalid_number(program: &str, text: &str) -> CommandOutput {
+    CommandOutput::failed(1, format!("{program}: invalid number '{text}'\n"))
 }

@@ -1,13 +1,13 @@
 //! BusyBox's `ping`, one echo request at a time, so that it can run for as long as its container does.
 
-use super::Left;
+use super::CommandOutput;
 use super::client::Client;
 use super::options::Options;
 use super::programs::is_public_name;
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::network::names::Answer;
-use crate::swarm::network::path::Fate;
+use crate::swarm::network::path::PacketOutcome;
 use std::net::Ipv4Addr;
 
 /// The IP and ICMP headers, in bytes.
@@ -34,10 +34,10 @@ pub(crate) struct Ping {
 }
 
 impl Ping {
-    pub fn start(client: &Client<'_>, args: &[&str]) -> Result<Self, Left> {
+    pub fn start(client: &Client<'_>, args: &[&str]) -> Result<Self, CommandOutput> {
         let options = Options::parse("ping", args, "c:W:w:i:s:qn4", &[])?;
         let Some(name) = options.operands.first() else {
-            return Err(Left::failed(1, "BusyBox v1.35.0 multi-call binary.\n\nUsage: ping [OPTIONS] HOST\n"));
+            return Err(CommandOutput::failed(1, "BusyBox v1.35.0 multi-call binary.\n\nUsage: ping [OPTIONS] HOST\n"));
         };
         let interval = options.seconds("ping", 'i')?.unwrap_or(Duration::from_secs(1));
         let mut count = options.number("ping", 'c')?.filter(|count| *count > 0);
@@ -55,7 +55,7 @@ impl Ping {
                 let hash = name.bytes().fold(7_u8, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte));
                 Ipv4Addr::new(198, 51, 100, hash.max(1))
             }
-            _ => return Err(Left::failed(1, format!("ping: bad address '{name}'\n"))),
+            _ => return Err(CommandOutput::failed(1, format!("ping: bad address '{name}'\n"))),
         };
         let (name, external, quiet) = ((*name).to_owned(), client.network.is_external(address), options.has('q'));
         let times = (u64::MAX, 0, 0);
@@ -64,7 +64,7 @@ impl Ping {
 
     /// Sends the next packet or finishes. Returns the output, with the delay until the next step, and whether `ping`
     /// has finished.
-    pub fn step(&mut self, client: &Client<'_>) -> (Left, bool) {
+    pub fn step(&mut self, client: &Client<'_>) -> (CommandOutput, bool) {
         if self.count == Some(self.sent) {
             return (self.statistics(), true);
         }
@@ -73,19 +73,19 @@ impl Ping {
         if sequence == 0 {
             out = format!("PING {} ({address}): {} data bytes\n", self.name, self.bytes);
         }
-        let (fate, travel) = match self.external && client.network.reaches_internet() {
-            true => (Fate::Echo, Duration::from_millis(9)),
+        let (outcome, round_trip) = match self.external && client.network.reaches_internet() {
+            true => (PacketOutcome::Echo, Duration::from_millis(9)),
             false => client.echo(address, self.bytes + HEADERS, sequence),
         };
-        if fate == Fate::Unreachable {
-            return (Left { out, ..Left::failed(1, "ping: sendto: Network is unreachable\n") }, true);
+        if outcome == PacketOutcome::Unreachable {
+            return (CommandOutput { out, ..CommandOutput::failed(1, "ping: sendto: Network is unreachable\n") }, true);
         }
         self.sent += 1;
         let mut last_wait = if self.received == 0 { self.timeout } else { Duration::from_secs(1) };
-        if matches!(fate, Fate::Taken { .. } | Fate::Echo) {
+        if matches!(outcome, PacketOutcome::Taken { .. } | PacketOutcome::Echo) {
             // The first packet also waits for ARP.
             let overhead = if sequence == 0 { 200 } else { 30 } + client.random("ping").below(sequence, 60);
-            let micros = travel.as_nanos().unsigned_abs() / 1_000 + overhead;
+            let micros = round_trip.as_nanos().unsigned_abs() / 1_000 + overhead;
             self.received += 1;
             self.times = (self.times.0.min(micros), self.times.1 + micros, self.times.2.max(micros));
             last_wait = Duration::from_micros(micros as i64);
@@ -94,10 +94,13 @@ impl Ping {
                 out += &format!("{size} bytes from {address}: seq={sequence} ttl={ttl} time={} ms\n", millis(micros));
             }
         }
-        (Left::said(out).after(if self.count == Some(self.sent) { last_wait } else { self.interval }), false)
+        (
+            CommandOutput::success(out).after(if self.count == Some(self.sent) { last_wait } else { self.interval }),
+            false,
+        )
     }
 
-    pub fn statistics(&self) -> Left {
+    pub fn statistics(&self) -> CommandOutput {
         let (name, sent, received) = (&self.name, u64::from(self.sent), u64::from(self.received));
         let lost = (sent - received) * 100 / sent.max(1);
         let mut out = format!(
@@ -107,16 +110,16 @@ impl Ping {
         if let Some(mean) = sum.checked_div(received) {
             out += &format!("round-trip min/avg/max = {}/{}/{} ms\n", millis(min), millis(mean), millis(max));
         }
-        Left { out, status: i32::from(received == 0), ..Left::default() }
+        CommandOutput { out, status: i32::from(received == 0), ..CommandOutput::default() }
     }
 }
 
 /// Runs `ping` to completion.
-pub(crate) fn ping(client: &Client<'_>, args: &[&str]) -> Result<Left, Left> {
+pub(crate) fn ping(client: &Client<'_>, args: &[&str]) -> Result<CommandOutput, CommandOutput> {
     let mut ping = Ping::start(client, args)?;
     match ping.count {
-        None => return Err(Left::notice(1, &t!(container_ping_needs_count))),
-        Some(count) if count > HOST_PACKETS => return Err(Left::unsupported("ping", &format!("-c {count}"))),
+        None => return Err(CommandOutput::notice(1, &t!(container_ping_needs_count))),
+        Some(count) if count > HOST_PACKETS => return Err(CommandOutput::unsupported("ping", &format!("-c {count}"))),
         Some(_) => {}
     }
     let (mut out, mut took) = (String::new(), Duration::ZERO);
@@ -126,7 +129,7 @@ pub(crate) fn ping(client: &Client<'_>, args: &[&str]) -> Result<Left, Left> {
         out += &step.out;
         took += step.took;
         if ended {
-            return Ok(Left { out, took, ..step });
+            return Ok(CommandOutput { out, took, ..step });
         }
     }
 }

@@ -2,9 +2,9 @@
 //!
 //! Source: networking.md §3.4, §4.3; recordings docker-29/01 and 05, docker/10; BusyBox 1.35.
 
-use super::Asked;
-use super::Left;
-use super::client::{Client, Heard, Network, Wants};
+use super::CommandOutput;
+use super::HttpRequest;
+use super::client::{Client, JournalEntry, Network, PendingOperation};
 use super::options::Options;
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::Outcome;
@@ -12,7 +12,7 @@ use crate::swarm::network::names::Answer;
 use std::net::Ipv4Addr;
 
 /// The default timeout of BusyBox's `wget`.
-const WGET_PATIENCE: Duration = Duration::from_secs(900);
+const WGET_TIMEOUT: Duration = Duration::from_secs(900);
 
 /// Runs a command line from its journal. Returns its output, the new journal entries and what it waits for, or `None` if it
 /// is not a client program.
@@ -21,8 +21,8 @@ pub(crate) fn run_command(
     words: &[String],
     input: &str,
     started: Time,
-    journal: &[Heard],
-) -> Option<(Left, Vec<Heard>, Option<Wants>)> {
+    journal: &[JournalEntry],
+) -> Option<(CommandOutput, Vec<JournalEntry>, Option<PendingOperation>)> {
     let client = Client::new(network, started, journal);
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let (name, args) = words.split_first()?;
@@ -32,7 +32,7 @@ pub(crate) fn run_command(
 }
 
 /// Runs a client program. Returns `None` if `name` is not one.
-pub(crate) fn run(client: &Client<'_>, name: &str, args: &[&str], input: &str) -> Option<Left> {
+pub(crate) fn run(client: &Client<'_>, name: &str, args: &[&str], input: &str) -> Option<CommandOutput> {
     Some(match name {
         "nslookup" => nslookup(client, args),
         "getent" => getent(client, args),
@@ -45,63 +45,65 @@ pub(crate) fn run(client: &Client<'_>, name: &str, args: &[&str], input: &str) -
 }
 
 /// The DNS record types that `nslookup` accepts.
-const RECORDS: [&str; 10] = ["any", "a", "aaaa", "cname", "mx", "ns", "ptr", "soa", "srv", "txt"];
+const RECORD_TYPES: [&str; 10] = ["any", "a", "aaaa", "cname", "mx", "ns", "ptr", "soa", "srv", "txt"];
 /// Total time that `nslookup` waits for an unresponsive server, over two attempts.
-const NO_SERVER: Duration = Duration::from_secs(10);
+const DNS_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Parses the address from an `in-addr.arpa` name.
-fn reversed(name: &str) -> Option<Ipv4Addr> {
+fn parse_reverse_name(name: &str) -> Option<Ipv4Addr> {
     let [a, b, c, d] = name.trim_end_matches('.').strip_suffix(".in-addr.arpa")?.parse::<Ipv4Addr>().ok()?.octets();
     Some(Ipv4Addr::new(d, c, b, a))
 }
 
-fn nslookup(client: &Client<'_>, args: &[&str]) -> Left {
+fn nslookup(client: &Client<'_>, args: &[&str]) -> CommandOutput {
     let (flags, names): (Vec<&str>, Vec<&str>) = args.iter().partition(|arg| arg.starts_with('-'));
     let Some(name) = names.first() else {
-        return Left::failed(
+        return CommandOutput::failed(
             1,
             "BusyBox v1.35.0 multi-call binary.\n\nUsage: nslookup [-type=QUERY_TYPE] [-debug] HOST [DNS_SERVER]\n\nQuery DNS about HOST\n",
         );
     };
-    let wanted = flags.iter().filter_map(|flag| flag[1..].split_once('=')).filter(|(key, _)| {
+    let query_types = flags.iter().filter_map(|flag| flag[1..].split_once('=')).filter(|(key, _)| {
         // Option names may be abbreviated.
-        !key.is_empty() && ["type", "querytype"].iter().any(|whole| whole.starts_with(key))
+        !key.is_empty() && ["type", "querytype"].iter().any(|full_name| full_name.starts_with(key))
     });
-    let wanted: Vec<String> = wanted.map(|(_, kind)| kind.to_lowercase()).collect();
-    if let Some(kind) = wanted.iter().find(|kind| !RECORDS.contains(&kind.as_str())) {
-        return Left::failed(1, format!("nslookup: invalid query type \"{kind}\"\n"));
+    let query_types: Vec<String> = query_types.map(|(_, kind)| kind.to_lowercase()).collect();
+    if let Some(kind) = query_types.iter().find(|kind| !RECORD_TYPES.contains(&kind.as_str())) {
+        return CommandOutput::failed(1, format!("nslookup: invalid query type \"{kind}\"\n"));
     }
-    let own = client.network.resolver();
+    let default_server = client.network.resolver();
     let server = match names.get(1).map(|server| (server, client.resolve(server))) {
-        None => own.to_owned(),
+        None => default_server.to_owned(),
         Some((_, Answer::Addresses(found))) => found[0].to_string(),
-        Some((server, _)) => return Left::failed(1, format!("nslookup: bad address '{server}'\n")),
+        Some((server, _)) => return CommandOutput::failed(1, format!("nslookup: bad address '{server}'\n")),
     };
-    let stranger = server != own;
+    let is_external_server = server != default_server;
     let mut out = format!("Server:\t\t{server}\nAddress:\t{server}:53\n\n");
-    if stranger && !client.network.reaches_internet() {
+    if is_external_server && !client.network.reaches_internet() {
         out += ";; connection timed out; no servers could be reached\n\n";
-        return Left { out, status: 1, ..Left::default() }.after(NO_SERVER);
+        return CommandOutput { out, status: 1, ..CommandOutput::default() }.after(DNS_TIMEOUT);
     }
-    if let Some(address) = name.parse().ok().or_else(|| reversed(name)) {
+    if let Some(address) = name.parse().ok().or_else(|| parse_reverse_name(name)) {
         let [a, b, c, d] = address.octets();
-        let back = format!("{d}.{c}.{b}.{a}.in-addr.arpa");
-        return match client.network.reverse_lookup(address).filter(|_| !stranger) {
-            Some(found) => Left::said(format!("{out}Non-authoritative answer:\n{back}\tname = {found}\n\n")),
+        let reverse_name = format!("{d}.{c}.{b}.{a}.in-addr.arpa");
+        return match client.network.reverse_lookup(address).filter(|_| !is_external_server) {
+            Some(found) => {
+                CommandOutput::success(format!("{out}Non-authoritative answer:\n{reverse_name}\tname = {found}\n\n"))
+            }
             None => {
-                out += &format!("** server can't find {back}: NXDOMAIN\n\n");
-                Left { out, status: 1, ..Left::default() }
+                out += &format!("** server can't find {reverse_name}: NXDOMAIN\n\n");
+                CommandOutput { out, status: 1, ..CommandOutput::default() }
             }
         };
     }
     // Without a type, both A and AAAA are queried, and the answers arrive in any order.
-    let questions = wanted.len().max(1) * if wanted.is_empty() { 2 } else { 1 };
-    match if stranger { Answer::NoSuchName } else { client.lookup(name) } {
+    let query_count = query_types.len().max(1) * if query_types.is_empty() { 2 } else { 1 };
+    match if is_external_server { Answer::NoSuchName } else { client.lookup(name) } {
         Answer::Addresses(addresses) => {
             let found: String =
                 addresses.iter().map(|address| format!("Name:\t{name}\nAddress: {address}\n")).collect();
             let parts: Vec<&str> = match client.random("nslookup.order").below(0, 2) {
-                _ if !wanted.is_empty() => wanted
+                _ if !query_types.is_empty() => query_types
                     .iter()
                     .map(|kind| if matches!(kind.as_str(), "a" | "any") { found.as_str() } else { "" })
                     .collect(),
@@ -111,28 +113,30 @@ fn nslookup(client: &Client<'_>, args: &[&str]) -> Left {
             for part in parts {
                 out += &format!("Non-authoritative answer:\n{part}\n");
             }
-            Left::said(out)
+            CommandOutput::success(out)
         }
         failed => {
-            let why = if failed == Answer::Failed { "SERVFAIL" } else { "NXDOMAIN" };
-            for _ in 0..questions {
-                out += &format!("** server can't find {name}: {why}\n\n");
+            let rcode = if failed == Answer::Failed { "SERVFAIL" } else { "NXDOMAIN" };
+            for _ in 0..query_count {
+                out += &format!("** server can't find {name}: {rcode}\n\n");
             }
-            Left { out, status: 1, ..Left::default() }
+            CommandOutput { out, status: 1, ..CommandOutput::default() }
         }
     }
 }
 
-fn getent(client: &Client<'_>, args: &[&str]) -> Left {
+fn getent(client: &Client<'_>, args: &[&str]) -> CommandOutput {
     match args {
         ["hosts" | "ahosts" | "ahostsv4", name] => match client.resolve(name) {
             Answer::Addresses(addresses) => {
                 let shown = if args[0] == "hosts" { &addresses[..1] } else { &addresses[..] };
-                Left::said(shown.iter().map(|address| format!("{address:<15} {name}\n")).collect::<String>())
+                CommandOutput::success(
+                    shown.iter().map(|address| format!("{address:<15} {name}\n")).collect::<String>(),
+                )
             }
-            _ => Left { status: 2, ..Left::default() },
+            _ => CommandOutput { status: 2, ..CommandOutput::default() },
         },
-        _ => Left::unsupported("getent", &args.join(" ")),
+        _ => CommandOutput::unsupported("getent", &args.join(" ")),
     }
 }
 
@@ -168,20 +172,20 @@ pub(crate) struct Probe {
 }
 
 /// Runs a client whose result depends only on whether it can connect.
-pub(crate) fn probe(client: &Client<'_>, program: &str, probe: Probe) -> Left {
+pub(crate) fn probe(client: &Client<'_>, program: &str, probe: Probe) -> CommandOutput {
     // pg_isready gives up after three seconds, and reports failures on stdout.
     let postgres = program == "pg_isready";
     let (outcome, took, _) = match client.resolve(&probe.host) {
         Answer::Addresses(found) => {
-            let connect = Asked { method: super::nc::TCP, path: String::new(), agent: "-" };
+            let connect = HttpRequest { method: super::nc::TCP, path: String::new(), agent: "-" };
             client.request((found[0], probe.port), postgres.then_some(Duration::from_secs(3)).into(), None, connect)
         }
         _ => (Outcome::NoName, Duration::ZERO, 0),
     };
     match outcome {
-        Outcome::Answered(_) => Left::said(probe.success).after(took),
-        _ if postgres => Left { status: probe.status, took, ..Left::said(probe.failure) },
-        _ => Left::failed(probe.status, probe.failure).after(took),
+        Outcome::Answered(_) => CommandOutput::success(probe.success).after(took),
+        _ if postgres => CommandOutput { status: probe.status, took, ..CommandOutput::success(probe.failure) },
+        _ => CommandOutput::failed(probe.status, probe.failure).after(took),
     }
 }
 
@@ -195,7 +199,7 @@ pub(crate) struct Url {
 }
 
 impl Url {
-    pub(super) fn read(text: &str) -> Self {
+    pub(super) fn parse(text: &str) -> Self {
         let (secure, rest) = match text.split_once("://") {
             Some((scheme, rest)) => (scheme == "https", rest),
             None => (false, text),
@@ -229,20 +233,20 @@ const WGET_OPTIONS: [(&str, char); 14] = [
     ("no-check-certificate", '_'),
 ];
 
-fn wget(client: &Client<'_>, args: &[&str]) -> Result<Left, Left> {
+fn wget(client: &Client<'_>, args: &[&str]) -> Result<CommandOutput, CommandOutput> {
     // BusyBox itself ignores -t and -n.
     let options = Options::parse("wget", args, "qsS4O:T:t:U:Y:n:P:+:", &WGET_OPTIONS)?;
     let Url { host, port, path } = match options.operands[..] {
-        [url] => Url::read(url),
+        [url] => Url::parse(url),
         [] => {
-            return Err(Left::failed(
+            return Err(CommandOutput::failed(
                 1,
                 "BusyBox v1.35.0 multi-call binary.\n\nUsage: wget [-cqS] [--spider] [-O FILE] [-o LOGFILE] [--header STR]\n\t[--post-data STR | --post-file FILE] [-Y on/off]\n\t[-P DIR] [-U AGENT] [-T SEC] URL...\n",
             ));
         }
-        _ => return Err(Left::unsupported("wget", "URL URL")),
+        _ => return Err(CommandOutput::unsupported("wget", "URL URL")),
     };
-    let port = port.ok_or_else(|| Left::failed(1, format!("wget: bad port spec '{host}'\n")))?;
+    let port = port.ok_or_else(|| CommandOutput::failed(1, format!("wget: bad port spec '{host}'\n")))?;
     let name = path.rsplit('/').next().filter(|name| !name.is_empty()).unwrap_or("index.html");
     let file = match (options.value('O'), options.value('P')) {
         (None, Some(dir)) => format!("{dir}/{name}"),
@@ -250,24 +254,24 @@ fn wget(client: &Client<'_>, args: &[&str]) -> Result<Left, Left> {
     };
     let (quiet, limit) = (options.has('q'), options.seconds("wget", 'T')?);
     let Answer::Addresses(addresses) = client.resolve(&host) else {
-        return Err(Left::failed(1, format!("wget: bad address '{host}'\n")));
+        return Err(CommandOutput::failed(1, format!("wget: bad address '{host}'\n")));
     };
     let found = addresses[0];
     let mut err = if quiet { String::new() } else { format!("Connecting to {host} ({found}:{port})\n") };
-    let what = Asked { path, agent: "Wget", ..Asked::default() };
-    let (outcome, took, _) = client.request((found, port), limit.or(Some(WGET_PATIENCE)).into(), None, what);
-    if let (Outcome::Answered(page), true) = (&outcome, options.has('S')) {
-        err.extend(super::curl::head(page).lines().flat_map(|line| ["  ", line, "\n"]));
+    let request = HttpRequest { path, agent: "Wget", ..HttpRequest::default() };
+    let (outcome, took, _) = client.request((found, port), limit.or(Some(WGET_TIMEOUT)).into(), None, request);
+    if let (Outcome::Answered(response), true) = (&outcome, options.has('S')) {
+        err.extend(super::curl::head(response).lines().flat_map(|line| ["  ", line, "\n"]));
     }
     let failure = match outcome {
-        Outcome::Answered(page) if page.status >= 400 => {
-            format!("server returned error: HTTP/1.1 {} {}", page.status, page.reason())
+        Outcome::Answered(response) if response.status >= 400 => {
+            format!("server returned error: HTTP/1.1 {} {}", response.status, response.reason())
         }
         Outcome::Answered(_) if options.has('s') => {
-            return Ok(Left::failed(0, err + if quiet { "" } else { "remote file exists\n" }).after(took));
+            return Ok(CommandOutput::failed(0, err + if quiet { "" } else { "remote file exists\n" }).after(took));
         }
-        Outcome::Answered(page) => {
-            let body = page.html();
+        Outcome::Answered(response) => {
+            let body = response.html();
             if !quiet {
                 let bar = format!("{file:<20} 100% |{}| {:>5}  0:00:00 ETA", "*".repeat(32), body.len());
                 err += &match file.as_str() {
@@ -276,12 +280,12 @@ fn wget(client: &Client<'_>, args: &[&str]) -> Result<Left, Left> {
                 };
             }
             let (out, saved) = if file == "-" { (body, Vec::new()) } else { (String::new(), vec![(file, body)]) };
-            return Ok(Left { out, err, status: 0, took, saved });
+            return Ok(CommandOutput { out, err, status: 0, took, saved });
         }
         Outcome::TimedOut | Outcome::NoAnswer => "download timed out".to_owned(),
         Outcome::Reset => "error getting response: Connection reset by peer".to_owned(),
         Outcome::Empty => "error getting response".to_owned(),
         other => format!("can't connect to remote host ({found}): {}", connect_error(&other).unwrap_or_default()),
     };
-    Err(Left::failed(1, format!("{err}wget: {failure}\n")).after(took))
+    Err(CommandOutput::failed(1, format!("{err}wget: {failure}\n")).after(took))
 }

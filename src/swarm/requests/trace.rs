@@ -1,15 +1,15 @@
 //! Traces of requests, both finished and in flight.
 
-use super::table::{Asker, Asking, Open};
+use super::table::{OpenRequest, RequestOrigin, RequestTable};
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::Outcome;
-use crate::swarm::network::path::{Entry, Hop, LOOPBACK_V6, Place, Step};
+use crate::swarm::network::path::{Hop, IpvsEntry, LOOPBACK_V6, RequestSource, Step};
 use std::fmt;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// Number of finished request traces to keep.
-const STORIES: usize = 100;
+const MAX_TRACES: usize = 100;
 
 /// The destination of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,11 +32,11 @@ impl fmt::Display for Target {
 
 /// The trace of a request.
 #[derive(Clone, Debug)]
-pub struct Story {
+pub struct RequestTrace {
     /// The request ID.
     pub number: u64,
     /// The source.
-    pub from: Place,
+    pub from: RequestSource,
     /// The destination.
     pub to: Target,
     /// When the request started.
@@ -46,7 +46,7 @@ pub struct Story {
     /// The subrequests made by the server, in order, each with its target and request ID.
     pub parts: Vec<(Arc<str>, u64)>,
     /// The load balancing decision for its connection.
-    pub entry: Option<Entry>,
+    pub entry: Option<IpvsEntry>,
     /// Whether this is a subrequest of another request.
     pub for_another: bool,
     /// The outcome, or `None` while in flight.
@@ -55,36 +55,36 @@ pub struct Story {
     pub took: Duration,
 }
 
-impl Open {
+impl OpenRequest {
     /// The request's trace so far.
-    pub(crate) fn story(&self, number: u64, now: Time, outcome: Option<Outcome>) -> Story {
+    pub(crate) fn trace(&self, number: u64, now: Time, outcome: Option<Outcome>) -> RequestTrace {
         let connection = &self.connection;
-        Story {
+        RequestTrace {
             number,
             from: connection.from,
             to: Target::Address(connection.to.0, connection.to.1),
             begun: connection.begun,
             tries: connection.tries.clone(),
-            parts: self.parts.clone(),
+            parts: self.subrequests.clone(),
             entry: connection.entry,
-            for_another: matches!(self.asker, Asker::Program(..)),
+            for_another: matches!(self.origin, RequestOrigin::Program(..)),
             outcome,
             took: now - connection.begun,
         }
     }
 }
 
-impl Asking {
+impl RequestTable {
     /// The trace of a recent or in-flight request. Without `number`, the last finished one that is not a subrequest.
-    pub fn story(&self, number: Option<u64>, now: Time) -> Option<Arc<Story>> {
+    pub fn story(&self, number: Option<u64>, now: Time) -> Option<Arc<RequestTrace>> {
         let Some(number) = number else {
-            return self.stories.iter().rev().find(|story| !story.for_another).cloned();
+            return self.traces.iter().rev().find(|trace| !trace.for_another).cloned();
         };
-        let ended = self.stories.iter().find(|story| story.number == number).cloned();
-        ended.or_else(|| Some(Arc::new(self.open.get(&number)?.story(number, now, None))))
+        let ended = self.traces.iter().find(|trace| trace.number == number).cloned();
+        ended.or_else(|| Some(Arc::new(self.open.get(&number)?.trace(number, now, None))))
     }
 
-    /// The path of each packet of a request, in the order of [`Story::tries`].
+    /// The path of each packet of a request, in the order of [`RequestTrace::tries`].
     pub(crate) fn paths(&self, number: u64) -> &[Vec<Step>] {
         match self.open.get(&number) {
             Some(open) => &open.connection.paths,
@@ -92,11 +92,11 @@ impl Asking {
         }
     }
 
-    pub(crate) fn keep(&mut self, story: Story, paths: Vec<Vec<Step>>) {
-        self.paths.insert(story.number, paths.into());
-        self.stories.push_back(Arc::new(story));
-        if self.stories.len() > STORIES
-            && let Some(oldest) = self.stories.pop_front()
+    pub(crate) fn record_trace(&mut self, trace: RequestTrace, paths: Vec<Vec<Step>>) {
+        self.paths.insert(trace.number, paths.into());
+        self.traces.push_back(Arc::new(trace));
+        if self.traces.len() > MAX_TRACES
+            && let Some(oldest) = self.traces.pop_front()
         {
             self.paths.remove(&oldest.number);
         }

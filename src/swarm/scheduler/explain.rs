@@ -60,7 +60,7 @@ impl Scheduler {
         task: &Arc<Task>,
         now: Time,
     ) -> Vec<NodeVerdict> {
-        self.after(placed, state).explain_with(placed, state, task, now)
+        self.with_placements(placed, state).explain_with(placed, state, task, now)
     }
 
     /// The [`NodeVerdict::detail`] of each rejected node, as localisable text.
@@ -70,12 +70,16 @@ impl Scheduler {
         state: &State,
         task: &Arc<Task>,
     ) -> BTreeMap<NodeKey, Text> {
-        let later = self.after(placed, state);
-        let (pipeline, counts) = (later.load(task.clone()), later.mirror.of_service(task.service));
-        let rejected = later.mirror.order.iter().filter_map(|&key| {
-            let (info, of_service) = (later.mirror.nodes.get(key)?, counts.get(key.0 as usize).copied().unwrap_or(0));
+        let scheduler = self.with_placements(placed, state);
+        let (pipeline, counts) = (scheduler.pipeline_for(task.clone()), scheduler.mirror.service_counts(task.service));
+        let rejected = scheduler.mirror.order.iter().filter_map(|&key| {
+            let (info, of_service) =
+                (scheduler.mirror.nodes.get(key)?, counts.get(key.0 as usize).copied().unwrap_or(0));
             let filter = pipeline.first_failing(info, of_service)?;
-            Some((key, held(detail(filter, info, task, of_service), &holders(filter, info, task, state, placed))))
+            Some((
+                key,
+                with_holders(detail(filter, info, task, of_service), &holders(filter, info, task, state, placed)),
+            ))
         });
         rejected.collect()
     }
@@ -88,24 +92,24 @@ impl Scheduler {
         task: &Arc<Task>,
         now: Time,
     ) -> BTreeMap<NodeKey, Result<String, String>> {
-        let mirror = self.after(placed, state).mirror;
+        let mirror = self.with_placements(placed, state).mirror;
         let ranking = Ranking::new(&self.strategy, task, &mirror, now);
         let score = |&key: &NodeKey| Some((key, ranking.score(mirror.nodes.get(key)?, mirror.load(task.service, key))));
         mirror.order.iter().filter_map(score).collect()
     }
 
     /// A copy of the scheduler in which these tasks are assigned.
-    fn after(&self, placed: &[(TaskKey, NodeKey)], state: &State) -> Self {
-        let mut later = self.clone();
+    fn with_placements(&self, placed: &[(TaskKey, NodeKey)], state: &State) -> Self {
+        let mut scheduler = self.clone();
         for &(key, node) in placed {
             if let Some(task) = state.tasks.get(key) {
                 let mut task = (**task).clone();
                 task.node = Some(node);
                 task.status.state = TaskState::Assigned;
-                later.mirror.hold(&task);
+                scheduler.mirror.hold(&task);
             }
         }
-        later
+        scheduler
     }
 
     /// Whether the task is queued for scheduling. Tasks with an outdated spec version are dropped from the queue.
@@ -116,8 +120,8 @@ impl Scheduler {
     /// Whether a node passes all filters for a task now.
     pub fn passes(&self, state: &State, task: TaskKey, node: NodeKey) -> bool {
         let (Some(task), Some(info)) = (state.tasks.get(task), self.mirror.nodes.get(node)) else { return false };
-        let of_service = self.mirror.of_service(task.service).get(node.0 as usize).copied().unwrap_or(0);
-        self.load(task.clone()).first_failing(info, of_service).is_none()
+        let of_service = self.mirror.service_counts(task.service).get(node.0 as usize).copied().unwrap_or(0);
+        self.pipeline_for(task.clone()).first_failing(info, of_service).is_none()
     }
 
     /// Evaluates every node for the task, in natural order, against the scheduler's current state. Empty if the task
@@ -133,8 +137,8 @@ impl Scheduler {
         task: &Arc<Task>,
         now: Time,
     ) -> Vec<NodeVerdict> {
-        let pipeline = self.load(task.clone());
-        let counts = self.mirror.of_service(task.service);
+        let pipeline = self.pipeline_for(task.clone());
+        let counts = self.mirror.service_counts(task.service);
         let ranking = Ranking::new(&self.strategy, task, &self.mirror, now);
         let mut ranks: Vec<Rank> = Vec::new();
         let mut verdicts = Vec::new();
@@ -143,8 +147,8 @@ impl Scheduler {
             let load = Load { of_service, active: self.mirror.active(info.node.key) };
             let failures = info.recent_failures(task.service, task.spec_version, now);
             let rank = ranking.rank(info, load);
-            let stopped = pipeline.first_failing(info, of_service);
-            if stopped.is_none() {
+            let rejected_by = pipeline.first_failing(info, of_service);
+            if rejected_by.is_none() {
                 ranks.push(rank);
             }
             let label = |descriptor| label_of(descriptor, &info.node).map(str::to_owned);
@@ -156,26 +160,29 @@ impl Scheduler {
                     of_service,
                     total: load.active,
                     failures,
-                    verdict: stopped.map_or(Verdict::Rank(0), Verdict::Stopped),
-                    detail: stopped.map(|filter| {
-                        held(detail(filter, info, task, of_service), &holders(filter, info, task, state, placed))
-                            .to_string()
+                    verdict: rejected_by.map_or(Verdict::Rank(0), Verdict::Stopped),
+                    detail: rejected_by.map(|filter| {
+                        with_holders(
+                            detail(filter, info, task, of_service),
+                            &holders(filter, info, task, state, placed),
+                        )
+                        .to_string()
                     }),
-                    held_by: stopped.map_or_else(Vec::new, |filter| {
-                        let held = holders(filter, info, task, state, placed);
-                        let mut services: Vec<_> = held.iter().map(|task| task.service_name.clone()).collect();
+                    held_by: rejected_by.map_or_else(Vec::new, |filter| {
+                        let with_holders = holders(filter, info, task, state, placed);
+                        let mut services: Vec<_> = with_holders.iter().map(|task| task.service_name.clone()).collect();
                         services.dedup();
                         services
                     }),
-                    too_small: stopped == Some(Filter::Resource) && is_too_small(info, &task.spec),
+                    too_small: rejected_by == Some(Filter::Resource) && is_too_small(info, &task.spec),
                 },
             ));
         }
         ranks.sort_unstable();
         ranks.dedup();
         for (rank, verdict) in &mut verdicts {
-            if let Verdict::Rank(place) = &mut verdict.verdict {
-                *place = ranks.partition_point(|better| better < rank) as u32 + 1;
+            if let Verdict::Rank(position) = &mut verdict.verdict {
+                *position = ranks.partition_point(|better| better < rank) as u32 + 1;
             }
         }
         verdicts.into_iter().map(|(_, verdict)| verdict).collect()
@@ -190,22 +197,23 @@ fn detail(filter: Filter, info: &NodeInfo, task: &Task, of_service: u32) -> Text
             t!(why_filter_availability, availability = node.spec.availability.as_str())
         }
         Filter::Ready => t!(why_filter_state, state = node.status.state.as_str()),
-        Filter::Resource => lacking(info, &task.spec),
+        Filter::Resource => describe_shortage(info, &task.spec),
         Filter::Constraint => {
             let failing = task.spec.constraints.iter().find(|constraint| !constraint.matches(node));
             failing.map_or_else(Text::default, |constraint| {
                 let operator = if constraint.equal { "==" } else { "!=" };
-                let has = match constraint.actual(node) {
+                let actual = match constraint.actual(node) {
                     None => t!(why_attribute_unknown, key = constraint.key),
                     Some(value) if value.is_empty() => t!(why_attribute_unset),
                     Some(value) => t!(why_attribute_value, value),
                 };
-                t!(why_filter_constraint, key = constraint.key, operator, value = constraint.value, actual = has)
+                t!(why_filter_constraint, key = constraint.key, operator, value = constraint.value, actual)
             })
         }
         Filter::HostPort => {
-            let held = host_ports(&task.ports).find(|&port| info.holds(port));
-            held.map_or_else(Text::default, |(protocol, port)| t!(why_filter_port, port, protocol = protocol.as_str()))
+            let with_holders = host_ports(&task.ports).find(|&port| info.holds(port));
+            with_holders
+                .map_or_else(Text::default, |(protocol, port)| t!(why_filter_port, port, protocol = protocol.as_str()))
         }
         Filter::MaxReplicas => t!(why_filter_max_replicas, count = of_service, limit = task.spec.max_replicas),
         Filter::Plugin => t!(why_filter_plugin),
@@ -223,30 +231,38 @@ fn amount(all: &[Generic], kind: &str) -> i64 {
 
 /// Whether the task's reservations exceed the node's total capacity.
 fn is_too_small(info: &NodeInfo, spec: &TaskSpec) -> bool {
-    let (has, wanted) = (&info.node.description, &spec.reserved);
-    has.nano_cpus < wanted.nano_cpus
-        || has.memory_bytes < wanted.memory_bytes
-        || spec.generic.iter().any(|request| amount(&has.generic, &request.kind) < request.amount)
+    let (capacity, wanted) = (&info.node.description, &spec.reserved);
+    capacity.nano_cpus < wanted.nano_cpus
+        || capacity.memory_bytes < wanted.memory_bytes
+        || spec.generic.iter().any(|request| amount(&capacity.generic, &request.kind) < request.amount)
 }
 
 /// Describes the resources that the node lacks for the task's reservations.
-fn lacking(info: &NodeInfo, spec: &TaskSpec) -> Text {
-    let (has, free, wanted) = (&info.node.description, info.free(), &spec.reserved);
-    let mut lacking = Vec::new();
+fn describe_shortage(info: &NodeInfo, spec: &TaskSpec) -> Text {
+    let (capacity, free, wanted) = (&info.node.description, info.free(), &spec.reserved);
+    let mut describe_shortage = Vec::new();
     if free.nano_cpus < wanted.nano_cpus {
-        let [wanted, free, has] = [wanted.nano_cpus, free.nano_cpus, has.nano_cpus].map(cpus);
-        lacking.push(t!(why_lacks_cpu, wanted, free, total = has));
+        let [wanted, free, capacity] = [wanted.nano_cpus, free.nano_cpus, capacity.nano_cpus].map(format_cpus);
+        describe_shortage.push(t!(why_lacks_cpu, wanted, free, total = capacity));
     }
     if free.memory_bytes < wanted.memory_bytes {
-        let [wanted, free, has] = [wanted.memory_bytes, free.memory_bytes, has.memory_bytes].map(|bytes| bytes >> 20);
-        lacking.push(t!(why_lacks_memory, wanted, free, total = has));
+        let [wanted, free, capacity] =
+            [wanted.memory_bytes, free.memory_bytes, capacity.memory_bytes].map(|bytes| bytes >> 20);
+        describe_shortage.push(t!(why_lacks_memory, wanted, free, total = capacity));
     }
     let free = info.free_generic();
     for request in spec.generic.iter().filter(|request| request.claim(&free).is_none()) {
-        let (free, has) = (amount(&free, &request.kind), amount(&has.generic, &request.kind));
-        lacking.push(t!(why_lacks_generic, wanted = request.amount, kind = request.kind, free, total = has));
+        let (free, capacity) = (amount(&free, &request.kind), amount(&capacity.generic, &request.kind));
+        describe_shortage.push(t!(
+            why_lacks_generic,
+            wanted = request.amount,
+            kind = request.kind,
+            free,
+            total = capacity
+        ));
     }
-    let resources = lacking.into_iter().reduce(|first, second| t!(why_lacks_both, first, second)).unwrap_or_default();
+    let resources =
+        describe_shortage.into_iter().reduce(|first, second| t!(why_lacks_both, first, second)).unwrap_or_default();
     t!(why_filter_resources, resources)
 }
 
@@ -269,17 +285,19 @@ fn holders<'s>(
                     .iter()
                     .any(|given| task.spec.generic.iter().any(|request| request.kind == *given.kind()))
         }
-        Filter::HostPort => host_ports(&other.ports).any(|port| host_ports(&task.ports).any(|own| own == port)),
+        Filter::HostPort => {
+            host_ports(&other.ports).any(|port| host_ports(&task.ports).any(|requested| requested == port))
+        }
         _ => false,
     };
-    let there = |other: &&Arc<Task>| (TaskState::Assigned..=TaskState::Running).contains(&other.status.state);
-    let stored = state.tasks_of_node(info.node.key).filter(there);
+    let occupies_node = |other: &&Arc<Task>| (TaskState::Assigned..=TaskState::Running).contains(&other.status.state);
+    let stored = state.tasks_of_node(info.node.key).filter(occupies_node);
     let new = placed.iter().filter(|(_, node)| *node == info.node.key).filter_map(|(key, _)| state.tasks.get(*key));
     stored.chain(new).filter(holds).collect()
 }
 
 /// Adds the tasks that hold the resource or port, if any.
-fn held(obstacle: Text, holders: &[&Arc<Task>]) -> Text {
+fn with_holders(obstacle: Text, holders: &[&Arc<Task>]) -> Text {
     let names = Text::join(holders.iter().take(3).map(|task| task.name()), ", ");
     match holders.len() {
         0 => obstacle,
@@ -289,7 +307,7 @@ fn held(obstacle: Text, holders: &[&Arc<Task>]) -> Text {
 }
 
 /// Formats nano-CPUs as a decimal number of CPUs, such as `0.5`.
-fn cpus(nano: i64) -> String {
+fn format_cpus(nano: i64) -> String {
     let text = format!("{}.{:09}", nano / 1_000_000_000, nano.abs() % 1_000_000_000);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

@@ -57,7 +57,7 @@ impl Filter {
 
     /// SwarmKit's message for `nodes` nodes rejected by this filter.
     pub fn explain(self, nodes: u32) -> String {
-        let (one, many) = match self {
+        let (singular, plural) = match self {
             Filter::Ready => ("1 node not available for new tasks", " nodes not available for new tasks"),
             Filter::Resource => ("insufficient resources on 1 node", "insufficient resources on "),
             Filter::Plugin => ("missing plugin on 1 node", "missing plugin on "),
@@ -70,9 +70,9 @@ impl Filter {
             Filter::MaxReplicas => return "max replicas per node limit exceed".to_owned(),
         };
         match (self, nodes) {
-            (_, 1) => one.to_owned(),
-            (Filter::Ready, _) => format!("{nodes}{many}"),
-            _ => format!("{many}{nodes} nodes"),
+            (_, 1) => singular.to_owned(),
+            (Filter::Ready, _) => format!("{nodes}{plural}"),
+            _ => format!("{plural}{nodes} nodes"),
         }
     }
 }
@@ -84,9 +84,9 @@ pub(super) struct Pipeline {
     /// Indexed by [`Filter`].
     enabled: [bool; 7],
     /// Rejections per filter since a node last passed.
-    stopped: [u32; 7],
+    rejections: [u32; 7],
     /// Total rejections per filter, recorded with the scheduling decision.
-    seen: [u16; 7],
+    total_rejections: [u16; 7],
     /// Injected bug: down nodes count as ready.
     #[cfg(any(test, feature = "mutants"))]
     pub(super) ignores_down: bool,
@@ -110,8 +110,8 @@ impl Pipeline {
         Self {
             task,
             enabled,
-            stopped: [0; 7],
-            seen: [0; 7],
+            rejections: [0; 7],
+            total_rejections: [0; 7],
             #[cfg(any(test, feature = "mutants"))]
             ignores_down: false,
         }
@@ -128,7 +128,7 @@ impl Pipeline {
                 .description
                 .plugins
                 .as_ref()
-                .is_none_or(|there| self.task.spec.plugins.iter().all(|needed| needed.is_met_by(there))),
+                .is_none_or(|installed| self.task.spec.plugins.iter().all(|needed| needed.is_met_by(installed))),
             Filter::Platform => self
                 .task
                 .spec
@@ -156,29 +156,29 @@ impl Pipeline {
         let failing = self.first_failing(node, of_service);
         match failing {
             Some(filter) => {
-                self.stopped[filter as usize] += 1;
-                let seen = &mut self.seen[filter as usize];
-                *seen = seen.saturating_add(1);
+                self.rejections[filter as usize] += 1;
+                let total = &mut self.total_rejections[filter as usize];
+                *total = total.saturating_add(1);
             }
-            None => self.stopped = [0; 7],
+            None => self.rejections = [0; 7],
         }
         failing.is_none()
     }
 
     /// Total rejections per filter, in evaluation order.
-    pub(super) fn seen(&self) -> [u16; 7] {
-        self.seen
+    pub(super) fn total_rejections(&self) -> [u16; 7] {
+        self.total_rejections
     }
 
     /// Lists the filters that rejected nodes, highest count first. Empty if none did.
     pub(super) fn explain(&self) -> String {
-        let mut counts = Filter::ALL.map(|filter| (filter, self.stopped[filter as usize]));
+        let mut counts = Filter::ALL.map(|filter| (filter, self.rejections[filter as usize]));
         // The sort is stable, so ties stay in evaluation order.
-        counts.sort_by_key(|&(_, stopped)| std::cmp::Reverse(stopped));
+        counts.sort_by_key(|&(_, count)| std::cmp::Reverse(count));
         let mut text = String::new();
-        for (filter, stopped) in counts.into_iter().filter(|&(_, stopped)| stopped > 0) {
+        for (filter, count) in counts.into_iter().filter(|&(_, count)| count > 0) {
             let separator = if text.is_empty() { "" } else { "; " };
-            let _ = write!(text, "{separator}{}", filter.explain(stopped));
+            let _ = write!(text, "{separator}{}", filter.explain(count));
         }
         text
     }

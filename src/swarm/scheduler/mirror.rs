@@ -6,10 +6,10 @@
 //!
 //! Source: control-plane.md §2.6, §3.1.
 
-use super::natural::natural;
+use super::natural::natural_cmp;
 use super::node_info::NodeInfo;
 use super::policy::Load;
-use super::ties::Slots;
+use super::ties::MapSlots;
 use crate::engine::Time;
 use crate::swarm::object::{Node, NodeKey, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Key, Table};
@@ -23,17 +23,17 @@ pub(super) struct Mirror {
     /// The nodes in their natural order: hostname, then id.
     pub(super) order: Arc<Vec<NodeKey>>,
     /// The nodes' positions in a model of SwarmKit's Go map.
-    pub(super) slots: Arc<Slots>,
+    pub(super) slots: Arc<MapSlots>,
     /// Number of active tasks, indexed by node key. Missing entries are zero.
     active: Vec<u32>,
     /// Per service: the non-zero active task counts, sorted by node key.
     counts: Table<ServiceKey, Arc<Vec<(NodeKey, u32)>>>,
-    known: Table<TaskKey, Known>,
+    tracked: Table<TaskKey, TrackedTask>,
 }
 
 /// A task in a state from PENDING to RUNNING.
 #[derive(Clone, Copy, Debug, Default)]
-struct Known {
+struct TrackedTask {
     /// The node on which it holds resources.
     node: Option<NodeKey>,
     /// Whether it is included in the node's task counts.
@@ -49,66 +49,66 @@ fn is_active(task: &Task) -> bool {
 
 impl Mirror {
     /// Whether the task is tracked.
-    pub(super) fn knows(&self, task: TaskKey) -> bool {
-        self.known.get(task).is_some()
+    pub(super) fn is_tracked(&self, task: TaskKey) -> bool {
+        self.tracked.get(task).is_some()
     }
 
     /// Starts tracking a task that holds no resources yet.
-    pub(super) fn learn(&mut self, task: TaskKey, preassigned: bool) {
-        self.known.put(task, Known { preassigned, ..Known::default() });
+    pub(super) fn track(&mut self, task: TaskKey, preassigned: bool) {
+        self.tracked.put(task, TrackedTask { preassigned, ..TrackedTask::default() });
     }
 
     /// Accounts for a task on its node, or updates its active flag if it is already accounted for.
     pub(super) fn hold(&mut self, task: &Task) {
         let Some(node) = task.node else { return };
-        let mut known = self.known.get(task.key).copied().unwrap_or_default();
-        if known.node.is_some() {
-            if known.active != is_active(task) && self.nodes.get(node).is_some() {
-                self.count(task.service, node, is_active(task));
+        let mut tracked = self.tracked.get(task.key).copied().unwrap_or_default();
+        if tracked.node.is_some() {
+            if tracked.active != is_active(task) && self.nodes.get(node).is_some() {
+                self.adjust_count(task.service, node, is_active(task));
             }
-            known.active = is_active(task);
-        } else if self.nodes.update(node, |info| info.take(task)).is_some() {
-            known.node = Some(node);
-            known.active = is_active(task);
-            if known.active {
-                self.count(task.service, node, true);
+            tracked.active = is_active(task);
+        } else if self.nodes.update(node, |info| info.add_task(task)).is_some() {
+            tracked.node = Some(node);
+            tracked.active = is_active(task);
+            if tracked.active {
+                self.adjust_count(task.service, node, true);
             }
         }
-        self.known.put(task.key, known);
+        self.tracked.put(task.key, tracked);
     }
 
     /// Stops tracking a task. Returns whether it held resources on a node.
     pub(super) fn release(&mut self, task: &Task) -> bool {
-        let Some(Known { node: Some(node), active, .. }) = self.known.remove(task.key) else { return false };
-        let held = self.nodes.update(node, |info| info.give_back(task)).is_some();
+        let Some(TrackedTask { node: Some(node), active, .. }) = self.tracked.remove(task.key) else { return false };
+        let held = self.nodes.update(node, |info| info.remove_task(task)).is_some();
         if held && active {
-            self.count(task.service, node, false);
+            self.adjust_count(task.service, node, false);
         }
         held
     }
 
-    fn count(&mut self, service: ServiceKey, node: NodeKey, up: bool) {
+    fn adjust_count(&mut self, service: ServiceKey, node: NodeKey, increment: bool) {
         if self.active.len() <= node.index() {
             self.active.resize(node.index() + 1, 0);
         }
-        let change = |count: &mut u32| if up { *count += 1 } else { *count -= 1 };
+        let change = |count: &mut u32| if increment { *count += 1 } else { *count -= 1 };
         change(&mut self.active[node.index()]);
         if self.counts.get(service).is_none() {
             self.counts.put(service, Arc::default());
         }
-        let left = self.counts.update(service, |row| {
+        let remaining = self.counts.update(service, |row| {
             let row = Arc::make_mut(row);
-            let place = row.binary_search_by_key(&node, |&(on, _)| on).unwrap_or_else(|place| {
-                row.insert(place, (node, 0));
-                place
+            let index = row.binary_search_by_key(&node, |&(key, _)| key).unwrap_or_else(|index| {
+                row.insert(index, (node, 0));
+                index
             });
-            change(&mut row[place].1);
-            if row[place].1 == 0 {
-                row.remove(place);
+            change(&mut row[index].1);
+            if row[index].1 == 0 {
+                row.remove(index);
             }
             row.len()
         });
-        if left == Some(0) {
+        if remaining == Some(0) {
             self.counts.remove(service);
         }
     }
@@ -131,12 +131,12 @@ impl Mirror {
     /// A node's active task counts, for the service and in total.
     pub(super) fn load(&self, service: ServiceKey, node: NodeKey) -> Load {
         let row = self.row(service);
-        let of_service = row.binary_search_by_key(&node, |&(on, _)| on).map_or(0, |place| row[place].1);
+        let of_service = row.binary_search_by_key(&node, |&(key, _)| key).map_or(0, |index| row[index].1);
         Load { of_service, active: self.active(node) }
     }
 
     /// The service's active task counts, indexed by node key. Missing entries are zero.
-    pub(super) fn of_service(&self, service: ServiceKey) -> Vec<u32> {
+    pub(super) fn service_counts(&self, service: ServiceKey) -> Vec<u32> {
         let row = self.row(service);
         let mut counts = vec![0; row.last().map_or(0, |&(last, _)| last.index() + 1)];
         row.iter().for_each(|&(node, count)| counts[node.index()] = count);
@@ -144,10 +144,10 @@ impl Mirror {
     }
 
     /// Records a task failure against its node, unless the task was preassigned.
-    pub(super) fn failed(&mut self, task: &Task, now: Time) {
-        let preassigned = self.known.get(task.key).is_some_and(|known| known.preassigned);
+    pub(super) fn record_failure(&mut self, task: &Task, now: Time) {
+        let preassigned = self.tracked.get(task.key).is_some_and(|tracked| tracked.preassigned);
         if let (Some(node), false) = (task.node, preassigned) {
-            self.nodes.update(node, |info| info.failed(task.service, task.spec_version, now));
+            self.nodes.update(node, |info| info.record_failure(task.service, task.spec_version, now));
         }
     }
 
@@ -169,7 +169,7 @@ impl Mirror {
             let (nodes, order) = (&self.nodes, Arc::make_mut(&mut self.order));
             let before = |key: &NodeKey| {
                 nodes.get(*key).is_some_and(|other| {
-                    let names = natural(&other.node.description.hostname, &node.description.hostname);
+                    let names = natural_cmp(&other.node.description.hostname, &node.description.hostname);
                     names.then_with(|| other.node.id.cmp_text(node.id)) == Ordering::Less
                 })
             };

@@ -50,7 +50,7 @@ impl<'a> MovePlanner<'a> {
         }
         sources.sort_by(|a, b| a.0.cmp(&b.0));
         let first = tasks.first()?;
-        let filters = self.scheduler.load(first.clone());
+        let filters = self.scheduler.pipeline_for(first.clone());
         let passes = |node: &NodeKey| {
             let replicas = self.occupied.load(first.service, *node).of_service;
             self.occupied.nodes.get(*node).is_some_and(|info| filters.first_failing(info, replicas).is_none())

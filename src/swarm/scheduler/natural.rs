@@ -5,7 +5,7 @@
 use std::cmp::Ordering;
 
 /// Compares two names in natural order. Names that differ only in leading zeros are compared bytewise.
-pub(super) fn natural(a: &str, b: &str) -> Ordering {
+pub(super) fn natural_cmp(a: &str, b: &str) -> Ordering {
     let (mut left, mut right) = (a.as_bytes(), b.as_bytes());
     loop {
         let (Some(&x), Some(&y)) = (left.first(), right.first()) else {
@@ -37,23 +37,23 @@ fn take_number<'a>(text: &mut &'a [u8]) -> &'a [u8] {
 
 #[cfg(test)]
 mod tests {
-    use super::natural;
+    use super::natural_cmp;
     use proptest::prelude::*;
 
     #[test]
-    fn numbers_count_as_numbers() {
+    fn digit_runs_compare_numerically() {
         let mut names = ["w10", "w2", "m1", "w1", "w02", "w", "10", "9", "w2b", ""];
-        names.sort_by(|a, b| natural(a, b));
+        names.sort_by(|a, b| natural_cmp(a, b));
         assert_eq!(names, ["", "9", "10", "m1", "w", "w1", "w02", "w2", "w2b", "w10"]);
     }
 
     proptest! {
         #[test]
         fn it_is_a_total_order(a in "[a01 2]{0,6}", b in "[a01 2]{0,6}", c in "[a01 2]{0,6}") {
-            prop_assert_eq!(natural(&a, &b), natural(&b, &a).reverse());
-            prop_assert_eq!(natural(&a, &b).is_eq(), a == b);
-            if natural(&a, &b).is_lt() && natural(&b, &c).is_lt() {
-                prop_assert!(natural(&a, &c).is_lt());
+            prop_assert_eq!(natural_cmp(&a, &b), natural_cmp(&b, &a).reverse());
+            prop_assert_eq!(natural_cmp(&a, &b).is_eq(), a == b);
+            if natural_cmp(&a, &b).is_lt() && natural_cmp(&b, &c).is_lt() {
+                prop_assert!(natural_cmp(&a, &c).is_lt());
             }
         }
     }

@@ -45,7 +45,7 @@ impl NodeInfo {
     }
 
     /// Accounts for a task's reservations, generic resources and host ports.
-    pub(super) fn take(&mut self, task: &Task) {
+    pub(super) fn add_task(&mut self, task: &Task) {
         self.reserved.nano_cpus += task.spec.reserved.nano_cpus;
         self.reserved.memory_bytes += task.spec.reserved.memory_bytes;
         self.unreserved[0] += i64::from(task.spec.reserved.nano_cpus == 0);
@@ -54,20 +54,20 @@ impl NodeInfo {
         self.ports.extend(host_ports(&task.ports));
     }
 
-    /// Reverses [`Self::take`].
-    pub(super) fn give_back(&mut self, task: &Task) {
+    /// Reverses [`Self::add_task`].
+    pub(super) fn remove_task(&mut self, task: &Task) {
         self.reserved.nano_cpus -= task.spec.reserved.nano_cpus;
         self.reserved.memory_bytes -= task.spec.reserved.memory_bytes;
         self.unreserved[0] -= i64::from(task.spec.reserved.nano_cpus == 0);
         self.unreserved[1] -= i64::from(task.spec.reserved.memory_bytes == 0);
-        for given in task.assigned_generic.iter() {
-            if let Some(place) = self.generic.iter().position(|held| held == given) {
-                self.generic.swap_remove(place);
+        for assigned in task.assigned_generic.iter() {
+            if let Some(index) = self.generic.iter().position(|held| held == assigned) {
+                self.generic.swap_remove(index);
             }
         }
         for port in host_ports(&task.ports) {
-            if let Some(place) = self.ports.iter().position(|&held| held == port) {
-                self.ports.swap_remove(place);
+            if let Some(index) = self.ports.iter().position(|&held| held == port) {
+                self.ports.swap_remove(index);
             }
         }
     }
@@ -95,7 +95,7 @@ impl NodeInfo {
     /// The unassigned generic resources.
     pub(super) fn free_generic(&self) -> Vec<Generic> {
         let mut free = self.node.description.generic.clone();
-        self.generic.iter().for_each(|given| given.take_from(&mut free));
+        self.generic.iter().for_each(|assigned| assigned.take_from(&mut free));
         free
     }
 
@@ -119,14 +119,14 @@ impl NodeInfo {
 
     /// The reservations and sorted host ports, for comparison in tests.
     #[cfg(test)]
-    pub(super) fn taken(&self) -> (Resources, Vec<(Protocol, u16)>) {
+    pub(super) fn allocated(&self) -> (Resources, Vec<(Protocol, u16)>) {
         let mut ports = self.ports.clone();
         ports.sort_unstable();
         (self.reserved, ports)
     }
 
     /// Records a task failure and drops expired ones.
-    pub(super) fn failed(&mut self, service: ServiceKey, spec_version: u64, now: Time) {
+    pub(super) fn record_failure(&mut self, service: ServiceKey, spec_version: u64, now: Time) {
         self.failures.retain(|failure| now - failure.at < MONITOR_FAILURES);
         self.failures.push(Failure { at: now, service, spec_version });
     }

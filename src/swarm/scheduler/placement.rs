@@ -8,7 +8,7 @@
 use super::filter::Pipeline;
 use super::mirror::Mirror;
 use super::policy::{Load, Policy, Rank};
-use super::preference::{Candidate, Leaf, Tree};
+use super::preference::{Candidate, DecisionTree, Leaf};
 use super::ranking::{Ranking, ScoreErrors, zone};
 use super::strategy::Selection;
 use super::{ASSIGNED, Strategy, Ties};
@@ -28,7 +28,7 @@ pub(super) struct Placement<'a, 'b, 's> {
     pub(super) ranking: Ranking,
     pub(super) score_errors: &'a mut Option<ScoreErrors>,
     /// The random stream for randomised policies.
-    pub(super) draws: &'a mut Option<Stream>,
+    pub(super) rng: &'a mut Option<Stream>,
     /// The filters for one representative task of the group.
     pub(super) pipeline: Pipeline,
     /// The tasks to place, which share a service and spec version.
@@ -39,34 +39,36 @@ pub(super) struct Placement<'a, 'b, 's> {
     /// How many nodes passed the filters during the scan.
     pub(super) candidates: u32,
     /// How many nodes each filter rejected during the scan.
-    pub(super) stopped: [u16; 7],
+    pub(super) rejections: [u16; 7],
 }
 
 impl Placement<'_, '_, '_> {
     /// Places as many tasks as possible. `task` is a representative of the group.
     pub(super) fn run(&mut self, task: &Task) {
-        let mut tree = self.collect(&task.spec.preferences);
-        self.stopped = self.pipeline.seen();
+        let mut tree = self.build_tree(&task.spec.preferences);
+        self.rejections = self.pipeline.total_rejections();
         self.spread(&mut tree, 0, self.tasks.len() as i64);
     }
 
     /// Builds the decision tree in one scan, keeping the best N nodes per leaf for a group of N tasks.
-    fn collect(&mut self, preferences: &[Arc<str>]) -> Tree {
+    fn build_tree(&mut self, preferences: &[Arc<str>]) -> DecisionTree {
         let selection = self.ranking.strategy.selection();
-        let mut tree = Tree::new();
+        let mut tree = DecisionTree::new();
         let order = self.ties.nodes(&self.mirror.order, &self.mirror.slots);
         let natural = self.ties.are_natural() || selection != Selection::Level;
-        let counts = self.mirror.of_service(self.service);
+        let counts = self.mirror.service_counts(self.service);
         // Keep every node if the policy is random, or if an assignment changes the ranks of other nodes.
         let needs_all = selection == Selection::Random || self.ranking.strategy.reads_zone_replicas();
-        let kept = if needs_all { usize::MAX } else { self.tasks.len() };
+        let max_per_leaf = if needs_all { usize::MAX } else { self.tasks.len() };
         // Fast path without preferences: once the only leaf is full, skip nodes whose load alone shows that they cannot
         // beat its worst node.
-        let mut bar = None;
-        for (place, &key) in order.iter().enumerate() {
+        let mut cutoff = None;
+        for (position, &key) in order.iter().enumerate() {
             let of_service = counts.get(key.index()).copied().unwrap_or(0);
             let load = Load { of_service, active: self.mirror.active(key) };
-            if selection == Selection::Level && bar.is_some_and(|bar| Policy::Swarm.at_best(load) >= Some(bar)) {
+            if selection == Selection::Level
+                && cutoff.is_some_and(|cutoff| Policy::Swarm.rank_lower_bound(load) >= Some(cutoff))
+            {
                 continue;
             }
             let Some(info) = self.mirror.nodes.get(key) else { continue };
@@ -79,8 +81,8 @@ impl Placement<'_, '_, '_> {
             {
                 self.score_errors.get_or_insert(ScoreErrors { count: 0, first, at: self.tx.now() }).count += 1;
             }
-            let candidate = Candidate::new(rank, if natural { place } else { 0 }, key);
-            if leaf.len() < kept {
+            let candidate = Candidate::new(rank, if natural { position } else { 0 }, key);
+            if leaf.len() < max_per_leaf {
                 if self.pipeline.process(info, of_service) {
                     self.candidates += 1;
                     leaf.push(candidate);
@@ -91,8 +93,8 @@ impl Placement<'_, '_, '_> {
                 self.candidates += 1;
                 leaf.replace_worst(candidate);
             }
-            if preferences.is_empty() && leaf.len() >= kept {
-                bar = leaf.worst().map(|worst| worst.rank);
+            if preferences.is_empty() && leaf.len() >= max_per_leaf {
+                cutoff = leaf.worst().map(|worst| worst.rank);
             }
         }
         tree
@@ -103,7 +105,7 @@ impl Placement<'_, '_, '_> {
     /// Two SwarmKit quirks are preserved for the case where a branch already exceeds its share. The target level is
     /// then too high for the other branches, so the first of them gets too many tasks; and an inner branch may place
     /// more than `wanted`.
-    fn spread(&mut self, tree: &mut Tree, branch: usize, wanted: i64) -> i64 {
+    fn spread(&mut self, tree: &mut DecisionTree, branch: usize, wanted: i64) -> i64 {
         if tree.branches[branch].children.is_empty() {
             return self.fill(&mut tree.branches[branch].leaf, wanted);
         }
@@ -117,26 +119,27 @@ impl Placement<'_, '_, '_> {
         let mut placed = 0;
         let mut progress = true;
         while placed != wanted && full.len() != children.len() && progress {
-            let open = (children.len() - full.len()) as i64;
+            let open_branches = (children.len() - full.len()) as i64;
             // As in SwarmKit, both can be negative once `placed` exceeds `wanted`.
-            let (level, mut odd) = ((usable + wanted - placed) / open, (usable + wanted - placed) % open);
+            let (target, mut remainder) =
+                ((usable + wanted - placed) / open_branches, (usable + wanted - placed) % open_branches);
             progress = false;
             let mut round = children.clone();
-            self.ties.walk(&mut round, false);
+            self.ties.map_order(&mut round, false);
             for child in round {
-                let has = i64::from(tree.branches[child].tasks);
-                if full.contains(&child) || has > level || (has == level && odd <= 0) {
+                let existing = i64::from(tree.branches[child].tasks);
+                if full.contains(&child) || existing > target || (existing == target && remainder <= 0) {
                     continue;
                 }
                 progress = true;
-                let share = level - has + i64::from(odd > 0);
-                let got = self.spread(tree, child, share);
-                placed += got;
-                if got < share {
-                    usable -= has;
+                let share = target - existing + i64::from(remainder > 0);
+                let placed_in_child = self.spread(tree, child, share);
+                placed += placed_in_child;
+                if placed_in_child < share {
+                    usable -= existing;
                     full.insert(child);
                 } else {
-                    odd -= i64::from(odd > 0);
+                    remainder -= i64::from(remainder > 0);
                 }
             }
         }
@@ -158,11 +161,11 @@ impl Placement<'_, '_, '_> {
         match self.ranking.strategy.selection() {
             Selection::Level => {}
             Selection::Random => return self.fill_at_random(nodes, wanted),
-            Selection::Greedy => return self.fill_one_by_one(nodes, wanted),
+            Selection::Greedy => return self.fill_greedily(nodes, wanted),
         }
-        let (mut at, mut placed) = (0, 0);
+        let (mut index, mut placed) = (0, 0);
         while self.placed < self.tasks.len() {
-            let node = &mut nodes[at % count];
+            let node = &mut nodes[index % count];
             self.assign(self.tasks[self.placed], node.node);
             node.rank = self.rank(node.node);
             self.placed += 1;
@@ -172,13 +175,13 @@ impl Placement<'_, '_, '_> {
             }
             // The first pass stays on a node until the next one ranks better, which levels the load. Later passes are
             // round-robin.
-            if at + 1 >= count || nodes[at + 1].rank < nodes[at].rank {
-                at += 1;
+            if index + 1 >= count || nodes[index + 1].rank < nodes[index].rank {
+                index += 1;
             }
             let mut tried = 0;
-            while nodes[at % count].full || !self.passes(nodes[at % count].node) {
-                nodes[at % count].full = true;
-                at += 1;
+            while nodes[index % count].full || !self.passes(nodes[index % count].node) {
+                nodes[index % count].full = true;
+                index += 1;
                 tried += 1;
                 if tried == count {
                     return placed;
@@ -193,9 +196,9 @@ impl Placement<'_, '_, '_> {
         let mut open: Vec<NodeKey> = nodes.iter().map(|candidate| candidate.node).collect();
         let mut placed = 0;
         while placed < wanted && self.placed < self.tasks.len() {
-            let Some(mut node) = self.draw(&mut open) else { break };
+            let Some(mut node) = self.pick_random(&mut open) else { break };
             if let Strategy::PowerOfTwo = self.ranking.strategy
-                && let Some(second) = self.draw(&mut open)
+                && let Some(second) = self.pick_random(&mut open)
                 && self.rank(second) < self.rank(node)
             {
                 node = second;
@@ -208,19 +211,19 @@ impl Placement<'_, '_, '_> {
     }
 
     /// Picks a random node that passes the filters, removing any that fail from `open`.
-    fn draw(&mut self, open: &mut Vec<NodeKey>) -> Option<NodeKey> {
+    fn pick_random(&mut self, open: &mut Vec<NodeKey>) -> Option<NodeKey> {
         while !open.is_empty() {
-            let drawn = self.draws.as_mut().map_or(0, |draws| draws.below(open.len() as u64) as usize);
-            if self.passes(open[drawn]) {
-                return Some(open[drawn]);
+            let index = self.rng.as_mut().map_or(0, |rng| rng.below(open.len() as u64) as usize);
+            if self.passes(open[index]) {
+                return Some(open[index]);
             }
-            open.swap_remove(drawn);
+            open.swap_remove(index);
         }
         None
     }
 
     /// Places each task on the currently best node, like Swarm Classic, which had no task groups.
-    fn fill_one_by_one(&mut self, nodes: &[Candidate], wanted: i64) -> i64 {
+    fn fill_greedily(&mut self, nodes: &[Candidate], wanted: i64) -> i64 {
         let mut open: BinaryHeap<_> = nodes.iter().cloned().map(Reverse).collect();
         let mut placed = 0;
         while placed < wanted && self.placed < self.tasks.len() {
@@ -276,7 +279,7 @@ impl Placement<'_, '_, '_> {
             candidates: self.candidates,
             of_service,
             active,
-            stopped: self.stopped,
+            stopped: self.rejections,
             policy: self.ranking.strategy.released_policy(),
         };
         self.mirror.hold(&task);

@@ -36,7 +36,7 @@ impl Rank {
 impl Policy {
     /// A lower bound on the rank of any node with this load, or `None` if the load gives no bound.
     #[inline]
-    pub(super) fn at_best(self, load: Load) -> Option<Rank> {
+    pub(super) fn rank_lower_bound(self, load: Load) -> Option<Rank> {
         match self {
             Policy::Swarm => Some(Rank([0, u64::from(load.of_service), u64::from(load.active)])),
             Policy::Spread | Policy::Binpack | Policy::Random => None,

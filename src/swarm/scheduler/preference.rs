@@ -7,7 +7,7 @@
 //!
 //! Source: control-plane.md §3.5, "Candidate collection"; SwarmKit's `nodeset.go`, `nodeheap.go`, `decision_tree.go`.
 
-use super::natural::natural;
+use super::natural::natural_cmp;
 use super::policy::Rank;
 use crate::swarm::object::constraint::label_of;
 use crate::swarm::object::{Node, NodeKey};
@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 /// The decision tree. Branch 0 is the root.
 #[derive(Debug)]
-pub(super) struct Tree {
+pub(super) struct DecisionTree {
     pub(super) branches: Vec<Branch>,
 }
 
@@ -45,22 +45,22 @@ pub(super) struct Leaf {
 pub(super) struct Candidate {
     pub(super) rank: Rank,
     /// Tie-breaker: the node's position in natural order. Always 0 when ties are resolved as in SwarmKit.
-    place: u32,
+    position: u32,
     pub(super) node: NodeKey,
     /// The node has failed a filter since it was collected.
     pub(super) full: bool,
 }
 
 impl Candidate {
-    pub(super) fn new(rank: Rank, place: usize, node: NodeKey) -> Self {
-        let place = u32::try_from(place).expect("limits keep every table below 2^32 rows");
-        Self { rank, place, node, full: false }
+    pub(super) fn new(rank: Rank, position: usize, node: NodeKey) -> Self {
+        let position = u32::try_from(position).expect("limits keep every table below 2^32 rows");
+        Self { rank, position, node, full: false }
     }
 }
 
 impl Ord for Candidate {
     fn cmp(&self, other: &Self) -> Ordering {
-        (self.rank, self.place).cmp(&(other.rank, other.place))
+        (self.rank, self.position).cmp(&(other.rank, other.position))
     }
 }
 
@@ -93,7 +93,7 @@ impl Leaf {
     /// Replaces the worst candidate with a better one.
     pub(super) fn replace_worst(&mut self, candidate: Candidate) {
         self.nodes[0] = candidate;
-        self.sink(0, self.nodes.len());
+        self.sift_down(0, self.nodes.len());
     }
 
     /// Makes the next [`order`](Self::order) rank the nodes again.
@@ -119,35 +119,35 @@ impl Leaf {
                 }
             }
             for at in (0..self.nodes.len() / 2).rev() {
-                self.sink(at, self.nodes.len());
+                self.sift_down(at, self.nodes.len());
             }
         }
         for end in (1..self.nodes.len()).rev() {
             self.nodes.swap(0, end);
-            self.sink(0, end);
+            self.sift_down(0, end);
         }
     }
 
     /// Sifts the element at `at` down within the first `end` elements of the heap.
-    fn sink(&mut self, mut at: usize, end: usize) {
+    fn sift_down(&mut self, mut at: usize, end: usize) {
         loop {
-            let mut below = 2 * at + 1;
-            if below >= end {
+            let mut child = 2 * at + 1;
+            if child >= end {
                 return;
             }
-            if below + 1 < end && self.nodes[below] < self.nodes[below + 1] {
-                below += 1;
+            if child + 1 < end && self.nodes[child] < self.nodes[child + 1] {
+                child += 1;
             }
-            if self.nodes[at] >= self.nodes[below] {
+            if self.nodes[at] >= self.nodes[child] {
                 return;
             }
-            self.nodes.swap(at, below);
-            at = below;
+            self.nodes.swap(at, child);
+            at = child;
         }
     }
 }
 
-impl Tree {
+impl DecisionTree {
     pub(super) fn new() -> Self {
         Self { branches: vec![Branch::default()] }
     }
@@ -165,12 +165,12 @@ impl Tree {
 
     fn child(&mut self, parent: usize, value: &str) -> usize {
         let children = &self.branches[parent].children;
-        match children.binary_search_by(|&child| natural(&self.branches[child].value, value)) {
-            Ok(place) => children[place],
-            Err(place) => {
+        match children.binary_search_by(|&child| natural_cmp(&self.branches[child].value, value)) {
+            Ok(index) => children[index],
+            Err(index) => {
                 let child = self.branches.len();
                 self.branches.push(Branch { value: value.into(), ..Branch::default() });
-                self.branches[parent].children.insert(place, child);
+                self.branches[parent].children.insert(index, child);
                 child
             }
         }

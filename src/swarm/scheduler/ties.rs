@@ -34,7 +34,7 @@ impl Ties {
 
     /// Reorders `items` from insertion order to Go's map iteration order, unless ties are natural. `grown` means that
     /// the map has held more than eight entries.
-    pub(super) fn walk<T>(&mut self, items: &mut [T], grown: bool) {
+    pub(super) fn map_order<T>(&mut self, items: &mut [T], grown: bool) {
         let Ties::Shuffled(stream) = self else { return };
         if grown || items.len() > GROUP {
             stream.shuffle(items);
@@ -45,25 +45,25 @@ impl Ties {
         }
     }
 
-    /// Like [`Self::walk`] for the nodes. The natural order is shared rather than copied.
-    pub(super) fn nodes(&mut self, natural: &Arc<Vec<NodeKey>>, slots: &Slots) -> Arc<Vec<NodeKey>> {
+    /// Like [`Self::map_order`] for the nodes. The natural order is shared rather than copied.
+    pub(super) fn nodes(&mut self, natural: &Arc<Vec<NodeKey>>, slots: &MapSlots) -> Arc<Vec<NodeKey>> {
         let Ties::Shuffled(stream) = self else { return natural.clone() };
-        let mut places = slots.0.clone();
-        if places.len() > GROUP {
-            stream.shuffle(&mut places);
-        } else if !places.is_empty() {
-            places.resize(GROUP, None);
-            places.rotate_left(stream.below(GROUP as u64) as usize);
+        let mut entries = slots.0.clone();
+        if entries.len() > GROUP {
+            stream.shuffle(&mut entries);
+        } else if !entries.is_empty() {
+            entries.resize(GROUP, None);
+            entries.rotate_left(stream.below(GROUP as u64) as usize);
         }
-        Arc::new(places.into_iter().flatten().collect())
+        Arc::new(entries.into_iter().flatten().collect())
     }
 }
 
 /// The slots of SwarmKit's node map. More than eight means that the map has grown.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Slots(Vec<Option<NodeKey>>);
+pub(super) struct MapSlots(Vec<Option<NodeKey>>);
 
-impl Slots {
+impl MapSlots {
     /// Puts a new node in the first free slot.
     pub(super) fn add(&mut self, node: NodeKey) {
         match self.0.iter_mut().find(|slot| slot.is_none()) {
@@ -88,13 +88,13 @@ mod tests {
     use crate::engine::Seed;
 
     /// How often each order occurs in `walks` iterations over the map.
-    fn orders(slots: &Slots, walks: u64) -> Vec<(Vec<u32>, usize)> {
+    fn orders(slots: &MapSlots, walks: u64) -> Vec<(Vec<u32>, usize)> {
         let natural = Arc::new(Vec::new());
         let mut ties = Ties::Shuffled(Seed(5).stream("ties", &walks));
         let mut seen: Vec<(Vec<u32>, usize)> = Vec::new();
         for _ in 0..walks {
             let order: Vec<u32> = ties.nodes(&natural, slots).iter().map(|node| node.0).collect();
-            match seen.iter_mut().find(|(known, _)| *known == order) {
+            match seen.iter_mut().find(|(existing, _)| *existing == order) {
                 Some((_, times)) => *times += 1,
                 None => seen.push((order, 1)),
             }
@@ -103,15 +103,15 @@ mod tests {
         seen
     }
 
-    fn map(nodes: std::ops::Range<u32>) -> Slots {
-        let mut slots = Slots::default();
+    fn map(nodes: std::ops::Range<u32>) -> MapSlots {
+        let mut slots = MapSlots::default();
         nodes.for_each(|node| slots.add(NodeKey(node)));
         slots
     }
 
     #[test]
-    fn a_small_map_is_walked_round_from_anywhere() {
-        let times = |slots: &Slots| -> Vec<(Vec<u32>, usize)> {
+    fn a_small_map_iterates_from_a_random_slot() {
+        let times = |slots: &MapSlots| -> Vec<(Vec<u32>, usize)> {
             // Rounded to eighths.
             orders(slots, 8000).into_iter().map(|(order, times)| (order, (times + 500) / 1000)).collect()
         };
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn a_map_that_has_grown_has_no_order() {
+    fn a_grown_map_iterates_in_uniform_order() {
         let mut slots = map(0..9);
         (2..9).for_each(|node| slots.remove(NodeKey(node)));
         let seen = orders(&slots, 1000);
@@ -139,12 +139,12 @@ mod tests {
     }
 
     #[test]
-    fn what_was_just_put_in_is_walked_the_same_way() {
+    fn a_slice_is_reordered_like_a_small_map() {
         let mut ties = Ties::Shuffled(Seed(6).stream("ties", &()));
         let mut first = [0; 3];
         for _ in 0..8000 {
             let mut items = [0, 1, 2];
-            ties.walk(&mut items, false);
+            ties.map_order(&mut items, false);
             first[items[0]] += 1;
         }
         assert_eq!(first.map(|times| (times + 500) / 1000), [6, 1, 1]);

@@ -13,7 +13,7 @@ use std::sync::Arc;
 pub struct LineageId(pub u32);
 
 /// Number of states cached for lagging members. A member further behind computes its own.
-const KEPT: usize = 64;
+const CACHED_STATES: usize = 64;
 
 /// The applied entries and recent states of one cluster.
 #[derive(Clone, Debug, Default)]
@@ -41,10 +41,10 @@ impl EntryLog {
         self.full.len() * CHUNK + self.last.len()
     }
 
-    fn get(&self, place: usize) -> Option<(u64, u64)> {
-        match self.full.get(place / CHUNK) {
-            Some(chunk) => chunk.get(place % CHUNK).copied(),
-            None => self.last.get(place - self.full.len() * CHUNK).copied(),
+    fn get(&self, position: usize) -> Option<(u64, u64)> {
+        match self.full.get(position / CHUNK) {
+            Some(chunk) => chunk.get(position % CHUNK).copied(),
+            None => self.last.get(position - self.full.len() * CHUNK).copied(),
         }
     }
 
@@ -80,12 +80,12 @@ impl Lineage {
     ///
     /// Returns the different entry that another member applied at this index, which violates State Machine Safety.
     pub fn check(&mut self, index: u64, term: u64, proposal: u64) -> Result<(), (u64, u64)> {
-        let place = usize::try_from(index - 1).expect("limits keep the log short");
-        match self.entries.get(place) {
-            Some(known) if known == (term, proposal) => Ok(()),
-            Some(known) => Err(known),
+        let position = usize::try_from(index - 1).expect("limits keep the log short");
+        match self.entries.get(position) {
+            Some(applied) if applied == (term, proposal) => Ok(()),
+            Some(applied) => Err(applied),
             None => {
-                assert_eq!(place, self.entries.len(), "members apply entries in order");
+                assert_eq!(position, self.entries.len(), "members apply entries in order");
                 self.entries.push((term, proposal));
                 Ok(())
             }
@@ -102,8 +102,8 @@ impl Lineage {
 
     /// The index and term of the last applied entry with a term lower than `term`.
     pub fn last_before(&self, term: u64) -> Option<(u64, u64)> {
-        let places = (0..self.entries.len()).rev();
-        let mut entries = places.filter_map(|place| Some((place as u64 + 1, self.entries.get(place)?.0)));
+        let positions = (0..self.entries.len()).rev();
+        let mut entries = positions.filter_map(|position| Some((position as u64 + 1, self.entries.get(position)?.0)));
         entries.find(|(_, committed)| *committed < term)
     }
 
@@ -119,7 +119,7 @@ impl Lineage {
             return;
         }
         self.states.push_back(state);
-        if self.states.len() > KEPT {
+        if self.states.len() > CACHED_STATES {
             self.states.pop_front();
         }
     }

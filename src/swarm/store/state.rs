@@ -160,8 +160,8 @@ impl State {
 
     /// Returns a node's id, even if the node has been removed.
     pub fn node_id(&self, node: NodeKey) -> Option<Id> {
-        let there = self.nodes.get(node).map(|node| node.id);
-        there.or_else(|| self.gone_nodes.iter().find(|(key, _)| *key == node).map(|(_, id)| *id))
+        let current = self.nodes.get(node).map(|node| node.id);
+        current.or_else(|| self.gone_nodes.iter().find(|(key, _)| *key == node).map(|(_, id)| *id))
     }
 
     /// Returns a node's Raft member.
@@ -187,7 +187,7 @@ impl State {
     /// Applies a committed Raft membership change.
     pub fn apply_member(&mut self, kind: ConfChangeKind, member: Member) {
         let members = Arc::make_mut(&mut self.members);
-        members.retain(|known| known.raft != member.raft);
+        members.retain(|existing| existing.raft != member.raft);
         if kind == ConfChangeKind::RemoveMember {
             Arc::make_mut(&mut self.removed_members).insert(member.raft);
         } else {
@@ -262,8 +262,8 @@ fn index_insert(index: &mut Table<NodeKey, Arc<Vec<TaskKey>>>, owner: NodeKey, t
     let inserted = index.update(owner, |keys| {
         let keys = Arc::make_mut(keys);
         // The task is almost always the newest, so this usually appends.
-        let place = keys.partition_point(|&key| key < task);
-        keys.insert(place, task);
+        let position = keys.partition_point(|&key| key < task);
+        keys.insert(position, task);
     });
     if inserted.is_none() {
         index.put(owner, Arc::new(vec![task]));
@@ -273,8 +273,8 @@ fn index_insert(index: &mut Table<NodeKey, Arc<Vec<TaskKey>>>, owner: NodeKey, t
 fn index_remove(index: &mut Table<NodeKey, Arc<Vec<TaskKey>>>, owner: NodeKey, task: TaskKey) {
     let empty = index.update(owner, |keys| {
         let keys = Arc::make_mut(keys);
-        if let Ok(place) = keys.binary_search(&task) {
-            keys.remove(place);
+        if let Ok(position) = keys.binary_search(&task) {
+            keys.remove(position);
         }
         keys.is_empty()
     });

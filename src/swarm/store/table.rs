@@ -8,10 +8,10 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 
 /// Number of rows per chunk, and of chunks per block.
-const FAN: usize = 16;
+const FANOUT: usize = 16;
 
-type Chunk<T> = [Option<T>; FAN];
-type Block<T> = [Option<Arc<Chunk<T>>>; FAN];
+type Chunk<T> = [Option<T>; FANOUT];
+type Block<T> = [Option<Arc<Chunk<T>>>; FANOUT];
 type BlockList<T> = Vec<Option<Arc<Block<T>>>>;
 
 /// A map from sequential keys to rows. Keys are never reused.
@@ -43,12 +43,12 @@ impl<T> Blocks<T> {
 
     /// The entry for a block, growing the list if needed.
     #[inline]
-    fn place(&mut self, block: usize) -> &mut Option<Arc<Block<T>>> {
-        if block == 0 { &mut self.first } else { self.later_place(block - 1) }
+    fn entry_mut(&mut self, block: usize) -> &mut Option<Arc<Block<T>>> {
+        if block == 0 { &mut self.first } else { self.rest_entry_mut(block - 1) }
     }
 
     #[inline(never)]
-    fn later_place(&mut self, index: usize) -> &mut Option<Arc<Block<T>>> {
+    fn rest_entry_mut(&mut self, index: usize) -> &mut Option<Arc<Block<T>>> {
         let rest = Arc::make_mut(self.rest.get_or_insert_default());
         while rest.len() <= index {
             rest.push(None);
@@ -58,8 +58,8 @@ impl<T> Blocks<T> {
 }
 
 /// Splits an index into (block, chunk, row).
-fn place(index: usize) -> (usize, usize, usize) {
-    (index / (FAN * FAN), index / FAN % FAN, index % FAN)
+fn split_index(index: usize) -> (usize, usize, usize) {
+    (index / (FANOUT * FANOUT), index / FANOUT % FANOUT, index % FANOUT)
 }
 
 impl<K: Key, T: Clone> Default for Table<K, T> {
@@ -86,15 +86,16 @@ impl<K: Key, T: Clone> Table<K, T> {
 
     /// Returns the row, if it exists.
     pub fn get(&self, key: K) -> Option<&T> {
-        let (block, chunk, row) = place(key.index());
+        let (block, chunk, row) = split_index(key.index());
         self.blocks.get(block)?.as_ref()?[chunk].as_ref()?[row].as_ref()
     }
 
     /// Inserts or replaces a row. A new key must be greater than all previous ones.
     pub fn put(&mut self, key: K, value: T) {
-        let (block, chunk, row) = place(key.index());
-        let chunks = Arc::make_mut(self.blocks.place(block).get_or_insert_with(|| Arc::new([const { None }; FAN])));
-        let rows = Arc::make_mut(chunks[chunk].get_or_insert_with(|| Arc::new([const { None }; FAN])));
+        let (block, chunk, row) = split_index(key.index());
+        let chunks =
+            Arc::make_mut(self.blocks.entry_mut(block).get_or_insert_with(|| Arc::new([const { None }; FANOUT])));
+        let rows = Arc::make_mut(chunks[chunk].get_or_insert_with(|| Arc::new([const { None }; FANOUT])));
         if rows[row].replace(value).is_none() {
             self.len += 1;
         }
@@ -104,23 +105,23 @@ impl<K: Key, T: Clone> Table<K, T> {
     /// Modifies a row in place, copying its chunk if it is shared.
     pub fn update<R>(&mut self, key: K, change: impl FnOnce(&mut T) -> R) -> Option<R> {
         self.get(key)?;
-        let (block, chunk, row) = place(key.index());
-        let chunks = Arc::make_mut(self.blocks.place(block).as_mut()?);
+        let (block, chunk, row) = split_index(key.index());
+        let chunks = Arc::make_mut(self.blocks.entry_mut(block).as_mut()?);
         Arc::make_mut(chunks[chunk].as_mut()?)[row].as_mut().map(change)
     }
 
     /// Removes and returns a row.
     pub fn remove(&mut self, key: K) -> Option<T> {
         self.get(key)?;
-        let (block, chunk, row) = place(key.index());
-        let chunks = Arc::make_mut(self.blocks.place(block).as_mut()?);
+        let (block, chunk, row) = split_index(key.index());
+        let chunks = Arc::make_mut(self.blocks.entry_mut(block).as_mut()?);
         let rows = Arc::make_mut(chunks[chunk].as_mut()?);
         let value = rows[row].take();
         self.len -= 1;
         if rows.iter().all(Option::is_none) {
             chunks[chunk] = None;
             if chunks.iter().all(Option::is_none) {
-                *self.blocks.place(block) = None;
+                *self.blocks.entry_mut(block) = None;
             }
         }
         value
@@ -154,7 +155,7 @@ impl<'a, T> Rows<'a, T> {
 
     /// The index of the row that was returned last.
     fn index(&self) -> usize {
-        self.chunks * FAN - self.rest.len() - 1
+        self.chunks * FANOUT - self.rest.len() - 1
     }
 }
 
@@ -167,11 +168,11 @@ impl<'a, T> Iterator for Rows<'a, T> {
             if let Some(row) = self.rest.find_map(Option::as_ref) {
                 return Some(row);
             }
-            let Some(block) = self.blocks.get(self.chunks / FAN)? else {
-                self.chunks += FAN;
+            let Some(block) = self.blocks.get(self.chunks / FANOUT)? else {
+                self.chunks += FANOUT;
                 continue;
             };
-            if let Some(chunk) = &block[self.chunks % FAN] {
+            if let Some(chunk) = &block[self.chunks % FANOUT] {
                 self.rest = chunk.iter();
             }
             self.chunks += 1;
@@ -185,7 +186,7 @@ impl<K: Key, T> Table<K, Arc<T>> {
         let mut diff_block = |block: usize, new: Option<&Block<Arc<T>>>, old: Option<&Block<Arc<T>>>| {
             each_unshared(entries(new), entries(old), |chunk, new, old| {
                 each_unshared(entries(new), entries(old), |row, _, _| {
-                    report(K::from_index((block * FAN + chunk) * FAN + row))
+                    report(K::from_index((block * FANOUT + chunk) * FANOUT + row))
                 });
             });
         };
@@ -198,7 +199,7 @@ impl<K: Key, T> Table<K, Arc<T>> {
     }
 }
 
-fn entries<T>(part: Option<&[T; FAN]>) -> &[T] {
+fn entries<T>(part: Option<&[T; FANOUT]>) -> &[T] {
     match part {
         Some(part) => part,
         None => &[],
@@ -220,7 +221,7 @@ mod tests {
     use crate::swarm::object::TaskKey;
 
     #[test]
-    fn what_is_gone_leaves_nothing_behind() {
+    fn empty_chunks_are_freed() {
         let mut table: Table<TaskKey, u32> = Table::default();
         for value in 0..1000 {
             table.put(TaskKey(value), value);

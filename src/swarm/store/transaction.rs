@@ -180,53 +180,53 @@ impl<'a> Transaction<'a> {
         self.changes
     }
 
-    fn record(&mut self, change: Change, why: Why) {
+    fn record(&mut self, change: Change, reason: Why) {
         self.after.get_or_insert_with(|| self.before.clone()).apply(&change);
-        self.changes.push((change, why));
+        self.changes.push((change, reason));
     }
 
     /// Creates or replaces the cluster object.
-    pub fn put_cluster(&mut self, mut cluster: Cluster, why: Why) {
+    pub fn put_cluster(&mut self, mut cluster: Cluster, reason: Why) {
         if self.state().cluster.is_none() {
             cluster.meta.created_at = self.wall;
         }
         cluster.meta.version = self.version;
         cluster.meta.updated_at = self.wall;
-        self.record(Change::Cluster(Arc::new(cluster)), why);
+        self.record(Change::Cluster(Arc::new(cluster)), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a node.
-    pub fn put_node(&mut self, mut node: Node, why: Why) {
+    pub fn put_node(&mut self, mut node: Node, reason: Why) {
         if self.state().nodes.get(node.key).is_none() {
             node.meta.created_at = self.wall;
         }
         node.meta.version = self.version;
         node.meta.updated_at = self.wall;
-        self.record(Change::Node(Arc::new(node)), why);
+        self.record(Change::Node(Arc::new(node)), reason);
     }
 
     /// Deletes a node.
-    pub fn remove_node(&mut self, key: NodeKey, why: Why) {
-        self.record(Change::RemoveNode(key), why);
+    pub fn remove_node(&mut self, key: NodeKey, reason: Why) {
+        self.record(Change::RemoveNode(key), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a service.
-    pub fn put_service(&mut self, mut service: Service, why: Why) {
+    pub fn put_service(&mut self, mut service: Service, reason: Why) {
         if self.state().services.get(service.key).is_none() {
             service.meta.created_at = self.wall;
         }
         service.meta.version = self.version;
         service.meta.updated_at = self.wall;
-        self.record(Change::Service(Arc::new(service)), why);
+        self.record(Change::Service(Arc::new(service)), reason);
     }
 
     /// Deletes a service.
-    pub fn remove_service(&mut self, key: ServiceKey, why: Why) {
-        self.record(Change::RemoveService(key), why);
+    pub fn remove_service(&mut self, key: ServiceKey, reason: Why) {
+        self.record(Change::RemoveService(key), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a task.
-    pub fn put_task(&mut self, mut task: Task, why: Why) {
+    pub fn put_task(&mut self, mut task: Task, reason: Why) {
         if self.state().tasks.get(task.key).is_none() {
             task.meta.created_at = self.wall;
         }
@@ -237,41 +237,41 @@ impl<'a> Transaction<'a> {
         }
         task.meta.version = self.version;
         task.meta.updated_at = self.wall;
-        self.record(Change::Task(Arc::new(task)), why);
+        self.record(Change::Task(Arc::new(task)), reason);
     }
 
     /// Deletes a task.
-    pub fn remove_task(&mut self, key: TaskKey, why: Why) {
-        self.record(Change::RemoveTask(key), why);
+    pub fn remove_task(&mut self, key: TaskKey, reason: Why) {
+        self.record(Change::RemoveTask(key), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a network.
-    pub fn put_network(&mut self, mut network: Network, why: Why) {
+    pub fn put_network(&mut self, mut network: Network, reason: Why) {
         if self.state().networks.get(network.key).is_none() {
             network.meta.created_at = self.wall;
         }
         network.meta.version = self.version;
         network.meta.updated_at = self.wall;
-        self.record(Change::Network(Arc::new(network)), why);
+        self.record(Change::Network(Arc::new(network)), reason);
     }
 
     /// Deletes a network.
-    pub fn remove_network(&mut self, key: NetworkKey, why: Why) {
-        self.record(Change::RemoveNetwork(key), why);
+    pub fn remove_network(&mut self, key: NetworkKey, reason: Why) {
+        self.record(Change::RemoveNetwork(key), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a secret or a config.
-    pub fn put_file(&mut self, mut file: StoredFile, why: Why) {
+    pub fn put_file(&mut self, mut file: StoredFile, reason: Why) {
         if self.state().files.get(file.key).is_none() {
             file.meta.created_at = self.wall;
         }
         file.meta.version = self.version;
         file.meta.updated_at = self.wall;
-        self.record(Change::File(Arc::new(file)), why);
+        self.record(Change::File(Arc::new(file)), reason);
     }
 
     /// Deletes a secret or a config.
-    pub fn remove_file(&mut self, key: FileKey, why: Why) {
-        self.record(Change::RemoveFile(key), why);
+    pub fn remove_file(&mut self, key: FileKey, reason: Why) {
+        self.record(Change::RemoveFile(key), reason);
     }
 }

@@ -4,7 +4,7 @@ use super::event::{Body, Event};
 use super::{Env, Host};
 use crate::engine::Time;
 use crate::net::{Boot, HostId};
-use crate::swarm::agent::{Agent, AgentAlarm, AgentOutbox};
+use crate::swarm::agent::{Agent, AgentOutbox, AgentTimer};
 use crate::swarm::dispatcher::{Route, ToAgent, ToDispatcher};
 use crate::swarm::manager::context::no_leader;
 
@@ -14,14 +14,14 @@ impl Host {
         env.send(self.id, self.boot, agent, None, no_leader(agent));
     }
 
-    pub(super) fn relay_down(&mut self, from: HostId, route: Route, message: &ToAgent, env: &mut Env) {
+    pub(super) fn relay_to_agent(&mut self, from: HostId, route: Route, message: &ToAgent, env: &mut Env) {
         if route.host != self.id {
             env.send(self.id, self.boot, route.host, None, Body::ToAgent { route, message: message.clone() });
             return;
         }
         // Ignore late messages from a manager that the agent is no longer connected to.
-        let by = route.via.unwrap_or(from);
-        if self.agent.as_ref().is_some_and(|agent| agent.speaks_with(by) || from == by) {
+        let manager = route.via.unwrap_or(from);
+        if self.agent.as_ref().is_some_and(|agent| agent.speaks_with(manager) || from == manager) {
             self.agent_do(env, |agent, now, out| agent.receive(message, now, out));
             match message {
                 ToAgent::Registered { news, .. } => {
@@ -39,11 +39,11 @@ impl Host {
         }
     }
 
-    pub(super) fn agent_alarm(&mut self, boot: Boot, alarm: AgentAlarm, env: &mut Env) {
+    pub(super) fn on_agent_timer(&mut self, boot: Boot, timer: AgentTimer, env: &mut Env) {
         if self.is_paused() {
-            self.defer(Event::Agent(self.id, boot, alarm));
-        } else if self.runs(boot) && self.agent.as_ref().is_some_and(|agent| !agent.ignores(alarm)) {
-            self.agent_do(env, |agent, now, out| agent.alarm(alarm, now, out));
+            self.defer(Event::Agent(self.id, boot, timer));
+        } else if self.is_current_boot(boot) && self.agent.as_ref().is_some_and(|agent| !agent.is_stale(timer)) {
+            self.agent_do(env, |agent, now, out| agent.alarm(timer, now, out));
         }
     }
 
@@ -58,7 +58,7 @@ impl Host {
         if had_session && agent.session() != session {
             self.engine.close_logs();
         }
-        self.agent_outputs(&mut out, env);
+        self.apply_agent_outputs(&mut out, env);
         env.agent_outbox = Some(out);
         if registered {
             self.node_is_in(env);
@@ -67,14 +67,14 @@ impl Host {
 
     /// Carries out the agent's outputs.
     pub fn agent_drain(&mut self, mut out: AgentOutbox, env: &mut Env) {
-        self.agent_outputs(&mut out, env);
+        self.apply_agent_outputs(&mut out, env);
     }
 
     /// Empties the outbox, which keeps its capacity for the next event.
-    fn agent_outputs(&mut self, out: &mut AgentOutbox, env: &mut Env) {
+    fn apply_agent_outputs(&mut self, out: &mut AgentOutbox, env: &mut Env) {
         let now = env.kernel.now();
-        for &(at, alarm) in &out.alarms {
-            env.kernel.schedule_in(self.clock.timer(at - now), Event::Agent(self.id, self.boot, alarm));
+        for &(at, timer) in &out.alarms {
+            env.kernel.schedule_in(self.clock.timer(at - now), Event::Agent(self.id, self.boot, timer));
         }
         out.alarms.clear();
         for (manager, mut message) in out.sends.drain(..) {
@@ -90,13 +90,13 @@ impl Host {
             env.send(self.id, self.boot, manager, None, Body::ToDispatcher { route, message });
         }
         if out.managers_changed || out.desired_role.is_some() || !out.actions.is_empty() || !out.logs.is_empty() {
-            self.agent_orders(out, env);
+            self.apply_local_actions(out, env);
         }
     }
 
     /// Carries out the agent's requests to the local daemon.
     #[inline(never)]
-    fn agent_orders(&mut self, out: &mut AgentOutbox, env: &mut Env) {
+    fn apply_local_actions(&mut self, out: &mut AgentOutbox, env: &mut Env) {
         let AgentOutbox { actions, managers_changed, desired_role, logs, .. } = out;
         if std::mem::take(managers_changed)
             && let (Some(agent), Some(node)) = (&self.agent, &mut self.disk.node)
@@ -107,10 +107,10 @@ impl Host {
             if let crate::swarm::agent::Action::Start { task, .. } = &action {
                 env.check_start(self.id, task);
             }
-            self.engine_do(env, |engine, around, out| engine.act(action, around, out));
+            self.engine_do(env, |engine, cx, out| engine.act(action, cx, out));
         }
         for order in logs.drain(..) {
-            self.engine_do(env, |engine, around, out| engine.log_order(&order, around, out));
+            self.engine_do(env, |engine, cx, out| engine.log_order(&order, cx, out));
         }
         if let Some(role) = desired_role.take() {
             self.role_wanted(role, env);

@@ -4,7 +4,7 @@
 //! the run and is reported with its name, event and seed.
 //!
 //! Raft's invariants are in `raft`, those for certificates and tokens in `security`, and those for a single store or
-//! leader in `swarm::invariants`. The newest store is also checked in full every [`LOOK_SPACING`] events.
+//! leader in `swarm::invariants`. The newest store is also checked in full every [`FULL_CHECK_INTERVAL`] events.
 //!
 //! Source: raft-and-security.md §10 (5) and control-plane.md §12 (1-5, 10, 12, 26, and the part of 11 that a node has
 //! not been down for long). Invariants 24 and 25 are checked in `raft`, and 23 in `security`.
@@ -16,10 +16,12 @@ mod views;
 
 use crate::swarm::invariants;
 pub use crate::swarm::invariants::LeaderChecks;
-pub(super) use crate::swarm::invariants::QUIET;
+pub(super) use crate::swarm::invariants::QUIET_PERIOD;
 
+#[doc(hidden)]
+pub use self::InvariantViolation as Violation;
 use super::Env;
-use super::record::What;
+use super::record::TraceEvent;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Cluster, Mode, Network, Node, NodeState, Task, TaskState};
@@ -28,16 +30,16 @@ use std::fmt;
 use std::sync::Arc;
 
 /// Base number of events between two full checks.
-pub(super) const LOOK_SPACING: u64 = 2_000;
+pub(super) const FULL_CHECK_INTERVAL: u64 = 2_000;
 /// Additional events between full checks for each host.
-pub(super) const LOOK_SPACING_PER_HOST: u64 = 200;
+pub(super) const FULL_CHECK_INTERVAL_PER_HOST: u64 = 200;
 
 /// Maximum number of changes in one proposal from a control loop.
 const MAX_CHANGES: usize = 200;
 
 /// An invariant violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
+pub struct InvariantViolation {
     /// The invariant's name.
     pub invariant: &'static str,
     /// What was observed.
@@ -52,7 +54,7 @@ pub struct Violation {
     pub restored: Option<HostId>,
 }
 
-impl fmt::Display for Violation {
+impl fmt::Display for InvariantViolation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
@@ -65,9 +67,9 @@ impl fmt::Display for Violation {
 /// The state that the checks need.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Checks {
-    pub(super) violation: Option<Violation>,
-    raft: raft::Facts,
-    security: security::Seen,
+    pub(super) violation: Option<InvariantViolation>,
+    raft: raft::RaftChecks,
+    security: security::SecurityChecks,
     rotating: bool,
     mismatch: Option<election::Mismatch>,
 }
@@ -85,15 +87,15 @@ impl Env {
             }
             let (event, at, seed) = (self.kernel.current(), self.kernel.now(), self.seed.0);
             Arc::make_mut(&mut self.checks).violation =
-                Some(Violation { invariant, detail, event, at, seed, restored });
+                Some(InvariantViolation { invariant, detail, event, at, seed, restored });
         }
     }
 
     /// State Machine Safety: no two managers apply different entries at one index.
     pub fn check_applied(&mut self, host: HostId, lineage: LineageId, index: u64, term: u64, proposal: u64) {
-        if let Err((known_term, known)) = self.lineages[lineage.0 as usize].check(index, term, proposal) {
+        if let Err((other_term, other_proposal)) = self.lineages[lineage.0 as usize].check(index, term, proposal) {
             let detail = format!(
-                "{} applies proposal {proposal} of term {term} at index {index}, where another manager applied proposal {known} of term {known_term}",
+                "{} applies proposal {proposal} of term {term} at index {index}, where another manager applied proposal {other_proposal} of term {other_term}",
                 self.name(host)
             );
             self.violate("State Machine Safety", detail);
@@ -101,11 +103,11 @@ impl Env {
     }
 
     /// Checks the task state machine's invariants for one change.
-    pub fn check_change(&mut self, host: HostId, event: &StoreEvent, why: Why) {
+    pub fn check_change(&mut self, host: HostId, event: &StoreEvent, reason: Why) {
         let StoreEvent::Task { old, new: Some(new) } = event else { return };
-        if let Some(broken) = broken_by(old.as_deref(), new, why) {
+        if let Some(invariant) = task_violation(old.as_deref(), new, reason) {
             let detail = format!(
-                "{}.{} ({}): {:?}/{:?} to {:?}/{:?}, written because of {why:?}, applied by {}",
+                "{}.{} ({}): {:?}/{:?} to {:?}/{:?}, written because of {reason:?}, applied by {}",
                 new.service_name,
                 new.slot,
                 new.id,
@@ -115,37 +117,38 @@ impl Env {
                 new.desired,
                 self.name(host)
             );
-            self.violate(broken, detail);
+            self.violate(invariant, detail);
         }
     }
 
     /// Records the start or completion of a root CA rotation.
     fn record_rotation(&mut self, cluster: &Cluster) {
-        let under_way = cluster.root_rotation.is_some();
-        if std::mem::replace(&mut Arc::make_mut(&mut self.checks).rotating, under_way) != under_way {
-            self.record(What::RootRotation { done: !under_way });
+        let in_progress = cluster.root_rotation.is_some();
+        if std::mem::replace(&mut Arc::make_mut(&mut self.checks).rotating, in_progress) != in_progress {
+            self.record(TraceEvent::RootRotation { done: !in_progress });
         }
     }
 
     /// Invariant 26: a control loop's proposal has at most [`MAX_CHANGES`] changes.
     pub fn check_size(&mut self, changes: &[(crate::swarm::store::Change, Why)]) {
-        let by_a_loop = !changes.iter().any(|(_, why)| matches!(why, Why::Request | Why::Setup | Why::Joined));
-        if changes.len() > MAX_CHANGES && by_a_loop {
+        let from_control_loop =
+            !changes.iter().any(|(_, reason)| matches!(reason, Why::Request | Why::Setup | Why::Joined));
+        if changes.len() > MAX_CHANGES && from_control_loop {
             self.violate("a batch has at most 200 changes", format!("{} changes at once", changes.len()));
         }
     }
 
     /// Checks the invariants of a whole store.
     pub fn check_whole(&mut self, state: &State) {
-        if let Some((broken, detail)) = invariants::broken_whole(state) {
-            self.violate(broken, detail);
+        if let Some((invariant, detail)) = invariants::check_store(state) {
+            self.violate(invariant, detail);
         }
     }
 
     /// Reports a violation that the leader's own checks found, if any.
     pub fn check_found(&mut self, found: Option<(&'static str, String)>) {
-        if let Some((broken, detail)) = found {
-            self.violate(broken, detail);
+        if let Some((invariant, detail)) = found {
+            self.violate(invariant, detail);
         }
     }
 
@@ -160,16 +163,16 @@ impl Env {
 
     /// Checks a committed change and records it in the trace.
     #[deprecated(note = "the simulator does not use it")]
-    pub fn record_change(&mut self, event: &StoreEvent, why: Why, state: &State) {
-        if let Some((broken, detail)) = invariants::broken_by(event, why, state) {
-            self.violate(broken, detail);
+    pub fn record_change(&mut self, event: &StoreEvent, reason: Why, state: &State) {
+        if let Some((invariant, detail)) = invariants::check_change(event, reason, state) {
+            self.violate(invariant, detail);
         }
-        self.trace_change(event, why, state, &[]);
+        self.trace_change(event, reason, state, &[]);
     }
 
     /// Like [`Self::record_change`], without the checks that the leader has already made. `state` may include the rest
     /// of `proposal`.
-    pub(super) fn trace_change(&mut self, event: &StoreEvent, why: Why, state: &State, proposal: &[StoreEvent]) {
+    pub(super) fn trace_change(&mut self, event: &StoreEvent, reason: Why, state: &State, proposal: &[StoreEvent]) {
         match event {
             StoreEvent::Cluster(cluster) => {
                 self.check_root(cluster, state);
@@ -179,7 +182,7 @@ impl Env {
             StoreEvent::Network { old, new } => self.record_network(old.as_deref(), new.as_deref()),
             StoreEvent::File { old, new } => {
                 let Some(file) = new.as_ref().or(old.as_ref()) else { return };
-                self.record(What::Object {
+                self.record(TraceEvent::Object {
                     kind: file.kind.noun(),
                     name: file.name().clone(),
                     change: match (old, new) {
@@ -197,10 +200,10 @@ impl Env {
                     .map(|_| new.spec.availability.as_str());
                 let state_changed = old.as_ref().is_none_or(|old| old.status.state != new.status.state);
                 if state_changed && new.status.state == NodeState::Down {
-                    self.keys_will_be_missed();
+                    self.schedule_key_checks();
                 }
                 if state_changed || availability.is_some() {
-                    self.record(What::Node {
+                    self.record(TraceEvent::Node {
                         node: new.key,
                         name: self.names[new.host.index()].clone(),
                         state: new.status.state,
@@ -209,13 +212,13 @@ impl Env {
                         joined: old.is_none(),
                     });
                 }
-                if let Some(change) = old.as_ref().and_then(|old| wanted_of(old, new)) {
+                if let Some(change) = old.as_ref().and_then(|old| describe_node_change(old, new)) {
                     let name = self.names[new.host.index()].clone();
-                    self.remark(What::NodeWanted { name, change: change.into() });
+                    self.remark(TraceEvent::NodeWanted { name, change: change.into() });
                 }
             }
             StoreEvent::Node { old: Some(old), new: None } => {
-                self.record(What::NodeRemoved { node: old.key, name: old.display_name().into() });
+                self.record(TraceEvent::NodeRemoved { node: old.key, name: old.display_name().into() });
             }
             StoreEvent::Node { .. } => {}
             StoreEvent::Service { old, new: Some(new) } => {
@@ -230,7 +233,7 @@ impl Env {
                     !Arc::ptr_eq(old, new) && (old.api != new.api || old.ports != new.ports)
                 });
                 if old.is_none() || spec_changed || before != after {
-                    self.record(What::Service {
+                    self.record(TraceEvent::Service {
                         service: new.key,
                         name: new.name().clone(),
                         created: old.is_none(),
@@ -250,7 +253,7 @@ impl Env {
                 }
             }
             StoreEvent::Service { old: Some(old), new: None } => {
-                self.record(What::ServiceRemoved { name: old.name().clone() });
+                self.record(TraceEvent::ServiceRemoved { name: old.name().clone() });
             }
             StoreEvent::Service { .. } => {}
             StoreEvent::Task { old, new: Some(new) } => {
@@ -270,7 +273,7 @@ impl Env {
                 });
                 if !same {
                     let mode = state.services.get(new.service).map(|service| service.spec.mode);
-                    self.record(What::Task {
+                    self.record(TraceEvent::Task {
                         task: new.key,
                         id: new.id,
                         by_node: mode.map_or(new.slot == 0 && new.job_iteration.is_none(), Mode::is_by_node),
@@ -281,15 +284,15 @@ impl Env {
                         state: new.status.state,
                         desired: new.desired,
                         err: new.status.err.clone(),
-                        why,
+                        why: reason,
                     });
                 }
-                if let Why::Placed(_) = why {
+                if let Why::Placed(_) = reason {
                     self.check_placement(new, state);
                 }
             }
             StoreEvent::Task { old: Some(old), new: None } => {
-                self.record(What::TaskRemoved { service: old.service_name.clone(), slot: old.slot, why });
+                self.record(TraceEvent::TaskRemoved { service: old.service_name.clone(), slot: old.slot, why: reason });
             }
             StoreEvent::Task { .. } => {}
         }
@@ -308,7 +311,7 @@ impl Env {
         let pools = network.allocated.iter().flat_map(|state| state.pools.iter());
         let detail: Vec<String> = pools.map(|pool| pool.subnet.to_string()).collect();
         let detail = detail.join(", ").into();
-        self.record(What::Object { kind: "network", name: network.name().clone(), change, detail });
+        self.record(TraceEvent::Object { kind: "network", name: network.name().clone(), change, detail });
     }
 
     /// Checks that the scheduler chose a node that was ready and has enough resources.
@@ -343,28 +346,28 @@ impl Env {
 }
 
 /// The first invariant that a whole store violates, if any.
-pub(in crate::swarm) fn broken_whole(state: &State) -> Option<String> {
-    invariants::broken_whole(state).map(|(promise, detail)| format!("{promise}: {detail}"))
+pub(in crate::swarm) fn store_violation(state: &State) -> Option<String> {
+    invariants::check_store(state).map(|(invariant, detail)| format!("{invariant}: {detail}"))
 }
 
 /// The invariant that a committed change violates, if any. `state` already includes the change.
 #[cfg(test)]
-pub(in crate::swarm) fn broken_by_change(
+pub(in crate::swarm) fn change_violation(
     event: &StoreEvent,
-    why: Why,
+    reason: Why,
     state: &State,
 ) -> Option<(&'static str, String)> {
-    let of_task = match event {
+    let for_task = match event {
         StoreEvent::Task { old, new: Some(new) } => {
-            broken_by(old.as_deref(), new, why).map(|broken| (broken, new.name()))
+            task_violation(old.as_deref(), new, reason).map(|invariant| (invariant, new.name()))
         }
         _ => None,
     };
-    of_task.or_else(|| invariants::broken_by(event, why, state))
+    for_task.or_else(|| invariants::check_change(event, reason, state))
 }
 
 /// The task invariant that a change violates, if any.
-fn broken_by(old: Option<&Task>, new: &Task, why: Why) -> Option<&'static str> {
+fn task_violation(old: Option<&Task>, new: &Task, reason: Why) -> Option<&'static str> {
     if new.status.state == TaskState::Remove {
         return Some("\"remove\" is desired, never observed");
     }
@@ -390,7 +393,7 @@ fn broken_by(old: Option<&Task>, new: &Task, why: Why) -> Option<&'static str> {
         return Some("a task's identity never changes");
     }
     if old.status.state != new.status.state {
-        let allowed = match why {
+        let allowed = match reason {
             Why::Allocated => old.status.state == TaskState::New && new.status.state == TaskState::Pending,
             Why::Placed(_) => old.status.state == TaskState::Pending && new.status.state == TaskState::Assigned,
             Why::Unplaceable => old.status.state == TaskState::Pending,
@@ -407,7 +410,7 @@ fn broken_by(old: Option<&Task>, new: &Task, why: Why) -> Option<&'static str> {
 }
 
 /// Describes the changes to a node's role and labels, if any. Availability is reported separately.
-fn wanted_of(old: &Node, new: &Node) -> Option<String> {
+fn describe_node_change(old: &Node, new: &Node) -> Option<String> {
     let mut changes = Vec::new();
     if old.spec.role != new.spec.role {
         changes.push(format!("role {}", new.spec.role.as_str()));
@@ -419,8 +422,8 @@ fn wanted_of(old: &Node, new: &Node) -> Option<String> {
     for (kind, old, new) in labels {
         let added = new.iter().filter(|(key, value)| old.get(*key) != Some(*value));
         changes.extend(added.map(|(key, value)| format!("{kind} {key}={value}")));
-        let taken = old.keys().filter(|key| !new.contains_key(*key));
-        changes.extend(taken.map(|key| format!("no {kind} {key}")));
+        let removed = old.keys().filter(|key| !new.contains_key(*key));
+        changes.extend(removed.map(|key| format!("no {kind} {key}")));
     }
     (!changes.is_empty()).then(|| changes.join(", "))
 }

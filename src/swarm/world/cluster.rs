@@ -17,10 +17,10 @@ mod role;
 mod service_logs;
 mod swarm_lock;
 
-pub use call::{Call, CallAlarm};
+pub use call::{Call, CallTimer};
 pub use credentials::NotStarted;
 pub(super) use recover::pending_recovery;
-pub use role::{RoleAlarm, RoleChange};
+pub use role::{RoleChange, RoleTimer};
 pub use service_logs::LogStream;
 
 use super::event::ControlRequest;
@@ -33,12 +33,12 @@ use crate::swarm::daemon::{NOT_IN_SWARM, SwarmRequest};
 use call::CallKind;
 use std::sync::Arc;
 
-const PREPARED: &str =
+const MANAGER_NOT_READY: &str =
     "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
 const NOT_A_MANAGER: &str = "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state. Please run this command on a manager node or promote the current node to a manager.";
 
 /// How long the daemon searches its plugins for an unknown network driver.
-const PLUGIN_SEARCH: Duration = Duration::from_secs(15);
+const PLUGIN_SEARCH_TIMEOUT: Duration = Duration::from_secs(15);
 
 impl Host {
     /// Serves a request that involves the swarm node, once it has the swarm lock.
@@ -70,38 +70,39 @@ impl Host {
             SwarmRequest::Leave { force } => self.swarm_leave(request_id, force, env),
             SwarmRequest::RemoveNetwork(name) => self.network_remove(request_id, name, env),
             SwarmRequest::Network if self.manager.is_some() => {
-                self.call_start(request_id, ControlRequest::Api(Request::clone(request)), Vec::new(), env);
+                self.start_call(request_id, ControlRequest::Api(Request::clone(request)), Vec::new(), env);
             }
-            SwarmRequest::Network => self.network_reply(request_id, request, Err(no_network("")), env),
+            SwarmRequest::Network => self.network_reply(request_id, request, Err(network_not_found("")), env),
             _ if !has_control_api => {
                 if !self.held_while_stopping(request_id) {
-                    env.reply(request_id, Err(ApiError::new(503, self.no_manager()).into()));
+                    env.reply(request_id, Err(ApiError::new(503, self.no_manager_message()).into()));
                 }
             }
             SwarmRequest::OpenLogs => self.open_logs(request_id, request, env),
             SwarmRequest::ReadLogs { stream } => self.read_logs(request_id, stream, env),
             SwarmRequest::CloseLogs { stream } => self.close_logs(request_id, stream, env),
-            SwarmRequest::Info => self.call_start(request_id, ControlRequest::Info, Vec::new(), env),
+            SwarmRequest::Info => self.start_call(request_id, ControlRequest::Info, Vec::new(), env),
             SwarmRequest::Control => {
-                if let Some(error) = self.refuses_networks(request) {
+                if let Some(error) = self.service_network_error(request) {
                     return env.reply(request_id, Err(error.into()));
                 }
                 let with_credentials = env.registry.distribution.forwarding.contains(&request_id.client);
                 let (request, warnings) =
                     pin_image(request, (self.id, &self.name), with_credentials, &env.registry, &env.catalogue);
-                self.call_start(request_id, ControlRequest::Api(request), warnings, env);
+                self.start_call(request_id, ControlRequest::Api(request), warnings, env);
             }
         }
     }
 
     fn network_remove(&mut self, request_id: RequestId, name: &str, env: &mut Env) {
-        if let Some(answer) = self.daemon_do(env, |daemon| daemon.remove_own_network(name)) {
+        if let Some(answer) = self.with_daemon(env, |daemon| daemon.remove_own_network(name)) {
             return env.reply(request_id, answer);
         }
         // A network that exists on this host is found by name even if the leader has removed it.
-        let id = self.daemon_do(env, |daemon| daemon.swarm_network_id(name));
+        let id = self.with_daemon(env, |daemon| daemon.swarm_network_id(name));
         let Some(manager) = &self.manager else {
-            let error = if id == name { no_network(name) } else { ApiError::new(503, self.no_manager()).into() };
+            let error =
+                if id == name { network_not_found(name) } else { ApiError::new(503, self.no_manager_message()).into() };
             return env.reply(request_id, Err(error));
         };
         let replaced = self.engine.provision.instances().map(|instance| &instance.network).any(|old| {
@@ -112,23 +113,24 @@ impl Host {
             let text = format!("network {name} is ambiguous (2 matches found based on name)");
             return env.reply(request_id, Err(ApiError::new(400, text).into()));
         }
-        self.call_start(request_id, ControlRequest::Api(Request::NetworkRemove(id)), Vec::new(), env);
+        self.start_call(request_id, ControlRequest::Api(Request::NetworkRemove(id)), Vec::new(), env);
     }
 
     /// Answers a network request from the leader's answer and this host's networks.
     fn network_reply(&mut self, request_id: RequestId, request: &Request, leader: Answer, env: &mut Env) {
-        let answer = self.daemon_do(env, |daemon| daemon.network_answer(request, leader));
+        let answer = self.with_daemon(env, |daemon| daemon.network_answer(request, leader));
         if matches!(&answer, Err(Failure::Api(error)) if error.message.starts_with("plugin ")) {
-            let call = self.call_open(request_id, CallKind::Search(answer), env);
-            return self.call_alarm_in(call, PLUGIN_SEARCH, CallAlarm::Finish, env);
+            let call = self.open_call(request_id, CallKind::PluginSearch(answer), env);
+            return self.schedule_call_timer(call, PLUGIN_SEARCH_TIMEOUT, CallTimer::Finish, env);
         }
         env.reply(request_id, answer);
     }
 
     /// A service cannot use a local network, except for those that every host has.
-    fn refuses_networks(&self, request: &Request) -> Option<ApiError> {
+    fn service_network_error(&self, request: &Request) -> Option<ApiError> {
         let (Request::ServiceCreate { spec, .. } | Request::ServiceUpdate { spec, .. }) = request else { return None };
-        let names = spec.task_template.networks.iter().map(|wanted| self.engine.bridges.name_of(&wanted.target));
+        let names =
+            spec.task_template.networks.iter().map(|attachment| self.engine.bridges.name_of(&attachment.target));
         let local = |name: &String| {
             self.engine.bridges.knows(name) && !matches!(name.as_str(), "bridge" | "host" | "none" | "docker_gwbridge")
         };
@@ -142,18 +144,18 @@ impl Host {
     }
 
     /// The error for a request that needs a manager.
-    fn no_manager(&self) -> &'static str {
+    fn no_manager_message(&self) -> &'static str {
         match (&self.not_started, &self.disk.node) {
             // A daemon whose swarm node has failed reports that it is in no swarm.
             _ if self.has_ended() => NOT_IN_SWARM,
             (Some(NotStarted::Locked), _) => credentials::LOCKED,
             (Some(NotStarted::Failed(_)), _) | (None, None) => NOT_IN_SWARM,
-            (None, Some(_)) if self.role.is_preparing() => PREPARED,
+            (None, Some(_)) if self.role.is_preparing() => MANAGER_NOT_READY,
             (None, Some(_)) => NOT_A_MANAGER,
         }
     }
 }
 
-fn no_network(name: &str) -> Failure {
+fn network_not_found(name: &str) -> Failure {
     ApiError::new(404, format!("network {name} not found")).into()
 }

@@ -5,14 +5,14 @@ use super::{DaemonState, Env, Host};
 use crate::swarm::api::distribution::ApiCall;
 use crate::swarm::api::{Failure, NoAnswer, Request};
 use crate::swarm::client::RequestId;
-use crate::swarm::daemon::engine::Occurrence;
-use crate::swarm::daemon::{Context, Daemon, EngineAlarm, Handling, Output};
+use crate::swarm::daemon::engine::EngineEvent;
+use crate::swarm::daemon::{Context, Daemon, EngineTimer, Handling, Output};
 use crate::swarm::store;
 use std::sync::Arc;
 
 impl Host {
     /// Runs one step of the daemon and carries out its outputs.
-    pub(super) fn daemon_do<T>(&mut self, env: &mut Env, step: impl FnOnce(&mut Daemon<'_>) -> T) -> T {
+    pub(super) fn with_daemon<T>(&mut self, env: &mut Env, step: impl FnOnce(&mut Daemon<'_>) -> T) -> T {
         let (id, now) = (self.id, env.kernel.now());
         let peers = |network| env.gossip.peers(id, network, now);
         let cx = Context {
@@ -46,13 +46,13 @@ impl Host {
         match output {
             Output::Reply(to, answer) => env.reply(to, answer),
             Output::Engine(out) => self.engine_outputs(out, env),
-            Output::Remove(id) => self.engine_do(env, |engine, around, out| engine.remove(id, false, around, out)),
+            Output::Remove(id) => self.engine_do(env, |engine, cx, out| engine.remove(id, false, cx, out)),
             Output::Attach(request_id, call) => self.attach(request_id, call, env),
             Output::Detach(container, network) => self.detach(container, Some(network), env),
-            Output::EventTimer(at) => _ = env.kernel.schedule(at, Event::Engine(self.id, EngineAlarm::EventsOver)),
+            Output::EventTimer(at) => _ = env.kernel.schedule(at, Event::Engine(self.id, EngineTimer::EventsOver)),
             Output::Describe => {
                 let description = self.description.clone();
-                self.agent_do(env, |agent, now, out| agent.describe(description, now, out));
+                self.agent_do(env, |agent, now, out| agent.set_description(description, now, out));
             }
             Output::Assume(text) => env.assume(text),
         }
@@ -84,7 +84,7 @@ impl Host {
     /// Serves a request. `has_lock` is set if it has already waited for the swarm lock.
     pub(super) fn dispatch(&mut self, request_id: RequestId, request: &Arc<Request>, has_lock: bool, env: &mut Env) {
         env.changes.containers += 1;
-        match self.daemon_do(env, |daemon| daemon.handle(request_id, request)) {
+        match self.with_daemon(env, |daemon| daemon.handle(request_id, request)) {
             Handling::Answered(answer) => env.reply(request_id, answer),
             Handling::Started(Ok(())) => {}
             Handling::Started(Err(error)) => env.reply(request_id, Err(error.into())),
@@ -93,17 +93,17 @@ impl Host {
     }
 
     /// Adds events to the daemon's log, and answers the clients that wait for them.
-    pub fn events_happened(&mut self, happened: Vec<Occurrence>, env: &mut Env) {
-        self.daemon_do(env, |daemon| daemon.events_happened(happened));
+    pub fn events_happened(&mut self, events: Vec<EngineEvent>, env: &mut Env) {
+        self.with_daemon(env, |daemon| daemon.events_happened(events));
     }
 
     /// Adds the store changes that this host's manager has applied to the daemon's log.
     pub(super) fn log_store_changes(&mut self, changes: Vec<store::Event>, env: &mut Env) {
-        self.daemon_do(env, |daemon| daemon.log_store_changes(changes));
+        self.with_daemon(env, |daemon| daemon.log_store_changes(changes));
     }
 
     /// Handles a timer of the clients that wait for events.
     pub fn events_over(&mut self, env: &mut Env) {
-        self.daemon_do(env, |daemon| daemon.events_over());
+        self.with_daemon(env, |daemon| daemon.events_over());
     }
 }

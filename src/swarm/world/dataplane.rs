@@ -1,7 +1,7 @@
 //! Follows a packet across the hosts, from its source to the program that accepts it or the hop that drops it.
 //!
 //! Each node forwards by its own [`View`](crate::swarm::network::view::View), however stale. A walk changes nothing: it
-//! returns the load balancer's choice, which the caller commits with [`Entry::take`] or discards. The same walk therefore
+//! returns the load balancer's choice, which the caller commits with [`IpvsEntry::take`] or discards. The same walk therefore
 //! serves requests, conditions and `why`.
 //!
 //! Source: networking.md §4, §5.3, §7.
@@ -14,38 +14,40 @@ pub(super) mod transit;
 
 use super::{Env, Host};
 use crate::i18n::{Text, ToText, t};
-use crate::net::{EPHEMERAL, HostId, HostState, USUAL_MTU};
+use crate::net::{DEFAULT_MTU, EPHEMERAL, HostId, HostState};
 use crate::swarm::daemon::engine::{Container, Owner};
-use crate::swarm::network::path::{Entry, Fate, Hop, LOOPBACK_V6, Narrow, Place, Step, Trouble};
+use crate::swarm::network::path::{
+    DropCause, Hop, IpvsEntry, LOOPBACK_V6, MtuBottleneck, PacketOutcome, RequestSource, Step,
+};
 use crate::swarm::network::record::Endpoint;
-use crate::swarm::network::view::Known;
+use crate::swarm::network::view::NetworkView;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL};
 use crate::swarm::object::{PortConfig, Protocol};
 pub(crate) use access::NetworkAccess;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-impl Entry {
+impl IpvsEntry {
     /// Commits the load balancer's choice, advancing its round-robin position.
     pub fn take(&self, host: &mut Host) {
-        Arc::make_mut(&mut host.network).take(self.network, self.turn.0, self.turn.1);
+        Arc::make_mut(&mut host.network).take(self.network, self.indices.0, self.indices.1);
     }
 }
 
 /// The path of one packet.
 #[derive(Clone, Debug)]
-pub struct Walk<'a> {
+pub struct PacketWalk<'a> {
     hosts: &'a [Arc<Host>],
     env: &'a Env,
     /// The connection's IPVS entry: from an earlier packet, or created by this one.
-    pub entry: Option<Entry>,
+    pub entry: Option<IpvsEntry>,
     /// Whether this packet created the entry, so that the choice must be committed.
     pub fresh: bool,
     /// Whether the source is a container with its own network namespace.
-    inside: bool,
+    from_container: bool,
     protocol: Protocol,
     /// Set if a link's MTU is too small for full-size packets.
-    pub narrow: Option<Narrow>,
+    pub narrow: Option<MtuBottleneck>,
     /// The largest packet that the destination may send, in bytes.
     largest: u16,
     /// The host-to-host legs of the path, in order.
@@ -60,11 +62,11 @@ pub struct Walk<'a> {
 pub(crate) fn follow<'a>(
     hosts: &'a [Arc<Host>],
     env: &'a Env,
-    from: Place,
+    from: RequestSource,
     to: (Ipv4Addr, u16),
-    entry: Option<Entry>,
+    entry: Option<IpvsEntry>,
     explain: bool,
-) -> (Fate, Walk<'a>) {
+) -> (PacketOutcome, PacketWalk<'a>) {
     route(hosts, env, from, (to.0, to.1, Protocol::Tcp), entry, explain)
 }
 
@@ -72,67 +74,67 @@ pub(crate) fn follow<'a>(
 pub(crate) fn route<'a>(
     hosts: &'a [Arc<Host>],
     env: &'a Env,
-    from: Place,
+    from: RequestSource,
     to: (Ipv4Addr, u16, Protocol),
-    entry: Option<Entry>,
+    entry: Option<IpvsEntry>,
     explain: bool,
-) -> (Fate, Walk<'a>) {
-    let mut walk = Walk {
+) -> (PacketOutcome, PacketWalk<'a>) {
+    let mut walk = PacketWalk {
         protocol: to.2,
         hosts,
         env,
         entry,
         fresh: false,
-        inside: false,
+        from_container: false,
         narrow: None,
-        largest: USUAL_MTU,
+        largest: DEFAULT_MTU,
         legs: [None; 2],
         hops: None,
         steps: explain.then(Vec::new),
     };
-    let fate = match from {
-        Place::Outside => walk.arrive_at_host(None, to.0, to.1),
-        Place::Host(host) => walk.arrive_at_host(Some(host), to.0, to.1),
-        Place::Container(endpoint) => walk.leave_container(endpoint, to.0, to.1),
+    let outcome = match from {
+        RequestSource::Outside => walk.arrive_at_host(None, to.0, to.1),
+        RequestSource::Host(host) => walk.arrive_at_host(Some(host), to.0, to.1),
+        RequestSource::Container(endpoint) => walk.leave_container(endpoint, to.0, to.1),
     };
     if let Some((a, b)) = walk.legs[0].filter(|(a, b)| a != b) {
-        walk.passes_wire(a, b, walk.largest, 0);
+        walk.check_link_mtu(a, b, walk.largest, 0);
     }
-    (fate, walk)
+    (outcome, walk)
 }
 
-impl<'a> Walk<'a> {
+impl<'a> PacketWalk<'a> {
     /// Records a hop, if an explanation was requested.
     fn note(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
         if self.steps.is_some() {
-            let (place, what) = hop(self);
-            self.steps.get_or_insert_default().push(Step::new(place, what));
+            let (location, description) = hop(self);
+            self.steps.get_or_insert_default().push(Step::new(location, description));
         }
     }
 
     /// Attaches a drop cause to the last hop.
-    fn ends_for(&mut self, trouble: Option<Trouble>) {
+    fn set_drop_cause(&mut self, cause: Option<DropCause>) {
         if let Some(hop) = self.steps.as_mut().and_then(|hops| hops.last_mut()) {
-            hop.trouble = trouble;
+            hop.cause = cause;
         }
     }
 
     /// Records a hop that crosses a link between two nodes.
-    fn note_wire(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
+    fn note_link_hop(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
         self.note(hop);
         if let Some(hop) = self.steps.as_mut().and_then(|hops| hops.last_mut()) {
-            hop.crosses = true;
+            hop.crosses_link = true;
         }
     }
 
     /// Checks whether packets of `largest` bytes plus `added` bytes of encapsulation fit the link's MTU, and keeps the
     /// tightest bottleneck.
-    fn passes_wire(&mut self, a: HostId, b: HostId, largest: u16, added: u16) {
+    fn check_link_mtu(&mut self, a: HostId, b: HostId, largest: u16, added: u16) {
         let net = &self.env.net;
-        let carries = net.link(b, a).mtu().min(net.link(a, b).mtu());
-        let fits = carries.saturating_sub(added);
+        let link_mtu = net.link(b, a).mtu().min(net.link(a, b).mtu());
+        let fits = link_mtu.saturating_sub(added);
         if largest > fits && self.narrow.is_none_or(|narrow| fits < narrow.fits) {
-            self.narrow = Some(Narrow { fits, largest, added, carries, ends: (a, b) });
+            self.narrow = Some(MtuBottleneck { fits, largest, added, carries: link_mtu, ends: (a, b) });
         }
     }
 
@@ -145,343 +147,360 @@ impl<'a> Walk<'a> {
     }
 
     /// A container's display name, such as `web.2`.
-    fn called(&self, endpoint: Endpoint) -> Text {
+    fn endpoint_name(&self, endpoint: Endpoint) -> Text {
         let Some(container) = self.container(endpoint) else { return t!(why_hop_removed_container) };
         container.task().map_or_else(|| container.name.to_text(), |task| task.name().into())
     }
 
-    fn leave_container(&mut self, from: Endpoint, to: Ipv4Addr, port: u16) -> Fate {
+    fn leave_container(&mut self, from: Endpoint, to: Ipv4Addr, port: u16) -> PacketOutcome {
         let host = self.host(from.host);
-        let Some(container) = self.container(from) else { return Fate::Unreachable };
+        let Some(container) = self.container(from) else { return PacketOutcome::Unreachable };
         if !container.runs() {
-            self.note(|_| (self_called(container), t!(why_hop_not_running)));
-            return Fate::Unreachable;
+            self.note(|_| (container_name(container), t!(why_hop_not_running)));
+            return PacketOutcome::Unreachable;
         }
         if on_host_network(container) {
             return self.arrive_at_host(Some(from.host), to, port);
         }
-        self.inside = true;
-        let all = host.engine.interfaces(container);
-        if to.is_loopback() || all.iter().any(|interface| interface.address == to) {
-            self.note(|_| (self_called(container), t!(why_hop_own_address, address = to)));
-            return self.program(from, port, to);
+        self.from_container = true;
+        let interfaces = host.engine.interfaces(container);
+        if to.is_loopback() || interfaces.iter().any(|interface| interface.address == to) {
+            self.note(|_| (container_name(container), t!(why_hop_own_address, address = to)));
+            return self.deliver_to_container(from, port, to);
         }
-        let machine = self.env.net.host_at(to);
-        if let Some(interface) = all.iter().find(|interface| interface.subnet.contains(to)) {
-            if machine.is_some() {
+        let target_host = self.env.net.host_at(to);
+        if let Some(interface) = interfaces.iter().find(|interface| interface.subnet.contains(to)) {
+            if target_host.is_some() {
                 // Swarm does not check its subnets against the hosts' network.
                 let network = &interface.network;
                 self.note(|_| {
-                    let what = t!(why_hop_subnet_overlap, network, address = to);
-                    (self_called(container), what)
+                    let description = t!(why_hop_subnet_overlap, network, address = to);
+                    (container_name(container), description)
                 });
             }
-            if let Some(known) = interface.key.and_then(|key| host.network.network(key)) {
-                return self.overlay(from.host, known, interface.address, to, port);
+            if let Some(view) = interface.key.and_then(|key| host.network.network(key)) {
+                return self.overlay(from.host, view, interface.address, to, port);
             }
             if interface.key.is_none() {
                 return self.bridge(host, &interface.network, interface.gateway, interface.address, to, port);
             }
         }
-        if all.iter().all(|interface| interface.gateway.is_none()) {
-            self.note(|_| (self_called(container), t!(why_hop_no_gateway, address = to)));
-            return Fate::Unreachable;
+        if interfaces.iter().all(|interface| interface.gateway.is_none()) {
+            self.note(|_| (container_name(container), t!(why_hop_no_gateway, address = to)));
+            return PacketOutcome::Unreachable;
         }
-        match machine {
+        match target_host {
             Some(_) => {
-                self.note(|_| (self_called(container), t!(why_hop_default_route, address = to, node = host.name)));
+                self.note(|_| (container_name(container), t!(why_hop_default_route, address = to, node = host.name)));
                 self.arrive_at_host(Some(from.host), to, port)
             }
-            None => self.other_bridge(host, all[0].address, to, port).unwrap_or_else(|| {
+            None => self.other_bridge(host, interfaces[0].address, to, port).unwrap_or_else(|| {
                 self.note(|_| (host.name.to_text(), t!(why_hop_no_external_host, address = to)));
-                Fate::Silence
+                PacketOutcome::Silence
             }),
         }
     }
 
     /// Routes a packet on an overlay network.
-    fn overlay(&mut self, node: HostId, known: &'a Known, from: Ipv4Addr, to: Ipv4Addr, port: u16) -> Fate {
-        let network = known.network.name();
-        if let Some(balancer) = known.balancer_at(to) {
-            let name = &known.balancers()[balancer].name;
+    fn overlay(
+        &mut self,
+        node: HostId,
+        view: &'a NetworkView,
+        from: Ipv4Addr,
+        to: Ipv4Addr,
+        port: u16,
+    ) -> PacketOutcome {
+        let network = view.network.name();
+        if let Some(balancer) = view.balancer_at(to) {
+            let name = &view.balancers()[balancer].name;
             if !self.env.settings.ipvs {
                 self.note(|walk| {
-                    let what = t!(why_hop_no_ipvs, address = to, service = name);
-                    (t!(why_located, name = network, node = walk.host(node).name), what)
+                    let description = t!(why_hop_no_ipvs, address = to, service = name);
+                    (t!(why_located, name = network, node = walk.host(node).name), description)
                 });
-                return Fate::Silence;
+                return PacketOutcome::Silence;
             }
             if port == 0 {
                 self.note(|walk| {
-                    let place = t!(why_hop_balancer, network, node = walk.host(node).name);
-                    (place, t!(why_hop_vip_ping, address = to, service = name))
+                    let location = t!(why_hop_balancer, network, node = walk.host(node).name);
+                    (location, t!(why_hop_vip_ping, address = to, service = name))
                 });
-                return Fate::Echo;
+                return PacketOutcome::Echo;
             }
-            let Some(backend) = self.balanced(node, known, balancer) else { return Fate::Refused };
-            return self.deliver(node, known, backend, port, known.balancer.unwrap_or(from));
+            let Some(backend) = self.select_backend(node, view, balancer) else { return PacketOutcome::Refused };
+            return self.deliver(node, view, backend, port, view.balancer.unwrap_or(from));
         }
-        let gateway = known.network.allocated.as_ref().is_some_and(|a| a.pools.iter().any(|pool| pool.gateway == to));
-        if known.balancer == Some(to) || gateway {
+        let gateway = view.network.allocated.as_ref().is_some_and(|a| a.pools.iter().any(|pool| pool.gateway == to));
+        if view.balancer == Some(to) || gateway {
             self.note(|walk| {
                 (t!(why_located, name = network, node = walk.host(node).name), t!(why_hop_infrastructure, address = to))
             });
-            return if port == 0 { Fate::Echo } else { Fate::Refused };
+            return if port == 0 { PacketOutcome::Echo } else { PacketOutcome::Refused };
         }
-        match known.peer(to) {
-            Some(endpoint) => self.deliver(node, known, endpoint, port, from),
+        match view.peer(to) {
+            Some(endpoint) => self.deliver(node, view, endpoint, port, from),
             None => {
                 let name = &self.host(node).name;
                 self.note(|_| {
                     (t!(why_located, name = network, node = name), t!(why_hop_unknown_peer, node = name, address = to))
                 });
-                Fate::NoRoute
+                PacketOutcome::NoRoute
             }
         }
     }
 
     /// Returns the connection's existing backend, or lets the load balancer choose one.
-    fn balanced(&mut self, node: HostId, known: &'a Known, number: usize) -> Option<Endpoint> {
-        let balancer = &known.balancers()[number];
-        let place = || t!(why_hop_balancer, network = known.network.name(), node = self.hosts[node.index()].name);
-        let kept = self.entry.filter(|entry| entry.host == node && balancer.has(entry.backend));
-        if let Some(entry) = kept {
-            let what = t!(why_hop_existing_connection, task = self.called(entry.backend));
-            let place = place();
-            self.note(|_| (place, what));
+    fn select_backend(&mut self, node: HostId, view: &'a NetworkView, number: usize) -> Option<Endpoint> {
+        let balancer = &view.balancers()[number];
+        let location = || t!(why_hop_balancer, network = view.network.name(), node = self.hosts[node.index()].name);
+        let existing = self.entry.filter(|entry| entry.host == node && balancer.has(entry.backend));
+        if let Some(entry) = existing {
+            let description = t!(why_hop_existing_connection, task = self.endpoint_name(entry.backend));
+            let location = location();
+            self.note(|_| (location, description));
             return Some(entry.backend);
         }
-        let all = balancer.backends();
+        let backends = balancer.backends();
         let Some(at) = balancer.next() else {
-            let place = place();
-            let what = match all.len() {
+            let location = location();
+            let description = match backends.len() {
                 1 => t!(why_hop_backend_stopping, service = balancer.name),
                 count => t!(why_hop_backends_stopping, count, service = balancer.name),
             };
-            self.note(|_| (place, what));
-            let task = all.iter().find_map(|backend| self.container(backend.endpoint)?.task());
-            self.ends_for(task.map(|task| Trouble::Stops(task.id)));
+            self.note(|_| (location, description));
+            let task = backends.iter().find_map(|backend| self.container(backend.endpoint)?.task());
+            self.set_drop_cause(task.map(|task| DropCause::Stops(task.id)));
             return None;
         };
-        let backend = all[at].endpoint;
-        self.entry = Some(Entry { host: node, network: known.network.key, backend, turn: (number, at) });
+        let backend = backends[at].endpoint;
+        self.entry = Some(IpvsEntry { host: node, network: view.network.key, backend, indices: (number, at) });
         self.fresh = true;
         if self.steps.is_some() {
-            let (place, whose) = (place(), self.called(backend));
-            let ready = all.iter().filter(|backend| backend.weight > 0).count();
-            self.note(|_| (place, t!(why_hop_round_robin, service = balancer.name, task = whose, count = ready)));
+            let (location, task_name) = (location(), self.endpoint_name(backend));
+            let ready = backends.iter().filter(|backend| backend.weight > 0).count();
+            self.note(|_| {
+                (location, t!(why_hop_round_robin, service = balancer.name, task = task_name, count = ready))
+            });
         }
         Some(backend)
     }
 
     /// Forwards a packet to a container whose address this node knows.
-    fn deliver(&mut self, node: HostId, known: &'a Known, to: Endpoint, port: u16, seen: Ipv4Addr) -> Fate {
-        self.largest = known.network.mtu();
+    fn deliver(
+        &mut self,
+        node: HostId,
+        view: &'a NetworkView,
+        to: Endpoint,
+        port: u16,
+        source: Ipv4Addr,
+    ) -> PacketOutcome {
+        self.largest = view.network.mtu();
         if to.host == node {
-            return self.program(to, port, seen);
+            return self.deliver_to_container(to, port, source);
         }
-        let (here, there) = (self.host(node), self.host(to.host));
+        let (local, remote) = (self.host(node), self.host(to.host));
         self.legs[1] = Some((node, to.host));
-        let encrypted = known.network.is_encrypted();
+        let encrypted = view.network.is_encrypted();
         let carrier =
             if encrypted { ESP_PROTOCOL } else { self.env.net.interface(node).tunnel_port.unwrap_or(DATA_PORT) };
-        let place = || t!(why_hop_overlay, network = known.network.name(), from = here.name, to = there.name);
+        let location = || t!(why_hop_overlay, network = view.network.name(), from = local.name, to = remote.name);
         let net = &self.env.net;
         let needs_reply = self.protocol == Protocol::Tcp;
-        for end in [there].into_iter().chain(needs_reply.then_some(here)) {
+        for end in [remote].into_iter().chain(needs_reply.then_some(local)) {
             if let Some(address) = net.interface(end.id).unreachable_tunnel() {
                 let reason = t!(why_address_unreachable, node = end.name, address);
-                self.note_wire(|_| (place(), t!(why_hop_dropped, reason)));
-                return Fate::Silence;
+                self.note_link_hop(|_| (location(), t!(why_hop_dropped, reason)));
+                return PacketOutcome::Silence;
             }
         }
         if !net.passable(node, to.host, carrier) || (needs_reply && !net.passable(to.host, node, carrier)) {
-            self.note_wire(|walk| {
-                let lost = match walk.barrier(node, to.host, carrier) {
+            self.note_link_hop(|walk| {
+                let lost = match walk.blocked_reason(node, to.host, carrier) {
                     Some(_) if net.host(to.host) == HostState::Off => {
-                        t!(why_hop_stale_node, to = there.name, from = here.name)
+                        t!(why_hop_stale_node, to = remote.name, from = local.name)
                     }
-                    Some(why) => t!(why_hop_dropped, reason = why),
+                    Some(reason) => t!(why_hop_dropped, reason),
                     None => {
-                        let why = walk.barrier(to.host, node, carrier).unwrap_or_default();
-                        t!(why_hop_reply_blocked, node = there.name, reason = why)
+                        let reason = walk.blocked_reason(to.host, node, carrier).unwrap_or_default();
+                        t!(why_hop_reply_blocked, node = remote.name, reason)
                     }
                 };
-                (place(), lost)
+                (location(), lost)
             });
-            let there = !net.passable(node, to.host, carrier);
-            let (from, to) = if there { (node, to.host) } else { (to.host, node) };
-            self.ends_for(Some(Trouble::Lost(from, to, carrier)));
-            return Fate::Silence;
+            let remote = !net.passable(node, to.host, carrier);
+            let (from, to) = if remote { (node, to.host) } else { (to.host, node) };
+            self.set_drop_cause(Some(DropCause::Lost(from, to, carrier)));
+            return PacketOutcome::Silence;
         }
-        if encrypted && !here.understands(there) {
-            let old = if here.keys() < there.keys() { here } else { there };
+        if encrypted && !local.understands(remote) {
+            let old = if local.keys() < remote.keys() { local } else { remote };
             let lost = t!(why_hop_stale_keys, node = old.name);
-            self.note_wire(|_| (place(), lost));
-            return Fate::Silence;
+            self.note_link_hop(|_| (location(), lost));
+            return PacketOutcome::Silence;
         }
         // Containers use the overlay's MTU regardless of the underlying link's.
-        self.passes_wire(node, to.host, known.network.mtu(), known.network.on_the_wire(0));
-        self.note_wire(|_| (place(), t!(why_hop_forwarded)));
-        match self.program(to, port, seen) {
+        self.check_link_mtu(node, to.host, view.network.mtu(), view.network.on_the_wire(0));
+        self.note_link_hop(|_| (location(), t!(why_hop_forwarded)));
+        match self.deliver_to_container(to, port, source) {
             // A remote node sends no ICMP error for a missing endpoint.
-            Fate::NoRoute => Fate::Silence,
-            fate => fate,
+            PacketOutcome::NoRoute => PacketOutcome::Silence,
+            outcome => outcome,
         }
     }
 
     /// Delivers a packet to the destination container.
-    fn program(&mut self, at: Endpoint, port: u16, seen: Ipv4Addr) -> Fate {
-        let place = |walk: &Self| t!(why_located, name = walk.called(at), node = walk.host(at.host).name);
+    fn deliver_to_container(&mut self, at: Endpoint, port: u16, source: Ipv4Addr) -> PacketOutcome {
+        let location = |walk: &Self| t!(why_located, name = walk.endpoint_name(at), node = walk.host(at.host).name);
         let Some(container) = self.container(at) else {
-            self.note(|walk| (place(walk), t!(why_hop_stale_removed)));
-            return Fate::NoRoute;
+            self.note(|walk| (location(walk), t!(why_hop_stale_removed)));
+            return PacketOutcome::NoRoute;
         };
         if !container.runs() {
             // The sandbox exists as long as its node still has the endpoint's records.
-            let stands = !self.host(at.host).network.records_of(at).is_empty();
-            self.note(|walk| (place(walk), t!(why_hop_stale_exited)));
-            self.ends_for(container.task().map(|task| Trouble::Ended(task.id)));
-            return if stands { Fate::Refused } else { Fate::NoRoute };
+            let sandbox_exists = !self.host(at.host).network.records_of(at).is_empty();
+            self.note(|walk| (location(walk), t!(why_hop_stale_exited)));
+            self.set_drop_cause(container.task().map(|task| DropCause::Ended(task.id)));
+            return if sandbox_exists { PacketOutcome::Refused } else { PacketOutcome::NoRoute };
         }
         if port == 0 {
-            return Fate::Taken { by: at, port, seen };
+            return PacketOutcome::Taken { by: at, port, seen: source };
         }
         if !self.listens(container, port) {
-            self.note(|walk| (place(walk), t!(why_hop_not_listening, port)));
-            return Fate::Refused;
+            self.note(|walk| (location(walk), t!(why_hop_not_listening, port)));
+            return PacketOutcome::Refused;
         }
         if container.paused.is_some() {
-            self.note(|walk| (place(walk), t!(why_hop_paused)));
-            self.ends_for(Some(Trouble::Still(container.paused_by)));
-            return Fate::Held;
+            self.note(|walk| (location(walk), t!(why_hop_paused)));
+            self.set_drop_cause(Some(DropCause::Still(container.paused_by)));
+            return PacketOutcome::Held;
         }
-        self.note(|walk| (place(walk), t!(why_hop_accepted, port, source = seen, snat = walk.entry.is_some())));
-        Fate::Taken { by: at, port, seen }
+        self.note(|walk| (location(walk), t!(why_hop_accepted, port, source, snat = walk.entry.is_some())));
+        PacketOutcome::Taken { by: at, port, seen: source }
     }
 
     /// Routes a packet to a host's port, from a host or from outside the cluster.
-    fn arrive_at_host(&mut self, from: Option<HostId>, to: Ipv4Addr, port: u16) -> Fate {
+    fn arrive_at_host(&mut self, from: Option<HostId>, to: Ipv4Addr, port: u16) -> PacketOutcome {
         let net = &self.env.net;
         let host = match (from, net.host_at(to)) {
             (Some(from), _) if to.is_loopback() => from,
             (_, Some(host)) => host,
             (Some(from), None) if self.host(from).engine.bridges.bridge_at(to).is_some() => {
-                return self.own_bridge(from, to, port);
+                return self.host_to_bridge(from, to, port);
             }
             _ => {
                 let near = to.octets()[..3] == self.hosts[0].interface.octets()[..3];
                 self.note(|_| (t!(why_hop_host_network), t!(why_hop_no_host, address = to)));
-                return if near { Fate::NoRoute } else { Fate::Silence };
+                return if near { PacketOutcome::NoRoute } else { PacketOutcome::Silence };
             }
         };
-        let there = self.host(host);
+        let target = self.host(host);
         if net.host(host) == HostState::Off {
-            self.note(|_| (there.name.to_text(), t!(why_hop_host_off)));
-            self.ends_for(Some(Trouble::Off(host)));
-            return Fate::NoRoute;
+            self.note(|_| (target.name.to_text(), t!(why_hop_host_off)));
+            self.set_drop_cause(Some(DropCause::Off(host)));
+            return PacketOutcome::NoRoute;
         }
         if let Some(offline) = from.into_iter().chain([host]).find(|end| net.interface(*end).is_offline())
             && from != Some(host)
         {
             let node = &self.host(offline).name;
             self.note(|_| (node.to_text(), t!(why_interface_offline, node)));
-            return if offline == host { Fate::NoRoute } else { Fate::Unreachable };
+            return if offline == host { PacketOutcome::NoRoute } else { PacketOutcome::Unreachable };
         }
         self.legs[0] = Some((from.unwrap_or(host), host));
-        let way = match from {
+        let is_open = match from {
             Some(from) => {
                 net.passable(from, host, port)
                     && (self.protocol == Protocol::Udp || net.passable(host, from, EPHEMERAL))
             }
             None => !net.blocked().any(|rule| rule == (host, port)),
         };
-        if !way {
+        if !is_open {
             self.note(|walk| {
                 let there_or_back =
-                    |from| walk.barrier(from, host, port).or_else(|| walk.barrier(host, from, EPHEMERAL));
-                let why = from.and_then(there_or_back).unwrap_or_else(|| t!(why_firewall_blocks, port));
-                (there.name.to_text(), t!(why_hop_port_dropped, port, reason = why))
+                    |from| walk.blocked_reason(from, host, port).or_else(|| walk.blocked_reason(host, from, EPHEMERAL));
+                let reason = from.and_then(there_or_back).unwrap_or_else(|| t!(why_firewall_blocks, port));
+                (target.name.to_text(), t!(why_hop_port_dropped, port, reason))
             });
-            self.ends_for(Some(match from {
-                Some(from) if net.passable(from, host, port) => Trouble::Lost(host, from, EPHEMERAL),
-                from => Trouble::Lost(from.unwrap_or(host), host, port),
+            self.set_drop_cause(Some(match from {
+                Some(from) if net.passable(from, host, port) => DropCause::Lost(host, from, EPHEMERAL),
+                from => DropCause::Lost(from.unwrap_or(host), host, port),
             }));
-            return Fate::Silence;
+            return PacketOutcome::Silence;
         }
         if port == 0 {
-            return Fate::Echo;
+            return PacketOutcome::Echo;
         }
-        let client = from.map_or_else(|| self.outside(), |from| self.host(from).interface);
-        self.arrives(host, client, to, port)
+        let client = from.map_or_else(|| self.external_client_address(), |from| self.host(from).interface);
+        self.dispatch_port(host, client, to, port)
     }
 
     /// The address of external clients: the highest unused one in the hosts' subnet.
-    fn outside(&self) -> Ipv4Addr {
-        let wire = u32::from(self.hosts[0].interface) & 0xffff_ff00;
-        let mut free = (1..=250).rev().map(|last| Ipv4Addr::from(wire | last));
+    fn external_client_address(&self) -> Ipv4Addr {
+        let subnet = u32::from(self.hosts[0].interface) & 0xffff_ff00;
+        let mut free = (1..=250).rev().map(|last| Ipv4Addr::from(subnet | last));
         free.find(|address| self.env.net.host_at(*address).is_none()).unwrap_or(Ipv4Addr::UNSPECIFIED)
     }
 
     /// Dispatches a packet at a host's port to the routing mesh or a local container.
-    fn arrives(&mut self, host: HostId, client: Ipv4Addr, to: Ipv4Addr, port: u16) -> Fate {
-        let there = self.host(host);
-        let known = there.network.ingress().filter(|_| self.env.settings.ipvs);
+    fn dispatch_port(&mut self, host: HostId, client: Ipv4Addr, to: Ipv4Addr, port: u16) -> PacketOutcome {
+        let target = self.host(host);
+        let view = target.network.ingress().filter(|_| self.env.settings.ipvs);
         // The ingress rule takes precedence over local port mappings.
-        let Some((known, (balancer, bound))) = known.and_then(|k| Some((k, k.published(port, self.protocol)?))) else {
-            return self.closing(host, port).unwrap_or_else(|| self.own_port(host, client, to, port));
+        let Some((view, (balancer, bound))) = view.and_then(|k| Some((k, k.published(port, self.protocol)?))) else {
+            return self.port_teardown(host, port).unwrap_or_else(|| self.host_port(host, client, to, port));
         };
-        let service = &known.balancers()[balancer].name;
+        let service = &view.balancers()[balancer].name;
         if to == LOOPBACK_V6 {
             self.note(|_| {
-                let what = t!(why_hop_ipv6, port, service);
-                (there.name.to_text(), what)
+                let description = t!(why_hop_ipv6, port, service);
+                (target.name.to_text(), description)
             });
-            return Fate::Held;
+            return PacketOutcome::Held;
         }
-        self.note(|_| (there.name.to_text(), t!(why_hop_published, port, service)));
-        self.through_mesh(host, known, (balancer, bound), client)
+        self.note(|_| (target.name.to_text(), t!(why_hop_published, port, service)));
+        self.through_mesh(host, view, (balancer, bound), client)
     }
 
     /// Forwards a packet through the routing mesh from the node where it entered.
     fn through_mesh(
         &mut self,
         host: HostId,
-        known: &'a Known,
+        view: &'a NetworkView,
         (balancer, bound): (usize, &PortConfig),
         client: Ipv4Addr,
-    ) -> Fate {
-        let Some(backend) = self.balanced(host, known, balancer) else { return Fate::Refused };
-        self.deliver(host, known, backend, bound.target, known.balancer.unwrap_or(client))
+    ) -> PacketOutcome {
+        let Some(backend) = self.select_backend(host, view, balancer) else { return PacketOutcome::Refused };
+        self.deliver(host, view, backend, bound.target, view.balancer.unwrap_or(client))
     }
 
     /// Handles a published port whose last task has just gone. Its rules are removed in steps: packets are first
     /// dropped, then reach the daemon's placeholder socket and are reset.
-    fn closing(&mut self, host: HostId, port: u16) -> Option<Fate> {
-        let there = self.host(host);
-        let known = there.network.ingress().filter(|_| self.env.settings.ipvs)?;
-        let since = self.env.kernel.now() - known.closed_at(port, self.protocol)?;
+    fn port_teardown(&mut self, host: HostId, port: u16) -> Option<PacketOutcome> {
+        let target = self.host(host);
+        let view = target.network.ingress().filter(|_| self.env.settings.ipvs)?;
+        let since = self.env.kernel.now() - view.closed_at(port, self.protocol)?;
         let step = self.env.settings.port_teardown;
-        let (fate, what) = match () {
-            () if since < step => (Fate::Silence, t!(why_closing_drops)),
-            () if since < step * 2 => (Fate::Reset, t!(why_closing_resets)),
+        let (outcome, description) = match () {
+            () if since < step => (PacketOutcome::Silence, t!(why_closing_drops)),
+            () if since < step * 2 => (PacketOutcome::Reset, t!(why_closing_resets)),
             () => return None,
         };
-        self.note(|_| (there.name.to_text(), t!(why_hop_port_closing, port, effect = what)));
-        Some(fate)
+        self.note(|_| (target.name.to_text(), t!(why_hop_port_closing, port, effect = description)));
+        Some(outcome)
     }
 }
 
 /// Whether the container uses the host's network namespace.
 fn on_host_network(container: &Container) -> bool {
     match &container.owner {
-        Owner::Task(task) => {
-            task.networks.iter().any(|place| place.network.is_node_local() && &**place.network.name() == "host")
-        }
-        Owner::User(own) => own.endpoints.iter().any(|endpoint| endpoint.network == "host"),
+        Owner::Task(task) => task
+            .networks
+            .iter()
+            .any(|location| location.network.is_node_local() && &**location.network.name() == "host"),
+        Owner::User(standalone) => standalone.endpoints.iter().any(|endpoint| endpoint.network == "host"),
     }
 }
 
-fn self_called(container: &Container) -> Text {
+fn container_name(container: &Container) -> Text {
     container.task().map_or_else(|| container.name.to_text(), |task| task.name().into())
 }

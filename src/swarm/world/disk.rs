@@ -2,14 +2,14 @@
 //! manager.
 
 use super::event::Event;
-use super::record::What;
+use super::record::TraceEvent;
 use super::{Env, Host};
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::agent::AgentTask;
 use crate::swarm::api::ApiError;
 use crate::swarm::ca::Credentials;
-use crate::swarm::manager::{Broken, RaftDisk};
+use crate::swarm::manager::{RaftDisk, SwarmFailure};
 use crate::swarm::object::{Id, NodeKey, Role, TaskKey};
 use crate::swarm::store::LineageId;
 use std::collections::BTreeMap;
@@ -52,8 +52,8 @@ pub struct NodeIdentity {
 impl Host {
     /// Completes pending writes when the process dies but the kernel keeps running.
     pub fn raft_flushed(&mut self) {
-        let writing = self.manager.as_mut().and_then(|manager| manager.take_pending_write());
-        if let (Some(ready), Some(disk), false) = (writing, &mut self.disk.raft, self.disk.full) {
+        let pending = self.manager.as_mut().and_then(|manager| manager.take_pending_write());
+        if let (Some(ready), Some(disk), false) = (pending, &mut self.disk.raft, self.disk.full) {
             disk.stored.write(&ready);
         }
         self.disk.unsynced_commit = None;
@@ -67,32 +67,33 @@ impl Host {
     }
 
     /// Stops the swarm node after a fatal error of its manager, and schedules its restart. Containers keep running.
-    pub(super) fn swarm_ended(&mut self, error: Arc<str>, env: &mut Env) {
-        let broken = Broken::after(self.broken.as_ref(), error);
+    pub(super) fn on_swarm_failure(&mut self, error: Arc<str>, env: &mut Env) {
+        let swarm_failure = SwarmFailure::after(self.broken.as_ref(), error);
         // If the first start fails, no state is kept and `swarm init` returns the error.
-        let first = self.initialises();
+        let is_first_start = self.initialises();
         let text =
             "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
-        let failure = if first { ApiError::new(500, &*broken.error) } else { ApiError::new(503, text) };
-        self.stop_swarm_node(&failure, env);
+        let api_error =
+            if is_first_start { ApiError::new(500, &*swarm_failure.error) } else { ApiError::new(503, text) };
+        self.stop_swarm_node(&api_error, env);
         for peer in env.net.process_died(self.id) {
             env.reset_by(self.id, peer);
         }
-        env.record(What::SwarmStopped { host: self.id, error: broken.error.clone() });
+        env.record(TraceEvent::SwarmStopped { host: self.id, error: swarm_failure.error.clone() });
         env.changes.all();
-        if first {
+        if is_first_start {
             return self.forget_swarm(env);
         }
-        env.kernel.schedule_in(self.clock.timer(broken.pause()), Event::SwarmUp(self.id, self.boot));
-        self.broken = Some(broken);
+        env.kernel.schedule_in(self.clock.timer(swarm_failure.restart_delay()), Event::SwarmUp(self.id, self.boot));
+        self.broken = Some(swarm_failure);
         // A daemon that is starting stops waiting for its swarm node.
         self.serve(env);
     }
 
     /// Restarts the swarm node after its backoff delay.
-    pub(crate) fn swarm_up(&mut self, env: &mut Env) {
-        if let Some(broken) = self.broken.as_mut().filter(|broken| broken.waits) {
-            broken.waits = false;
+    pub(crate) fn restart_swarm(&mut self, env: &mut Env) {
+        if let Some(failure) = self.broken.as_mut().filter(|failure| failure.waits) {
+            failure.waits = false;
             env.changes.all();
             self.start_swarm(env);
         }

@@ -8,12 +8,12 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::swarm::api::distribution::{ApiCall, Build, Operation};
-use crate::swarm::api::{ApiError, Executed, Request, Response};
-use crate::swarm::daemon::EngineAlarm;
+use crate::swarm::api::{ApiError, ExecResult, Request, Response};
+use crate::swarm::daemon::EngineTimer;
 use crate::swarm::daemon::build::{Builder, context};
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag};
 use crate::swarm::daemon::registry::{HUB, Storage, domain, layers_of};
-use crate::swarm::network::path::{Fate, Place};
+use crate::swarm::network::path::{PacketOutcome, RequestSource};
 use crate::swarm::network::record::Endpoint;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -24,8 +24,8 @@ const BUILD_STEP: Duration = Duration::from_millis(100);
 /// An operation's output and duration.
 #[derive(Default)]
 struct Progress {
-    output: Executed,
-    took: Duration,
+    output: ExecResult,
+    duration: Duration,
 }
 
 impl World {
@@ -33,8 +33,8 @@ impl World {
     pub(super) fn distribute(&mut self, event: &Event) -> bool {
         let (client, number, host, request) = match event {
             Event::Request { client, number, host, body } => (*client, *number, *host, &**body),
-            Event::Engine(host, EngineAlarm::Pulled(..) | EngineAlarm::ClientPulled(_)) => {
-                self.find_registries(*host);
+            Event::Engine(host, EngineTimer::Pulled(..) | EngineTimer::ClientPulled(_)) => {
+                self.refresh_registry_routes(*host);
                 return false;
             }
             _ => return false,
@@ -52,14 +52,14 @@ impl World {
             return false;
         }
         let mut progress = Progress::default();
-        let result = self.operate(operation, client, host, &mut progress);
+        let result = self.run_operation(operation, client, host, &mut progress);
         let answer = result.map(|()| Response::Executed(Arc::new(progress.output))).map_err(Into::into);
-        let after = self.env.settings.api_latency + progress.took;
+        let after = self.env.settings.api_latency + progress.duration;
         self.env.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(answer) });
         true
     }
 
-    fn operate(
+    fn run_operation(
         &mut self,
         operation: Operation,
         client: ClientId,
@@ -73,17 +73,19 @@ impl World {
         let mut failure = None;
         match operation {
             Operation::Build(build) => {
-                failure =
-                    self.build_image(id, &build, progress).err().map(|why| format!("ERROR: failed to build: {why}"));
+                failure = self
+                    .build_image(id, &build, progress)
+                    .err()
+                    .map(|reason| format!("ERROR: failed to build: {reason}"));
             }
             Operation::Push(image) => failure = self.push_image(id, &image, progress).err(),
-            Operation::Tag(source, target) => host.daemon_do(env, |daemon| daemon.image_tag(&source, &target))?,
+            Operation::Tag(source, target) => host.with_daemon(env, |daemon| daemon.image_tag(&source, &target))?,
             Operation::Commit(container, name, changes) => {
                 progress.output.stdout =
-                    host.daemon_do(env, |daemon| daemon.image_commit(&container, name.as_deref(), &changes))?;
+                    host.with_daemon(env, |daemon| daemon.image_commit(&container, name.as_deref(), &changes))?;
             }
             Operation::Login(domain) => {
-                let refused = |why| ApiError::new(500, format!("Get \"https://{domain}/v2/\": {why}"));
+                let refused = |reason| ApiError::new(500, format!("Get \"https://{domain}/v2/\": {reason}"));
                 self.connect_to_registry(id, &domain).map_err(refused)?;
                 self.env.assume(t!(images_password_accepted, registry = domain));
                 self.env.registry.distribution_mut().logins.push((id, domain));
@@ -93,15 +95,15 @@ impl World {
             }
             Operation::ForwardCredentials => env.registry.distribution_mut().forwarding.push(client),
             Operation::PluginInstall(reference, name) => {
-                progress.took = host.daemon_do(env, |daemon| daemon.plugin_install(&reference, &name))?
+                progress.duration = host.with_daemon(env, |daemon| daemon.plugin_install(&reference, &name))?
             }
             Operation::PluginChange(name, state, force) => {
-                host.daemon_do(env, |daemon| daemon.plugin_change(&name, state, force))?
+                host.with_daemon(env, |daemon| daemon.plugin_change(&name, state, force))?
             }
-            Operation::PluginList => progress.output.stdout = host.daemon_do(env, |daemon| daemon.plugin_list()),
+            Operation::PluginList => progress.output.stdout = host.with_daemon(env, |daemon| daemon.plugin_list()),
         }
-        if let Some(why) = failure {
-            progress.output.stderr += &format!("{why}\n");
+        if let Some(reason) = failure {
+            progress.output.stderr += &format!("{reason}\n");
             progress.output.status = 1;
         }
         Ok(())
@@ -121,18 +123,18 @@ impl World {
 
     /// Returns the registry container that accepts the connection, or `None` for a registry outside the cluster.
     fn connect_to_registry(&mut self, host: HostId, domain: &str) -> Result<Option<(Endpoint, Storage)>, String> {
-        let failed = |why| Err(format!("dial tcp {domain}: {why}"));
+        let failed = |reason| Err(format!("dial tcp {domain}: {reason}"));
         let Some(address) = self.registry_address(domain) else {
             return if self.env.registry.reaches(host) { Ok(None) } else { failed("connect: network is unreachable") };
         };
-        let (fate, path) = follow(&self.hosts, &self.env, Place::Host(host), address, None, false);
+        let (outcome, path) = follow(&self.hosts, &self.env, RequestSource::Host(host), address, None, false);
         if let Some(entry) = path.entry.filter(|_| path.fresh) {
             entry.take(self.host_mut(entry.host).0);
         }
-        let by = match fate {
-            Fate::Taken { by, .. } => by,
-            Fate::Refused | Fate::Reset => return failed("connect: connection refused"),
-            Fate::NoRoute => return failed("connect: no route to host"),
+        let by = match outcome {
+            PacketOutcome::Taken { by, .. } => by,
+            PacketOutcome::Refused | PacketOutcome::Reset => return failed("connect: connection refused"),
+            PacketOutcome::NoRoute => return failed("connect: no route to host"),
             _ => return failed("i/o timeout"),
         };
         let engine = &self.host(by.host).engine;
@@ -156,11 +158,11 @@ impl World {
         } else if !self.env.registry.distribution.hosted.contains(domain) {
             self.env.assume(t!(images_no_registry, registry = domain));
         }
-        self.find_registries(host);
+        self.refresh_registry_routes(host);
     }
 
     /// Refreshes a host's route to each registry in the cluster.
-    fn find_registries(&mut self, host: HostId) {
+    fn refresh_registry_routes(&mut self, host: HostId) {
         for domain in self.env.registry.distribution.hosted.clone() {
             let route = self.connect_to_registry(host, &domain).transpose();
             let routes = &mut self.env.registry.distribution_mut().routes;
@@ -170,7 +172,7 @@ impl World {
     }
 
     fn build_image(&mut self, id: HostId, request: &Build, progress: &mut Progress) -> Result<(), String> {
-        self.find_registries(id);
+        self.refresh_registry_routes(id);
         let (host, env) = self.host_mut(id);
         let context = match request.context.as_str() {
             "" => Default::default(),
@@ -179,8 +181,8 @@ impl World {
         };
         let now = host.wall(env.kernel.now());
         let mut fetch = |name: &str| {
-            let (image, took) = host.daemon_do(env, |daemon| daemon.base_image(name))?;
-            progress.took = progress.took.max(took);
+            let (image, pull_time) = host.with_daemon(env, |daemon| daemon.base_image(name))?;
+            progress.duration = progress.duration.max(pull_time);
             Ok(image)
         };
         let mut builder =
@@ -191,15 +193,15 @@ impl World {
         let log = &mut progress.output.stderr;
         for (number, step) in (1..).zip(&steps) {
             *log += &format!("#{number} [{number}/{}] {step}\n", steps.len());
-            progress.took += BUILD_STEP;
+            progress.duration += BUILD_STEP;
         }
-        let image = result.map_err(|why| format!("failed to solve: {why}"))?;
+        let image = result.map_err(|reason| format!("failed to solve: {reason}"))?;
         let last = steps.len() + 1;
         *log += &format!("#{last} exporting manifest sha256:{} done\n", image.id());
         progress.output.stdout = format!("sha256:{}\n", image.id());
         for name in &request.tags {
             *log += &format!("#{last} naming to {} done\n", canonical(name));
-            host.daemon_do(env, |daemon| daemon.name_image(name, image.clone()));
+            host.with_daemon(env, |daemon| daemon.name_image(name, image.clone()));
         }
         if request.tags.is_empty() {
             host.engine.store_untagged(image);
@@ -219,18 +221,19 @@ impl World {
         let image = engine.image(&name, &self.env.catalogue);
         let logged_in = self.env.registry.client(id, "", &name).logged_in;
         let target = self.connect_to_registry(id, domain);
-        let target = target.map_err(|why| format!("failed to do request: Head \"https://{domain}/v2/\": {why}"))?;
+        let target =
+            target.map_err(|reason| format!("failed to do request: Head \"https://{domain}/v2/\": {reason}"))?;
         let existed = match target {
             Some((_, storage)) if storage.needs_login && !logged_in => {
                 return Err(format!("{DENIED}: authorization failed: no basic auth credentials"));
             }
-            Some((by, storage)) => {
-                let (host, env) = self.host_mut(by.host);
+            Some((endpoint, storage)) => {
+                let (host, env) = self.host_mut(endpoint.host);
                 if host.disk.full || storage.read_only {
                     return Err("unexpected status from POST request: 500 Internal Server Error".into());
                 }
                 let now = host.wall(env.kernel.now());
-                storage.store(&name, image.id(), &mut host.engine, by.container, now);
+                storage.store(&name, image.id(), &mut host.engine, endpoint.container, now);
                 env.registry.distribution_mut().hosted.insert(domain.to_owned());
                 storage.find(&name) == Some(image.id())
             }
@@ -240,14 +243,14 @@ impl World {
                 if name.starts_with("docker.io/library/") || (!logged_in && (domain == HUB || private)) {
                     return Err(format!("{DENIED}: server message: insufficient_scope: authorization failed"));
                 }
-                let shown = repository(familiar(&name));
+                let familiar_name = repository(familiar(&name));
                 if private || (logged_in && domain != HUB) {
-                    self.env.assume(t!(images_pushed_private, repository = shown));
+                    self.env.assume(t!(images_pushed_private, repository = familiar_name));
                     self.env.registry.distribution_mut().private.insert(repository(&name).to_owned());
                 } else {
-                    self.env.assume(t!(images_pushed_public, repository = shown));
+                    self.env.assume(t!(images_pushed_public, repository = familiar_name));
                 }
-                progress.took = self.env.registry.delay();
+                progress.duration = self.env.registry.delay();
                 let before = self.env.registry.distribution_mut().tags.insert(name.clone(), image.id().to_owned());
                 before.as_deref() == Some(image.id())
             }
@@ -259,7 +262,7 @@ impl World {
         // A manifest has a header and about 210 bytes per layer.
         *log += &format!("{}: digest: sha256:{} size: {}\n", tag(&name), image.id(), 318 + 210 * layers.len());
         if !existed {
-            progress.took += image.behaviour.pull;
+            progress.duration += image.behaviour.pull;
         }
         self.env.registry.distribution_mut().images.insert(image.id().to_owned(), image);
         Ok(())

@@ -1,19 +1,19 @@
 //! Connects a host to its container engine, and executes the outputs of each engine step.
 
 use super::event::Event;
-use super::record::What;
+use super::record::TraceEvent;
 use super::{Env, Host};
-use crate::swarm::daemon::{Engine, EngineOutbox, Happened, Surroundings};
+use crate::swarm::daemon::{ContainerEvent, Engine, EngineContext, EngineOutbox};
 
 impl Host {
     /// Runs one step of the engine and executes its outputs.
     pub fn engine_do(
         &mut self,
         env: &mut Env,
-        act: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
+        step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox),
     ) {
         let mut out = env.engine_outbox.take().unwrap_or_default();
-        self.daemon_do(env, |daemon| daemon.step_engine(&mut out, act));
+        self.with_daemon(env, |daemon| daemon.step_engine(&mut out, step));
         self.engine_outputs(out, env);
     }
 
@@ -21,18 +21,18 @@ impl Host {
     pub(super) fn engine_outputs(&mut self, mut out: Box<EngineOutbox>, env: &mut Env) {
         self.engine.assumptions.drain(..).for_each(|message| env.assume(message));
         self.engine.tell_provision(env.kernel.now(), &mut out);
-        for (at, alarm) in out.alarms.drain(..) {
+        for (at, timer) in out.alarms.drain(..) {
             // Timers that expired while the daemon was paused fire now.
             let at = at.max(env.kernel.now());
-            env.kernel.schedule(at, Event::Engine(self.id, alarm));
+            env.kernel.schedule(at, Event::Engine(self.id, timer));
         }
-        for happened in out.happened.drain(..) {
-            env.record(match happened {
-                Happened::Started(name, ports) => What::ContainerStarted { host: self.id, name, ports },
-                Happened::Ended { name, code, oom, asked } => {
-                    What::ContainerEnded { host: self.id, name, code, oom, asked }
+        for event in out.happened.drain(..) {
+            env.record(match event {
+                ContainerEvent::Started(name, ports) => TraceEvent::ContainerStarted { host: self.id, name, ports },
+                ContainerEvent::Ended { name, code, oom, asked } => {
+                    TraceEvent::ContainerEnded { host: self.id, name, code, oom, asked }
                 }
-                Happened::Health(name, healthy) => What::ContainerHealth { host: self.id, name, healthy },
+                ContainerEvent::Health(name, healthy) => TraceEvent::ContainerHealth { host: self.id, name, healthy },
             });
         }
         for (client, number, answer) in out.answers.drain(..) {
@@ -45,8 +45,8 @@ impl Host {
         for (container, step) in out.sandboxes.drain(..) {
             self.sandbox(container, step, env);
         }
-        let happened = std::mem::take(&mut out.events);
-        self.events_happened(happened, env);
+        let event = std::mem::take(&mut out.events);
+        self.events_happened(event, env);
         for (task, operation, outcome) in out.outcomes.drain(..) {
             self.agent_do(env, |agent, now, out| agent.outcome(task, operation, outcome, now, out));
         }
@@ -57,12 +57,12 @@ impl Host {
     pub fn engine_do_for_client(
         &mut self,
         env: &mut Env,
-        act: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox),
+        step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox),
     ) {
-        let asked = Some(env.kernel.origin().landmark);
-        self.engine_do(env, |engine, around, out| {
-            around.asked = asked;
-            act(engine, around, out);
+        let cause = Some(env.kernel.origin().landmark);
+        self.engine_do(env, |engine, cx, out| {
+            cx.asked = cause;
+            step(engine, cx, out);
         });
     }
 }

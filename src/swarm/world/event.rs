@@ -1,16 +1,16 @@
 //! The events of the simulation, and how they are hashed into a run's fingerprint.
 
-use super::cluster::{CallAlarm, RoleAlarm};
+use super::cluster::{CallTimer, RoleTimer};
 use crate::engine::{Duration, Time};
 use crate::net::{Boot, HostId};
-use crate::swarm::agent::AgentAlarm;
+use crate::swarm::agent::AgentTimer;
 use crate::swarm::api::{Answer, Request};
-use crate::swarm::ca::{RenewerAlarm, RootCa};
+use crate::swarm::ca::{RenewerTimer, RootCa};
 pub use crate::swarm::client::ClientId;
-use crate::swarm::component::Alarm;
-use crate::swarm::daemon::EngineAlarm;
+use crate::swarm::component::LeaderTimer;
+use crate::swarm::daemon::EngineTimer;
 use crate::swarm::dispatcher::{ToAgent, ToDispatcher};
-use crate::swarm::network::NetworkAlarm;
+use crate::swarm::network::NetworkTimer;
 use crate::swarm::network::gossip::plane;
 use crate::swarm::network::record::Record;
 pub use crate::swarm::rpc::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest, MemberGrant, Packet};
@@ -28,13 +28,13 @@ pub enum Event {
     DiskDone(HostId, Boot),
     /// A timer of the leader's control loops, with the term in which it is valid and its due time on the host's
     /// monotonic clock.
-    Leader(HostId, u64, Alarm, Time),
+    Leader(HostId, u64, LeaderTimer, Time),
     /// An agent timer.
-    Agent(HostId, Boot, AgentAlarm),
+    Agent(HostId, Boot, AgentTimer),
     /// A container engine timer. It has no boot number, because containers outlive the daemon process.
-    Engine(HostId, EngineAlarm),
+    Engine(HostId, EngineTimer),
     /// A certificate renewal timer.
-    Renewer(HostId, Boot, RenewerAlarm),
+    Renewer(HostId, Boot, RenewerTimer),
     /// The TLS handshake of a new connection failed.
     TlsFailed {
         /// The host that opened the connection.
@@ -47,9 +47,9 @@ pub enum Event {
         failure: Arc<TlsFailure>,
     },
     /// A timer of an API call in progress.
-    Call(HostId, Boot, u64, CallAlarm),
+    Call(HostId, Boot, u64, CallTimer),
     /// A timer of a node's promotion or demotion.
-    Role(HostId, Boot, RoleAlarm),
+    Role(HostId, Boot, RoleTimer),
     /// The daemon has finished starting.
     DaemonUp(HostId, Boot),
     /// A packet arrives.
@@ -124,7 +124,7 @@ pub enum Event {
     /// A flapping link goes down or up. Ignored if the link's flap number has changed since.
     Flap(HostId, HostId, u64),
     /// A timer of a node's networks.
-    Network(HostId, Boot, NetworkAlarm),
+    Network(HostId, Boot, NetworkTimer),
     /// One node's gossip updates reach another.
     News {
         /// The node that owns the records.
@@ -168,22 +168,22 @@ impl Hash for Event {
             Event::Tick(host, boot) | Event::DiskDone(host, boot) | Event::DaemonUp(host, boot) => {
                 (host, boot).hash(state);
             }
-            Event::Leader(host, term, alarm, _) => (host, term, alarm).hash(state),
-            Event::Agent(host, boot, alarm) => (host, boot, alarm).hash(state),
-            Event::Renewer(host, boot, alarm) => (host, boot, alarm).hash(state),
+            Event::Leader(host, term, timer, _) => (host, term, timer).hash(state),
+            Event::Agent(host, boot, timer) => (host, boot, timer).hash(state),
+            Event::Renewer(host, boot, timer) => (host, boot, timer).hash(state),
             Event::TlsFailed { host, boot, peer, failure } => {
                 (host, boot, peer, failure.stranger.is_some()).hash(state)
             }
-            Event::Engine(host, alarm) => (host, alarm).hash(state),
-            Event::Network(host, boot, alarm) => (host, boot, alarm).hash(state),
+            Event::Engine(host, timer) => (host, timer).hash(state),
+            Event::Network(host, boot, timer) => (host, boot, timer).hash(state),
             Event::News { from, to } => (from, to).hash(state),
             Event::Silent { host, peer, .. } => (host, peer).hash(state),
             Event::Asking(number) => number.hash(state),
             Event::Client(load) => load.hash(state),
             Event::Keys => {}
             Event::Gossip(event) => event.hash(state),
-            Event::Call(host, boot, call, alarm) => (host, boot, call, alarm).hash(state),
-            Event::Role(host, boot, alarm) => (host, boot, alarm).hash(state),
+            Event::Call(host, boot, call, timer) => (host, boot, call, timer).hash(state),
+            Event::Role(host, boot, timer) => (host, boot, timer).hash(state),
             Event::Packet(packet) => packet.hash(state),
             Event::Resend { stream, attempt } => (stream, attempt).hash(state),
             Event::Reset { host, boot, peer, refused: flag } | Event::SendDone { host, boot, peer, snapshot: flag } => {
@@ -241,8 +241,8 @@ impl Hash for Packet {
                 }
                 ToAgent::Attachments { session, attachments, guests } => {
                     (route, 9u8, session).hash(state);
-                    for place in attachments.iter().chain(guests.iter().map(|guest| &guest.place)) {
-                        (place.network.key, place.address).hash(state);
+                    for attachment in attachments.iter().chain(guests.iter().map(|guest| &guest.place)) {
+                        (attachment.network.key, attachment.address).hash(state);
                     }
                 }
                 ToAgent::Logs { session, order } => (route, 10u8, session, order).hash(state),

@@ -9,14 +9,14 @@ pub use flap::Flaps;
 
 use super::event::Event;
 use super::host::DaemonState;
-use super::record::What;
+use super::record::TraceEvent;
 use super::{Clock, World};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::net::{HostId, HostState, Interface, LinkSpec};
 use crate::swarm::daemon::image::{ImageBehaviour, ImageNames, canonical};
 use crate::swarm::daemon::registry::RegistryChange;
-use crate::swarm::network::NetworkAlarm;
+use crate::swarm::network::NetworkTimer;
 use crate::swarm::object::ContainerId;
 use crate::swarm::scheduler::Policy;
 use std::sync::Arc;
@@ -259,7 +259,7 @@ impl FaultError {
 }
 
 /// Minimum daemon startup time. The maximum is 1.5 times this.
-const START: Duration = Duration::from_millis(800);
+const DAEMON_START_TIME: Duration = Duration::from_millis(800);
 
 impl World {
     /// Injects a fault and records `text` in the trace.
@@ -269,7 +269,7 @@ impl World {
     /// Fails if the fault does not apply to the host's current state.
     pub fn fault(&mut self, fault: Fault, text: &str) -> Result<(), FaultError> {
         self.check_fault(&fault)?;
-        self.input(What::Fault { text: text.into(), fault: Arc::new(fault.clone()) });
+        self.input(TraceEvent::Fault { text: text.into(), fault: Arc::new(fault.clone()) });
         match fault {
             Fault::PowerCut(host) => self.power_off(host),
             Fault::StopHost(host) => {
@@ -277,7 +277,7 @@ impl World {
                 // off immediately; waiting for the slowest container is not modelled.
                 self.stop_daemon(host, DaemonState::Off);
                 let (stopping, env) = self.host_mut(host);
-                stopping.engine_do(env, |engine, around, out| engine.end_leftovers(around, out));
+                stopping.engine_do(env, |engine, cx, out| engine.end_leftovers(cx, out));
                 let now = self.now();
                 self.host_mut(host).0.containers_lost(now);
                 self.env.net.set_host(host, HostState::Off);
@@ -300,7 +300,7 @@ impl World {
             Fault::Resume(host) => self.resume(host),
             Fault::Crash { host, container, code } => {
                 let (host, env) = self.host_mut(host);
-                host.engine_do(env, |engine, around, out| engine.end(container, code, around, out));
+                host.engine_do(env, |engine, cx, out| engine.end(container, code, cx, out));
             }
             Fault::Partition(groups) => self.env.net.partition(&groups),
             Fault::Heal => self.env.net.heal(),
@@ -340,8 +340,8 @@ impl World {
             Fault::Registry { change, hosts } => self.env.registry.change(change, &hosts),
             Fault::Unhealthy { host, container } => {
                 let (host, env) = self.host_mut(host);
-                host.engine_do(env, |engine, around, out| {
-                    engine.make_unhealthy(container, around, out);
+                host.engine_do(env, |engine, cx, out| {
+                    engine.make_unhealthy(container, cx, out);
                 });
             }
             Fault::Backup { host, name } => self.backup(host, name),
@@ -356,7 +356,7 @@ impl World {
                 Arc::make_mut(&mut self.env.catalogue).add(&reference, Arc::unwrap_or_clone(behaviour));
             }
         }
-        self.gossip_disturbed();
+        self.gossip_connectivity_changed();
         self.env.changes.all();
         Ok(())
     }
@@ -375,10 +375,10 @@ impl World {
             _ if new.unreachable_address().is_some() => Fault::Block { host, port },
             _ => Fault::UnblockPort { host, port },
         };
-        self.input(What::Fault { text: text.into(), fault: Arc::new(fault) });
+        self.input(TraceEvent::Fault { text: text.into(), fault: Arc::new(fault) });
         let (host, env) = self.host_mut(host);
         host.set_interface(new, env);
-        self.gossip_disturbed();
+        self.gossip_connectivity_changed();
     }
 
     fn check_fault(&self, fault: &Fault) -> Result<(), FaultError> {
@@ -485,22 +485,22 @@ impl World {
     fn stop_daemon(&mut self, host: HostId, state: DaemonState) {
         let (stopping, env) = self.host_mut(host);
         let grace = Duration::from_secs(10);
-        stopping.engine_do(env, |engine, around, out| {
+        stopping.engine_do(env, |engine, cx, out| {
             let running: Vec<_> = engine.containers.values().filter(|c| c.runs()).map(|c| c.id).collect();
             for id in running {
-                engine.stop(id, grace, around, out);
+                engine.stop(id, grace, cx, out);
             }
         });
-        stopping.networks_gone(env);
+        stopping.reset_networks(env);
         self.end_daemon(host, state);
     }
 
     /// Fails the daemon's pending client requests with a closed connection.
     fn fail_requests(&mut self, host: HostId) {
         let (state, env) = self.host_mut(host);
-        let mut of_engine = state.engine.take_clients();
-        of_engine.extend(state.events.forget());
-        for (client, number) in state.take_clients().into_iter().chain(of_engine) {
+        let mut engine_clients = state.engine.take_clients();
+        engine_clients.extend(state.events.forget());
+        for (client, number) in state.take_clients().into_iter().chain(engine_clients) {
             let answer = Err(crate::swarm::api::Failure::NoAnswer(crate::swarm::api::NoAnswer::Died));
             env.answer(client, number, answer);
         }
@@ -508,7 +508,7 @@ impl World {
 
     fn boot(&mut self, host: HostId) {
         self.env.net.set_host(host, HostState::Up);
-        let left = self.host(host).network.networks().next().is_some();
+        let has_leftover_networks = self.host(host).network.networks().next().is_some();
         let boot = {
             let (state, _) = self.host_mut(host);
             state.boot += 1;
@@ -517,23 +517,23 @@ impl World {
         };
         self.env.boots[host.index()] = boot;
         let name = self.host(host).name.clone();
-        let half = (START.as_nanos() / 2) as u64;
-        let spread = self.env.seed.key("daemon.start", &(&*name, boot)).below(0, half);
+        let half = (DAEMON_START_TIME.as_nanos() / 2) as u64;
+        let jitter = self.env.seed.key("daemon.start", &(&*name, boot)).below(0, half);
         let leftovers = self.host(host).engine.stop_leftovers();
-        let takes = START + Duration::from_nanos(spread as i64) + leftovers;
-        if left {
+        let duration = DAEMON_START_TIME + Duration::from_nanos(jitter as i64) + leftovers;
+        if has_leftover_networks {
             // Clean up the leftover networks once the previous daemon's containers have stopped.
-            self.env.kernel.schedule_in(leftovers, Event::Network(host, boot, NetworkAlarm::CleanUp));
+            self.env.kernel.schedule_in(leftovers, Event::Network(host, boot, NetworkTimer::CleanUp));
         }
-        self.env.kernel.schedule_in(takes, Event::DaemonUp(host, boot));
+        self.env.kernel.schedule_in(duration, Event::DaemonUp(host, boot));
     }
 
     fn resume(&mut self, host: HostId) {
         self.env.net.set_host(host, HostState::Up);
         let now = self.now();
-        self.host_mut(host).0.resumed = now;
-        let waited = self.host_mut(host).0.set_paused(false);
-        for event in waited {
+        self.host_mut(host).0.resumed_at = now;
+        let deferred = self.host_mut(host).0.set_paused(false);
+        for event in deferred {
             match event {
                 Event::Packet(packet) => {
                     let at = self.now();

@@ -4,9 +4,9 @@ use super::event::Event;
 use super::{DaemonState, Env, Host, World};
 use crate::engine::{Duration, Time};
 use crate::net::{Datagram, EPHEMERAL, HostId, HostState, Net, Transit};
-use crate::swarm::daemon::publisher::{Publisher, TEAR_DOWN};
-use crate::swarm::network::{GOSSIP_PORT, NetworkAlarm, Sandbox};
-use crate::swarm::networkdb::gossip::plane::{Around, Event as Gossiped};
+use crate::swarm::daemon::publisher::{Publisher, SANDBOX_TEARDOWN_DELAY};
+use crate::swarm::network::{GOSSIP_PORT, NetworkTimer, SandboxEvent};
+use crate::swarm::networkdb::gossip::plane::{Event as Gossiped, GossipContext};
 use crate::swarm::networkdb::gossip::{Gossip, Peer, Transport};
 use crate::swarm::networkdb::keys::{KeyChecks, generation};
 use crate::swarm::networkdb::packets::Packets;
@@ -62,7 +62,7 @@ impl Connectivity for Links<'_> {
     }
 }
 
-impl Around<Record> for Env {
+impl GossipContext<Record> for Env {
     fn now(&self) -> Time {
         self.kernel.now()
     }
@@ -71,9 +71,9 @@ impl Around<Record> for Env {
         self.kernel.schedule(at, Event::Gossip(Some(Arc::new(event))));
     }
 
-    fn carry(&mut self, from: u16, to: u16, by: Transport, after: Duration) -> Option<Time> {
+    fn carry(&mut self, from: u16, to: u16, transport: Transport, after: Duration) -> Option<Time> {
         let (now, from, to) = (self.kernel.now(), HostId(from), HostId(to));
-        let arrives = match by {
+        let arrival = match transport {
             Transport::Datagram => match self.net.datagram(now, from, to, GOSSIP_PORT) {
                 Datagram::Arrives(at) | Datagram::Twice(at, _) => Some(at),
                 Datagram::Lost => None,
@@ -85,13 +85,13 @@ impl Around<Record> for Env {
                 Transit::Vanishes => None,
             },
         };
-        arrives.map(|at| at + after)
+        arrival.map(|at| at + after)
     }
 
     fn reach(&self, a: u16, b: u16) -> bool {
         let (a, b) = (HostId(a), HostId(b));
-        let one = |a, b| self.net.passable(a, b, GOSSIP_PORT) && self.net.link(a, b).loss_per_million == 0;
-        one(a, b) && one(b, a)
+        let lossless = |a, b| self.net.passable(a, b, GOSSIP_PORT) && self.net.link(a, b).loss_per_million == 0;
+        lossless(a, b) && lossless(b, a)
     }
 
     fn refuses(&self, host: u16) -> bool {
@@ -105,14 +105,14 @@ impl Around<Record> for Env {
 
 impl Env {
     /// Schedules the key checks for a node that has gone Down and will miss key rotations.
-    pub(super) fn keys_will_be_missed(&mut self) {
+    pub(super) fn schedule_key_checks(&mut self) {
         for at in self.gossip.key_checks.node_down(self.kernel.now(), self.settings.heartbeat_period) {
             self.kernel.schedule(at, Event::Keys);
         }
     }
 
     /// Schedules a key check, if needed, after a node has registered and received the current keys.
-    pub(in crate::swarm) fn keys_came(&mut self) {
+    pub(in crate::swarm) fn keys_received(&mut self) {
         if self.gossip.key_checks.node_registered(self.kernel.now()) {
             self.kernel.schedule_in(Duration::ZERO, Event::Keys);
         }
@@ -133,8 +133,8 @@ impl Env {
 impl Host {
     /// The generation of the node's gossip keys: the number of rotations before a manager last answered it.
     pub fn keys(&self) -> i64 {
-        let heard = self.agent.as_ref().map(|agent| agent.heard);
-        generation(heard.unwrap_or_default().max(self.engine.provision.keys_of))
+        let last_contact = self.agent.as_ref().map(|agent| agent.heard);
+        generation(last_contact.unwrap_or_default().max(self.engine.provision.keys_of))
     }
 
     /// Whether two nodes have a gossip key in common.
@@ -142,21 +142,24 @@ impl Host {
         (self.keys() - other.keys()).abs() <= 1
     }
 
-    pub(super) fn sandbox(&mut self, container: ContainerId, step: Sandbox, env: &mut Env) {
-        if step == Sandbox::Ended {
-            env.kernel.schedule_in(TEAR_DOWN, Event::Network(self.id, self.boot, NetworkAlarm::Leave(container)));
+    pub(super) fn sandbox(&mut self, container: ContainerId, step: SandboxEvent, env: &mut Env) {
+        if step == SandboxEvent::Ended {
+            env.kernel.schedule_in(
+                SANDBOX_TEARDOWN_DELAY,
+                Event::Network(self.id, self.boot, NetworkTimer::Leave(container)),
+            );
             self.standalone_exited(container, env);
         } else {
             self.publish(env, &|publisher| publisher.container(container, step));
         }
     }
 
-    pub(super) fn network_alarm(&mut self, alarm: NetworkAlarm, env: &mut Env) {
-        match alarm {
-            NetworkAlarm::Leave(container) => {
-                self.publish(env, &|publisher| publisher.container(container, Sandbox::Ended))
+    pub(super) fn network_alarm(&mut self, timer: NetworkTimer, env: &mut Env) {
+        match timer {
+            NetworkTimer::Leave(container) => {
+                self.publish(env, &|publisher| publisher.container(container, SandboxEvent::Ended))
             }
-            NetworkAlarm::CleanUp => {
+            NetworkTimer::CleanUp => {
                 self.network = Arc::default();
                 env.changes.network += 1;
             }
@@ -170,15 +173,15 @@ impl Host {
     }
 
     /// Empties the node's tables when its daemon starts, stops cleanly or leaves the swarm.
-    pub(in crate::swarm) fn networks_gone(&mut self, env: &mut Env) {
+    pub(in crate::swarm) fn reset_networks(&mut self, env: &mut Env) {
         self.network = Arc::default();
         self.announce(Update::Reset, env);
     }
 
-    fn publish(&mut self, env: &mut Env, act: &dyn Fn(&mut Publisher<'_>)) {
+    fn publish(&mut self, env: &mut Env, f: &dyn Fn(&mut Publisher<'_>)) {
         let (host, now) = (self.id, env.kernel.now());
         let mut publisher = Publisher { host, engine: &self.engine, view: &mut self.network, now, updates: Vec::new() };
-        act(&mut publisher);
+        f(&mut publisher);
         for update in publisher.updates {
             self.announce(update, env);
         }
@@ -193,8 +196,8 @@ impl Host {
             if matches!(update, Update::Join(_)) && packets.gossip(host.0).is_none_or(Gossip::is_leaving) {
                 let me = Peer { host: host.0, start: env.boots[host.index()] };
                 let managers = self.disk.node.iter().flat_map(|node| &node.managers).map(|(_, host)| host.0).collect();
-                let draws = env.seed.stream("gossip", &(host, me.start));
-                packets.start(env, me, managers, draws);
+                let rng = env.seed.stream("gossip", &(host, me.start));
+                packets.start(env, me, managers, rng);
             }
             packets.update(env, host, update);
             env.gossip.packets = Some(packets);
@@ -219,7 +222,7 @@ impl World {
     }
 
     /// Handles [`Event::Gossip`].
-    pub(super) fn gossiped(&mut self, event: Option<Arc<Gossiped<Record>>>) {
+    pub(super) fn handle_gossip_event(&mut self, event: Option<Arc<Gossiped<Record>>>) {
         let Some(mut packets) = self.env.gossip.packets.take() else { return self.gossip_timer(Timer::Round) };
         if let Some(event) = event {
             packets.handle(&mut self.env, Arc::unwrap_or_clone(event));
@@ -233,7 +236,7 @@ impl World {
     }
 
     /// Notifies the gossip model that hosts, links or keys may have changed.
-    pub(super) fn gossip_disturbed(&mut self) {
+    pub(super) fn gossip_connectivity_changed(&mut self) {
         self.quorum_disturbed();
         self.env.gossip.last_change = Some(self.now());
         let Some(mut packets) = self.env.gossip.packets.take() else {
@@ -246,9 +249,9 @@ impl World {
         self.env.gossip.packets = Some(packets);
     }
 
-    fn step_spread(&mut self, act: &dyn Fn(&mut Spread, &dyn Connectivity, &mut Step)) {
+    fn step_spread(&mut self, f: &dyn Fn(&mut Spread, &dyn Connectivity, &mut Step)) {
         let mut step = Step::new(self.now(), self.env.seed);
-        act(&mut self.env.gossip.spread, &Links { hosts: &self.hosts, net: &self.env.net }, &mut step);
+        f(&mut self.env.gossip.spread, &Links { hosts: &self.hosts, net: &self.env.net }, &mut step);
         self.env.set_gossip_timers(step.timers);
         for (host, watches) in step.watches {
             self.apply_watches(host, &watches);

@@ -4,7 +4,7 @@ use super::Env;
 use super::cluster::{Call, LogStream, NotStarted, RoleChange};
 use super::disk::Disk;
 use super::event::{Body, ClientId, Event, Packet};
-use super::record::What;
+use super::record::TraceEvent;
 use crate::engine::{Duration, EventId, Time};
 use crate::net::{Boot, HostId};
 use crate::raft::Config;
@@ -13,10 +13,10 @@ use crate::swarm::api::{ApiError, Request};
 use crate::swarm::ca::Renewer;
 use crate::swarm::clock::Clock;
 use crate::swarm::controlapi::Setup;
-use crate::swarm::daemon::{Engine, EngineAlarm, EventLog};
+use crate::swarm::daemon::{Engine, EngineTimer, EventLog};
 use crate::swarm::logbroker::Subscriber;
-use crate::swarm::manager::{Broken, ElectionDraws, Manager, ReplyTo};
-use crate::swarm::network::NetworkAlarm;
+use crate::swarm::manager::{ElectionTimeoutRng, Manager, ReplyTarget, SwarmFailure};
+use crate::swarm::network::NetworkTimer;
 use crate::swarm::network::view::View;
 use crate::swarm::object::{Member, NodeDescription, Role};
 use std::collections::{BTreeMap, VecDeque};
@@ -24,7 +24,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// Maximum number of events, including timers and packets, that a paused host buffers.
-const DEFERRED: usize = 10_000;
+const MAX_DEFERRED_EVENTS: usize = 10_000;
 
 /// A simulated machine that runs Docker Engine.
 #[derive(Clone, Debug)]
@@ -46,17 +46,17 @@ pub struct Host {
     /// Whether all processes are frozen.
     paused: bool,
     /// When the host last resumed from a pause.
-    pub(super) resumed: Time,
+    pub(super) resumed_at: Time,
     /// Events buffered during a pause.
     deferred: Vec<Event>,
     /// Whether `deferred` contains a Raft tick.
-    tick_waits: bool,
+    tick_deferred: bool,
     /// The daemon has started and has yet to restart its standalone containers on overlay networks.
     pub(super) restore_pending: bool,
     /// The host's clock.
     pub clock: Clock,
     /// The swarm node's last failure, until it recovers.
-    pub broken: Option<Broken>,
+    pub broken: Option<SwarmFailure>,
     /// Persistent state, which survives a crash.
     pub disk: Disk,
     /// The container engine.
@@ -118,9 +118,9 @@ impl Host {
             boot: 1,
             daemon: DaemonState::Running,
             paused: false,
-            resumed: Time::ZERO,
+            resumed_at: Time::ZERO,
             deferred: Vec::new(),
-            tick_waits: false,
+            tick_deferred: false,
             restore_pending: false,
             clock: Clock::default(),
             broken: None,
@@ -155,13 +155,13 @@ impl Host {
 
     /// Whether the swarm node has failed and is waiting to be restarted.
     pub fn has_ended(&self) -> bool {
-        self.broken.as_ref().is_some_and(|broken| broken.waits)
+        self.broken.as_ref().is_some_and(|failure| failure.waits)
     }
 
     /// Pauses or resumes the host. On resuming, returns the buffered events.
     pub fn set_paused(&mut self, paused: bool) -> Vec<Event> {
         self.paused = paused;
-        self.tick_waits = false;
+        self.tick_deferred = false;
         if paused { Vec::new() } else { std::mem::take(&mut self.deferred) }
     }
 
@@ -169,15 +169,15 @@ impl Host {
     /// and its sender times out.
     pub fn defer(&mut self, event: Event) {
         let tick = matches!(event, Event::Tick(..));
-        if (tick && self.tick_waits) || self.deferred.len() >= DEFERRED {
+        if (tick && self.tick_deferred) || self.deferred.len() >= MAX_DEFERRED_EVENTS {
             return;
         }
-        self.tick_waits |= tick;
+        self.tick_deferred |= tick;
         self.deferred.push(event);
     }
 
     /// Whether the daemon is running and `boot` is current.
-    pub(super) fn runs(&self, boot: Boot) -> bool {
+    pub(super) fn is_current_boot(&self, boot: Boot) -> bool {
         self.boot == boot && self.daemon == DaemonState::Running
     }
 
@@ -188,38 +188,40 @@ impl Host {
         }
         match event {
             Event::Tick(_, boot) => self.tick(boot, env),
-            Event::DiskDone(_, boot) if self.runs(boot) => self.manager_disk_done(env),
-            Event::Leader(_, term, alarm, at) if self.daemon == DaemonState::Running => {
-                self.leader_alarm(term, alarm, at, env);
+            Event::DiskDone(_, boot) if self.is_current_boot(boot) => self.manager_disk_done(env),
+            Event::Leader(_, term, timer, at) if self.daemon == DaemonState::Running => {
+                self.leader_alarm(term, timer, at, env);
             }
-            Event::SwarmUp(_, boot) if self.runs(boot) => self.swarm_up(env),
-            Event::Renewer(_, boot, alarm) if self.runs(boot) => self.renewer_alarm(alarm, env),
-            Event::TlsFailed { boot, peer, failure, .. } if self.runs(boot) => self.tls_failed(peer, &failure, env),
-            Event::Agent(_, boot, alarm) => self.agent_alarm(boot, alarm, env),
-            Event::Engine(_, EngineAlarm::EventsOver) => self.events_over(env),
-            Event::Engine(_, alarm) => {
-                if let (EngineAlarm::Prepared(task, _), Some(node)) = (alarm, &self.disk.node) {
+            Event::SwarmUp(_, boot) if self.is_current_boot(boot) => self.restart_swarm(env),
+            Event::Renewer(_, boot, timer) if self.is_current_boot(boot) => self.renewer_alarm(timer, env),
+            Event::TlsFailed { boot, peer, failure, .. } if self.is_current_boot(boot) => {
+                self.tls_failed(peer, &failure, env)
+            }
+            Event::Agent(_, boot, timer) => self.on_agent_timer(boot, timer, env),
+            Event::Engine(_, EngineTimer::EventsOver) => self.events_over(env),
+            Event::Engine(_, timer) => {
+                if let (EngineTimer::Prepared(task, _), Some(node)) = (timer, &self.disk.node) {
                     self.engine.expand_templates(
                         task,
                         &self.description,
                         env.lineages[node.lineage.0 as usize].latest(),
                     );
                 }
-                self.engine_do(env, |engine, around, out| engine.alarm(alarm, around, out));
+                self.engine_do(env, |engine, cx, out| engine.alarm(timer, cx, out));
             }
             // Sandboxes and API calls belong to the daemon, so their timers outlive a restart of the swarm node.
-            Event::Network(_, _, alarm @ NetworkAlarm::Leave(_)) if self.daemon == DaemonState::Running => {
-                self.network_alarm(alarm, env);
+            Event::Network(_, _, timer @ NetworkTimer::Leave(_)) if self.daemon == DaemonState::Running => {
+                self.network_alarm(timer, env);
             }
-            Event::Call(_, _, call, alarm) if self.daemon == DaemonState::Running => self.call_alarm(call, alarm, env),
-            Event::Network(_, boot, NetworkAlarm::CleanUp) if self.boot == boot => {
-                self.network_alarm(NetworkAlarm::CleanUp, env);
+            Event::Call(_, _, call, timer) if self.daemon == DaemonState::Running => self.call_alarm(call, timer, env),
+            Event::Network(_, boot, NetworkTimer::CleanUp) if self.boot == boot => {
+                self.network_alarm(NetworkTimer::CleanUp, env);
             }
-            Event::Role(_, boot, alarm) if self.runs(boot) => self.role_alarm(alarm, env),
+            Event::Role(_, boot, timer) if self.is_current_boot(boot) => self.role_alarm(timer, env),
             Event::DaemonUp(_, boot) if self.boot == boot && self.daemon == DaemonState::Starting => {
                 self.daemon_up(env);
             }
-            Event::Reset { boot, peer, refused, .. } if self.runs(boot) => {
+            Event::Reset { boot, peer, refused, .. } if self.is_current_boot(boot) => {
                 // An idle connection is redialled with the next message, so only a refused send counts as a failure.
                 if refused {
                     self.manager_peer_failed(peer, true, env);
@@ -231,8 +233,10 @@ impl Host {
                 self.credentials_reset(env);
                 self.agent_do(env, |agent, now, out| agent.reset(peer, now, out));
             }
-            Event::SendFailed { boot, peer, .. } if self.runs(boot) => self.manager_peer_failed(peer, false, env),
-            Event::SendDone { boot, peer, snapshot, .. } if self.runs(boot) => {
+            Event::SendFailed { boot, peer, .. } if self.is_current_boot(boot) => {
+                self.manager_peer_failed(peer, false, env)
+            }
+            Event::SendDone { boot, peer, snapshot, .. } if self.is_current_boot(boot) => {
                 self.manager_peer_reached(peer, snapshot, env);
             }
             Event::Request { client, number, body, .. } => self.api_request(client, number, &body, env),
@@ -243,9 +247,9 @@ impl Host {
     pub(super) fn tick(&mut self, boot: Boot, env: &mut Env) {
         if self.paused {
             self.defer(Event::Tick(self.id, boot));
-        } else if self.runs(boot) && self.manager.is_some() {
+        } else if self.is_current_boot(boot) && self.manager.is_some() {
             env.kernel.schedule_in(self.clock.timer(env.settings.tick), Event::Tick(self.id, boot));
-            self.manager_do(env, Manager::tick);
+            self.with_manager(env, Manager::tick);
         }
     }
 
@@ -253,12 +257,12 @@ impl Host {
     pub(super) fn deliver(&mut self, packet: &Packet, env: &mut Env) {
         let from = packet.from;
         match &packet.body {
-            Body::Raft(message) => self.manager_do(env, |manager, cx| manager.receive(message, from, cx)),
+            Body::Raft(message) => self.with_manager(env, |manager, cx| manager.receive(message, from, cx)),
             Body::ToDispatcher { route, .. } if self.manager.is_none() => self.refuse_agent(route.host, env),
             Body::ToDispatcher { route, message } => {
-                self.manager_do(env, |manager, cx| manager.agent_message(from, *route, message, cx))
+                self.with_manager(env, |manager, cx| manager.agent_message(from, *route, message, cx))
             }
-            Body::ToAgent { route, message } => self.relay_down(from, *route, message, env),
+            Body::ToAgent { route, message } => self.relay_to_agent(from, *route, message, env),
             _ => self.receive(packet.clone(), env),
         }
     }
@@ -269,7 +273,7 @@ impl Host {
         let from = packet.from;
         match packet.body {
             Body::Raft(_) | Body::ToDispatcher { .. } | Body::ToAgent { .. } => self.deliver(&packet, env),
-            Body::Call { call, request } => self.leader_call(request, ReplyTo::Follower { host: from, call }, env),
+            Body::Call { call, request } => self.leader_call(request, ReplyTarget::Follower { host: from, call }, env),
             Body::CallDone { call, answer } => self.call_done(call, Arc::unwrap_or_clone(answer), env),
             Body::Logs { stream, request } => {
                 self.leader_logs(Subscriber { host: from, stream }, request.as_deref(), env)
@@ -349,9 +353,9 @@ impl Host {
             let mut config = Config::swarm(disk.member);
             config.election_tick = settings.election_tick;
             config.heartbeat_tick = settings.heartbeat_tick;
-            let draws = ElectionDraws(env.seed.stream("raft.election", &(&*self.name, self.boot)));
+            let election_rng = ElectionTimeoutRng(env.seed.stream("raft.election", &(&*self.name, self.boot)));
             #[allow(unused_mut, reason = "only mutants change it")]
-            let mut manager = Manager::start(disk, draws, config);
+            let mut manager = Manager::start(disk, election_rng, config);
             #[cfg(any(test, feature = "mutants"))]
             manager.raft.set_mutant(settings.mutants.raft);
             manager.meet(members);
@@ -371,11 +375,11 @@ impl Host {
         self.engine.bridges.join_swarm(self.clock.wall(env.kernel.now()));
         // After a daemon restart, the agent is up before the local manager serves, so it tries the other managers
         // first.
-        let again = !self.serves && self.manager.is_some();
-        if again {
+        let restarted = !self.serves && self.manager.is_some();
+        if restarted {
             self.own_manager_later(env);
         }
-        let own_manager = self.manager.is_some().then_some(self.id).filter(|_| !again);
+        let local_manager = self.manager.is_some().then_some(self.id).filter(|_| !restarted);
         let tasks = std::mem::take(&mut self.disk.tasks);
         let mut out = AgentOutbox::default();
         let agent = Agent::start(
@@ -384,7 +388,7 @@ impl Host {
             self.addr,
             self.description.clone(),
             Remotes::new(node.managers.iter().copied()),
-            own_manager,
+            local_manager,
             env.seed.stream("agent", &(&*self.name, self.boot)),
             tasks.into_iter().map(|(key, task)| (key, task.resumed())).collect(),
             env.kernel.now(),
@@ -432,11 +436,11 @@ impl Host {
     /// Finishes daemon startup: stops leftover containers, applies restart policies and starts the swarm node.
     fn daemon_up(&mut self, env: &mut Env) {
         self.daemon = DaemonState::Running;
-        env.record(What::DaemonUp { host: self.id });
-        self.networks_gone(env);
+        env.record(TraceEvent::DaemonUp { host: self.id });
+        self.reset_networks(env);
         self.engine.bridges.started_anew();
-        self.engine_do(env, |engine, around, out| engine.end_leftovers(around, out));
-        self.engine_do(env, |engine, around, out| engine.resume_own(false, around, out));
+        self.engine_do(env, |engine, cx, out| engine.end_leftovers(cx, out));
+        self.engine_do(env, |engine, cx, out| engine.resume_own(false, cx, out));
         self.restore_pending = true;
         self.start_swarm(env);
         self.serve_when_in(env);

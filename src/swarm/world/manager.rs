@@ -2,19 +2,19 @@
 
 use super::cluster::pending_recovery;
 use super::event::{Body, ControlRequest, Event, JoinRequest};
-use super::record::What;
+use super::record::TraceEvent;
 use super::{Disk, Env, Host};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::raft::{Message, Term};
 use crate::swarm::api::Request;
 use crate::swarm::ca::{Certificate, RenewCall};
-use crate::swarm::component::Alarm;
+use crate::swarm::component::LeaderTimer;
 use crate::swarm::daemon::events;
 use crate::swarm::dispatcher::{Route, ToDispatcher};
 use crate::swarm::logbroker::Subscriber;
 use crate::swarm::manager::context::{Audit, Context, Output, Storage, Trace};
-use crate::swarm::manager::{Input, Manager, ReplyTo};
+use crate::swarm::manager::{Input, Manager, ReplyTarget};
 use crate::swarm::object::{Id, NodeKey};
 use crate::swarm::store::{Proposal, ProposalKind};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ const NOT_A_MEMBER: &str = "rpc error: code = FailedPrecondition desc = raft: no
 
 impl Host {
     /// Runs one step of the manager, if there is one, and carries out its outputs.
-    pub(super) fn manager_do(&mut self, env: &mut Env, step: impl FnOnce(&mut Manager, &mut Context<'_>)) {
+    pub(super) fn with_manager(&mut self, env: &mut Env, step: impl FnOnce(&mut Manager, &mut Context<'_>)) {
         if let Some((manager, context)) = &mut self.manager_context(env) {
             step(manager, context);
         }
@@ -72,8 +72,8 @@ impl Host {
                     }
                     env.send_packet(packet);
                 }
-                Output::Alarm(term, alarm, at) => {
-                    env.kernel.schedule(self.clock.real(at, env.kernel.now()), Event::Leader(self.id, term, alarm, at));
+                Output::Alarm(term, timer, at) => {
+                    env.kernel.schedule(self.clock.real(at, env.kernel.now()), Event::Leader(self.id, term, timer, at));
                 }
                 Output::Flush => _ = env.kernel.schedule_in(self.disk.latency, Event::DiskDone(self.id, self.boot)),
                 Output::Flushed => self.broken = None,
@@ -83,7 +83,7 @@ impl Host {
                     self.log_store_changes(events::store_changes(&before, &proposal.kind), env)
                 }
                 Output::Removed => self.manager_removed(env),
-                Output::Failed(error) => self.swarm_ended(error, env),
+                Output::Failed(error) => self.on_swarm_failure(error, env),
                 Output::Trace(event) => trace(self, event, env),
                 Output::Audit(evidence) => audit(self, evidence, env),
             }
@@ -92,28 +92,28 @@ impl Host {
 
     /// Passes an input to the manager's Raft loop. The input is queued while a disk write is in progress.
     pub fn manager_input(&mut self, input: Input, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.input(input, cx));
+        self.with_manager(env, |manager, cx| manager.input(input, cx));
     }
 
     /// Handles the completion of a Raft disk write.
     pub fn manager_disk_done(&mut self, env: &mut Env) {
-        self.manager_do(env, Manager::disk_done);
+        self.with_manager(env, Manager::on_disk_flushed);
     }
 
     /// Runs the Raft loop until it is idle or waits for the disk.
     pub fn manager_pass(&mut self, env: &mut Env) {
-        self.manager_do(env, Manager::pass);
+        self.with_manager(env, Manager::process_ready);
     }
 
     /// Handles a Raft message.
     #[deprecated(note = "the simulator does not use it")]
     pub fn manager_receive(&mut self, message: Message<Arc<Proposal>>, from: HostId, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.receive(&message, from, cx));
+        self.with_manager(env, |manager, cx| manager.receive(&message, from, cx));
     }
 
     /// Handles a peer's report that `member` has been removed from the cluster.
     pub fn manager_told_removed(&mut self, member: u64, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.told_removed(member, cx));
+        self.with_manager(env, |manager, cx| manager.on_removed(member, cx));
     }
 
     /// Handles a send to a peer that was refused, was reset or timed out.
@@ -123,17 +123,17 @@ impl Host {
         if is_broken && self.manager.is_some() {
             env.net.close(self.id, host);
         }
-        self.manager_do(env, |manager, cx| manager.peer_failed(host, refused, cx));
+        self.with_manager(env, |manager, cx| manager.peer_failed(host, refused, cx));
     }
 
     /// Handles a peer's acknowledgement of a message.
     pub fn manager_peer_reached(&mut self, host: HostId, snapshot: bool, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.peer_reached(host, snapshot, cx));
+        self.with_manager(env, |manager, cx| manager.peer_reached(host, snapshot, cx));
     }
 
     /// Whether this host's manager considers a peer unreachable.
     pub fn manager_misses(&self, host: HostId) -> bool {
-        self.manager.as_ref().is_some_and(|manager| manager.misses(host))
+        self.manager.as_ref().is_some_and(|manager| manager.is_unreachable(host))
     }
 
     /// Answers another manager's health check.
@@ -145,12 +145,12 @@ impl Host {
 
     /// Handles the response to a health check.
     pub fn healthy(&mut self, number: u64, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.healthy(number, cx));
+        self.with_manager(env, |manager, cx| manager.on_health_check_ok(number, cx));
     }
 
     /// Ends the agent sessions that this manager relays to one leader, or to any.
     pub fn close_relayed(&mut self, leader: Option<HostId>, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.close_relayed(leader, cx));
+        self.with_manager(env, |manager, cx| manager.close_relayed(leader, cx));
     }
 
     /// Handles a request to join Raft from a node with a manager certificate.
@@ -159,7 +159,7 @@ impl Host {
             let body = Body::MemberJoined { number, host, result: Arc::new(Err(NOT_A_MEMBER.into())), via };
             return env.send(self.id, self.boot, via.unwrap_or(host), None, body);
         }
-        self.manager_do(env, |manager, cx| manager.member_asked(number, host, node, via, cx));
+        self.with_manager(env, |manager, cx| manager.on_member_join_request(number, host, node, via, cx));
     }
 
     /// Handles a node's certificate renewal request.
@@ -167,7 +167,7 @@ impl Host {
         &mut self,
         number: u32,
         host: HostId,
-        shown: Certificate,
+        presented: Certificate,
         via: Option<HostId>,
         from: HostId,
         env: &mut Env,
@@ -185,82 +185,82 @@ impl Host {
                 Body::RenewDone { number, host, result: Arc::new(Err(text)) },
             );
         }
-        let call = RenewCall { host, number, shown, via, local: host == self.id && via.is_none() };
-        self.manager_do(env, |manager, cx| manager.renew_asked(call, from, cx));
+        let call = RenewCall { host, number, shown: presented, via, local: host == self.id && via.is_none() };
+        self.with_manager(env, |manager, cx| manager.on_renew_request(call, from, cx));
     }
 
     /// Hands a certificate request to the leader's CA.
     pub fn leader_renew(&mut self, call: RenewCall, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.leader_renew(call, cx));
+        self.with_manager(env, |manager, cx| manager.leader_renew(call, cx));
     }
 
     /// Stops the leader's loops and fails their pending calls.
     pub fn leader_stop(&mut self, env: &mut Env) {
-        self.manager_do(env, Manager::leader_stop);
+        self.with_manager(env, Manager::leader_stop);
     }
 
     /// Handles a timer of the leader's control loops.
-    pub fn leader_alarm(&mut self, term: Term, alarm: Alarm, at: Time, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.leader_alarm(term, alarm, at, cx));
+    pub fn leader_alarm(&mut self, term: Term, timer: LeaderTimer, at: Time, env: &mut Env) {
+        self.with_manager(env, |manager, cx| manager.leader_alarm(term, timer, at, cx));
     }
 
     /// Handles an agent's message on the leader.
     pub fn leader_from_agent(&mut self, route: Route, message: &ToDispatcher, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.leader_from_agent(route, message, cx));
+        self.with_manager(env, |manager, cx| manager.leader_from_agent(route, message, cx));
     }
 
     /// Handles a control API request on the leader.
-    pub fn leader_call(&mut self, request: Arc<ControlRequest>, reply: ReplyTo, env: &mut Env) {
+    pub fn leader_call(&mut self, request: Arc<ControlRequest>, reply: ReplyTarget, env: &mut Env) {
         let leader = self.manager.as_ref().filter(|manager| manager.leads());
         let read = leader.and_then(|leader| leader.read(&request, &env.settings, &|host| env.swarm_addr(host)));
-        let asked_by = env.kernel.origin().landmark;
-        self.manager_do(env, |manager, cx| match read {
+        let cause = env.kernel.origin().landmark;
+        self.with_manager(env, |manager, cx| match read {
             Some(answer) => manager.leader_reply(reply, answer, None, cx),
-            None => manager.leader_call(request, reply, asked_by, cx),
+            None => manager.leader_call(request, reply, cause, cx),
         });
     }
 
     /// Handles a join request on the leader.
-    pub fn leader_join(&mut self, request: Arc<JoinRequest>, host: HostId, reply: ReplyTo, env: &mut Env) {
-        let asked_by = env.kernel.origin().landmark;
-        self.manager_do(env, |manager, cx| manager.leader_join(request, host, reply, asked_by, cx));
+    pub fn leader_join(&mut self, request: Arc<JoinRequest>, host: HostId, reply: ReplyTarget, env: &mut Env) {
+        let cause = env.kernel.origin().landmark;
+        self.with_manager(env, |manager, cx| manager.leader_join(request, host, reply, cause, cx));
     }
 
     /// Subscribes a daemon to a service's logs or, without a request, unsubscribes it.
     pub fn leader_logs(&mut self, subscriber: Subscriber, request: Option<&Request>, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.leader_logs(subscriber, request, cx));
+        self.with_manager(env, |manager, cx| manager.leader_logs(subscriber, request, cx));
     }
 
     /// Tells the log broker that a connection was reset.
     pub fn leader_log_reset(&mut self, peer: HostId, env: &mut Env) {
-        self.manager_do(env, |manager, cx| manager.leader_log_reset(peer, cx));
+        self.with_manager(env, |manager, cx| manager.leader_log_reset(peer, cx));
     }
 }
 
 #[inline(never)]
 fn trace(source: &Host, event: Trace, env: &mut Env) {
     let host = source.id;
-    let what = match event {
-        Trace::Candidate { term } => What::Candidate { host, term },
+    let trace_event = match event {
+        Trace::Candidate { term } => TraceEvent::Candidate { host, term },
         Trace::TransferElection { term } => return env.transfer_elections.push((host, term)),
         Trace::Elected { term } => {
             if let Some(manager) = &source.manager {
                 env.check_election(manager.lineage, term, host, manager.raft.log());
             }
-            What::Elected { host, term }
+            TraceEvent::Elected { host, term }
         }
-        Trace::Leads { term } => What::Leads { host, term },
-        Trace::SteppedDown { term, no_quorum } => What::SteppedDown { host, term, no_quorum },
-        Trace::MemberAdded { peer, members } => What::MemberAdded { host, peer, members },
-        Trace::MemberRemoved { peer, members } => What::MemberRemoved { host, peer, members },
+        Trace::Leads { term } => TraceEvent::Leads { host, term },
+        Trace::SteppedDown { term, no_quorum } => TraceEvent::SteppedDown { host, term, no_quorum },
+        Trace::MemberAdded { peer, members } => TraceEvent::MemberAdded { host, peer, members },
+        Trace::MemberRemoved { peer, members } => TraceEvent::MemberRemoved { host, peer, members },
         Trace::Reachable { peer, active } => {
             env.changes.belief += 1;
-            What::Reachable { host, peer, active }
+            TraceEvent::Reachable { host, peer, active }
         }
-        Trace::Refused { peer, text } => What::Refused { host, peer, text },
-        Trace::SnapshotTaken { index } => What::SnapshotTaken { host, index },
-        Trace::SnapshotSent { peer, index } => What::SnapshotSent { host, peer, index },
-        Trace::SnapshotRestored { index } => What::SnapshotRestored { host, index },
+        Trace::Refused { peer, text } => TraceEvent::Refused { host, peer, text },
+        Trace::SnapshotTaken { index } => TraceEvent::SnapshotTaken { host, index },
+        Trace::SnapshotSent { peer, index } => TraceEvent::SnapshotSent { host, peer, index },
+        Trace::SnapshotRestored { index } => TraceEvent::SnapshotRestored { host, index },
         Trace::SchedulerTurn => return env.record_scheduler_turn(),
         Trace::ScoreErrors(errors) => return env.scheduling.add_score_errors(errors),
         Trace::Migrations(count) => {
@@ -268,7 +268,7 @@ fn trace(source: &Host, event: Trace, env: &mut Env) {
             return;
         }
     };
-    env.record(what);
+    env.record(trace_event);
 }
 
 #[inline(never)]
@@ -277,19 +277,19 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
     match evidence {
         Audit::Violation(invariant, detail) => env.violate(invariant, detail),
         Audit::Entry { lineage, index, term, proposal } => env.check_applied(host, lineage, index, term, proposal),
-        Audit::Changes { proposal, events, state, leads, asked_by } => {
+        Audit::Changes { proposal, events, state, leads, asked_by: cause } => {
             let ProposalKind::Changes(changes) = &proposal.kind;
             if leads {
                 env.check_size(changes);
             }
-            env.asked_by = asked_by;
-            for (event, (_, why)) in events.iter().zip(changes) {
-                env.check_change(host, event, *why);
+            env.request_cause = cause;
+            for (event, (_, reason)) in events.iter().zip(changes) {
+                env.check_change(host, event, *reason);
                 if leads {
-                    env.trace_change(event, *why, &state, &events);
+                    env.trace_change(event, *reason, &state, &events);
                 }
             }
-            env.asked_by = None;
+            env.request_cause = None;
         }
         Audit::Written(first) => {
             if let Some(disk) = &source.disk.raft {
@@ -306,7 +306,7 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
         Audit::LeaseBroken(elapsed) => env.check_lease(host, elapsed),
         Audit::PendingChanges(count) => env.check_one_change(host, count),
         Audit::Registered(agent) => {
-            env.check_registration(&agent.shown, agent.id, agent.node, agent.from, &agent.cluster)
+            env.check_registration(&agent.certificate, agent.id, agent.node, agent.from, &agent.cluster)
         }
         Audit::Signed { certificate, role, to } => env.check_signed(&certificate, role, to),
         Audit::Joined { request, role, cluster } => env.check_token(&request.token, role, &cluster),
@@ -322,7 +322,7 @@ impl super::World {
             if let Some(agent) = &mut host.agent {
                 agent.redraw(seed.stream("agent", &(&host.name, host.boot)));
             }
-            host.manager_do(env, Manager::redraw);
+            host.with_manager(env, Manager::redraw);
         });
     }
 }

@@ -87,9 +87,10 @@ impl World {
     pub(crate) fn raft_members(&self) -> Vec<RaftMember<'_>> {
         let disks = || self.manager_hosts().filter_map(|host| Some((host, host.disk.raft.as_ref()?)));
         // After `--force-new-cluster`, the old cluster may have the longer log.
-        let led = self.swarm_leader().map(|(_, leader)| leader.lineage);
+        let leader_lineage = self.swarm_leader().map(|(_, leader)| leader.lineage);
         let running = self.swarm_managers().map(|(_, manager)| manager);
-        let running = running.filter(|manager| led.is_none_or(|led| manager.lineage == led));
+        let running =
+            running.filter(|manager| leader_lineage.is_none_or(|leader_lineage| manager.lineage == leader_lineage));
         let newest =
             running.max_by_key(|manager| manager.state.index).map(|manager| (manager.lineage, &*manager.state));
         let committed = || {

@@ -1,5 +1,7 @@
 //! Trace events, as structured data. Other modules render them as text.
 
+#[doc(hidden)]
+pub use self::TraceEvent as What;
 use super::fault::Fault;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
@@ -13,7 +15,7 @@ use std::sync::Arc;
 
 /// A trace event. It includes names, so that it stays readable after its objects are deleted.
 #[derive(Clone, Debug, PartialEq)]
-pub enum What {
+pub enum TraceEvent {
     /// A command line was entered at a terminal or by a scenario step.
     Typed {
         /// The terminal's host.
@@ -329,12 +331,12 @@ pub enum What {
     },
 }
 
-impl What {
+impl TraceEvent {
     /// Whether the event is kept after it leaves the trace's recent window.
     pub fn is_notable(&self) -> bool {
         match self {
-            What::Dropped { .. } => false,
-            What::Task { state, from, .. } => {
+            TraceEvent::Dropped { .. } => false,
+            TraceEvent::Task { state, from, .. } => {
                 from.is_none()
                     || state.is_terminal()
                     || matches!(state, TaskState::Running | TaskState::Assigned | TaskState::Pending)
@@ -346,91 +348,95 @@ impl What {
     /// The name of the event's kind in the JSON Lines trace.
     pub fn kind(&self) -> &'static str {
         match self {
-            What::Typed { .. } => "typed",
-            What::Command { .. } => "command",
-            What::Fault { .. } => "fault",
-            What::DaemonUp { .. } => "daemon_up",
-            What::Candidate { .. } => "candidate",
-            What::Elected { .. } => "elected",
-            What::Leads { .. } => "leads",
-            What::SteppedDown { .. } => "stepped_down",
-            What::Reachable { .. } => "reachable",
-            What::Node { .. } => "node",
-            What::NodeWanted { .. } => "node_wanted",
-            What::Left { .. } => "left",
-            What::NodeRemoved { .. } => "node_removed",
-            What::Service { .. } => "service",
-            What::ServiceRemoved { .. } => "service_removed",
-            What::Task { .. } => "task",
-            What::TaskRemoved { .. } => "task_removed",
-            What::ContainerStarted { .. } => "container_started",
-            What::ContainerEnded { .. } => "container_ended",
-            What::ContainerHealth { .. } => "container_health",
-            What::MemberAdded { .. } => "member_added",
-            What::MemberRemoved { .. } => "member_removed",
-            What::LeftRaft { .. } => "left_raft",
-            What::Certified { .. } => "certified",
-            What::NewCluster { .. } => "new_cluster",
-            What::SnapshotTaken { .. } => "snapshot_taken",
-            What::SnapshotSent { .. } => "snapshot_sent",
-            What::SnapshotRestored { .. } => "snapshot_restored",
-            What::Dropped { .. } => "dropped",
-            What::Refused { .. } => "refused",
-            What::NotStarted { .. } => "not_started",
-            What::Certificate { .. } => "certificate",
-            What::RootRotation { .. } => "root_rotation",
-            What::Object { .. } => "object",
-            What::Note { .. } => "note",
-            What::SwarmStopped { .. } => "swarm_stopped",
+            TraceEvent::Typed { .. } => "typed",
+            TraceEvent::Command { .. } => "command",
+            TraceEvent::Fault { .. } => "fault",
+            TraceEvent::DaemonUp { .. } => "daemon_up",
+            TraceEvent::Candidate { .. } => "candidate",
+            TraceEvent::Elected { .. } => "elected",
+            TraceEvent::Leads { .. } => "leads",
+            TraceEvent::SteppedDown { .. } => "stepped_down",
+            TraceEvent::Reachable { .. } => "reachable",
+            TraceEvent::Node { .. } => "node",
+            TraceEvent::NodeWanted { .. } => "node_wanted",
+            TraceEvent::Left { .. } => "left",
+            TraceEvent::NodeRemoved { .. } => "node_removed",
+            TraceEvent::Service { .. } => "service",
+            TraceEvent::ServiceRemoved { .. } => "service_removed",
+            TraceEvent::Task { .. } => "task",
+            TraceEvent::TaskRemoved { .. } => "task_removed",
+            TraceEvent::ContainerStarted { .. } => "container_started",
+            TraceEvent::ContainerEnded { .. } => "container_ended",
+            TraceEvent::ContainerHealth { .. } => "container_health",
+            TraceEvent::MemberAdded { .. } => "member_added",
+            TraceEvent::MemberRemoved { .. } => "member_removed",
+            TraceEvent::LeftRaft { .. } => "left_raft",
+            TraceEvent::Certified { .. } => "certified",
+            TraceEvent::NewCluster { .. } => "new_cluster",
+            TraceEvent::SnapshotTaken { .. } => "snapshot_taken",
+            TraceEvent::SnapshotSent { .. } => "snapshot_sent",
+            TraceEvent::SnapshotRestored { .. } => "snapshot_restored",
+            TraceEvent::Dropped { .. } => "dropped",
+            TraceEvent::Refused { .. } => "refused",
+            TraceEvent::NotStarted { .. } => "not_started",
+            TraceEvent::Certificate { .. } => "certificate",
+            TraceEvent::RootRotation { .. } => "root_rotation",
+            TraceEvent::Object { .. } => "object",
+            TraceEvent::Note { .. } => "note",
+            TraceEvent::SwarmStopped { .. } => "swarm_stopped",
         }
     }
 }
 
-impl Hash for What {
+impl Hash for TraceEvent {
     /// Hashes only kinds and numbers, so that rewording a message does not change a fingerprint.
     fn hash<H: Hasher>(&self, state: &mut H) {
         std::mem::discriminant(self).hash(state);
         match self {
-            What::Typed { host, .. }
-            | What::Command { host, .. }
-            | What::DaemonUp { host }
-            | What::LeftRaft { host }
-            | What::Left { host }
-            | What::NewCluster { host } => host.hash(state),
-            What::MemberAdded { host, peer, members } | What::MemberRemoved { host, peer, members } => {
+            TraceEvent::Typed { host, .. }
+            | TraceEvent::Command { host, .. }
+            | TraceEvent::DaemonUp { host }
+            | TraceEvent::LeftRaft { host }
+            | TraceEvent::Left { host }
+            | TraceEvent::NewCluster { host } => host.hash(state),
+            TraceEvent::MemberAdded { host, peer, members } | TraceEvent::MemberRemoved { host, peer, members } => {
                 (host, peer, members).hash(state);
             }
-            What::Certified { host, role } => (host, role).hash(state),
-            What::SnapshotTaken { host, index } | What::SnapshotRestored { host, index } => (host, index).hash(state),
-            What::SnapshotSent { host, peer, index } => (host, peer, index).hash(state),
-            What::Fault { .. }
-            | What::Note { .. }
-            | What::NodeRemoved { .. }
-            | What::NodeWanted { .. }
-            | What::ServiceRemoved { .. } => {}
-            What::Candidate { host, term } | What::Elected { host, term } | What::Leads { host, term } => {
+            TraceEvent::Certified { host, role } => (host, role).hash(state),
+            TraceEvent::SnapshotTaken { host, index } | TraceEvent::SnapshotRestored { host, index } => {
+                (host, index).hash(state)
+            }
+            TraceEvent::SnapshotSent { host, peer, index } => (host, peer, index).hash(state),
+            TraceEvent::Fault { .. }
+            | TraceEvent::Note { .. }
+            | TraceEvent::NodeRemoved { .. }
+            | TraceEvent::NodeWanted { .. }
+            | TraceEvent::ServiceRemoved { .. } => {}
+            TraceEvent::Candidate { host, term }
+            | TraceEvent::Elected { host, term }
+            | TraceEvent::Leads { host, term } => {
                 (host, term).hash(state);
             }
-            What::SteppedDown { host, term, no_quorum } => (host, term, no_quorum).hash(state),
-            What::Reachable { host, peer, active } => (host, peer, active).hash(state),
-            What::Node { node, state: node_state, .. } => (node, node_state).hash(state),
-            What::Service { service, mode, spec_changed, update, .. } => {
+            TraceEvent::SteppedDown { host, term, no_quorum } => (host, term, no_quorum).hash(state),
+            TraceEvent::Reachable { host, peer, active } => (host, peer, active).hash(state),
+            TraceEvent::Node { node, state: node_state, .. } => (node, node_state).hash(state),
+            TraceEvent::Service { service, mode, spec_changed, update, .. } => {
                 (service, mode, spec_changed, update.as_ref().map(|(update, _)| update)).hash(state);
             }
-            What::Task { task, slot, state: task_state, desired, why, .. } => {
+            TraceEvent::Task { task, slot, state: task_state, desired, why, .. } => {
                 (task, slot, task_state, desired, why).hash(state);
             }
-            What::TaskRemoved { slot, why, .. } => (slot, why).hash(state),
-            What::ContainerStarted { host, .. } => host.hash(state),
-            What::ContainerEnded { host, code, oom, .. } => (host, code, oom).hash(state),
-            What::ContainerHealth { host, healthy, .. } => (host, healthy).hash(state),
-            What::Dropped { from, to } => (from, to).hash(state),
-            What::Refused { host, peer, .. } => (host, peer).hash(state),
-            What::NotStarted { host, .. } => host.hash(state),
-            What::Certificate { host, role, until } => (host, role, until).hash(state),
-            What::RootRotation { done } => done.hash(state),
-            What::Object { kind, change, .. } => (kind, change).hash(state),
-            What::SwarmStopped { host, .. } => host.hash(state),
+            TraceEvent::TaskRemoved { slot, why, .. } => (slot, why).hash(state),
+            TraceEvent::ContainerStarted { host, .. } => host.hash(state),
+            TraceEvent::ContainerEnded { host, code, oom, .. } => (host, code, oom).hash(state),
+            TraceEvent::ContainerHealth { host, healthy, .. } => (host, healthy).hash(state),
+            TraceEvent::Dropped { from, to } => (from, to).hash(state),
+            TraceEvent::Refused { host, peer, .. } => (host, peer).hash(state),
+            TraceEvent::NotStarted { host, .. } => host.hash(state),
+            TraceEvent::Certificate { host, role, until } => (host, role, until).hash(state),
+            TraceEvent::RootRotation { done } => done.hash(state),
+            TraceEvent::Object { kind, change, .. } => (kind, change).hash(state),
+            TraceEvent::SwarmStopped { host, .. } => host.hash(state),
         }
     }
 }

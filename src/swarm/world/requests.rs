@@ -9,86 +9,100 @@ mod datagram;
 mod exec;
 mod keep_alive;
 
-use super::dataplane::transit::{Sent, packet_sent};
+use super::dataplane::transit::{SentPacket, send_first_packet};
 use super::dataplane::{dns, follow};
 use super::event::Event;
-use super::{Told, World};
+use super::{ClientEvent, World};
 use crate::engine::limits::MAX_CALLS_PER_REQUEST;
 use crate::engine::{Duration, Key, Time};
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::engine::access_log::{Served, Visit, itself, served, writes_visits};
+use crate::swarm::daemon::engine::access_log::{
+    AccessLogEntry, StaticResponse, default_page_text, has_access_log, static_response,
+};
 use crate::swarm::daemon::image::ImageBehaviour;
-use crate::swarm::network::connection::{Connection, Next, Outcome, Page, Patience};
+use crate::swarm::network::connection::{ConnectStep, Connection, HttpPage, Outcome, RequestTimeouts};
 use crate::swarm::network::names::Answer;
-use crate::swarm::network::path::{Fate, Narrow, Place, Step};
+use crate::swarm::network::path::{MtuBottleneck, PacketOutcome, RequestSource, Step};
 use crate::swarm::network::record::Endpoint;
-use crate::swarm::requests::client::Heard;
-use crate::swarm::requests::table::{Asker, Open, Stage};
-use crate::swarm::requests::trace::{Story, Target};
+use crate::swarm::requests::client::JournalEntry;
+use crate::swarm::requests::table::{OpenRequest, RequestOrigin, Stage};
+use crate::swarm::requests::trace::{RequestTrace, Target};
 pub(crate) use exec::step_process;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// How long an unacknowledged segment is retransmitted (Linux's `tcp_retries2`).
-const RESENT: Duration = Duration::from_secs(924);
+const RETRANSMISSION_LIMIT: Duration = Duration::from_secs(924);
 /// The size of the headers in a response's first packet, in bytes.
-const HEADERS: i64 = 200;
+const HEADER_BYTES: i64 = 200;
 /// Maximum depth of nested requests between services.
-const DEPTH: u32 = 8;
+const MAX_CALL_DEPTH: u32 = 8;
 
 /// Whether an image's response fits the path's MTU. One that does not is dropped silently.
-pub(super) fn arrives(image: &ImageBehaviour, narrow: Option<Narrow>) -> bool {
-    narrow.is_none_or(|narrow| image.page + HEADERS <= i64::from(narrow.fits))
+pub(super) fn arrives(image: &ImageBehaviour, bottleneck: Option<MtuBottleneck>) -> bool {
+    bottleneck.is_none_or(|bottleneck| image.page + HEADER_BYTES <= i64::from(bottleneck.fits))
 }
 
 /// The response of a server that has no dependencies.
 pub(super) fn plain_page(container: &Container) -> String {
-    Page::of(&itself(container))
+    HttpPage::of(&default_page_text(container))
 }
 
 /// A server's processing time, which varies by 20 % either way.
-pub(super) fn work(image: &ImageBehaviour, draws: Key) -> Duration {
+pub(super) fn processing_time(image: &ImageBehaviour, rng: Key) -> Duration {
     let base = image.answers_after.as_nanos().unsigned_abs();
-    Duration::from_nanos((base - base / 5 + draws.below(u64::MAX, base * 2 / 5)) as i64)
+    Duration::from_nanos((base - base / 5 + rng.below(u64::MAX, base * 2 / 5)) as i64)
 }
 
 impl World {
-    /// Starts a request and returns its number. `asker` gets the outcome.
-    pub fn ask(&mut self, from: Place, to: (Ipv4Addr, u16), patience: impl Into<Patience>, asker: Asker) -> u64 {
-        let connection = Connection::new(from, to, self.now(), patience);
-        let number = self.env.asking.number();
-        let open = Open { connection, asker, stage: Stage::Opening, parts: Vec::new(), what: Arc::default() };
+    /// Starts a request and returns its number. `reply_to` gets the outcome.
+    pub fn ask(
+        &mut self,
+        from: RequestSource,
+        to: (Ipv4Addr, u16),
+        timeouts: impl Into<RequestTimeouts>,
+        reply_to: RequestOrigin,
+    ) -> u64 {
+        let connection = Connection::new(from, to, self.now(), timeouts);
+        let number = self.env.asking.next_id();
+        let open = OpenRequest {
+            connection,
+            origin: reply_to,
+            stage: Stage::Opening,
+            subrequests: Vec::new(),
+            request: Arc::default(),
+        };
         self.env.asking.open.insert(number, open);
-        self.asking_goes_on(number);
+        self.on_request_timer(number);
         number
     }
 
     /// Adds a request to the table whose first packet has already been sent.
-    pub(super) fn ask_on(&mut self, connection: Connection, mut sent: Sent, asker: Asker) {
+    pub(super) fn track_sent_request(&mut self, connection: Connection, mut sent: SentPacket, reply_to: RequestOrigin) {
         if sent.hops.is_empty() {
             // The hops were not recorded while the request was expected to succeed.
-            let (_, way) = follow(&self.hosts, &self.env, connection.from, connection.to, sent.entry, true);
-            sent.hops = way.steps.unwrap_or_default();
+            let (_, path) = follow(&self.hosts, &self.env, connection.from, connection.to, sent.entry, true);
+            sent.hops = path.steps.unwrap_or_default();
         }
-        let number = self.env.asking.number();
-        let open = Open {
+        let number = self.env.asking.next_id();
+        let open = OpenRequest {
             connection: connection.clone(),
-            asker,
+            origin: reply_to,
             stage: Stage::Opening,
-            parts: Vec::new(),
-            what: Arc::default(),
+            subrequests: Vec::new(),
+            request: Arc::default(),
         };
         self.env.asking.open.insert(number, open);
-        self.sent(number, connection, sent, self.env.kernel.now());
+        self.after_first_packet(number, connection, sent, self.env.kernel.now());
     }
 
-    /// Records a failed lookup as a request, so that `why` can explain it. Returns its number.
-    pub fn nameless(&mut self, from: Place, name: &str, for_another: bool) -> u64 {
-        let (place, why) = dns::lookup_failure(&self.hosts, &self.env, from, name);
-        let step = Step::new(place, why);
-        let (now, number) = (self.now(), self.env.asking.number());
-        let story = Story {
+    /// Records a failed lookup as a request, so that `reason` can explain it. Returns its number.
+    pub fn nameless(&mut self, from: RequestSource, name: &str, for_another: bool) -> u64 {
+        let (resolver, reason) = dns::lookup_failure(&self.hosts, &self.env, from, name);
+        let step = Step::new(resolver, reason);
+        let (now, number) = (self.now(), self.env.asking.next_id());
+        let trace = RequestTrace {
             number,
             from,
             to: Target::Name(name.into()),
@@ -100,44 +114,44 @@ impl World {
             outcome: Some(Outcome::NoName),
             took: Duration::ZERO,
         };
-        self.env.asking.keep(story, vec![vec![step]]);
+        self.env.asking.record_trace(trace, vec![vec![step]]);
         number
     }
 
     /// Records the failed lookups among a program's journal entries.
-    pub fn names_failed<'a>(&mut self, from: Place, heard: impl IntoIterator<Item = &'a Heard>) {
-        for heard in heard {
-            if let Heard::Name(name, Answer::NoSuchName | Answer::Failed) = heard {
+    pub fn names_failed<'a>(&mut self, from: RequestSource, entry: impl IntoIterator<Item = &'a JournalEntry>) {
+        for entry in entry {
+            if let JournalEntry::Name(name, Answer::NoSuchName | Answer::Failed) = entry {
                 self.nameless(from, name, false);
             }
         }
     }
 
     /// A request's randomness depends only on its endpoints and start time, so one more request changes no other.
-    fn draws(&self, connection: &Connection) -> Key {
+    fn request_rng(&self, connection: &Connection) -> Key {
         self.env.seed.key("request", &(connection.from, connection.to, connection.begun.nanos()))
     }
 
     /// Handles a request's timer.
-    pub(super) fn asking_goes_on(&mut self, number: u64) {
+    pub(super) fn on_request_timer(&mut self, number: u64) {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let now = self.env.kernel.now();
-        let late = open.connection.limit.is_some_and(|limit| now >= limit);
+        let timed_out = open.connection.limit.is_some_and(|limit| now >= limit);
         match std::mem::replace(&mut open.stage, Stage::Opening) {
             Stage::Opening => self.send_first(number),
-            Stage::Travelling { by, seen, back } => {
-                if !self.answers_raw(number, by, seen, back) {
-                    self.arrives(number, by, seen, back);
+            Stage::InTransit { endpoint: server, source, return_latency: return_time } => {
+                if !self.answer_raw(number, server, source, return_time) {
+                    self.request_arrived(number, server, source, return_time);
                 }
             }
-            Stage::Working { .. } if late => self.ends(number, Outcome::NoAnswer),
+            Stage::Working { .. } if timed_out => self.finish_request(number, Outcome::NoAnswer),
             working @ Stage::Working { .. } => open.stage = working,
-            Stage::Done(outcome) => self.ends(number, outcome),
+            Stage::Done(outcome) => self.finish_request(number, outcome),
         }
     }
 
     /// Enters `stage` until the given time, or until the client times out.
-    fn waits(&mut self, number: u64, until: Time, stage: Stage) {
+    fn wait_in_stage(&mut self, number: u64, until: Time, stage: Stage) {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let (until, stage) = match open.connection.limit {
             Some(limit) if limit < until => (limit, Stage::Done(Outcome::NoAnswer)),
@@ -148,12 +162,12 @@ impl World {
     }
 
     /// Sends attempt number `tries` of a connection's first packet, and commits the load balancer's choice.
-    pub(super) fn send(&mut self, connection: &Connection, draws: Key, tries: u64, explain: bool) -> Sent {
+    pub(super) fn send(&mut self, connection: &Connection, rng: Key, tries: u64, explain: bool) -> SentPacket {
         let Connection { from, to, entry, .. } = *connection;
-        let sent = packet_sent(&self.hosts, &self.env, (from, to), entry, (draws, tries), explain);
+        let sent = send_first_packet(&self.hosts, &self.env, (from, to), entry, (rng, tries), explain);
         if let Some(entry) = sent.entry.filter(|_| sent.fresh) {
             entry.take(self.host_mut(entry.host).0);
-            self.check_turn(&entry);
+            self.check_backend_choice(&entry);
         }
         sent
     }
@@ -163,45 +177,49 @@ impl World {
         let now = self.env.kernel.now();
         let Some(open) = self.env.asking.open.get(&number) else { return };
         let connection = open.connection.clone();
-        let draws = self.draws(&connection);
-        let sent = self.send(&connection, draws, connection.tries.len() as u64, true);
-        self.sent(number, connection, sent, now);
+        let rng = self.request_rng(&connection);
+        let sent = self.send(&connection, rng, connection.tries.len() as u64, true);
+        self.after_first_packet(number, connection, sent, now);
     }
 
     /// Continues a request according to the outcome of its first packet.
-    fn sent(&mut self, number: u64, mut connection: Connection, sent: Sent, now: Time) {
-        let Sent { fate, entry, narrow, travel, data, hops, .. } = sent;
-        (connection.entry, connection.narrow) = (entry, narrow);
+    fn after_first_packet(&mut self, number: u64, mut connection: Connection, sent: SentPacket, now: Time) {
+        let SentPacket { fate: outcome_of_packet, entry, narrow: bottleneck, travel, data, hops, .. } = sent;
+        (connection.entry, connection.narrow) = (entry, bottleneck);
         // Nothing is retransmitted while an ARP query is pending.
-        if !connection.only_waits(fate) {
+        if !connection.only_waits(outcome_of_packet) {
             connection.record_attempt(now, hops);
         }
-        if fate == Fate::NoRoute && !connection.has_asked() {
-            connection.joins_question(self.env.asking.seeks(connection.from, connection.to.0, now));
+        if outcome_of_packet == PacketOutcome::NoRoute && !connection.has_asked() {
+            connection.joins_question(self.env.asking.arp_lookup_start(connection.from, connection.to.0, now));
         }
-        let next = connection.looked(fate, now);
+        let next = connection.looked(outcome_of_packet, now);
         let limit = connection.connect_by;
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         open.connection = connection;
         match next {
-            Next::Look(at) => {
+            ConnectStep::Look(at) => {
                 self.env.kernel.schedule(at, Event::Asking(number));
             }
-            Next::Taken { by, seen } => match limit {
+            ConnectStep::Taken { by: server, seen: source } => match limit {
                 // The client times out during the handshake.
                 Some(limit) if limit <= now + travel => {
                     open.stage = Stage::Done(Outcome::TimedOut);
                     self.env.kernel.schedule(limit, Event::Asking(number));
                 }
                 _ => {
-                    let back = data / 2;
-                    self.waits(number, now + travel + (data - back), Stage::Travelling { by, seen, back });
+                    let return_time = data / 2;
+                    self.wait_in_stage(
+                        number,
+                        now + travel + (data - return_time),
+                        Stage::InTransit { endpoint: server, source, return_latency: return_time },
+                    );
                 }
             },
-            Next::Over(at, outcome) => {
+            ConnectStep::Over(at, outcome) => {
                 // A refusal takes a round trip, like a handshake.
-                let near = matches!(outcome, Outcome::Refused | Outcome::Reset);
-                let at = if near { now + travel } else { at };
+                let needs_round_trip = matches!(outcome, Outcome::Refused | Outcome::Reset);
+                let at = if needs_round_trip { now + travel } else { at };
                 open.stage = Stage::Done(outcome);
                 self.env.kernel.schedule(at, Event::Asking(number));
             }
@@ -209,120 +227,136 @@ impl World {
     }
 
     /// Handles a request that has reached the server, which first calls its dependencies if it has any.
-    fn arrives(&mut self, number: u64, by: Endpoint, seen: Ipv4Addr, back: Duration) {
-        let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
+    fn request_arrived(&mut self, number: u64, server: Endpoint, source: Ipv4Addr, return_time: Duration) {
+        let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
         let Some(container) = container.filter(|container| container.runs()) else {
-            return self.waits(number, self.now() + back, Stage::Done(Outcome::Reset));
+            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
         };
-        if container.behaviour.asks().next().is_none() || self.depth(number) >= DEPTH {
-            return self.answers(number, by, seen, back, &[]);
+        if container.behaviour.asks().next().is_none() || self.depth(number) >= MAX_CALL_DEPTH {
+            return self.build_response(number, server, source, return_time, &[]);
         }
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
-        open.stage = Stage::Working { by, seen, back, heard: Vec::new(), calls: 0 };
+        open.stage =
+            Stage::Working { endpoint: server, source, return_latency: return_time, responses: Vec::new(), calls: 0 };
         if let Some(limit) = open.connection.limit {
             self.env.kernel.schedule(limit, Event::Asking(number));
         }
-        self.asks_next(number);
+        self.call_next_dependency(number);
     }
 
     /// The nesting depth of a request.
     fn depth(&self, number: u64) -> u32 {
-        match self.env.asking.open.get(&number).map(|open| open.asker) {
-            Some(Asker::Program(_, depth)) => depth,
+        match self.env.asking.open.get(&number).map(|open| open.origin) {
+            Some(RequestOrigin::Program(_, depth)) => depth,
             _ => 0,
         }
     }
 
     /// Calls the server's next dependency, or responds if there is none left.
-    fn asks_next(&mut self, number: u64) {
+    fn call_next_dependency(&mut self, number: u64) {
         let Some(open) = self.env.asking.open.get(&number) else { return };
-        let Stage::Working { by, seen, back, heard, .. } = &open.stage else { return };
-        let (by, seen, back, heard) = (*by, *seen, *back, heard.clone());
-        let host = &self.hosts[by.host.index()];
-        let container = host.engine.containers.get(&by.container).filter(|container| container.runs());
-        let Some(container) = container else {
-            return self.waits(number, self.now() + back, Stage::Done(Outcome::Reset));
+        let Stage::Working { endpoint: server, source, return_latency: return_time, responses: results, .. } =
+            &open.stage
+        else {
+            return;
         };
-        let Some(url) = container.behaviour.asks().nth(heard.len()).cloned() else {
-            return self.answers(number, by, seen, back, &heard);
+        let (server, source, return_time, results) = (*server, *source, *return_time, results.clone());
+        let host = &self.hosts[server.host.index()];
+        let container = host.engine.containers.get(&server.container).filter(|container| container.runs());
+        let Some(container) = container else {
+            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
+        };
+        let Some(url) = container.behaviour.asks().nth(results.len()).cloned() else {
+            return self.build_response(number, server, source, return_time, &results);
         };
         if self.env.asking.count_call(number) > MAX_CALLS_PER_REQUEST {
             self.env.assume(t!(traffic_call_limit, limit = MAX_CALLS_PER_REQUEST));
             let text = format!("more than {MAX_CALLS_PER_REQUEST} calls for one request");
-            let page = Arc::new(Page { status: 500, text, file: None, by, seen });
-            return self.waits(number, self.now() + back, Stage::Done(Outcome::Answered(page)));
+            let page = Arc::new(HttpPage { status: 500, text, file: None, by: server, seen: source });
+            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Answered(page)));
         }
-        let (name, port) = address(&url);
-        let draws = self.env.seed.key("request.name", &(by.container.0, heard.len(), self.env.kernel.now().nanos()));
-        let from = Place::Container(by);
-        match dns::resolve(host, container, name, draws, &self.env) {
+        let (name, port) = host_and_port(&url);
+        let rng =
+            self.env.seed.key("request.name", &(server.container.0, results.len(), self.env.kernel.now().nanos()));
+        let from = RequestSource::Container(server);
+        match dns::resolve(host, container, name, rng, &self.env) {
             Answer::Addresses(found) => {
-                let asker = Asker::Program(number, self.depth(number) + 1);
+                let reply_to = RequestOrigin::Program(number, self.depth(number) + 1);
                 // `ask` may finish the request before it returns the number.
-                let part = self.env.asking.next + 1;
-                self.notes_part(number, &url, part);
-                self.ask(from, (found[0], port), None, asker);
+                let subrequest = self.env.asking.last_id + 1;
+                self.record_subrequest(number, &url, subrequest);
+                self.ask(from, (found[0], port), None, reply_to);
             }
             _ => {
-                let part = self.nameless(from, name, true);
-                self.notes_part(number, &url, part);
-                self.part_ends(number, Outcome::NoName);
+                let subrequest = self.nameless(from, name, true);
+                self.record_subrequest(number, &url, subrequest);
+                self.subrequest_ended(number, Outcome::NoName);
             }
         }
     }
 
-    fn notes_part(&mut self, number: u64, url: &Arc<str>, part: u64) {
+    fn record_subrequest(&mut self, number: u64, url: &Arc<str>, subrequest: u64) {
         if let Some(open) = self.env.asking.open.get_mut(&number) {
-            open.parts.push((url.clone(), part));
+            open.subrequests.push((url.clone(), subrequest));
         }
     }
 
     /// Handles the outcome of a call to a dependency.
-    fn part_ends(&mut self, number: u64, outcome: Outcome) {
+    fn subrequest_ended(&mut self, number: u64, outcome: Outcome) {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
-        let Stage::Working { by, back, heard, .. } = &mut open.stage else { return };
-        let (by, back, at) = (*by, *back, heard.len());
+        let Stage::Working { endpoint: server, return_latency: return_time, responses: results, .. } = &mut open.stage
+        else {
+            return;
+        };
+        let (server, return_time, at) = (*server, *return_time, results.len());
         let failed = !matches!(outcome, Outcome::Answered(_));
-        heard.push(outcome);
-        let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
+        results.push(outcome);
+        let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
         let breaks = container.is_some_and(|c| c.behaviour.breaks && at < c.behaviour.calls.len());
         if failed && breaks {
-            return self.waits(number, self.now() + back, Stage::Done(Outcome::Empty));
+            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Empty));
         }
-        self.asks_next(number);
+        self.call_next_dependency(number);
     }
 
     /// Builds the response from the results of the server's dependencies.
-    fn answers(&mut self, number: u64, by: Endpoint, seen: Ipv4Addr, back: Duration, heard: &[Outcome]) {
-        let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
+    fn build_response(
+        &mut self,
+        number: u64,
+        server: Endpoint,
+        source: Ipv4Addr,
+        return_time: Duration,
+        results: &[Outcome],
+    ) {
+        let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
         let Some(container) = container.filter(|container| container.runs()) else {
-            return self.waits(number, self.now() + back, Stage::Done(Outcome::Reset));
+            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
         };
         let behaviour = container.behaviour.clone();
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
-        if let Some(narrow) = open.connection.narrow.filter(|_| !arrives(&behaviour, open.connection.narrow)) {
-            let whose = container.task().map_or_else(|| container.name.to_string(), |task| task.name());
-            let Narrow { largest, added, carries, ends: (a, b), .. } = narrow;
-            let around = if added == 0 { Text::default() } else { t!(why_mtu_overhead, bytes = added) };
-            let what = t!(
+        if let Some(bottleneck) = open.connection.narrow.filter(|_| !arrives(&behaviour, open.connection.narrow)) {
+            let server_name = container.task().map_or_else(|| container.name.to_string(), |task| task.name());
+            let MtuBottleneck { largest, added, carries, ends: (a, b), .. } = bottleneck;
+            let overhead_note = if added == 0 { Text::default() } else { t!(why_mtu_overhead, bytes = added) };
+            let description = t!(
                 why_hop_mtu_exceeded,
-                bytes = behaviour.page + HEADERS,
+                bytes = behaviour.page + HEADER_BYTES,
                 size = largest,
-                overhead = around,
+                overhead = overhead_note,
                 from = self.env.names[a.index()],
                 to = self.env.names[b.index()],
                 mtu = carries
             );
-            open.connection.record_step(Step::new(t!(why_hop_response, task = whose), what));
+            open.connection.record_step(Step::new(t!(why_hop_response, task = server_name), description));
             // The server retransmits until its kernel gives up.
-            return self.waits(number, self.now() + RESENT, Stage::Done(Outcome::NoAnswer));
+            return self.wait_in_stage(number, self.now() + RETRANSMISSION_LIMIT, Stage::Done(Outcome::NoAnswer));
         }
-        let mut text = itself(container);
-        let takes = work(&behaviour, self.draws(&self.env.asking.open[&number].connection));
+        let mut text = default_page_text(container);
+        let processing = processing_time(&behaviour, self.request_rng(&self.env.asking.open[&number].connection));
         let mut status = 200;
-        for (at, (url, part)) in behaviour.asks().zip(heard).enumerate() {
-            let (name, _) = address(url);
-            match part {
+        for (at, (url, subrequest)) in behaviour.asks().zip(results).enumerate() {
+            let (name, _) = host_and_port(url);
+            match subrequest {
                 Outcome::Answered(page) if page.status < 500 => text += &format!("; {name}: {}", page.text),
                 failed => {
                     if at < behaviour.calls.len() && !behaviour.breaks {
@@ -332,62 +366,64 @@ impl World {
                 }
             }
         }
-        let asked = self.env.asking.open.get(&number).map(|open| open.what.clone()).unwrap_or_default();
+        let http_request = self.env.asking.open.get(&number).map(|open| open.request.clone()).unwrap_or_default();
         let mut file = None;
         if status == 200 {
-            match served(container, &self.hosts[by.host.index()].engine.paths, &asked.path) {
-                Served::Itself => {}
-                Served::Page(content) => {
-                    let said = String::from_utf8_lossy(&content);
-                    text = said.lines().find(|line| !line.trim().is_empty()).unwrap_or_default().trim().to_owned();
+            match static_response(container, &self.hosts[server.host.index()].engine.paths, &http_request.path) {
+                StaticResponse::Itself => {}
+                StaticResponse::Page(content) => {
+                    let body = String::from_utf8_lossy(&content);
+                    text = body.lines().find(|line| !line.trim().is_empty()).unwrap_or_default().trim().to_owned();
                     file = Some(content.clone());
                 }
-                Served::Nothing => (status, text) = (403, "403 Forbidden".to_owned()),
-                Served::Unknown => (status, text) = (404, "404 Not Found".to_owned()),
+                StaticResponse::Nothing => (status, text) = (403, "403 Forbidden".to_owned()),
+                StaticResponse::Unknown => (status, text) = (404, "404 Not Found".to_owned()),
             }
         }
-        let page = Arc::new(Page { status, text, file, by, seen });
-        let (at, bytes) = (self.now() + takes, page.html().len());
+        let page = Arc::new(HttpPage { status, text, file, by: server, seen: source });
+        let (at, bytes) = (self.now() + processing, page.html().len());
         if !self.env.asking.open[&number].connection.unlisted {
-            self.visited(by, Visit { at, from: seen, asked, status, bytes });
+            self.log_access(server, AccessLogEntry { at, from: source, asked: http_request, status, bytes });
         }
         if !self.expires_before(number, at) {
-            self.waits(number, at + back, Stage::Done(Outcome::Answered(page)));
+            self.wait_in_stage(number, at + return_time, Stage::Done(Outcome::Answered(page)));
         }
     }
 
     /// Adds a request to the server's access log, if it keeps one.
-    pub(super) fn visited(&mut self, by: Endpoint, visit: Visit) {
-        let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
-        if container.is_some_and(writes_visits) {
-            let (host, env) = self.host_mut(by.host);
-            host.engine_do(env, |engine, _, out| engine.visited(by.container, visit, out));
+    pub(super) fn log_access(&mut self, server: Endpoint, visit: AccessLogEntry) {
+        let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
+        if container.is_some_and(has_access_log) {
+            let (host, env) = self.host_mut(server.host);
+            host.engine_do(env, |engine, _, out| engine.visited(server.container, visit, out));
         }
     }
 
     /// Removes a request from the table and delivers its outcome.
-    fn ends(&mut self, number: u64, outcome: Outcome) {
+    fn finish_request(&mut self, number: u64, outcome: Outcome) {
         let Some(open) = self.env.asking.open.remove(&number) else { return };
-        let (begun, now) = (open.connection.begun, self.now());
-        let took = now - begun;
+        let (started, now) = (open.connection.begun, self.now());
+        let latency = now - started;
         if !open.connection.unlisted {
-            let story = open.story(number, now, Some(outcome.clone()));
-            self.env.asking.keep(story, open.connection.paths);
+            let trace = open.trace(number, now, Some(outcome.clone()));
+            self.env.asking.record_trace(trace, open.connection.paths);
         }
-        match open.asker {
-            Asker::Client(client) => self.env.told.push(Told::Heard { client, request: number, outcome, took }),
-            Asker::Inside(host, exec) => {
-                self.host_mut(host).0.engine.told(exec, [Heard::Page(outcome, took, number)]);
-                self.inside(host, exec);
+        match open.origin {
+            RequestOrigin::Client(client) => {
+                self.env.told.push(ClientEvent::Heard { client, request: number, outcome, took: latency })
             }
-            Asker::Program(of, _) => self.part_ends(of, outcome),
-            Asker::Load(load) => self.load_told(load, number, begun, outcome, took),
+            RequestOrigin::Inside(host, exec) => {
+                self.host_mut(host).0.engine.told(exec, [JournalEntry::Page(outcome, latency, number)]);
+                self.step_exec(host, exec);
+            }
+            RequestOrigin::Program(parent, _) => self.subrequest_ended(parent, outcome),
+            RequestOrigin::Load(load) => self.record_load_outcome(load, number, started, outcome, latency),
         }
     }
 }
 
 /// The host and the port of a URL.
-fn address(url: &str) -> (&str, u16) {
+fn host_and_port(url: &str) -> (&str, u16) {
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
     let authority = rest.split('/').next().unwrap_or(rest);
     match authority.split_once(':') {

@@ -1,13 +1,13 @@
 //! Dispatches each event to its host or component, and each packet to its receiver.
 
 use super::event::{Body, Event, Packet, SEND_TIMEOUT};
-use super::{DaemonState, Env, Host, Told, World};
+use super::{ClientEvent, DaemonState, Env, Host, World};
 use crate::net::{EPHEMERAL, HostId, HostState, Transit};
 use crate::raft::Role;
-use crate::swarm::agent::AgentAlarm;
-use crate::swarm::daemon::EngineAlarm;
+use crate::swarm::agent::AgentTimer;
+use crate::swarm::daemon::EngineTimer;
 use crate::swarm::dispatcher::ToAgent;
-use crate::swarm::manager::{Manager, Outlook};
+use crate::swarm::manager::{Manager, ManagerSummary};
 use crate::swarm::network::spread::Timer;
 use std::sync::Arc;
 
@@ -16,11 +16,11 @@ impl World {
     #[inline]
     pub(super) fn handle(&mut self, event: Event) {
         match event {
-            Event::Packet(packet) => self.packet(packet),
+            Event::Packet(packet) => self.on_packet(packet),
             Event::Tick(host, boot) => self.on_host(host, |host, env| host.tick(boot, env)),
-            Event::Agent(host, boot, alarm) => {
-                self.env.changes.containers += u64::from(matches!(alarm, AgentAlarm::Task(..)));
-                self.on_host(host, |host, env| host.agent_alarm(boot, alarm, env));
+            Event::Agent(host, boot, timer) => {
+                self.env.changes.containers += u64::from(matches!(timer, AgentTimer::Task(..)));
+                self.on_host(host, |host, env| host.on_agent_timer(boot, timer, env));
             }
             _ => self.handle_other(event),
         }
@@ -37,26 +37,26 @@ impl World {
         }
         match event {
             Event::Packet(_) | Event::Tick(..) | Event::Agent(..) => self.handle(event),
-            Event::Resend { stream, attempt } => self.env.resend(stream, attempt),
+            Event::Resend { stream, attempt } => self.env.retransmit(stream, attempt),
             Event::Answer { client, number, answer } => {
-                self.env.told.push(Told::Answer { client, number, answer });
+                self.env.told.push(ClientEvent::Answer { client, number, answer });
             }
-            Event::ClientTimer { client, number } => self.env.told.push(Told::Timer { client, number }),
+            Event::ClientTimer { client, number } => self.env.told.push(ClientEvent::Timer { client, number }),
             Event::Flap(a, b, number) => {
                 self.flap(a, b, number);
-                self.gossip_disturbed();
+                self.gossip_connectivity_changed();
             }
             Event::News { from, to } => self.gossip_timer(Timer::Deliver { from, to }),
             Event::Silent { host, peer, since } => self.gossip_timer(Timer::Suspicion { host, peer, since }),
-            Event::Keys => self.gossip_disturbed(),
-            Event::Gossip(event) => self.gossiped(event),
-            Event::Asking(number) => self.asking_goes_on(number),
-            Event::Client(load) => self.client_comes(load),
+            Event::Keys => self.gossip_connectivity_changed(),
+            Event::Gossip(event) => self.handle_gossip_event(event),
+            Event::Asking(number) => self.on_request_timer(number),
+            Event::Client(load) => self.on_load_timer(load),
             Event::DaemonUp(host, _) => {
                 self.on_host(host, |host, env| host.handle(event, env));
-                self.gossip_disturbed();
+                self.gossip_connectivity_changed();
             }
-            Event::Engine(host, EngineAlarm::Exec(number)) => self.inside(host, number),
+            Event::Engine(host, EngineTimer::Exec(number)) => self.step_exec(host, number),
             Event::Request { .. } | Event::Engine(..) if self.distribute(&event) => {}
             Event::DiskDone(host, _)
             | Event::Leader(host, ..)
@@ -77,17 +77,17 @@ impl World {
     }
 
     /// Runs a handler on a host, and notes whether its manager's observable state changed.
-    pub(in crate::swarm) fn on_host(&mut self, id: HostId, happen: impl FnOnce(&mut Host, &mut Env)) {
+    pub(in crate::swarm) fn on_host(&mut self, id: HostId, handler: impl FnOnce(&mut Host, &mut Env)) {
         let (host, env) = self.host_mut(id);
         let before = host.manager.as_ref().map(Manager::outlook);
-        happen(host, env);
+        handler(host, env);
         if before != host.manager.as_ref().map(Manager::outlook) {
             self.manager_changed(id, before);
         }
     }
 
     #[inline(never)]
-    fn manager_changed(&mut self, id: HostId, before: Option<Outlook>) {
+    fn manager_changed(&mut self, id: HostId, before: Option<ManagerSummary>) {
         let (host, env) = (&self.hosts[id.index()], &mut self.env);
         let after = host.manager.as_ref().map(Manager::outlook);
         env.changes.raft += 1;
@@ -104,14 +104,14 @@ impl World {
         }
     }
 
-    fn packet(&mut self, packet: Arc<Packet>) {
+    fn on_packet(&mut self, packet: Arc<Packet>) {
         let (from, to) = (packet.from, packet.to);
         let assigns = matches!(packet.body, Body::ToAgent { message: ToAgent::Assignments { .. }, .. });
         self.env.changes.containers += u64::from(assigns);
         let to_server = packet.body.is_request();
         let port = if to_server { self.env.swarm_port(to) } else { EPHEMERAL };
         if !self.env.net.passable(from, to, port) {
-            return self.env.vanished(packet);
+            return self.env.on_packet_lost(packet);
         }
         let receiver = &self.hosts[to.index()];
         // A worker does not listen on the swarm port.
@@ -119,7 +119,7 @@ impl World {
         let serves = serves && receiver.daemon == DaemonState::Running && !receiver.has_ended();
         let listens = serves && !receiver.is_paused();
         if !listens {
-            return self.not_accepted(packet, serves);
+            return self.on_unaccepted_packet(packet, serves);
         }
         if packet.to_boot.is_some_and(|boot| boot != receiver.boot) {
             return;
@@ -131,8 +131,8 @@ impl World {
             self.env.reset(to, from, packet.from_boot, true);
             return;
         }
-        self.check_silence(&packet);
-        let is_secured = connection.is_some_and(|ends| ends.secured) && !packet.body.dials();
+        self.check_locked_sender(&packet);
+        let is_secured = connection.is_some_and(|ends| ends.secured) && !packet.body.opens_connection();
         if to_server && from != to && !is_secured && !self.handshake(&packet) {
             return;
         }
@@ -150,7 +150,7 @@ impl World {
 
     /// Handles a packet for a daemon that is paused or not listening.
     #[cold]
-    fn not_accepted(&mut self, packet: Arc<Packet>, serves: bool) {
+    fn on_unaccepted_packet(&mut self, packet: Arc<Packet>, serves: bool) {
         let (from, to, to_server) = (packet.from, packet.to, packet.body.is_request());
         if self.env.net.host(to) == HostState::Paused && serves {
             if matches!(packet.body, Body::Raft(_)) {

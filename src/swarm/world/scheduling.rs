@@ -1,6 +1,6 @@
 //! The lab's choice of scheduling policy and rebalancer, which applies to whichever manager leads.
 
-use super::record::What;
+use super::record::TraceEvent;
 use super::{Env, Fault, World};
 use crate::engine::Time;
 use crate::swarm::manager::Manager;
@@ -58,15 +58,15 @@ impl World {
         self.env.scheduling.strategy = Some(strategy);
         if std::mem::replace(&mut self.env.scheduling.rebalancing, rebalancing) != rebalancing {
             for host in self.hosts.iter_mut().filter(|host| host.manager.is_some()) {
-                Arc::make_mut(host).manager_do(&mut self.env, Manager::configure_rebalancer);
+                Arc::make_mut(host).with_manager(&mut self.env, Manager::configure_rebalancer);
             }
         }
     }
 }
 
-impl What {
+impl TraceEvent {
     /// Whether this is the rebalancer stopping a task or creating its replacement.
     pub(crate) fn is_migration(&self) -> bool {
-        matches!(self, What::Task { why: Why::Surplus, by_node: false, .. })
+        matches!(self, TraceEvent::Task { why: Why::Surplus, by_node: false, .. })
     }
 }

@@ -4,7 +4,7 @@ use super::check::Checks;
 use super::disk::{Disk, NodeIdentity};
 use super::gossip::NetworkPlane;
 use super::host::Host;
-use super::record::What;
+use super::record::TraceEvent;
 use super::{Env, World};
 use crate::engine::{Duration, Kernel, Limits, QueueKind, Seed, Time, Trace};
 use crate::net::{HostId, Interface, LinkSpec, Net};
@@ -123,7 +123,7 @@ impl DataCentre {
 }
 
 /// How long before time zero the hosts boot, so that the swarm is ready when the scenario starts.
-const BOOT: Duration = Duration::from_secs(30);
+const BOOT_LEAD_TIME: Duration = Duration::from_secs(30);
 
 impl World {
     /// Boots the hosts and runs the simulation up to time zero.
@@ -152,16 +152,16 @@ impl World {
         let mut hosts = Vec::with_capacity(spec.hosts.len());
         let reserved: Vec<Ipv4Addr> = spec.hosts.iter().filter_map(|host| host.address).collect();
         let preloads = spec.catalogue.entries().any(|(_, image)| image.preloaded != Hosts::None);
-        let mut numbers = [11u8, 101, 31];
-        for (number, host) in spec.hosts.iter().enumerate() {
-            let id = HostId(u16::try_from(number).expect("hosts are limited"));
+        let mut next_octets = [11u8, 101, 31];
+        for (index, host) in spec.hosts.iter().enumerate() {
+            let id = HostId(u16::try_from(index).expect("hosts are limited"));
             let group = match host.role {
                 Some(Role::Manager) => 0,
                 Some(Role::Worker) => 1,
                 None => 2,
             };
             let addr = host.address.unwrap_or_else(|| {
-                let mut addr = next_address(&mut numbers[group], number);
+                let mut addr = next_address(&mut next_octets[group], index);
                 while net.host_at(addr).is_some() || reserved.contains(&addr) {
                     addr = Ipv4Addr::from(u32::from(addr) + 1);
                 }
@@ -181,18 +181,18 @@ impl World {
                 plugins: Some(Plugin::of_every_engine()),
             };
             let description = Arc::new(description);
-            let mut made =
-                Arc::new(Host::new(id, names[number].clone(), addr, description, spec.settings.disk_latency));
+            let mut new_host =
+                Arc::new(Host::new(id, names[index].clone(), addr, description, spec.settings.disk_latency));
             if preloads {
-                Arc::make_mut(&mut made).engine.preload(spec.catalogue.preloaded(&host.name));
+                Arc::make_mut(&mut new_host).engine.preload(spec.catalogue.preloaded(&host.name));
             }
-            hosts.push(made);
+            hosts.push(new_host);
         }
         let env = Env {
             ports: Default::default(),
-            kernel: Kernel::new(Time::ZERO - BOOT, spec.queue, spec.limits),
+            kernel: Kernel::new(Time::ZERO - BOOT_LEAD_TIME, spec.queue, spec.limits),
             net,
-            trace: Trace::new(spec.trace_window, What::is_notable),
+            trace: Trace::new(spec.trace_window, TraceEvent::is_notable),
             seed: spec.seed,
             ids: Ids::new(spec.seed),
             lineages: vec![Lineage::default()],
@@ -209,7 +209,7 @@ impl World {
             boots: vec![1; hosts.len()],
             names,
             told: Vec::new(),
-            changes: super::Changes::default(),
+            changes: super::ChangeCounters::default(),
             outbox: Default::default(),
             packets: Default::default(),
             manager_outputs: Default::default(),
@@ -219,29 +219,29 @@ impl World {
             activity: Default::default(),
             proposals: 0,
             calls: 0,
-            asked_by: None,
+            request_cause: None,
             transfer_elections: Vec::new(),
             assumptions: Arc::default(),
         };
         let mut world = Self { env, hosts: Vec::new() };
-        world.found_swarm(spec, &mut hosts);
+        world.bootstrap_swarm(spec, &mut hosts);
         world.hosts = hosts;
         world.start();
         world
     }
 
     /// Writes the on-disk state of an established swarm to each member: identity, certificate and Raft log.
-    fn found_swarm(&mut self, spec: &DataCentre, hosts: &mut [Arc<Host>]) {
+    fn bootstrap_swarm(&mut self, spec: &DataCentre, hosts: &mut [Arc<Host>]) {
         let env = &mut self.env;
         let members: Vec<_> = spec.hosts.iter().zip(hosts.iter()).filter(|(spec, _)| spec.role.is_some()).collect();
         let Some((_, first)) = members.iter().find(|(spec, _)| spec.role == Some(Role::Manager)) else { return };
         let mut nodes = Vec::new();
         let mut managers = Vec::new();
         let mut raft = Vec::new();
-        let unreported = Arc::new(NodeDescription::default());
+        let empty_description = Arc::new(NodeDescription::default());
         let cluster = new_cluster(&mut env.ids, &first.name, &env.settings, first.wall(env.kernel.now()));
-        for (row, (spec, host)) in members.iter().enumerate() {
-            let key = NodeKey(u32::try_from(row).expect("hosts are limited"));
+        for (index, (spec, host)) in members.iter().enumerate() {
+            let key = NodeKey(u32::try_from(index).expect("hosts are limited"));
             let role = spec.role.expect("members have a role");
             let id = env.ids.node(&host.name);
             nodes.push(new_node(
@@ -252,7 +252,7 @@ impl World {
                 spec.availability,
                 spec.labels.clone(),
                 host.addr,
-                unreported.clone(),
+                empty_description.clone(),
             ));
             if role == Role::Manager {
                 managers.push((key, host.id));
@@ -264,7 +264,7 @@ impl World {
         let now = env.kernel.now();
         for node in &nodes {
             let host = Arc::make_mut(&mut hosts[node.host.index()]);
-            let member = managers.iter().position(|(key, _)| *key == node.key).map(|place| raft[place].0);
+            let member = managers.iter().position(|(key, _)| *key == node.key).map(|index| raft[index].0);
             host.disk = Disk {
                 node: Some(NodeIdentity {
                     node: node.key,
@@ -297,12 +297,12 @@ impl World {
     }
 }
 
-fn next_address(number: &mut u8, host: usize) -> Ipv4Addr {
-    let taken = *number;
+fn next_address(next_octet: &mut u8, host: usize) -> Ipv4Addr {
+    let octet = *next_octet;
     // Once a role's range is used up, addresses come from 10.90.1.0 onwards, by host index.
-    *number = number.wrapping_add(1);
-    if taken < 201 && host < 200 {
-        Ipv4Addr::new(10, 90, 0, taken)
+    *next_octet = next_octet.wrapping_add(1);
+    if octet < 201 && host < 200 {
+        Ipv4Addr::new(10, 90, 0, octet)
     } else {
         let host = u16::try_from(host).expect("hosts are limited");
         Ipv4Addr::new(10, 90, 1 + (host >> 8) as u8, (host & 0xff) as u8)

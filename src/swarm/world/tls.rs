@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 impl Body {
     /// Whether this message opens a new connection.
-    pub(super) fn dials(&self) -> bool {
+    pub(super) fn opens_connection(&self) -> bool {
         match self {
             Body::ToDispatcher { route, message } => {
                 route.via.is_none() && matches!(message, ToDispatcher::Register { .. })
@@ -26,7 +26,7 @@ impl Body {
     }
 
     /// Whether only a manager may send this message.
-    fn is_managers(&self) -> bool {
+    fn is_manager_only(&self) -> bool {
         match self {
             Body::Raft(_) | Body::Call { .. } | Body::MemberJoin { .. } => true,
             Body::ToDispatcher { route, .. } => route.via.is_some(),
@@ -45,10 +45,13 @@ impl World {
         if matches!(packet.body, Body::Join { .. }) {
             return true;
         }
-        if matches!(packet.body, Body::ToDispatcher { .. }) && packet.body.dials() && self.is_too_far(from, to) {
+        if matches!(packet.body, Body::ToDispatcher { .. })
+            && packet.body.opens_connection()
+            && self.registration_times_out(from, to)
+        {
             return false;
         }
-        let known = self.env.net.connection(from, to).is_some_and(|ends| ends.secured);
+        let was_secured = self.env.net.connection(from, to).is_some_and(|ends| ends.secured);
         match self.tls_failure(from, to, &packet.body) {
             None => {
                 self.env.net.secure(from, to);
@@ -60,7 +63,7 @@ impl World {
             }
             Some(failure) => {
                 // Keep an existing secured connection open.
-                if !known {
+                if !was_secured {
                     self.env.net.close(from, to);
                 }
                 if let Transit::Arrives(at) =
@@ -77,26 +80,31 @@ impl World {
 
     /// Whether the agent times out before its session is established. TCP, TLS and registration take one round trip
     /// each, within [`CALL_TIMEOUT`] (control-plane.md §7.7). Such a registration never reaches a manager.
-    fn is_too_far(&self, from: HostId, to: HostId) -> bool {
+    fn registration_times_out(&self, from: HostId, to: HostId) -> bool {
         self.env.net.link(from, to).latency * 6 > CALL_TIMEOUT
     }
 
     fn tls_failure(&self, from: HostId, to: HostId, body: &Body) -> Option<TlsFailure> {
         let (client, server) = (&self.hosts[from.index()], &self.hosts[to.index()]);
         let now = self.env.kernel.now();
-        let (Some(mine), Some(theirs)) = (&client.disk.credentials, &server.disk.credentials) else { return None };
-        let seen = |who: &Credentials, by: &Credentials, wall| who.certificate.verify(by.trust.id, wall);
+        let (Some(client_credentials), Some(server_credentials)) = (&client.disk.credentials, &server.disk.credentials)
+        else {
+            return None;
+        };
+        let verify =
+            |subject: &Credentials, verifier: &Credentials, wall| subject.certificate.verify(verifier.trust.id, wall);
         // The client verifies first. Failures on either side produce the same message.
-        if let Err(error) = seen(theirs, mine, client.wall(now)) {
-            let stranger = (error == TlsError::UnknownAuthority).then_some(theirs.trust);
-            return Some(TlsFailure { text: unavailable(&error), stranger });
+        if let Err(error) = verify(server_credentials, client_credentials, client.wall(now)) {
+            let unknown_root = (error == TlsError::UnknownAuthority).then_some(server_credentials.trust);
+            return Some(TlsFailure { text: unavailable(&error), stranger: unknown_root });
         }
-        if let Err(error) = seen(mine, theirs, server.wall(now)) {
+        if let Err(error) = verify(client_credentials, server_credentials, server.wall(now)) {
             return Some(TlsFailure { text: unavailable(&error), stranger: None });
         }
-        if body.is_managers()
+        if body.is_manager_only()
             && let Some(cluster) = server.manager.as_ref().and_then(|manager| manager.state.cluster.as_ref())
-            && let Err(denied) = authorize(Some(&mine.certificate), MANAGERS, cluster.id, &cluster.blacklist)
+            && let Err(denied) =
+                authorize(Some(&client_credentials.certificate), MANAGERS, cluster.id, &cluster.blacklist)
         {
             return Some(TlsFailure { text: denied.error().message, stranger: None });
         }
@@ -104,7 +112,7 @@ impl World {
     }
 
     /// Checks the invariant that a locked manager sends no Raft messages.
-    pub(super) fn check_silence(&mut self, packet: &Packet) {
+    pub(super) fn check_locked_sender(&mut self, packet: &Packet) {
         let sender = &self.hosts[packet.from.index()];
         if sender.not_started.is_some() && packet.from_boot == sender.boot && matches!(packet.body, Body::Raft(_)) {
             let detail = format!("{} sends to {} while its swarm is not started", sender.name, packet.to.index());

@@ -29,6 +29,6 @@ pub(super) fn tally(votes: &[Vote], options: usize) -> Vec<usize> {
 
 /// Formats a tally as `a 3   b 12   c 1`.
 pub(super) fn histogram(counts: &[usize]) -> String {
-    let parts = counts.iter().enumerate().map(|(place, count)| format!("{} {count}", letter(place)));
+    let parts = counts.iter().enumerate().map(|(index, count)| format!("{} {count}", letter(index)));
     parts.collect::<Vec<_>>().join("   ")
 }

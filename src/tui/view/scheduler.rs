@@ -1,56 +1,56 @@
 //! The Scheduler view: reservations and scores by node, the tasks, and during a rerun both runs with their metrics.
 
-use super::Scene;
+use super::ViewContext;
 use crate::i18n::{Text, t};
 use crate::observe::decision::NodeScores;
-use crate::observe::{Observed, Task};
+use crate::observe::{Task, WorldView};
 use crate::scenario::compare::Metric;
 use crate::swarm::object::{Availability, Node, NodeKey, NodeState, TaskState};
 use crate::swarm::scheduler::{Policy, Verdict};
 use crate::swarm::store::State;
 use crate::swarm::world::{DaemonState, World};
 use crate::tui::canvas::{Canvas, Subject, columns};
-use crate::tui::picture::Picture;
 use crate::tui::scheduling::{Metered, Scheduling};
+use crate::tui::snapshot::ClusterSnapshot;
 use crate::tui::table::{Columns, below, indented, row};
-use crate::tui::theme::Ink;
+use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 
 /// The least width for two panes side by side, and for percentages beside the bars of one.
 const WIDE: u16 = 56;
 
 /// The width of a metric's value.
-const VALUE: u16 = 9;
+const VALUE_WIDTH: u16 = 9;
 
 /// Draws the view from the context alone, without scores or a rerun.
-pub fn draw(scene: &Scene<'_>, canvas: &mut Canvas<'_>, area: Rect) {
-    draw_with(scene, &Scheduling::default(), canvas, area);
+pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+    draw_with(cx, &Scheduling::default(), canvas, area);
 }
 
-pub(in crate::tui) fn draw_with(scene: &Scene<'_>, state: &Scheduling, canvas: &mut Canvas<'_>, area: Rect) {
-    let wanted = u16::try_from(scene.picture.hosts.len() + 3).unwrap_or(u16::MAX);
+pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, state: &Scheduling, canvas: &mut Canvas<'_>, area: Rect) {
+    let wanted = u16::try_from(cx.picture.hosts.len() + 3).unwrap_or(u16::MAX);
     let share = if state.comparison.is_some() { (area.height / 2).max(9) } else { area.height * 3 / 4 };
     let top = Rect { height: wanted.min(share).min(area.height.saturating_sub(3)), ..area };
     let bottom = below(area, top.height);
-    let here = Side { label: "", world: scene.world, task: state.task.as_deref(), scores: state.scores[0].as_ref() };
+    let original = Side { label: "", world: cx.world, task: state.task.as_deref(), scores: state.scores[0].as_ref() };
     let Some(comparison) = &state.comparison else {
-        nodes(scene, here, canvas, top);
-        return tasks(scene, here.task, canvas, bottom);
+        draw_nodes(cx, original, canvas, top);
+        return draw_tasks(cx, original.task, canvas, bottom);
     };
     if area.width < WIDE {
-        return metrics(scene, &comparison.current, canvas, area);
+        return draw_metrics(cx, &comparison.current, canvas, area);
     }
     let variant = &comparison.current.runs.variant;
-    let there = Side { label: "B ", world: variant.world(), scores: state.scores[1].as_ref(), ..here };
+    let rerun = Side { label: "B ", world: variant.world(), scores: state.scores[1].as_ref(), ..original };
     let (left, right) = split(top, top.width / 2);
-    nodes(scene, Side { label: "A ", ..here }, canvas, left);
+    draw_nodes(cx, Side { label: "A ", ..original }, canvas, left);
     match variant.broken() {
-        Some(problem) => drop(canvas.row(right, 1, &[(&problem, Ink::Bad)])),
-        None => canvas.only_shows(|canvas| nodes(scene, there, canvas, right)),
+        Some(problem) => drop(canvas.row(right, 1, &[(&problem, StyleRole::Bad)])),
+        None => canvas.only_shows(|canvas| draw_nodes(cx, rerun, canvas, right)),
     }
     let (left, right) = split(bottom, (bottom.width / 2).min(bottom.width.saturating_sub(50).max(16)));
-    tasks(scene, here.task, canvas, left);
-    metrics(scene, &comparison.current, canvas, right);
+    draw_tasks(cx, original.task, canvas, left);
+    draw_metrics(cx, &comparison.current, canvas, right);
 }
 
 fn split(area: Rect, width: u16) -> (Rect, Rect) {
@@ -66,52 +66,58 @@ struct Side<'a> {
     scores: Option<&'a NodeScores>,
 }
 
-fn nodes(scene: &Scene<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, area: Rect) {
-    let (words, env) = (scene.words, &side.world.env);
+fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+    let (labels, env) = (cx.words, &side.world.env);
     let rebalances = env.scheduling.rebalancing.is_on();
     let policy = env.strategy().name().to_owned() + if rebalances { " + rebalance" } else { "" };
-    let title = if side.label.is_empty() { words.render(&t!(scheduler_nodes_title, policy)) } else { policy };
+    let title = if side.label.is_empty() { labels.render(&t!(scheduler_nodes_title, policy)) } else { policy };
     let is_swarm = env.policy == Policy::Swarm && !rebalances;
-    let warning = if is_swarm { String::new() } else { format!(" {}", words.render(&t!(scheduler_not_swarm))) };
-    let title = [(side.label, Ink::Strong), (&*title, Ink::Plain), (&*warning, Ink::Differs)];
-    let inside = canvas.pane(area, &title, scene.focused);
-    let Some((_, leader)) = Observed(side.world).leader() else {
-        canvas.row(indented(inside), 0, &[(&words.render(&t!(scheduler_no_leader)), Ink::Bad)]);
+    let warning = if is_swarm { String::new() } else { format!(" {}", labels.render(&t!(scheduler_not_swarm))) };
+    let title = [(side.label, StyleRole::Strong), (&*title, StyleRole::Plain), (&*warning, StyleRole::Differs)];
+    let inside = canvas.pane(area, &title, cx.focused);
+    let Some((_, leader)) = WorldView(side.world).leader() else {
+        canvas.row(indented(inside), 0, &[(&labels.render(&t!(scheduler_no_leader)), StyleRole::Bad)]);
         return;
     };
-    let is_shown = |name: &str| scene.filter.is_none() || scene.picture.hosts.iter().any(|host| *host.name == *name);
-    let nodes: Vec<_> = leader.state.nodes.values().filter(|node| is_shown(env.name(node.host))).collect();
-    let subjects: Vec<_> = nodes.iter().map(|node| Subject::Node(env.name(node.host).clone())).collect();
+    let is_shown = |name: &str| cx.filter.is_none() || cx.picture.hosts.iter().any(|host| *host.name == *name);
+    let draw_nodes: Vec<_> = leader.state.nodes.values().filter(|node| is_shown(env.name(node.host))).collect();
+    let subjects: Vec<_> = draw_nodes.iter().map(|node| Subject::Node(env.name(node.host).clone())).collect();
 
     let wide = inside.width >= WIDE;
-    let longest = nodes.iter().map(|node| columns(env.name(node.host))).max().unwrap_or(0);
+    let longest = draw_nodes.iter().map(|node| columns(env.name(node.host))).max().unwrap_or(0);
     let bar = (inside.width / 10).clamp(4, 20) + u16::from(!wide && inside.width > 34) * 2;
     let gauge = bar + if wide { 6 } else { 1 };
     let cpu = inside.x + 2 + longest.min(inside.width / 4).max(4);
     let count = cpu + 2 * gauge;
     let starts = [inside.x + 1, cpu, cpu + gauge, count, count + 6, inside.right() + 1];
-    let cell = |canvas: &mut Canvas<'_>, y: u16, column: usize, text: &str, ink: Ink| {
+    let cell = |canvas: &mut Canvas<'_>, y: u16, column: usize, text: &str, ink: StyleRole| {
         canvas.text(starts[column], y, (starts[column + 1] - 1).min(inside.right()), text, ink);
     };
     let result = if wide { t!(scheduler_column_result) } else { t!(policy_column_score) };
     let heads = [t!(why_column_node), "CPU".into(), t!(scheduler_column_memory), t!(scheduler_column_tasks), result];
     for (column, head) in heads.iter().enumerate().filter(|_| inside.height > 0) {
-        cell(canvas, inside.y, column, &words.render(head), Ink::Strong);
+        cell(canvas, inside.y, column, &labels.render(head), StyleRole::Strong);
     }
 
-    let selected = subjects.iter().position(|subject| Some(subject) == scene.selected);
-    let chosen = side.scores.and_then(|scores| nodes.iter().position(|node| Some(node.key) == scores.selected));
+    let selected = subjects.iter().position(|subject| Some(subject) == cx.selected);
+    let chosen = side.scores.and_then(|scores| draw_nodes.iter().position(|node| Some(node.key) == scores.selected));
     let list = below(inside, 1);
     canvas.long_list(
         list,
-        (nodes.len(), selected.or(chosen), None),
+        (draw_nodes.len(), selected.or(chosen), None),
         |index| subjects[index].clone(),
         |canvas, line, index| {
-            let node = nodes[index];
-            cell(canvas, line.y, 0, env.name(node.host), if node.is_ready() { Ink::Strong } else { Ink::Bad });
-            let (percentages, tasks) = usage(&leader.state, node);
-            if let Some(status) = status(scene, side.world, node) {
-                canvas.text(cpu, line.y, count - 1, &format!("{} {status}", canvas.theme.glyphs.down), Ink::Bad);
+            let node = draw_nodes[index];
+            cell(
+                canvas,
+                line.y,
+                0,
+                env.name(node.host),
+                if node.is_ready() { StyleRole::Strong } else { StyleRole::Bad },
+            );
+            let (percentages, draw_tasks) = usage(&leader.state, node);
+            if let Some(status) = status(cx, side.world, node) {
+                canvas.text(cpu, line.y, count - 1, &format!("{} {status}", canvas.theme.glyphs.down), StyleRole::Bad);
             } else {
                 for (column, percent) in (1..).zip(percentages) {
                     let filled =
@@ -119,99 +125,106 @@ fn nodes(scene: &Scene<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, area: Rect)
                     let [full, empty] = canvas.theme.glyphs.bar;
                     let number = if wide { format!("{percent:>4}%") } else { String::new() };
                     let (full, empty) = (full.repeat(filled), empty.repeat(usize::from(bar) - filled));
-                    let ink = if percent >= 90 { Ink::Waiting } else { Ink::Good };
-                    let place = Rect { x: starts[column], width: gauge, ..line };
-                    canvas.row(place, 0, &[(&full, ink), (&empty, Ink::Ghost), (&number, Ink::Plain)]);
+                    let ink = if percent >= 90 { StyleRole::Waiting } else { StyleRole::Good };
+                    let rect = Rect { x: starts[column], width: gauge, ..line };
+                    canvas.row(rect, 0, &[(&full, ink), (&empty, StyleRole::Ghost), (&number, StyleRole::Plain)]);
                 }
             }
-            cell(canvas, line.y, 3, &format!("{tasks:>3}"), Ink::Plain);
+            cell(canvas, line.y, 3, &format!("{draw_tasks:>3}"), StyleRole::Plain);
             if let Some((text, ink)) = side.scores.and_then(|scores| verdict(scores, node.key, wide)) {
                 let (mark, ink) = match side.scores {
-                    _ if chosen == Some(index) => (canvas.theme.glyphs.current, Ink::Focus),
+                    _ if chosen == Some(index) => (canvas.theme.glyphs.current, StyleRole::Focus),
                     Some(scores) if scores.obstacles.contains_key(&node.key) => (canvas.theme.glyphs.down, ink),
                     _ => ("", ink),
                 };
                 canvas.text(starts[4] - 2, line.y, inside.right(), mark, ink);
-                cell(canvas, line.y, 4, &words.render(&text), ink);
+                cell(canvas, line.y, 4, &labels.render(&text), ink);
             }
         },
     );
-    let x = hidden_rows(scene, canvas, list, nodes.len());
+    let x = hidden_rows(cx, canvas, list, draw_nodes.len());
     if let (Some(task), Some(scores)) = (side.task, side.scores) {
         let caption = match scores.decided {
             Some(time) => t!(scheduler_scored_at, task, policy = scores.policy, time),
             None => t!(scheduler_scored_now, task),
         };
-        canvas.text_right(inside.right(), inside.bottom(), x, &format!(" {} ", words.render(&caption)), Ink::Quiet);
+        canvas.text_right(
+            inside.right(),
+            inside.bottom(),
+            x,
+            &format!(" {} ", labels.render(&caption)),
+            StyleRole::Quiet,
+        );
     }
 }
 
 /// The reserved percentages of CPU and memory, and the number of tasks that are meant to run on the node.
 fn usage(state: &State, node: &Node) -> ([usize; 2], usize) {
-    let (mut cpu, mut memory, mut tasks) = (0, 0, 0);
+    let (mut cpu, mut memory, mut draw_tasks) = (0, 0, 0);
     for task in state.tasks_of_node(node.key) {
         if (TaskState::Assigned..=TaskState::Running).contains(&task.status.state) {
             cpu += i128::from(task.spec.reserved.nano_cpus);
             memory += i128::from(task.spec.reserved.memory_bytes);
-            tasks += usize::from(task.desired <= TaskState::Complete);
+            draw_tasks += usize::from(task.desired <= TaskState::Complete);
         }
     }
     let percent = |used: i128, capacity: i64| (used * 100 / i128::from(capacity.max(1))).clamp(0, 999) as usize;
-    ([percent(cpu, node.description.nano_cpus), percent(memory, node.description.memory_bytes)], tasks)
+    ([percent(cpu, node.description.nano_cpus), percent(memory, node.description.memory_bytes)], draw_tasks)
 }
 
 /// What replaces the bars of a node that cannot run tasks.
-fn status(scene: &Scene<'_>, world: &World, node: &Node) -> Option<&'static str> {
+fn status(cx: &ViewContext<'_>, world: &World, node: &Node) -> Option<&'static str> {
     if node.status.state == NodeState::Down {
         Some("Down")
     } else if world.host(node.host).daemon == DaemonState::Off {
-        Some(scene.words.no_power)
+        Some(cx.words.no_power)
     } else {
         (node.spec.availability == Availability::Drain).then_some("Drain")
     }
 }
 
 /// A node's score and rank, or the filter that rejected it.
-fn verdict(scores: &NodeScores, node: NodeKey, wide: bool) -> Option<(Text, Ink)> {
+fn verdict(scores: &NodeScores, node: NodeKey, wide: bool) -> Option<(Text, StyleRole)> {
     let detailed = |head: Text, detail: Text| if wide { Text::join([head, detail], ": ") } else { head };
     Some(match (scores.verdicts.get(&node)?, scores.scores.get(&node)?) {
         (Verdict::Stopped(filter), _) => {
-            (detailed(filter.name().into(), scores.obstacles.get(&node)?.clone()), Ink::Waiting)
+            (detailed(filter.name().into(), scores.obstacles.get(&node)?.clone()), StyleRole::Waiting)
         }
-        (Verdict::Rank(_), Err(error)) => (detailed(t!(policy_score_error), error.as_str().into()), Ink::Bad),
-        (Verdict::Rank(rank), Ok(score)) if wide => (t!(scheduler_ranked, score, rank), Ink::Plain),
-        (Verdict::Rank(_), Ok(score)) => (score.as_str().into(), Ink::Plain),
+        (Verdict::Rank(_), Err(error)) => (detailed(t!(policy_score_error), error.as_str().into()), StyleRole::Bad),
+        (Verdict::Rank(rank), Ok(score)) if wide => (t!(scheduler_ranked, score, rank), StyleRole::Plain),
+        (Verdict::Rank(_), Ok(score)) => (score.as_str().into(), StyleRole::Plain),
     })
 }
 
 /// Notes on the border below a list how many rows do not fit. Returns the column after the note.
-fn hidden_rows(scene: &Scene<'_>, canvas: &mut Canvas<'_>, list: Rect, rows: usize) -> u16 {
+fn hidden_rows(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, list: Rect, rows: usize) -> u16 {
     match rows.saturating_sub(list.height.into()) {
         0 => list.x,
         count => {
-            let text = format!(" {} ", scene.words.render(&t!(ui_more_items, count)));
-            canvas.text(list.x + 1, list.bottom(), list.right(), &text, Ink::Key)
+            let text = format!(" {} ", cx.words.render(&t!(ui_more_items, count)));
+            canvas.text(list.x + 1, list.bottom(), list.right(), &text, StyleRole::Key)
         }
     }
 }
 
 /// The tasks that are meant to run, Pending ones first.
-pub(in crate::tui) fn live_tasks(picture: &Picture) -> Vec<&Task> {
+pub(in crate::tui) fn live_tasks(snapshot: &ClusterSnapshot) -> Vec<&Task> {
     let is_live =
         |task: &&Task| matches!(&*task.desired, "ready" | "running" | "complete") && &*task.state != "complete";
-    let mut tasks: Vec<_> = picture.tasks.iter().flat_map(|tasks| tasks.iter()).filter(is_live).collect();
-    tasks.sort_by_key(|task| (&*task.state != "pending", &task.service, task.slot));
-    tasks
+    let mut draw_tasks: Vec<_> =
+        snapshot.tasks.iter().flat_map(|draw_tasks| draw_tasks.iter()).filter(is_live).collect();
+    draw_tasks.sort_by_key(|task| (&*task.state != "pending", &task.service, task.slot));
+    draw_tasks
 }
 
-fn tasks(scene: &Scene<'_>, scored: Option<&str>, canvas: &mut Canvas<'_>, area: Rect) {
-    let tasks = live_tasks(scene.picture);
-    let pending = tasks.iter().take_while(|task| &*task.state == "pending").count();
-    let title = scene.words.render(&t!(scheduler_tasks_title, count = tasks.len(), pending));
+fn draw_tasks(cx: &ViewContext<'_>, scored: Option<&str>, canvas: &mut Canvas<'_>, area: Rect) {
+    let draw_tasks = live_tasks(cx.picture);
+    let pending = draw_tasks.iter().take_while(|task| &*task.state == "pending").count();
+    let title = cx.words.render(&t!(scheduler_tasks_title, count = draw_tasks.len(), pending));
     // Indented against the node list, so that Left and Right move between the two.
-    let list = indented(canvas.pane(area, &[(&title, Ink::Plain)], scene.focused));
-    if tasks.is_empty() && scene.picture.tasks.is_some() {
-        canvas.row(list, 0, &[(&scene.words.render(&t!(scheduler_no_tasks)), Ink::Quiet)]);
+    let list = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], cx.focused));
+    if draw_tasks.is_empty() && cx.picture.tasks.is_some() {
+        canvas.row(list, 0, &[(&cx.words.render(&t!(scheduler_no_tasks)), StyleRole::Quiet)]);
     }
     let cells = |task: &&Task| {
         let (initial, rest) = task.state.split_at(1);
@@ -221,42 +234,42 @@ fn tasks(scene: &Scene<'_>, scored: Option<&str>, canvas: &mut Canvas<'_>, area:
             format!("{} {}", task.node, task.error).trim().to_owned(),
         ]
     };
-    let rows: Vec<_> = tasks.iter().map(cells).collect();
+    let rows: Vec<_> = draw_tasks.iter().map(cells).collect();
     let layout = Columns::of(&[""; 3], rows.iter().map(|row| &row[..]));
-    let current = tasks.iter().position(|task| Some(&*task.name) == scored);
-    let subject = |index: usize| Subject::Task(tasks[index].id.clone(), tasks[index].name.clone());
-    canvas.long_list(list, (tasks.len(), None, current), subject, |canvas, line, index| {
+    let current = draw_tasks.iter().position(|task| Some(&*task.name) == scored);
+    let subject = |index: usize| Subject::Task(draw_tasks[index].id.clone(), draw_tasks[index].name.clone());
+    canvas.long_list(list, (draw_tasks.len(), None, current), subject, |canvas, line, index| {
         if current == Some(index) {
-            canvas.text(line.x - 1, line.y, line.x, canvas.theme.glyphs.current, Ink::Focus);
+            canvas.text(line.x - 1, line.y, line.x, canvas.theme.glyphs.current, StyleRole::Focus);
         }
-        let ink = if index < pending { Ink::Waiting } else { Ink::Plain };
+        let ink = if index < pending { StyleRole::Waiting } else { StyleRole::Plain };
         layout.draw(canvas, line, rows[index].iter().map(|cell| (&**cell, ink)));
     });
-    hidden_rows(scene, canvas, list, tasks.len());
+    hidden_rows(cx, canvas, list, draw_tasks.len());
 }
 
-fn metrics(scene: &Scene<'_>, state: &Metered, canvas: &mut Canvas<'_>, area: Rect) {
-    let words = scene.words;
+fn draw_metrics(cx: &ViewContext<'_>, state: &Metered, canvas: &mut Canvas<'_>, area: Rect) {
+    let labels = cx.words;
     let inside =
-        indented(canvas.pane(area, &[(&words.render(&t!(scheduler_metrics_title)), Ink::Plain)], scene.focused));
-    let draw = |canvas: &mut Canvas<'_>, line: Rect, [label, a, b]: [&str; 3], ink: Ink| {
+        indented(canvas.pane(area, &[(&labels.render(&t!(scheduler_metrics_title)), StyleRole::Plain)], cx.focused));
+    let draw = |canvas: &mut Canvas<'_>, line: Rect, [label, a, b]: [&str; 3], ink: StyleRole| {
         let end = line.right().saturating_sub(1);
-        let middle = end.saturating_sub(VALUE);
+        let middle = end.saturating_sub(VALUE_WIDTH);
         let start = canvas.text_right(middle, line.y, line.x, a, ink);
         canvas.text_right(end, line.y, middle + 1, b, ink);
-        canvas.text(line.x, line.y, start.saturating_sub(1), label, Ink::Plain);
+        canvas.text(line.x, line.y, start.saturating_sub(1), label, StyleRole::Plain);
     };
-    draw(canvas, Rect { y: area.y, ..row(inside, 0) }, ["", " A ", " B "], Ink::Strong);
+    draw(canvas, Rect { y: area.y, ..row(inside, 0) }, ["", " A ", " B "], StyleRole::Strong);
     let [a, b] = [(0, &state.runs.original), (1, &state.runs.variant)].map(|(side, run)| {
         let mut values = state.meters[side].values(run.world());
         // The node tables already show it, and the rest then fits 24 rows.
         values.retain(|(metric, _)| *metric != Metric::MaxLoad);
         values
     });
-    let subjects: Vec<_> = a.iter().map(|(metric, _)| Subject::Other(words.render(&metric.label()).into())).collect();
+    let subjects: Vec<_> = a.iter().map(|(metric, _)| Subject::Other(labels.render(&metric.label()).into())).collect();
     canvas.list(inside, &subjects, |canvas, line, index| {
         let [a, b] = &[&a[index], &b[index]].map(|(metric, value)| metric.format(*value));
-        draw(canvas, line, [&subjects[index].name(), a, b], if a == b { Ink::Plain } else { Ink::Differs });
+        draw(canvas, line, [&subjects[index].name(), a, b], if a == b { StyleRole::Plain } else { StyleRole::Differs });
     });
-    hidden_rows(scene, canvas, inside, subjects.len());
+    hidden_rows(cx, canvas, inside, subjects.len());
 }

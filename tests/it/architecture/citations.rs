@@ -1,7 +1,7 @@
 //! Every document and section that a comment cites, and every relative link in the manual, exists in the repository.
 
-use super::{collect, hold};
-use crate::support::{ended, root};
+use super::{assert_no_violations, collect};
+use crate::support::{root, run_program};
 use regex::Regex;
 use std::path::PathBuf;
 use std::sync::LazyLock;
@@ -56,7 +56,10 @@ fn citations_resolve() {
     let problems = sources
         .iter()
         .flat_map(|source| unresolved(&source.text).into_iter().map(|problem| format!("{}:{problem}", source.path)));
-    hold("comments cite documents by their path from the repository root or from docs/model", problems.collect());
+    assert_no_violations(
+        "comments cite documents by their path from the repository root or from docs/model",
+        problems.collect(),
+    );
 }
 
 #[test]
@@ -76,16 +79,16 @@ fn relative_links_resolve() {
         let broken = link.captures_iter(&text).filter(|found| !page.with_file_name(&found[1]).exists());
         problems.extend(broken.map(|found| format!("{}: {}", page.display(), &found[1])));
     }
-    hold("links in the manual point to files that exist", problems);
+    assert_no_violations("links in the manual point to files that exist", problems);
 }
 
 #[test]
 fn the_program_lists_and_prints_every_page_of_the_manual() {
-    let list = ended(&["docs"]).stdout;
+    let list = run_program(&["docs"]).stdout;
     for page in pages(&["docs", "docs/model"]) {
         let name = page.strip_prefix(root().join("docs")).unwrap().with_extension("");
         let name = name.to_string_lossy().replace('\\', "/");
         assert!(list.contains(&format!("swarmlab docs {name} ")), "{name} is new: touch src/command/docs.rs");
-        assert_eq!(ended(&["docs", &name]).stdout, std::fs::read_to_string(&page).unwrap());
+        assert_eq!(run_program(&["docs", &name]).stdout, std::fs::read_to_string(&page).unwrap());
     }
 }

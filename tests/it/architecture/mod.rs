@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 /// The layer of each top-level module. A module may use only lower layers, except as listed in [`ALLOWED`].
-const FLOORS: &[(&str, i32)] = &[
+const LAYERS: &[(&str, i32)] = &[
     ("memo", -1),
     ("i18n", -1),
     ("markup", 0),
@@ -47,12 +47,12 @@ const ALLOWED: &[(&str, &str)] = &[
     ("main", "command"),
 ];
 
-/// Files longer than [`LONG`] lines, each with its reason.
+/// Files longer than [`MAX_LINES`] lines, each with its reason.
 const LONG_FILES: &[(&str, &str)] = &[];
-const LONG: usize = 600;
+const MAX_LINES: usize = 600;
 
 /// The files that may use the operating system.
-const EDGES: &[&str] = &["main.rs", "args.rs", "command.rs", "command/", "session/path.rs", "tui/terminal.rs"];
+const IO_FILES: &[&str] = &["main.rs", "args.rs", "command.rs", "command/", "session/path.rs", "tui/terminal.rs"];
 
 struct Source {
     /// Path relative to `src/`.
@@ -61,7 +61,7 @@ struct Source {
 }
 
 impl Source {
-    fn room(&self) -> &str {
+    fn module(&self) -> &str {
         self.path.split(['/', '.']).next().expect("a path has a first part")
     }
 
@@ -75,12 +75,12 @@ impl Source {
         let is_inline = |at: &usize| self.text[*at..].lines().nth(2).is_some_and(|line| line.ends_with('{'));
         let end = self.text.match_indices("\n#[cfg(test)]\nmod ").map(|(at, _)| at).find(is_inline);
         let code = &self.text[..end.unwrap_or(self.text.len())];
-        code.lines().enumerate().map(|(number, line)| (number + 1, bare(line)))
+        code.lines().enumerate().map(|(number, line)| (number + 1, strip_comments_and_strings(line)))
     }
 }
 
 /// Removes comments and string literals from a line.
-fn bare(line: &str) -> String {
+fn strip_comments_and_strings(line: &str) -> String {
     let (mut out, mut quoted, mut escaped) = (String::new(), false, false);
     let mut chars = line.chars().peekable();
     while let Some(c) = chars.next() {
@@ -118,41 +118,41 @@ fn sources() -> Vec<Source> {
     sources
 }
 
-fn hold(rule: &str, faults: Vec<String>) {
-    assert!(faults.is_empty(), "{rule}\n{}\n", faults.join("\n"));
+fn assert_no_violations(rule: &str, violations: Vec<String>) {
+    assert!(violations.is_empty(), "{rule}\n{}\n", violations.join("\n"));
 }
 
 #[test]
 fn every_file_has_a_module_comment() {
-    let mut faults: Vec<String> =
+    let mut violations: Vec<String> =
         sources().iter().filter(|s| !s.text.starts_with("//!")).map(|s| format!("src/{}", s.path)).collect();
     for folder in ["tests", "benches"] {
         let mut more = Vec::new();
         collect(&root().join(folder), root(), &mut more);
-        faults.extend(more.iter().filter(|s| !s.text.starts_with("//!")).map(|s| s.path.clone()));
+        violations.extend(more.iter().filter(|s| !s.text.starts_with("//!")).map(|s| s.path.clone()));
     }
-    hold("every file begins with a `//!` comment", faults);
+    assert_no_violations("every file begins with a `//!` comment", violations);
 }
 
 #[test]
 fn source_files_stay_within_the_line_limit() {
-    let mut faults: Vec<String> = Vec::new();
+    let mut violations: Vec<String> = Vec::new();
     for source in sources() {
         let lines = source.text.lines().count();
         let excepted = LONG_FILES.iter().any(|(path, _)| *path == source.path);
-        if lines > LONG && !excepted {
-            faults.push(format!("src/{} has {lines} lines", source.path));
+        if lines > MAX_LINES && !excepted {
+            violations.push(format!("src/{} has {lines} lines", source.path));
         }
-        if lines <= LONG && excepted {
-            faults.push(format!("src/{} needs no exception any more", source.path));
+        if lines <= MAX_LINES && excepted {
+            violations.push(format!("src/{} needs no exception any more", source.path));
         }
     }
-    hold("a file has 600 lines at most", faults);
+    assert_no_violations("a file has 600 lines at most", violations);
 }
 
 /// The top-level modules that a line refers to through `crate::`.
-fn rooms_named(line: &str) -> Vec<String> {
-    let mut rooms: Vec<String> = Vec::new();
+fn modules_named(line: &str) -> Vec<String> {
+    let mut modules: Vec<String> = Vec::new();
     for (at, _) in line.match_indices("crate::") {
         if line[..at].ends_with(|c: char| c.is_alphanumeric() || c == '_' || c == '$') {
             continue;
@@ -162,53 +162,53 @@ fn rooms_named(line: &str) -> Vec<String> {
             let mut depth = 0;
             for part in list.split_inclusive([',', '{', '}']) {
                 if depth == 0 {
-                    rooms.push(
+                    modules.push(
                         part.trim().split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or("").into(),
                     );
                 }
                 depth += i32::from(part.ends_with('{')) - i32::from(part.ends_with('}'));
             }
         } else {
-            rooms.push(rest.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or("").into());
+            modules.push(rest.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or("").into());
         }
     }
-    rooms.retain(|room| !room.is_empty());
-    rooms
+    modules.retain(|module| !module.is_empty());
+    modules
 }
 
 #[test]
 fn module_references_are_found_in_every_import_form() {
-    assert_eq!(rooms_named("use crate::engine::Time;"), ["engine"]);
-    assert_eq!(rooms_named("pub(in crate::swarm) fn x(a: crate::raft::Term)"), ["swarm", "raft"]);
-    assert_eq!(rooms_named("use crate::{engine::{Time, Seed}, net};"), ["engine", "net"]);
-    assert!(rooms_named("use subcrate::engine;").is_empty());
+    assert_eq!(modules_named("use crate::engine::Time;"), ["engine"]);
+    assert_eq!(modules_named("pub(in crate::swarm) fn x(a: crate::raft::Term)"), ["swarm", "raft"]);
+    assert_eq!(modules_named("use crate::{engine::{Time, Seed}, net};"), ["engine", "net"]);
+    assert!(modules_named("use subcrate::engine;").is_empty());
 }
 
 #[test]
 fn modules_depend_only_on_lower_layers() {
-    let floors: BTreeMap<&str, i32> = FLOORS.iter().copied().collect();
-    let mut faults = Vec::new();
+    let layers: BTreeMap<&str, i32> = LAYERS.iter().copied().collect();
+    let mut violations = Vec::new();
     for source in sources() {
-        let room = source.room().to_owned();
-        let Some(&floor) = floors.get(room.as_str()) else {
-            faults.push(format!("src/{}: module {room} has no layer", source.path));
+        let module = source.module().to_owned();
+        let Some(&layer) = layers.get(module.as_str()) else {
+            violations.push(format!("src/{}: module {module} has no layer", source.path));
             continue;
         };
         for (number, line) in source.code() {
             // The binary is a separate crate and imports the library by name.
             let line = line.replace("swarmlab::", "crate::");
-            for used in rooms_named(&line) {
-                let Some(&below) = floors.get(used.as_str()) else { continue };
-                let same = used == room;
-                let allowed = ALLOWED.contains(&(room.as_str(), used.as_str()));
-                if !same && !allowed && used != "compat" && below >= floor {
-                    faults.push(format!("src/{}:{number}: {room} uses {used}", source.path));
+            for used in modules_named(&line) {
+                let Some(&used_layer) = layers.get(used.as_str()) else { continue };
+                let same = used == module;
+                let allowed = ALLOWED.contains(&(module.as_str(), used.as_str()));
+                if !same && !allowed && used != "compat" && used_layer >= layer {
+                    violations.push(format!("src/{}:{number}: {module} uses {used}", source.path));
                 }
-                if room == "raft" && !same {
-                    faults.push(format!("src/{}:{number}: raft must not use {used}", source.path));
+                if module == "raft" && !same {
+                    violations.push(format!("src/{}:{number}: raft must not use {used}", source.path));
                 }
-                if room == "docker" && used == "swarm" && !source.is_test() && !line.contains("swarm::api") {
-                    faults.push(format!(
+                if module == "docker" && used == "swarm" && !source.is_test() && !line.contains("swarm::api") {
+                    violations.push(format!(
                         "src/{}:{number}: docker may use only swarm::api: {}",
                         source.path,
                         line.trim()
@@ -217,25 +217,25 @@ fn modules_depend_only_on_lower_layers() {
             }
         }
     }
-    hold("modules depend only on lower layers", faults);
+    assert_no_violations("modules depend only on lower layers", violations);
 }
 
 #[test]
 fn raft_depends_only_on_std_and_thiserror() {
     let allowed = ["std", "core", "super", "self", "crate", "thiserror", "Self"];
-    let mut faults = Vec::new();
-    for source in sources().iter().filter(|source| source.room() == "raft" && !source.is_test()) {
+    let mut violations = Vec::new();
+    for source in sources().iter().filter(|source| source.module() == "raft" && !source.is_test()) {
         for (number, line) in source.code() {
             let Some(used) = line.trim_start().strip_prefix("use ") else { continue };
             let first = used.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or("");
             let local =
                 first.chars().next().is_some_and(char::is_uppercase) || source.text.contains(&format!("mod {first};"));
             if !allowed.contains(&first) && !local {
-                faults.push(format!("src/{}:{number}: {}", source.path, line.trim()));
+                violations.push(format!("src/{}:{number}: {}", source.path, line.trim()));
             }
         }
     }
-    hold("raft is self-contained", faults);
+    assert_no_violations("raft is self-contained", violations);
 }
 
 #[test]
@@ -252,37 +252,40 @@ fn only_io_modules_use_the_operating_system() {
     ];
     let words = words.into_iter().chain(["println!", "print!(", "std::thread", "Instant::now", "SystemTime"]);
     let words: Vec<&str> = words.collect();
-    let mut faults = Vec::new();
+    let mut violations = Vec::new();
     for source in sources().iter().filter(|source| !source.is_test()) {
-        if EDGES.iter().any(|edge| source.path == *edge || edge.ends_with('/') && source.path.starts_with(edge)) {
+        if IO_FILES
+            .iter()
+            .any(|allowed| source.path == *allowed || allowed.ends_with('/') && source.path.starts_with(allowed))
+        {
             continue;
         }
         for (number, line) in source.code() {
             // `eprintln!` contains `println!`, and must not be used either.
             for word in words.iter().filter(|word| line.contains(*word)) {
-                faults.push(format!("src/{}:{number}: {word}", source.path));
+                violations.push(format!("src/{}:{number}: {word}", source.path));
             }
         }
     }
-    hold("only the I/O modules use files, the environment, the clock or the terminal", faults);
+    assert_no_violations("only the I/O modules use files, the environment, the clock or the terminal", violations);
 }
 
 #[test]
 fn the_model_uses_no_hash_order_clock_or_os_randomness() {
     let words = ["HashMap", "HashSet", "RandomState", "DefaultHasher", "Instant", "SystemTime", "thread_rng", "OsRng"];
-    let mut faults = Vec::new();
+    let mut violations = Vec::new();
     for source in sources().iter().filter(|source| !source.is_test()) {
-        if !matches!(source.room(), "engine" | "raft" | "net" | "swarm") {
+        if !matches!(source.module(), "engine" | "raft" | "net" | "swarm") {
             continue;
         }
         for (number, line) in source.code() {
             let named = line.split(|c: char| !c.is_alphanumeric() && c != '_');
             for word in named.filter(|word| words.contains(word)) {
-                faults.push(format!("src/{}:{number}: {word}", source.path));
+                violations.push(format!("src/{}:{number}: {word}", source.path));
             }
         }
     }
-    hold("the model uses no hash order, clock or OS randomness", faults);
+    assert_no_violations("the model uses no hash order, clock or OS randomness", violations);
 }
 
 #[test]
@@ -313,7 +316,7 @@ fn every_file_is_declared_as_a_module() {
         }
     }
     let dead = sources.iter().filter(|source| !reached.contains(&source.path)).map(|s| format!("src/{}", s.path));
-    hold("a `mod` line reaches every file", dead.collect());
+    assert_no_violations("a `mod` line reaches every file", dead.collect());
 }
 
 /// The quirks that a line cites, in a test name (`fn quirk_07_..`) or a comment (`Quirk 7 (control-plane.md §14)`).
@@ -343,18 +346,18 @@ fn every_quirk_has_a_test_that_names_it() {
     let named: BTreeSet<usize> =
         all.iter().flat_map(|source| source.text.lines().flat_map(quirks_named).collect::<Vec<_>>()).collect();
     let without = (1..=24).filter(|quirk| !named.contains(quirk)).map(|quirk| format!("quirk {quirk}"));
-    hold("each fact of control-plane.md §14 has a test that names it", without.collect());
+    assert_no_violations("each fact of control-plane.md §14 has a test that names it", without.collect());
 }
 
 #[test]
 fn the_scanner_skips_comments_strings_and_test_modules() {
-    assert_eq!(bare("let a = \"std::fs\"; // std::env"), "let a = ; ");
-    assert_eq!(bare(r#"let a = "a\"b"; std::fs"#), "let a = ; std::fs");
+    assert_eq!(strip_comments_and_strings("let a = \"std::fs\"; // std::env"), "let a = ; ");
+    assert_eq!(strip_comments_and_strings(r#"let a = "a\"b"; std::fs"#), "let a = ; std::fs");
     let source = Source {
         path: "engine/x.rs".into(),
         text: "//! X\nuse std::fs;\n\n#[cfg(test)]\nmod tests {\n    use std::env;\n}\n".into(),
     };
-    assert_eq!(source.room(), "engine");
+    assert_eq!(source.module(), "engine");
     assert_eq!(source.code().filter(|(_, line)| line.contains("std::")).count(), 1);
 }
 
@@ -363,7 +366,7 @@ const COMPAT_ENTRY_POINTS: &[&str] = &["scenario.rs", "scenario/check.rs"];
 
 #[test]
 fn compat_is_used_only_by_re_exports_and_entry_points() {
-    let mut faults = Vec::new();
+    let mut violations = Vec::new();
     for source in sources().iter().filter(|source| !source.path.contains("compat") && !source.is_test()) {
         let lines: Vec<_> = source.code().collect();
         let is_re_export = |index: usize| lines.get(index).is_some_and(|(_, line)| line.trim().starts_with("pub use "));
@@ -371,9 +374,9 @@ fn compat_is_used_only_by_re_exports_and_entry_points() {
             let is_entry_point = COMPAT_ENTRY_POINTS.contains(&source.path.as_str());
             let uses_compat = line.contains("compat::") && !is_re_export(index) && !is_entry_point;
             if uses_compat || (line.contains("allow(deprecated") && !is_re_export(index + 1)) {
-                faults.push(format!("src/{}:{number}: {}", source.path, line.trim()));
+                violations.push(format!("src/{}:{number}: {}", source.path, line.trim()));
             }
         }
     }
-    hold("only re-exports and public entry points use compat or deprecated items", faults);
+    assert_no_violations("only re-exports and public entry points use compat or deprecated items", violations);
 }

@@ -1,6 +1,6 @@
 //! Layering inside `swarm`: a module uses only those before it. Follows docs/architecture.md §2.
 
-use super::{Source, hold, rooms_named, sources};
+use super::{Source, assert_no_violations, modules_named, sources};
 
 /// The modules of `swarm`, lowest first.
 const ORDER: &str = "api client clock filesystem object store component ca allocator scheduler orchestrator rebalancer \
@@ -12,7 +12,7 @@ fn modules_used(source: &Source) -> Vec<String> {
     let parent = "super::".repeat(source.path.matches('/').count());
     let code: String = source.code().map(|(_, line)| line + " ").collect();
     let code = code.replace("crate::swarm::", &parent).replace("crate::", "").replace(&parent, "crate::");
-    code.split(';').flat_map(rooms_named).collect()
+    code.split(';').flat_map(modules_named).collect()
 }
 
 #[test]
@@ -30,7 +30,7 @@ fn modules_of_swarm_depend_downward() {
             faults.push(format!("src/{}: uses {higher}", source.path));
         }
     }
-    hold("modules of swarm depend downward", faults);
+    assert_no_violations("modules of swarm depend downward", faults);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Advertised addresses, and hosts that change address, lose their link or leave.
 
 use super::{assert_fails, assert_has, field};
-use crate::support::{parsed, root};
+use crate::support::{parse_scenario, root};
 use swarmlab::Lab;
 use swarmlab::engine::Duration;
 use swarmlab::scenario::run::{Options, run};
@@ -12,9 +12,9 @@ const READY: &str = r#"nodes["w1"].status == "ready""#;
 
 #[test]
 fn a_sample_address_is_adopted_with_a_note() {
-    let ended = field("advertise-unreachable-address");
-    assert_eq!(ended.stdout.matches("<html>").count(), 2, "{}", ended.stderr);
-    assert_has(&ended.stderr, "note: h2 did not have the advertised address 192.0.2.7");
+    let result = field("advertise-unreachable-address");
+    assert_eq!(result.stdout.matches("<html>").count(), 2, "{}", result.stderr);
+    assert_has(&result.stderr, "note: h2 did not have the advertised address 192.0.2.7");
 }
 
 #[test]
@@ -23,7 +23,7 @@ fn a_configured_host_is_not_reached_at_a_foreign_address() {
     let cluster = r#"cluster = { hosts = 1, host = [{ name = "h2", role = "none", address = "10.90.0.50" }] }"#;
     for flag in ["--advertise-addr", "--data-path-addr"] {
         let step = format!("[[step]]\nat = \"0s\"\nrun = '''{}'''", script.replace("--advertise-addr", flag));
-        let scenario = parsed(&format!("format = 1\nname = \"c\"\nduration = \"100s\"\n{cluster}\n{step}"));
+        let scenario = parse_scenario(&format!("format = 1\nname = \"c\"\nduration = \"100s\"\n{cluster}\n{step}"));
         let printed: String =
             run(&scenario, &Options::default()).printed.into_iter().map(|out| out.chunk.text).collect();
         let out = printed.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -122,8 +122,8 @@ fn impossible_hosts_and_timers_still_load_and_are_reported() {
 
 #[test]
 fn default_addresses_avoid_configured_ones() {
-    let mut centre = DataCentre::machines(0, 3);
-    centre.hosts[2].address = Some([10, 90, 0, 31].into());
-    let last: Vec<u8> = World::new(&centre).hosts().iter().map(|host| host.interface.octets()[3]).collect();
+    let mut config = DataCentre::machines(0, 3);
+    config.hosts[2].address = Some([10, 90, 0, 31].into());
+    let last: Vec<u8> = World::new(&config).hosts().iter().map(|host| host.interface.octets()[3]).collect();
     assert_eq!(last, [32, 33, 31]);
 }

@@ -12,8 +12,8 @@ fn settings(lab: &Lab) -> Vec<String> {
 
 #[test]
 fn the_prompt_shows_each_assumption_once() {
-    let ended = Sandbox::empty("assume-once").run("shell --managers 1 --workers 0", &format!("{CREATE}\n{CREATE}\n"));
-    assert_eq!(ended.stderr, "swarmlab: note: `--limit-cpu` is accepted, but its effect is not modelled\n");
+    let result = Sandbox::empty("assume-once").run("shell --managers 1 --workers 0", &format!("{CREATE}\n{CREATE}\n"));
+    assert_eq!(result.stderr, "swarmlab: note: `--limit-cpu` is accepted, but its effect is not modelled\n");
 }
 
 #[test]

@@ -2,13 +2,13 @@
 
 use super::{assert_fails, assert_has};
 use crate::support::sandbox::Sandbox;
-use crate::support::{Ended, ended, program, root};
+use crate::support::{ProcessOutput, program, root, run_program};
 use swarmlab::Lab;
 
 const INPUTS: &str = "tests/cases/inputs";
 const SHELL: &str = "shell --managers 1 --workers 0";
 
-fn config(name: &str) -> Ended {
+fn config(name: &str) -> ProcessOutput {
     let line = format!("put . as .; docker stack config -c {name}.yml");
     program(&["shell", "--hosts", "1", "-c", &line]).current_dir(root().join(INPUTS)).output().unwrap().into()
 }
@@ -29,9 +29,9 @@ fn stack_config_matches_the_real_client() {
         ("utf16-env", "invalid utf8 bytes at line 1: [255 254 65 0 61 0 49 0 13 0]"),
         ("template", r#"yaml: invalid map key: map[string]interface {}{".Node.Hostname":interface {}(nil)}"#),
     ] {
-        let ended = config(name);
-        assert_has(&ended.stderr, error);
-        assert_eq!(ended.status, Some(1));
+        let result = config(name);
+        assert_has(&result.stderr, error);
+        assert_eq!(result.status, Some(1));
     }
 }
 
@@ -75,9 +75,9 @@ fn a_scenario_imports_a_folder() {
     #[cfg(unix)]
     {
         std::os::unix::fs::symlink("../s.toml", sandbox.0.join("project/link")).unwrap();
-        let ended = sandbox.run("run s.toml", "");
-        assert_has(&ended.stderr, "replace the link");
-        assert_eq!(ended.status, Some(2));
+        let result = sandbox.run("run s.toml", "");
+        assert_has(&result.stderr, "replace the link");
+        assert_eq!(result.status, Some(2));
     }
 }
 
@@ -106,7 +106,7 @@ fn a_recording_survives_conversion_to_crlf() {
 
 #[test]
 fn a_course_in_utf16_is_reported() {
-    let ended = ended(&["check", &format!("{INPUTS}/course")]);
-    assert_has(&ended.stderr, "01-hello/lesson.toml");
-    assert_eq!(ended.status, Some(2));
+    let result = run_program(&["check", &format!("{INPUTS}/course")]);
+    assert_has(&result.stderr, "01-hello/lesson.toml");
+    assert_eq!(result.status, Some(2));
 }

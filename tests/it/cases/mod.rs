@@ -6,15 +6,15 @@ mod files;
 mod secrets;
 mod traffic;
 
-use crate::support::{Ended, ended, root};
+use crate::support::{ProcessOutput, root, run_program};
 use swarmlab::Lab;
 
 /// Runs a script of `tests/cases/field` with the flags in its first line.
-fn field(name: &str) -> Ended {
+fn field(name: &str) -> ProcessOutput {
     let path = format!("tests/cases/field/{name}.lab");
     let script = std::fs::read_to_string(root().join(&path)).unwrap();
     let flags = script.lines().next().and_then(|line| line.strip_prefix("# flags: ")).unwrap();
-    ended(&["shell", &path].into_iter().chain(flags.split(' ')).collect::<Vec<_>>())
+    run_program(&["shell", &path].into_iter().chain(flags.split(' ')).collect::<Vec<_>>())
 }
 
 #[track_caller]

@@ -5,9 +5,9 @@ use swarmlab::Lab;
 
 #[test]
 fn the_mode_of_a_secret_is_enforced() {
-    let ended = field("secret-file-mode");
-    assert_eq!(ended.stdout.matches(" root ").count(), 2, "{}", ended.stdout);
-    assert_has(&ended.stderr, "Permission denied");
+    let result = field("secret-file-mode");
+    assert_eq!(result.stdout.matches(" root ").count(), 2, "{}", result.stdout);
+    assert_has(&result.stderr, "Permission denied");
 }
 
 #[test]

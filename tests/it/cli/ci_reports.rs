@@ -3,7 +3,7 @@
 mod templates;
 
 use crate::support::sandbox::Sandbox;
-use crate::support::{Ended, program};
+use crate::support::{ProcessOutput, program};
 use serde_json::{Value, json};
 use std::process::Stdio;
 
@@ -35,17 +35,17 @@ fn sandbox(name: &str) -> Sandbox {
 }
 
 fn json_of(sandbox: &Sandbox, line: &str) -> Value {
-    let ended = sandbox.run(&format!("{line} --json -"), "");
-    serde_json::from_str(&ended.stdout).unwrap_or_else(|_| panic!("{line}: {}", ended.stderr))
+    let result = sandbox.run(&format!("{line} --json -"), "");
+    serde_json::from_str(&result.stdout).unwrap_or_else(|_| panic!("{line}: {}", result.stderr))
 }
 
 #[test]
 fn merged_shards_equal_the_whole_sweep_in_every_format() {
     let sandbox = sandbox("ci-merge");
     let reports = |line: &str, name: &str| {
-        let ended = sandbox.run(&format!("{line} --json {name}.json --junit {name}.xml --report {name}.html"), "");
-        assert_eq!(ended.status, Some(1), "{}", ended.stderr);
-        (ended.stdout, ["json", "xml", "html"].map(|extension| sandbox.read(&format!("{name}.{extension}"))))
+        let result = sandbox.run(&format!("{line} --json {name}.json --junit {name}.xml --report {name}.html"), "");
+        assert_eq!(result.status, Some(1), "{}", result.stderr);
+        (result.stdout, ["json", "xml", "html"].map(|extension| sandbox.read(&format!("{name}.{extension}"))))
     };
     let sweep = "sweep tests/a.toml tests/more/b.toml --seeds 1..7 --set cluster.workers=2";
     for shard in [1, 2] {
@@ -88,8 +88,8 @@ fn shards_that_do_not_fit_are_refused() {
         ("edited", "damaged"),
         ("torn", "line 1 column 50"),
     ] {
-        let ended = sandbox.run(&format!("merge a {others} --json merged"), "");
-        assert!(ended.status == Some(2) && ended.stderr.contains(problem), "{others}: {}", ended.stderr);
+        let result = sandbox.run(&format!("merge a {others} --json merged"), "");
+        assert!(result.status == Some(2) && result.stderr.contains(problem), "{others}: {}", result.stderr);
     }
     assert!(!sandbox.0.join("merged").exists());
 }
@@ -129,8 +129,8 @@ fn a_killed_sweep_resumes_to_the_same_json() {
     let kept = journal().lines().take(5).collect::<Vec<_>>().join("\n");
     for (options, resumes) in [("1..6", true), ("1..6 --set duration=29s", false)] {
         sandbox.write("resumed.json.partial", &kept[..kept.len() - 9]);
-        let ended = sandbox.run(&format!("{sweep} {options}"), "");
-        assert_eq!(ended.stderr.contains("after 3 of 6 seeds"), resumes, "{}", ended.stderr);
+        let result = sandbox.run(&format!("{sweep} {options}"), "");
+        assert_eq!(result.stderr.contains("after 3 of 6 seeds"), resumes, "{}", result.stderr);
         let whole = sandbox.run(&format!("sweep tests/a.toml --json - --seeds {options}"), "");
         assert_eq!((sandbox.read("resumed.json"), journal()), (whole.stdout, String::new()));
     }
@@ -158,7 +158,7 @@ fn github_gets_annotations_and_a_step_summary() {
     sandbox.write("summary.md", "earlier\n");
     let mut command = program(&["run", "tests", "--quiet"]);
     command.current_dir(&sandbox.0).env("GITHUB_ACTIONS", "true").env("GITHUB_STEP_SUMMARY", "summary.md");
-    let Ended { stdout, .. } = command.output().unwrap().into();
+    let ProcessOutput { stdout, .. } = command.output().unwrap().into();
     assert!(stdout.starts_with("::error file=tests/a.toml,line=7,title=election%3A <b>100%25%2C soon::"), "{stdout}");
     assert!(!stdout.contains("idle"), "{stdout}");
     let summary = sandbox.read("summary.md");
@@ -166,6 +166,6 @@ fn github_gets_annotations_and_a_step_summary() {
         summary.starts_with("earlier\n") && summary.contains("| idle | passed |") && summary.contains(r"\<b\>"),
         "{summary}"
     );
-    let Ended { stdout, stderr, .. } = command.args(["--json", "-"]).output().unwrap().into();
+    let ProcessOutput { stdout, stderr, .. } = command.args(["--json", "-"]).output().unwrap().into();
     assert!(serde_json::from_str::<Value>(&stdout).is_ok() && stderr.starts_with("::error"));
 }

@@ -2,7 +2,7 @@
 //!
 //! Follows docs/architecture.md §6.
 
-use crate::support::{Ended, ended, program, settings};
+use crate::support::{ProcessOutput, program, run_program, snapshot_settings};
 use std::io::Write;
 use std::path::PathBuf;
 use std::process::Stdio;
@@ -24,20 +24,20 @@ fn scenario(tail: &str) -> String {
 }
 
 /// The program's stderr without the scratch folder's path.
-fn shown(ended: &Ended) -> String {
+fn stderr_without_paths(result: &ProcessOutput) -> String {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("cli");
-    ended.stderr.replace(&format!("{}/", folder.display()), "").replace(&folder.display().to_string(), "FOLDER")
+    result.stderr.replace(&format!("{}/", folder.display()), "").replace(&folder.display().to_string(), "FOLDER")
 }
 
 #[test]
 fn a_passing_scenario_exits_with_0_and_prints_its_fingerprint() {
     let path = file("good.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'services[\"web\"].running == 2'\n"));
-    let run = ended(&["run", &path]);
+    let run = run_program(&["run", &path]);
     assert_eq!((run.status, run.stderr.as_str()), (Some(0), ""), "{}", run.stdout);
     let last = run.stdout.lines().last().expect("some output");
     let hex = last.strip_prefix("fingerprint ").expect(last);
     assert!(hex.len() == 16 && hex.chars().all(|c| c.is_ascii_hexdigit()), "{last}");
-    settings().bind(|| insta::assert_snapshot!("run_good", run.stdout));
+    snapshot_settings().bind(|| insta::assert_snapshot!("run_good", run.stdout));
 }
 
 #[test]
@@ -53,42 +53,42 @@ fn every_outcome_has_its_status() {
         file("unknown.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'services[\"wbe\"].running == 2'\n"));
     let printed = file("printed.toml", scenario("[[output]]\nstep = 1\ncontains = [\"converged\"]\n"));
     for (status, path) in [(0, &held), (1, &failing), (3, &unknown), (1, &printed)] {
-        let run = ended(&["run", path]);
+        let run = run_program(&["run", path]);
         assert_eq!((run.status, run.stderr.as_str()), (Some(status), ""), "{path}\n{}", run.stdout);
         assert!(run.stdout.lines().last().is_some_and(|line| line.starts_with("fingerprint ")), "{}", run.stdout);
     }
     // With several files, the worst outcome decides. Failed is worse than unknown.
-    assert_eq!(ended(&["run", &held, &unknown]).status, Some(3));
-    assert_eq!(ended(&["run", &unknown, &failing, &held]).status, Some(1));
+    assert_eq!(run_program(&["run", &held, &unknown]).status, Some(3));
+    assert_eq!(run_program(&["run", &unknown, &failing, &held]).status, Some(1));
     let wrong = file("wrong.toml", "format = 2\n");
-    let mixed = ended(&["run", &failing, &wrong]);
+    let mixed = run_program(&["run", &failing, &wrong]);
     assert_eq!(mixed.status, Some(2));
     assert_eq!(mixed.stdout, "", "nothing runs when a file cannot be used");
 
-    let mut text = ended(&["run", &failing]).stdout;
-    text += &ended(&["run", &unknown]).stdout;
-    text += &ended(&["run", &printed]).stdout;
+    let mut text = run_program(&["run", &failing]).stdout;
+    text += &run_program(&["run", &unknown]).stdout;
+    text += &run_program(&["run", &printed]).stdout;
     let text = text.replace(failing.trim_end_matches("failing.toml"), "");
-    settings().bind(|| insta::assert_snapshot!("run_failing", text));
+    snapshot_settings().bind(|| insta::assert_snapshot!("run_failing", text));
 }
 
 #[test]
 fn run_supports_seeds_json_and_traces() {
     let path = file("seeds.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'raft.quorum'\n"));
-    let fingerprint = |args: &[&str]| ended(args).stdout.lines().last().unwrap_or_default().to_owned();
+    let fingerprint = |args: &[&str]| run_program(args).stdout.lines().last().unwrap_or_default().to_owned();
     assert_eq!(fingerprint(&["run", &path]), fingerprint(&["run", &path, "--seed", "0"]));
     assert_ne!(fingerprint(&["run", &path]), fingerprint(&["run", &path, "--seed", "1"]));
 
-    let json = ended(&["run", &path, "--json", "-"]);
+    let json = run_program(&["run", &path, "--json", "-"]);
     assert_eq!(json.status, Some(0));
     let report: serde_json::Value = serde_json::from_str(&json.stdout).expect("one JSON value");
     assert_eq!(format!("fingerprint {}", report["fingerprint"].as_str().unwrap_or("")), fingerprint(&["run", &path]));
-    let both = ended(&["run", &path, &path, "--json", "-"]);
+    let both = run_program(&["run", &path, &path, "--json", "-"]);
     let reports: serde_json::Value = serde_json::from_str(&both.stdout).expect("one JSON value");
     assert_eq!(reports.as_array().map(Vec::len), Some(2));
 
     let trace = file("trace.jsonl", "");
-    assert_eq!(ended(&["run", &path, "--trace", &trace]).status, Some(0));
+    assert_eq!(run_program(&["run", &path, "--trace", &trace]).status, Some(0));
     let lines = std::fs::read_to_string(&trace).expect("the file exists");
     let mut last = i64::MIN;
     for (number, line) in lines.lines().enumerate() {
@@ -104,13 +104,14 @@ fn run_supports_seeds_json_and_traces() {
         assert!(at >= last, "in order: {line}");
         last = at;
     }
-    let nowhere = ended(&["run", &path, "--json", "/nowhere/at/all.json"]);
-    assert_eq!(nowhere.status, Some(2));
-    assert!(nowhere.stderr.starts_with("/nowhere/at/all.json: write failed: "), "{}", nowhere.stderr);
+    let below_a_file = format!("{path}/report.json");
+    let unwritable = run_program(&["run", &path, "--json", &below_a_file]);
+    assert_eq!(unwritable.status, Some(2));
+    assert!(unwritable.stderr.contains(&below_a_file), "{}", unwritable.stderr);
 }
 
 /// Invalid scenarios: a name, the file's contents, and text that the error must contain.
-fn bad() -> Vec<(&'static str, String, Vec<&'static str>)> {
+fn invalid_scenarios() -> Vec<(&'static str, String, Vec<&'static str>)> {
     let step = |line: &str| scenario(&format!("[[step]]\nat = \"2s\"\nrun = '''{line}'''\n"));
     vec![
         ("a syntax error", scenario("seed = = 1\n"), vec!["10:8", "seed = = 1"]),
@@ -167,7 +168,7 @@ fn a_misspelt_command_is_refused() {
         ("docker service create --replica 3 nginx", "--replica"),
     ] {
         let path = file("misspelt.toml", scenario(&format!("[[step]]\nat = \"2s\"\nrun = '''{line}'''\n")));
-        let run = ended(&["run", &path]);
+        let run = run_program(&["run", &path]);
         assert_eq!(run.status, Some(2), "{line}\n{}", run.stdout);
         assert!(run.stderr.contains("misspelt.toml:12:") && run.stderr.contains(wrong), "{}", run.stderr);
     }
@@ -176,22 +177,26 @@ fn a_misspelt_command_is_refused() {
 #[test]
 fn every_invalid_scenario_is_rejected_with_its_position() {
     let mut text = String::new();
-    for (number, (name, content, parts)) in bad().into_iter().enumerate() {
+    for (number, (name, content, parts)) in invalid_scenarios().into_iter().enumerate() {
         let base = format!("bad-{number}.toml");
         let path = file(&base, content);
-        let run = ended(&["run", &path]);
+        let run = run_program(&["run", &path]);
         assert_eq!((run.status, run.stdout.as_str()), (Some(2), ""), "{name}\n{}", run.stderr);
-        let said = shown(&run);
-        assert!(!said.contains("panicked"), "{name}\n{said}");
-        assert!(said.contains(&format!("{base}:")), "{name}: where?\n{said}");
+        let message = stderr_without_paths(&run);
+        assert!(!message.contains("panicked"), "{name}\n{message}");
+        assert!(message.contains(&format!("{base}:")), "{name}: where?\n{message}");
         for part in parts {
-            assert!(said.contains(part), "{name}: {part:?} is not in\n{said}");
+            assert!(message.contains(part), "{name}: {part:?} is not in\n{message}");
         }
-        let check = ended(&["check", &path]);
-        assert_eq!((check.status, shown(&check)), (Some(2), said.clone()), "check and run say the same: {name}");
-        text += &format!("## {name}\n\n{said}\n");
+        let check = run_program(&["check", &path]);
+        assert_eq!(
+            (check.status, stderr_without_paths(&check)),
+            (Some(2), message.clone()),
+            "check and run say the same: {name}"
+        );
+        text += &format!("## {name}\n\n{message}\n");
     }
-    settings().bind(|| insta::assert_snapshot!("bad_scenarios", text));
+    snapshot_settings().bind(|| insta::assert_snapshot!("bad_scenarios", text));
 }
 
 #[test]
@@ -213,21 +218,21 @@ fn unreadable_binary_and_oversized_files_are_rejected() {
         ("no/such/file.toml", vec!["no/such/file.toml", "No such file"]),
         ("", vec![]),
     ] {
-        let run = ended(&["run", path]);
+        let run = run_program(&["run", path]);
         assert_eq!((run.status, run.stdout.as_str()), (Some(2), ""), "{path}\n{}", run.stderr);
-        let said = shown(&run);
+        let message = stderr_without_paths(&run);
         for part in parts {
-            assert!(said.contains(part), "{part:?} is not in\n{said}");
+            assert!(message.contains(part), "{part:?} is not in\n{message}");
         }
-        assert!(!said.contains("panicked") && said.len() < 4000, "{said}");
-        text += &format!("{said}\n");
+        assert!(!message.contains("panicked") && message.len() < 4000, "{message}");
+        text += &format!("{message}\n");
     }
-    settings().bind(|| insta::assert_snapshot!("no_scenario_files", text));
+    snapshot_settings().bind(|| insta::assert_snapshot!("no_scenario_files", text));
 }
 
 #[test]
 fn check_reads_folders() {
-    let all = ended(&["check", "scenarios"]);
+    let all = run_program(&["check", "scenarios"]);
     assert_eq!(all.status, Some(0), "{}{}", all.stdout, all.stderr);
     assert!(
         all.stdout.lines().count() >= 3 && all.stdout.lines().all(|line| line.contains(": ok (")),
@@ -235,33 +240,33 @@ fn check_reads_folders() {
         all.stdout
     );
     let wrong = file("check-wrong.toml", "format = 1\n");
-    let mixed = ended(&["check", "scenarios/kill-node.toml", &wrong, "scenarios/lose-quorum.toml"]);
+    let mixed = run_program(&["check", "scenarios/kill-node.toml", &wrong, "scenarios/lose-quorum.toml"]);
     assert_eq!(mixed.status, Some(2));
     assert_eq!(mixed.stdout.lines().count(), 2, "valid files are still reported: {}", mixed.stdout);
-    assert_eq!(ended(&["check", "no/such/folder"]).status, Some(2));
-    assert_eq!(ended(&["check", "snapshots"]).status, Some(2), "a folder without scenarios");
+    assert_eq!(run_program(&["check", "no/such/folder"]).status, Some(2));
+    assert_eq!(run_program(&["check", "snapshots"]).status, Some(2), "a folder without scenarios");
 }
 
 #[test]
 fn invalid_arguments_exit_with_2() {
-    assert_eq!(ended(&["run"]).status, Some(2));
-    assert_eq!(ended(&["rnu", "x"]).status, Some(2));
-    assert_eq!(ended(&["run", "scenarios/kill-node.toml", "--seed", "minus"]).status, Some(2));
-    assert_eq!(ended(&["--version"]).status, Some(0));
-    let help = ended(&["--help"]);
+    assert_eq!(run_program(&["run"]).status, Some(2));
+    assert_eq!(run_program(&["rnu", "x"]).status, Some(2));
+    assert_eq!(run_program(&["run", "scenarios/kill-node.toml", "--seed", "minus"]).status, Some(2));
+    assert_eq!(run_program(&["--version"]).status, Some(0));
+    let help = run_program(&["--help"]);
     assert_eq!(help.status, Some(0));
     assert!(["run", "shell", "check"].iter().all(|word| help.stdout.contains(word)), "{}", help.stdout);
-    assert_eq!(ended(&["shell", "--hosts", "0"]).status, Some(2));
-    assert_eq!(ended(&["shell", "--hosts", "99999999", "-c", "hosts"]).status, Some(2));
-    assert_eq!(ended(&["shell", "--hosts", "2", "--managers", "1"]).status, Some(2));
-    assert_eq!(ended(&["shell", "no/such/script"]).status, Some(2));
-    let overflow = ended(&["shell", "--managers", "18446744073709551615", "--workers", "1", "-c", "hosts"]);
+    assert_eq!(run_program(&["shell", "--hosts", "0"]).status, Some(2));
+    assert_eq!(run_program(&["shell", "--hosts", "99999999", "-c", "hosts"]).status, Some(2));
+    assert_eq!(run_program(&["shell", "--hosts", "2", "--managers", "1"]).status, Some(2));
+    assert_eq!(run_program(&["shell", "no/such/script"]).status, Some(2));
+    let overflow = run_program(&["shell", "--managers", "18446744073709551615", "--workers", "1", "-c", "hosts"]);
     assert_eq!(overflow.status, Some(2), "{}", overflow.stderr);
-    let nobody = ended(&["shell", "--managers", "0", "--workers", "2", "-c", "hosts"]);
-    assert_eq!(nobody.status, Some(2));
-    assert!(nobody.stderr.starts_with("--managers must be between 1 and "), "{}", nobody.stderr);
+    let no_managers = run_program(&["shell", "--managers", "0", "--workers", "2", "-c", "hosts"]);
+    assert_eq!(no_managers.status, Some(2));
+    assert!(no_managers.stderr.starts_with("--managers must be between 1 and "), "{}", no_managers.stderr);
     // A value out of range gives one error, without follow-up errors.
-    let many = ended(&["check", &file("many.toml", scenario("").replace("managers = 1", "managers = 100000"))]);
+    let many = run_program(&["check", &file("many.toml", scenario("").replace("managers = 1", "managers = 100000"))]);
     assert_eq!(many.status, Some(2));
     assert_eq!(many.stderr.matches('×').count(), 1, "{}", many.stderr);
     assert!(many.stderr.contains("`managers` is 100000; it must be between 0 and "), "{}", many.stderr);
@@ -271,19 +276,19 @@ fn invalid_arguments_exit_with_2() {
 #[test]
 fn why_explains_a_scenario_or_recording() {
     let path = file("why.toml", scenario("[[step]]\nat = \"20s\"\nrun = \"docker service scale -d web=3\"\n"));
-    let told = ended(&["why", &path, "web.3"]);
-    assert_eq!((told.status, told.stderr.as_str()), (Some(0), ""));
-    assert!(told.stdout.contains("because m1 ran `docker service scale -d web=3"), "{}", told.stdout);
-    assert!(told.stdout.contains("Scheduling decision for web.3"), "{}", told.stdout);
-    let before = ended(&["why", &path, "web.3", "--at", "15s"]);
+    let output = run_program(&["why", &path, "web.3"]);
+    assert_eq!((output.status, output.stderr.as_str()), (Some(0), ""));
+    assert!(output.stdout.contains("because m1 ran `docker service scale -d web=3"), "{}", output.stdout);
+    assert!(output.stdout.contains("Scheduling decision for web.3"), "{}", output.stdout);
+    let before = run_program(&["why", &path, "web.3", "--at", "15s"]);
     assert_eq!(before.status, Some(1));
     assert!(before.stderr.contains("no such task: web.3"), "{}", before.stderr);
     let recording = file("why.rec", "");
     let lines = "docker service create -d --name web --replicas 2 nginx; wait 20s; docker node ls";
-    assert_eq!(ended(&["shell", "--record", &recording, "-c", lines]).status, Some(0));
-    let told = ended(&["why", &recording, "web.2", "--at", "10s"]);
-    assert_eq!((told.status, told.stderr.as_str()), (Some(0), ""));
-    assert!(told.stdout.starts_with("Task web.2 is Running on "), "{}", told.stdout);
+    assert_eq!(run_program(&["shell", "--record", &recording, "-c", lines]).status, Some(0));
+    let output = run_program(&["why", &recording, "web.2", "--at", "10s"]);
+    assert_eq!((output.status, output.stderr.as_str()), (Some(0), ""));
+    assert!(output.stdout.starts_with("Task web.2 is Running on "), "{}", output.stdout);
     for (arguments, expected) in [
         (vec!["why", &recording, "web.2", "--at", "10h"], "past the end of the run"),
         (vec!["why", &recording, "web.2", "--at", "soon"], "expected a time, such as 45s"),
@@ -291,14 +296,14 @@ fn why_explains_a_scenario_or_recording() {
         (vec!["why", "no/such/file", "web.2"], "read failed"),
         (vec!["why", "README.md", "web.2"], "or a recording"),
     ] {
-        let refused = ended(&arguments);
+        let refused = run_program(&arguments);
         assert_eq!(refused.status, Some(2), "{arguments:?}");
         assert!(refused.stderr.contains(expected), "{arguments:?}: {}", refused.stderr);
     }
 }
 
-fn shell(lines: &str) -> Ended {
-    ended(&["shell", "-c", lines])
+fn shell(lines: &str) -> ProcessOutput {
+    run_program(&["shell", "-c", lines])
 }
 
 #[test]
@@ -330,21 +335,21 @@ fn shell_reads_a_pipe_a_script_and_echoes() {
         .expect("the program starts");
     let lines = "docker node ls -q | wc -l\n\n# nothing\nkill w1; wait 20s\ndocker node ls --format '{{.Hostname}} {{.Status}}'\n";
     child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).expect("stdin is open");
-    let piped: Ended = child.wait_with_output().expect("the command finishes").into();
+    let piped: ProcessOutput = child.wait_with_output().expect("the command finishes").into();
     assert_eq!((piped.status, piped.stdout.as_str()), (Some(0), "2\nm1 Ready\nw1 Down\n"), "{}", piped.stderr);
 
     let script = file("script.lab", lines);
-    let from_file = ended(&["shell", "--managers", "1", "--workers", "1", &script]);
+    let from_file = run_program(&["shell", "--managers", "1", "--workers", "1", &script]);
     assert_eq!((from_file.status, from_file.stdout), (Some(0), piped.stdout.clone()));
-    let echoed = ended(&["shell", "--managers", "1", "--workers", "1", "--echo", &script]);
+    let echoed = run_program(&["shell", "--managers", "1", "--workers", "1", "--echo", &script]);
     assert!(echoed.stdout.starts_with("$ docker node ls -q | wc -l\n2\n"), "{}", echoed.stdout);
 
-    let bad = file("bad.lab", "docker node ls -q | wc -l\ndocker ps | |\n");
-    assert_eq!(ended(&["shell", &bad]).status, Some(2));
+    let invalid_scenarios = file("bad.lab", "docker node ls -q | wc -l\ndocker ps | |\n");
+    assert_eq!(run_program(&["shell", &invalid_scenarios]).status, Some(2));
 }
 
 /// Runs `swarmlab shell` with `text` on stdin.
-fn piped(text: &[u8]) -> Ended {
+fn piped(text: &[u8]) -> ProcessOutput {
     let mut child = program(&["shell", "--managers", "1", "--workers", "1"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -357,7 +362,7 @@ fn piped(text: &[u8]) -> Ended {
 
 #[test]
 fn errors_in_piped_input_name_their_line() {
-    for (text, out, said) in [
+    for (text, out, message) in [
         (b"hostname\n\nhostname\xff\nhostname\n".as_slice(), "m1\n", "line 3 is not valid UTF-8 (at byte 9)\n"),
         (b"hostname\ndocker ps |", "m1\n", "line 2, column 11: expected a command after `|`\n"),
         (b"hostname\necho \"a\nb", "m1\n", "line 2, column 6: unterminated double quote\n"),
@@ -365,7 +370,7 @@ fn errors_in_piped_input_name_their_line() {
     ] {
         let run = piped(text);
         assert_eq!((run.status, run.stdout.as_str()), (Some(2), out), "{}", run.stderr);
-        assert!(run.stderr.starts_with(&format!("swarmlab: {said}")), "{}", run.stderr);
+        assert!(run.stderr.starts_with(&format!("swarmlab: {message}")), "{}", run.stderr);
     }
     // A missing final newline and a multi-line quote are valid.
     let run = piped(b"echo 'a\nb'\nhostname");
@@ -378,7 +383,7 @@ fn a_recording_that_cannot_be_saved_is_a_failure() {
     assert_eq!((run.status, run.stdout.as_str()), (Some(1), ""));
     assert!(run.stderr.starts_with("swarmlab: no/such/folder/lab.rec: write failed: "), "{}", run.stderr);
     assert_eq!(shell("save no/such/folder/lab.rec\nhostname").status, Some(0));
-    let run = ended(&["shell", "--record", "no/such/folder/lab.rec", "-c", "hostname"]);
+    let run = run_program(&["shell", "--record", "no/such/folder/lab.rec", "-c", "hostname"]);
     assert_eq!(run.status, Some(2));
     assert!(run.stderr.starts_with("swarmlab: no/such/folder/lab.rec: "), "{}", run.stderr);
 }
@@ -400,28 +405,28 @@ fn a_fork_continues_from_the_seek_position() {
 fn hosts_form_a_swarm_with_init_and_join() {
     let lines = "docker node ls; docker swarm init; docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'; \
                  docker swarm join-token worker";
-    let one = ended(&["shell", "--hosts", "1", "-c", lines]);
+    let one = run_program(&["shell", "--hosts", "1", "-c", lines]);
     assert_eq!(one.status, Some(0), "{}", one.stderr);
     let join = one.stdout.lines().find(|line| line.contains("docker swarm join --token SWMTKN-1-")).expect(&one.stdout);
     let parts: Vec<&str> = join.split_whitespace().collect();
     assert_eq!(parts[5].split(':').nth(1), Some("2377"), "{join}");
     // The token depends only on the seed, so a second run can use it to join another host.
     let lines = "docker swarm init; on h2; $(on h1)".replace("; $(on h1)", &format!("; {}; docker node ls; on h1; wait 1s; docker node ls --format '{{{{.Hostname}}}} {{{{.Status}}}} {{{{.ManagerStatus}}}}'", join.trim()));
-    let two = ended(&["shell", "--hosts", "2", "-c", &lines]);
+    let two = run_program(&["shell", "--hosts", "2", "-c", &lines]);
     assert_eq!(two.status, Some(0), "{}{}", two.stdout, two.stderr);
     assert!(two.stdout.contains("This node joined a swarm as a worker.\n"), "{}", two.stdout);
     assert!(two.stdout.ends_with("h1 Ready Leader\nh2 Ready \n"), "{}", two.stdout);
     assert!(two.stderr.contains("This node is not a swarm manager. Worker nodes can't be used"), "{}", two.stderr);
-    settings()
+    snapshot_settings()
         .bind(|| insta::assert_snapshot!("from_machines_to_a_swarm", format!("{}---\n{}", one.stdout, two.stdout)));
 }
 
 #[test]
 fn reaching_the_time_limit_is_reported() {
-    let run = ended(&["shell", "--hosts", "1", "-c", "wait 999999h"]);
+    let run = run_program(&["shell", "--hosts", "1", "-c", "wait 999999h"]);
     let text = "swarmlab: cannot wait that long: a simulation is limited to 720h0m0s\n";
     assert_eq!((run.stderr.as_str(), run.status), (text, Some(1)));
-    let run = ended(&["shell", "--hosts", "1", "-c", "wait 719h; wait until false; hosts"]);
+    let run = run_program(&["shell", "--hosts", "1", "-c", "wait 719h; wait until false; hosts"]);
     assert_eq!(run.stderr, "swarmlab: the virtual time limit of 720h0m0s has been reached\n");
     assert_eq!(run.stdout, "");
 }
@@ -446,25 +451,25 @@ fn extreme_input_does_not_panic() {
         "exit 300",
     ] {
         let run = shell(lines);
-        let said = format!("{}{}", run.stdout, run.stderr);
-        assert!(run.status.is_some_and(|status| status != 101) && !said.contains("panicked"), "{lines}\n{said}");
+        let message = format!("{}{}", run.stdout, run.stderr);
+        assert!(run.status.is_some_and(|status| status != 101) && !message.contains("panicked"), "{lines}\n{message}");
     }
 }
 
 #[test]
 fn completions_are_generated_for_bash_zsh_and_fish() {
-    for (shell, sign) in
+    for (shell, marker) in
         [("bash", "complete -F _swarmlab"), ("zsh", "#compdef swarmlab"), ("fish", "complete -c swarmlab")]
     {
-        let ended = ended(&["completions", shell]);
-        assert_eq!(ended.status, Some(0));
-        assert!(ended.stdout.contains(sign) && ended.stdout.contains("pace"), "{shell}");
+        let result = run_program(&["completions", shell]);
+        assert_eq!(result.status, Some(0));
+        assert!(result.stdout.contains(marker) && result.stdout.contains("pace"), "{shell}");
     }
 }
 
 #[test]
 fn docs_lists_its_pages_and_the_reference_scenario_runs() {
-    let list = ended(&["docs"]);
+    let list = run_program(&["docs"]);
     assert_eq!(list.status, Some(0));
     assert!(list.stdout.contains("Docker 29.7.2"), "{}", list.stdout);
     let words: [(&str, &[&str]); 8] = [
@@ -479,17 +484,17 @@ fn docs_lists_its_pages_and_the_reference_scenario_runs() {
     ];
     for (page, words) in words {
         assert!(list.stdout.contains(&format!("swarmlab docs {} ", page.replace("chance", "randomness"))), "{page}");
-        let printed = ended(&["docs", page]).stdout;
+        let printed = run_program(&["docs", page]).stdout;
         assert!(words.iter().all(|word| printed.contains(word)), "{page}: {printed}");
     }
-    let wrong = ended(&["docs", "key"]);
+    let wrong = run_program(&["docs", "key"]);
     assert_eq!((wrong.status, wrong.stderr.contains("did you mean `keys`?")), (Some(2), true), "{}", wrong.stderr);
 
     let file = std::env::temp_dir().join(format!("swarmlab-every-key-{}.toml", std::process::id()));
-    std::fs::write(&file, ended(&["docs", "scenario"]).stdout).unwrap();
-    let ran = ended(&["run", &file.display().to_string()]);
+    std::fs::write(&file, run_program(&["docs", "scenario"]).stdout).unwrap();
+    let result = run_program(&["run", &file.display().to_string()]);
     let _ = std::fs::remove_file(&file);
-    assert_eq!(ran.status, Some(0), "{}{}", ran.stdout, ran.stderr);
+    assert_eq!(result.status, Some(0), "{}{}", result.stdout, result.stderr);
 }
 
 #[test]

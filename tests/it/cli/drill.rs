@@ -4,7 +4,7 @@ use crate::support::sandbox::Sandbox;
 use serde_json::{Value, json};
 use swarmlab::drill::{Drill, Options, Report};
 
-const SOUND: &str = "\
+const ROBUST_STACK: &str = "\
 services:
   web:
     image: shop/web:1
@@ -57,7 +57,7 @@ fn findings(stack: &str, only: &str) -> Vec<Value> {
 }
 
 /// Replaces the lines that have the same keys as `settings`.
-fn with(stack: &str, settings: &[&str]) -> String {
+fn with_settings(stack: &str, settings: &[&str]) -> String {
     settings.iter().fold(stack.to_owned(), |stack, setting| {
         let old = stack.lines().map(str::trim).find(|line| line.split(':').next() == setting.split(':').next());
         stack.replacen(old.unwrap(), setting, 1)
@@ -66,18 +66,18 @@ fn with(stack: &str, settings: &[&str]) -> String {
 
 #[test]
 fn a_robust_stack_has_no_findings() {
-    assert_eq!(json!(findings(SOUND, "")), json!([]));
+    assert_eq!(json!(findings(ROBUST_STACK, "")), json!([]));
 }
 
 #[test]
 fn each_weakness_is_found_and_its_suggested_fix_removes_it() {
     let check = |id: &str, experiment: &str, planted: &[&str], line: u64, suggestion: &str, fix: &str| {
-        let weak = with(SOUND, planted);
+        let weak = with_settings(ROBUST_STACK, planted);
         let found = findings(&weak, experiment);
         let [finding] = &found[..] else { panic!("{id}: {found:#?}") };
         assert_eq!((&finding["id"], &finding["line"]), (&json!(id), &json!(line)), "{finding}");
         assert!(finding["fix"].as_str().unwrap().contains(suggestion), "{finding}");
-        assert_eq!(json!(findings(&with(&weak, &[fix]), experiment)), json!([]), "{id}");
+        assert_eq!(json!(findings(&with_settings(&weak, &[fix]), experiment)), json!([]), "{id}");
     };
     check("update-downtime", "update", &["replicas: 1"], 9, "order to start-first", "order: start-first");
     check("update-downtime", "update", &["parallelism: 0"], 8, "parallelism to 1", "parallelism: 1");
@@ -104,7 +104,7 @@ fn each_weakness_is_found_and_its_suggested_fix_removes_it() {
 #[test]
 fn an_unhealthy_server_is_not_mistaken_for_a_one_shot_service() {
     let settings = ["healthcheck: { test: exit 1, interval: 5s }", "restart_policy: { condition: on-failure }"];
-    let found = json!(findings(&with(SOUND, &settings), "none"));
+    let found = json!(findings(&with_settings(ROBUST_STACK, &settings), "none"));
     assert_eq!((&found[0]["id"], &found[0]["key"]), (&json!("not-converged"), &json!("healthcheck")), "{found}");
 }
 
@@ -135,7 +135,8 @@ fn a_real_cluster_is_read_from_node_inspect() {
     let mut options = options();
     options.cluster = Some("nodes.json".into());
     let drill = |disk: &str, nodes: &str| {
-        let stack = with(SOUND, &[&format!("placement: {{ constraints: [node.labels.disk == {disk}] }}")]);
+        let stack =
+            with_settings(ROBUST_STACK, &[&format!("placement: {{ constraints: [node.labels.disk == {disk}] }}")]);
         prepare(&options, &[("stack.yml", &stack), ("nodes.json", nodes)]).map(|drill| report(&drill, "none"))
     };
     assert_eq!(drill("ssd", &nodes).unwrap()["passed"], true);

@@ -9,7 +9,7 @@ use swarmlab::docker::{Client, Effect, Environment, Input};
 use swarmlab::engine::{Duration, Seed, Stream};
 use swarmlab::net::HostId;
 use swarmlab::session::{Input as Recorded, Recording, Session};
-use swarmlab::swarm::world::{Told, event::ClientId};
+use swarmlab::swarm::world::{ClientEvent, event::ClientId};
 
 /// Values at the edges of common types, separated by spaces.
 const VALUES: &str = "0 -1 1 2 255 65535 65536 2147483648 4294967295 4294967296 9223372036854775807 -9223372036854775808 \
@@ -54,10 +54,10 @@ fn mutate(random: &mut Stream, bytes: &mut Vec<u8>, donor: &[u8], tokens: &[&str
 }
 
 /// Feeds mutants of the corpus to `read`, which returns whether it accepted the input.
-fn fuzz(name: &'static str, few: u32, corpus: &[Vec<u8>], syntax: &str, read: &dyn Fn(&[u8]) -> bool) {
+fn fuzz(name: &'static str, default_cases: u32, corpus: &[Vec<u8>], syntax: &str, read: &dyn Fn(&[u8]) -> bool) {
     let tokens: Vec<&str> = VALUES.split(' ').chain(syntax.split(' ')).collect();
     let (mut accepted, mut panics) = (0, Vec::new());
-    for case in 1..=cases(few) {
+    for case in 1..=cases(default_cases) {
         let mut random = Seed(case.into()).stream(name, &());
         let mut input = pick(&mut random, corpus).clone();
         for _ in 0..*pick(&mut random, &[1, 1, 1, 2, 4]) {
@@ -92,7 +92,7 @@ fn docker(lab: &Lab, args: &[&str], file: &[u8]) -> bool {
             Some(Effect::Request { request, body }) => {
                 world.request(ClientId(0), request, HostId(0), body);
                 world.run_until(world.now() + Duration::from_secs(30));
-                let Some(Told::Answer { answer, .. }) = world.take_told().pop() else { return false };
+                let Some(ClientEvent::Answer { answer, .. }) = world.take_told().pop() else { return false };
                 Input::Answer { request, answer: (*answer).clone() }
             }
             Some(Effect::Exit(0)) => break,

@@ -5,7 +5,7 @@ use crate::support::sandbox::Sandbox;
 #[test]
 fn built_in_scenarios_work_by_name() {
     let sandbox = Sandbox::empty("built-in");
-    let from_file = crate::support::ended(&["run", "scenarios/lose-quorum.toml"]).stdout;
+    let from_file = crate::support::run_program(&["run", "scenarios/lose-quorum.toml"]).stdout;
     assert_eq!(sandbox.ok("run lose-quorum", "").lines().last(), from_file.lines().last());
     sandbox.ok("why lose-quorum leader", "");
     assert!(sandbox.ok("shot --size 120x100", "").contains("lose-quorum"));
@@ -17,7 +17,7 @@ fn built_in_scenarios_work_by_name() {
 fn new_writes_passing_scenarios_and_never_overwrites() {
     let sandbox = Sandbox::empty("new");
     let (_, with_files) =
-        crate::support::shipped().into_iter().find(|(_, scenario)| !scenario.files.is_empty()).unwrap();
+        crate::support::bundled_scenarios().into_iter().find(|(_, scenario)| !scenario.files.is_empty()).unwrap();
     sandbox.ok("new first", "");
     sandbox.ok(&format!("new tests/second --from {}", with_files.name), "");
     let json: serde_json::Value = sandbox.ok("run first.toml tests/second.toml --json -", "").parse().unwrap();

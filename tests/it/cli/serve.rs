@@ -1,7 +1,7 @@
 //! `swarmlab serve` and `ctl` over real sockets. `.ci/engine-api` adds tests with Docker's own clients.
 #![cfg(unix)]
 
-use crate::support::{Ended, program};
+use crate::support::{ProcessOutput, program};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::os::unix::fs::PermissionsExt;
@@ -53,7 +53,7 @@ impl Server {
         self.call(&format!("GET {target}"), "").1.parse().unwrap()
     }
 
-    fn ctl(&self, commands: &str) -> Ended {
+    fn ctl(&self, commands: &str) -> ProcessOutput {
         program(&["ctl", "--sockets", ".", "--timeout", "2m", commands])
             .current_dir(&self.folder)
             .output()

@@ -4,7 +4,7 @@
 
 use crate::support::sample;
 use crate::support::sandbox::Sandbox;
-use crate::support::terminal::Person;
+use crate::support::terminal::Pty;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use swarmlab::engine::{Seed, limits};
 use swarmlab::session::{Recording, Session};
@@ -17,18 +17,18 @@ fn a_kill_loses_at_most_the_last_input() {
         let sandbox = Sandbox::empty("kill");
         let mode = modes[round % modes.len()];
         let args: Vec<&str> = mode.split(' ').chain(["--record", "r.rec"]).collect();
-        let person = Person::before(round % 2 == 1, &sandbox.0, &sandbox.0, &args);
-        person.sees("s$");
-        person.types("\r");
+        let terminal = Pty::spawn(round % 2 == 1, &sandbox.0, &sandbox.0, &args);
+        terminal.wait_for_text("s$");
+        terminal.send("\r");
         let confirmed = 1 + random.below(4);
         for line in 0..confirmed {
-            person.types(&format!("echo line$(({line}))\r"));
-            person.sees(&format!("line{line}"));
+            terminal.send(&format!("echo line$(({line}))\r"));
+            terminal.wait_for_text(&format!("line{line}"));
         }
-        person.types("docker swarm init\r");
+        terminal.send("docker swarm init\r");
         std::thread::sleep(std::time::Duration::from_micros(random.below(40_000)));
-        person.is_told(if round % 3 == 0 { "HUP" } else { "KILL" });
-        drop(person);
+        terminal.send_signal(if round % 3 == 0 { "HUP" } else { "KILL" });
+        drop(terminal);
         let text = sandbox.read("r.rec");
         assert_eq!(text.matches("echo line").count() as u64, confirmed, "{mode}");
         Session::replay(&Recording::parse(&text).unwrap()).unwrap();
@@ -58,8 +58,8 @@ fn a_failed_write_keeps_the_old_recording() {
     let before = sandbox.read("r.rec");
     let script = "trap '' XFSZ; ulimit -f 2; printf 'echo a\necho b\n' | \"$0\" shell --record r.rec";
     let mut shell = std::process::Command::new("sh");
-    let ended = shell.args(["-c", script, env!("CARGO_BIN_EXE_swarmlab")]).current_dir(&sandbox.0).output().unwrap();
-    assert_eq!((ended.status.code(), sandbox.read("r.rec")), (Some(2), before));
+    let result = shell.args(["-c", script, env!("CARGO_BIN_EXE_swarmlab")]).current_dir(&sandbox.0).output().unwrap();
+    assert_eq!((result.status.code(), sandbox.read("r.rec")), (Some(2), before));
 }
 
 #[test]
@@ -73,8 +73,8 @@ fn other_files_are_refused_or_backed_up() {
         ("sweep kill-node --seeds 1..1 --json scenarios/saved.toml", "scenarios/saved.toml"),
     ] {
         let before = sandbox.read(file);
-        let ended = sandbox.run(line, "echo ran\n");
-        assert_eq!((ended.status, ended.stdout.as_str(), sandbox.read(file)), (Some(2), "", before), "{line}");
+        let result = sandbox.run(line, "echo ran\n");
+        assert_eq!((result.status, result.stdout.as_str(), sandbox.read(file)), (Some(2), "", before), "{line}");
     }
     sandbox.ok("run kill-node --json notes.txt", "");
     sandbox.ok("run scenarios/saved.toml --json notes.txt", "");
@@ -142,7 +142,7 @@ fn exceeding_a_limit_names_the_limit() {
         ("shell", format!("echo {}\n", "a".repeat(70_000)), 2, limits::LINE_BYTES.to_string()),
         ("shell", jobs, 1, limits::MAX_TASKS.to_string()),
     ] {
-        let ended = sandbox.run(line, &stdin);
-        assert!(ended.status == Some(status) && ended.stderr.contains(&limit), "{line}: {}", ended.stderr);
+        let result = sandbox.run(line, &stdin);
+        assert!(result.status == Some(status) && result.stderr.contains(&limit), "{line}: {}", result.stderr);
     }
 }

@@ -1,7 +1,7 @@
 //! Verdicts that CI can trust: warnings in every report, strict mode, explanations, and the files around a sweep.
 
 use crate::support::sandbox::Sandbox;
-use crate::support::{Ended, program, root};
+use crate::support::{ProcessOutput, program, root};
 use serde_json::Value;
 
 const ROLLBACK: &str = r#"format = 1
@@ -32,7 +32,7 @@ fn json(sandbox: &Sandbox, file: &str) -> Value {
     serde_json::from_str(&sandbox.read(file)).unwrap()
 }
 
-fn on_github(sandbox: &Sandbox, line: &str) -> Ended {
+fn on_github(sandbox: &Sandbox, line: &str) -> ProcessOutput {
     let mut command = program(&line.split(' ').collect::<Vec<_>>());
     command.current_dir(&sandbox.0).env("GITHUB_ACTIONS", "true").env("GITHUB_STEP_SUMMARY", "summary.md");
     command.output().unwrap().into()
@@ -43,12 +43,12 @@ fn every_report_names_a_failed_step_and_strict_mode_fails() {
     let sandbox = cases("failed-step");
     for (flag, status, element, level) in [("", 0, "<skipped", "::warning"), (" --strict", 1, "<failure", "::error")] {
         let line = format!("sweep failed-step.toml --seeds 1..2 --json s.json --junit s.xml --report s.html{flag}");
-        let ended = on_github(&sandbox, &line);
-        assert_eq!(ended.status, Some(status), "{}", ended.stderr);
-        for text in [ended.stdout.clone(), sandbox.read("s.xml"), sandbox.read("s.html"), sandbox.read("summary.md")] {
+        let result = on_github(&sandbox, &line);
+        assert_eq!(result.status, Some(status), "{}", result.stderr);
+        for text in [result.stdout.clone(), sandbox.read("s.xml"), sandbox.read("s.html"), sandbox.read("summary.md")] {
             assert!(text.contains("service wbe not found") && text.contains("failed-step.toml:15"), "{text}");
         }
-        assert!(ended.stdout.contains(&format!("{level} file=failed-step.toml,line=15,")), "{}", ended.stdout);
+        assert!(result.stdout.contains(&format!("{level} file=failed-step.toml,line=15,")), "{}", result.stdout);
         assert_eq!(sandbox.read("s.xml").matches(element).count(), 1);
         let report = json(&sandbox, "s.json");
         assert_eq!(report["verdicts"]["failed"], 2 * status);
@@ -160,8 +160,8 @@ fn report_folders_are_created_or_refused_before_the_work() {
     sandbox.ok("sweep refused-arrivals.toml --seeds 1 --junit results/ci/junit.xml", "");
     assert!(sandbox.read("results/ci/junit.xml").contains("<testsuite"));
     for path in ["ties.toml/junit.xml", "results", "new/"] {
-        let ended = sandbox.run(&format!("sweep ties.toml --seeds 1 --junit {path}"), "");
-        assert_eq!((ended.status, ended.stdout.as_str()), (Some(2), ""), "{path}");
+        let result = sandbox.run(&format!("sweep ties.toml --seeds 1 --junit {path}"), "");
+        assert_eq!((result.status, result.stdout.as_str()), (Some(2), ""), "{path}");
     }
 }
 
@@ -213,8 +213,8 @@ always = "false"
         "run hostile.toml --junit -",
         "check invalid.toml",
     ] {
-        let ended = on_github(&sandbox, line);
-        let commands = [workflow_commands(&ended.stdout), workflow_commands(&ended.stderr)].concat();
+        let result = on_github(&sandbox, line);
+        let commands = [workflow_commands(&result.stdout), workflow_commands(&result.stderr)].concat();
         assert_eq!(commands.len(), if line.starts_with("run") { 2 } else { 0 }, "{line}: {commands:?}");
         assert!(commands.iter().all(|command| command.starts_with("::error file=hostile.toml")), "{commands:?}");
     }

@@ -3,7 +3,7 @@
 mod release_993ca13;
 
 use crate::support::sandbox::Sandbox;
-use crate::support::{root, shipped};
+use crate::support::{bundled_scenarios, root};
 use serde_json::Value;
 use swarmlab::scenario::run::Options;
 use swarmlab::session::MODEL;
@@ -57,7 +57,7 @@ fn fingerprints_change_only_with_the_model_version() {
             scenario.run(&Options { trace: false, ..Options::default() }).session.fingerprint()
         )
     };
-    let actual: String = shipped().iter().map(line).collect();
+    let actual: String = bundled_scenarios().iter().map(line).collect();
     let file = format!("tests/fingerprints/{MODEL}.txt");
     assert!(
         std::fs::read_to_string(root().join(&file)).is_ok_and(|pinned| pinned == actual),
@@ -94,9 +94,9 @@ fn labs_open_with_the_same_state() {
         assert_ne!(slower, original);
         for text in [original, slower] {
             sandbox.write("lab.rec", &text);
-            let ended = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
-            assert_eq!(ended.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", ended.stderr);
-            assert!(ended.stderr.contains("0.1.0"), "the replay names the recorded model");
+            let result = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
+            assert_eq!(result.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", result.stderr);
+            assert!(result.stderr.contains("0.1.0"), "the replay names the recorded model");
         }
     }
 }
@@ -170,8 +170,8 @@ fn a_lesson_that_gained_steps_resumes_with_its_own_revision() {
     let sources = crate::lessons::sources();
     let (course, _) = Course::read("lessons", &sources);
     let entry = course.lessons.iter().find(|entry| entry.id == "stacks").unwrap();
-    let begun = Attempt::start(&revision(entry, &sources, 3).unwrap(), None, None, None).unwrap();
-    let resumed = Attempt::reopen(&begun.timeline.recording(), entry, &sources, Default::default()).unwrap();
+    let start = Attempt::start(&revision(entry, &sources, 3).unwrap(), None, None, None).unwrap();
+    let resumed = Attempt::reopen(&start.timeline.recording(), entry, &sources, Default::default()).unwrap();
     assert_eq!(Claim::of(&resumed.timeline.recording()).unwrap().1.revision, 3);
 }
 

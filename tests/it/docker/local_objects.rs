@@ -1,25 +1,25 @@
 //! Commands for the volumes, containers and images of one host. The expected output is that of docker/cli and moby 29
 //! (cli.md §5.8, §13).
 
-use crate::support::lab::Lab;
+use crate::support::cluster::TestCluster;
 use swarmlab::engine::Duration;
 use swarmlab::swarm::object::Role;
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-fn one_manager() -> Lab {
-    Lab::of(DataCentre::of(1, vec![HostSpec::new("m1", Some(Role::Manager))]))
+fn one_manager() -> TestCluster {
+    TestCluster::of(DataCentre::of(1, vec![HostSpec::new("m1", Some(Role::Manager))]))
 }
 
-fn ok(lab: &mut Lab, line: &str) -> String {
-    let ran = lab.run("m1", line);
-    assert_eq!((ran.err.as_str(), ran.status), ("", 0), "{line}\n{}", ran.out);
-    ran.out
+fn ok(lab: &mut TestCluster, line: &str) -> String {
+    let result = lab.run("m1", line);
+    assert_eq!((result.stderr.as_str(), result.status), ("", 0), "{line}\n{}", result.stdout);
+    result.stdout
 }
 
-fn refused(lab: &mut Lab, line: &str) -> String {
-    let ran = lab.run("m1", line);
-    assert_ne!(ran.status, 0, "{line}\n{}", ran.out);
-    ran.err.lines().next().unwrap_or_default().to_owned()
+fn first_error_line(lab: &mut TestCluster, line: &str) -> String {
+    let result = lab.run("m1", line);
+    assert_ne!(result.status, 0, "{line}\n{}", result.stdout);
+    result.stderr.lines().next().unwrap_or_default().to_owned()
 }
 
 /// A node creates a service's volumes for its first task. A named volume outlives the service, and an anonymous one is
@@ -39,15 +39,16 @@ fn service_volumes_are_created_on_the_node() {
     );
     let container = ok(&mut lab, "docker ps -q --filter volume=data");
     assert_eq!(container.len(), 13, "{container}");
-    let seen = ok(&mut lab, "docker inspect $(docker ps -q) -f '{{range .Mounts}}{{.Type}} {{.Destination}} {{end}}'");
-    assert_eq!(seen, "volume /d volume /t \n");
-    let text = refused(&mut lab, "docker volume rm data");
+    let mounts_shown =
+        ok(&mut lab, "docker inspect $(docker ps -q) -f '{{range .Mounts}}{{.Type}} {{.Destination}} {{end}}'");
+    assert_eq!(mounts_shown, "volume /d volume /t \n");
+    let text = first_error_line(&mut lab, "docker volume rm data");
     assert!(text.starts_with("Error response from daemon: remove data: volume is in use - ["), "{text}");
     ok(&mut lab, "docker service rm web");
     lab.pass(Duration::from_secs(20));
     assert_eq!(ok(&mut lab, "docker volume ls -q"), "data\n");
-    let told = ok(&mut lab, "docker events --since 5m --until 0s --filter type=volume --format '{{.Action}}'");
-    assert_eq!(told, "create\ncreate\nmount\nmount\nunmount\nunmount\ndestroy\n");
+    let output = ok(&mut lab, "docker events --since 5m --until 0s --filter type=volume --format '{{.Action}}'");
+    assert_eq!(output, "create\ncreate\nmount\nmount\nunmount\nunmount\ndestroy\n");
 }
 
 /// Without a TTY, each layer gets its own lines (docker/cli `internal/jsonstream`, moby
@@ -73,8 +74,8 @@ fn arguments_after_the_image_go_to_the_container() {
         ("docker run httpd -d", "exec: \"-d\": executable file not found in $PATH", 127),
         ("docker run --rm my/netshoot dig +short web", "'dig' inside a container is not modelled yet", 125),
     ] {
-        let ran = lab.run("m1", line);
-        assert!(ran.err.contains(text) && ran.status == status, "{line}: {} {}", ran.status, ran.err);
+        let result = lab.run("m1", line);
+        assert!(result.stderr.contains(text) && result.status == status, "{line}: {} {}", result.status, result.stderr);
     }
 }
 
@@ -88,10 +89,10 @@ fn exec_inherits_the_image_environment() {
 #[test]
 fn rm_removes_anonymous_volumes_only_with_v() {
     let mut lab = one_manager();
-    for (flags, left) in [("-f", 1), ("-fv", 1)] {
+    for (flags, remaining) in [("-f", 1), ("-fv", 1)] {
         lab.run("m1", "docker run -d --name own -v /data nginx:1.25");
         ok(&mut lab, &format!("docker rm {flags} own"));
-        assert_eq!(ok(&mut lab, "docker volume ls -q").lines().count(), left, "{flags}");
+        assert_eq!(ok(&mut lab, "docker volume ls -q").lines().count(), remaining, "{flags}");
     }
 }
 
@@ -102,8 +103,8 @@ fn stopping_a_task_causes_the_usual_container_events() {
     lab.pass(Duration::from_secs(10));
     ok(&mut lab, "docker service scale -d web=0");
     lab.pass(Duration::from_secs(20));
-    let told = ok(&mut lab, "docker events --since 5m --until 0s --filter type=container --format '{{.Action}}'");
-    assert_eq!(told, "create\nstart\nkill\ndie\nstop\ndestroy\n");
+    let output = ok(&mut lab, "docker events --since 5m --until 0s --filter type=container --format '{{.Action}}'");
+    assert_eq!(output, "create\nstart\nkill\ndie\nstop\ndestroy\n");
 }
 
 #[test]
@@ -125,7 +126,7 @@ fn filters_are_validated_and_applied() {
         ("docker volume prune -f --filter foo=x", "invalid filter 'foo'"),
         ("docker network ls -f dangling=x", "invalid filter 'dangling=[x]'"),
     ] {
-        assert_eq!(refused(&mut lab, line), format!("Error response from daemon: {text}"), "{line}");
+        assert_eq!(first_error_line(&mut lab, line), format!("Error response from daemon: {text}"), "{line}");
     }
     lab.run("m1", "docker run -d --name own nginx:1.25");
     assert_eq!(ok(&mut lab, "docker ps -f name=^/own$ --format '{{.Names}}'"), "own\n");
@@ -143,13 +144,13 @@ fn host_config_flags_are_stored_or_rejected() {
     let flags =
         "--log-opt max-size=1m --pids-limit 10 --shm-size 1g -m 100m --memory-swap 200m --pid host --device /dev/fuse";
     lab.run("m1", &format!("docker run -d --name own {flags} nginx:1.25"));
-    let told = ok(
+    let output = ok(
         &mut lab,
         "docker inspect own -f '{{json .HostConfig.LogConfig}} {{.HostConfig.PidsLimit}} {{.HostConfig.ShmSize}} \
          {{.HostConfig.MemorySwap}} {{.HostConfig.PidMode}} {{json .HostConfig.Devices}} {{.HostConfig.Runtime}}'",
     );
     assert_eq!(
-        told,
+        output,
         "{\"Type\":\"json-file\",\"Config\":{\"max-size\":\"1m\"}} 10 1073741824 209715200 host \
          [{\"PathOnHost\":\"/dev/fuse\",\"PathInContainer\":\"/dev/fuse\",\"CgroupPermissions\":\"rwm\"}] runc\n"
     );
@@ -165,7 +166,7 @@ fn host_config_flags_are_stored_or_rejected() {
         ("--cap-add foo", "Error response from daemon: invalid CapAdd: unknown capability: \"CAP_FOO\""),
     ] {
         assert_eq!(
-            refused(&mut lab, &format!("docker run -d {flags} nginx:1.25")),
+            first_error_line(&mut lab, &format!("docker run -d {flags} nginx:1.25")),
             format!("docker: {text}"),
             "{flags}"
         );
@@ -184,8 +185,8 @@ fn listings_show_digests_and_sizes_on_request() {
         table.split_whitespace().collect::<Vec<_>>().join(" "),
         format!("REPOSITORY TAG DIGEST IMAGE ID CREATED SIZE nginx 1.25 {} {id} 24 hours ago 75MB", digest.trim())
     );
-    let ran = lab.run("m1", "docker images ls");
-    assert_eq!(ran.err, "No images found matching \"ls\": did you mean \"docker image ls\"?\n");
+    let result = lab.run("m1", "docker images ls");
+    assert_eq!(result.stderr, "No images found matching \"ls\": did you mean \"docker image ls\"?\n");
     assert_eq!(ok(&mut lab, "docker ps --format '{{.Size}}'"), "4.1kB (virtual 50MB)\n");
     assert!(ok(&mut lab, "docker ps -s").ends_with("own       4.1kB (virtual 50MB)\n"));
 }

@@ -2,7 +2,7 @@
 //!
 //! Follows cli.md §5.2, §5.3, §5.8 and §7.5, and control-plane.md §3.4.
 
-use crate::support::lab::Lab;
+use crate::support::cluster::TestCluster;
 use swarmlab::engine::Duration;
 use swarmlab::scenario::Scenario;
 use swarmlab::scenario::run::{Options, data_centre};
@@ -10,14 +10,14 @@ use swarmlab::swarm::api::Driver;
 use swarmlab::swarm::object::{Generic, Role};
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
-fn ok(lab: &mut Lab, line: &str) -> String {
-    let ran = lab.run("m1", line);
-    assert_eq!((ran.err.as_str(), ran.status), ("", 0), "{line}\n{}", ran.out);
-    ran.out
+fn ok(lab: &mut TestCluster, line: &str) -> String {
+    let result = lab.run("m1", line);
+    assert_eq!((result.stderr.as_str(), result.status), ("", 0), "{line}\n{}", result.stdout);
+    result.stdout
 }
 
 /// A swarm in which w1 has two named GPUs and w2 has five units of `ssd`.
-fn with_resources() -> Lab {
+fn with_resources() -> TestCluster {
     let worker = |name: &str, terms: &[&str]| {
         let mut host = HostSpec::new(name, Some(Role::Worker));
         host.generic = Generic::parse(terms.iter().copied()).expect("valid resources");
@@ -28,7 +28,7 @@ fn with_resources() -> Lab {
         worker("w1", &["gpu=uuid-b", "gpu=uuid-a"]),
         worker("w2", &["ssd=5"]),
     ];
-    Lab::of(DataCentre::of(1, hosts))
+    TestCluster::of(DataCentre::of(1, hosts))
 }
 
 #[test]
@@ -52,27 +52,28 @@ fn generic_resources_are_listed_reserved_and_passed_to_containers() {
         );
         let mut rows: Vec<String> = ok(&mut lab, &running).lines().map(str::to_owned).collect();
         rows.sort();
-        let short = " \"no suitable node (insufficient resources on 3 nodes)\"";
+        let expected_error = " \"no suitable node (insufficient resources on 3 nodes)\"";
         let shown: String = rows[0].clone();
-        assert!(short.starts_with(shown.trim_end_matches(['…', '"'])), "{shown}");
+        assert!(expected_error.starts_with(shown.trim_end_matches(['…', '"'])), "{shown}");
         assert_eq!(rows[1..], [format!("{node} "), format!("{node} ")]);
     }
-    let why = ok(&mut lab, "docker service ps ai --no-trunc --format '{{.Error}}' | grep suitable");
-    assert_eq!(why, "\"no suitable node (insufficient resources on 3 nodes)\"\n");
+    let error = ok(&mut lab, "docker service ps ai --no-trunc --format '{{.Error}}' | grep suitable");
+    assert_eq!(error, "\"no suitable node (insufficient resources on 3 nodes)\"\n");
     // Each task's assignment appears in `inspect` and in its container's environment.
     let ids = ok(&mut lab, "docker service ps ai --filter node=w1 -q");
-    let mut given: Vec<String> = Vec::new();
+    let mut assigned: Vec<String> = Vec::new();
     for id in ids.lines() {
-        given.push(ok(&mut lab, &format!("docker inspect --type task --format '{{{{json .GenericResources}}}}' {id}")));
+        assigned
+            .push(ok(&mut lab, &format!("docker inspect --type task --format '{{{{json .GenericResources}}}}' {id}")));
     }
-    given.sort();
-    let card = |name: &str| format!("[{{\"NamedResourceSpec\":{{\"Kind\":\"gpu\",\"Value\":\"{name}\"}}}}]\n");
-    assert_eq!(given, [card("uuid-a"), card("uuid-b")]);
-    let env = |lab: &mut Lab, host: &str| {
-        let ran = lab
+    assigned.sort();
+    let gpu = |name: &str| format!("[{{\"NamedResourceSpec\":{{\"Kind\":\"gpu\",\"Value\":\"{name}\"}}}}]\n");
+    assert_eq!(assigned, [gpu("uuid-a"), gpu("uuid-b")]);
+    let env = |lab: &mut TestCluster, host: &str| {
+        let result = lab
             .run(host, "docker inspect --format '{{json .Config.Env}}' $(docker ps -q) | sed 's/,\"PATH=.*/]/' | sort");
-        assert_eq!(ran.status, 0, "{}", ran.err);
-        ran.out
+        assert_eq!(result.status, 0, "{}", result.stderr);
+        result.stdout
     };
     assert_eq!(env(&mut lab, "w1"), "[\"DOCKER_RESOURCE_GPU=uuid-a\"]\n[\"DOCKER_RESOURCE_GPU=uuid-b\"]\n");
     assert_eq!(env(&mut lab, "w2"), "[\"DOCKER_RESOURCE_SSD=2\"]\n[\"DOCKER_RESOURCE_SSD=2\"]\n");
@@ -88,9 +89,9 @@ fn generic_resources_are_listed_reserved_and_passed_to_containers() {
 
 #[test]
 fn a_log_driver_must_exist_on_the_node_and_reaches_the_container() {
-    let mut centre = DataCentre::swarm(2, 1, 0);
-    centre.settings.task_log_driver = Some(Driver { name: "local".into(), ..Driver::default() });
-    let mut lab = Lab::of(centre);
+    let mut config = DataCentre::swarm(2, 1, 0);
+    config.settings.task_log_driver = Some(Driver { name: "local".into(), ..Driver::default() });
+    let mut lab = TestCluster::of(config);
     ok(&mut lab, "docker service create -d --name odd --log-driver loki nginx:1.25");
     ok(&mut lab, "docker service create -d --name own --log-driver syslog --log-opt tag=x nginx:1.25");
     ok(&mut lab, "docker service create -d --name usual nginx:1.25");
@@ -100,7 +101,7 @@ fn a_log_driver_must_exist_on_the_node_and_reaches_the_container() {
         ok(&mut lab, "docker service ps odd --no-trunc --format '{{.CurrentState}} {{.Error}}' | cut -d' ' -f1,5-"),
         "Pending \"no suitable node (missing plugin on 1 node)\"\n"
     );
-    let config = |lab: &mut Lab, name: &str| {
+    let config = |lab: &mut TestCluster, name: &str| {
         let line = "docker inspect --format '{{json .HostConfig.LogConfig}}' $(docker ps -q --filter name=";
         ok(lab, &format!("{line}{name})"))
     };
@@ -108,7 +109,7 @@ fn a_log_driver_must_exist_on_the_node_and_reaches_the_container() {
     assert_eq!(config(&mut lab, "usual"), "{\"Type\":\"local\",\"Config\":{}}\n", "the cluster default");
     assert_eq!(config(&mut lab, "mute"), "{\"Type\":\"none\",\"Config\":{}}\n");
     let logs = lab.run("m1", "docker logs $(docker ps -q --filter name=mute)");
-    assert_eq!(logs.err, "Error response from daemon: configured logging driver does not support reading\n");
+    assert_eq!(logs.stderr, "Error response from daemon: configured logging driver does not support reading\n");
     // The Engine API does not expose the cluster's default log driver.
     let info = ok(&mut lab, "docker info --format '{{json .Swarm.Cluster.Spec.TaskDefaults}}'");
     assert_eq!(info, "{}\n");
@@ -116,7 +117,7 @@ fn a_log_driver_must_exist_on_the_node_and_reaches_the_container() {
 
 #[test]
 fn container_settings_of_a_service_reach_its_containers() {
-    let mut lab = Lab::swarm(3, 1, 0);
+    let mut lab = TestCluster::swarm(3, 1, 0);
     ok(
         &mut lab,
         "docker service create -d --name web --group 7 --tty --read-only --host db:10.0.0.9 --dns 1.1.1.1 --sysctl a=1 \
@@ -153,11 +154,11 @@ fn a_scenario_configures_generic_resources_and_the_log_driver() {
     };
     let good = text("task_log_driver = \"syslog\"", "generic_resources = [\"ssd=2\", \"gpu=b\", \"gpu=a\"]");
     let scenario = Scenario::parse("x.toml", &good).unwrap_or_else(|errors| panic!("{}", errors.render()));
-    let centre = data_centre(&scenario, &Options::default());
-    let terms: Vec<String> = centre.hosts[1].generic.iter().map(Generic::term).collect();
+    let config = data_centre(&scenario, &Options::default());
+    let terms: Vec<String> = config.hosts[1].generic.iter().map(Generic::term).collect();
     assert_eq!(terms, ["gpu=b", "gpu=a", "ssd=2"]);
-    assert_eq!(centre.settings.task_log_driver.map(|driver| driver.name).as_deref(), Some("syslog"));
-    for (daemon, host, complaint) in [
+    assert_eq!(config.settings.task_log_driver.map(|driver| driver.name).as_deref(), Some("syslog"));
+    for (daemon, host, error) in [
         ("", "generic_resources = [\"gpu=a,b\"]", "\"gpu=a,b\" lists several resources in one string"),
         ("", "generic_resources = [\"gpu\"]", "incorrect term gpu, missing '=' or malformed expression"),
         (
@@ -167,7 +168,7 @@ fn a_scenario_configures_generic_resources_and_the_log_driver() {
         ),
         ("task_log_driver = \"loki\"", "", "unknown logging driver \"loki\""),
     ] {
-        let errors = Scenario::parse("x.toml", &text(daemon, host)).expect_err(complaint);
-        assert!(errors.render().contains(complaint), "{}", errors.render());
+        let errors = Scenario::parse("x.toml", &text(daemon, host)).expect_err(error);
+        assert!(errors.render().contains(error), "{}", errors.render());
     }
 }

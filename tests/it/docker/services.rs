@@ -3,18 +3,18 @@
 //! The expected output was observed on Docker 20.10.24, and the recordings of 29.7.2 do not contradict it.
 
 use crate::support::TIMECHECK;
-use crate::support::lab::{Lab, cells};
+use crate::support::cluster::{TestCluster, cells};
 use swarmlab::engine::Duration;
 
 /// The untruncated image of a service's first task.
-fn first_task_image(lab: &mut Lab, service: &str) -> String {
+fn first_task_image(lab: &mut TestCluster, service: &str) -> String {
     let images = lab.ok("m1", &format!("docker service ps --no-trunc --format '{{{{.Image}}}}' {service}"));
     images.lines().next().unwrap_or_default().to_owned()
 }
 
 #[test]
 fn tasks_being_removed_still_count_as_running_replicas() {
-    let mut lab = Lab::swarm(1, 1, 2);
+    let mut lab = TestCluster::swarm(1, 1, 2);
     lab.ok(
         "m1",
         &format!(
@@ -28,7 +28,7 @@ fn tasks_being_removed_still_count_as_running_replicas() {
 /// Quirk 21 (control-plane.md §14).
 #[test]
 fn service_ls_counts_running_tasks_regardless_of_desired_state() {
-    let mut lab = Lab::swarm(2, 1, 2);
+    let mut lab = TestCluster::swarm(2, 1, 2);
     lab.ok("m1", "docker service create -d --name web --replicas 8 nginx:1.25");
     lab.pass(Duration::from_secs(20));
     let mut replicas_after = |line: &str| {
@@ -42,7 +42,7 @@ fn service_ls_counts_running_tasks_regardless_of_desired_state() {
 
 #[test]
 fn a_rollback_to_a_removed_secret_fails_and_pauses() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     lab.ok("m1", "echo -n one | docker secret create pw-v1 -; echo -n two | docker secret create pw-v2 -");
     let service = "--stop-grace-period 1s --secret source=pw-v1,target=pw";
     lab.ok("m1", &format!("docker service create -q --name sec --replicas 2 {service} {TIMECHECK}"));
@@ -67,17 +67,17 @@ fn a_rollback_to_a_removed_secret_fails_and_pauses() {
 
 #[test]
 fn an_update_without_flags_is_verified_but_sets_no_update_status() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     lab.ok("m1", &format!("docker service create -q --name web {TIMECHECK}"));
-    let ran = lab.run("m1", "docker service update web");
-    assert_eq!((ran.status, ran.err.as_str()), (0, ""));
-    assert!(ran.took >= Duration::from_secs(5), "verification takes 5 s: {:?}", ran.took);
+    let result = lab.run("m1", "docker service update web");
+    assert_eq!((result.status, result.stderr.as_str()), (0, ""));
+    assert!(result.took >= Duration::from_secs(5), "verification takes 5 s: {:?}", result.took);
     assert_eq!(lab.ok("m1", "docker service inspect --format '{{json .UpdateStatus}}' web"), "null\n");
 }
 
 #[test]
 fn removing_a_missing_setting_succeeds_for_a_service_but_fails_for_a_node() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     lab.ok("m1", &format!("docker service create -q --name web --publish 8020:80 {TIMECHECK}"));
     for flags in ["--label-rm nosuch", "--constraint-rm nosuch", "--secret-rm nosuch", "--publish-rm 8020"] {
         assert_eq!(lab.ok("m1", &format!("docker service update -d {flags} web")), "web\n");
@@ -91,7 +91,7 @@ fn removing_a_missing_setting_succeeds_for_a_service_but_fails_for_a_node() {
 
 #[test]
 fn image_digests_appear_only_with_no_trunc() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     lab.ok("m1", "docker service create -q --name web nginx:1.25");
     assert_eq!(lab.ok("m1", "docker service ls --format '{{.Image}}'"), "nginx:1.25\n");
     assert_eq!(lab.ok("m1", "docker service ps --format '{{.Image}}' web"), "nginx:1.25\n");

@@ -2,7 +2,7 @@
 //!
 //! Follows cli.md §10. The transcript can be compared with the recordings of a real swarm.
 
-use crate::support::lab::Lab;
+use crate::support::cluster::TestCluster;
 use crate::support::transcript::Transcript;
 use crate::support::{TIMECHECK, root};
 
@@ -52,7 +52,7 @@ fn stack_lifecycle() {
          docker stack services shop
          docker network ls",
     );
-    lab.keep("stack_life");
+    lab.assert_snapshot("stack_life");
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn mounts_are_stored_and_validated() {
 
 #[test]
 fn tasks_and_networks_outlive_stack_rm_briefly() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     let file = format!(
         "services:\n  web:\n    image: {TIMECHECK}\n    deploy:\n      update_config: {{delay: 2s, failure_action: rollback}}\n"
     );

@@ -1,30 +1,30 @@
 //! Commands that are common in Swarm courses and the official tutorial: long-running programs, bind mounts, shell
 //! constructs and client details. Follows cli.md.
 
-use crate::support::lab::{Lab, Ran};
+use crate::support::cluster::{LineResult, TestCluster};
 use swarmlab::engine::Duration;
 use swarmlab::session::Session;
 use swarmlab::swarm::world::DataCentre;
 
-fn ok(lab: &mut Lab, line: &str) -> String {
-    let ran = lab.run("m1", line);
-    assert_eq!((ran.err.as_str(), ran.status), ("", 0), "{line}\n{}", ran.out);
-    ran.out
+fn ok(lab: &mut TestCluster, line: &str) -> String {
+    let result = lab.run("m1", line);
+    assert_eq!((result.stderr.as_str(), result.status), ("", 0), "{line}\n{}", result.stdout);
+    result.stdout
 }
 
-fn fails(lab: &mut Lab, line: &str) -> (String, i32) {
-    let Ran { status, err, out, .. } = lab.run("m1", line);
+fn fails(lab: &mut TestCluster, line: &str) -> (String, i32) {
+    let LineResult { status, stderr: err, stdout: out, .. } = lab.run("m1", line);
     assert_ne!(status, 0, "{line}\n{out}");
     (err, status)
 }
 
-fn replicas(lab: &mut Lab) -> String {
+fn replicas(lab: &mut TestCluster) -> String {
     ok(lab, "docker service ls --format '{{.Name}} {{.Replicas}}'")
 }
 
 #[test]
 fn long_running_programs_keep_their_tasks_running() {
-    let mut lab = Lab::swarm(1, 1, 1);
+    let mut lab = TestCluster::swarm(1, 1, 1);
     ok(&mut lab, "docker service create -q --replicas 1 --name helloworld alpine ping docker.com");
     ok(&mut lab, "docker service create -qt --name shell alpine; docker service create -q --name top busybox top");
     ok(&mut lab, "docker service create -q --name tail alpine tail -f /dev/null");
@@ -40,7 +40,7 @@ fn long_running_programs_keep_their_tasks_running() {
 
 #[test]
 fn a_loop_writes_to_the_service_log() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     ok(&mut lab, "docker service create -q --name log alpine sh -c 'while true; do date; sleep 2; done'; wait 10s");
     let log = ok(&mut lab, "docker service logs --raw log");
     assert!((5..=9).contains(&log.lines().count()), "{log}");
@@ -57,24 +57,24 @@ fn a_loop_writes_to_the_service_log() {
     lab.begin("m1", "docker service logs -f --raw log");
     lab.pass(Duration::from_secs(5));
     lab.session.interrupt(lab.terminal("m1"));
-    let seen = lab.end("m1", Duration::from_secs(5)).expect("the command finishes").out;
-    assert!(seen.lines().count() > log.lines().count() + 6, "{seen}");
+    let followed = lab.wait_for_exit("m1", Duration::from_secs(5)).expect("the command finishes").stdout;
+    assert!(followed.lines().count() > log.lines().count() + 6, "{followed}");
 }
 
 /// Recording docker-29/12 shows this as `non-zero exit (137)`.
 #[test]
 fn a_signal_that_is_ignored_is_followed_by_sigkill() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     let run = |name: &str, script: &str| format!("docker run -d --name {name} alpine sh -c \"{script}\"");
     lab.run("m1", &run("deaf", "trap '' TERM; sleep 1000"));
     lab.run("m1", &run("busy", "trap 'exit 0' TERM; sleep 1000"));
     lab.run("m1", &run("kind", "trap 'echo bye; exit 3' TERM; while true; do sleep 1; done"));
     lab.run("m1", &run("quick", "trap 'exit 0' TERM; sleep 1000 & wait"));
-    for (name, least, most, code) in
+    for (name, min_seconds, max_seconds, code) in
         [("deaf", 5, 6, "137"), ("busy", 5, 6, "137"), ("kind", 0, 2, "3"), ("quick", 0, 1, "0")]
     {
         let took = lab.run("m1", &format!("docker stop -t 5 {name}")).took.as_secs();
-        assert!((least..=most).contains(&took), "{name}: {took}");
+        assert!((min_seconds..=max_seconds).contains(&took), "{name}: {took}");
         assert_eq!(ok(&mut lab, &format!("docker inspect -f '{{{{.State.ExitCode}}}}' {name}")).trim(), code, "{name}");
     }
     assert_eq!(ok(&mut lab, "docker logs kind"), "bye\n");
@@ -82,7 +82,7 @@ fn a_signal_that_is_ignored_is_followed_by_sigkill() {
 
 #[test]
 fn a_bind_mount_source_must_exist() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     let service = |name: &str, source: &str| {
         format!("docker service create -d --name {name} --mount type=bind,source={source},target=/x nginx")
     };
@@ -107,10 +107,10 @@ fn a_bind_mount_source_must_exist() {
 
 #[test]
 fn a_stack_requires_swarm_networks_and_fills_in_port_defaults() {
-    let mut lab = Lab::swarm(1, 1, 0);
-    let file = |more: &str| {
+    let mut lab = TestCluster::swarm(1, 1, 0);
+    let file = |extra: &str| {
         format!(
-            "cat > s.yml <<E\nservices:\n  web:\n    image: nginx\n    ports:\n      - target: 80\n        published: 8088\n{more}\nE"
+            "cat > s.yml <<E\nservices:\n  web:\n    image: nginx\n    ports:\n      - target: 80\n        published: 8088\n{extra}\nE"
         )
     };
     ok(&mut lab, &file("    networks: [a]\nnetworks: {a: {driver: bridge}}"));
@@ -127,7 +127,7 @@ fn a_stack_requires_swarm_networks_and_fills_in_port_defaults() {
 
 #[test]
 fn a_variable_without_a_value_comes_from_the_client_environment() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     ok(&mut lab, "export A=7; B=8; printf 'A\\nNONE\\nC=1\\n' > f");
     ok(&mut lab, "docker service create -q --name web --env A --env B nginx");
     let env = "docker service inspect web -f '{{.Spec.TaskTemplate.ContainerSpec.Env}}'";
@@ -136,12 +136,12 @@ fn a_variable_without_a_value_comes_from_the_client_environment() {
     assert_eq!(ok(&mut lab, env), "[A=7]\n");
     ok(&mut lab, "docker service create -q --name file --env-file f nginx");
     assert_eq!(ok(&mut lab, &env.replace("web", "file")), "[A=7 C=1]\n");
-    assert!(lab.run("m1", "docker run --rm -e A -e B alpine env").out.contains("\nA=7\n"));
+    assert!(lab.run("m1", "docker run --rm -e A -e B alpine env").stdout.contains("\nA=7\n"));
 }
 
 #[test]
 fn shell_loops_and_conditionals_work() {
-    let mut lab = Lab::swarm(1, 1, 2);
+    let mut lab = TestCluster::swarm(1, 1, 2);
     for (line, out) in [
         ("for i in 1 2 3; do echo $i; done", "1\n2\n3\n"),
         ("for i in {1..3} x; do if [ $i = 2 ]; then continue; fi; echo -n $i; done", "13x"),
@@ -175,14 +175,14 @@ fn shell_loops_and_conditionals_work() {
     let (err, _) = fails(&mut lab, "while true; do :; done; echo never");
     assert!(err.starts_with("swarmlab: loop aborted after"), "{err}");
     let timed = lab.run("m1", "time sleep 2");
-    assert_eq!(timed.err, "\nreal\t0m2.000s\nuser\t0m0.000s\nsys\t0m0.000s\n");
+    assert_eq!(timed.stderr, "\nreal\t0m2.000s\nuser\t0m0.000s\nsys\t0m0.000s\n");
 }
 
 #[test]
 fn watch_repeats_until_ctrl_c() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     let once = lab.run("m1", "watch docker node ls");
-    assert!(once.out.contains("HOSTNAME") && once.err.starts_with("swarmlab: ") && once.status == 0, "{once:?}");
+    assert!(once.stdout.contains("HOSTNAME") && once.stderr.starts_with("swarmlab: ") && once.status == 0, "{once:?}");
     let mut session: Session = lab.session.clone();
     let terminal = session.open(session.world().hosts()[0].id, Some(100));
     session.type_lines(terminal, "watch -n 1 docker node ls; echo after").expect("the line parses");
@@ -198,21 +198,21 @@ fn watch_repeats_until_ctrl_c() {
 
 #[test]
 fn a_manager_listens_on_a_custom_port() {
-    let mut lab = Lab::of(DataCentre::machines(1, 3));
+    let mut lab = TestCluster::of(DataCentre::machines(1, 3));
     let address = lab.session.world().hosts()[0].interface;
     let init = lab.run("h1", &format!("docker swarm init --advertise-addr {address}:7000 --listen-addr 0.0.0.0:7000"));
     let join =
-        init.out.lines().find(|line| line.contains("swarm join --token")).expect("how to join").trim().to_owned();
+        init.stdout.lines().find(|line| line.contains("swarm join --token")).expect("how to join").trim().to_owned();
     assert!(join.ends_with(&format!(" {address}:7000")), "{join}");
-    assert_eq!(lab.run("h2", &join).out, "This node joined a swarm as a worker.\n");
+    assert_eq!(lab.run("h2", &join).stdout, "This node joined a swarm as a worker.\n");
     let refused = lab.run("h3", &join.replace(":7000", ":2377"));
-    assert!(refused.err.contains(&format!("dial tcp {address}:2377: connect: connection refused")), "{refused:?}");
-    assert_eq!(lab.run("h1", "docker node ls -q | wc -l").out, "2\n");
+    assert!(refused.stderr.contains(&format!("dial tcp {address}:2377: connect: connection refused")), "{refused:?}");
+    assert_eq!(lab.run("h1", "docker node ls -q | wc -l").stdout, "2\n");
 }
 
 #[test]
 fn templates_format_bytes_and_times() {
-    let mut lab = Lab::swarm(1, 1, 1);
+    let mut lab = TestCluster::swarm(1, 1, 1);
     ok(&mut lab, "echo -n hi | docker config create c -; docker service create -qd --name web nginx");
     assert_eq!(
         ok(&mut lab, "docker config inspect c -f '{{printf \"%s\" .Spec.Data}} {{.Spec.Data}}'"),
@@ -225,12 +225,12 @@ fn templates_format_bytes_and_times() {
     );
     // `info` prints partial output before a template error, unlike lists and `inspect`.
     let info = lab.run("m1", "docker info -f '{{.Swarm.LocalNodeState}} {{.Foo}}'");
-    assert_eq!((info.out.as_str(), info.status), ("active \n", 1));
+    assert_eq!((info.stdout.as_str(), info.status), ("active \n", 1));
 }
 
 #[test]
 fn containers_inherit_the_image_command_and_tools() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     ok(&mut lab, "docker service create -q --name web nginx:1.25; docker service create -q --name db redis:7");
     assert_eq!(
         ok(&mut lab, "docker ps -f name=web --format '{{.Command}}'; docker ps -f name=db --format '{{.Command}}'"),
@@ -241,8 +241,8 @@ fn containers_inherit_the_image_command_and_tools() {
         ok(&mut lab, config),
         "/docker-entrypoint.sh [\"nginx\",\"-g\",\"daemon off;\"] [\"nginx\",\"-g\",\"daemon off;\"] [\"/docker-entrypoint.sh\"] [PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin NGINX_VERSION=1.25.5]\n"
     );
-    let ran = lab.run("m1", "docker exec $(docker ps -qf name=web) nginx -v");
-    assert_eq!((ran.err.as_str(), ran.status), ("nginx version: nginx/1.25.5\n", 0));
+    let result = lab.run("m1", "docker exec $(docker ps -qf name=web) nginx -v");
+    assert_eq!((result.stderr.as_str(), result.status), ("nginx version: nginx/1.25.5\n", 0));
     assert_eq!(ok(&mut lab, "docker exec $(docker ps -qf name=db) redis-cli ping"), "PONG\n");
     let (err, _) = fails(&mut lab, "docker exec $(docker ps -qf name=db) redis-cli get x");
     assert!(err.starts_with("swarmlab: "), "{err}");
@@ -250,11 +250,11 @@ fn containers_inherit_the_image_command_and_tools() {
 
 #[test]
 fn missing_images_commands_and_users_give_docker_errors() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     ok(&mut lab, "docker service create -d --no-resolve-image --name tag nginx:nosuch");
     ok(&mut lab, "docker service create -d --name file alpine /nosuchcommand");
     ok(&mut lab, "docker service create -d --name script --restart-condition none nginx nosuchcommand; wait 10s");
-    let error = |lab: &mut Lab, name: &str| {
+    let error = |lab: &mut TestCluster, name: &str| {
         ok(lab, &format!("docker service ps --no-trunc --format '{{{{.Error}}}}' {name} | tail -1"))
     };
     assert!(error(&mut lab, "tag").contains("docker.io/library/nginx:nosuch: not found"));
@@ -263,7 +263,7 @@ fn missing_images_commands_and_users_give_docker_errors() {
     );
     // The image's entrypoint starts, and then fails to run the command.
     assert_eq!(error(&mut lab, "script"), "\"task: non-zero exit (127)\"\n");
-    let log = lab.run("m1", "docker service logs --raw script").err;
+    let log = lab.run("m1", "docker service logs --raw script").stderr;
     assert_eq!(log, "/docker-entrypoint.sh: 47: exec: nosuchcommand: not found\n");
     let (err, status) = fails(&mut lab, "docker run --rm alpine /etc");
     assert!(err.contains("exec: \"/etc\": is a directory: permission denied") && status == 126, "{err}");
@@ -277,16 +277,16 @@ fn missing_images_commands_and_users_give_docker_errors() {
     assert!(ok(&mut lab, "docker inspect -s own").contains("\"SizeRootFs\": "));
     ok(&mut lab, "docker exec own kill 1; wait 2s");
     assert_eq!(ok(&mut lab, "docker inspect -f '{{.State.Status}}' own"), "exited\n");
-    for (program, words) in
+    for (program, prefix) in
         [("tcpdump", "swarmlab: `tcpdump` is not simulated"), ("nosuch", "bash: nosuch: command not found")]
     {
-        assert!(fails(&mut lab, program).0.starts_with(words), "{program}");
+        assert!(fails(&mut lab, program).0.starts_with(prefix), "{program}");
     }
 }
 
 #[test]
 fn images_have_a_legend_on_a_terminal() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     assert!(ok(&mut lab, "docker images").starts_with("IMAGE "));
     let terminal = lab.session.open(lab.session.world().hosts()[0].id, Some(80));
     lab.session.type_lines(terminal, "docker images").expect("the line parses");

@@ -2,13 +2,13 @@
 //!
 //! Sources: docker/cli and moby's `api/types` at version 29; cli.md §3.2, §4.3 and §7.3.
 
-use crate::support::lab::Lab;
+use crate::support::cluster::TestCluster;
 
 /// A swarm with one service, `web`.
-fn lab() -> Lab {
-    let mut lab = Lab::swarm(1, 1, 1);
-    let ran = lab.run("m1", "docker service create -d --name web --label tier=front -p 8080:80 nginx:1.25");
-    assert_eq!(ran.status, 0, "{}", ran.err);
+fn lab() -> TestCluster {
+    let mut lab = TestCluster::swarm(1, 1, 1);
+    let result = lab.run("m1", "docker service create -d --name web --label tier=front -p 8080:80 nginx:1.25");
+    assert_eq!(result.status, 0, "{}", result.stderr);
     lab
 }
 
@@ -30,10 +30,10 @@ fn inspect_templates_format_values_as_go_does() {
         ),
         ("docker info -f '{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}'", "active 2"),
     ] {
-        let ran = lab.run("m1", line);
-        assert_eq!((ran.out.as_str(), ran.err.as_str()), (format!("{out}\n").as_str(), ""), "{line}");
+        let result = lab.run("m1", line);
+        assert_eq!((result.stdout.as_str(), result.stderr.as_str()), (format!("{out}\n").as_str(), ""), "{line}");
     }
-    let created = lab.run("m1", "docker service inspect -f '{{.CreatedAt}}' web").out;
+    let created = lab.run("m1", "docker service inspect -f '{{.CreatedAt}}' web").stdout;
     assert!(created.starts_with("2026-01-05 09:00:00.") && created.ends_with(" +0000 UTC\n"), "{created}");
 }
 
@@ -48,11 +48,11 @@ fn common_container_inspect_templates_work() {
         ("{{.Config.ExposedPorts}} {{.Name}} {{.State.Status}}", "map[80/tcp:{}] /box running"),
         ("{{.State.StartedAt.Foo}}", ""),
     ] {
-        let ran = lab.run("m1", &format!("docker inspect box -f '{template}'"));
-        assert_eq!(ran.out.trim_end_matches('\n'), out, "{template}");
-        assert_eq!(ran.status, i32::from(out.is_empty()), "{template}");
+        let result = lab.run("m1", &format!("docker inspect box -f '{template}'"));
+        assert_eq!(result.stdout.trim_end_matches('\n'), out, "{template}");
+        assert_eq!(result.status, i32::from(out.is_empty()), "{template}");
     }
-    assert_eq!(lab.run("m1", "docker image inspect nginx -f '{{.Config.ExposedPorts}}'").out, "map[80/tcp:{}]\n");
+    assert_eq!(lab.run("m1", "docker image inspect nginx -f '{{.Config.ExposedPorts}}'").stdout, "map[80/tcp:{}]\n");
 }
 
 #[test]
@@ -90,8 +90,8 @@ fn invalid_templates_and_arguments_give_docker_errors() {
             125,
         ),
     ] {
-        let ran = lab.run("m1", line);
-        assert_eq!((ran.err.trim_end(), ran.status), (err.as_str(), status), "{line}");
+        let result = lab.run("m1", line);
+        assert_eq!((result.stderr.trim_end(), result.status), (err.as_str(), status), "{line}");
     }
 }
 
@@ -100,8 +100,8 @@ fn a_mount_without_a_target_is_rejected_by_the_node() {
     // Since version 29, the client does not validate the target, so the node rejects the task.
     let mut lab = lab();
     assert_eq!(lab.run("m1", "docker service create -d --name bad --mount type=bind,source=/x nginx").status, 0);
-    lab.direct("wait 10s");
-    let errors = lab.run("m1", "docker service ps bad --no-trunc --format '{{.Error}}'").out;
+    lab.control("wait 10s");
+    let errors = lab.run("m1", "docker service ps bad --no-trunc --format '{{.Error}}'").stdout;
     assert!(errors.contains("invalid mount target, must be an absolute path"), "{errors}");
 }
 
@@ -109,10 +109,10 @@ fn a_mount_without_a_target_is_rejected_by_the_node() {
 fn logs_until_filters_by_time() {
     let mut lab = lab();
     lab.run("m1", "docker run -d --name old nginx");
-    lab.direct("wait 30s");
-    let all = lab.run("m1", "docker logs old 2>&1").out;
-    assert_eq!(lab.run("m1", "docker logs --until 1s old 2>&1").out, all);
-    assert_eq!(lab.run("m1", "docker logs --until 1h old 2>&1").out, "");
+    lab.control("wait 30s");
+    let all = lab.run("m1", "docker logs old 2>&1").stdout;
+    assert_eq!(lab.run("m1", "docker logs --until 1s old 2>&1").stdout, all);
+    assert_eq!(lab.run("m1", "docker logs --until 1h old 2>&1").stdout, "");
 }
 
 /// Fields that the client omitted stay absent (moby `daemon/cluster/convert`).
@@ -121,19 +121,22 @@ fn inspect_shows_only_the_fields_that_were_sent() {
     let mut lab = lab();
     let file =
         "services: {a: {image: nginx}, b: {image: nginx, init: true, deploy: {resources: {limits: {memory: 64M}}}}}";
-    let ran =
+    let result =
         lab.run("m1", &format!("echo 'version: \"3.8\"\n{file}' > s.yml; docker stack deploy -c s.yml s; wait 5s"));
-    assert_eq!(ran.status, 0, "{}", ran.err);
+    assert_eq!(result.status, 0, "{}", result.stderr);
     let format = "{{json .Spec.TaskTemplate.Resources}} {{json .Spec.TaskTemplate.ContainerSpec.Init}}";
     for (service, shown) in [
         ("web", r#"{"Limits":{},"Reservations":{}} false"#),
         ("s_a", "{} null"),
         ("s_b", r#"{"Limits":{"MemoryBytes":67108864}} true"#),
     ] {
-        assert_eq!(lab.run("m1", &format!("docker service inspect -f '{format}' {service}")).out, format!("{shown}\n"));
+        assert_eq!(
+            lab.run("m1", &format!("docker service inspect -f '{format}' {service}")).stdout,
+            format!("{shown}\n")
+        );
     }
-    assert!(!lab.run("m1", "docker service inspect --pretty s_a").out.contains("Init:"));
-    let task = lab.run("m1", "docker inspect $(docker service ps -q web) -f '{{json .Spec.ContainerSpec}}'").out;
+    assert!(!lab.run("m1", "docker service inspect --pretty s_a").stdout.contains("Init:"));
+    let task = lab.run("m1", "docker inspect $(docker service ps -q web) -f '{{json .Spec.ContainerSpec}}'").stdout;
     assert!(task.ends_with("\",\"Init\":false,\"DNSConfig\":{},\"Isolation\":\"default\"}\n"), "{task}");
 }
 
@@ -148,21 +151,21 @@ fn enum_values_are_case_insensitive_and_validated() {
         ("docker node update --role Worker w1", "w1\n"),
         ("docker node ls -f role=Worker --format '{{.Hostname}} {{.Availability}}'", "w1 Drain\n"),
     ] {
-        let ran = lab.run("m1", line);
-        assert_eq!((ran.out.as_str(), ran.err.as_str()), (out, ""), "{line}");
+        let result = lab.run("m1", line);
+        assert_eq!((result.stdout.as_str(), result.stderr.as_str()), (out, ""), "{line}");
     }
-    let refused = lab.run("m1", "docker service ps -f desired-state=soon web").err;
+    let refused = lab.run("m1", "docker service ps -f desired-state=soon web").stderr;
     assert_eq!(refused, "Error response from daemon: Invalid desired-state filter: 'soon'\n");
 }
 
 #[test]
 fn nodes_with_the_same_hostname_are_sorted_by_id() {
-    let mut lab = Lab::swarm(1, 1, 1);
-    let token = lab.run("m1", "docker swarm join-token -q worker").out;
+    let mut lab = TestCluster::swarm(1, 1, 1);
+    let token = lab.run("m1", "docker swarm join-token -q worker").stdout;
     for _ in 0..4 {
         lab.run("w1", &format!("docker swarm leave; docker swarm join --token {} m1", token.trim()));
     }
-    let ids = lab.run("m1", "docker node ls -q -f name=w1").out;
+    let ids = lab.run("m1", "docker node ls -q -f name=w1").stdout;
     assert!(ids.lines().count() == 5 && ids.lines().is_sorted(), "{ids}");
 }
 
@@ -170,9 +173,9 @@ fn nodes_with_the_same_hostname_are_sorted_by_id() {
 #[test]
 fn inspect_handles_missing_objects_and_bad_templates() {
     let mut lab = lab();
-    let ran = lab.run("m1", "docker service inspect --pretty web nosuch");
-    assert_eq!((ran.out.as_str(), ran.err.as_str()), ("", "no such service: nosuch\n"));
-    assert!(lab.run("m1", "docker node inspect --pretty -f x w1").out.starts_with("ID:"));
+    let result = lab.run("m1", "docker service inspect --pretty web nosuch");
+    assert_eq!((result.stdout.as_str(), result.stderr.as_str()), ("", "no such service: nosuch\n"));
+    assert!(lab.run("m1", "docker node inspect --pretty -f x w1").stdout.starts_with("ID:"));
     for (kind, status) in [("service", 1), ("node", 1), ("network", 64), ("volume", 64)] {
         assert_eq!(lab.run("m1", &format!("docker {kind} inspect -f '{{{{' web")).status, status, "{kind}");
     }

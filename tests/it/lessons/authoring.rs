@@ -1,6 +1,6 @@
 //! Creating, checking and opening a course outside the repository.
 
-use crate::support::folder;
+use crate::support::scratch_folder;
 use crate::support::{program, root};
 use std::fs;
 use std::path::Path;
@@ -18,7 +18,7 @@ fn run(home: &Path, line: &str, status: i32) -> String {
 #[test]
 fn a_one_language_course_works_in_an_empty_folder() {
     for (code, title) in [("en", "Lesson title"), ("ru", "Название урока")] {
-        let home = folder(&format!("author-{code}"));
+        let home = scratch_folder(&format!("author-{code}"));
         run(&home, &format!("lesson new first --lang {code}"), 0);
         run(&home, "lesson new second", 0);
         assert_eq!(fs::read_dir(home.join("lessons/02-second")).unwrap().count(), 2);
@@ -30,7 +30,7 @@ fn a_one_language_course_works_in_an_empty_folder() {
 
 #[test]
 fn built_in_lessons_stay_reachable_beside_a_local_course() {
-    let home = folder("author-built-in");
+    let home = scratch_folder("author-built-in");
     run(&home, "lesson new first", 0);
     assert!(run(&home, "learn 2", 0).contains("Creating a swarm"));
     assert!(run(&home, "learn orchestration", 0).contains("`swarmlab learn orchestration`"));
@@ -40,7 +40,7 @@ fn built_in_lessons_stay_reachable_beside_a_local_course() {
 
 #[test]
 fn errors_name_their_cause() {
-    let home = folder("author-errors");
+    let home = scratch_folder("author-errors");
     assert!(run(&home, "lesson new Scale_Up", 2).contains("invalid id"));
     assert!(!home.join("lessons").exists());
     run(&home, "lesson new first", 0);
@@ -55,7 +55,7 @@ fn errors_name_their_cause() {
 
 #[test]
 fn the_example_in_the_manual_passes_check() {
-    let home = folder("author-manual");
+    let home = scratch_folder("author-manual");
     run(&home, "lesson new scale-up", 0);
     let manual = fs::read_to_string(root().join("docs/writing-lessons.md")).unwrap();
     for (file, block) in ["lesson.toml", "en.toml"].iter().zip(manual.split("```toml").skip(1)) {

@@ -4,12 +4,12 @@ use super::*;
 use crossterm::event::KeyCode;
 
 /// Lesson 6 after the first `lines` of the usual way through it.
-fn after(lines: usize, language: Language) -> (Timeline, Teller) {
-    let (mut timeline, mut teller) = teller(&course(), language, None);
-    for line in &WAY[..lines] {
-        say(&mut timeline, &mut teller, line);
+fn after(lines: usize, language: Language) -> (Timeline, LessonPresenter) {
+    let (mut timeline, mut presenter) = open_lesson(&course(), language, None);
+    for line in &FIRST_STEPS[..lines] {
+        enter(&mut timeline, &mut presenter, line);
     }
-    (timeline, teller)
+    (timeline, presenter)
 }
 
 fn small_lab(timeline: Timeline) -> Lab {
@@ -46,10 +46,10 @@ fn the_course_uses_its_glossary_and_links_to_docker() {
 
 #[test]
 fn each_explanation_follows_the_option_it_is_about() {
-    let (mut timeline, mut teller) = after(5, Language::En);
-    teller.resize(400);
-    let [.., feedback] = ["a", "2", "", WAY[8]].map(|line| say(&mut timeline, &mut teller, line));
-    let options = &teller.words().predictions["the-number"].options;
+    let (mut timeline, mut presenter) = after(5, Language::En);
+    presenter.resize(400);
+    let [.., feedback] = ["a", "2", "", FIRST_STEPS[8]].map(|line| enter(&mut timeline, &mut presenter, line));
+    let options = &presenter.words().predictions["the-number"].options;
     let expected = format!("(incorrect): 4/6\n{}\n\n  Result: 8/6\n{}\n", options["four"].why, options["eight"].why);
     assert!(feedback.contains(&expected), "{feedback}");
 }
@@ -58,25 +58,26 @@ fn each_explanation_follows_the_option_it_is_about() {
 fn cyrillic_letters_select_options() {
     let start = after(3, Language::Ru);
     for (letter, option) in [("а", 0), ("б", 1), ("Б", 1), ("и", 1), ("с", 2)] {
-        let (mut timeline, mut teller) = start.clone();
-        say(&mut timeline, &mut teller, letter);
-        say(&mut timeline, &mut teller, "3");
-        assert_eq!(teller.guide.flow.records[1].answers[0].unwrap().option, option, "{letter}");
+        let (mut timeline, mut presenter) = start.clone();
+        enter(&mut timeline, &mut presenter, letter);
+        enter(&mut timeline, &mut presenter, "3");
+        assert_eq!(presenter.guide.flow.records[1].answers[0].unwrap().option, option, "{letter}");
     }
 }
 
 #[test]
 fn help_is_translated_and_starts_with_the_lesson_commands() {
-    let output = typed(&folder("lesson-help"), &["learn", "1", "--lang", "ru"], "\necho START\nhelp\n");
+    let output =
+        run_with_input(&scratch_folder("lesson-help"), &["learn", "1", "--lang", "ru"], "\necho START\nhelp\n");
     let (_, help) = output.split_once("START").unwrap();
     assert!(help.find("hint").unwrap() < help.find("kill").unwrap() && help.contains("подсказк"), "{help}");
 }
 
 #[test]
 fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
-    let (timeline, teller) = after(1, Language::En);
+    let (timeline, presenter) = after(1, Language::En);
     let mut lab = small_lab(timeline);
-    lab.teach(teller);
+    lab.teach(presenter);
     // The first tick wraps the text to the pane.
     lab.pass(Duration::from_millis(100));
     lab.enter("hint");
@@ -94,9 +95,9 @@ fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
 
 #[test]
 fn presenter_notes_show_the_answer_and_correctable_votes() {
-    let (timeline, teller) = after(3, Language::En);
+    let (timeline, presenter) = after(3, Language::En);
     let mut lab = small_lab(timeline);
-    lab.present(teller);
+    lab.present(presenter);
     for key in "aab12cc".chars().map(KeyCode::Char).chain([KeyCode::Backspace]) {
         lab.key(&key.into());
     }
@@ -110,17 +111,17 @@ fn presenter_notes_show_the_answer_and_correctable_votes() {
 
 #[test]
 fn enter_after_the_summary_requests_the_next_lesson() {
-    let lesson = Arc::new(lesson_of("lesson.toml", &draft::skeleton("short")).unwrap());
+    let lesson = Arc::new(parse_lesson("lesson.toml", &draft::skeleton("short")).unwrap());
     let (mut timeline, guide) = Guide::open(&lesson, None, None).unwrap();
-    let mut teller = Teller::new(guide, Arc::default(), Language::En, 1);
-    teller.offer_next();
+    let mut presenter = LessonPresenter::new(guide, Arc::default(), Language::En, 1);
+    presenter.offer_next();
     for line in ["", "docker node ls", ""] {
-        say(&mut timeline, &mut teller, line);
+        enter(&mut timeline, &mut presenter, line);
     }
-    assert!(!teller.next_requested());
+    assert!(!presenter.next_requested());
     let mut lab = small_lab(timeline);
-    lab.teach(teller);
-    assert_eq!(lab.enter(""), swarmlab::tui::Wish::Quit);
+    lab.teach(presenter);
+    assert_eq!(lab.enter(""), swarmlab::tui::TerminalAction::Quit);
     assert!(lab.lesson().unwrap().next_requested());
 }
 
@@ -135,9 +136,10 @@ fn the_public_phrase_table_keeps_its_placeholders() {
 #[test]
 fn a_violated_rule_is_reported_before_the_next_command() {
     let text = draft::skeleton("short") + "never = 'ran(\"docker service ls\")'\n";
-    let (mut timeline, guide) = Guide::open(&Arc::new(lesson_of("lesson.toml", &text).unwrap()), None, None).unwrap();
-    let mut teller = Teller::new(guide, Arc::default(), Language::En, 1);
-    say(&mut timeline, &mut teller, "");
-    assert!(say(&mut timeline, &mut teller, "docker service ls").contains("`again`"));
-    assert_eq!(teller.guide.flow.phase(), Phase::Broken);
+    let (mut timeline, guide) =
+        Guide::open(&Arc::new(parse_lesson("lesson.toml", &text).unwrap()), None, None).unwrap();
+    let mut presenter = LessonPresenter::new(guide, Arc::default(), Language::En, 1);
+    enter(&mut timeline, &mut presenter, "");
+    assert!(enter(&mut timeline, &mut presenter, "docker service ls").contains("`again`"));
+    assert_eq!(presenter.guide.flow.phase(), Phase::Broken);
 }

@@ -91,9 +91,9 @@ fn names_stay_text_and_every_recording_gets_a_page() {
     }
     sandbox.write("c/markup.rec", &good.replace("own-scale rev", r#"x\"><b>BOLD rev"#));
     sandbox.write("c/path.rec", &good.replace("own-scale rev", "x/../../../q rev"));
-    let ended = sandbox.run("grade c --course custom/lessons --report pages --junit j.xml", "");
-    assert!(ended.stderr.contains("notes"), "{}", ended.stderr);
-    assert!(!(ended.stdout + &ended.stderr).contains('\x1b'));
+    let result = sandbox.run("grade c --course custom/lessons --report pages --junit j.xml", "");
+    assert!(result.stderr.contains("notes"), "{}", result.stderr);
+    assert!(!(result.stdout + &result.stderr).contains('\x1b'));
     assert_eq!(std::fs::read_dir(sandbox.0.join("pages")).unwrap().count(), 8);
     assert!(!sandbox.read("pages/class.html").contains("<b>"));
     let junit = sandbox.read("j.xml");
@@ -116,6 +116,6 @@ fn a_recording_over_its_budget_does_not_stop_the_class() {
     sandbox.write("c/c.rec", &good);
     assert_eq!(column(&sandbox.grades("c --course custom/lessons"), "state"), json!(["unknown", "unknown", "passed"]));
     sandbox.write("slow.rec", &endless.replace("web=3", "web=3; while true; do docker node ls; sleep 1; done"));
-    let ended = sandbox.run("grade slow.rec --course custom/lessons --timeout 1", "");
-    assert!(ended.status == Some(2) && ended.stdout.contains("slow,,unknown,0"), "{}", ended.stdout);
+    let result = sandbox.run("grade slow.rec --course custom/lessons --timeout 1", "");
+    assert!(result.status == Some(2) && result.stdout.contains("slow,,unknown,0"), "{}", result.stdout);
 }

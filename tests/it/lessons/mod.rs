@@ -4,8 +4,8 @@ mod authoring;
 mod dialogue;
 mod grading;
 
-use crate::support::folder;
-use crate::support::{program, root, settings};
+use crate::support::scratch_folder;
+use crate::support::{program, root, snapshot_settings};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::io::Write;
@@ -13,10 +13,12 @@ use std::path::Path;
 use std::process::Stdio;
 use std::sync::Arc;
 use swarmlab::engine::{Duration, Time};
-use swarmlab::lesson::grade::{Grade, Outcome, class, grade, grade_all, marks, own_seed};
+use swarmlab::lesson::grade::{Grade, Outcome, class, grade, grade_all, marks, personal_seed};
 use swarmlab::lesson::progress::Progress;
-use swarmlab::lesson::trial::prove;
-use swarmlab::lesson::{Course, Guide, Heard, Language, Lesson, Line, Phase, Sources, Teller, draft, lesson_of};
+use swarmlab::lesson::trial::validate;
+use swarmlab::lesson::{
+    Course, Guide, InputResult, Language, Lesson, LessonPresenter, Line, Phase, Sources, draft, parse_lesson,
+};
 use swarmlab::net::HostId;
 use swarmlab::session::{Recording, Session, Timeline};
 use swarmlab::swarm::world::DataCentre;
@@ -52,27 +54,27 @@ fn node_failure(course: &Course) -> Arc<Lesson> {
     course.find("node-failure").and_then(|(_, entry)| entry.lesson.clone()).expect("the lesson loads")
 }
 
-fn teller(course: &Course, language: Language, seed: Option<u64>) -> (Timeline, Teller) {
-    let (place, entry) = course.find("node-failure").expect("the item exists");
+fn open_lesson(course: &Course, language: Language, seed: Option<u64>) -> (Timeline, LessonPresenter) {
+    let (index, entry) = course.find("node-failure").expect("the item exists");
     let (timeline, guide) = Guide::open(&node_failure(course), seed, None).expect("the lesson opens");
-    (timeline, Teller::new(guide, entry.words[&language].clone(), language, place + 1))
+    (timeline, LessonPresenter::new(guide, entry.words[&language].clone(), language, index + 1))
 }
 
 /// Enters a line in plain mode and returns the lesson's response.
-fn say(timeline: &mut Timeline, teller: &mut Teller, line: &str) -> String {
-    if let Heard::Told(told) = teller.hear(timeline, line) {
-        return told;
+fn enter(timeline: &mut Timeline, open_lesson: &mut LessonPresenter, line: &str) -> String {
+    if let InputResult::Told(output) = open_lesson.hear(timeline, line) {
+        return output;
     }
-    let learner = teller.guide.learner;
-    let _ = teller.guide.enter(timeline, learner, line);
+    let learner = open_lesson.guide.learner;
+    let _ = open_lesson.guide.enter(timeline, learner, line);
     let until = timeline.now() + Duration::from_minutes(30);
-    teller.guide.run_terminal(timeline, learner, until);
+    open_lesson.guide.run_terminal(timeline, learner, until);
     timeline.take_output(learner);
-    teller.after(timeline)
+    open_lesson.after(timeline)
 }
 
 /// Input that completes the first steps of the node failure lesson.
-const WAY: [&str; 15] = [
+const FIRST_STEPS: [&str; 15] = [
     "",
     "docker service ps web",
     "",
@@ -95,7 +97,7 @@ fn every_bundled_solution_passes_its_checks() {
     let (course, sources) = (course(), sources());
     for entry in crate::support::sample(&course.lessons, 8) {
         let Some(lesson) = &entry.lesson else { continue };
-        let problems = prove(lesson);
+        let problems = validate(lesson);
         let path = format!("{}/lesson.toml", entry.folder);
         let errors = swarmlab::lesson::FileErrors::of(&path, &sources[&path], problems);
         assert!(errors.problems.is_empty(), "{}", errors.render());
@@ -107,39 +109,39 @@ fn every_bundled_solution_passes_its_checks() {
 fn plain_mode_transcript_in_each_language() {
     let course = course();
     for language in Language::ALL {
-        let (mut timeline, mut teller) = teller(&course, language, None);
-        let mut told = teller.greeting();
-        for line in WAY.iter().chain(&["?", "hint", "docker service update --force --quiet web"]) {
-            told += &format!("\n> {line}\n{}", say(&mut timeline, &mut teller, line));
+        let (mut timeline, mut presenter) = open_lesson(&course, language, None);
+        let mut output = presenter.greeting();
+        for line in FIRST_STEPS.iter().chain(&["?", "hint", "docker service update --force --quiet web"]) {
+            output += &format!("\n> {line}\n{}", enter(&mut timeline, &mut presenter, line));
         }
-        assert!(told.lines().all(|line| line.chars().count() <= 78), "{told}");
-        settings().bind(|| insta::assert_snapshot!(format!("lesson_{}", language.code()), told));
+        assert!(output.lines().all(|line| line.chars().count() <= 78), "{output}");
+        snapshot_settings().bind(|| insta::assert_snapshot!(format!("lesson_{}", language.code()), output));
     }
 }
 
 #[test]
 fn again_and_undo_restart_a_step() {
     let course = course();
-    let (mut timeline, mut teller) = teller(&course, Language::En, None);
-    for line in &WAY[..8] {
-        say(&mut timeline, &mut teller, line);
+    let (mut timeline, mut presenter) = open_lesson(&course, Language::En, None);
+    for line in &FIRST_STEPS[..8] {
+        enter(&mut timeline, &mut presenter, line);
     }
-    assert_eq!((teller.guide.flow.place(), teller.guide.flow.phase()), (Some(1), Phase::Works));
-    say(&mut timeline, &mut teller, "hint");
-    say(&mut timeline, &mut teller, "docker service rm web");
-    say(&mut timeline, &mut teller, "wait 5m; docker service ls");
-    assert_eq!(teller.guide.flow.phase(), Phase::Works);
-    say(&mut timeline, &mut teller, "again");
-    assert_eq!(teller.guide.flow.record().map(|record| record.hints), Some(1), "used hints still count");
-    let told = say(&mut timeline, &mut teller, "wait 30s; docker service ls");
-    assert_eq!(teller.guide.flow.phase(), Phase::Done, "{told}");
+    assert_eq!((presenter.guide.flow.place(), presenter.guide.flow.phase()), (Some(1), Phase::Works));
+    enter(&mut timeline, &mut presenter, "hint");
+    enter(&mut timeline, &mut presenter, "docker service rm web");
+    enter(&mut timeline, &mut presenter, "wait 5m; docker service ls");
+    assert_eq!(presenter.guide.flow.phase(), Phase::Works);
+    enter(&mut timeline, &mut presenter, "again");
+    assert_eq!(presenter.guide.flow.record().map(|record| record.hints), Some(1), "used hints still count");
+    let output = enter(&mut timeline, &mut presenter, "wait 30s; docker service ls");
+    assert_eq!(presenter.guide.flow.phase(), Phase::Done, "{output}");
     // Undo also reverts the lesson's progress.
-    say(&mut timeline, &mut teller, "undo");
-    assert!(teller.guide.flow.records[1].done.is_none());
-    assert_eq!(teller.guide.flow.phase(), Phase::Ready, "undo reverted the fault");
-    say(&mut timeline, &mut teller, "");
-    say(&mut timeline, &mut teller, "wait 30s; docker service ls");
-    assert_eq!(teller.guide.flow.phase(), Phase::Done);
+    enter(&mut timeline, &mut presenter, "undo");
+    assert!(presenter.guide.flow.records[1].done.is_none());
+    assert_eq!(presenter.guide.flow.phase(), Phase::Ready, "undo reverted the fault");
+    enter(&mut timeline, &mut presenter, "");
+    enter(&mut timeline, &mut presenter, "wait 30s; docker service ls");
+    assert_eq!(presenter.guide.flow.phase(), Phase::Done);
     let graded = grade(&course, "ann", &timeline.recording().to_text(), false);
     assert_eq!((graded.outcome, graded.steps[1].done), (Outcome::Open, true));
 }
@@ -147,15 +149,15 @@ fn again_and_undo_restart_a_step() {
 #[test]
 fn input_in_the_russian_keyboard_layout_is_recognised() {
     let course = course();
-    let (mut timeline, mut teller) = teller(&course, Language::Ru, None);
-    say(&mut timeline, &mut teller, "");
-    assert!(say(&mut timeline, &mut teller, "вщслук ыукмшсу зы цуи").contains("`docker service ps web`"));
-    assert!(say(&mut timeline, &mut teller, "рште").starts_with("Подсказка 1"));
+    let (mut timeline, mut presenter) = open_lesson(&course, Language::Ru, None);
+    enter(&mut timeline, &mut presenter, "");
+    assert!(enter(&mut timeline, &mut presenter, "вщслук ыукмшсу зы цуи").contains("`docker service ps web`"));
+    assert!(enter(&mut timeline, &mut presenter, "рште").starts_with("Подсказка 1"));
 }
 
 /// Plays the solutions of the first `steps` steps and returns the recording. If `assisted`, each solution is revealed
 /// first.
-fn worked(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool) -> Recording {
+fn solve(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool) -> Recording {
     let (mut timeline, mut guide) = Guide::open(lesson, seed, None).expect("the lesson opens");
     for step in lesson.steps.iter().take(steps) {
         guide.next(&mut timeline);
@@ -189,9 +191,9 @@ fn grades_reflect_completed_steps_and_reject_forgeries() {
     let course = course();
     let lesson = node_failure(&course);
     let graded = |text: &str| grade(&course, "ann", text, false);
-    let (whole, half, helped) =
-        (worked(&lesson, None, 99, false), worked(&lesson, None, 2, false), worked(&lesson, None, 99, true));
-    let good = graded(&whole.to_text());
+    let (complete, half, helped) =
+        (solve(&lesson, None, 99, false), solve(&lesson, None, 2, false), solve(&lesson, None, 99, true));
+    let good = graded(&complete.to_text());
     assert_eq!((good.outcome.clone(), good.points), (Outcome::Passed, good.most));
     let open = graded(&half.to_text());
     assert_eq!((open.outcome.clone(), open.steps.iter().filter(|step| step.done).count()), (Outcome::Open, 2));
@@ -199,7 +201,7 @@ fn grades_reflect_completed_steps_and_reject_forgeries() {
     assert!(helped.outcome == Outcome::Passed && helped.points < good.points, "{helped:?}");
 
     // Edited, truncated and mislabelled recordings earn no points.
-    let text = whole.to_text();
+    let text = complete.to_text();
     let mut forged: Vec<(&str, String)> = vec![
         ("no fault", text.replace("kill w2", "note w2")),
         ("other lines", text.replace("--replicas 6", "--replicas 2")),
@@ -208,15 +210,15 @@ fn grades_reflect_completed_steps_and_reject_forgeries() {
         ("other lesson", text.replace("lesson: node-failure", "lesson: node-failures")),
         ("nothing", String::new()),
     ];
-    let mut helpful = half.clone();
-    let mut inputs = (*helpful.inputs).clone();
+    let mut unreleased = half.clone();
+    let mut inputs = (*unreleased.inputs).clone();
     inputs.retain(|entry| !format!("{entry:?}").contains("release"));
-    helpful.inputs = inputs.into();
-    forged.push(("unreleased", helpful.to_text()));
-    for (what, text) in forged {
+    unreleased.inputs = inputs.into();
+    forged.push(("unreleased", unreleased.to_text()));
+    for (forgery, text) in forged {
         let grade = graded(&text);
-        assert!(matches!(grade.outcome, Outcome::Refused(_) | Outcome::Unknown(_)), "{what}: {grade:?}");
-        assert_eq!(grade.points, 0, "{what}");
+        assert!(matches!(grade.outcome, Outcome::Refused(_) | Outcome::Unknown(_)), "{forgery}: {grade:?}");
+        assert_eq!(grade.points, 0, "{forgery}");
     }
 }
 
@@ -224,8 +226,8 @@ fn grades_reflect_completed_steps_and_reject_forgeries() {
 fn a_personal_seed_ties_a_recording_to_its_student() {
     let course = course();
     let lesson = node_failure(&course);
-    let seed = own_seed("ann", &lesson.id);
-    let text = worked(&lesson, Some(seed), 2, false).to_text();
+    let seed = personal_seed("ann", &lesson.id);
+    let text = solve(&lesson, Some(seed), 2, false).to_text();
     assert_eq!(grade(&course, "ann", &text, true).outcome, Outcome::Open);
     assert!(matches!(grade(&course, "bob", &text, true).outcome, Outcome::Refused(_)));
 }
@@ -235,13 +237,13 @@ fn class_reports_in_every_format() {
     let course = course();
     let lesson = node_failure(&course);
     let recordings = vec![
-        ("ann".to_owned(), Ok(worked(&lesson, None, 99, false).to_text())),
-        ("bob".to_owned(), Ok(worked(&lesson, None, 3, true).to_text())),
+        ("ann".to_owned(), Ok(solve(&lesson, None, 99, false).to_text())),
+        ("bob".to_owned(), Ok(solve(&lesson, None, 3, true).to_text())),
         ("eve".to_owned(), Err("cannot be read".to_owned())),
     ];
     let grades: Vec<Grade> = grade_all(&course, &recordings, false);
     let pages = [class::page(&course, &grades, Language::En), class::student(&course, &grades[1], Language::Ru)];
-    settings().bind(|| {
+    snapshot_settings().bind(|| {
         insta::assert_snapshot!("grades_csv", marks::csv(&grades));
         insta::assert_snapshot!("grades_junit", marks::junit(&grades));
         insta::assert_snapshot!("grades_class", pages.join("\n"));
@@ -258,7 +260,7 @@ fn the_lesson_pane_in_the_terminal_ui() {
         let config = Config { words: Messages::of(language), ..Config::default() };
         let mut lab = Lab::new(timeline, config, Vec::new());
         lab.resize(size.0, size.1);
-        lab.teach(Teller::new(guide, entry.words[&language].clone(), language, 6));
+        lab.teach(LessonPresenter::new(guide, entry.words[&language].clone(), language, 6));
         let mut shown = String::new();
         let mut draw = |lab: &mut Lab| {
             let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: size.0, height: size.1 });
@@ -280,12 +282,12 @@ fn the_lesson_pane_in_the_terminal_ui() {
         lab.enter("");
         draw(&mut lab);
         let name = format!("lesson_screen_{}_{}x{}", language.code(), size.0, size.1);
-        settings().bind(|| insta::assert_snapshot!(name, shown));
+        snapshot_settings().bind(|| insta::assert_snapshot!(name, shown));
     }
 }
 
 /// Runs the program with `lines` on stdin and `home` as its data folder.
-fn typed(home: &Path, args: &[&str], lines: &str) -> String {
+fn run_with_input(home: &Path, args: &[&str], lines: &str) -> String {
     let mut command = program(args);
     let mut child = command
         .env("XDG_DATA_HOME", home)
@@ -301,13 +303,16 @@ fn typed(home: &Path, args: &[&str], lines: &str) -> String {
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "needs the XDG folders")]
 fn a_lesson_resumes_where_it_was_left() {
-    let home = folder("lesson");
-    let first = typed(&home, &["learn", "6", "--lang", "en"], "\ndocker service ps web\n\n");
+    let home = scratch_folder("lesson");
+    let first = run_with_input(&home, &["learn", "6", "--lang", "en"], "\ndocker service ps web\n\n");
     assert!(first.contains("Step 2 of 8"), "{first}");
-    let second =
-        typed(&home, &["learn", "node-failure", "--lang", "en"], "b\n2\nc\n2\n\nwait 30s; docker service ls\n");
+    let second = run_with_input(
+        &home,
+        &["learn", "node-failure", "--lang", "en"],
+        "b\n2\nc\n2\n\nwait 30s; docker service ls\n",
+    );
     assert!(second.starts_with("\nStep 2 of 8") && second.contains("8/6") && second.contains("Done."), "{second}");
-    let list = typed(&home, &["learn", "--lang", "en"], "");
+    let list = run_with_input(&home, &["learn", "--lang", "en"], "");
     assert!(list.contains("Node failure") && list.contains("in progress"), "{list}");
     let kept = std::fs::read_to_string(home.join("swarmlab/lessons/progress.toml")).expect("the file exists");
     assert_eq!(Progress::parse(&kept).expect("valid input").lessons["node-failure"].steps, 2);
@@ -316,17 +321,17 @@ fn a_lesson_resumes_where_it_was_left() {
 #[test]
 fn lesson_errors_have_a_position_and_a_reason() {
     let mut sources = sources();
-    let mut spoil = |file: &str, from: &str, to: &str| {
+    let mut corrupt = |file: &str, from: &str, to: &str| {
         let text = sources.get_mut(&format!("06-node-failure/{file}")).expect("the item exists");
         assert!(text.contains(from), "{file}: {from}");
         *text = text.replacen(from, to, 1);
     };
-    spoil("lesson.toml", "spread(\"web\")", "sprad(\"web\")");
-    spoil("lesson.toml", "swarm-rebalances", "swarm-rebalance");
-    spoil("lesson.toml", "kill w2", "kill w9");
+    corrupt("lesson.toml", "spread(\"web\")", "sprad(\"web\")");
+    corrupt("lesson.toml", "swarm-rebalances", "swarm-rebalance");
+    corrupt("lesson.toml", "kill w2", "kill w9");
     let (_, errors) = Course::read("lessons", &sources);
-    let told: Vec<String> = errors.iter().map(ToString::to_string).collect();
-    settings().bind(|| insta::assert_snapshot!("lesson_errors", told.join("\n")));
+    let output: Vec<String> = errors.iter().map(ToString::to_string).collect();
+    snapshot_settings().bind(|| insta::assert_snapshot!("lesson_errors", output.join("\n")));
 }
 
 #[test]
@@ -339,11 +344,11 @@ fn a_draft_can_be_played() {
         lab.type_lines(terminal, line).expect("the line parses");
         lab.run_terminal(terminal, Time::ZERO + Duration::from_minutes(9));
     }
-    let recorded = draft::of_recording(&lab.recording(), "drain").expect("something was done");
+    let recorded = draft::from_recording(&lab.recording(), "drain").expect("something was done");
     for text in [draft::skeleton("drain"), recorded] {
         let mut sources = sources();
         sources.retain(|path, _| !path.starts_with("07-drain/"));
-        let lesson = lesson_of("lesson.toml", &text).unwrap_or_else(|errors| panic!("{}", errors.render()));
+        let lesson = parse_lesson("lesson.toml", &text).unwrap_or_else(|errors| panic!("{}", errors.render()));
         for language in Language::ALL {
             sources.insert(format!("07-drain/{}.toml", language.code()), draft::words(&lesson, language));
         }
@@ -351,7 +356,7 @@ fn a_draft_can_be_played() {
         let (course, errors) = Course::read("lessons", &sources);
         assert!(errors.is_empty(), "{}", errors[0].render());
         let (_, entry) = course.find("drain").expect("the course names it");
-        let problems = prove(entry.lesson.as_ref().expect("the lesson loads"));
+        let problems = validate(entry.lesson.as_ref().expect("the lesson loads"));
         assert!(problems.is_empty(), "{problems:?}");
     }
 }
@@ -359,20 +364,23 @@ fn a_draft_can_be_played() {
 /// Students who share an account resume their own recordings, and a new attempt overwrites nothing.
 #[test]
 fn recordings_are_resumed_and_never_overwritten() {
-    let home = folder("class");
-    let of = |student: &str| home.join(format!("class/{student}.rec")).display().to_string();
+    let home = scratch_folder("class");
+    let recording_path = |student: &str| home.join(format!("class/{student}.rec")).display().to_string();
     let learn = |student: &str, more: &[&str], lines: &str| {
-        let record = of(student);
+        let record = recording_path(student);
         let args = ["learn", "6", "--lang", "en", "--student", student, "--record", &record];
-        typed(&home, &[&args, more].concat(), lines)
+        run_with_input(&home, &[&args, more].concat(), lines)
     };
     learn("ann", &[], "\ndocker service ps web\n\n");
     learn("bob", &[], "\n");
     let ann = learn("ann", &[], "");
     assert!(ann.contains("Step 2 of 8"), "{ann}");
-    let kept = std::fs::read_to_string(of("ann")).expect("the item exists");
-    let anew = learn("ann", &["--anew"], "\n");
-    assert!(anew.contains("ann.rec. This attempt is recorded in") && anew.contains("Step 1 of 8"), "{anew}");
-    assert_eq!(std::fs::read_to_string(of("ann")).expect("the item exists"), kept);
-    assert!(Path::new(&of("ann-2")).exists());
+    let kept = std::fs::read_to_string(recording_path("ann")).expect("the item exists");
+    let restarted = learn("ann", &["--anew"], "\n");
+    assert!(
+        restarted.contains("ann.rec. This attempt is recorded in") && restarted.contains("Step 1 of 8"),
+        "{restarted}"
+    );
+    assert_eq!(std::fs::read_to_string(recording_path("ann")).expect("the item exists"), kept);
+    assert!(Path::new(&recording_path("ann-2")).exists());
 }

@@ -2,54 +2,55 @@
 //!
 //! Allocation and gossip rules also have unit tests in `swarm::allocator`, `swarm::network` and `swarm::networkdb`.
 
-use crate::support::lab::Lab;
+use crate::support::cluster::TestCluster;
 use swarmlab::engine::Duration;
 use swarmlab::observe::reach::resolve;
 use swarmlab::swarm::object::Attachment;
 use swarmlab::swarm::world::{DataCentre, Host};
 
-fn host<'a>(lab: &'a Lab, name: &str) -> &'a Host {
+fn host<'a>(lab: &'a TestCluster, name: &str) -> &'a Host {
     let world = lab.session.world();
     world.host(world.host_named(name).expect("the host exists"))
 }
 
-fn show(places: &[Attachment]) -> Vec<String> {
-    let place = |place: &Attachment| format!("{} {}", place.network.name(), place.cidr().unwrap_or_default());
-    places.iter().map(place).collect()
+fn format_attachments(attachments: &[Attachment]) -> Vec<String> {
+    let attachment =
+        |attachment: &Attachment| format!("{} {}", attachment.network.name(), attachment.cidr().unwrap_or_default());
+    attachments.iter().map(attachment).collect()
 }
 
 /// A node's load balancer attachments, as stored by manager m1.
-fn balancers(lab: &Lab, node: &str) -> Vec<String> {
+fn balancers(lab: &TestCluster, node: &str) -> Vec<String> {
     let id = host(lab, node).disk.node.as_ref().expect("the host is a node").id;
     let state = &host(lab, "m1").manager.as_ref().expect("the host is a manager").state;
-    show(&state.nodes.values().find(|node| node.id == id).expect("the node is in the store").attachments)
+    format_attachments(&state.nodes.values().find(|node| node.id == id).expect("the node is in the store").attachments)
 }
 
-fn subnet(lab: &mut Lab, host: &str, network: &str) -> String {
+fn subnet(lab: &mut TestCluster, host: &str, network: &str) -> String {
     let format = "{{range .IPAM.Config}}{{.Subnet}} {{.Gateway}} {{end}}";
     lab.ok(host, &format!("docker network inspect -f '{format}' {network}")).trim().to_owned()
 }
 
-fn ports(lab: &mut Lab, service: &str) -> Vec<String> {
+fn ports(lab: &mut TestCluster, service: &str) -> Vec<String> {
     let format = "{{range .Endpoint.Ports}}{{.PublishedPort}}:{{.TargetPort}} {{end}}";
     let out = lab.ok("m1", &format!("docker service inspect -f '{format}' {service}"));
     out.split_whitespace().map(str::to_owned).collect()
 }
 
-fn vips(lab: &mut Lab, service: &str) -> Vec<String> {
+fn vips(lab: &mut TestCluster, service: &str) -> Vec<String> {
     let format = "{{range .Endpoint.VirtualIPs}}{{.Addr}} {{end}}";
     let out = lab.ok("m1", &format!("docker service inspect -f '{format}' {service}"));
     out.split_whitespace().map(str::to_owned).collect()
 }
 
 /// Sends `times` requests in sequence. Returns the task that served each one, or the error.
-fn opened(lab: &mut Lab, url: &str, times: u32) -> Vec<String> {
-    let ran = lab.direct(&format!("open {url} --times {times}"));
-    let whose = |line: &str| match line.rsplit_once('(').filter(|_| line.contains(" from ")) {
+fn request_outcomes(lab: &mut TestCluster, url: &str, times: u32) -> Vec<String> {
+    let result = lab.control(&format!("open {url} --times {times}"));
+    let responder = |line: &str| match line.rsplit_once('(').filter(|_| line.contains(" from ")) {
         Some((_, rest)) => rest.split_once(',').map_or(rest, |(name, _)| name).to_owned(),
         None => line.to_owned(),
     };
-    ran.out.lines().chain(ran.err.lines()).map(whose).collect()
+    result.stdout.lines().chain(result.stderr.lines()).map(responder).collect()
 }
 
 fn seconds(seconds: i64) -> Duration {
@@ -58,7 +59,7 @@ fn seconds(seconds: i64) -> Duration {
 
 #[test]
 fn subnets_come_from_the_default_address_pool() {
-    let mut lab = Lab::of(DataCentre::machines(1, 1));
+    let mut lab = TestCluster::of(DataCentre::machines(1, 1));
     lab.ok("h1", "docker swarm init --default-addr-pool 20.20.0.0/16 --default-addr-pool-mask-length 24");
     lab.ok("h1", "docker network create -d overlay first");
     assert_eq!(subnet(&mut lab, "h1", "ingress"), "20.20.0.0/24 20.20.0.1");
@@ -68,16 +69,16 @@ fn subnets_come_from_the_default_address_pool() {
 /// A /32 subnet has no address left for a service, but is still a valid network.
 #[test]
 fn a_gateway_must_be_in_its_subnet() {
-    let mut lab = Lab::swarm(2, 1, 0);
-    let order = "docker network create -d overlay --subnet 10.77.0.0/24 --gateway 10.78.0.1 outside";
-    lab.no("m1", order, "no matching subnet for gateway 10.78.0.1");
+    let mut lab = TestCluster::swarm(2, 1, 0);
+    let command = "docker network create -d overlay --subnet 10.77.0.0/24 --gateway 10.78.0.1 outside";
+    lab.fails("m1", command, "no matching subnet for gateway 10.78.0.1");
     lab.ok("m1", "docker network create -d overlay --subnet 10.77.0.9/32 one");
     assert_eq!(subnet(&mut lab, "m1", "one"), "10.77.0.9/32 10.77.0.9");
 }
 
 #[test]
 fn vips_follow_the_service_spec() {
-    let mut lab = Lab::swarm(3, 1, 0);
+    let mut lab = TestCluster::swarm(3, 1, 0);
     lab.ok("m1", "docker network create -d overlay a; docker network create -d overlay b");
     lab.ok("m1", "docker service create -d --name web --network a nginx");
     lab.pass(seconds(1));
@@ -96,27 +97,27 @@ fn vips_follow_the_service_spec() {
 /// A new leader restores all existing allocations. The world also checks its address invariants after every event.
 #[test]
 fn allocations_survive_a_leader_change() {
-    let mut lab = Lab::swarm(4, 3, 1);
+    let mut lab = TestCluster::swarm(4, 3, 1);
     lab.ok("m1", "docker network create -d overlay a; docker network create -d overlay b");
     lab.ok("m1", "docker service create -d --name web --replicas 3 --network a nginx");
     lab.pass(seconds(15));
-    let known = [subnet(&mut lab, "m2", "a"), subnet(&mut lab, "m2", "b"), vips(&mut lab, "web").join(" ")];
-    lab.direct("stop m1 daemon");
-    lab.until("raft.leader == 'm2' || raft.leader == 'm3'", 30);
+    let lookups = [subnet(&mut lab, "m2", "a"), subnet(&mut lab, "m2", "b"), vips(&mut lab, "web").join(" ")];
+    lab.control("stop m1 daemon");
+    lab.wait_until("raft.leader == 'm2' || raft.leader == 'm3'", 30);
     lab.pass(seconds(20));
-    lab.direct("boot m1");
+    lab.control("boot m1");
     lab.pass(seconds(20));
     lab.ok("m2", "docker service scale -d web=9");
     lab.ok("m2", "docker network create -d overlay c");
-    lab.until("services['web'].running == 9", 60);
-    assert_eq!([subnet(&mut lab, "m2", "a"), subnet(&mut lab, "m2", "b"), vips(&mut lab, "web").join(" ")], known);
+    lab.wait_until("services['web'].running == 9", 60);
+    assert_eq!([subnet(&mut lab, "m2", "a"), subnet(&mut lab, "m2", "b"), vips(&mut lab, "web").join(" ")], lookups);
     assert_eq!(subnet(&mut lab, "m2", "c"), "10.0.3.0/24 10.0.3.1");
     assert_eq!(lab.session.world().violation(), None);
 }
 
 #[test]
 fn a_node_joins_an_overlay_only_while_it_runs_a_task_there() {
-    let mut lab = Lab::swarm(5, 1, 1);
+    let mut lab = TestCluster::swarm(5, 1, 1);
     lab.ok("m1", "docker network create -d overlay net1");
     assert_eq!(balancers(&lab, "w1"), ["ingress 10.0.0.3/24"]);
     assert!(!lab.ok("w1", "docker network ls").contains("net1"));
@@ -133,7 +134,7 @@ fn a_node_joins_an_overlay_only_while_it_runs_a_task_there() {
 
 #[test]
 fn automatic_published_ports_start_at_30000() {
-    let mut lab = Lab::swarm(6, 1, 0);
+    let mut lab = TestCluster::swarm(6, 1, 0);
     lab.ok("m1", "docker service create -d --name web -p 5005:80 -p 5006:80 -p 80 -p 80 nginx");
     lab.pass(seconds(1));
     assert_eq!(ports(&mut lab, "web"), ["5005:80", "5006:80", "30000:80", "30001:80"]);
@@ -155,15 +156,15 @@ fn automatic_published_ports_start_at_30000() {
         lab.pass(seconds(1));
         assert_eq!(ports(&mut lab, "plain"), ["80:80"]);
     }
-    let order = "docker service update -d --publish-add 81:80 --publish-add 81:20 plain";
-    lab.no("m1", order, "published");
+    let command = "docker service update -d --publish-add 81:80 --publish-add 81:20 plain";
+    lab.fails("m1", command, "published");
 }
 
 #[test]
 fn a_published_port_is_unique_per_protocol() {
-    let mut lab = Lab::swarm(7, 1, 0);
+    let mut lab = TestCluster::swarm(7, 1, 0);
     lab.ok("m1", "docker service create -d --name a -p 8080:80 nginx");
-    lab.no(
+    lab.fails(
         "m1",
         "docker service create -d --name b -p 8080:80 nginx",
         "port '8080' is already in use by service 'a' (",
@@ -173,14 +174,14 @@ fn a_published_port_is_unique_per_protocol() {
 
 #[test]
 fn at_most_one_ingress_network_exists() {
-    let mut lab = Lab::swarm(8, 1, 0);
-    lab.no("m1", "docker network create -d overlay --ingress other", "is already present");
+    let mut lab = TestCluster::swarm(8, 1, 0);
+    lab.fails("m1", "docker network create -d overlay --ingress other", "is already present");
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx");
     lab.begin("m1", "docker network rm ingress");
     lab.answer("m1", "y");
-    let ran = lab.end("m1", seconds(60)).expect("the command finishes");
-    assert!(ran.err.contains("ingress network cannot be removed because service "), "{ran:?}");
-    lab.no(
+    let result = lab.wait_for_exit("m1", seconds(60)).expect("the command finishes");
+    assert!(result.stderr.contains("ingress network cannot be removed because service "), "{result:?}");
+    lab.fails(
         "m1",
         "docker service create -d --name rr --endpoint-mode dnsrr -p 8081:80 nginx",
         "EndpointSpec: port published with ingress mode can't be used with dnsrr mode",
@@ -193,31 +194,31 @@ fn at_most_one_ingress_network_exists() {
     lab.pass(seconds(20));
     lab.begin("m1", "docker network rm ingress");
     lab.answer("m1", "y");
-    let ran = lab.end("m1", seconds(60)).expect("the command finishes");
-    assert_eq!(ran.status, 0, "{ran:?}");
+    let result = lab.wait_for_exit("m1", seconds(60)).expect("the command finishes");
+    assert_eq!(result.status, 0, "{result:?}");
     let missing = "service needs ingress network, but no ingress network is present";
-    lab.no("m1", "docker service create -d --name web -p 8080:80 nginx", missing);
+    lab.fails("m1", "docker service create -d --name web -p 8080:80 nginx", missing);
     lab.ok("m1", "docker service create -d --name plain --endpoint-mode dnsrr nginx");
     // A new ingress network can have any name.
     lab.ok("m1", "docker network create -d overlay --ingress mesh");
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx");
     lab.pass(seconds(15));
-    assert_eq!(opened(&mut lab, "http://m1:8080/", 1), ["web.1 on m1"]);
+    assert_eq!(request_outcomes(&mut lab, "http://m1:8080/", 1), ["web.1 on m1"]);
 }
 
 #[test]
 fn network_names_and_options_are_validated() {
-    let mut lab = Lab::swarm(9, 1, 0);
+    let mut lab = TestCluster::swarm(9, 1, 0);
     let id = lab.ok("m1", "docker network create -d overlay a");
     for driver in ["overlay", "bridge"] {
-        let order = format!("docker network create -d {driver} a");
-        lab.no("m1", &order, "network with name a already exists");
+        let command = format!("docker network create -d {driver} a");
+        lab.fails("m1", &command, "network with name a already exists");
     }
     let prefix = &id[..3];
     lab.ok("m1", &format!("docker network create -d overlay {prefix}"));
     lab.ok("m1", &format!("docker network rm {prefix}"));
     assert_eq!(lab.ok("m1", "docker network ls -q --no-trunc --filter name=a --filter driver=overlay"), id);
-    lab.no(
+    lab.fails(
         "m1",
         "docker network create -d overlay --ipv4=false b",
         "IPv4 cannot be disabled in a Swarm scoped network",
@@ -226,14 +227,14 @@ fn network_names_and_options_are_validated() {
 
 #[test]
 fn standalone_containers_join_only_attachable_overlays() {
-    let mut lab = Lab::swarm(22, 1, 1);
+    let mut lab = TestCluster::swarm(22, 1, 1);
     lab.ok("m1", "docker network create -d overlay closed; docker network create -d overlay --attachable open");
     lab.ok("m1", "docker service create -d --name web --network open --constraint node.hostname==m1 nginx:alpine");
     lab.pass(seconds(10));
-    let no = "failed to set up container networking: Could not attach to network closed: rpc error: code = PermissionDenied desc = network closed not manually attachable";
-    lab.no("w1", "docker run -d --network closed nginx:alpine", no);
-    let ran = lab.run("w1", "docker run -d --name tool --network open --network-alias hammer nginx:alpine");
-    assert_eq!(ran.status, 0, "{ran:?}");
+    let denied = "failed to set up container networking: Could not attach to network closed: rpc error: code = PermissionDenied desc = network closed not manually attachable";
+    lab.fails("w1", "docker run -d --network closed nginx:alpine", denied);
+    let result = lab.run("w1", "docker run -d --name tool --network open --network-alias hammer nginx:alpine");
+    assert_eq!(result.status, 0, "{result:?}");
     lab.pass(Duration::from_millis(250));
     // Names resolve and requests succeed in both directions, across hosts.
     for name in ["tool", "hammer"] {
@@ -241,17 +242,17 @@ fn standalone_containers_join_only_attachable_overlays() {
     }
     assert!(lab.ok("w1", "docker exec tool wget -qO- web").contains("nginx from "));
     assert!(lab.ok("w1", "docker network ls").contains("open"));
-    lab.no("m1", "docker network rm open", "is in use by service ");
+    lab.fails("m1", "docker network rm open", "is in use by service ");
     lab.ok("m1", "docker service rm web");
     lab.pass(seconds(15));
-    lab.no("m1", "docker network rm open", "is in use by task ");
+    lab.fails("m1", "docker network rm open", "is in use by task ");
     // Connect and disconnect a running container.
     assert_eq!(lab.run("w1", "docker run -d --name late nginx:alpine").status, 0);
-    lab.no("w1", "docker network connect closed late", "network closed not manually attachable");
+    lab.fails("w1", "docker network connect closed late", "network closed not manually attachable");
     lab.ok("w1", "docker network connect --alias nail open late");
     assert!(lab.ok("w1", "docker exec tool wget -qO- nail").contains("nginx from "));
     lab.ok("w1", "docker network disconnect open late");
-    assert_eq!(lab.run("w1", "docker exec tool wget -qO- nail").err, "wget: bad address 'nail'\n");
+    assert_eq!(lab.run("w1", "docker exec tool wget -qO- nail").stderr, "wget: bad address 'nail'\n");
     lab.ok("w1", "docker swarm leave");
     assert!(!lab.ok("w1", "docker network ls").contains("open"));
     assert_eq!(lab.ok("w1", "docker inspect -f '{{json .NetworkSettings.Networks}}' tool"), "{}\n");
@@ -259,19 +260,22 @@ fn standalone_containers_join_only_attachable_overlays() {
 
 #[test]
 fn a_static_address_cannot_be_used_twice() {
-    let mut lab = Lab::swarm(23, 1, 0);
+    let mut lab = TestCluster::swarm(23, 1, 0);
     lab.ok("m1", "docker network create -d overlay --attachable --subnet 10.10.9.0/24 open");
     assert_eq!(lab.run("m1", "docker run -d --name first --network open --ip 10.10.9.33 nginx").status, 0);
     let address = "docker inspect -f '{{.NetworkSettings.Networks.open.IPAddress}}' first";
     assert_eq!(lab.ok("m1", address), "10.10.9.33\n");
-    let ran = lab.run("m1", "docker run -d --name second --network open --ip 10.10.9.33 nginx");
-    assert!(ran.err.contains("attaching to network failed, make sure your network options are correct"), "{ran:?}");
-    assert!((20..22).contains(&ran.took.as_secs()), "{:?}", ran.took);
+    let result = lab.run("m1", "docker run -d --name second --network open --ip 10.10.9.33 nginx");
+    assert!(
+        result.stderr.contains("attaching to network failed, make sure your network options are correct"),
+        "{result:?}"
+    );
+    assert!((20..22).contains(&result.took.as_secs()), "{:?}", result.took);
     // A restart keeps the address, and a container that fails to start releases its own.
     lab.ok("m1", "docker restart -t 1 first");
     assert_eq!(lab.ok("m1", address), "10.10.9.33\n");
-    let ran = lab.run("m1", "docker run --network open nginx /no/such");
-    assert_eq!(ran.status, 127, "{ran:?}");
+    let result = lab.run("m1", "docker run --network open nginx /no/such");
+    assert_eq!(result.status, 127, "{result:?}");
     lab.ok("m1", "docker rm -f first second");
     lab.pass(seconds(2));
     lab.ok("m1", "docker network rm open");
@@ -280,7 +284,7 @@ fn a_static_address_cannot_be_used_twice() {
 /// On an internal network, queries are not forwarded.
 #[test]
 fn unknown_names_are_forwarded_upstream() {
-    let mut lab = Lab::swarm(10, 1, 0);
+    let mut lab = TestCluster::swarm(10, 1, 0);
     lab.ok("m1", "docker network create -d overlay open; docker network create -d overlay --internal closed");
     lab.ok("m1", "docker service create -d --name a --network open nginx");
     lab.ok("m1", "docker service create -d --name b --network closed nginx");
@@ -294,170 +298,175 @@ fn unknown_names_are_forwarded_upstream() {
 /// The routing mesh's NAT rule takes precedence over a listener on the host.
 #[test]
 fn an_ingress_port_shadows_a_host_port() {
-    let mut lab = Lab::swarm(11, 1, 1);
+    let mut lab = TestCluster::swarm(11, 1, 1);
     assert_eq!(lab.run("w1", "docker run -d --name own -p 8080:80 httpd").status, 0);
-    assert!(lab.direct("open http://w1:8080/").out.starts_with("httpd from "));
+    assert!(lab.control("open http://w1:8080/").stdout.starts_with("httpd from "));
     lab.ok("m1", "docker service create -d --name web -p 8080:80 --constraint node.hostname==m1 nginx");
-    lab.until("services['web'].running == 1", 30);
+    lab.wait_until("services['web'].running == 1", 30);
     lab.pass(seconds(1));
-    assert_eq!(opened(&mut lab, "http://w1:8080/", 1), ["web.1 on m1"]);
+    assert_eq!(request_outcomes(&mut lab, "http://w1:8080/", 1), ["web.1 on m1"]);
     lab.ok("m1", "docker service rm web");
     lab.pass(seconds(15));
-    assert!(lab.direct("open http://w1:8080/").out.starts_with("httpd from "));
+    assert!(lab.control("open http://w1:8080/").stdout.starts_with("httpd from "));
 }
 
 #[test]
 fn a_task_is_not_discoverable_until_it_is_healthy() {
-    let mut lab = Lab::swarm(12, 1, 1);
+    let mut lab = TestCluster::swarm(12, 1, 1);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name cli --mode global --network app nginx");
-    lab.direct("image nginx healthy_after=20s");
+    lab.control("image nginx healthy_after=20s");
     let check = "--health-cmd 'curl -f localhost' --health-interval 5s --health-start-period 30s";
     lab.ok("m1", &format!("docker service create -d --name web --network app -p 8010:80 {check} nginx"));
     lab.pass(seconds(15));
-    let known = |lab: &Lab| {
+    let lookups = |lab: &TestCluster| {
         ["m1", "w1"].map(|node| {
             let id = host(lab, node).disk.node.as_ref().expect("the host is a node").id;
             resolve(lab.session.world(), &format!("cli.{id}"), "web").expect("the client runs").to_string()
         })
     };
-    assert_eq!(known(&lab), ["NXDOMAIN", "NXDOMAIN"]);
+    assert_eq!(lookups(&lab), ["NXDOMAIN", "NXDOMAIN"]);
     assert!(lab.ok("m1", "docker service ps web").contains("Starting"));
-    assert!(opened(&mut lab, "http://w1:8010/", 1)[0].contains("refused"));
-    lab.until("services['web'].running == 1", 40);
+    assert!(request_outcomes(&mut lab, "http://w1:8010/", 1)[0].contains("refused"));
+    lab.wait_until("services['web'].running == 1", 40);
     // One gossip interval later, every node resolves the name.
     lab.pass(Duration::from_millis(250));
     let vip = vips(&mut lab, "web")[1].replace("/24", "");
-    assert_eq!(known(&lab), [vip.as_str(), vip.as_str()]);
-    assert!(opened(&mut lab, "http://w1:8010/", 1)[0].starts_with("web.1 on "));
+    assert_eq!(lookups(&lab), [vip.as_str(), vip.as_str()]);
+    assert!(request_outcomes(&mut lab, "http://w1:8010/", 1)[0].starts_with("web.1 on "));
 }
 
 /// The output of `why request` without its line breaks.
-fn request_path(lab: &mut Lab) -> String {
-    lab.direct("why request").out.split_whitespace().collect::<Vec<_>>().join(" ")
+fn request_path(lab: &mut TestCluster) -> String {
+    lab.control("why request").stdout.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// A client container calls a service that has one task on each of three nodes.
 #[test]
 fn vips_balance_round_robin_with_snat() {
-    let mut lab = Lab::swarm(13, 1, 2);
+    let mut lab = TestCluster::swarm(13, 1, 2);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --mode global --network app -p 8010:80 nginx:alpine");
     lab.pass(seconds(15));
     lab.ok("m1", "docker service create -d --name cli --mode global --network app nginx:alpine");
     lab.pass(seconds(15));
-    let inside = "docker exec $(docker ps -q --filter name=cli)";
+    let exec = "docker exec $(docker ps -q --filter name=cli)";
     for client in ["m1", "w1"] {
-        let pages: Vec<String> = (0..6).map(|_| lab.ok(client, &format!("{inside} wget -qO- web"))).collect();
-        assert_eq!(pages[..3], pages[3..], "{pages:?}");
-        assert!(pages[0] != pages[1] && pages[1] != pages[2] && pages[2] != pages[0], "{pages:?}");
+        let responses: Vec<String> = (0..6).map(|_| lab.ok(client, &format!("{exec} wget -qO- web"))).collect();
+        assert_eq!(responses[..3], responses[3..], "{responses:?}");
+        assert!(
+            responses[0] != responses[1] && responses[1] != responses[2] && responses[2] != responses[0],
+            "{responses:?}"
+        );
         // Through the VIP, the source is the load balancer of the client's node. A direct connection keeps its source.
-        let place =
-            balancers(&lab, client).into_iter().find(|place| place.starts_with("app ")).expect("the item exists");
-        let balancer = place.trim_start_matches("app ").trim_end_matches("/24").to_owned();
+        let attachment = balancers(&lab, client)
+            .into_iter()
+            .find(|attachment| attachment.starts_with("app "))
+            .expect("the item exists");
+        let balancer = attachment.trim_start_matches("app ").trim_end_matches("/24").to_owned();
         let path = request_path(&mut lab);
         assert!(path.contains(&format!("source IP is {balancer} (SNAT)")), "{path}");
     }
-    lab.ok("m1", &format!("{inside} wget -qO- tasks.web"));
+    lab.ok("m1", &format!("{exec} wget -qO- tasks.web"));
     let format = "{{.NetworkSettings.Networks.app.IPAddress}}";
-    let own = lab.ok("m1", &format!("docker inspect -f '{format}' $(docker ps -q --filter name=cli)"));
-    let told = request_path(&mut lab);
-    assert!(told.ends_with(&format!("source IP is {}", own.trim())), "{told}");
+    let client_ip = lab.ok("m1", &format!("docker inspect -f '{format}' $(docker ps -q --filter name=cli)"));
+    let output = request_path(&mut lab);
+    assert!(output.ends_with(&format!("source IP is {}", client_ip.trim())), "{output}");
     // For an external client, the source is the ingress address of the entry node.
-    lab.direct("open http://w2:8010/");
+    lab.control("open http://w2:8010/");
     assert!(request_path(&mut lab).contains("source IP is 10.0.0.4 (SNAT)"));
 }
 
 /// With port 4789 blocked, a service answers only on the node where it runs.
 #[test]
 fn blocking_vxlan_drops_traffic_to_remote_tasks() {
-    let mut lab = Lab::swarm(14, 1, 1);
+    let mut lab = TestCluster::swarm(14, 1, 1);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --network app --constraint node.hostname==w1 -p 8080:80 nginx");
     lab.ok("m1", "docker service create -d --name cli --network app --constraint node.hostname==m1 nginx");
     lab.pass(seconds(15));
-    lab.direct("block w1 4789");
+    lab.control("block w1 4789");
     lab.pass(Duration::from_minutes(2));
     assert!(
-        opened(&mut lab, "http://m1:8080/", 1)[0].contains("timed out"),
+        request_outcomes(&mut lab, "http://m1:8080/", 1)[0].contains("timed out"),
         "{}",
-        lab.direct("open http://m1:8080/").err
+        lab.control("open http://m1:8080/").stderr
     );
-    assert_eq!(opened(&mut lab, "http://w1:8080/", 1), ["web.1 on w1"]);
+    assert_eq!(request_outcomes(&mut lab, "http://w1:8080/", 1), ["web.1 on w1"]);
     assert!(!lab.ok("m1", "docker node ls").contains("Down"));
     assert_eq!(resolve(lab.session.world(), "cli.1", "web").as_deref(), Ok("10.0.1.2"));
 }
 
 #[test]
 fn a_node_cut_off_from_gossip_is_dropped_but_keeps_its_stale_view() {
-    let mut lab = Lab::swarm(15, 1, 3);
+    let mut lab = TestCluster::swarm(15, 1, 3);
     lab.ok("m1", "docker service create -d --name web --mode global -p 8080:80 nginx");
     lab.pass(seconds(15));
-    lab.direct("block w1 7946");
+    lab.control("block w1 7946");
     lab.pass(seconds(8));
-    let answered = |lab: &mut Lab, entry: &str| {
-        let mut all = opened(lab, &format!("http://{entry}:8080/"), 8);
+    let backend_count = |lab: &mut TestCluster, entry: &str| {
+        let mut all = request_outcomes(lab, &format!("http://{entry}:8080/"), 8);
         all.sort();
         all.dedup();
         all.len()
     };
-    assert_eq!(answered(&mut lab, "m1"), 3);
-    assert!(!opened(&mut lab, "http://m1:8080/", 6).iter().any(|who| who.ends_with("on w1")));
+    assert_eq!(backend_count(&mut lab, "m1"), 3);
+    assert!(!request_outcomes(&mut lab, "http://m1:8080/", 6).iter().any(|task| task.ends_with("on w1")));
     assert!(!lab.ok("m1", "docker node ls").contains("Down"));
     lab.pass(seconds(12));
-    assert_eq!(answered(&mut lab, "w1"), 4, "w1's stale view is still correct");
-    lab.direct("unblock w1 7946");
+    assert_eq!(backend_count(&mut lab, "w1"), 4, "w1's stale view is still correct");
+    lab.control("unblock w1 7946");
     lab.pass(seconds(12));
-    assert_eq!(answered(&mut lab, "m1"), 4);
+    assert_eq!(backend_count(&mut lab, "m1"), 4);
 }
 
 #[test]
 fn a_node_cut_off_from_the_managers_keeps_serving() {
-    let mut lab = Lab::swarm(16, 1, 2);
-    let rule = "--constraint node.role==worker";
-    lab.ok("m1", &format!("docker service create -d --name web --replicas 2 {rule} -p 8080:80 nginx"));
+    let mut lab = TestCluster::swarm(16, 1, 2);
+    let constraint = "--constraint node.role==worker";
+    lab.ok("m1", &format!("docker service create -d --name web --replicas 2 {constraint} -p 8080:80 nginx"));
     lab.pass(seconds(15));
-    let begun = lab.session.world().now();
-    lab.direct("block w1 2377 out");
-    lab.until("nodes['w1'].status == 'down'", 30);
-    let took = lab.session.world().now() - begun;
+    let start = lab.session.world().now();
+    lab.control("block w1 2377 out");
+    lab.wait_until("nodes['w1'].status == 'down'", 30);
+    let took = lab.session.world().now() - start;
     assert!((seconds(10)..=seconds(16)).contains(&took), "{took}");
     lab.pass(seconds(20));
-    let mut answers = opened(&mut lab, "http://m1:8080/", 3);
+    let mut answers = request_outcomes(&mut lab, "http://m1:8080/", 3);
     answers.sort();
     // Three containers respond: the two desired tasks, and the old one on the node that is Down.
     assert!(
         answers[0].ends_with("on w1") ^ answers[1].ends_with("on w1") ^ answers[2].ends_with("on w1"),
         "{answers:?}"
     );
-    let mut whole = answers.clone();
-    whole.dedup();
-    assert_eq!(whole.len(), 3, "{answers:?}");
-    lab.direct("unblock w1");
+    let mut distinct = answers.clone();
+    distinct.dedup();
+    assert_eq!(distinct.len(), 3, "{answers:?}");
+    lab.control("unblock w1");
     lab.pass(seconds(30));
-    lab.until("nodes['w1'].status == 'ready'", 1);
-    assert!(opened(&mut lab, "http://m1:8080/", 4).iter().all(|who| who.ends_with("on w2")));
+    lab.wait_until("nodes['w1'].status == 'ready'", 1);
+    assert!(request_outcomes(&mut lab, "http://m1:8080/", 4).iter().all(|task| task.ends_with("on w2")));
 }
 
 #[test]
 fn without_quorum_requests_succeed_and_updates_fail() {
-    let mut lab = Lab::swarm(17, 3, 0);
+    let mut lab = TestCluster::swarm(17, 3, 0);
     lab.ok("m1", "docker service create -d --name web --constraint node.hostname==m3 -p 8080:80 nginx");
     lab.pass(seconds(15));
-    lab.direct("kill m1; kill m2");
+    lab.control("kill m1; kill m2");
     let first = lab.run("m3", "docker service scale -d web=3");
     assert!(
-        first.err.contains("context deadline exceeded") || first.err.contains("does not have a leader"),
+        first.stderr.contains("context deadline exceeded") || first.stderr.contains("does not have a leader"),
         "{first:?}"
     );
     lab.pass(seconds(30));
-    lab.no("m3", "docker service scale -d web=3", "does not have a leader");
-    assert_eq!(opened(&mut lab, "http://m3:8080/", 2), ["web.1 on m3", "web.1 on m3"]);
+    lab.fails("m3", "docker service scale -d web=3", "does not have a leader");
+    assert_eq!(request_outcomes(&mut lab, "http://m3:8080/", 2), ["web.1 on m3", "web.1 on m3"]);
 }
 
 #[test]
 fn a_service_scaled_to_zero_refuses_connections_and_leaves_dns() {
-    let mut lab = Lab::swarm(18, 1, 2);
+    let mut lab = TestCluster::swarm(18, 1, 2);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --replicas 3 --network app --stop-signal USR1 -p 8080:80 nginx");
     lab.ok("m1", "docker service create -d --name cli --network app nginx");
@@ -469,63 +478,64 @@ fn a_service_scaled_to_zero_refuses_connections_and_leaves_dns() {
         Ok("10.0.1.2"),
         "the name resolves while tasks stop"
     );
-    assert!(opened(&mut lab, "http://m1:8080/", 1)[0].contains("refused"));
+    assert!(request_outcomes(&mut lab, "http://m1:8080/", 1)[0].contains("refused"));
     lab.pass(seconds(30));
     assert_eq!(resolve(lab.session.world(), "cli.1", "web").as_deref(), Ok("NXDOMAIN"));
-    assert!(opened(&mut lab, "http://m1:8080/", 1)[0].contains("refused"));
+    assert!(request_outcomes(&mut lab, "http://m1:8080/", 1)[0].contains("refused"));
 }
 
 /// No DNS server listens on the simulated hosts, so the resolver falls back to the second server.
 #[test]
 fn dns_falls_back_to_the_next_server() {
-    let mut lab = Lab::swarm(22, 1, 0);
+    let mut lab = TestCluster::swarm(22, 1, 0);
     lab.ok("m1", "docker network create -d overlay --attachable app");
-    let mut ask =
-        |servers: &str| lab.run("m1", &format!("docker run --rm --network app {servers} alpine nslookup nobody")).out;
+    let mut ask = |servers: &str| {
+        lab.run("m1", &format!("docker run --rm --network app {servers} alpine nslookup nobody")).stdout
+    };
     assert!(ask("--dns 10.90.0.11 --dns 9.9.9.9").contains("can't find nobody: NXDOMAIN"));
     assert!(ask("--dns 10.90.0.11").contains("can't find nobody: SERVFAIL"));
 }
 
 #[test]
 fn a_drained_node_still_accepts_ingress_traffic() {
-    let mut lab = Lab::swarm(19, 1, 2);
+    let mut lab = TestCluster::swarm(19, 1, 2);
     lab.ok("m1", "docker service create -d --name web --replicas 3 -p 8080:80 nginx");
     lab.pass(seconds(15));
     lab.ok("m1", "docker node update --availability drain w1");
     lab.pass(seconds(20));
-    let pages = opened(&mut lab, "http://w1:8080/", 6);
-    assert!(pages.iter().all(|who| who.starts_with("web.") && !who.ends_with("on w1")), "{pages:?}");
+    let responses = request_outcomes(&mut lab, "http://w1:8080/", 6);
+    assert!(responses.iter().all(|task| task.starts_with("web.") && !task.ends_with("on w1")), "{responses:?}");
 }
 
 #[test]
 fn overlay_clients_use_the_target_port() {
-    let mut lab = Lab::swarm(20, 1, 0);
+    let mut lab = TestCluster::swarm(20, 1, 0);
     lab.ok("m1", "docker network create -d overlay app");
     lab.ok("m1", "docker service create -d --name web --network app -p 8080:80 nginx:alpine");
     lab.pass(seconds(15));
-    let inside = "docker exec $(docker ps -q --filter name=web)";
-    lab.no("m1", &format!("{inside} curl -s web:8080"), "");
-    assert!(lab.ok("m1", &format!("{inside} curl -s web:80")).contains("nginx from "));
-    let refused = lab.run("m1", &format!("{inside} wget -qO- web:8080"));
-    assert!(refused.err.contains("Connection refused"), "{refused:?}");
+    let exec = "docker exec $(docker ps -q --filter name=web)";
+    lab.fails("m1", &format!("{exec} curl -s web:8080"), "");
+    assert!(lab.ok("m1", &format!("{exec} curl -s web:80")).contains("nginx from "));
+    let refused = lab.run("m1", &format!("{exec} wget -qO- web:8080"));
+    assert!(refused.stderr.contains("Connection refused"), "{refused:?}");
 }
 
 /// A /29 has five usable addresses. The VIP and four tasks take them, leaving none for the nodes' load balancers.
 #[test]
 fn a_small_subnet_runs_out_of_addresses() {
-    let mut lab = Lab::swarm(21, 1, 1);
+    let mut lab = TestCluster::swarm(21, 1, 1);
     lab.ok("m1", "docker network create -d overlay --subnet 10.66.0.0/29 tiny");
     lab.ok("m1", "docker service create -d --name web --replicas 5 --network tiny nginx");
     lab.pass(seconds(25));
-    lab.until(
+    lab.wait_until(
         "tasks.filter(t, t.state == 'new').size() == 1 && tasks.filter(t, t.state == 'preparing').size() == 4",
         1,
     );
     lab.pass(seconds(10));
-    let told = lab.ok("m1", "docker service ps --no-trunc web");
-    assert!(told.contains("node is missing network attachments, ip addresses may be exhausted"), "{told}");
-    lab.until("services['web'].running == 0", 1);
+    let output = lab.ok("m1", "docker service ps --no-trunc web");
+    assert!(output.contains("node is missing network attachments, ip addresses may be exhausted"), "{output}");
+    lab.wait_until("services['web'].running == 0", 1);
     // Two tasks on two nodes fit exactly, and start without waiting for the five-minute retry.
     lab.ok("m1", "docker service scale -d web=2");
-    lab.until("services['web'].running == 2", 60);
+    lab.wait_until("services['web'].running == 2", 60);
 }

@@ -1,12 +1,12 @@
 //! The packet-level gossip models converge after events that interrupt a node's announcements.
 
-use crate::support::parsed;
+use crate::support::parse_scenario;
 use swarmlab::scenario::sweep::SeedResult;
 
 /// Every run checks the convergence invariant after two quiet minutes.
 fn assert_converges(scenario: &str) {
     for mode in ["news", "packets"] {
-        let scenario = parsed(&scenario.replace(r#"gossip = "news""#, &format!("gossip = {mode:?}")));
+        let scenario = parse_scenario(&scenario.replace(r#"gossip = "news""#, &format!("gossip = {mode:?}")));
         for seed in 1..=4 {
             let result = SeedResult::of(&scenario, seed);
             assert!(result.faults.is_empty(), "{mode}, seed {seed}: {:?}", result.faults);

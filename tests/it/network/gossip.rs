@@ -6,7 +6,7 @@ use swarmlab::Lab;
 use swarmlab::engine::Seed;
 use swarmlab::swarm::network::balancer::Balancer;
 use swarmlab::swarm::network::record::Endpoint;
-use swarmlab::swarm::network::view::Known;
+use swarmlab::swarm::network::view::NetworkView;
 use swarmlab::swarm::world::Host;
 
 const SMALL: usize = 9;
@@ -64,7 +64,7 @@ impl Swarm {
     }
 }
 
-fn app(host: &Host) -> Option<&Known> {
+fn app(host: &Host) -> Option<&NetworkView> {
     host.network.networks().find(|known| &**known.network.name() == "app")
 }
 
@@ -131,13 +131,13 @@ fn nodes_that_share_tables_keep_their_own_round_robin_position() {
 #[test]
 fn views_converge_and_are_shared_again_after_overlapping_faults() {
     for seed in 0..u64::from(cases(3)) {
-        let mut draws = Seed(seed).stream("test", &());
+        let mut rng = Seed(seed).stream("test", &());
         let mut swarm = Swarm::new(LARGE, seed);
         let mut lines = vec!["docker service update -d --force --update-parallelism 4 web".to_owned()];
         let mut repairs = Vec::new();
         for number in 1..=8 {
-            let (node, border) = (format!("w{}", 2 * number), 1 + draws.below(LARGE as u64) as usize);
-            let (fault, repair) = match draws.below(8) {
+            let (node, split) = (format!("w{}", 2 * number), 1 + rng.below(LARGE as u64) as usize);
+            let (fault, repair) = match rng.below(8) {
                 0 => (format!("kill {node}"), format!("boot {node}")),
                 1 => (format!("stop {node}"), format!("boot {node}")),
                 2 => (format!("pause {node}"), format!("resume {node}")),
@@ -147,11 +147,11 @@ fn views_converge_and_are_shared_again_after_overlapping_faults() {
                     format!("docker node update --availability drain {node}"),
                     format!("docker node update --availability active {node}"),
                 ),
-                _ => (format!("partition {} | m1 {}", workers(1..=border), workers(border + 1..=LARGE)), "heal".into()),
+                _ => (format!("partition {} | m1 {}", workers(1..=split), workers(split + 1..=LARGE)), "heal".into()),
             };
-            lines.push(format!("{fault}; wait {}ms", 1 + draws.below(5_000)));
-            repairs.push(format!("{repair}; wait {}ms", 1 + draws.below(1_000)));
-            if draws.chance(1, 3) {
+            lines.push(format!("{fault}; wait {}ms", 1 + rng.below(5_000)));
+            repairs.push(format!("{repair}; wait {}ms", 1 + rng.below(1_000)));
+            if rng.chance(1, 3) {
                 lines.push(repairs.remove(0));
             }
         }

@@ -4,7 +4,7 @@
 //! Commands that change state run at their recorded times, and must match in output, status and approximate duration.
 //! Each polled table must appear within [`TOLERANCE`] of its recorded time, with IDs and ages masked.
 
-use crate::support::lab::{Lab, Ran, cells};
+use crate::support::cluster::{LineResult, TestCluster, cells};
 use crate::support::{compiled, sample};
 use std::collections::BTreeMap;
 use swarmlab::engine::{Duration, Time};
@@ -54,17 +54,17 @@ fn rows(text: &str) -> Vec<Row> {
 
 impl Row {
     /// Whether the command is a read-only listing whose output changes over time.
-    fn looks(&self) -> bool {
-        ["docker service ps", "docker service ls", "docker ps"].iter().any(|look| self.command.starts_with(look))
+    fn is_poll(&self) -> bool {
+        ["docker service ps", "docker service ls", "docker ps"].iter().any(|prefix| self.command.starts_with(prefix))
     }
 
-    fn meaning(&self) -> Vec<String> {
-        meaning(&self.command, &self.out, &self.err)
+    fn normalised(&self) -> Vec<String> {
+        normalise(&self.command, &self.out, &self.err)
     }
 }
 
 /// Replaces IDs and ages with placeholders.
-fn plain(text: &str) -> String {
+fn mask(text: &str) -> String {
     let patterns = [
         (r"\b[0-9a-f]{64}\b", "ID"),
         (r"\b[0-9a-z]{25}\b", "ID"),
@@ -78,14 +78,15 @@ fn plain(text: &str) -> String {
 
 /// Normalises output for comparison. Table rows lose their IDs, ages, slots and nodes, and are sorted. In other text,
 /// IDs and ages are masked.
-fn meaning(command: &str, out: &[String], err: &[String]) -> Vec<String> {
-    let mut said: Vec<String> = err.iter().map(|line| plain(line.trim_end())).filter(|line| !line.is_empty()).collect();
+fn normalise(command: &str, out: &[String], err: &[String]) -> Vec<String> {
+    let mut normalised: Vec<String> =
+        err.iter().map(|line| mask(line.trim_end())).filter(|line| !line.is_empty()).collect();
     let is_table = out.first().is_some_and(|line| line.starts_with("ID ") || line.starts_with("CONTAINER ID "));
     if !is_table {
         // Container names include the slot and the task ID.
         let names = compiled(r"\b(\w+)\.\d\.ID");
-        said.extend(out.iter().map(|line| names.replace_all(&plain(line.trim_end()), "$1.N").into_owned()));
-        return said;
+        normalised.extend(out.iter().map(|line| names.replace_all(&mask(line.trim_end()), "$1.N").into_owned()));
+        return normalised;
     }
     let rows = cells(out);
     let header = rows[0].clone();
@@ -103,39 +104,39 @@ fn meaning(command: &str, out: &[String], err: &[String]) -> Vec<String> {
                     "NAMES" => service(cell),
                     "NODE" => (if cell.is_empty() { "nowhere" } else { "somewhere" }).into(),
                     "CURRENT STATE" => service(cell).split(' ').next().unwrap_or_default().to_owned(),
-                    _ => plain(cell),
+                    _ => mask(cell),
                 })
             });
             cells.collect::<Vec<_>>().join(" | ")
         })
         .collect();
     lines.sort();
-    said.push(header.join(" | "));
-    said.extend(lines);
-    said
+    normalised.push(header.join(" | "));
+    normalised.extend(lines);
+    normalised
 }
 
 struct Replay {
-    lab: Lab,
+    lab: TestCluster,
     seed: u64,
     /// The simulated time, in seconds, at which the recording's clock is zero.
     origin: f64,
 }
 
-fn seconds(lab: &Lab) -> f64 {
+fn seconds(lab: &TestCluster) -> f64 {
     (lab.session.world().now() - Time::ZERO).as_millis() as f64 / 1000.0
 }
 
-fn pass_until(lab: &mut Lab, moment: f64) {
-    let left = moment - seconds(lab);
-    if left > 0.0 {
-        lab.pass(Duration::from_millis((left * 1000.0) as i64));
+fn advance_to(lab: &mut TestCluster, moment: f64) {
+    let remaining = moment - seconds(lab);
+    if remaining > 0.0 {
+        lab.pass(Duration::from_millis((remaining * 1000.0) as i64));
     }
 }
 
-fn said(ran: &Ran) -> (Vec<String>, Vec<String>) {
+fn output_lines(result: &LineResult) -> (Vec<String>, Vec<String>) {
     let lines = |text: &str| text.trim_end().lines().map(str::to_owned).collect();
-    (lines(&ran.out), lines(&ran.err))
+    (lines(&result.stdout), lines(&result.stderr))
 }
 
 impl Replay {
@@ -144,11 +145,11 @@ impl Replay {
         let mut hosts = vec![HostSpec::new("solo", Some(Role::Manager))];
         hosts.extend(workers.iter().map(|name| HostSpec::new(*name, Some(Role::Worker))));
         let names = hosts.iter().map(|host| host.name.clone()).collect::<Vec<_>>().join(",");
-        let mut lab = Lab::of(DataCentre::of(seed, hosts));
-        lab.direct("registry down");
+        let mut lab = TestCluster::of(DataCentre::of(seed, hosts));
+        lab.control("registry down");
         for tag in ["1.0", "2.0"] {
-            let ran = lab.direct(&format!("image diamol/ch12-timecheck:{tag} preloaded={names}"));
-            assert_eq!((ran.err.as_str(), ran.status), ("", 0));
+            let result = lab.control(&format!("image diamol/ch12-timecheck:{tag} preloaded={names}"));
+            assert_eq!((result.stderr.as_str(), result.status), ("", 0));
         }
         Self { lab, seed, origin: 0.0 }
     }
@@ -158,51 +159,51 @@ impl Replay {
         self.origin = seconds(&self.lab) - rows[0].at;
         let mut at = 0;
         while at < rows.len() {
-            let looks = rows[at..].iter().take_while(|row| row.looks()).count();
-            if looks == 0 {
-                self.act(&rows[at]);
+            let polls = rows[at..].iter().take_while(|row| row.is_poll()).count();
+            if polls == 0 {
+                self.run_command(&rows[at]);
                 at += 1;
             } else {
-                self.look(&rows[at..at + looks]);
-                at += looks;
+                self.poll(&rows[at..at + polls]);
+                at += polls;
             }
         }
     }
 
-    fn act(&mut self, row: &Row) {
-        pass_until(&mut self.lab, self.origin + row.at);
-        let ran = self.lab.run("solo", &row.command);
-        let (out, err) = said(&ran);
+    fn run_command(&mut self, row: &Row) {
+        advance_to(&mut self.lab, self.origin + row.at);
+        let result = self.lab.run("solo", &row.command);
+        let (out, err) = output_lines(&result);
         let seed = self.seed;
-        assert_eq!(meaning(&row.command, &out, &err), row.meaning(), "seed {seed}: {}", row.command);
-        assert_eq!(ran.status, row.status, "seed {seed}: {}", row.command);
-        let took = ran.took.as_millis() as f64 / 1000.0;
+        assert_eq!(normalise(&row.command, &out, &err), row.normalised(), "seed {seed}: {}", row.command);
+        assert_eq!(result.status, row.status, "seed {seed}: {}", row.command);
+        let took = result.took.as_millis() as f64 / 1000.0;
         assert!((took - row.took).abs() <= TOLERANCE, "seed {seed}: {} took {took} s, not {} s", row.command, row.took);
     }
 
     /// Polls each command in a copy of the cluster, and expects each recorded table near its recorded time.
-    fn look(&self, rows: &[Row]) {
+    fn poll(&self, rows: &[Row]) {
         let mut seen: BTreeMap<&str, Vec<(f64, Vec<String>)>> =
             rows.iter().map(|row| (row.command.as_str(), Vec::new())).collect();
         for (command, seen) in &mut seen {
             let mut lab = self.lab.clone();
             for row in rows.iter().filter(|row| row.command == **command) {
-                pass_until(&mut lab, self.origin + row.at - TOLERANCE);
+                advance_to(&mut lab, self.origin + row.at - TOLERANCE);
                 while seconds(&lab) <= self.origin + row.at + TOLERANCE {
                     let moment = seconds(&lab) - self.origin;
-                    let (out, err) = said(&lab.run("solo", command));
-                    seen.push((moment, meaning(command, &out, &err)));
+                    let (out, err) = output_lines(&lab.run("solo", command));
+                    seen.push((moment, normalise(command, &out, &err)));
                     lab.pass(Duration::from_millis(5));
                 }
             }
         }
         for row in rows {
-            let wanted = row.meaning();
+            let expected = row.normalised();
             let near: Vec<_> =
                 seen[row.command.as_str()].iter().filter(|(at, _)| (at - row.at).abs() <= TOLERANCE).collect();
             assert!(
-                near.iter().any(|(_, table)| *table == wanted),
-                "seed {}: at {} s: {}\nrecorded: {wanted:#?}\nhere: {near:#?}",
+                near.iter().any(|(_, table)| *table == expected),
+                "seed {}: at {} s: {}\nrecorded: {expected:#?}\nhere: {near:#?}",
                 self.seed,
                 row.at,
                 row.command
@@ -263,7 +264,7 @@ fn limits_are_shown_and_refused_as_recorded() {
 #[test]
 fn healthy_containers_cost_no_events() {
     let events = |check: &str| {
-        let mut lab = Lab::swarm(1, 1, 0);
+        let mut lab = TestCluster::swarm(1, 1, 0);
         lab.run("m1", &format!("docker service create -d --name web --replicas 5 {check} nginx; wait 1m"));
         let before = lab.session.world().env.kernel.handled();
         lab.pass(Duration::from_hours(1));
@@ -276,16 +277,16 @@ fn healthy_containers_cost_no_events() {
 /// As observed with Docker 29.7.2.
 #[test]
 fn a_subnet_is_rejected_until_its_previous_network_is_torn_down() {
-    let mut lab = Lab::swarm(1, 1, 0);
+    let mut lab = TestCluster::swarm(1, 1, 0);
     lab.run("m1", "docker network create -d overlay old");
     lab.run("m1", "docker service create -q --name a --network old diamol/ch12-timecheck:1.0");
     lab.run("m1", "docker service rm a; docker network rm old; docker network create -d overlay new");
     lab.run("m1", "docker service create -q -d --name b --network new diamol/ch12-timecheck:1.0");
     lab.pass(Duration::from_secs(1));
-    let tasks = lab.run("m1", "docker service ps --no-trunc b").out;
+    let tasks = lab.run("m1", "docker service ps --no-trunc b").stdout;
     let refused = "Rejected less than a second ago   \"invalid pool request: Pool overlaps with other one on this address space\"";
     assert!(tasks.contains(refused), "{tasks}");
     lab.pass(Duration::from_secs(20));
-    let tasks = lab.run("m1", "docker service ps -f desired-state=running b").out;
+    let tasks = lab.run("m1", "docker service ps -f desired-state=running b").stdout;
     assert!(tasks.contains("Running         Running"), "{tasks}");
 }

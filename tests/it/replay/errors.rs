@@ -3,9 +3,9 @@
 //!
 //! Each command runs in a copy of each prepared cluster until one produces the message. The snapshot records which.
 
-use super::differences::said_now;
-use super::plain::plain;
-use crate::support::lab::{Lab, Ran};
+use super::normalise::mask;
+use super::version_changes::upgrade_error;
+use crate::support::cluster::{LineResult, TestCluster};
 use crate::support::root;
 use regex::Regex;
 use std::collections::BTreeMap;
@@ -38,11 +38,11 @@ const WORKER: Option<Role> = Some(Role::Worker);
 type Hosts = &'static [(&'static str, u8, Option<Role>)];
 
 /// A cluster, its setup commands (one `HOST: COMMANDS` per line), and the hosts on which to try each command.
-struct Situation {
+struct Setup {
     name: &'static str,
     hosts: Hosts,
-    before: &'static str,
-    at: &'static [&'static str],
+    commands: &'static str,
+    try_on: &'static [&'static str],
 }
 
 const TWO: Hosts = &[("solo", 31, MANAGER), ("spare", 32, WORKER), ("extra", 33, None), ("nodaemon", 99, None)];
@@ -55,11 +55,11 @@ const FIVE: Hosts = &[
 ];
 const ONE: Hosts = &[("manager1", 11, MANAGER), ("manager2", 12, None), ("manager3", 13, None)];
 
-const SITUATIONS: &[Situation] = &[
-    Situation {
+const SETUPS: &[Setup] = &[
+    Setup {
         name: "services, networks, secrets, a stack",
         hosts: TWO,
-        before: "solo: docker run --rm diamol/base:latest true; registry down; stop nodaemon daemon
+        commands: "solo: docker run --rm diamol/base:latest true; registry down; stop nodaemon daemon
                  solo: docker service create -d --name web --replicas 2 --publish 8030:80 diamol/ch12-timecheck:1.0
                  solo: docker service create -d --name timecheck diamol/ch12-timecheck:1.0
                  solo: docker service create -d --name glob --mode global diamol/ch12-timecheck:1.0
@@ -71,12 +71,12 @@ const SITUATIONS: &[Situation] = &[
                  solo: docker service create -d --name sec --secret db-pass --config app-config diamol/ch12-timecheck:1.0
                  solo: docker stack deploy -d -c v1.yml iotd; docker secret create iotd_apikey apikey.txt
                  solo: wait 15s",
-        at: &["solo", "spare", "extra", "nodaemon"],
+        try_on: &["solo", "spare", "extra", "nodaemon"],
     },
-    Situation {
+    Setup {
         name: "some of what is named is there",
         hosts: TWO,
-        before: "solo: docker network create -d overlay net1
+        commands: "solo: docker network create -d overlay net1
                  solo: docker service create -d --name x diamol/ch12-timecheck:1.0; docker service create -d --name web diamol/ch12-timecheck:1.0
                  solo: docker service create -d --name p diamol/ch12-timecheck:1.0; docker service create -d --name p2 diamol/ch12-timecheck:1.0
                  solo: docker service create -d --name m1 diamol/ch12-timecheck:1.0; docker service create -d --name m3 diamol/ch12-timecheck:1.0
@@ -86,95 +86,95 @@ const SITUATIONS: &[Situation] = &[
                  solo: docker service create -d --name hostp diamol/ch12-timecheck:1.0; docker service create -d --name hostp2 diamol/ch12-timecheck:1.0
                  solo: docker service create -d --name auto diamol/ch12-timecheck:1.0; docker service create -d --name yyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyy diamol/ch12-timecheck:1.0
                  solo: docker service update -d --publish-add 8021:80 web",
-        at: &["solo"],
+        try_on: &["solo"],
     },
-    Situation {
+    Setup {
         name: "a stack has just been removed",
         hosts: &[("solo", 31, MANAGER)],
-        before: "solo: docker stack deploy -d -c v1.yml iotd; wait 15s; docker stack rm iotd",
-        at: &["solo"],
+        commands: "solo: docker stack deploy -d -c v1.yml iotd; wait 15s; docker stack rm iotd",
+        try_on: &["solo"],
     },
-    Situation {
+    Setup {
         name: "a network has just been removed",
         hosts: &[("solo", 31, MANAGER)],
-        before: "solo: docker pull -q diamol/ch12-timecheck:1.0
+        commands: "solo: docker pull -q diamol/ch12-timecheck:1.0
                  solo: docker network create -d overlay iotd-net; docker service create -q --name a --network iotd-net diamol/ch12-timecheck:1.0
                  solo: docker service rm a; wait 2s; docker network rm iotd-net",
-        at: &["solo"],
+        try_on: &["solo"],
     },
-    Situation {
+    Setup {
         name: "a secret has been rotated",
         hosts: TWO,
-        before: "solo: echo -n one | docker secret create pw-v1 -; echo -n two | docker secret create pw-v2 -
+        commands: "solo: echo -n one | docker secret create pw-v1 -; echo -n two | docker secret create pw-v2 -
                  solo: docker service create -q --name sec --replicas 2 --stop-grace-period 1s --secret source=pw-v1,target=pw diamol/ch12-timecheck:1.0
                  solo: docker service update -q --secret-rm pw-v1 --secret-add source=pw-v2,target=pw sec; docker secret rm pw-v1",
-        at: &["solo"],
+        try_on: &["solo"],
     },
-    Situation {
+    Setup {
         name: "a bad image is rolled out",
         hosts: TWO,
-        before: "solo: image diamol/ch12-timecheck:3.0-bad exits=1 after=1s
+        commands: "solo: image diamol/ch12-timecheck:3.0-bad exits=1 after=1s
                  solo: docker service create -q --name web --replicas 3 --stop-grace-period 1s diamol/ch12-timecheck:1.0",
-        at: &["solo"],
+        try_on: &["solo"],
     },
-    Situation {
+    Setup {
         name: "registries that refuse",
         hosts: TWO,
-        before: "solo: image 10.90.0.1:5000/diamol/ch12-timecheck:9.9 missing
+        commands: "solo: image 10.90.0.1:5000/diamol/ch12-timecheck:9.9 missing
                  solo: image 10.90.0.1:5000/diamol/nosuch:1 missing
                  solo: image 10.90.0.1:5001/nouser/nosuch:1 needs_login",
-        at: &["solo"],
+        try_on: &["solo"],
     },
-    Situation { name: "one manager", hosts: ONE, before: "", at: &["manager1", "manager2", "manager3"] },
-    Situation {
+    Setup { name: "one manager", hosts: ONE, commands: "", try_on: &["manager1", "manager2", "manager3"] },
+    Setup {
         name: "two managers",
         hosts: &[("manager1", 11, MANAGER), ("manager2", 12, MANAGER)],
-        before: "",
-        at: &["manager1"],
+        commands: "",
+        try_on: &["manager1"],
     },
-    Situation {
+    Setup {
         name: "five nodes",
         hosts: FIVE,
-        before: "manager1: docker service create -q --name timecheck --replicas 10 diamol/ch12-timecheck:1.0",
-        at: &["manager1", "worker1"],
+        commands: "manager1: docker service create -q --name timecheck --replicas 10 diamol/ch12-timecheck:1.0",
+        try_on: &["manager1", "worker1"],
     },
-    Situation {
+    Setup {
         name: "two workers are being promoted",
         hosts: FIVE,
-        before: "manager1: docker node promote worker1 worker2",
-        at: &["manager1"],
+        commands: "manager1: docker node promote worker1 worker2",
+        try_on: &["manager1"],
     },
-    Situation {
+    Setup {
         name: "a worker has nearly been promoted",
         hosts: FIVE,
-        before: "manager1: docker node promote worker1; wait 490ms",
-        at: &["worker1"],
+        commands: "manager1: docker node promote worker1; wait 490ms",
+        try_on: &["worker1"],
     },
-    Situation {
+    Setup {
         name: "the leader has demoted itself",
         hosts: FIVE,
-        before: "manager1: docker node demote manager1; wait 100ms",
-        at: &["manager1"],
+        commands: "manager1: docker node demote manager1; wait 100ms",
+        try_on: &["manager1"],
     },
-    Situation {
+    Setup {
         name: "one of three managers is down",
         hosts: FIVE,
-        before: "manager1: kill manager2 daemon; wait 20s",
-        at: &["manager1", "manager2"],
+        commands: "manager1: kill manager2 daemon; wait 20s",
+        try_on: &["manager1", "manager2"],
     },
-    Situation {
+    Setup {
         name: "two of three managers have just died",
         hosts: FIVE,
-        before: "manager1: docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0
+        commands: "manager1: docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0
                  manager3: kill manager1 daemon; kill manager2 daemon",
-        at: &["manager3"],
+        try_on: &["manager3"],
     },
-    Situation {
+    Setup {
         name: "the quorum has been lost for a minute",
         hosts: FIVE,
-        before: "manager1: docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0
+        commands: "manager1: docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0
                  manager3: kill manager1 daemon; kill manager2 daemon; wait 60s",
-        at: &["manager3"],
+        try_on: &["manager3"],
     },
 ];
 
@@ -183,11 +183,11 @@ fn reasons() -> Vec<(String, String)> {
     let known = std::fs::read_to_string(root().join("tests/recordings/not-reproduced.txt")).expect("the file exists");
     let lines = known.lines().filter(|line| !line.starts_with('#'));
     let both = lines.filter_map(|line| line.split_once("  "));
-    both.map(|(part, why)| (part.to_owned(), why.trim().to_owned())).collect()
+    both.map(|(part, reason)| (part.to_owned(), reason.trim().to_owned())).collect()
 }
 
 /// Commands that make tasks fail. Each runs in its own cluster.
-const FAILING: &[(Hosts, &str)] = &[
+const FAILING_TASKS: &[(Hosts, &str)] = &[
     (TWO, "docker service create -d --name t --oom-score-adj 2000 diamol/ch12-timecheck:1.0"),
     (TWO, "docker service create -d --name t --memory-swappiness 200 diamol/ch12-timecheck:1.0"),
     (
@@ -244,49 +244,49 @@ const FAILING: &[(Hosts, &str)] = &[
 ];
 
 /// The list masks join tokens, so this returns one with a wrong secret, one with a wrong CA digest, and the valid one.
-fn tokens(lab: &mut Lab, host: &str) -> Vec<String> {
-    let right = lab.run(host, "docker swarm join-token -q worker").out.trim().to_owned();
-    if right.is_empty() {
+fn tokens(lab: &mut TestCluster, host: &str) -> Vec<String> {
+    let valid = lab.run(host, "docker swarm join-token -q worker").stdout.trim().to_owned();
+    if valid.is_empty() {
         return vec!["SWMTKN-1-none".into()];
     }
-    let changed = |place: usize| {
-        let mut token = right.clone();
-        let other = if token.as_bytes()[place] == b'a' { "b" } else { "a" };
-        token.replace_range(place..=place, other);
+    let changed = |index: usize| {
+        let mut token = valid.clone();
+        let other = if token.as_bytes()[index] == b'a' { "b" } else { "a" };
+        token.replace_range(index..=index, other);
         token
     };
-    vec![changed(right.len() - 1), changed("SWMTKN-1-".len() + 48), right]
+    vec![changed(valid.len() - 1), changed("SWMTKN-1-".len() + 48), valid]
 }
 
 struct Prepared {
     name: &'static str,
-    lab: Lab,
-    at: &'static [&'static str],
+    lab: TestCluster,
+    try_on: &'static [&'static str],
     tokens: Vec<String>,
 }
 
-fn prepare(situation: &Situation) -> Prepared {
+fn prepare(setup: &Setup) -> Prepared {
     let host = |&(name, last, role): &(&str, u8, Option<Role>)| HostSpec {
         address: Some([10, 90, 0, last].into()),
         ..HostSpec::new(name, role)
     };
-    let mut lab = Lab::of(DataCentre::of(29, situation.hosts.iter().map(host).collect()));
+    let mut lab = TestCluster::of(DataCentre::of(29, setup.hosts.iter().map(host).collect()));
     lab.session.put_file("/lab/log", b"");
-    let first = situation.hosts[0].0;
+    let first = setup.hosts[0].0;
     for (name, text) in FILES {
         lab.run(first, &format!("cat > {name} <<'EOF'\n{text}EOF"));
     }
     lab.run(first, "docker version > /dev/null; wait 2s");
     let tokens = tokens(&mut lab, first);
-    for line in situation.before.lines() {
+    for line in setup.commands.lines() {
         let (host, line) = line.trim().split_once(": ").expect("a host and its lines");
         lab.run(host, line);
     }
-    Prepared { name: situation.name, lab, at: situation.at, tokens }
+    Prepared { name: setup.name, lab, try_on: setup.try_on, tokens }
 }
 
 /// Parses an error list into pairs of example command and message.
-fn listed(list: &str) -> Vec<(String, String)> {
+fn parse_error_list(list: &str) -> Vec<(String, String)> {
     let mut all: Vec<(String, String)> = Vec::new();
     let mut open = false;
     for line in list.lines() {
@@ -307,7 +307,7 @@ fn listed(list: &str) -> Vec<(String, String)> {
 }
 
 /// Normalises a message for comparison.
-fn compared(text: &str) -> String {
+fn normalise(text: &str) -> String {
     // Socket and file paths are specific to the recording setup.
     static SOCKET: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"/(?:SOCK|var/lib/lab)/\w+/docker\.sock").expect("a pattern"));
@@ -316,33 +316,33 @@ fn compared(text: &str) -> String {
     let text = text.replace("<ID>", "<id>").replace("<TOKEN>", "<token>");
     let text =
         SOCKET.replace_all(&text, "/var/run/docker.sock").replace("/SOCK/", "/lab/").replace("/var/lib/lab/", "/lab/");
-    let text = plain(&ADDRESS.replace_all(&text.replace("<IP>:2377", "<address>"), "<address>"));
+    let text = mask(&ADDRESS.replace_all(&text.replace("<IP>:2377", "<address>"), "<address>"));
     text.replace("<base64>", "<id>").replace("<hex>", "<id>").lines().map(str::trim_end).collect::<Vec<_>>().join("\n")
 }
 
-fn run(prepared: &Prepared, host: &str, command: &str) -> Option<Ran> {
+fn run(prepared: &Prepared, host: &str, command: &str) -> Option<LineResult> {
     let mut lab = prepared.lab.clone();
     lab.session.type_lines(lab.terminal(host), command).ok()?;
-    lab.end(host, Duration::from_secs(90))
+    lab.wait_for_exit(host, Duration::from_secs(90))
 }
 
 /// Returns the setup in which `command` prints `text`, or else the closest message that it printed.
-fn found(prepared: &[Prepared], command: &str, text: &str) -> Result<String, String> {
+fn reproduce(prepared: &[Prepared], command: &str, text: &str) -> Result<String, String> {
     let mut nearest = (0, String::new());
     for prepared in prepared {
-        for host in prepared.at {
+        for host in prepared.try_on {
             let tokens: &[String] = if command.contains("<TOKEN>") { &prepared.tokens } else { &prepared.tokens[..1] };
             for token in tokens {
                 let line =
                     command.replace("<TOKEN>", token).replace("/SOCK/", "/lab/").replace("/var/lib/lab/", "/lab/");
-                let Some(ran) = run(prepared, host, &line) else { continue };
-                let said = compared(&ran.err);
-                if said == text {
+                let Some(result) = run(prepared, host, &line) else { continue };
+                let message = normalise(&result.stderr);
+                if message == text {
                     return Ok(format!("{}, at {host}", prepared.name));
                 }
-                let common = said.bytes().zip(text.bytes()).take_while(|(a, b)| a == b).count();
+                let common = message.bytes().zip(text.bytes()).take_while(|(a, b)| a == b).count();
                 if common > nearest.0 || nearest.1.is_empty() {
-                    nearest = (common, said);
+                    nearest = (common, message);
                 }
             }
         }
@@ -353,21 +353,21 @@ fn found(prepared: &[Prepared], command: &str, text: &str) -> Result<String, Str
 #[test]
 fn every_recorded_error_is_reproduced_or_excused() {
     let prepared: Vec<Prepared> = std::thread::scope(|scope| {
-        let threads: Vec<_> = SITUATIONS.iter().map(|situation| scope.spawn(|| prepare(situation))).collect();
+        let threads: Vec<_> = SETUPS.iter().map(|setup| scope.spawn(|| prepare(setup))).collect();
         threads.into_iter().map(|thread| thread.join().expect("the setup succeeds")).collect()
     });
     let newer: Vec<(String, String)> =
-        listed(NEWER).into_iter().map(|(command, text)| (command, compared(&text))).collect();
+        parse_error_list(NEWER).into_iter().map(|(command, text)| (command, normalise(&text))).collect();
     // Keep only the older messages that the newer list lacks, even after rewording.
-    let older = listed(OLDER).into_iter().filter_map(|(command, text)| {
-        let now = compared(&said_now(&command, &text));
+    let older = parse_error_list(OLDER).into_iter().filter_map(|(command, text)| {
+        let now = normalise(&upgrade_error(&command, &text));
         let known = newer.iter().any(|(_, text)| text.starts_with(now.as_str()) || text.ends_with(now.as_str()));
         (!known).then_some((command, now))
     });
     let all: Vec<(String, String)> = newer.iter().cloned().chain(older).collect();
     let results: Vec<Result<String, String>> = std::thread::scope(|scope| {
         let half = |of: &[(String, String)]| -> Vec<_> {
-            of.iter().map(|(command, text)| found(&prepared, command, text)).collect()
+            of.iter().map(|(command, text)| reproduce(&prepared, command, text)).collect()
         };
         let (one, two) = all.split_at(all.len() / 2);
         let first = scope.spawn(move || half(one));
@@ -376,27 +376,27 @@ fn every_recorded_error_is_reproduced_or_excused() {
     });
     let reasons = reasons();
     let mut by: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    let mut brought = 0;
+    let mut reproduced = 0;
     for ((command, text), result) in all.iter().zip(&results) {
         let first = text.lines().next().unwrap_or_default();
         let known = reasons.iter().find(|known| text.contains(&known.0)).map(|known| &known.1);
         match (result, known) {
-            (Ok(situation), _) => {
-                brought += 1;
-                by.entry(situation).or_default().push(format!("{command}\n    {first}"));
+            (Ok(setup), _) => {
+                reproduced += 1;
+                by.entry(setup).or_default().push(format!("{command}\n    {first}"));
             }
             (Err(_), Some(reason)) => {
                 by.entry("NOT REPRODUCED").or_default().push(format!("{command}\n    {first}\n    {reason}"))
             }
-            (Err(said), None) => by
+            (Err(message), None) => by
                 .entry("WITHOUT A REASON")
                 .or_default()
-                .push(format!("{command}\n--- listed\n{text}\n--- here\n{said}")),
+                .push(format!("{command}\n--- listed\n{text}\n--- here\n{message}")),
         }
     }
-    let mut text = format!("{brought} of {} messages are reproduced by their example commands\n", all.len());
-    for (situation, texts) in by {
-        let _ = write!(text, "\n# {situation}\n\n{}\n", texts.join("\n"));
+    let mut text = format!("{reproduced} of {} messages are reproduced by their example commands\n", all.len());
+    for (setup, texts) in by {
+        let _ = write!(text, "\n# {setup}\n\n{}\n", texts.join("\n"));
     }
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path("../../../snapshots");
@@ -407,15 +407,15 @@ fn every_recorded_error_is_reproduced_or_excused() {
 }
 
 /// The errors of the tasks of service `t`, with and without truncation.
-fn errors_of_tasks(hosts: Hosts, lines: &str) -> Vec<String> {
-    let mut lab = prepare(&Situation { name: "", hosts, before: "", at: &[] }).lab;
+fn task_errors(hosts: Hosts, lines: &str) -> Vec<String> {
+    let mut lab = prepare(&Setup { name: "", hosts, commands: "", try_on: &[] }).lab;
     let first = hosts[0].0;
     lab.run(first, lines);
     lab.run(first, "wait 4s");
     let mut seen = Vec::new();
     for flag in ["--no-trunc", ""] {
-        let ran = lab.run(first, &format!("docker service ps {flag} --format '{{{{.Error}}}}' t"));
-        seen.extend(ran.out.lines().map(compared));
+        let result = lab.run(first, &format!("docker service ps {flag} --format '{{{{.Error}}}}' t"));
+        seen.extend(result.stdout.lines().map(normalise));
     }
     seen
 }
@@ -423,22 +423,22 @@ fn errors_of_tasks(hosts: Hosts, lines: &str) -> Vec<String> {
 #[test]
 fn every_recorded_task_error_is_reproduced_or_excused() {
     let seen: Vec<Vec<String>> = std::thread::scope(|scope| {
-        let spawn = |&(hosts, lines): &(Hosts, &'static str)| scope.spawn(move || errors_of_tasks(hosts, lines));
-        let threads: Vec<_> = FAILING.iter().map(spawn).collect();
+        let spawn = |&(hosts, lines): &(Hosts, &'static str)| scope.spawn(move || task_errors(hosts, lines));
+        let threads: Vec<_> = FAILING_TASKS.iter().map(spawn).collect();
         threads.into_iter().map(|thread| thread.join().expect("its tasks fail")).collect()
     });
-    let (_, listed) = NEWER.split_once("\n# Error texts of tasks").expect("the section exists");
+    let (_, parse_error_list) = NEWER.split_once("\n# Error texts of tasks").expect("the section exists");
     let reasons = reasons();
     let mut text = String::new();
-    for line in listed.lines().filter_map(|line| line.strip_prefix("- ")) {
+    for line in parse_error_list.lines().filter_map(|line| line.strip_prefix("- ")) {
         let (_, error) = line.split_once('`').expect("a text");
         let error = error.trim_end_matches('`');
-        let said = format!("\"{}\"", compared(error));
-        let cut = |seen: &String| error.ends_with('…') && seen.starts_with(said.trim_end_matches('"'));
-        let by = seen.iter().position(|seen| seen.iter().any(|seen| *seen == said || cut(seen)));
+        let message = format!("\"{}\"", normalise(error));
+        let matches_truncated = |seen: &String| error.ends_with('…') && seen.starts_with(message.trim_end_matches('"'));
+        let by = seen.iter().position(|seen| seen.iter().any(|seen| *seen == message || matches_truncated(seen)));
         let known = reasons.iter().find(|known| error.contains(&known.0)).map(|known| known.1.as_str());
-        let how = by.map(|by| FAILING[by].1).or(known).unwrap_or("WITHOUT A REASON");
-        let _ = writeln!(text, "{error}\n    {how}");
+        let command = by.map(|by| FAILING_TASKS[by].1).or(known).unwrap_or("WITHOUT A REASON");
+        let _ = writeln!(text, "{error}\n    {command}");
     }
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path("../../../snapshots");

@@ -3,10 +3,10 @@
 //!
 //! The results are a snapshot.
 
-use super::plain::{essence, plain};
+use super::cluster::images;
+use super::normalise::{loose_output, mask};
 use super::recording::{Item, Row, read};
-use super::stage::images;
-use crate::support::settings;
+use crate::support::snapshot_settings;
 use std::num::NonZero;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::session::{Session, Stop, TerminalId};
@@ -14,7 +14,7 @@ use swarmlab::swarm::world::{DataCentre, HostSpec};
 
 /// Each command, its spelling in the recording if different, and which occurrence to compare with. `None` means that it
 /// was not recorded.
-const SHEET: &[(&str, &str, Option<usize>)] = &[
+const WORKSHEET: &[(&str, &str, Option<usize>)] = &[
     ("docker info | grep Swarm", "", Some(0)),
     ("docker swarm init", "", Some(0)),
     ("docker swarm join-token worker", "", Some(1)),
@@ -65,29 +65,29 @@ const SHEET: &[(&str, &str, Option<usize>)] = &[
     ),
 ];
 
-struct Desk {
+struct Workstation {
     session: Session,
     pipe: TerminalId,
     /// A TTY with the same width as in the recording.
-    screen: TerminalId,
+    tty: TerminalId,
 }
 
-impl Desk {
+impl Workstation {
     fn new() -> Self {
         let solo =
             HostSpec { address: Some([10, 90, 0, 31].into()), nano_cpus: 2_000_000_000, ..HostSpec::new("solo", None) };
-        let mut centre = DataCentre::of(29, vec![solo]);
-        centre.catalogue = images();
-        let mut session = Session::new(&centre);
+        let mut config = DataCentre::of(29, vec![solo]);
+        config.catalogue = images();
+        let mut session = Session::new(&config);
         let host = session.world().host_named("solo").expect("the host exists");
         let (pipe, screen) = (session.open(host, None), session.open(host, Some(130)));
-        let mut desk = Self { session, pipe, screen };
-        desk.run("registry down", false);
-        desk
+        let mut workstation = Self { session, pipe, tty: screen };
+        workstation.run("registry down", false);
+        workstation
     }
 
     fn run(&mut self, line: &str, screen: bool) -> (i32, String, String) {
-        let terminal = if screen { self.screen } else { self.pipe };
+        let terminal = if screen { self.tty } else { self.pipe };
         self.session.type_lines(terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
         let until = self.session.world().now() + Duration::from_minutes(10);
         assert_eq!(self.session.run_terminal(terminal, until), Stop::Idle, "{line}");
@@ -100,7 +100,7 @@ impl Desk {
 }
 
 /// Renders terminal output and returns the final screen.
-fn shown(text: &str) -> String {
+fn render(text: &str) -> String {
     let (rows, columns) = (NonZero::new(30).expect("rows"), NonZero::new(130).expect("columns"));
     let mut screen = vt100::Parser::new(rows, columns, 0);
     screen.process(text.replace("\r\n", "\n").replace('\n', "\r\n").as_bytes());
@@ -116,50 +116,51 @@ fn the_introductory_lab_runs_line_by_line() {
             Item::Event { .. } => None,
         })
         .collect();
-    let mut desk = Desk::new();
-    let began = desk.session.world().now();
+    let mut workstation = Workstation::new();
+    let start = workstation.session.world().now();
     let mut table = String::new();
-    for &(line, spelled, number) in SHEET {
-        let same = if spelled.is_empty() { line } else { spelled };
-        let twin = number.map(|number| {
-            let mut found = rows.iter().filter(|row| row.line == same);
-            found.nth(number).unwrap_or_else(|| panic!("the recording has no line {number} `{same}`"))
+    for &(line, spelling, number) in WORKSHEET {
+        let recorded_line = if spelling.is_empty() { line } else { spelling };
+        let recorded = number.map(|number| {
+            let mut found = rows.iter().filter(|row| row.line == recorded_line);
+            found.nth(number).unwrap_or_else(|| panic!("the recording has no line {number} `{recorded_line}`"))
         });
-        let Some(twin) = twin else {
-            let (status, out, err) = desk.run(line, false);
+        let Some(recorded) = recorded else {
+            let (status, out, err) = workstation.run(line, false);
             assert_eq!((status, err.as_str()), (0, ""), "{line}");
             assert!(!out.is_empty(), "{line}");
             table += &format!("not recorded    {line}\n");
             continue;
         };
-        let moment = began + Duration::from_millis(twin.at);
-        if moment > desk.session.world().now() {
-            desk.session.run(moment.max(Time::ZERO), |_| true);
+        let moment = start + Duration::from_millis(recorded.at);
+        if moment > workstation.session.world().now() {
+            workstation.session.run(moment.max(Time::ZERO), |_| true);
         }
-        let screen = twin.columns.is_some();
-        let (status, mut out, err) = desk.run(line, screen);
-        let mut theirs = twin.out.clone();
+        let screen = recorded.columns.is_some();
+        let (status, mut out, err) = workstation.run(line, screen);
+        let mut expected = recorded.stdout.clone();
         if screen {
-            (out, theirs) = (shown(&out), shown(&theirs));
+            (out, expected) = (render(&out), render(&expected));
         }
-        let verdict = if (Some(status), plain(&out), plain(&err)) == (twin.status, plain(&theirs), plain(&twin.err)) {
-            "equal"
-        } else if Some(status) == twin.status
-            && essence(&out).is(&essence(&theirs))
-            && essence(&err).is(&essence(&twin.err))
-        {
-            "loose"
-        } else {
-            "differs"
-        };
+        let verdict =
+            if (Some(status), mask(&out), mask(&err)) == (recorded.status, mask(&expected), mask(&recorded.stderr)) {
+                "equal"
+            } else if Some(status) == recorded.status
+                && loose_output(&out).matches(&loose_output(&expected))
+                && loose_output(&err).matches(&loose_output(&recorded.stderr))
+            {
+                "loose"
+            } else {
+                "differs"
+            };
         table += &format!("{verdict:<15} {line}\n");
         if verdict == "differs" {
             println!(
-                "--- {line}\nrecorded ({:?}):\n{theirs}\n2> {}\nhere ({status}):\n{out}\n2> {err}",
-                twin.status, twin.err
+                "--- {line}\nrecorded ({:?}):\n{expected}\n2> {}\nhere ({status}):\n{out}\n2> {err}",
+                recorded.status, recorded.stderr
             );
         }
     }
 
-    settings().bind(|| insta::assert_snapshot!("intro_lab", table));
+    snapshot_settings().bind(|| insta::assert_snapshot!("intro_lab", table));
 }

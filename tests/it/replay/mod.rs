@@ -4,109 +4,110 @@
 //! The match counts and the list of differences are a snapshot. The expected and actual output of each difference is
 //! written to `target/tmp`.
 
+mod cluster;
 mod containers;
-mod differences;
-mod draws;
+mod docker_20;
 mod errors;
+mod fixed_seeds;
 mod intro_lab;
-mod known;
+mod known_differences;
 mod networks_and_secrets;
-mod older;
-mod plain;
-mod play;
+mod normalise;
+mod output;
+mod player;
+mod polling;
 mod quorum;
 mod recording;
-mod said;
-mod stage;
+mod reseeding;
 mod tally;
-mod unsearched;
 mod verbatim;
-mod watch;
+mod version_changes;
 mod worker_failure;
 
-use known::Known;
-use play::Topic;
+use known_differences::KnownDifferences;
+use player::RecordedSession;
 use std::fmt::Write as _;
 use swarmlab::swarm::object::Role;
 
 const MANAGER: Option<Role> = Some(Role::Manager);
 const WORKER: Option<Role> = Some(Role::Worker);
 /// The hosts of the five-node recordings.
-const FIVE: [(&str, u8); 5] = [("manager1", 11), ("manager2", 12), ("manager3", 13), ("worker1", 21), ("worker2", 22)];
+const FIVE_HOSTS: [(&str, u8); 5] =
+    [("manager1", 11), ("manager2", 12), ("manager3", 13), ("worker1", 21), ("worker2", 22)];
 
-const TOPICS: &[Topic] = &[
-    Topic {
+const TOPICS: &[RecordedSession] = &[
+    RecordedSession {
         name: "docker-29/01-lab",
         recording: include_str!("../../recordings/docker-29/01-lab.jsonl"),
         hosts: &[("solo", 31, None)],
         seed: 29,
-        before: "",
+        setup: "",
     },
-    Topic {
+    RecordedSession {
         name: "docker-29/02-multinode",
         recording: include_str!("../../recordings/docker-29/02-multinode.jsonl"),
         hosts: &[
-            (FIVE[0].0, FIVE[0].1, None),
-            (FIVE[1].0, FIVE[1].1, None),
-            (FIVE[2].0, FIVE[2].1, None),
-            (FIVE[3].0, FIVE[3].1, None),
-            (FIVE[4].0, FIVE[4].1, None),
+            (FIVE_HOSTS[0].0, FIVE_HOSTS[0].1, None),
+            (FIVE_HOSTS[1].0, FIVE_HOSTS[1].1, None),
+            (FIVE_HOSTS[2].0, FIVE_HOSTS[2].1, None),
+            (FIVE_HOSTS[3].0, FIVE_HOSTS[3].1, None),
+            (FIVE_HOSTS[4].0, FIVE_HOSTS[4].1, None),
         ],
         seed: 29,
-        before: "",
+        setup: "",
     },
-    Topic {
+    RecordedSession {
         name: "docker-29/03-quorum",
         recording: include_str!("../../recordings/docker-29/03-quorum.jsonl"),
         hosts: &[
-            (FIVE[0].0, FIVE[0].1, MANAGER),
-            (FIVE[1].0, FIVE[1].1, MANAGER),
-            (FIVE[2].0, FIVE[2].1, MANAGER),
-            (FIVE[3].0, FIVE[3].1, WORKER),
-            (FIVE[4].0, FIVE[4].1, WORKER),
+            (FIVE_HOSTS[0].0, FIVE_HOSTS[0].1, MANAGER),
+            (FIVE_HOSTS[1].0, FIVE_HOSTS[1].1, MANAGER),
+            (FIVE_HOSTS[2].0, FIVE_HOSTS[2].1, MANAGER),
+            (FIVE_HOSTS[3].0, FIVE_HOSTS[3].1, WORKER),
+            (FIVE_HOSTS[4].0, FIVE_HOSTS[4].1, WORKER),
             ("extra", 33, None),
         ],
         seed: 1,
         // The recording continues the previous one, in which a worker was partitioned and rejoined.
-        before: "docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0; wait 6s; \
+        setup: "docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0; wait 6s; \
                  partition worker1 | manager1 manager2 manager3 worker2 extra; \
                  wait until nodes['worker1'].status == 'down' for up to 20s; heal; wait 25s",
     },
-    Topic {
+    RecordedSession {
         name: "docker-29/04-updates",
         recording: include_str!("../../recordings/docker-29/04-updates.jsonl"),
         hosts: &[("solo", 34, None)],
         seed: 29,
-        before: "",
+        setup: "",
     },
-    Topic {
+    RecordedSession {
         name: "docker-29/05-errors",
         recording: include_str!("../../recordings/docker-29/05-errors.jsonl"),
         hosts: &[("solo", 31, MANAGER), ("spare", 32, None), ("extra", 33, None), ("nodaemon", 99, None)],
         seed: 29,
-        before: "stop nodaemon daemon",
+        setup: "stop nodaemon daemon",
     },
-    Topic {
+    RecordedSession {
         name: "docker-29/07-secrets-configs",
         recording: include_str!("../../recordings/docker-29/07-secrets-configs.jsonl"),
         hosts: &[("solo", 31, MANAGER), ("spare", 32, WORKER)],
         seed: 29,
-        before: "",
+        setup: "",
     },
-    Topic {
+    RecordedSession {
         name: "docker-29/12-container-actions",
         recording: include_str!("../../recordings/docker-29/12-container-actions.jsonl"),
         hosts: &[("solo", 31, MANAGER), ("spare", 32, WORKER)],
         seed: 29,
-        before: "",
+        setup: "",
     },
-    Topic {
+    RecordedSession {
         name: "docker-29/14-which-side",
         recording: include_str!("../../recordings/docker-29/14-which-side.jsonl"),
         hosts: &[("solo", 31, MANAGER), ("spare", 32, WORKER), ("extra", 33, None), ("nodaemon", 99, None)],
         seed: 29,
         // The recording starts in a swarm that has had five networks, and whose worker has left and rejoined.
-        before: "stop nodaemon daemon; docker network create -d overlay n1; docker network create -d overlay n2; \
+        setup: "stop nodaemon daemon; docker network create -d overlay n1; docker network create -d overlay n2; \
                  docker network create -d overlay n3; docker network create -d overlay n4; docker network create -d overlay n5; \
                  docker network rm n1 n2 n3 n4 n5; on spare; docker swarm leave; on solo; wait 30s; \
                  token=$(docker swarm join-token -q worker); on spare; docker swarm join --token $token 10.90.0.31:2377; \
@@ -118,27 +119,27 @@ const TOPICS: &[Topic] = &[
 #[allow(clippy::disallowed_methods, reason = "recordings are replayed in parallel")]
 fn replayed_output_matches_the_recordings() {
     let topics = || crate::support::sample(TOPICS, 4);
-    let plays: Vec<_> = std::thread::scope(|scope| {
+    let tallies: Vec<_> = std::thread::scope(|scope| {
         let threads: Vec<_> =
-            topics().map(|topic| scope.spawn(|| draws::follow(topic, &recording::read(topic.recording)))).collect();
+            topics().map(|topic| scope.spawn(|| reseeding::replay(topic, &recording::read(topic.recording)))).collect();
         threads.into_iter().map(|thread| thread.join().expect("a recording is played to its end")).collect()
     });
     let mut text = format!("{}\n", tally::HEADING);
     let names: Vec<&str> = topics().map(|topic| topic.name).collect();
-    let mut known = Known::of(&names);
+    let mut known_differences = KnownDifferences::load(&names);
     let mut lists = String::new();
-    let (mut asked, mut equal) = (0, 0);
-    for tally in &plays {
-        let _ = writeln!(text, "{}", tally.line());
-        lists += &known.list(tally);
-        asked += tally.asked();
-        equal += tally.equal();
+    let (mut compared, mut equal) = (0, 0);
+    for tally in &tallies {
+        let _ = writeln!(text, "{}", tally.summary_row());
+        lists += &known_differences.list(tally);
+        compared += tally.total();
+        equal += tally.matched();
         tally.write();
     }
-    let percent = |part: usize| format!("{}.{} %", part * 100 / asked, part * 1000 / asked % 10);
-    let _ = writeln!(text, "{equal} of {asked} compare equal: {}", percent(equal));
+    let percent = |part: usize| format!("{}.{} %", part * 100 / compared, part * 1000 / compared % 10);
+    let _ = writeln!(text, "{equal} of {compared} compare equal: {}", percent(equal));
     if crate::support::full_run() {
-        crate::support::settings().bind(|| insta::assert_snapshot!("recordings-replayed", text + &lists));
+        crate::support::snapshot_settings().bind(|| insta::assert_snapshot!("recordings-replayed", text + &lists));
     }
-    known.check();
+    known_differences.check();
 }

@@ -1,7 +1,7 @@
 //! Runs the network, secret and config commands of recordings docker-29/01, 05 and 07, and compares each exit status
 //! and output.
 
-use crate::support::lab::{Lab, Ran};
+use crate::support::cluster::{LineResult, TestCluster};
 use serde_json::Value;
 use swarmlab::engine::Duration;
 use swarmlab::swarm::object::Role;
@@ -21,7 +21,7 @@ struct Command<'a> {
 }
 
 enum Item<'a> {
-    Direction(&'a str),
+    Setup(&'a str),
     Command(Command<'a>),
 }
 
@@ -36,8 +36,8 @@ fn command(line: &str) -> Option<Command<'_>> {
 fn items(recording: &str) -> Vec<Item<'_>> {
     let mut items = Vec::new();
     for line in recording.lines().filter(|line| !line.starts_with('#')) {
-        if let Some(direction) = line.strip_prefix("* ") {
-            items.push(Item::Direction(direction));
+        if let Some(setup) = line.strip_prefix("* ") {
+            items.push(Item::Setup(setup));
         } else if let Some(command) = command(line) {
             items.push(Item::Command(command));
         } else if let Some(Item::Command(command)) = items.last_mut() {
@@ -48,19 +48,19 @@ fn items(recording: &str) -> Vec<Item<'_>> {
 }
 
 /// The placeholder for a word that looks like an ID.
-fn word(word: &str) -> Option<&'static str> {
-    let digits = word.bytes().filter(u8::is_ascii_digit).count();
-    let small = word.bytes().all(|b| b.is_ascii_digit() || b.is_ascii_lowercase());
-    match word.len() {
-        64 if small => Some("<hex>"),
-        25 if small => Some("<id>"),
-        12 if small && digits > 0 => Some("<id>"),
+fn placeholder(placeholder: &str) -> Option<&'static str> {
+    let digits = placeholder.bytes().filter(u8::is_ascii_digit).count();
+    let lowercase = placeholder.bytes().all(|b| b.is_ascii_digit() || b.is_ascii_lowercase());
+    match placeholder.len() {
+        64 if lowercase => Some("<hex>"),
+        25 if lowercase => Some("<id>"),
+        12 if lowercase && digits > 0 => Some("<id>"),
         _ => None,
     }
 }
 
 /// Masks what varies between runs: IDs, times, ages and column widths.
-fn plain(line: &str) -> String {
+fn mask(line: &str) -> String {
     let mut text = String::new();
     let mut rest = line;
     while let Some(first) = rest.chars().next() {
@@ -69,7 +69,7 @@ fn plain(line: &str) -> String {
             text.push(first);
             rest = &rest[first.len_utf8()..];
         } else {
-            text += word(&rest[..length]).unwrap_or(&rest[..length]);
+            text += placeholder(&rest[..length]).unwrap_or(&rest[..length]);
             rest = &rest[length..];
         }
     }
@@ -87,16 +87,16 @@ fn plain(line: &str) -> String {
 }
 
 /// Masks a JSON value. Containers are keyed by name, because their IDs are random.
-fn plain_json(value: &Value) -> Value {
+fn mask_json(value: &Value) -> Value {
     match value {
         Value::String(text) if text.len() > 19 && text.starts_with("20") && text.contains('T') => "<time>".into(),
-        Value::String(text) => plain(text).into(),
-        Value::Array(all) => all.iter().map(plain_json).collect(),
+        Value::String(text) => mask(text).into(),
+        Value::Array(all) => all.iter().map(mask_json).collect(),
         Value::Object(all) => {
             let entry = |(key, value): (&String, &Value)| {
                 let name = value.get("EndpointID").and(value.get("Name")).and_then(Value::as_str);
-                let key = name.map_or_else(|| key.clone(), plain);
-                let value = if key == "Index" { "<version>".into() } else { plain_json(value) };
+                let key = name.map_or_else(|| key.clone(), mask);
+                let value = if key == "Index" { "<version>".into() } else { mask_json(value) };
                 (key, value)
             };
             Value::Object(all.iter().map(entry).collect())
@@ -106,19 +106,19 @@ fn plain_json(value: &Value) -> Value {
 }
 
 /// Normalises output into text lines and an optional leading JSON array.
-fn said(lines: &[&str]) -> (Vec<String>, Option<Value>) {
+fn normalise(lines: &[&str]) -> (Vec<String>, Option<Value>) {
     let end = lines.iter().position(|line| *line == "]").filter(|_| lines.first() == Some(&"["));
-    let Some(end) = end else { return (kept(lines), None) };
+    let Some(end) = end else { return (masked_lines(lines), None) };
     let json: Value = serde_json::from_str(&lines[..=end].join("\n")).expect("JSON");
     // The order of the top-level keys is compared too.
     let keys = lines[..end].iter().filter(|line| line.starts_with("        \""));
     let mut all: Vec<String> = keys.map(|line| line.split(':').next().unwrap_or_default().to_owned()).collect();
-    all.extend(kept(&lines[end + 1..]));
-    (all, Some(plain_json(&json)))
+    all.extend(masked_lines(&lines[end + 1..]));
+    (all, Some(mask_json(&json)))
 }
 
-fn kept(lines: &[&str]) -> Vec<String> {
-    lines.iter().map(|line| plain(line)).filter(|line| !line.is_empty()).collect()
+fn masked_lines(lines: &[&str]) -> Vec<String> {
+    lines.iter().map(|line| mask(line)).filter(|line| !line.is_empty()).collect()
 }
 
 /// Replays a recording and returns the differences.
@@ -132,36 +132,36 @@ fn play(recording: &str) -> Vec<String> {
     } else {
         vec![host("solo", 31, Role::Manager)]
     };
-    let mut lab = Lab::of(DataCentre::of(0, hosts));
+    let mut lab = TestCluster::of(DataCentre::of(0, hosts));
     lab.session.put_file("/600000", &[b'x'; 600_000]);
     // This folder existed on the recorded hosts.
     lab.session.put_file("/var/lib/lab/log", b"");
     let mut differences = Vec::new();
     for item in items(recording) {
         match item {
-            Item::Direction(line) => {
-                let ran = lab.direct(line);
-                assert_eq!(ran.status, 0, "{line}: {}", ran.err);
+            Item::Setup(line) => {
+                let result = lab.control(line);
+                assert_eq!(result.status, 0, "{line}: {}", result.stderr);
             }
             Item::Command(command) => {
                 lab.begin(command.host, command.line);
-                let Some(ran) = lab.end(command.host, Duration::from_secs(60)) else {
+                let Some(result) = lab.wait_for_exit(command.host, Duration::from_secs(60)) else {
                     lab.interrupt(command.host);
                     differences.push(format!("[{}] {}: it does not end", command.at, command.line));
                     continue;
                 };
-                differences.extend(compare(&command, &ran));
+                differences.extend(compare(&command, &result));
             }
         }
     }
     differences
 }
 
-fn compare(command: &Command, ran: &Ran) -> Option<String> {
-    let errors: Vec<String> = ran.err.lines().map(|line| format!("2> {line}")).collect();
-    let ours: Vec<&str> = ran.out.lines().chain(errors.iter().map(String::as_str)).collect();
-    let (theirs, ours) = (said(&command.text), said(&ours));
-    if theirs == ours && command.status == ran.status {
+fn compare(command: &Command, result: &LineResult) -> Option<String> {
+    let errors: Vec<String> = result.stderr.lines().map(|line| format!("2> {line}")).collect();
+    let actual: Vec<&str> = result.stdout.lines().chain(errors.iter().map(String::as_str)).collect();
+    let (expected, actual) = (normalise(&command.text), normalise(&actual));
+    if expected == actual && command.status == result.status {
         return None;
     }
     let show = |(lines, json): &(Vec<String>, Option<Value>)| match json {
@@ -174,13 +174,13 @@ fn compare(command: &Command, ran: &Ran) -> Option<String> {
         command.host,
         command.line,
         command.status,
-        show(&theirs),
-        ran.status,
-        show(&ours)
+        show(&expected),
+        result.status,
+        show(&actual)
     ))
 }
 
-fn holds(recording: &str, commands: usize) {
+fn assert_matches(recording: &str, commands: usize) {
     let count = items(recording).iter().filter(|item| matches!(item, Item::Command(_))).count();
     assert_eq!(count, commands, "every command was parsed");
     let differences = play(recording);
@@ -189,15 +189,15 @@ fn holds(recording: &str, commands: usize) {
 
 #[test]
 fn secrets_and_configs_match_the_recording() {
-    holds(SECRETS_AND_CONFIGS, 46);
+    assert_matches(SECRETS_AND_CONFIGS, 46);
 }
 
 #[test]
 fn network_errors_match_the_recording() {
-    holds(ERRORS, 27);
+    assert_matches(ERRORS, 27);
 }
 
 #[test]
 fn an_application_on_an_overlay_matches_the_recording() {
-    holds(APPLICATION, 17);
+    assert_matches(APPLICATION, 17);
 }

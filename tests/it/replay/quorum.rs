@@ -3,11 +3,11 @@
 //! Elections are random, so the test tries successive seeds and compares the runs whose random outcomes match the
 //! recording. The recording's header describes its format.
 
+use crate::support::cluster::{LineResult, TestCluster, cells};
 use crate::support::compiled;
-use crate::support::lab::{Lab, Ran, cells};
 use std::collections::BTreeMap;
 use swarmlab::engine::Duration;
-use swarmlab::observe::{Observed, View};
+use swarmlab::observe::{View, WorldView};
 use swarmlab::swarm::object::Role;
 use swarmlab::swarm::world::{DataCentre, HostSpec};
 
@@ -19,20 +19,20 @@ enum Delay {
     /// A range in milliseconds.
     Within(i64, i64),
     /// The client was killed after 15 s without a response.
-    GivenUp,
+    TimedOut,
     /// The preceding fault strikes during the call, which then returns at once.
-    UnderWay,
+    InFlight,
     /// The simulator does not implement the command.
     NotModelled,
 }
 
 impl Delay {
-    fn read(text: &str) -> Self {
+    fn parse(text: &str) -> Self {
         match text {
             "at once" => Self::Within(0, 999),
             "hangs" => Self::Within(20_000, 20_100),
-            "given up" => Self::GivenUp,
-            "under way" => Self::UnderWay,
+            "given up" => Self::TimedOut,
+            "under way" => Self::InFlight,
             "not modelled" => Self::NotModelled,
             range => {
                 let seconds = |text: &str| (text.parse::<f64>().expect("a number") * 1000.0) as i64;
@@ -45,8 +45,8 @@ impl Delay {
     fn bounds(self) -> (i64, i64) {
         match self {
             Self::Within(from, to) => (from, to),
-            Self::GivenUp => (15_000, 15_100),
-            Self::UnderWay | Self::NotModelled => (0, 999),
+            Self::TimedOut => (15_000, 15_100),
+            Self::InFlight | Self::NotModelled => (0, 999),
         }
     }
 }
@@ -67,9 +67,9 @@ struct Command {
 
 #[derive(Debug)]
 enum Item {
-    Situation(&'static str),
-    Direction(&'static str),
-    Chance(&'static str),
+    Section(&'static str),
+    Setup(&'static str),
+    RandomOutcome(&'static str),
     Command(Command),
 }
 
@@ -77,11 +77,11 @@ fn items() -> Vec<Item> {
     let mut items = Vec::new();
     for line in RECORDING.lines().filter(|line| !line.starts_with('#')) {
         if let Some(title) = line.strip_prefix("== ") {
-            items.push(Item::Situation(title));
-        } else if let Some(direction) = line.strip_prefix("* ").filter(|rest| !rest.starts_with('|')) {
-            items.push(Item::Direction(direction));
+            items.push(Item::Section(title));
+        } else if let Some(setup) = line.strip_prefix("* ").filter(|rest| !rest.starts_with('|')) {
+            items.push(Item::Setup(setup));
         } else if let Some(condition) = line.strip_prefix("? ") {
-            items.push(Item::Chance(condition));
+            items.push(Item::RandomOutcome(condition));
         } else if let Some((head, rest)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) {
             let (facts, kind) = head.split_once(" | ").expect("facts | kind");
             let mut facts = facts.split(' ');
@@ -93,7 +93,7 @@ fn items() -> Vec<Item> {
                 at,
                 millis: millis.parse().expect("milliseconds"),
                 status: status.parse().ok(),
-                delay: Delay::read(kind),
+                delay: Delay::parse(kind),
                 host,
                 line,
                 text: Vec::new(),
@@ -104,15 +104,15 @@ fn items() -> Vec<Item> {
     }
     for item in &mut items {
         if let Item::Command(command) = item {
-            let kept = command.text.iter().rposition(|line| !line.is_empty()).map_or(0, |last| last + 1);
-            command.text.truncate(kept);
+            let columns = command.text.iter().rposition(|line| !line.is_empty()).map_or(0, |last| last + 1);
+            command.text.truncate(columns);
         }
     }
     items
 }
 
 /// The hosts and addresses of the recording.
-fn centre(seed: u64) -> DataCentre {
+fn cluster_config(seed: u64) -> DataCentre {
     let host = |(name, last, role): (&str, u8, Option<Role>)| HostSpec {
         address: Some([10, 90, 0, last].into()),
         ..HostSpec::new(name, role)
@@ -129,57 +129,57 @@ fn centre(seed: u64) -> DataCentre {
 }
 
 /// One replay of the recording.
-struct Story {
-    lab: Lab,
+struct Replay {
+    lab: TestCluster,
     /// Hostnames by node ID, including removed nodes.
     nodes: BTreeMap<String, String>,
     tokens: [String; 2],
     /// Each host's container count at its last `docker ps`: recorded and simulated.
     containers: BTreeMap<&'static str, (usize, usize)>,
-    disagreements: Vec<String>,
+    mismatches: Vec<String>,
 }
 
-impl Story {
+impl Replay {
     fn new(seed: u64) -> Self {
-        let mut lab = Lab::of(centre(seed));
+        let mut lab = TestCluster::of(cluster_config(seed));
         // The recorded hosts had all images already.
         lab.run("manager3", "docker pull -q diamol/base");
         let tokens = ["worker", "manager"]
-            .map(|role| lab.direct(&format!("docker swarm join-token -q {role}")).out.trim().into());
-        Self { lab, nodes: BTreeMap::new(), tokens, containers: BTreeMap::new(), disagreements: Vec::new() }
+            .map(|role| lab.control(&format!("docker swarm join-token -q {role}")).stdout.trim().into());
+        Self { lab, nodes: BTreeMap::new(), tokens, containers: BTreeMap::new(), mismatches: Vec::new() }
     }
 
     /// Replays the items. Stops early and returns the section's title if a wait times out or a random outcome differs
     /// from the recording.
     fn play(&mut self, items: &[Item]) -> Option<&'static str> {
         let mut items = items.iter().peekable();
-        let mut situation = ("", 0);
+        let mut section = ("", 0);
         while let Some(item) = items.next() {
             match item {
-                Item::Situation(title) => situation = (title, self.disagreements.len()),
-                Item::Direction(line) => match items.peek() {
-                    Some(Item::Command(command)) if command.delay == Delay::UnderWay => {
+                Item::Section(title) => section = (title, self.mismatches.len()),
+                Item::Setup(line) => match items.peek() {
+                    Some(Item::Command(command)) if command.delay == Delay::InFlight => {
                         let line = *line;
-                        self.under_way(command, line);
+                        self.run_with_fault(command, line);
                         items.next();
                     }
                     _ => {
-                        let ran = self.lab.direct(line);
-                        if ran.status != 0 && line.starts_with("wait until ") {
-                            return Some(situation.0);
+                        let result = self.lab.control(line);
+                        if result.status != 0 && line.starts_with("wait until ") {
+                            return Some(section.0);
                         }
-                        assert_eq!((ran.status, ran.err.as_str()), (0, ""), "{line}");
+                        assert_eq!((result.status, result.stderr.as_str()), (0, ""), "{line}");
                     }
                 },
-                Item::Chance(condition) => {
+                Item::RandomOutcome(condition) => {
                     if !self.holds(condition) {
-                        self.disagreements.truncate(situation.1);
-                        return Some(situation.0);
+                        self.mismatches.truncate(section.1);
+                        return Some(section.0);
                     }
                 }
                 Item::Command(command) => self.command(command),
             }
-            let nodes = Observed(self.lab.session.world()).nodes();
+            let nodes = WorldView(self.lab.session.world()).nodes();
             self.nodes.extend(nodes.iter().flat_map(|n| n.iter()).map(|n| (n.id.to_string(), n.name.to_string())));
         }
         None
@@ -187,113 +187,120 @@ impl Story {
 
     fn holds(&mut self, condition: &str) -> bool {
         let timed = if condition.contains(" for up to ") { "" } else { " for up to 100ms" };
-        self.lab.direct(&format!("wait until {condition}{timed}")).status == 0
+        self.lab.control(&format!("wait until {condition}{timed}")).status == 0
     }
 
     /// Injects `fault` after the daemon has forwarded a command's request but before the response arrives.
-    fn under_way(&mut self, command: &Command, fault: &str) {
+    fn run_with_fault(&mut self, command: &Command, fault: &str) {
         self.lab.begin(command.host, command.line);
         self.lab.pass(Duration::from_micros(13_500));
-        assert_eq!(self.lab.direct(fault).status, 0);
-        let ran = self.lab.end(command.host, Duration::from_secs(30));
-        self.compare(command, &ran.expect("the command finishes"));
+        assert_eq!(self.lab.control(fault).status, 0);
+        let result = self.lab.wait_for_exit(command.host, Duration::from_secs(30));
+        self.compare(command, &result.expect("the command finishes"));
     }
 
     fn command(&mut self, command: &Command) {
         let line = command.line.replace("$WORKER", &self.tokens[0]).replace("$MANAGER", &self.tokens[1]);
         self.lab.begin(command.host, &line);
-        let limit = if command.delay == Delay::GivenUp { 15 } else { 60 };
-        match self.lab.end(command.host, Duration::from_secs(limit)) {
+        let limit = if command.delay == Delay::TimedOut { 15 } else { 60 };
+        match self.lab.wait_for_exit(command.host, Duration::from_secs(limit)) {
             None => {
                 self.lab.interrupt(command.host);
-                if command.delay != Delay::GivenUp {
-                    self.differs(command, "timed out");
+                if command.delay != Delay::TimedOut {
+                    self.record_mismatch(command, "timed out");
                 }
             }
-            Some(ran) if command.delay == Delay::GivenUp => {
-                self.differs(command, &format!("it ends after {}: {}{}", ran.took, ran.out, ran.err));
+            Some(result) if command.delay == Delay::TimedOut => {
+                self.record_mismatch(
+                    command,
+                    &format!("it ends after {}: {}{}", result.took, result.stdout, result.stderr),
+                );
             }
-            Some(ran) => self.compare(command, &ran),
+            Some(result) => self.compare(command, &result),
         }
     }
 
-    fn differs(&mut self, command: &Command, how: &str) {
-        self.disagreements.push(format!("[{}] {}$ {}: {how}", command.at, command.host, command.line));
+    fn record_mismatch(&mut self, command: &Command, how: &str) {
+        self.mismatches.push(format!("[{}] {}$ {}: {how}", command.at, command.host, command.line));
     }
 
-    fn compare(&mut self, command: &Command, ran: &Ran) {
+    fn compare(&mut self, command: &Command, result: &LineResult) {
         if command.delay == Delay::NotModelled {
-            let said = ran.err.starts_with("swarmlab: docker ") && ran.err.ends_with(" is not modelled yet\n");
-            if !said {
-                self.differs(command, &format!("it is modelled: {}{}", ran.out, ran.err));
+            let is_reported =
+                result.stderr.starts_with("swarmlab: docker ") && result.stderr.ends_with(" is not modelled yet\n");
+            if !is_reported {
+                self.record_mismatch(command, &format!("it is modelled: {}{}", result.stdout, result.stderr));
             }
             return;
         }
         let (from, to) = command.delay.bounds();
-        if !(from..=to).contains(&ran.took.as_millis()) {
-            self.differs(command, &format!("it takes {}, not {from} to {to} ms", ran.took));
+        if !(from..=to).contains(&result.took.as_millis()) {
+            self.record_mismatch(command, &format!("it takes {}, not {from} to {to} ms", result.took));
         }
-        if Some(ran.status) != command.status {
-            self.differs(command, &format!("status {}, not {:?}", ran.status, command.status));
+        if Some(result.status) != command.status {
+            self.record_mismatch(command, &format!("status {}, not {:?}", result.status, command.status));
         }
-        let (mut theirs, mut ours) = (command.text.clone(), self.text(command.line, ran));
+        let (mut expected, mut actual) = (command.text.clone(), self.format_output(command.line, result));
         if command.line.starts_with("docker events") {
             // The client's time filter rounds to a second, so the number of events varies.
-            let least = theirs.len().min(ours.len());
-            theirs.truncate(least);
-            ours.truncate(least);
+            let least = expected.len().min(actual.len());
+            expected.truncate(least);
+            actual.truncate(least);
         }
         if command.line == "docker node ls" {
-            by_name(&mut theirs);
-            by_name(&mut ours);
+            sort_duplicate_hostnames(&mut expected);
+            sort_duplicate_hostnames(&mut actual);
         }
         if command.line.starts_with("docker ps ") && !command.line.contains("wc -l") {
-            let before = self.containers.insert(command.host, (theirs.len(), ours.len()));
-            if let Some((their_last, our_last)) = before
-                && theirs.len() as i64 - their_last as i64 != ours.len() as i64 - our_last as i64
+            let before = self.containers.insert(command.host, (expected.len(), actual.len()));
+            if let Some((last_expected, last_actual)) = before
+                && expected.len() as i64 - last_expected as i64 != actual.len() as i64 - last_actual as i64
             {
-                self.differs(command, &format!("{our_last} containers have become {}", ours.len()));
+                self.record_mismatch(command, &format!("{last_actual} containers have become {}", actual.len()));
             }
-            theirs.dedup();
-            ours.dedup();
+            expected.dedup();
+            actual.dedup();
         }
-        if ours != theirs {
-            self.differs(command, &format!("\n--- recorded\n{}\n--- here\n{}\n", theirs.join("\n"), ours.join("\n")));
+        if actual != expected {
+            self.record_mismatch(
+                command,
+                &format!("\n--- recorded\n{}\n--- here\n{}\n", expected.join("\n"), actual.join("\n")),
+            );
         }
     }
 
     /// Formats output in the recording's notation.
-    fn text(&self, line: &str, ran: &Ran) -> Vec<String> {
+    fn format_output(&self, line: &str, result: &LineResult) -> Vec<String> {
         if line.starts_with("docker events") {
-            let known = [(r"^\S+ ", ""), (r"\b[0-9a-f]{64}\b", "ID"), (r"name=[a-z]+_[a-z]+", "name=NAME")];
-            let plain = |line: &str| {
-                known.iter().fold(line.to_owned(), |line, (pattern, word)| {
+            let patterns = [(r"^\S+ ", ""), (r"\b[0-9a-f]{64}\b", "ID"), (r"name=[a-z]+_[a-z]+", "name=NAME")];
+            let mask = |line: &str| {
+                patterns.iter().fold(line.to_owned(), |line, (pattern, word)| {
                     compiled(pattern).replace_all(&line, *word).into_owned()
                 })
             };
-            return ran.out.lines().map(plain).collect();
+            return result.stdout.lines().map(mask).collect();
         }
-        let mut lines: Vec<&str> = ran.out.lines().collect();
+        let mut lines: Vec<&str> = result.stdout.lines().collect();
         if line.starts_with("docker node inspect --pretty") {
             lines.truncate(lines.iter().position(|line| line.starts_with("Platform")).unwrap_or(lines.len()));
         }
-        let kept = match line {
+        let columns = match line {
             "docker node ls" => ["HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS"],
             "docker service ls" => ["NAME", "MODE", "REPLICAS", "IMAGE"],
             _ => [""; 4],
         };
-        let mut said: Vec<String> = if lines.first().is_some_and(|first| first.contains(kept[0])) && !kept[0].is_empty()
-        {
-            table(&lines, kept)
-        } else {
-            lines.iter().map(|line| self.named(line)).collect()
-        };
-        said.extend(ran.err.lines().map(|line| format!("2> {}", self.named(line))));
-        said
+        let mut formatted: Vec<String> =
+            if lines.first().is_some_and(|first| first.contains(columns[0])) && !columns[0].is_empty() {
+                table(&lines, columns)
+            } else {
+                lines.iter().map(|line| self.mask(line)).collect()
+            };
+        formatted.extend(result.stderr.lines().map(|line| format!("2> {}", self.mask(line))));
+        formatted
     }
 
     /// Replaces values that vary between runs with placeholders.
-    fn named(&self, line: &str) -> String {
+    fn mask(&self, line: &str) -> String {
         if line.starts_with("Joined at:") {
             return "Joined at: <time>".to_owned();
         }
@@ -332,21 +339,21 @@ impl Story {
 }
 
 /// Sorts the rows of nodes that share a hostname, which Docker orders by random ID.
-fn by_name<T: AsRef<str> + Ord>(rows: &mut [T]) {
+fn sort_duplicate_hostnames<T: AsRef<str> + Ord>(rows: &mut [T]) {
     let host = |row: &T| row.as_ref().trim_start_matches("* | ").split(" | ").next().map(str::to_owned);
     rows.chunk_by_mut(|a, b| host(a) == host(b)).for_each(<[T]>::sort);
 }
 
-fn table(lines: &[&str], kept: [&str; 4]) -> Vec<String> {
+fn table(lines: &[&str], columns: [&str; 4]) -> Vec<String> {
     let rows = cells(lines);
     let header = &rows[0];
     rows.iter()
         .map(|row| {
             let starred = header.iter().zip(row).any(|(name, cell)| name == "ID" && cell.ends_with('*'));
-            let cells = header.iter().zip(row).filter(|(name, _)| kept.contains(&name.as_str()));
-            let said: Vec<&str> =
+            let cells = header.iter().zip(row).filter(|(name, _)| columns.contains(&name.as_str()));
+            let formatted: Vec<&str> =
                 starred.then_some("*").into_iter().chain(cells.map(|(_, cell)| cell.as_str())).collect();
-            said.join(" | ").trim_end().to_owned()
+            formatted.join(" | ").trim_end().to_owned()
         })
         .collect()
 }
@@ -361,12 +368,12 @@ fn recorded_durations_match_their_classes() {
     for command in commands {
         let (from, to) = command.delay.bounds();
         assert!((from..=to).contains(&command.millis), "{command:?}");
-        assert_eq!(command.status.is_none(), command.delay == Delay::GivenUp, "{command:?}");
+        assert_eq!(command.status.is_none(), command.delay == Delay::TimedOut, "{command:?}");
     }
 }
 
 /// Known differences, by recording time. The test fails if one no longer occurs.
-const KNOWN: &[(&str, &str)] = &[
+const KNOWN_DIFFERENCES: &[(&str, &str)] = &[
     ("[312.025]", "force-new-cluster never takes the 10 s more that the recordings of 29.7.2 show"),
     ("[480.138]", "a leader that demoted itself and is promoted 8 s later is a manager at once; there it stalled"),
 ];
@@ -388,18 +395,18 @@ fn quorum_loss_and_recovery_match_the_recording() {
     assert_eq!(skipped, NOT_MODELLED);
     let mut ends: BTreeMap<&str, usize> = BTreeMap::new();
     for seed in 0.. {
-        let mut story = Story::new(seed);
-        let end = story.play(&items).unwrap_or("complete");
+        let mut replay = Replay::new(seed);
+        let end = replay.play(&items).unwrap_or("complete");
         *ends.entry(end).or_default() += 1;
         assert!(seed < 1000, "too few seeds match the recording; where the runs ended: {ends:?}");
         if end != "complete" {
             continue;
         }
-        let known = |text: &str| KNOWN.iter().find(|(at, _)| text.starts_with(at));
-        let (old, new): (Vec<_>, Vec<_>) = story.disagreements.iter().partition(|text| known(text).is_some());
+        let known = |text: &str| KNOWN_DIFFERENCES.iter().find(|(at, _)| text.starts_with(at));
+        let (old, new): (Vec<_>, Vec<_>) = replay.mismatches.iter().partition(|text| known(text).is_some());
         assert!(new.is_empty(), "seed {seed}: {}", new.iter().map(|text| text.as_str()).collect::<Vec<_>>().join("\n"));
-        let mended = KNOWN.iter().find(|(at, _)| !old.iter().any(|text| text.starts_with(at)));
-        assert_eq!(mended, None, "seed {seed}: remove this known difference");
+        let stale = KNOWN_DIFFERENCES.iter().find(|(at, _)| !old.iter().any(|text| text.starts_with(at)));
+        assert_eq!(stale, None, "seed {seed}: remove this known difference");
         if ends["complete"] == crate::support::sample(0..3, 3).count() {
             break;
         }

@@ -34,9 +34,9 @@ pub struct Row {
     /// Exit status, or `None` if the command timed out.
     pub status: Option<i32>,
     /// Standard output.
-    pub out: String,
+    pub stdout: String,
     /// Standard error.
-    pub err: String,
+    pub stderr: String,
     /// The terminal's width, if the command ran on a TTY.
     pub columns: Option<u16>,
     /// Milliseconds until Ctrl-C was pressed, if it was.
@@ -52,7 +52,7 @@ fn text(value: &Value, key: &str) -> String {
 }
 
 /// The recording's start as Unix time in milliseconds.
-pub fn began(recording: &str) -> i64 {
+pub fn start_time(recording: &str) -> i64 {
     let first = recording.lines().next().and_then(|line| serde_json::from_str::<Value>(line).ok());
     first.and_then(|value| value["wall_start_unix"].as_f64()).map_or(0, |seconds| (seconds * 1000.0) as i64)
 }
@@ -60,11 +60,11 @@ pub fn began(recording: &str) -> i64 {
 /// Reads a recording.
 pub fn read(recording: &str) -> Vec<Item> {
     let values = recording.lines().map(|line| serde_json::from_str(line).expect("a JSON object a line"));
-    values.filter_map(|value| item(&value)).collect()
+    values.filter_map(|value| parse_item(&value)).collect()
 }
 
 /// Parses one line. Returns `None` for the header and for notes.
-pub fn item(value: &Value) -> Option<Item> {
+pub fn parse_item(value: &Value) -> Option<Item> {
     match value["type"].as_str()? {
         "cmd" => Some(Item::Row(Row {
             at: millis(value, "t_ms"),
@@ -72,8 +72,8 @@ pub fn item(value: &Value) -> Option<Item> {
             host: text(value, "node"),
             line: text(value, "cmd"),
             status: value["rc"].as_i64().and_then(|status| i32::try_from(status).ok()),
-            out: text(value, "stdout"),
-            err: text(value, "stderr"),
+            stdout: text(value, "stdout"),
+            stderr: text(value, "stderr"),
             columns: value["cols"].as_u64().and_then(|columns| u16::try_from(columns).ok()),
             interrupted: value["ctrl_c_at_s"].as_f64().map(|seconds| (seconds * 1000.0) as i64),
         })),
@@ -86,8 +86,8 @@ pub fn item(value: &Value) -> Option<Item> {
                 .into_iter()
                 .flatten()
                 .map(|pair| {
-                    let of = |place: usize| pair[place].as_str().unwrap_or_default().to_owned();
-                    (of(0), of(1))
+                    let element = |index: usize| pair[index].as_str().unwrap_or_default().to_owned();
+                    (element(0), element(1))
                 })
                 .collect(),
         }),

@@ -9,17 +9,17 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
     /// Identical after masking IDs, times and addresses.
-    Equal,
+    Exact,
     /// Identical after also ignoring task placement and repeated progress lines.
-    ButForChance,
+    Loose,
     /// Matches when repeated up to three seconds later.
-    Later,
+    Late,
     /// No match.
-    Differs,
+    Different,
 }
 
 /// A command's label in reports: its time, host and command line.
-pub fn head(row: &Row) -> String {
+pub fn label(row: &Row) -> String {
     format!("[{:.3}] {}$ {}", row.at as f64 / 1000.0, row.host, row.line)
 }
 
@@ -28,27 +28,27 @@ pub fn head(row: &Row) -> String {
 pub struct Tally {
     name: &'static str,
     skipped: BTreeMap<&'static str, usize>,
-    judged: Vec<Arc<Judged>>,
+    comparisons: Vec<Arc<Comparison>>,
     /// The number of reseeds.
-    pub redrawn: usize,
+    pub reseeds: usize,
 }
 
 /// The result of one command.
 #[derive(Debug)]
-struct Judged {
+struct Comparison {
     /// Time, host and command line.
-    head: String,
+    label: String,
     verdict: Verdict,
     /// The recorded output.
-    theirs: String,
+    expected: String,
     /// The simulated output.
-    ours: String,
+    actual: String,
 }
 
 impl Tally {
     /// An empty tally.
     pub fn new(name: &'static str) -> Self {
-        Self { name, skipped: BTreeMap::new(), judged: Vec::new(), redrawn: 0 }
+        Self { name, skipped: BTreeMap::new(), comparisons: Vec::new(), reseeds: 0 }
     }
 
     /// The recording's name.
@@ -57,72 +57,80 @@ impl Tally {
     }
 
     /// Counts a skipped command.
-    pub fn skip(&mut self, _row: &Row, why: &'static str) {
-        *self.skipped.entry(why).or_default() += 1;
+    pub fn skip(&mut self, _row: &Row, reason: &'static str) {
+        *self.skipped.entry(reason).or_default() += 1;
     }
 
     /// Records a verdict. The outputs are needed only for a difference.
-    pub fn judge(&mut self, row: &Row, verdict: Verdict, theirs: &str, ours: &str) {
-        let head = head(row);
-        self.judged.push(Arc::new(Judged { head, verdict, theirs: theirs.to_owned(), ours: ours.to_owned() }));
+    pub fn record(&mut self, row: &Row, verdict: Verdict, expected: &str, actual: &str) {
+        let head = label(row);
+        self.comparisons.push(Arc::new(Comparison {
+            label: head,
+            verdict,
+            expected: expected.to_owned(),
+            actual: actual.to_owned(),
+        }));
     }
 
     /// The number of commands with this verdict.
     pub fn count(&self, verdict: Verdict) -> usize {
-        self.judged.iter().filter(|judged| judged.verdict == verdict).count()
+        self.comparisons.iter().filter(|comparison| comparison.verdict == verdict).count()
     }
 
-    fn differing(&self) -> impl Iterator<Item = &Judged> {
-        self.judged.iter().map(|judged| &**judged).filter(|judged| judged.verdict == Verdict::Differs)
+    fn differing(&self) -> impl Iterator<Item = &Comparison> {
+        self.comparisons
+            .iter()
+            .map(|comparison| &**comparison)
+            .filter(|comparison| comparison.verdict == Verdict::Different)
     }
 
     /// The number of commands compared.
-    pub fn asked(&self) -> usize {
-        self.judged.len()
+    pub fn total(&self) -> usize {
+        self.comparisons.len()
     }
 
     /// The number of exact, loose and late matches.
-    pub fn equal(&self) -> usize {
-        self.asked() - self.count(Verdict::Differs)
+    pub fn matched(&self) -> usize {
+        self.total() - self.count(Verdict::Different)
     }
 
     /// Formats one row of the summary table.
-    pub fn line(&self) -> String {
+    pub fn summary_row(&self) -> String {
         let skipped: usize = self.skipped.values().sum();
         format!(
             "{:<30} {:>5} {:>6} {:>7} {:>6} {:>6} {:>8} {:>8}",
             self.name,
-            self.asked(),
-            self.count(Verdict::Equal),
-            self.count(Verdict::ButForChance),
-            self.count(Verdict::Later),
-            self.count(Verdict::Differs),
+            self.total(),
+            self.count(Verdict::Exact),
+            self.count(Verdict::Loose),
+            self.count(Verdict::Late),
+            self.count(Verdict::Different),
             skipped,
-            self.redrawn
+            self.reseeds
         )
     }
 
     /// The labels of the commands that differ.
-    pub fn heads(&self) -> impl Iterator<Item = &str> {
-        self.differing().map(|judged| judged.head.as_str())
+    pub fn differing_labels(&self) -> impl Iterator<Item = &str> {
+        self.differing().map(|comparison| comparison.label.as_str())
     }
 
     /// The label and verdict of each command.
     pub fn verdicts(&self) -> impl Iterator<Item = (&str, Verdict)> {
-        self.judged.iter().map(|judged| (judged.head.as_str(), judged.verdict))
+        self.comparisons.iter().map(|comparison| (comparison.label.as_str(), comparison.verdict))
     }
 
     /// Writes the differences to `target/tmp`.
     pub fn write(&self) {
         let file = format!("{}/{}.txt", env!("CARGO_TARGET_TMPDIR"), self.name.replace('/', "-"));
-        std::fs::write(file, self.whole()).expect("the tests' own folder can be written to");
+        std::fs::write(file, self.differences_report()).expect("the tests' own folder can be written to");
     }
 
     /// Formats both outputs of each difference.
-    fn whole(&self) -> String {
+    fn differences_report(&self) -> String {
         let mut text = String::new();
-        for Judged { head, theirs, ours, .. } in self.differing() {
-            let _ = writeln!(text, "=== {} {head}\n--- recorded {theirs}\n--- here {ours}\n", self.name);
+        for Comparison { label, expected, actual, .. } in self.differing() {
+            let _ = writeln!(text, "=== {} {label}\n--- recorded {expected}\n--- here {actual}\n", self.name);
         }
         text
     }

@@ -4,9 +4,9 @@
 //! `tests/verbatim.txt` holds the examples, numbered as in cli.md §12. Those under `client` need a state that no
 //! simulation reaches, so `src/docker/tests/examples.rs` runs them on a fixed cluster. The results are a snapshot.
 
-use super::plain::{essence, plain};
-use crate::support::lab::Lab;
-use crate::support::settings;
+use super::normalise::{loose_output, mask};
+use crate::support::cluster::TestCluster;
+use crate::support::snapshot_settings;
 use regex::Regex;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -34,29 +34,29 @@ struct Example<'a> {
 }
 
 /// Setup commands and the examples that run after them.
-struct Situation<'a> {
+struct Section<'a> {
     name: &'a str,
     lines: Vec<&'a str>,
     examples: Vec<Example<'a>>,
 }
 
-fn read(text: &str) -> Vec<Situation<'_>> {
-    let mut all: Vec<Situation> = Vec::new();
+fn read(text: &str) -> Vec<Section<'_>> {
+    let mut all: Vec<Section> = Vec::new();
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         if let Some(name) = line.strip_prefix("@ ") {
-            all.push(Situation { name, lines: Vec::new(), examples: Vec::new() });
+            all.push(Section { name, lines: Vec::new(), examples: Vec::new() });
             continue;
         }
-        let situation = all.last_mut().expect("the file begins with a situation");
+        let section = all.last_mut().expect("the file begins with a situation");
         if let Some((number, rest)) = line.split_once(" on ").filter(|(number, _)| number.starts_with("12.")) {
             let (host, status) = rest.split_once(", exit ").expect("host and status");
             let status = status.parse().expect("a status");
             let (out, err) = (String::new(), String::new());
-            situation.examples.push(Example { number, host, status, before: None, line: "", out, err });
+            section.examples.push(Example { number, host, status, before: None, line: "", out, err });
             continue;
         }
-        let Some(example) = situation.examples.last_mut() else {
-            situation.lines.push(line);
+        let Some(example) = section.examples.last_mut() else {
+            section.lines.push(line);
             continue;
         };
         match line.split_at(2.min(line.len())) {
@@ -71,7 +71,7 @@ fn read(text: &str) -> Vec<Situation<'_>> {
 }
 
 /// Three hosts of the book's cluster, and one outside the swarm.
-fn lab(swarm: bool) -> Lab {
+fn lab(swarm: bool) -> TestCluster {
     let host = |(name, last, role): (&str, u8, Option<Role>)| HostSpec {
         address: Some([192, 168, 65, last].into()),
         availability: if name == "node3" && swarm { Availability::Drain } else { Availability::Active },
@@ -79,33 +79,33 @@ fn lab(swarm: bool) -> Lab {
     };
     let (manager, worker) = (Some(Role::Manager), Some(Role::Worker));
     let hosts = [("node1", 3, manager), ("node2", 4, worker), ("node3", 5, worker), ("spare", 6, None)];
-    Lab::of(DataCentre::of(12, hosts.map(host).to_vec()))
+    TestCluster::of(DataCentre::of(12, hosts.map(host).to_vec()))
 }
 
 /// Masks IDs and keys without changing their length, so that columns stay aligned.
-fn covered(text: &str) -> String {
-    static DRAWN: LazyLock<Regex> = LazyLock::new(|| {
+fn mask_ids(text: &str) -> String {
+    static RANDOM_VALUE: LazyLock<Regex> = LazyLock::new(|| {
         Regex::new(
             r"SWMKEY-1-[0-9A-Za-z+/]{43}|SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}|\b(?:[0-9a-f]{64}|[0-9a-z]{25}|[0-9a-f]{12}|[0-9a-z]{12})\b",
         )
         .expect("a pattern")
     });
-    let cover = |found: &regex::Captures| {
+    let mask = |found: &regex::Captures| {
         let word = &found[0];
         if word.bytes().any(|byte| byte.is_ascii_digit()) { "#".repeat(word.len()) } else { word.to_owned() }
     };
-    DRAWN.replace_all(text, cover).into_owned()
+    RANDOM_VALUE.replace_all(text, mask).into_owned()
 }
 
 /// Classifies how closely an output matches.
 fn verdict(example: &Example, status: i32, out: &str, err: &str) -> &'static str {
-    if status == example.status && covered(out) == covered(&example.out) && covered(err) == covered(&example.err) {
+    if status == example.status && mask_ids(out) == mask_ids(&example.out) && mask_ids(err) == mask_ids(&example.err) {
         "equal"
-    } else if status == example.status && plain(out) == plain(&example.out) && plain(err) == plain(&example.err) {
+    } else if status == example.status && mask(out) == mask(&example.out) && mask(err) == mask(&example.err) {
         "but for times"
     } else if status == example.status
-        && essence(out).lines == essence(&example.out).lines
-        && essence(err).lines == essence(&example.err).lines
+        && loose_output(out).lines == loose_output(&example.out).lines
+        && loose_output(err).lines == loose_output(&example.err).lines
     {
         "approximate"
     } else {
@@ -119,28 +119,28 @@ fn examples_match_the_docker_client() {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     let mut table = vec![String::new()];
     let mut differences = String::new();
-    for situation in read(EXAMPLES) {
-        if situation.name == "client" {
-            *counts.entry("client only").or_default() += situation.examples.len();
+    for section in read(EXAMPLES) {
+        if section.name == "client" {
+            *counts.entry("client only").or_default() += section.examples.len();
             continue;
         }
-        let mut stage = lab(situation.name != "machines");
-        for line in &situation.lines {
-            let ran = stage.run("node1", line);
-            assert_eq!(ran.status, 0, "{}: {line}: {}", situation.name, ran.err);
+        let mut prepared = lab(section.name != "machines");
+        for line in &section.lines {
+            let result = prepared.run("node1", line);
+            assert_eq!(result.status, 0, "{}: {line}: {}", section.name, result.stderr);
         }
-        for example in &situation.examples {
-            let mut here = stage.clone();
+        for example in &section.examples {
+            let mut cluster = prepared.clone();
             if let Some(line) = example.before {
-                here.run("node1", line);
+                cluster.run("node1", line);
             }
             let mut line = example.line.to_owned();
             if line.contains("SWMTKN-1-x-y") {
-                let token = here.run("node1", "docker swarm join-token -q worker").out;
+                let token = cluster.run("node1", "docker swarm join-token -q worker").stdout;
                 line = line.replace("SWMTKN-1-x-y", token.trim());
             }
-            let ran = here.run(example.host, &line);
-            let verdict = verdict(example, ran.status, &ran.out, &ran.err);
+            let result = cluster.run(example.host, &line);
+            let verdict = verdict(example, result.status, &result.stdout, &result.stderr);
             *counts.entry(verdict).or_default() += 1;
             if verdict != "equal" {
                 let reason = REASONS.iter().find(|(number, _)| *number == example.number);
@@ -153,9 +153,9 @@ fn examples_match_the_docker_client() {
                     example.status,
                     example.out,
                     example.err,
-                    ran.status,
-                    ran.out,
-                    ran.err
+                    result.status,
+                    result.stdout,
+                    result.stderr
                 );
             }
         }
@@ -164,5 +164,5 @@ fn examples_match_the_docker_client() {
         .expect("the tests' own folder");
     let counts: Vec<String> = counts.iter().map(|(verdict, count)| format!("{verdict}: {count}")).collect();
     table.insert(0, counts.join(", "));
-    settings().bind(|| insta::assert_snapshot!("examples-printed", table.join("\n")));
+    snapshot_settings().bind(|| insta::assert_snapshot!("examples-printed", table.join("\n")));
 }

@@ -1,6 +1,6 @@
 //! Replays a recorded worker failure and compares the task tables, ignoring IDs, slots and ages.
 
-use crate::support::lab::cells;
+use crate::support::cluster::cells;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
@@ -19,9 +19,9 @@ impl RecordedCluster {
             |names: &[&str], role| names.iter().map(move |name| HostSpec::new(*name, Some(role))).collect::<Vec<_>>();
         let mut all = hosts(managers, Role::Manager);
         all.extend(hosts(workers, Role::Worker));
-        let mut centre = DataCentre::of(seed, all);
-        centre.catalogue = built_in_images();
-        let mut session = Session::new(&centre);
+        let mut config = DataCentre::of(seed, all);
+        config.catalogue = built_in_images();
+        let mut session = Session::new(&config);
         let first = session.world().host_named(managers[0]).expect("the first manager");
         let terminal = session.open(first, None);
         Self { session, terminal }
@@ -46,20 +46,20 @@ impl RecordedCluster {
 const WORKER_KILLED: &str = include_str!("../../recordings/docker-29-02-worker-killed.txt");
 
 /// One table of a recording.
-struct Recorded {
+struct RecordedTable {
     /// Seconds since the fault.
     at: f64,
     command: String,
     lines: Vec<String>,
 }
 
-fn recorded(text: &str) -> Vec<Recorded> {
-    let mut all: Vec<Recorded> = Vec::new();
+fn parse_tables(text: &str) -> Vec<RecordedTable> {
+    let mut all: Vec<RecordedTable> = Vec::new();
     for line in text.lines().filter(|line| !line.starts_with('#') && !line.trim().is_empty()) {
         match line.strip_prefix("@ ").and_then(|rest| rest.split_once(' ')) {
             Some((at, command)) => {
                 let at = at.parse().expect("a moment in seconds");
-                all.push(Recorded { at, command: command.to_owned(), lines: Vec::new() });
+                all.push(RecordedTable { at, command: command.to_owned(), lines: Vec::new() });
             }
             None => all.last_mut().expect("a table follows its command").lines.push(line.to_owned()),
         }
@@ -68,10 +68,10 @@ fn recorded(text: &str) -> Vec<Recorded> {
 }
 
 /// Normalises a table: drops IDs and ages, labels nodes as dead or other, and sorts the rows.
-fn meaning(lines: &[String]) -> Vec<String> {
+fn normalise(lines: &[String]) -> Vec<String> {
     let rows = cells(lines);
     let header = rows[0].clone();
-    let mut said: Vec<String> = rows[1..]
+    let mut normalised: Vec<String> = rows[1..]
         .iter()
         .map(|row| {
             let mut words = Vec::new();
@@ -89,16 +89,16 @@ fn meaning(lines: &[String]) -> Vec<String> {
             words.join(" | ")
         })
         .collect();
-    said.sort();
-    said.insert(0, header.join(" | "));
-    said
+    normalised.sort();
+    normalised.insert(0, header.join(" | "));
+    normalised
 }
 
 /// docker-29/02: the worker is Down after 10 to 16 s. Replacements wait in desired state Ready and run 5.4 s later. The
 /// old tasks show Shutdown / Running until the daemon returns, then Failed. No task moves back.
 #[test]
 fn a_worker_failure_matches_the_recording() {
-    let tables = recorded(WORKER_KILLED);
+    let tables = parse_tables(WORKER_KILLED);
     for seed in 0..20 {
         let mut lab = RecordedCluster::of_hosts(seed, &["manager1", "manager2", "manager3"], &["worker1", "worker2"]);
         lab.run("docker service create -d --name timecheck --replicas 10 diamol/ch12-timecheck:1.0; wait 20s");
@@ -107,10 +107,10 @@ fn a_worker_failure_matches_the_recording() {
         lab.run("wait until nodes['worker1'].status == 'down' for up to 20s");
         let down = lab.seconds() - killed;
         assert!((8.0..=16.6).contains(&down), "seed {seed}: down after {down} s");
-        let compare = |lab: &mut RecordedCluster, table: &Recorded| {
+        let compare = |lab: &mut RecordedCluster, table: &RecordedTable| {
             let printed: Vec<String> = lab.run(&table.command).lines().map(str::to_owned).collect();
-            let (ours, theirs) = (meaning(&printed), meaning(&table.lines));
-            assert_eq!(ours, theirs, "seed {seed}: {} {} s after the kill", table.command, table.at);
+            let (actual, expected) = (normalise(&printed), normalise(&table.lines));
+            assert_eq!(actual, expected, "seed {seed}: {} {} s after the kill", table.command, table.at);
         };
         compare(&mut lab, &tables[0]);
         lab.run("wait until tasks.filter(t, t.desired == 'ready' && t.state == 'preparing').size() == 2 for up to 2s");
@@ -121,8 +121,8 @@ fn a_worker_failure_matches_the_recording() {
         lab.run(
             "wait until tasks.filter(t, t.state == 'running' && t.desired == 'running').size() == 10 for up to 10s",
         );
-        let whole = lab.seconds() - killed - down;
-        assert!((5.0..=6.5).contains(&whole), "seed {seed}: replaced {whole} s after Down");
+        let replaced_after = lab.seconds() - killed - down;
+        assert!((5.0..=6.5).contains(&replaced_after), "seed {seed}: replaced {replaced_after} s after Down");
         lab.run("boot worker1");
         lab.run("wait until nodes['worker1'].status == 'ready' for up to 20s");
         compare(&mut lab, &tables[4]);

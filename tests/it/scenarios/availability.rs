@@ -4,7 +4,7 @@ mod chaos;
 mod lab;
 mod plans;
 
-use crate::support::complaints;
+use crate::support::run_failures;
 use swarmlab::scenario::run::Options;
 use swarmlab::scenario::{Judgement, Plan};
 use swarmlab::{Lab, LabError};
@@ -39,7 +39,7 @@ expect = [
     );
     let run = plan.run(&Options::default());
     let (held, rest) = run.judgements.split_at(4);
-    assert!(held.iter().all(|judgement| *judgement == Judgement::Held), "{:#?}", complaints(&plan, &run));
+    assert!(held.iter().all(|judgement| *judgement == Judgement::Held), "{:#?}", run_failures(&plan, &run));
     let [Judgement::Unknown { .. }, Judgement::Unknown { .. }, Judgement::Failed { at, .. }] = rest else {
         panic!("{rest:?}")
     };

@@ -2,7 +2,7 @@
 //!
 //! Follows docs/architecture.md §8, rule 1.
 
-use crate::support::{cases, ended, fingerprint, parsed, root, sample, shipped};
+use crate::support::{bundled_scenarios, cases, fingerprint, parse_scenario, root, run_program, sample};
 use proptest::prelude::*;
 use std::sync::Arc;
 use swarmlab::engine::{Checkpoints, QueueKind, Replay, Seed, Time};
@@ -65,8 +65,8 @@ check = "raft.quorum"
 "#;
 
 fn scenarios() -> Vec<(String, Plan)> {
-    let shipped = sample(shipped(), 15).map(|(path, scenario)| (path.display().to_string(), scenario));
-    shipped.chain([(storm_file(), parsed(STORM).into())]).collect()
+    let shipped = sample(bundled_scenarios(), 15).map(|(path, scenario)| (path.display().to_string(), scenario));
+    shipped.chain([(storm_file(), parse_scenario(STORM).into())]).collect()
 }
 
 /// Writes `STORM` to a file for a child process.
@@ -78,7 +78,7 @@ fn storm_file() -> String {
     path.display().to_string()
 }
 
-fn print_of(scenario: &Plan, options: &Options) -> String {
+fn fingerprint_of(scenario: &Plan, options: &Options) -> String {
     let run = scenario.run(options);
     assert_eq!(run.broken, None, "{}", scenario.name);
     fingerprint(run.session.world())
@@ -86,23 +86,23 @@ fn print_of(scenario: &Plan, options: &Options) -> String {
 
 /// Steps through a scenario one event at a time, so that it can be cloned at any point.
 #[derive(Clone)]
-struct Story {
+struct Stepper {
     session: Session,
     scenario: Arc<Scenario>,
     order: Arc<[usize]>,
     next: usize,
 }
 
-impl Story {
+impl Stepper {
     fn new(scenario: &Plan, options: &Options) -> Self {
-        let centre = data_centre(scenario, options);
-        let mut session = Session::new(&centre);
+        let config = data_centre(scenario, options);
+        let mut session = Session::new(&config);
         session.keep_trace(options.trace);
         for (path, content) in &scenario.files {
             session.put_file(path, content.as_bytes());
         }
         // Chaos faults are scheduled as ordinary steps.
-        let mut steps = scenario.schedule(centre.seed.0);
+        let mut steps = scenario.schedule(config.seed.0);
         steps.rotate_right(scenario.setup.len());
         let scenario = Scenario { steps, ..Scenario::clone(scenario) };
         let mut order: Vec<usize> = (0..scenario.steps.len()).collect();
@@ -122,7 +122,7 @@ impl Story {
     }
 }
 
-impl Replay for Story {
+impl Replay for Stepper {
     /// Processes one event, or starts all steps that are due at one instant.
     fn step(&mut self) -> bool {
         let due = self.order.get(self.next).map(|&step| Time::ZERO + self.scenario.steps[step].at);
@@ -163,21 +163,21 @@ impl Replay for Story {
 #[test]
 fn the_queue_trace_and_checks_do_not_change_a_run() {
     for (name, scenario) in scenarios() {
-        let first = print_of(&scenario, &Options::default());
-        assert_eq!(print_of(&scenario, &Options::default()), first, "{name} a second time");
+        let first = fingerprint_of(&scenario, &Options::default());
+        assert_eq!(fingerprint_of(&scenario, &Options::default()), first, "{name} a second time");
         let heap = Options { queue: QueueKind::Heap, ..Options::default() };
         let wheel = Options { queue: QueueKind::Wheel, ..Options::default() };
-        assert_eq!(print_of(&scenario, &heap), first, "{name} with the heap");
-        assert_eq!(print_of(&scenario, &wheel), first, "{name} with the wheel");
+        assert_eq!(fingerprint_of(&scenario, &heap), first, "{name} with the heap");
+        assert_eq!(fingerprint_of(&scenario, &wheel), first, "{name} with the wheel");
         let silent = Options { trace: false, ..Options::default() };
-        assert_eq!(print_of(&scenario, &silent), first, "{name} without a trace");
+        assert_eq!(fingerprint_of(&scenario, &silent), first, "{name} without a trace");
         let narrow = Options { trace_window: 16, ..Options::default() };
-        assert_eq!(print_of(&scenario, &narrow), first, "{name} with a narrow trace");
+        assert_eq!(fingerprint_of(&scenario, &narrow), first, "{name} with a narrow trace");
         let mut bare = scenario.clone();
         bare.expectations.clear();
         bare.outputs.clear();
         bare.values.clear();
-        assert_eq!(print_of(&bare, &Options::default()), first, "{name} without checks");
+        assert_eq!(fingerprint_of(&bare, &Options::default()), first, "{name} without checks");
     }
 }
 
@@ -185,7 +185,7 @@ fn the_queue_trace_and_checks_do_not_change_a_run() {
 fn different_seeds_give_different_runs() {
     for (name, scenario) in scenarios() {
         let options = Options { seed: Some(scenario.seed + 1), ..Options::default() };
-        assert_ne!(print_of(&scenario, &options), print_of(&scenario, &Options::default()), "{name}");
+        assert_ne!(fingerprint_of(&scenario, &options), fingerprint_of(&scenario, &Options::default()), "{name}");
     }
 }
 
@@ -193,9 +193,10 @@ fn different_seeds_give_different_runs() {
 #[allow(clippy::disallowed_methods, reason = "what is tested is that threads change nothing")]
 fn parallel_runs_are_identical() {
     for (name, scenario) in scenarios() {
-        let alone = print_of(&scenario, &Options::default());
+        let alone = fingerprint_of(&scenario, &Options::default());
         let together: Vec<String> = std::thread::scope(|scope| {
-            let threads: Vec<_> = (0..4).map(|_| scope.spawn(|| print_of(&scenario, &Options::default()))).collect();
+            let threads: Vec<_> =
+                (0..4).map(|_| scope.spawn(|| fingerprint_of(&scenario, &Options::default()))).collect();
             threads.into_iter().map(|thread| thread.join().expect("no panic")).collect()
         });
         assert_eq!(together, vec![alone; 4], "{name}");
@@ -205,11 +206,11 @@ fn parallel_runs_are_identical() {
 #[test]
 fn runs_in_separate_processes_are_identical() {
     for (path, scenario) in scenarios() {
-        let here = print_of(&scenario, &Options::default());
-        let there = ended(&["run", &path]);
-        assert_eq!(there.stdout.lines().last(), Some(format!("fingerprint {here}").as_str()), "{path}");
-        let again = ended(&["run", &path]);
-        assert_eq!(again.stdout, there.stdout, "{path}");
+        let here = fingerprint_of(&scenario, &Options::default());
+        let child = run_program(&["run", &path]);
+        assert_eq!(child.stdout.lines().last(), Some(format!("fingerprint {here}").as_str()), "{path}");
+        let again = run_program(&["run", &path]);
+        assert_eq!(again.stdout, child.stdout, "{path}");
     }
 }
 
@@ -218,16 +219,16 @@ fn seeking_through_checkpoints_reproduces_the_run() {
     // Repeated steps have no fixed times. `sweep` tests their replay.
     let fixed = |scenario: &Scenario| scenario.steps.iter().all(|step| step.repeat.is_none());
     for (name, scenario) in scenarios().into_iter().filter(|(_, scenario)| fixed(scenario)) {
-        let whole = print_of(&scenario, &Options::default());
-        let mut story = Story::new(&scenario, &Options::default());
+        let reference = fingerprint_of(&scenario, &Options::default());
+        let mut stepper = Stepper::new(&scenario, &Options::default());
         let mut checkpoints = Checkpoints::new(64 << 20, 500);
-        let mut states = vec![story.state()];
-        checkpoints.offer(&story);
-        while story.step() {
-            states.push(story.state());
-            checkpoints.offer(&story);
+        let mut states = vec![stepper.state()];
+        checkpoints.offer(&stepper);
+        while stepper.step() {
+            states.push(stepper.state());
+            checkpoints.offer(&stepper);
         }
-        assert_eq!(fingerprint(story.session.world()), whole, "{name}, input by input");
+        assert_eq!(fingerprint(stepper.session.world()), reference, "{name}, input by input");
         assert!(
             checkpoints.len() > (states.len() / 500).min(5),
             "{name}: {} checkpoints in {} steps",
@@ -235,32 +236,32 @@ fn seeking_through_checkpoints_reproduces_the_run() {
             states.len()
         );
 
-        let mut draw = Seed(scenario.seed).stream("test.seek", &0u8);
+        let mut rng = Seed(scenario.seed).stream("test.seek", &0u8);
         for round in 0..25 {
-            let state = &states[draw.below(states.len() as u64) as usize];
-            let there = checkpoints.seek(state.0).expect("the first checkpoint is kept");
-            assert_eq!(&there.state(), state, "{name}, event {}", state.0);
+            let state = &states[rng.below(states.len() as u64) as usize];
+            let restored = checkpoints.seek(state.0).expect("the first checkpoint is kept");
+            assert_eq!(&restored.state(), state, "{name}, event {}", state.0);
             if round % 5 == 0 {
-                assert_eq!(there.clone().finish(), whole, "{name}, on from event {}", state.0);
+                assert_eq!(restored.clone().finish(), reference, "{name}, on from event {}", state.0);
                 // Changing a clone must not affect the original.
-                let mut other = there.clone();
+                let mut other = restored.clone();
                 let host = other.session.world().host_named("m1").expect("every scenario has one");
                 let terminal = other.session.open(host, None);
                 other.session.type_lines(terminal, "kill m1; docker ps").expect("a line");
                 for _ in 0..200 {
                     other.step();
                 }
-                assert_eq!(there.finish(), whole, "{name}, on from event {}, after a fork", state.0);
+                assert_eq!(restored.finish(), reference, "{name}, on from event {}, after a fork", state.0);
             }
         }
         // Seeking by time gives the same state as running up to that time.
         for _ in 0..3 {
-            let nanos = draw.below(scenario.duration.as_nanos() as u64) as i64;
+            let nanos = rng.below(scenario.duration.as_nanos() as u64) as i64;
             let t = Time::from_nanos(nanos);
-            let there = checkpoints.seek_time(t).expect("the first checkpoint is kept");
+            let restored = checkpoints.seek_time(t).expect("the first checkpoint is kept");
             let expected = states.iter().rev().find(|state| state.1 <= t).expect("the first one is");
-            assert_eq!(there.number(), expected.0, "{name} at {t}");
-            assert_eq!(there.state().2, expected.2, "{name} at {t}");
+            assert_eq!(restored.number(), expected.0, "{name} at {t}");
+            assert_eq!(restored.state().2, expected.2, "{name} at {t}");
         }
     }
 }
@@ -347,17 +348,17 @@ proptest! {
     /// Random scenarios violate no invariant, and give the same run with the other queue and from a clone taken midway.
     #[test]
     fn random_scenarios_are_deterministic(text in chaos(), at in 0.0f64..1.0) {
-        let scenario = parsed(&text);
+        let scenario = parse_scenario(&text);
         let one = run(&scenario, &Options::default());
         prop_assert_eq!(&one.broken, &None);
-        let whole = fingerprint(one.session.world());
+        let reference = fingerprint(one.session.world());
         let heap = Options { queue: QueueKind::Heap, trace: false, ..Options::default() };
-        let mut story = Story::new(&scenario.into(), &heap);
+        let mut stepper = Stepper::new(&scenario.into(), &heap);
         let middle = (one.session.world().env.kernel.handled() as f64 * at) as u64;
-        while story.number() < middle && story.step() {}
-        let copy = story.clone();
-        prop_assert_eq!(story.finish(), whole.clone());
-        prop_assert_eq!(copy.finish(), whole);
+        while stepper.number() < middle && stepper.step() {}
+        let copy = stepper.clone();
+        prop_assert_eq!(stepper.finish(), reference.clone());
+        prop_assert_eq!(copy.finish(), reference);
     }
 }
 
@@ -365,12 +366,12 @@ proptest! {
 #[test]
 fn kill_node_passes_and_prints_a_fingerprint() {
     let path = root().join("scenarios/kill-node.toml");
-    let prints: Vec<String> = (1..=3)
+    let fingerprints: Vec<String> = (1..=3)
         .map(|seed| {
-            let run = ended(&["run", &path.display().to_string(), "--seed", &seed.to_string()]);
+            let run = run_program(&["run", &path.display().to_string(), "--seed", &seed.to_string()]);
             assert_eq!(run.status, Some(0), "seed {seed}\n{}", run.stdout);
             run.stdout.lines().last().unwrap_or_default().to_owned()
         })
         .collect();
-    assert!(prints.iter().all(|line| line.starts_with("fingerprint ")), "{prints:?}");
+    assert!(fingerprints.iter().all(|line| line.starts_with("fingerprint ")), "{fingerprints:?}");
 }

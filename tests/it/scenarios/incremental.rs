@@ -1,7 +1,7 @@
 //! Incremental conditions and the store's indexes agree with a full scan.
 
 use swarmlab::engine::Duration;
-use swarmlab::observe::{Observed, View};
+use swarmlab::observe::{View, WorldView};
 use swarmlab::predicate::{Condition, Verdict, Watcher};
 use swarmlab::scenario::built_in_images;
 use swarmlab::session::Session;
@@ -9,15 +9,15 @@ use swarmlab::swarm::object::TaskState;
 use swarmlab::swarm::world::DataCentre;
 
 /// Types each line on its host and observes every event of the next 25 seconds.
-fn play(lines: &[(&str, &str)], mut observe: impl FnMut(Observed<'_>)) {
-    let mut centre = DataCentre::swarm(5, 3, 2);
-    centre.catalogue = built_in_images();
-    let mut session = Session::new(&centre);
+fn play(lines: &[(&str, &str)], mut observe: impl FnMut(WorldView<'_>)) {
+    let mut config = DataCentre::swarm(5, 3, 2);
+    config.catalogue = built_in_images();
+    let mut session = Session::new(&config);
     for (host, line) in lines {
         let terminal = session.open(session.world().host_named(host).unwrap(), None);
         session.type_lines(terminal, line).unwrap();
         session.run(session.world().now() + Duration::from_secs(25), |session| {
-            observe(Observed(session.world()));
+            observe(WorldView(session.world()));
             true
         });
         assert_eq!((session.broken(), session.terminal(terminal).status), (None, 0), "{line}");

@@ -3,7 +3,7 @@
 //!
 //! Follows docs/architecture.md §8, rule 11.
 
-use crate::support::{complaints, root, sample, scenario, settings};
+use crate::support::{root, run_failures, sample, scenario, snapshot_settings};
 use swarmlab::raft;
 use swarmlab::scenario::Plan;
 use swarmlab::scenario::run::{Options, run};
@@ -13,11 +13,11 @@ use swarmlab::swarm::orchestrator::Mutant::{ReaperForgets, Rebalances, UpdaterIg
 use swarmlab::swarm::scheduler::Mutant::IgnoresDown;
 use swarmlab::swarm::world::Mutants;
 
-const SHIPPED: [&str; 3] = ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml"];
+const SCENARIOS: [&str; 3] = ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml"];
 
-fn with(mutants: Mutants, file: &str, seed: Option<u64>) -> Vec<String> {
+fn failures_with(mutants: Mutants, file: &str, seed: Option<u64>) -> Vec<String> {
     let scenario = scenario(file);
-    complaints(&scenario, &run(&scenario, &Options { seed, mutants, ..Options::default() }))
+    run_failures(&scenario, &run(&scenario, &Options { seed, mutants, ..Options::default() }))
 }
 
 fn mutants() -> [(&'static str, Mutants); 5] {
@@ -33,10 +33,14 @@ fn mutants() -> [(&'static str, Mutants); 5] {
 
 #[test]
 fn without_a_mutant_every_scenario_is_clean() {
-    for file in SHIPPED {
-        assert_eq!(with(Mutants::default(), file, None), Vec::<String>::new(), "{file}");
+    for file in SCENARIOS {
+        assert_eq!(failures_with(Mutants::default(), file, None), Vec::<String>::new(), "{file}");
         for seed in sample(1..=5, 5) {
-            assert_eq!(with(Mutants::default(), file, Some(seed)), Vec::<String>::new(), "{file}, seed {seed}");
+            assert_eq!(
+                failures_with(Mutants::default(), file, Some(seed)),
+                Vec::<String>::new(),
+                "{file}, seed {seed}"
+            );
         }
     }
 }
@@ -44,43 +48,43 @@ fn without_a_mutant_every_scenario_is_clean() {
 #[test]
 fn every_mutant_is_caught() {
     let mut table = String::new();
-    let mut free = Vec::new();
+    let mut undetected = Vec::new();
     for (name, mutant) in mutants() {
         table += &format!("## {name}\n");
         let mut caught = false;
-        for file in SHIPPED {
-            for complaint in with(mutant, file, None) {
+        for file in SCENARIOS {
+            for failure in failures_with(mutant, file, None) {
                 caught = true;
                 // Skip checks that an aborted run left undecided. Record which check failed but not the observed
                 // values, which may change with the model.
-                let promise = complaint.lines().next().unwrap_or_default();
-                if !promise.contains(": the run ended at ") && !promise.contains(", got \"\"") {
-                    let promise = promise.split(" (at ").next().and_then(|text| text.split(", got \"").next());
-                    table += &format!("{file}: {}\n", promise.unwrap_or_default());
+                let check = failure.lines().next().unwrap_or_default();
+                if !check.contains(": the run ended at ") && !check.contains(", got \"\"") {
+                    let check = check.split(" (at ").next().and_then(|text| text.split(", got \"").next());
+                    table += &format!("{file}: {}\n", check.unwrap_or_default());
                 }
             }
         }
         if !caught {
-            free.push(name);
+            undetected.push(name);
         }
         table += "\n";
     }
-    assert_eq!(free, Vec::<&str>::new(), "these go unnoticed\n{table}");
-    settings().bind(|| insta::assert_snapshot!("mutants_caught", table));
+    assert_eq!(undetected, Vec::<&str>::new(), "these go unnoticed\n{table}");
+    snapshot_settings().bind(|| insta::assert_snapshot!("mutants_caught", table));
 }
 
 /// Detection must not depend on one lucky seed.
 #[test]
 fn mutants_are_caught_with_other_seeds() {
-    let mut free = Vec::new();
+    let mut undetected = Vec::new();
     for (name, mutant) in mutants() {
         for seed in sample(1..=5, 5) {
-            if SHIPPED.iter().all(|file| with(mutant, file, Some(seed)).is_empty()) {
-                free.push(format!("{name}, seed {seed}"));
+            if SCENARIOS.iter().all(|file| failures_with(mutant, file, Some(seed)).is_empty()) {
+                undetected.push(format!("{name}, seed {seed}"));
             }
         }
     }
-    assert_eq!(free, Vec::<String>::new());
+    assert_eq!(undetected, Vec::<String>::new());
 }
 
 fn mutant_named(name: &str) -> Mutants {

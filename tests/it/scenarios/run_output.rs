@@ -13,7 +13,7 @@ fn bundled_scenarios_pass_and_match_their_event_logs() {
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
 
-    for (path, scenario) in support::shipped() {
+    for (path, scenario) in support::bundled_scenarios() {
         let result = scenario.run(&Options::default());
         let report = Report::of(&scenario, &result);
         let name = path.file_stem().expect("a file").to_string_lossy().into_owned();
@@ -24,7 +24,7 @@ fn bundled_scenarios_pass_and_match_their_event_logs() {
 
 /// A scenario with a replicated and a global service, in which `fault` is injected once they are running.
 fn scenario_with(fault: &str) -> Scenario {
-    support::parsed(&format!(
+    support::parse_scenario(&format!(
         r#"format = 1
 name = "events"
 duration = "1m"

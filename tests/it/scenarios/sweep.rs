@@ -2,7 +2,7 @@
 //!
 //! Follows docs/architecture.md §6.
 
-use crate::support::{Ended, ended, parsed, settings};
+use crate::support::{ProcessOutput, parse_scenario, run_program, snapshot_settings};
 use std::path::{Path, PathBuf};
 use swarmlab::engine::{Duration, Fingerprint};
 use swarmlab::scenario::run::{Options, data_centre, run, typed};
@@ -49,40 +49,40 @@ until = 'nodes["m1"].status == "down"'
 "#;
 
 /// A sweep's stdout without the scratch folder's path.
-fn shown(ended: &Ended) -> String {
-    ended.stdout.replace(&format!("{}/", folder().display()), "")
+fn stdout_without_paths(result: &ProcessOutput) -> String {
+    result.stdout.replace(&format!("{}/", folder().display()), "")
 }
 
 #[test]
 fn a_tiny_sweep_is_the_same_with_any_number_of_jobs() {
     let path = file("tiny.toml", TINY);
-    let sweep = |more: &[&str]| ended(&[&["sweep", &path, "--seeds", "1..40"], more].concat());
+    let sweep = |more: &[&str]| run_program(&[&["sweep", &path, "--seeds", "1..40"], more].concat());
     let one = sweep(&["--jobs", "1"]);
     assert_eq!((one.status, one.stderr.as_str()), (Some(1), ""), "{}", one.stdout);
-    settings().bind(|| insta::assert_snapshot!("sweep_tiny", shown(&one)));
+    snapshot_settings().bind(|| insta::assert_snapshot!("sweep_tiny", stdout_without_paths(&one)));
     let four = sweep(&["--jobs", "4"]);
     assert_eq!((four.status, four.stdout), (one.status, one.stdout.clone()));
     let json = sweep(&["--jobs", "1", "--json", "-"]);
     assert_eq!(json.stdout, sweep(&["--jobs", "3", "--json", "-"]).stdout);
-    let told: serde_json::Value = serde_json::from_str(&json.stdout).expect("one JSON value");
-    let first = told["first_failing"]["seed"].as_u64().expect("a failing seed");
-    assert_eq!(told["measures"][1]["values"].as_array().map(Vec::len), Some(40));
+    let report: serde_json::Value = serde_json::from_str(&json.stdout).expect("one JSON value");
+    let first = report["first_failing"]["seed"].as_u64().expect("a failing seed");
+    assert_eq!(report["measures"][1]["values"].as_array().map(Vec::len), Some(40));
     // The printed replay command reproduces the failure.
     let line = format!("replay:  swarmlab run {path} --seed {first}");
     assert!(one.stdout.contains(&line), "{}", one.stdout);
-    let again = ended(&["run", &path, "--seed", &first.to_string()]);
+    let again = run_program(&["run", &path, "--seed", &first.to_string()]);
     assert_eq!(again.status, Some(1));
-    let name = told["first_failing"]["faults"][0]["name"].as_str().expect("a name");
+    let name = report["first_failing"]["faults"][0]["name"].as_str().expect("a name");
     assert!(again.stdout.contains(&format!("FAILED   {name}")), "{}", again.stdout);
     // Two shards together cover the whole sweep.
-    let share = |share: &str| {
-        let ended = sweep(&["--shard", share, "--json", "-"]);
-        let told: serde_json::Value = serde_json::from_str(&ended.stdout).expect("one JSON value");
-        told["seeds"].as_array().cloned().unwrap_or_default()
+    let shard = |shard: &str| {
+        let result = sweep(&["--shard", shard, "--json", "-"]);
+        let report: serde_json::Value = serde_json::from_str(&result.stdout).expect("one JSON value");
+        report["seeds"].as_array().cloned().unwrap_or_default()
     };
-    let mut both = [share("1/2"), share("2/2")].concat();
+    let mut both = [shard("1/2"), shard("2/2")].concat();
     both.sort_by_key(|seed| seed[0].as_u64());
-    assert_eq!(Some(&both), told["seeds"].as_array());
+    assert_eq!(Some(&both), report["seeds"].as_array());
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn failing_seeds_write_a_report_and_a_trace() {
     let path = file("leaving.toml", &TINY.replace("\"tiny\"", "\"leaving\""));
     let out = folder().join("leaving");
     let _ = std::fs::remove_dir_all(&out);
-    let sweep = ended(&["sweep", &path, "--seeds", "1..40", "--out", &out.display().to_string()]);
+    let sweep = run_program(&["sweep", &path, "--seeds", "1..40", "--out", &out.display().to_string()]);
     assert_eq!(sweep.status, Some(1));
     let mut names: Vec<String> = std::fs::read_dir(&out)
         .expect("the folder was made")
@@ -116,11 +116,11 @@ fn exit_statuses_and_bad_arguments() {
         "format = 1\nname = \"unknown\"\nduration = \"20s\"\n[cluster]\nmanagers = 1\n\
          [[expect]]\nat = \"9s\"\ncheck = 'nodes[\"m9\"].leader'\n",
     );
-    let status = |files: &[&str]| ended(&[&["sweep", "--seeds", "1..=3"], files].concat()).status;
+    let status = |files: &[&str]| run_program(&[&["sweep", "--seeds", "1..=3"], files].concat()).status;
     assert_eq!(status(&[&held]), Some(0));
     assert_eq!(status(&[&held, &unknown]), Some(3));
     assert_eq!(status(&[&held, &file("tiny-too.toml", TINY), &unknown, "no/such/file.toml"]), Some(2));
-    let mut said = String::new();
+    let mut errors = String::new();
     for bad in [
         vec!["--seeds", "9..3"],
         vec!["--seeds", "1-200"],
@@ -129,23 +129,23 @@ fn exit_statuses_and_bad_arguments() {
         vec!["--seeds", "1..2", "--jobs", "0"],
         vec![],
     ] {
-        let run = ended(&[&["sweep", &held], bad.as_slice()].concat());
+        let run = run_program(&[&["sweep", &held], bad.as_slice()].concat());
         assert_eq!((run.status, run.stdout.as_str()), (Some(2), ""), "{bad:?}");
-        said += &format!("## {}\n{}\n", bad.join(" "), run.stderr);
+        errors += &format!("## {}\n{}\n", bad.join(" "), run.stderr);
     }
-    let wrong = ended(&["sweep", &held, &held, "--seeds", "1..2", "--out", &folder().display().to_string()]);
+    let wrong = run_program(&["sweep", &held, &held, "--seeds", "1..2", "--out", &folder().display().to_string()]);
     assert_eq!(wrong.status, Some(2));
-    said += &wrong.stderr;
-    settings().bind(|| insta::assert_snapshot!("sweep_wrong", said));
+    errors += &wrong.stderr;
+    snapshot_settings().bind(|| insta::assert_snapshot!("sweep_wrong", errors));
 }
 
 #[test]
 fn a_run_reports_measurements_without_being_changed() {
     let path = file("tiny-run.toml", TINY);
-    let run = ended(&["run", &path, "--seed", "1"]);
+    let run = run_program(&["run", &path, "--seed", "1"]);
     let measured = run.stdout.split("\nMeasurements:\n").nth(1).expect("a Measurements section");
     assert_eq!(measured.lines().take_while(|line| line.starts_with("  ")).count(), 3, "{}", run.stdout);
-    let json = ended(&["run", &path, "--seed", "1", "--json", "-"]).stdout;
+    let json = run_program(&["run", &path, "--seed", "1", "--json", "-"]).stdout;
     let report: serde_json::Value = serde_json::from_str(&json).expect("one JSON value");
     let took = |number: usize| report["measures"][number]["took"].as_i64();
     assert!(took(0).is_some_and(|took| (5_000_000_000..40_000_000_000).contains(&took)), "{json}");
@@ -153,7 +153,7 @@ fn a_run_reports_measurements_without_being_changed() {
     assert_eq!(report["measures"][2]["name"], "a new leader soon");
     assert_eq!(took(2), took(0), "{json}");
     // Measurements do not affect the run.
-    let scenario = parsed(TINY);
+    let scenario = parse_scenario(TINY);
     let bare = Scenario { measures: Vec::new(), ..scenario.clone() };
     let result = |scenario: &Scenario| SeedResult { measured: Vec::new(), ..SeedResult::of(scenario, 1) };
     assert_eq!(result(&scenario), result(&bare));
@@ -175,29 +175,29 @@ fn a_repeated_step_measures_when_commands_hang_and_fail() {
     assert!(took("time until commands fail immediately") > took("time until a command fails"));
     // Each repetition is an input of the recording, but the event log omits those with unchanged output.
     let recording = run.session.recording();
-    assert_eq!(replayed(&recording), run.session.fingerprint());
+    assert_eq!(replay_fingerprint(&recording), run.session.fingerprint());
     let typed = |text: &str| text.matches("$ docker node ls").count();
-    let told = swarmlab::report::Report::of(&scenario, &run).to_text();
-    assert!(recording.inputs.len() > 40 && typed(&told) < 12, "{}\n{told}", recording.inputs.len());
+    let report = swarmlab::report::Report::of(&scenario, &run).to_text();
+    assert!(recording.inputs.len() > 40 && typed(&report) < 12, "{}\n{report}", recording.inputs.len());
 }
 
 /// Jitter varies with the seed and stays within its bound.
 #[test]
 fn jitter_delays_a_step_within_its_bound() {
     let scenario = crate::support::scenario("ask-the-survivor.toml");
-    let mut seen: Vec<Duration> = Vec::new();
+    let mut delays: Vec<Duration> = Vec::new();
     for seed in 0..50 {
         let options = Options { seed: Some(seed), ..Options::default() };
         let steps = typed(&scenario, &data_centre(&scenario, &options));
         assert_eq!(steps[1].at, scenario.steps[1].at, "no jitter, no change");
-        seen.push(steps[0].at - scenario.steps[0].at);
+        delays.push(steps[0].at - scenario.steps[0].at);
     }
-    assert!(seen.iter().all(|later| *later < Duration::from_secs(10)), "{seen:?}");
-    assert!(seen.iter().min() < Some(&Duration::from_secs(2)) && seen.iter().max() > Some(&Duration::from_secs(8)));
+    assert!(delays.iter().all(|delay| *delay < Duration::from_secs(10)), "{delays:?}");
+    assert!(delays.iter().min() < Some(&Duration::from_secs(2)) && delays.iter().max() > Some(&Duration::from_secs(8)));
 }
 
 /// Serialises, parses and replays a recording, and returns the fingerprint.
-fn replayed(recording: &Recording) -> Fingerprint {
+fn replay_fingerprint(recording: &Recording) -> Fingerprint {
     let read = Recording::parse(&recording.to_text()).expect("a valid recording");
     Session::replay(&read).expect("the recording replays").session.fingerprint()
 }
@@ -220,14 +220,14 @@ fn chaos_has_its_own_random_stream_and_replays_as_steps() {
     assert_eq!(until(&scenario), until(&quiet));
     // The same faults, written as steps, give the same run.
     let steps = Scenario { steps: lines, chaos: None, ..scenario.clone() };
-    let whole = run(&scenario, &options);
-    assert_eq!(run(&steps, &options).session.fingerprint(), whole.session.fingerprint());
-    assert_eq!(replayed(&whole.session.recording()), whole.session.fingerprint());
+    let full_run = run(&scenario, &options);
+    assert_eq!(run(&steps, &options).session.fingerprint(), full_run.session.fingerprint());
+    assert_eq!(replay_fingerprint(&full_run.session.recording()), full_run.session.fingerprint());
     let other = Options { seed: Some(5), ..Options::default() };
     assert_ne!(typed(&scenario, &data_centre(&scenario, &other)), steps.steps);
-    let story = swarmlab::report::Report::of(&scenario, &whole).to_text();
+    let event_log = swarmlab::report::Report::of(&scenario, &full_run).to_text();
     for line in steps.steps.iter().map(|step| &step.run) {
-        assert!(story.contains(&format!("m1$ {line}")), "{line}\n{story}");
+        assert!(event_log.contains(&format!("m1$ {line}")), "{line}\n{event_log}");
     }
 }
 

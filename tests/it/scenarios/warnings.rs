@@ -220,7 +220,7 @@ fn a_check_with_data_is_not_reported() {
 
 #[test]
 fn shipped_scenarios_have_no_warnings() {
-    for (path, plan) in crate::support::sample(crate::support::shipped(), 4) {
+    for (path, plan) in crate::support::sample(crate::support::bundled_scenarios(), 4) {
         let outcome = plan.run(&Options { trace: false, ..Options::default() });
         let summary = RunReport::new(&plan, &[], &outcome).summary;
         assert!(!summary.has_warnings(), "{}\n{}", path.display(), summary.to_quiet_text());

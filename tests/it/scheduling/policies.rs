@@ -6,7 +6,7 @@ mod view;
 use std::collections::BTreeMap;
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
-use swarmlab::observe::{Observed, View};
+use swarmlab::observe::{View, WorldView};
 use swarmlab::scenario::Plan;
 use swarmlab::scenario::run::Options;
 use swarmlab::session::scheduling::{POLICIES, score_line};
@@ -54,7 +54,7 @@ impl Cluster {
 
     /// The node of each task that is meant to run.
     fn placement(&self) -> BTreeMap<String, String> {
-        let tasks = Observed(self.session.world()).tasks().unwrap();
+        let tasks = WorldView(self.session.world()).tasks().unwrap();
         let live = tasks.iter().filter(|task| &*task.desired == "running");
         live.map(|task| (task.name.to_string(), task.node.to_string())).collect()
     }
@@ -208,7 +208,7 @@ fn a_scenario_sets_a_score_and_a_rebalancer() {
         ]
     "#;
     let outcome = Plan::parse("scored.toml", file).unwrap().run(&Options::default());
-    let tasks = Observed(outcome.session.world()).tasks().unwrap();
+    let tasks = WorldView(outcome.session.world()).tasks().unwrap();
     let mut found: Vec<_> = tasks.iter().map(|task| (&*task.node, &*task.state)).collect();
     found.sort_unstable();
     assert_eq!(found, [("w1", "running"), ("w1", "running"), ("w2", "shutdown"), ("w2", "shutdown")]);

@@ -8,7 +8,7 @@ mod generate;
 mod real;
 
 use crate::support::sandbox::Sandbox;
-use crate::support::{parsed, root};
+use crate::support::{parse_scenario, root};
 use serde_json::Value;
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
@@ -159,7 +159,7 @@ fn host_programs_and_lab_commands_work_inside_shell_constructs() {
 
 #[test]
 fn a_scenario_step_can_call_its_own_functions() {
-    parsed(
+    parse_scenario(
         "format = 1\nname = 'f'\nduration = '1s'\n[cluster]\nmanagers = 1\n[[step]]\nat = '0s'\nrun = 'f() { local a; }; f'\n",
     );
 }
@@ -177,12 +177,12 @@ fn script_files_run_as_in_bash() {
         ("field/shell-host-identity.lab", "--hosts 1", 0, "follow the instructions."),
     ] {
         sandbox.copy_in(&root().join("tests/cases").join(file), "script");
-        for ended in [
+        for result in [
             sandbox.run(&format!("shell {flags} script"), ""),
             sandbox.run(&format!("shell {flags}"), &sandbox.read("script")),
         ] {
-            let output = ended.stderr + &ended.stdout;
-            assert!(ended.status == Some(status) && output.trim_end().ends_with(ending), "{file}: {output}");
+            let output = result.stderr + &result.stdout;
+            assert!(result.status == Some(status) && output.trim_end().ends_with(ending), "{file}: {output}");
         }
     }
     assert_eq!(

@@ -5,7 +5,7 @@ use swarmlab::engine::Duration;
 use swarmlab::i18n::Locale;
 use swarmlab::net::HostId;
 use swarmlab::scenario::run::{Options, run};
-use swarmlab::session::{Entered, Session, TerminalId, Timeline};
+use swarmlab::session::{EnterOutcome, Session, TerminalId, Timeline};
 use swarmlab::swarm::world::DataCentre;
 
 const TERMINAL: TerminalId = TerminalId(0);
@@ -20,8 +20,8 @@ fn lab(language: &str) -> Timeline {
 fn enter(timeline: &mut Timeline, line: &str) -> String {
     let until = timeline.now() + Duration::from_minutes(1);
     let chunks = match timeline.enter(TERMINAL, line).unwrap() {
-        Entered::Told(text) => return text,
-        Entered::Aside { mut session, terminal } => {
+        EnterOutcome::Told(text) => return text,
+        EnterOutcome::Aside { mut session, terminal } => {
             session.run_terminal(terminal, until);
             session.take_output(terminal)
         }
@@ -35,9 +35,9 @@ fn enter(timeline: &mut Timeline, line: &str) -> String {
 
 #[test]
 fn a_scenario_that_matches_the_released_wording_keeps_its_verdict_and_fingerprint() {
-    let scenario = support::parsed(include_str!("wording-0.1.0.toml"));
+    let scenario = support::parse_scenario(include_str!("wording-0.1.0.toml"));
     let result = run(&scenario, &Options::default());
-    assert_eq!(support::complaints(&scenario, &result), [""; 0]);
+    assert_eq!(support::run_failures(&scenario, &result), [""; 0]);
     assert!(result.measured[0].took().is_some());
     assert_eq!(support::fingerprint(result.session.world()), "4d697bb2607a3280");
     assert!(result.printed.iter().any(|printed| printed.chunk.text.starts_with("5 requests, 5 succeeded, 0 failed\n")));
@@ -50,7 +50,7 @@ fn an_output_check_fails_only_if_neither_wording_matches() {
     for pattern in [" 2 failed", " 2 not", " 0 failed", " 0 not"] {
         text += &format!("[[output]]\nstep = 1\nmatches = '{pattern}'\n");
     }
-    let result = run(&support::parsed(&text), &Options::default());
+    let result = run(&support::parse_scenario(&text), &Options::default());
     assert_eq!(result.outputs.iter().map(Vec::is_empty).collect::<Vec<_>>(), [true, true, false, false]);
 }
 

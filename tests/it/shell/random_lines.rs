@@ -10,21 +10,21 @@ use crate::support::{cases, root};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use std::sync::LazyLock;
-use swarmlab::docker::{complete, refusal};
+use swarmlab::docker::{complete, usage_error};
 use swarmlab::engine::Duration;
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::shell::{Command, Dialect, List, PieceKind, verb};
-use swarmlab::session::{Entered, Session, Stop, TerminalId, Timeline};
+use swarmlab::session::{EnterOutcome, Session, Stop, TerminalId, Timeline};
 use swarmlab::swarm::world::DataCentre;
 
 /// The wall-clock limit per line, generous enough for a debug build on a busy machine.
-const REAL: std::time::Duration = std::time::Duration::from_secs(60);
+const WALL_CLOCK_LIMIT: std::time::Duration = std::time::Duration::from_secs(60);
 /// The virtual time after which Ctrl-C is pressed.
-const PATIENCE: Duration = Duration::from_secs(90);
+const INTERRUPT_AFTER: Duration = Duration::from_secs(90);
 /// The maximum number of Ctrl-C presses. Each command of a line may need several.
-const INTERRUPTS: usize = 200;
+const MAX_INTERRUPTS: usize = 200;
 /// A line that causes more events than this is assumed to loop.
-const EVENTS: u64 = 3_000_000;
+const MAX_EVENTS: u64 = 3_000_000;
 
 /// Existing names, missing names, and valid and invalid values.
 const WORDS: &[&str] = &[
@@ -166,7 +166,7 @@ const WORDS: &[&str] = &[
 ];
 
 /// Fragments that are inserted between and inside words.
-const SPICE: &[&str] = &[
+const FRAGMENTS: &[&str] = &[
     "'",
     "\"",
     "`",
@@ -231,7 +231,7 @@ const SPICE: &[&str] = &[
 ];
 
 /// Lab commands that appear in no recording.
-const OWN: &[&str] = &[
+const LAB_COMMANDS: &[&str] = &[
     "echo a b | tr a-z A-Z | sort -r | uniq -c | cut -d' ' -f1 | awk '{print $1, NR}' | sed -n '1,2p'",
     "printf '%5s|%-3d\\n' a 1 b 2",
     "head -c 100 /dev/zero | wc -c",
@@ -300,11 +300,11 @@ static CORPUS: LazyLock<Vec<String>> = LazyLock::new(|| {
         std::fs::read_dir(folder).expect("there are recordings").map(|entry| entry.expect("readable").path()).collect();
     files.retain(|file| file.extension().is_some_and(|ending| ending == "jsonl"));
     files.sort();
-    let mut lines: Vec<String> = OWN.iter().map(|line| (*line).to_owned()).collect();
+    let mut lines: Vec<String> = LAB_COMMANDS.iter().map(|line| (*line).to_owned()).collect();
     for file in files {
         for line in std::fs::read_to_string(file).expect("readable").lines() {
             let entry: serde_json::Value = serde_json::from_str(line).expect("a recording has JSON on each line");
-            lines.extend(entry["cmd"].as_str().map(here));
+            lines.extend(entry["cmd"].as_str().map(adapt_names));
         }
     }
     lines.extend(verb::table().iter().map(|doc| doc.example.to_owned()));
@@ -314,7 +314,7 @@ static CORPUS: LazyLock<Vec<String>> = LazyLock::new(|| {
 });
 
 /// Replaces the names in a recorded command with those of the test cluster.
-fn here(line: &str) -> String {
+fn adapt_names(line: &str) -> String {
     let names = [
         ("timecheck", "web"),
         ("manager1", "m1"),
@@ -358,7 +358,7 @@ static LAB: LazyLock<(Session, TerminalId)> = LazyLock::new(|| {
 });
 
 /// Quotes a word for the shell if necessary.
-fn typed(word: &str) -> String {
+fn quote(word: &str) -> String {
     let plain = |c: char| c.is_alphanumeric() || "-_./:=,@%+".contains(c);
     if !word.is_empty() && word.chars().all(plain) { word.to_owned() } else { format!("'{}'", word.replace('\'', "")) }
 }
@@ -366,21 +366,21 @@ fn typed(word: &str) -> String {
 /// The client's usage error for these arguments, if any.
 fn refused(words: &[&str]) -> Option<String> {
     let words: Vec<String> = words.iter().flat_map(|word| word.split(' ')).map(str::to_owned).collect();
-    refusal(&words)
+    usage_error(&words)
 }
 
 /// The first value in [`WORDS`], starting at `from`, that the flag accepts.
-fn fitting(path: &str, flag: &str, from: &Index) -> &'static str {
+fn accepted_value(path: &str, flag: &str, from: &Index) -> &'static str {
     let from = from.index(WORDS.len());
     let mut words = WORDS.iter().cycle().skip(from).take(40).filter(|word| !word.contains(' '));
     let takes = |word: &&&str| {
-        refused(&[path, &format!("{flag}={word}")]).is_none_or(|why| !why.starts_with("invalid argument"))
+        refused(&[path, &format!("{flag}={word}")]).is_none_or(|error| !error.starts_with("invalid argument"))
     };
     words.find(takes).unwrap_or(&WORDS[from])
 }
 
 /// A Docker command with random flags and arguments, valid in most cases.
-fn built() -> impl Strategy<Value = String> {
+fn generated() -> impl Strategy<Value = String> {
     let flag = (any::<Index>(), any::<Index>(), 0..8_u8);
     let flags = prop::collection::vec(flag, 0..5);
     (
@@ -399,29 +399,29 @@ fn built() -> impl Strategy<Value = String> {
             }
             for (which, value, form) in flags.iter().filter(|_| !known.is_empty()) {
                 let flag = which.get(known);
-                let valued = refused(&[path, flag]).is_some_and(|why| why.starts_with("flag needs an argument"));
+                let valued = refused(&[path, flag]).is_some_and(|error| error.starts_with("flag needs an argument"));
                 match (form, valued) {
                     (0, _) => words.push(flag.clone()),
-                    (1, _) => words.push(format!("{flag}={}", typed(WORDS[value.index(WORDS.len())]))),
-                    (_, true) => words.push(format!("{flag}={}", typed(fitting(path, flag, value)))),
+                    (1, _) => words.push(format!("{flag}={}", quote(WORDS[value.index(WORDS.len())]))),
+                    (_, true) => words.push(format!("{flag}={}", quote(accepted_value(path, flag, value)))),
                     (_, false) => words.push(flag.clone()),
                 }
             }
-            let begun: Vec<&str> = words.iter().map(String::as_str).collect();
+            let start: Vec<&str> = words.iter().map(String::as_str).collect();
             // Find the number of arguments that the command requires.
             let wanted = (0..4).find(|count| {
-                let why = refused(&[begun.as_slice(), &["x"; 4][..*count]].concat());
-                why.is_none_or(|why| !why.contains(" argument"))
+                let error = refused(&[start.as_slice(), &["x"; 4][..*count]].concat());
+                error.is_none_or(|error| !error.contains(" argument"))
             });
             let count = if form % 6 == 0 { count } else { wanted.unwrap_or(count) };
             let mut line = format!("docker {}", words.join(" "));
-            arguments[..count].iter().for_each(|word| line += &format!(" {}", typed(word)));
-            if form == 0 { format!("{line} {}", SPICE[line.len() % SPICE.len()]) } else { line }
+            arguments[..count].iter().for_each(|word| line += &format!(" {}", quote(word)));
+            if form == 0 { format!("{line} {}", FRAGMENTS[line.len() % FRAGMENTS.len()]) } else { line }
         })
 }
 
 /// Applies one mutation to a line.
-fn broken(line: &str, (kind, at, other, spice): &(u8, Index, Index, &str)) -> String {
+fn mutate(line: &str, (kind, at, other, fragment): &(u8, Index, Index, &str)) -> String {
     let words: Vec<&str> = line.split(' ').collect();
     let chars: Vec<char> = line.chars().collect();
     let word = at.index(words.len());
@@ -446,13 +446,13 @@ fn broken(line: &str, (kind, at, other, spice): &(u8, Index, Index, &str)) -> St
             words.swap(word, second);
             words.join(" ")
         }
-        3 => with(&typed(WORDS[other.index(WORDS.len())])),
+        3 => with(&quote(WORDS[other.index(WORDS.len())])),
         4 => with(WORDS[other.index(WORDS.len())]),
         5 => with(""),
         6 => text(&chars[..place]) + &text(chars.get(place + 1..).unwrap_or_default()),
-        7 => text(&chars[..place]) + spice + &text(&chars[place..]),
+        7 => text(&chars[..place]) + fragment + &text(&chars[place..]),
         8 => text(&chars[..place]),
-        9 => format!("{line} {spice}"),
+        9 => format!("{line} {fragment}"),
         10 => format!("{line}; {}", other.get(&CORPUS)),
         11 => format!("{line} | {}", other.get(&CORPUS)),
         12 => with(&format!("$({})", other.get(&CORPUS))),
@@ -469,14 +469,14 @@ fn broken(line: &str, (kind, at, other, spice): &(u8, Index, Index, &str)) -> St
 }
 
 fn mutated() -> impl Strategy<Value = String> {
-    let change = (0..16_u8, any::<Index>(), any::<Index>(), select(SPICE));
+    let change = (0..16_u8, any::<Index>(), any::<Index>(), select(FRAGMENTS));
     (any::<Index>(), prop::collection::vec(change, 0..4)).prop_map(|(line, changes)| {
-        changes.iter().fold(line.get(&CORPUS).clone(), |line, change| broken(&line, change))
+        changes.iter().fold(line.get(&CORPUS).clone(), |line, change| mutate(&line, change))
     })
 }
 
-fn thrown() -> impl Strategy<Value = String> {
-    let word = prop_oneof![3 => select(WORDS).prop_map(str::to_owned), 1 => select(SPICE).prop_map(str::to_owned), 1 => ".{0,10}"];
+fn random_words() -> impl Strategy<Value = String> {
+    let word = prop_oneof![3 => select(WORDS).prop_map(str::to_owned), 1 => select(FRAGMENTS).prop_map(str::to_owned), 1 => ".{0,10}"];
     let first = (any::<Index>(), any::<bool>()).prop_map(|(verb, docker)| match docker {
         true => "docker".to_owned(),
         false => verb.get(verb::table()).name.to_owned(),
@@ -485,29 +485,29 @@ fn thrown() -> impl Strategy<Value = String> {
 }
 
 fn line() -> impl Strategy<Value = String> {
-    prop_oneof![4 => built(), 5 => mutated(), 2 => thrown()]
+    prop_oneof![4 => generated(), 5 => mutated(), 2 => random_words()]
 }
 
 /// The result of a line.
-struct Ran {
+struct LineResult {
     status: i32,
     printed: String,
     interrupted: bool,
     /// The shell has exited.
-    over: bool,
+    exited: bool,
 }
 
 /// Enters a line as the prompt does, and presses Ctrl-C if it takes too long.
-fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> Ran {
-    let ended = |status: i32, printed: String| Ran { status, printed, interrupted: false, over: false };
+fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> LineResult {
+    let ended = |status: i32, printed: String| LineResult { status, printed, interrupted: false, exited: false };
     match lab.enter(terminal, line) {
-        Ok(Entered::Begun) => {}
-        Ok(Entered::Told(text)) => {
+        Ok(EnterOutcome::Begun) => {}
+        Ok(EnterOutcome::Told(text)) => {
             lab.take_output(terminal);
             return ended(0, text);
         }
-        Ok(Entered::Asks) => return ended(1, "this is the past".into()),
-        Ok(Entered::Aside { mut session, terminal }) => {
+        Ok(EnterOutcome::Asks) => return ended(1, "this is the past".into()),
+        Ok(EnterOutcome::Aside { mut session, terminal }) => {
             let until = session.world().now() + Duration::from_minutes(1);
             session.run_terminal(terminal, until);
             let printed = session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
@@ -515,18 +515,18 @@ fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> Ran {
         }
         Err(error) => return ended(2, error.to_string()),
     }
-    let begun = lab.present().position();
+    let start = lab.present().position();
     let (mut printed, mut interrupts) = (String::new(), 0);
     loop {
-        let until = lab.present().world().now() + PATIENCE;
+        let until = lab.present().world().now() + INTERRUPT_AFTER;
         let stop = lab.run_terminal(terminal, until);
         printed.extend(lab.take_output(terminal).into_iter().map(|chunk| chunk.text));
         lab.take_saves();
         for want in lab.present().wants() {
             lab.hand_in(want.terminal, Err("nobody has it".into()));
         }
-        let events = lab.present().position() - begun;
-        assert!(events < EVENTS, "{line:?} caused {events} events");
+        let events = lab.present().position() - start;
+        assert!(events < MAX_EVENTS, "{line:?} caused {events} events");
         match stop {
             Stop::Idle => break,
             Stop::Broken(text) => panic!("{line:?} broke the world: {text}"),
@@ -534,16 +534,16 @@ fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> Ran {
             Stop::Reached => {}
         }
         interrupts += 1;
-        assert!(interrupts <= INTERRUPTS, "{line:?} ignores Ctrl-C:\n{printed}");
+        assert!(interrupts <= MAX_INTERRUPTS, "{line:?} ignores Ctrl-C:\n{printed}");
         lab.interrupt(terminal);
     }
     let state = lab.present().terminal(terminal);
-    Ran { status: state.status, printed, interrupted: interrupts > 0, over: state.exited }
+    LineResult { status: state.status, printed, interrupted: interrupts > 0, exited: state.exited }
 }
 
 /// Whether a failure of this line must print a message: it is one lab command, or one unredirected Docker command whose
 /// status does not come from a container.
-fn speaks(list: &List) -> bool {
+fn must_print_on_failure(list: &List) -> bool {
     let [chain] = list.items.as_slice() else { return false };
     let ([command], []) = (chain.first.commands.as_slice(), chain.rest.as_slice()) else { return false };
     let Command::Simple(simple) = command else { return true };
@@ -565,16 +565,16 @@ fn speaks(list: &List) -> bool {
 #[allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "detecting a hang needs the real clock")]
 fn check(lab: &mut Timeline, terminal: TerminalId, line: &str) -> bool {
     #[allow(deprecated, reason = "the released tree must accept any line too")]
-    let speaks = swarmlab::session::shell::parse(line, Dialect::Lab).is_ok_and(|list| speaks(&list));
-    let begun = std::time::Instant::now();
-    let ran = enter(lab, terminal, line);
-    let took = begun.elapsed();
-    assert!(took < REAL, "{line:?} took {took:?}");
-    assert!((0..256).contains(&ran.status), "{line:?} ended with {}", ran.status);
-    if speaks && ran.status != 0 && !ran.interrupted {
-        assert!(!ran.printed.trim().is_empty(), "{line:?} ended with {} and no message", ran.status);
+    let must_print = swarmlab::session::shell::parse(line, Dialect::Lab).is_ok_and(|list| must_print_on_failure(&list));
+    let start = std::time::Instant::now();
+    let result = enter(lab, terminal, line);
+    let took = start.elapsed();
+    assert!(took < WALL_CLOCK_LIMIT, "{line:?} took {took:?}");
+    assert!((0..256).contains(&result.status), "{line:?} ended with {}", result.status);
+    if must_print && result.status != 0 && !result.interrupted {
+        assert!(!result.printed.trim().is_empty(), "{line:?} ended with {} and no message", result.status);
     }
-    !ran.over
+    !result.exited
 }
 
 proptest! {

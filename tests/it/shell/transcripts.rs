@@ -29,7 +29,7 @@ fn service_lifecycle() {
          wait 15s
          docker ps -a",
     );
-    lab.keep("shell_life_of_a_service");
+    lab.assert_snapshot("shell_life_of_a_service");
 }
 
 /// Recording 01: `docker rm -f` of a task's container.
@@ -56,7 +56,7 @@ fn a_crash_and_its_replacement() {
          docker service ps -f desired-state=running timecheck
          docker service ps -q timecheck",
     );
-    lab.keep("shell_crash");
+    lab.assert_snapshot("shell_crash");
 }
 
 /// Recording 02: ten replicas, a worker's daemon is killed and comes back.
@@ -94,7 +94,7 @@ fn a_worker_dies_and_comes_back() {
          on w1
          docker ps -a",
     );
-    lab.keep("shell_worker_killed");
+    lab.assert_snapshot("shell_worker_killed");
 }
 
 /// Recording 02: drain and active.
@@ -122,7 +122,7 @@ fn drain_and_active() {
          docker node update --availability drain nosuch
          docker node inspect w1 w2 --format '{{.Description.Hostname}} {{.Spec.Availability}} {{.Status.State}}'",
     );
-    lab.keep("shell_drain");
+    lab.assert_snapshot("shell_drain");
 }
 
 /// Two of three managers lose power and the leader survives (recording 03, raft-and-security.md §4.2). The seed is 1
@@ -144,22 +144,23 @@ fn quorum_lost_and_regained() {
          docker node ls",
     );
     // The leader steps down after one to two election timeouts. The next call then hangs for 20 s.
-    let mut good = 0;
+    let mut successes = 0;
     let (status, took, text) = loop {
         lab.line("wait 1s");
-        let ended = lab.line("docker node ls");
-        if ended.0 != 0 || good > 15 {
-            break ended;
+        let result = lab.line("docker node ls");
+        if result.0 != 0 || successes > 15 {
+            break result;
         }
-        good += 1;
+        successes += 1;
     };
-    let hung = "Error response from daemon: rpc error: code = DeadlineExceeded desc = context deadline exceeded";
-    assert_eq!((status, text.as_str()), (1, format!("2> {hung}\n").as_str()));
+    let deadline_error =
+        "Error response from daemon: rpc error: code = DeadlineExceeded desc = context deadline exceeded";
+    assert_eq!((status, text.as_str()), (1, format!("2> {deadline_error}\n").as_str()));
     assert!(took >= Duration::from_secs(20) && took <= Duration::from_millis(20_100), "{took:?}");
-    let lost = "Error response from daemon: rpc error: code = Unknown desc = The swarm does not have a leader. It's possible \
+    let no_leader_error = "Error response from daemon: rpc error: code = Unknown desc = The swarm does not have a leader. It's possible \
                 that too few managers are online. Make sure more than half of the managers are online.";
     let (status, took, text) = lab.line("docker service ls");
-    assert_eq!((status, text.as_str()), (1, format!("2> {lost}\n").as_str()));
+    assert_eq!((status, text.as_str()), (1, format!("2> {no_leader_error}\n").as_str()));
     assert!(took < Duration::from_millis(100), "{took:?}");
     lab.lines(
         "docker node ls
@@ -195,7 +196,7 @@ fn quorum_lost_and_regained() {
          docker service ps -f desired-state=running timecheck
          docker service ls",
     );
-    lab.keep("shell_quorum_lost");
+    lab.assert_snapshot("shell_quorum_lost");
 }
 
 /// Recording 03, the first half: the leader is killed, two managers elect another.
@@ -224,7 +225,7 @@ fn a_leader_is_replaced() {
          docker node ls
          docker service ps -f desired-state=running timecheck",
     );
-    lab.keep("shell_leader_killed");
+    lab.assert_snapshot("shell_leader_killed");
 }
 
 /// Recording 04: updates, pauses, rollbacks.
@@ -257,7 +258,7 @@ fn updates_and_rollbacks() {
          docker service update --force --update-order start-first --update-parallelism 1 timecheck
          docker service ps timecheck",
     );
-    lab.keep("shell_updates");
+    lab.assert_snapshot("shell_updates");
 }
 
 /// Pipes, substitution, lists, files and exit statuses.
@@ -282,7 +283,7 @@ fn shell_features_work_with_docker_commands() {
          boot w1
          on w9",
     );
-    lab.keep("shell_around_docker");
+    lab.assert_snapshot("shell_around_docker");
 }
 
 #[test]
@@ -297,5 +298,5 @@ fn tasks_of_a_killed_worker_are_replaced() {
          docker service ps web
          docker node ls",
     );
-    lab.keep("shell_worker_powered_off");
+    lab.assert_snapshot("shell_worker_powered_off");
 }

@@ -1,7 +1,7 @@
 //! Shared helpers: bundled scenarios, the executable, snapshot settings and test sizes.
 
-pub mod keys;
-pub mod lab;
+pub mod cluster;
+pub mod random_input;
 pub mod sandbox;
 pub mod terminal;
 pub mod transcript;
@@ -24,15 +24,15 @@ pub fn root() -> &'static Path {
 }
 
 /// Creates an empty scratch folder. `name` must be unique among the tests.
-pub fn folder(name: &str) -> PathBuf {
-    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("prompt-{name}"));
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("the folder is created");
-    folder
+pub fn scratch_folder(name: &str) -> PathBuf {
+    let scratch_folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("prompt-{name}"));
+    let _ = std::fs::remove_dir_all(&scratch_folder);
+    std::fs::create_dir_all(&scratch_folder).expect("the folder is created");
+    scratch_folder
 }
 
 /// The bundled scenarios, sorted by path.
-pub fn shipped() -> Vec<(PathBuf, Plan)> {
+pub fn bundled_scenarios() -> Vec<(PathBuf, Plan)> {
     let mut paths: Vec<PathBuf> = std::fs::read_dir(root().join("scenarios"))
         .expect("scenarios/ exists")
         .map(|entry| entry.expect("readable").path())
@@ -50,18 +50,19 @@ pub fn scenario(name: &str) -> Scenario {
 
 fn scenario_at(path: &Path) -> Plan {
     let text = std::fs::read_to_string(path).expect("readable");
-    let folder = path.parent().expect("a parent folder");
-    let beside = |name: &str| std::fs::read_to_string(folder.join(name)).map_err(|error| error.to_string());
-    let read = Plan::parse_with(&path.display().to_string(), &text, &[], &beside);
-    let mut scenario = read.unwrap_or_else(|errors| panic!("{}", errors.render()));
+    let scratch_folder = path.parent().expect("a parent folder");
+    let read_sibling =
+        |name: &str| std::fs::read_to_string(scratch_folder.join(name)).map_err(|error| error.to_string());
+    let result = Plan::parse_with(&path.display().to_string(), &text, &[], &read_sibling);
+    let mut scenario = result.unwrap_or_else(|errors| panic!("{}", errors.render()));
     for local in scenario.files.values_mut() {
-        *local = std::fs::read_to_string(folder.join(&*local)).expect("readable");
+        *local = std::fs::read_to_string(scratch_folder.join(&*local)).expect("readable");
     }
     scenario
 }
 
 /// Parses an inline scenario.
-pub fn parsed(text: &str) -> Scenario {
+pub fn parse_scenario(text: &str) -> Scenario {
     Scenario::parse("test.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()))
 }
 
@@ -71,7 +72,7 @@ pub fn fingerprint(world: &World) -> String {
 }
 
 /// Lists a run's failed and undecided expectations, output mismatches and invariant violations.
-pub fn complaints(scenario: &Scenario, run: &Run) -> Vec<String> {
+pub fn run_failures(scenario: &Scenario, run: &Run) -> Vec<String> {
     use swarmlab::scenario::Judgement;
     let expected =
         scenario.expectations.iter().zip(&run.judgements).filter_map(|(expectation, judgement)| match judgement {
@@ -95,7 +96,7 @@ pub fn program(args: &[&str]) -> Command {
 }
 
 /// The result of running the executable.
-pub struct Ended {
+pub struct ProcessOutput {
     /// Exit status, or `None` if a signal killed the process.
     pub status: Option<i32>,
     /// Standard output.
@@ -104,7 +105,7 @@ pub struct Ended {
     pub stderr: String,
 }
 
-impl From<Output> for Ended {
+impl From<Output> for ProcessOutput {
     fn from(output: Output) -> Self {
         Self {
             status: output.status.code(),
@@ -115,23 +116,23 @@ impl From<Output> for Ended {
 }
 
 /// Runs the executable and waits for it to exit.
-pub fn ended(args: &[&str]) -> Ended {
+pub fn run_program(args: &[&str]) -> ProcessOutput {
     program(args).output().expect("the program starts").into()
 }
 
 /// Stores snapshots in `snapshots/`, without a module prefix.
-pub fn settings() -> insta::Settings {
-    let mut settings = insta::Settings::clone_current();
-    settings.set_snapshot_path(root().join("snapshots"));
-    settings.set_prepend_module_to_snapshot(false);
-    settings.set_omit_expression(true);
-    settings
+pub fn snapshot_settings() -> insta::Settings {
+    let mut snapshot_settings = insta::Settings::clone_current();
+    snapshot_settings.set_snapshot_path(root().join("snapshots"));
+    snapshot_settings.set_prepend_module_to_snapshot(false);
+    snapshot_settings.set_omit_expression(true);
+    snapshot_settings
 }
 
-/// The number of property test cases: `PROPTEST_CASES`, or `few` if it is unset.
+/// The number of property test cases: `PROPTEST_CASES`, or `default` if it is unset.
 #[allow(clippy::disallowed_methods, reason = "CI raises the number of cases through the environment")]
-pub fn cases(few: u32) -> u32 {
-    std::env::var("PROPTEST_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(few)
+pub fn cases(default: u32) -> u32 {
+    std::env::var("PROPTEST_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(default)
 }
 
 /// Whether `SWARMLAB_TEST_ALL` is set, as it is in CI.

@@ -1,6 +1,6 @@
 //! Runs the program in a scratch folder with its own data and configuration folders.
 
-use crate::support::{Ended, program, root};
+use crate::support::{ProcessOutput, program, root};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
@@ -8,7 +8,7 @@ pub struct Sandbox(pub PathBuf);
 
 impl Sandbox {
     pub fn empty(name: &str) -> Self {
-        Self(crate::support::folder(name))
+        Self(crate::support::scratch_folder(name))
     }
 
     /// A copy of the files that release 0.1.0 stored.
@@ -44,7 +44,7 @@ impl Sandbox {
     }
 
     /// Runs a command line whose arguments contain no spaces.
-    pub fn run(&self, line: &str, stdin: &str) -> Ended {
+    pub fn run(&self, line: &str, stdin: &str) -> ProcessOutput {
         self.write(".stdin", stdin);
         let mut command = program(&line.split_whitespace().collect::<Vec<_>>());
         command.current_dir(&self.0).env("HOME", &self.0).env("SWARMLAB_LANG", "en");
@@ -54,14 +54,14 @@ impl Sandbox {
 
     /// Like `run`, and requires success. Returns stdout.
     pub fn ok(&self, line: &str, stdin: &str) -> String {
-        let ended = self.run(line, stdin);
-        assert_eq!(ended.status, Some(0), "{line}\n{}{}", ended.stdout, ended.stderr);
-        ended.stdout
+        let result = self.run(line, stdin);
+        assert_eq!(result.status, Some(0), "{line}\n{}{}", result.stdout, result.stderr);
+        result.stdout
     }
 
     pub fn grades(&self, arguments: &str) -> Vec<Value> {
-        let ended = self.run(&format!("grade {arguments} --json - --timeout 600"), "");
-        let json: Value = serde_json::from_str(&ended.stdout).unwrap_or_else(|_| panic!("{}", ended.stderr));
+        let result = self.run(&format!("grade {arguments} --json - --timeout 600"), "");
+        let json: Value = serde_json::from_str(&result.stdout).unwrap_or_else(|_| panic!("{}", result.stderr));
         json["grades"].as_array().unwrap().clone()
     }
 }

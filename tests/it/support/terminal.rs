@@ -11,42 +11,42 @@ use std::thread::sleep;
 use std::time::Duration;
 
 /// The escape sequence that queries the cursor position.
-const WHERE: &[u8] = b"\x1b[6n";
+const CURSOR_QUERY: &[u8] = b"\x1b[6n";
 
 type Writer = Arc<Mutex<Box<dyn Write + Send>>>;
 
 /// A running program and the terminal that it is attached to.
-pub struct Person {
+pub struct Pty {
     screen: Arc<Mutex<vt100::Parser>>,
     keys: Writer,
     pub terminal: Box<dyn MasterPty + Send>,
     child: Box<dyn Child + Send + Sync>,
 }
 
-impl Drop for Person {
+impl Drop for Pty {
     fn drop(&mut self) {
         let _ = self.child.kill();
     }
 }
 
-fn lines(count: u16) -> NonZeroU16 {
+fn non_zero(count: u16) -> NonZeroU16 {
     NonZeroU16::new(count).expect("a non-zero size")
 }
 
-impl Person {
-    pub fn new(home: &Path, args: &[&str]) -> Self {
+impl Pty {
+    pub fn shell(home: &Path, args: &[&str]) -> Self {
         let mut all = vec!["shell"];
         all.extend(args);
-        Self::before(true, home, root(), &all)
+        Self::spawn(true, home, root(), &all)
     }
 
     /// Starts the program in `folder`. The terminal ignores cursor queries, which the terminal UI must tolerate.
-    pub fn at(home: &Path, folder: &Path, args: &[&str]) -> Self {
-        Self::before(false, home, folder, args)
+    pub fn start_in(home: &Path, folder: &Path, args: &[&str]) -> Self {
+        Self::spawn(false, home, folder, args)
     }
 
-    /// Starts the program. `answers` sets whether the terminal replies to cursor queries.
-    pub fn before(answers: bool, home: &Path, folder: &Path, args: &[&str]) -> Self {
+    /// Starts the program. `reply_to_queries` sets whether the terminal replies to cursor queries.
+    pub fn spawn(reply_to_queries: bool, home: &Path, folder: &Path, args: &[&str]) -> Self {
         let size = PtySize { rows: 30, cols: 100, pixel_width: 0, pixel_height: 0 };
         let pair = native_pty_system().openpty(size).expect("a pseudo-terminal");
         let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_swarmlab"));
@@ -60,14 +60,14 @@ impl Person {
         command.env_remove("NO_COLOR");
         let child = pair.slave.spawn_command(command).expect("the program starts");
         let keys: Writer = Arc::new(Mutex::new(pair.master.take_writer().expect("a writer")));
-        let screen = Arc::new(Mutex::new(vt100::Parser::new(lines(30), lines(100), 0)));
+        let screen = Arc::new(Mutex::new(vt100::Parser::new(non_zero(30), non_zero(100), 0)));
         let reader = pair.master.try_clone_reader().expect("a reader");
-        let (to_screen, answers) = (Arc::clone(&screen), answers.then(|| Arc::clone(&keys)));
-        std::thread::spawn(move || show(reader, &to_screen, answers.as_ref()));
+        let (to_screen, reply_to_queries) = (Arc::clone(&screen), reply_to_queries.then(|| Arc::clone(&keys)));
+        std::thread::spawn(move || read_output(reader, &to_screen, reply_to_queries.as_ref()));
         Self { screen, keys, terminal: pair.master, child }
     }
 
-    pub fn types(&self, keys: &str) {
+    pub fn send(&self, keys: &str) {
         let mut writer = self.keys.lock().expect("the lock is not poisoned");
         writer.write_all(keys.as_bytes()).and_then(|()| writer.flush()).expect("the terminal is open");
     }
@@ -76,46 +76,46 @@ impl Person {
         self.screen.lock().expect("the lock is not poisoned").screen().contents()
     }
 
-    /// Waits until the screen contains `what`. The timeout only stops a test that would otherwise hang.
-    pub fn sees(&self, what: &str) {
+    /// Waits until the screen contains `text`. The timeout only stops a test that would otherwise hang.
+    pub fn wait_for_text(&self, text: &str) {
         for _ in 0..12_000 {
-            if self.text().contains(what) {
+            if self.text().contains(text) {
                 return;
             }
             sleep(Duration::from_millis(10));
         }
-        panic!("timed out waiting for: {what}\n{}", self.text());
+        panic!("timed out waiting for: {text}\n{}", self.text());
     }
 
     /// Resizes the terminal.
-    pub fn resizes(&self, rows: u16, cols: u16) {
-        self.screen.lock().expect("the lock is not poisoned").screen_mut().set_size(lines(rows), lines(cols));
+    pub fn resize(&self, rows: u16, cols: u16) {
+        self.screen.lock().expect("the lock is not poisoned").screen_mut().set_size(non_zero(rows), non_zero(cols));
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
         self.terminal.resize(size).expect("the terminal resizes");
     }
 
     /// Whether the alternate screen is active.
-    pub fn is_aside(&self) -> bool {
+    pub fn on_alternate_screen(&self) -> bool {
         self.screen.lock().expect("the lock is not poisoned").screen().alternate_screen()
     }
 
     /// Sends a signal to the program.
-    pub fn is_told(&self, signal: &str) {
+    pub fn send_signal(&self, signal: &str) {
         let id = self.child.process_id().expect("a process ID").to_string();
-        let told = std::process::Command::new("kill").args(["-s", signal, &id]).status();
-        assert!(told.expect("kill runs").success());
+        let status = std::process::Command::new("kill").args(["-s", signal, &id]).status();
+        assert!(status.expect("kill runs").success());
     }
 
     /// Waits until the program has exited and left the alternate screen.
-    pub fn comes_back(mut self) {
-        self.ends();
-        self.is_back();
+    pub fn wait_for_clean_exit(mut self) {
+        self.wait_for_exit();
+        self.wait_for_main_screen();
     }
 
     /// Waits until the program has left the alternate screen.
-    pub fn is_back(&self) {
+    pub fn wait_for_main_screen(&self) {
         for _ in 0..12_000 {
-            if !self.is_aside() {
+            if !self.on_alternate_screen() {
                 return;
             }
             sleep(Duration::from_millis(10));
@@ -124,7 +124,7 @@ impl Person {
     }
 
     /// Waits for a prompt.
-    pub fn is_asked_by(&self, prompt: &str) {
+    pub fn wait_for_prompt(&self, prompt: &str) {
         for _ in 0..12_000 {
             if self.text().trim_end().ends_with(prompt) {
                 return;
@@ -135,9 +135,9 @@ impl Person {
     }
 
     /// Presses Ctrl-C until the terminal shows that it has reached a running command.
-    pub fn interrupts(&self) {
+    pub fn interrupt(&self) {
         for _ in 0..600 {
-            self.types("\x03");
+            self.send("\x03");
             sleep(Duration::from_millis(200));
             if self.text().contains("^C") {
                 return;
@@ -146,17 +146,17 @@ impl Person {
         panic!("Ctrl-C had no effect\n{}", self.text());
     }
 
-    pub fn leaves(mut self, keys: &str) -> u32 {
-        if keys == "\x04" && !self.is_aside() {
+    pub fn exit_with(mut self, keys: &str) -> u32 {
+        if keys == "\x04" && !self.on_alternate_screen() {
             // A Ctrl-D that arrives before the line editor is back would be lost.
-            self.is_asked_by("$");
+            self.wait_for_prompt("$");
         }
-        self.types(keys);
-        self.ends()
+        self.send(keys);
+        self.wait_for_exit()
     }
 
     /// Waits for the program to exit and returns its status. A timeout panics with the screen's contents.
-    fn ends(&mut self) -> u32 {
+    fn wait_for_exit(&mut self) -> u32 {
         for _ in 0..12_000 {
             if let Some(status) = self.child.try_wait().expect("the child's status") {
                 return status.exit_code();
@@ -168,23 +168,24 @@ impl Person {
 }
 
 /// Feeds the program's output to the screen, and replies to cursor queries if `keys` is given.
-fn show(mut reader: Box<dyn Read + Send>, screen: &Mutex<vt100::Parser>, keys: Option<&Writer>) {
+fn read_output(mut reader: Box<dyn Read + Send>, screen: &Mutex<vt100::Parser>, keys: Option<&Writer>) {
     let (mut buffer, mut pending) = ([0; 4096], Vec::new());
     while let Ok(count @ 1..) = reader.read(&mut buffer) {
         pending.extend_from_slice(&buffer[..count]);
-        while let Some(at) = pending.windows(WHERE.len()).position(|bytes| bytes == WHERE) {
+        while let Some(at) = pending.windows(CURSOR_QUERY.len()).position(|bytes| bytes == CURSOR_QUERY) {
             let mut screen = screen.lock().expect("the lock is not poisoned");
             screen.process(&pending[..at]);
             let (row, column) = screen.screen().cursor_position();
-            pending.drain(..at + WHERE.len());
+            pending.drain(..at + CURSOR_QUERY.len());
             let answer = format!("\x1b[{};{}R", row + 1, column + 1);
             if let Some(keys) = keys {
                 let _ = keys.lock().expect("the lock is not poisoned").write_all(answer.as_bytes());
             }
         }
         // A query may be split across two reads.
-        let half = (1..WHERE.len()).rev().find(|length| pending.ends_with(&WHERE[..*length])).unwrap_or(0);
-        let rest = pending.split_off(pending.len() - half);
+        let partial =
+            (1..CURSOR_QUERY.len()).rev().find(|length| pending.ends_with(&CURSOR_QUERY[..*length])).unwrap_or(0);
+        let rest = pending.split_off(pending.len() - partial);
         screen.lock().expect("the lock is not poisoned").process(&pending);
         pending = rest;
     }

@@ -2,7 +2,7 @@
 //!
 //! Each entry is `[start +duration rc=status] host$ command`, followed by the output. Lines of stderr start with `2> `.
 
-use super::settings;
+use super::snapshot_settings;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
@@ -45,34 +45,34 @@ impl Transcript {
     }
 
     pub fn line(&mut self, line: &str) -> (i32, Duration, String) {
-        let begun = self.session.world().now();
+        let start = self.session.world().now();
         let host = self.session.world().env.name(self.session.terminal(self.terminal).host).to_string();
         self.session.type_lines(self.terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
-        let stop = self.session.run_terminal(self.terminal, begun + Duration::from_minutes(30));
+        let stop = self.session.run_terminal(self.terminal, start + Duration::from_minutes(30));
         assert_eq!(stop, Stop::Idle, "{line}\n{}", self.text);
-        let took = self.session.world().now() - begun;
+        let took = self.session.world().now() - start;
         let status = self.session.terminal(self.terminal).status;
         let mut printed = String::new();
-        let mut fresh = true;
+        let mut at_line_start = true;
         for chunk in self.session.take_output(self.terminal) {
             for piece in chunk.text.split_inclusive('\n') {
-                if fresh && chunk.stderr {
+                if at_line_start && chunk.stderr {
                     printed += "2> ";
                 }
                 printed += piece;
-                fresh = piece.ends_with('\n');
+                at_line_start = piece.ends_with('\n');
             }
         }
-        if !printed.is_empty() && !fresh {
+        if !printed.is_empty() && !at_line_start {
             printed.push('\n');
         }
         let millis = took.as_millis();
-        self.text += &format!("[{} +{millis}ms rc={status}] {host}$ {line}\n{printed}\n", Self::seconds(begun));
+        self.text += &format!("[{} +{millis}ms rc={status}] {host}$ {line}\n{printed}\n", Self::seconds(start));
         (status, took, printed)
     }
 
-    pub fn keep(&self, name: &str) {
+    pub fn assert_snapshot(&self, name: &str) {
         // Trailing spaces in the snapshot are part of Docker's output.
-        settings().bind(|| insta::assert_snapshot!(name, self.text));
+        snapshot_settings().bind(|| insta::assert_snapshot!(name, self.text));
     }
 }

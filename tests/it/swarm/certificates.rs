@@ -2,26 +2,27 @@
 //!
 //! Follows raft-and-security.md §6.6 and §11. Behaviour that a bundled scenario checks is not repeated here.
 
-use crate::support::lab::Lab;
-use crate::support::{complaints, parsed};
-use swarmlab::observe::Observed;
+use crate::support::cluster::TestCluster;
+use crate::support::{parse_scenario, run_failures};
+use swarmlab::observe::WorldView;
 use swarmlab::scenario::run::{Options, Run, run};
 use swarmlab::swarm::object::Role;
 use swarmlab::swarm::world::DataCentre;
-use swarmlab::swarm::world::record::What;
+use swarmlab::swarm::world::record::TraceEvent;
 
-fn played(steps: &str) -> Run {
-    let scenario = parsed(&format!("format = 1\nname = \"security\"\nabout = \"A test.\"\nduration = \"5m\"\n{steps}"));
+fn run_scenario(steps: &str) -> Run {
+    let scenario =
+        parse_scenario(&format!("format = 1\nname = \"security\"\nabout = \"A test.\"\nduration = \"5m\"\n{steps}"));
     let run = run(&scenario, &Options::default());
     assert_eq!(run.broken, None);
-    assert_eq!(complaints(&scenario, &run), [""; 0]);
+    assert_eq!(run_failures(&scenario, &run), [""; 0]);
     run
 }
 
 /// After a restart, a promoted worker is locked and a demoted manager is not.
 #[test]
 fn autolock_follows_promotion_and_demotion() {
-    let run = played(
+    let run = run_scenario(
         r#"
 [cluster]
 managers = 3
@@ -69,7 +70,7 @@ contains = ["m3 active", "w1 locked"]
 /// The new leader continues the rotation, which cannot finish until the offline nodes return.
 #[test]
 fn a_new_leader_completes_a_root_rotation() {
-    let run = played(
+    let run = run_scenario(
         r#"
 [cluster]
 managers = 3
@@ -102,7 +103,7 @@ contains = ["false\nm1 Ready\nm2 Ready\nm3 Ready\nw1 Ready\nw2 Ready\nw3 Ready"]
 "#,
     );
     let world = run.session.world();
-    let (_, leader) = Observed(world).leader().expect("a leader");
+    let (_, leader) = WorldView(world).leader().expect("a leader");
     let root = leader.state.cluster.as_ref().expect("a cluster object").root;
     for host in world.hosts() {
         let credentials = host.disk.credentials.expect("a certificate");
@@ -113,7 +114,7 @@ contains = ["false\nm1 Ready\nm2 Ready\nm3 Ready\nw1 Ready\nw2 Ready\nw3 Ready"]
 /// The certificate of a force-removed node is rejected, and the node does not retry.
 #[test]
 fn a_removed_node_gets_permission_denied() {
-    let run = played(
+    let run = run_scenario(
         r#"
 [cluster]
 managers = 1
@@ -132,7 +133,7 @@ run = "docker node rm --force w1"
         .trace
         .iter()
         .filter_map(|record| match &record.what {
-            What::Refused { text, .. } => Some(text.to_string()),
+            TraceEvent::Refused { text, .. } => Some(text.to_string()),
             _ => None,
         })
         .collect();
@@ -146,7 +147,7 @@ run = "docker node rm --force w1"
 
 #[test]
 fn an_init_with_an_invalid_cert_expiry_fails_but_creates_the_swarm() {
-    let mut lab = Lab::of(DataCentre::swarm(1, 1, 0));
+    let mut lab = TestCluster::of(DataCentre::swarm(1, 1, 0));
     lab.ok("m1", "docker swarm leave --force");
     let text = "error updating cluster settings: rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s";
     assert_eq!(

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use swarmlab::engine::{Duration, Seed, Time};
 use swarmlab::net::HostId;
-use swarmlab::observe::{Observed, View};
+use swarmlab::observe::{View, WorldView};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
 use swarmlab::swarm::object::{Availability, TaskState};
@@ -20,7 +20,7 @@ fn at(seconds: i64) -> Time {
 }
 
 fn leader(world: &World) -> Option<(HostId, &State)> {
-    let (host, manager) = Observed(world).leader()?;
+    let (host, manager) = WorldView(world).leader()?;
     Some((host, &manager.state))
 }
 
@@ -31,75 +31,75 @@ fn enter(session: &mut Session, terminal: TerminalId, line: &str) {
 
 /// The observations of one run.
 #[derive(Debug, Default)]
-struct Seen {
-    faults: Vec<String>,
+struct RunResult {
+    violations: Vec<String>,
     /// Time from the kill to the end of the update.
     took: Option<Duration>,
     /// Whether the update was in progress when the leader was killed.
-    in_the_middle: bool,
+    killed_mid_update: bool,
     /// Maximum number of containers that ran at once for one slot.
-    twins: usize,
+    max_containers_per_slot: usize,
 }
 
 /// Kills the leader at a random time during an update. With an odd seed the managers are drained, and with a multiple
 /// of three the killed manager reboots.
-fn world_of(seed: u64) -> Seen {
-    let mut centre = DataCentre::swarm(seed, 3, 3);
-    centre.catalogue = built_in_images();
-    centre.trace_window = 1 << 10;
+fn run_seed(seed: u64) -> RunResult {
+    let mut config = DataCentre::swarm(seed, 3, 3);
+    config.catalogue = built_in_images();
+    config.trace_window = 1 << 10;
     if seed % 2 == 1 {
-        for host in &mut centre.hosts[..3] {
+        for host in &mut config.hosts[..3] {
             host.availability = Availability::Drain;
         }
     }
-    let mut draw = Seed(seed).stream("test.kill", &0u8);
-    let mut session = Session::new(&centre);
+    let mut rng = Seed(seed).stream("test.kill", &0u8);
+    let mut session = Session::new(&config);
     session.keep_trace(false);
     let worker = session.world().host_named("w1").expect("the host exists");
     let first = session.world().host_named("m1").expect("the host exists");
     let terminal = session.open(first, None);
     enter(&mut session, terminal, "docker service create --name web --replicas 6 --detach nginx:1.25; wait 20s");
     enter(&mut session, terminal, "docker service update --detach --update-parallelism 1 --image nginx:1.26 web");
-    let begun = session.world().now();
-    let kill = begun + draw.between(Duration::ZERO, Duration::from_secs(24));
+    let start = session.world().now();
+    let kill = start + rng.between(Duration::ZERO, Duration::from_secs(24));
 
-    let mut seen = Seen::default();
-    let mut looked = None;
-    watch(&mut session, kill, &mut seen, &mut looked);
+    let mut result = RunResult::default();
+    let mut last_checked = None;
+    run_and_check(&mut session, kill, &mut result, &mut last_checked);
     let (host, state) = leader(session.world()).expect("a leader");
-    seen.in_the_middle = update_state(state) == "updating";
+    result.killed_mid_update = update_state(state) == "updating";
     let name = session.world().env.name(host).to_string();
-    let faults = session.open(worker, None);
-    enter(&mut session, faults, &format!("kill {name}"));
+    let fault_terminal = session.open(worker, None);
+    enter(&mut session, fault_terminal, &format!("kill {name}"));
     let killed = session.world().now();
     if seed.is_multiple_of(3) {
-        watch(
+        run_and_check(
             &mut session,
-            killed + draw.between(Duration::from_secs(1), Duration::from_secs(60)),
-            &mut seen,
-            &mut looked,
+            killed + rng.between(Duration::from_secs(1), Duration::from_secs(60)),
+            &mut result,
+            &mut last_checked,
         );
-        enter(&mut session, faults, &format!("boot {name}"));
+        enter(&mut session, fault_terminal, &format!("boot {name}"));
     }
     let limit = killed + Duration::from_minutes(5);
     while session.world().now() < limit {
         let next = session.world().now() + Duration::from_secs(1);
-        watch(&mut session, next, &mut seen, &mut looked);
-        if !seen.faults.is_empty() {
-            return seen;
+        run_and_check(&mut session, next, &mut result, &mut last_checked);
+        if !result.violations.is_empty() {
+            return result;
         }
         if leader(session.world()).is_some_and(|(_, state)| update_state(state) == "completed")
             && is_settled(session.world())
         {
-            seen.took = Some(session.world().now() - killed);
+            result.took = Some(session.world().now() - killed);
             break;
         }
     }
     // The final state must still hold a minute later.
     let later = session.world().now() + Duration::from_minutes(1);
-    watch(&mut session, later, &mut seen, &mut looked);
-    settled(&session, &mut seen);
-    seen
+    run_and_check(&mut session, later, &mut result, &mut last_checked);
+    check_final_state(&session, &mut result);
+    result
 }
 
 fn update_state(state: &State) -> &str {
@@ -108,23 +108,23 @@ fn update_state(state: &State) -> &str {
 }
 
 /// Runs until `until`, checking the invariants after each change to the leader's store.
-fn watch(session: &mut Session, until: Time, seen: &mut Seen, looked: &mut Option<(HostId, u64)>) {
+fn run_and_check(session: &mut Session, until: Time, result: &mut RunResult, last_checked: &mut Option<(HostId, u64)>) {
     let stop = session.run(until, |session| {
         if let Some((host, state)) = leader(session.world())
-            && *looked != Some((host, state.index))
+            && *last_checked != Some((host, state.index))
         {
-            *looked = Some((host, state.index));
-            look(session.world(), state, seen);
+            *last_checked = Some((host, state.index));
+            check_commit(session.world(), state, result);
         }
-        seen.faults.is_empty()
+        result.violations.is_empty()
     });
     if let Stop::Broken(text) = stop {
-        seen.faults.push(text);
+        result.violations.push(text);
     }
 }
 
 /// Checks the invariants that hold after every commit.
-fn look(world: &World, state: &State, seen: &mut Seen) {
+fn check_commit(world: &World, state: &State, result: &mut RunResult) {
     let now = world.now();
     let service = state.services.values().next().expect("one service").key;
     let mut live = BTreeMap::<u32, (usize, usize)>::new();
@@ -137,54 +137,58 @@ fn look(world: &World, state: &State, seen: &mut Seen) {
         return;
     }
     if live.keys().copied().ne(1..=REPLICAS) {
-        seen.faults.push(format!("at {now}: the slots are {:?}", live.keys().collect::<Vec<_>>()));
+        result.violations.push(format!("at {now}: the slots are {:?}", live.keys().collect::<Vec<_>>()));
     }
     for (slot, (wanted, running)) in live {
         // A task that just ended is replaced in a later commit, so empty slots are checked only at the end.
         if running > 1 || wanted > 2 {
-            seen.faults.push(format!("at {now}: slot {slot} has {wanted} live tasks, {running} of them are to run"));
+            result
+                .violations
+                .push(format!("at {now}: slot {slot} has {wanted} live tasks, {running} of them are to run"));
         }
     }
-    let mut twins = BTreeMap::<u32, usize>::new();
+    let mut containers_per_slot = BTreeMap::<u32, usize>::new();
     for host in world.hosts() {
         for container in host.engine.containers.values().filter(|container| container.runs()) {
             let Some(task) = container.task() else { continue };
-            *twins.entry(task.slot).or_default() += 1;
+            *containers_per_slot.entry(task.slot).or_default() += 1;
         }
     }
-    seen.twins = seen.twins.max(twins.values().copied().max().unwrap_or(0));
+    result.max_containers_per_slot =
+        result.max_containers_per_slot.max(containers_per_slot.values().copied().max().unwrap_or(0));
 }
 
 fn is_settled(world: &World) -> bool {
-    let Some(tasks) = Observed(world).tasks() else { return false };
+    let Some(tasks) = WorldView(world).tasks() else { return false };
     tasks.iter().filter(|task| &*task.desired == "running" && &*task.state == "running").count() == REPLICAS as usize
 }
 
 /// Checks the state after the update.
-fn settled(session: &Session, seen: &mut Seen) {
-    let view = Observed(session.world());
+fn check_final_state(session: &Session, result: &mut RunResult) {
+    let view = WorldView(session.world());
     let (Some(tasks), Some(services)) = (view.tasks(), view.services()) else {
-        return seen.faults.push("there is no leader at the end".into());
+        return result.violations.push("there is no leader at the end".into());
     };
     if &*services[0].update.state != "completed" {
-        seen.faults.push(format!("the update is {} ({})", services[0].update.state, services[0].update.message));
+        result.violations.push(format!("the update is {} ({})", services[0].update.state, services[0].update.message));
     }
     for slot in 1..=u64::from(REPLICAS) {
-        let mine: Vec<_> = tasks.iter().filter(|task| task.slot == slot).collect();
-        let running: Vec<_> = mine.iter().filter(|t| &*t.desired == "running" && &*t.state == "running").collect();
+        let slot_tasks: Vec<_> = tasks.iter().filter(|task| task.slot == slot).collect();
+        let running: Vec<_> =
+            slot_tasks.iter().filter(|t| &*t.desired == "running" && &*t.state == "running").collect();
         if running.len() != 1 {
-            seen.faults.push(format!("slot {slot} has {} running tasks: {mine:?}", running.len()));
+            result.violations.push(format!("slot {slot} has {} running tasks: {slot_tasks:?}", running.len()));
         }
         for task in running.iter().filter(|task| !task.image.starts_with("nginx:1.26")) {
-            seen.faults.push(format!("slot {slot} still runs {}", task.image));
+            result.violations.push(format!("slot {slot} still runs {}", task.image));
         }
-        if mine.len() > 5 {
-            seen.faults.push(format!("slot {slot} keeps {} tasks", mine.len()));
+        if slot_tasks.len() > 5 {
+            result.violations.push(format!("slot {slot} keeps {} tasks", slot_tasks.len()));
         }
         let containers = view.containers();
         let real = containers.iter().filter(|c| c.running && c.task.as_ref() == format!("web.{slot}")).count();
         if real != 1 {
-            seen.faults.push(format!("{real} containers of slot {slot} really run"));
+            result.violations.push(format!("{real} containers of slot {slot} really run"));
         }
     }
 }
@@ -193,24 +197,27 @@ fn settled(session: &Session, seen: &mut Seen) {
 #[allow(clippy::disallowed_methods, reason = "a sweep over seeds: seeds run in parallel")]
 fn the_update_goes_on() {
     let seeds: u64 = if crate::support::full_run() { 200 } else { 30 };
-    let worlds: Vec<(u64, Seen)> = std::thread::scope(|scope| {
+    let runs: Vec<(u64, RunResult)> = std::thread::scope(|scope| {
         let half =
-            |odd: u64| move || (0..seeds).filter(|seed| seed % 2 == odd).map(|s| (s, world_of(s))).collect::<Vec<_>>();
+            |odd: u64| move || (0..seeds).filter(|seed| seed % 2 == odd).map(|s| (s, run_seed(s))).collect::<Vec<_>>();
         let threads = [scope.spawn(half(0)), scope.spawn(half(1))];
         threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()
     });
-    let faults: Vec<String> = worlds
+    let faults: Vec<String> = runs
         .iter()
-        .filter(|(_, seen)| !seen.faults.is_empty() || seen.took.is_none())
-        .map(|(seed, seen)| format!("seed {seed}: took {:?}, {:?}", seen.took, seen.faults))
+        .filter(|(_, result)| !result.violations.is_empty() || result.took.is_none())
+        .map(|(seed, result)| format!("seed {seed}: took {:?}, {:?}", result.took, result.violations))
         .collect();
     assert!(faults.is_empty(), "{} of {seeds} runs failed\n{}", faults.len(), faults.join("\n"));
-    let middle = worlds.iter().filter(|(_, seen)| seen.in_the_middle).count();
-    assert!(middle > seeds as usize * 3 / 4, "the leader died in the middle of the update in only {middle} runs");
+    let mid_update = runs.iter().filter(|(_, result)| result.killed_mid_update).count();
+    assert!(
+        mid_update > seeds as usize * 3 / 4,
+        "the leader died in the middle of the update in only {mid_update} runs"
+    );
     // A new leader does not wait for a slot's old task to stop (§4.6), so two containers may overlap, but never three.
-    let twins = worlds.iter().map(|(_, seen)| seen.twins).max().unwrap_or(0);
-    assert!(twins <= 2, "{twins} containers of one slot ran at a time");
-    println!("in the middle: {middle}; most containers of a slot at a time: {twins}");
+    let max_containers = runs.iter().map(|(_, result)| result.max_containers_per_slot).max().unwrap_or(0);
+    assert!(max_containers <= 2, "{max_containers} containers of one slot ran at a time");
+    println!("in the middle: {mid_update}; most containers of a slot at a time: {max_containers}");
 }
 
 /// A replacement task waits in desired state READY for its restart delay. A new leader counts the delay from when the
@@ -218,12 +225,12 @@ fn the_update_goes_on() {
 #[test]
 fn a_delayed_start_survives_its_leader() {
     for seed in 0..10 {
-        let mut centre = DataCentre::swarm(seed, 3, 2);
-        centre.catalogue = built_in_images();
-        for host in &mut centre.hosts[..3] {
+        let mut config = DataCentre::swarm(seed, 3, 2);
+        config.catalogue = built_in_images();
+        for host in &mut config.hosts[..3] {
             host.availability = Availability::Drain;
         }
-        let mut session = Session::new(&centre);
+        let mut session = Session::new(&config);
         let host = session.world().host_named("m1").expect("the host exists");
         let terminal = session.open(host, None);
         let create = "docker service create --name web --replicas 2 --restart-delay 1m --detach nginx:1.25; wait 20s";

@@ -6,10 +6,10 @@
 mod swarm_restart;
 
 use crate::scenarios::determinism::chaos;
-use crate::support::lab::Lab;
-use crate::support::{cases, parsed};
+use crate::support::cluster::TestCluster;
+use crate::support::{cases, parse_scenario};
 use proptest::prelude::*;
-use swarmlab::observe::{Observed, Task, View};
+use swarmlab::observe::{Task, View, WorldView};
 use swarmlab::scenario::run::{Options, run};
 use swarmlab::session::Session;
 use swarmlab::swarm::world::DataCentre;
@@ -17,11 +17,11 @@ use swarmlab::swarm::world::DataCentre;
 const HOSTS: [&str; 5] = ["m1", "m2", "m3", "w1", "w2"];
 
 /// Extends a chaos scenario: all faults are repaired after three minutes, and the run lasts ten.
-fn mended(chaos: &str) -> String {
+fn with_repairs(chaos: &str) -> String {
     let mut lines = "heal\nunblock\nregistry up\ndisk m1 ok\n".to_owned();
-    for (place, host) in HOSTS.iter().enumerate() {
+    for (index, host) in HOSTS.iter().enumerate() {
         lines += &format!("resume {host}\nboot {host}\n");
-        for other in &HOSTS[place + 1..] {
+        for other in &HOSTS[index + 1..] {
             lines += &format!("link {host} {other} latency=1ms jitter=200us loss=0%\n");
         }
     }
@@ -30,35 +30,36 @@ fn mended(chaos: &str) -> String {
 }
 
 /// Lists the ways in which the swarm has not recovered.
-fn ailments(session: &Session) -> Vec<String> {
-    let view = Observed(session.world());
-    let mut ailments = Vec::new();
+fn recovery_problems(session: &Session) -> Vec<String> {
+    let view = WorldView(session.world());
+    let mut recovery_problems = Vec::new();
     let raft = view.raft();
     let (Some(services), Some(nodes), Some(tasks)) = (view.services(), view.nodes(), view.tasks()) else {
         return vec![format!("no leader: {raft:?}")];
     };
     for member in raft.members.iter().filter(|member| !member.up || member.applied != raft.commit) {
-        ailments.push(format!("{member:?} of {}", raft.commit));
+        recovery_problems.push(format!("{member:?} of {}", raft.commit));
     }
-    ailments.extend(
+    recovery_problems.extend(
         nodes.iter().filter(|node| &*node.status != "ready").map(|node| format!("{} is {}", node.name, node.status)),
     );
     let containers = view.containers();
     for service in services.iter().filter(|service| service.image.starts_with("nginx")) {
-        let mine = tasks.iter().filter(|task| task.service == service.name);
+        let service_tasks = tasks.iter().filter(|task| task.service == service.name);
         let running =
-            mine.clone().filter(|task| &*task.state == "running" && &*task.desired == "running").count() as u64;
+            service_tasks.clone().filter(|task| &*task.state == "running" && &*task.desired == "running").count()
+                as u64;
         let real = containers.iter().filter(|c| c.running && c.service == service.name).count() as u64;
         // As in Swarm, a task whose pull failed while the registry was down never retries.
         let hangs = |task: &&Task| {
             &*task.desired == "running" && &*task.state == "preparing" && task.error.contains("failed to do request")
         };
-        let hanging = mine.clone().filter(hangs).count() as u64;
+        let hanging = service_tasks.clone().filter(hangs).count() as u64;
         let expected = service.replicas.saturating_sub(hanging);
         if (running, service.running, real) != (expected, expected, expected) {
             let seen: Vec<_> =
-                mine.map(|t| format!("{} {} {}/{} {}", t.name, t.node, t.desired, t.state, t.error)).collect();
-            ailments.push(format!(
+                service_tasks.map(|t| format!("{} {} {}/{} {}", t.name, t.node, t.desired, t.state, t.error)).collect();
+            recovery_problems.push(format!(
                 "{}: {} wanted, {running} run and should, {} counted, {real} containers; update {:?}\n{}",
                 service.name,
                 service.replicas,
@@ -70,11 +71,11 @@ fn ailments(session: &Session) -> Vec<String> {
         for slot in 1..=service.replicas {
             let kept = tasks.iter().filter(|task| task.service == service.name && task.slot == slot).count();
             if kept > 5 {
-                ailments.push(format!("{}.{slot} keeps {kept} tasks", service.name));
+                recovery_problems.push(format!("{}.{slot} keeps {kept} tasks", service.name));
             }
         }
     }
-    ailments
+    recovery_problems
 }
 
 proptest! {
@@ -86,18 +87,18 @@ proptest! {
         // an extra container.
         let text: String = text.replace("docker swarm leave --force", "hosts").replace("swarmlab/exits-at-once", "nginx:1.27");
         let text = text.replace("docker restart", "docker stop");
-        let scenario = parsed(&mended(&text));
+        let scenario = parse_scenario(&with_repairs(&text));
         let run = run(&scenario, &Options { trace: false, ..Options::default() });
         prop_assert_eq!(&run.broken, &None);
-        let ailments = ailments(&run.session);
-        prop_assert!(ailments.is_empty(), "{}", ailments.join("\n"));
+        let problems = recovery_problems(&run.session);
+        prop_assert!(problems.is_empty(), "{}", problems.join("\n"));
     }
 }
 
 /// The role manager's ticker uses the host's clock, and must not spin when that clock is more than a tick ahead.
 #[test]
 fn a_blocked_demotion_does_not_spin_on_a_fast_clock() {
-    let mut lab = Lab::of(DataCentre::swarm(7, 2, 1));
+    let mut lab = TestCluster::of(DataCentre::swarm(7, 2, 1));
     for line in ["clock m1 drift=100000ppm", "wait 5m"] {
         assert_eq!(lab.run("m1", line).status, 0, "{line}");
     }
@@ -108,7 +109,7 @@ fn a_blocked_demotion_does_not_spin_on_a_fast_clock() {
 /// A slow disk can release an old vote after newer ones. That is valid, because each term still has one vote.
 #[test]
 fn delayed_votes_violate_no_invariant() {
-    let mut lab = Lab::of(DataCentre::swarm(0, 3, 3));
+    let mut lab = TestCluster::of(DataCentre::swarm(0, 3, 3));
     let lines = "disk m3 slow=10m; docker service create --name a --detach nginx; kill m2";
     assert_eq!(lab.run("m1", lines).status, 0);
     lab.pass(swarmlab::engine::Duration::from_hours(1));
@@ -118,7 +119,7 @@ fn delayed_votes_violate_no_invariant() {
 /// A container that exited while its daemon was paused has an exit time in the past when the daemon stops.
 #[test]
 fn a_frozen_daemon_can_be_stopped() {
-    let mut lab = Lab::of(DataCentre::swarm(0, 1, 1));
+    let mut lab = TestCluster::of(DataCentre::swarm(0, 1, 1));
     let lines = "docker service create --name leak --detach --limit-memory 64M --constraint node.role==worker swarmlab/leaks-memory; \
                  wait until truth.containers.exists(c, c.running); pause w1; wait 1m; stop w1 daemon; wait 10s; boot w1; wait 1m";
     assert_eq!(lab.run("m1", lines).status, 0);

@@ -3,10 +3,10 @@
 mod views;
 mod walkthrough;
 
-use crate::support::folder;
-use crate::support::keys::Child;
-use crate::support::terminal::Person;
-use crate::support::{cases, root, scenario, settings};
+use crate::support::random_input::RandomInput;
+use crate::support::scratch_folder;
+use crate::support::terminal::Pty;
+use crate::support::{cases, root, scenario, snapshot_settings};
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -17,20 +17,20 @@ use swarmlab::scenario::run::{Options, built_in_images, run};
 use swarmlab::scenario::write;
 use swarmlab::session::{Session, Timeline};
 use swarmlab::swarm::world::DataCentre;
-use swarmlab::tui::chronicle::{self, Chronicle};
 use swarmlab::tui::config::Config;
+use swarmlab::tui::history::{self, EventHistory};
 use swarmlab::tui::keymap;
-use swarmlab::tui::picture::Picture;
+use swarmlab::tui::snapshot::ClusterSnapshot;
 use swarmlab::tui::view::VIEWS;
-use swarmlab::tui::{Choice, Chosen, Lab, Shelf, Welcome, export};
+use swarmlab::tui::{Choice, Chosen, Lab, MenuEntries, Welcome, export};
 
 const SIZES: [(u16, u16); 4] = [(80, 24), (120, 40), (60, 18), (40, 12)];
 
 /// A swarm with one service, shortly after its leader was killed.
 fn lab(size: (u16, u16)) -> Lab {
-    let mut centre = DataCentre::swarm(6, 3, 3);
-    centre.catalogue = built_in_images();
-    let mut lab = Lab::new(Timeline::new(Session::new(&centre)), Config::default(), Vec::new());
+    let mut config = DataCentre::swarm(6, 3, 3);
+    config.catalogue = built_in_images();
+    let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
     lab.resize(size.0, size.1);
     lab.pass(Duration::from_secs(1));
     lab.enter("docker service create --detach --name web --replicas 7 --publish 8080:80 nginx:1.27");
@@ -40,7 +40,7 @@ fn lab(size: (u16, u16)) -> Lab {
     lab
 }
 
-fn drawn(lab: &mut Lab, (width, height): (u16, u16)) -> Buffer {
+fn render(lab: &mut Lab, (width, height): (u16, u16)) -> Buffer {
     lab.resize(width, height);
     let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width, height });
     lab.show(&mut buffer);
@@ -48,7 +48,7 @@ fn drawn(lab: &mut Lab, (width, height): (u16, u16)) -> Buffer {
 }
 
 fn snapshot(name: &str, text: &str) {
-    settings().bind(|| insta::assert_snapshot!(format!("screens_{name}"), text));
+    snapshot_settings().bind(|| insta::assert_snapshot!(format!("screens_{name}"), text));
 }
 
 fn press(lab: &mut Lab, keys: &str) {
@@ -59,7 +59,7 @@ fn press(lab: &mut Lab, keys: &str) {
 }
 
 /// A swarm after a leader failure, HTTP requests, link faults and a paused update.
-fn eventful() -> Lab {
+fn lab_with_history() -> Lab {
     let mut lab = lab(SIZES[0]);
     let lines = [
         "docker node update --label-add zone=a w1",
@@ -109,42 +109,42 @@ fn styles(buffer: &Buffer) -> String {
 #[test]
 fn the_cluster_view_without_a_leader() {
     let mut lab = lab(SIZES[0]);
-    snapshot("leaderless", &export::text(&drawn(&mut lab, SIZES[0])));
+    snapshot("leaderless", &export::text(&render(&mut lab, SIZES[0])));
 }
 
 #[test]
 fn every_view_at_every_size() {
-    let mut lab = eventful();
+    let mut lab = lab_with_history();
     for (number, name) in (1..).zip(["cluster", "raft", "network", "time"]) {
         press(&mut lab, &format!("esc {number}"));
         for size in SIZES {
-            snapshot(&format!("{name}_{}x{}", size.0, size.1), &both(&drawn(&mut lab, size)));
+            snapshot(&format!("{name}_{}x{}", size.0, size.1), &text_and_styles(&render(&mut lab, size)));
         }
     }
     press(&mut lab, "i");
-    snapshot("portrait", &export::text(&drawn(&mut lab, (80, 60))));
+    snapshot("portrait", &export::text(&render(&mut lab, (80, 60))));
 }
 
 #[test]
 fn two_branches_are_compared_side_by_side() {
-    let mut lab = eventful();
+    let mut lab = lab_with_history();
     press(&mut lab, "esc =");
-    assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("No branch to compare"));
+    assert!(export::text(&render(&mut lab, SIZES[1])).contains("No branch to compare"));
     lab.enter("seek 20s");
     press(&mut lab, "F space");
     lab.pass(Duration::from_secs(40));
     press(&mut lab, "esc space =");
     for size in SIZES {
-        snapshot(&format!("compared_{}x{}", size.0, size.1), &both(&drawn(&mut lab, size)));
+        snapshot(&format!("compared_{}x{}", size.0, size.1), &text_and_styles(&render(&mut lab, size)));
     }
-    let text = export::text(&drawn(&mut lab, SIZES[0]));
+    let text = export::text(&render(&mut lab, SIZES[0]));
     assert!(text.contains("power off"), "the leader is dead in the first branch: {text}");
     press(&mut lab, "4");
-    assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("leader B"));
+    assert!(export::text(&render(&mut lab, SIZES[1])).contains("leader B"));
     // Switching back to the first branch restores its command history.
     lab.enter("seek branch-1");
     press(&mut lab, "i");
-    assert!(export::text(&drawn(&mut lab, SIZES[1])).contains("open http://w3:8080/"));
+    assert!(export::text(&render(&mut lab, SIZES[1])).contains("open http://w3:8080/"));
 }
 
 /// Key sequences and the text that each must display.
@@ -169,11 +169,11 @@ const SCRIPTS: [(&str, &str); 16] = [
 
 #[test]
 fn key_sequences_open_the_expected_views() {
-    for (keys, seen) in SCRIPTS {
-        let mut lab = eventful();
+    for (keys, expected) in SCRIPTS {
+        let mut lab = lab_with_history();
         press(&mut lab, keys);
-        let text = export::text(&drawn(&mut lab, (120, 40)));
-        assert!(text.contains(seen), "{keys}: {seen:?} is not on the screen\n{text}");
+        let text = export::text(&render(&mut lab, (120, 40)));
+        assert!(text.contains(expected), "{keys}: {expected:?} is not on the screen\n{text}");
     }
 }
 
@@ -181,12 +181,12 @@ fn key_sequences_open_the_expected_views() {
 fn the_prompt_suggests_and_searches_history() {
     let mut lab = lab(SIZES[0]);
     press(&mut lab, "e c h o space x y z enter e c");
-    let count = |lab: &mut Lab| export::text(&drawn(lab, SIZES[0])).matches("echo xyz").count();
+    let count = |lab: &mut Lab| export::text(&render(lab, SIZES[0])).matches("echo xyz").count();
     assert_eq!(count(&mut lab), 2, "once in the history and once as a suggestion");
     press(&mut lab, "ctrl-u l s enter ctrl-r x y");
-    assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("1-1 of 1"));
+    assert!(export::text(&render(&mut lab, SIZES[0])).contains("1-1 of 1"));
     press(&mut lab, "enter right");
-    assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("$ echo xyz"));
+    assert!(export::text(&render(&mut lab, SIZES[0])).contains("$ echo xyz"));
 }
 
 #[test]
@@ -195,13 +195,13 @@ fn the_timeline_agrees_with_the_cluster_snapshot() {
         ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml", "demote-leader.toml", "leader-crash.toml"]
     {
         let session = run(&scenario(name), &Options::default()).session;
-        let (world, picture) = (session.world(), Picture::of(&session));
-        let mut chronicle = Chronicle::default();
-        chronicle.go_on(world, None);
-        let leader = chronicle::at(&chronicle.reigns, world.now()).cloned().flatten();
-        assert_eq!(leader.as_deref().unwrap_or_default(), &*picture.raft.leader, "{name}");
-        if let Some(services) = &picture.services {
-            let level = chronicle::at(&chronicle.levels, world.now()).copied().unwrap_or_default();
+        let (world, snapshot) = (session.world(), ClusterSnapshot::of(&session));
+        let mut history = EventHistory::default();
+        history.go_on(world, None);
+        let leader = history::at(&history.reigns, world.now()).cloned().flatten();
+        assert_eq!(leader.as_deref().unwrap_or_default(), &*snapshot.raft.leader, "{name}");
+        if let Some(services) = &snapshot.services {
+            let level = history::at(&history.levels, world.now()).copied().unwrap_or_default();
             let sum = |of: fn(&Service) -> u64| services.iter().map(of).sum::<u64>();
             let expected = (sum(|service| service.running), sum(|service| service.desired));
             assert_eq!((u64::from(level.running), u64::from(level.wanted)), expected, "{name}");
@@ -211,26 +211,26 @@ fn the_timeline_agrees_with_the_cluster_snapshot() {
 
 #[test]
 fn an_asciinema_export_ends_on_the_last_frame() {
-    let mut lab = eventful();
+    let mut lab = lab_with_history();
     lab.enter("seek 1m");
-    let film = export::film(&mut lab, Rect { x: 0, y: 0, width: 80, height: 24 }, None, 10);
+    let cast = export::asciicast(&mut lab, Rect { x: 0, y: 0, width: 80, height: 24 }, None, 10);
     let lines: Vec<serde_json::Value> =
-        film.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();
+        cast.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();
     assert_eq!(lines[0]["version"], 2);
     let mut screen = vt100::Parser::new(24.try_into().expect("rows"), 80.try_into().expect("columns"), 0);
     for frame in &lines[1..] {
         screen.process(frame[2].as_str().expect("text").as_bytes());
     }
-    let last = export::text(&drawn(&mut lab, SIZES[0]));
+    let last = export::text(&render(&mut lab, SIZES[0]));
     let shown: String = screen.screen().rows(0, 80).map(|row| row.trim_end().to_owned() + "\n").collect();
     assert_eq!(shown, last, "the export ends on the last frame");
 }
 
 #[test]
 fn the_mouse_selects_nodes_and_seeks() {
-    let mut lab = eventful();
+    let mut lab = lab_with_history();
     press(&mut lab, "esc");
-    let text = export::text(&drawn(&mut lab, SIZES[1]));
+    let text = export::text(&render(&mut lab, SIZES[1]));
     let (row, line) = text.lines().enumerate().find(|(_, line)| line.contains("─ w1 ")).expect("the item exists");
     let column =
         line.chars().collect::<Vec<_>>().windows(2).position(|two| two == ['w', '1']).expect("the item exists");
@@ -238,7 +238,7 @@ fn the_mouse_selects_nodes_and_seeks() {
         let (column, row) = (u16::try_from(column).expect("small"), u16::try_from(row).expect("small"));
         let kind = MouseEventKind::Down(MouseButton::Left);
         lab.mouse(&MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE });
-        export::text(&drawn(&mut lab, SIZES[1]))
+        export::text(&render(&mut lab, SIZES[1]))
     };
     click(column, row);
     assert!(click(column, row).contains("Actual: up"));
@@ -247,31 +247,31 @@ fn the_mouse_selects_nodes_and_seeks() {
 }
 
 /// A frame's text, followed by its styles.
-fn both(buffer: &Buffer) -> String {
+fn text_and_styles(buffer: &Buffer) -> String {
     format!("{}\n{}", export::text(buffer), styles(buffer))
 }
 
 #[test]
 fn every_popup_at_every_size() {
-    let mut lab = eventful();
+    let mut lab = lab_with_history();
     for (name, keys) in [("help", "esc ?"), ("faults", "esc f down down"), ("detail", "esc 1 / d b . 1 enter enter")] {
         for size in SIZES {
             lab.resize(size.0, size.1);
             press(&mut lab, "esc esc esc");
             press(&mut lab, keys);
-            snapshot(&format!("{name}_{}x{}", size.0, size.1), &both(&drawn(&mut lab, size)));
+            snapshot(&format!("{name}_{}x{}", size.0, size.1), &text_and_styles(&render(&mut lab, size)));
         }
     }
     lab.resize(SIZES[1].0, SIZES[1].1);
     press(&mut lab, "esc esc esc g f down down enter");
-    let text = export::text(&drawn(&mut lab, SIZES[1]));
+    let text = export::text(&render(&mut lab, SIZES[1]));
     assert!(text.contains("│kill m1 daemon"), "the command is entered but not run: {text}");
 }
 
 #[allow(deprecated, reason = "`key` wraps `press`, so this tests both")]
 #[test]
 fn the_start_menu_at_every_size() {
-    let shelf = Shelf {
+    let shelf = MenuEntries {
         last: Some("last.rec".into()),
         lessons: vec![(1, "First".into()), (12, "Twelfth".into())],
         recordings: vec!["class/ann.rec".into()],
@@ -284,7 +284,7 @@ fn the_start_menu_at_every_size() {
     for size in SIZES {
         let mut buffer = Buffer::empty(area(size));
         welcome.draw(&mut buffer);
-        snapshot(&format!("welcome_{}x{}", size.0, size.1), &both(&buffer));
+        snapshot(&format!("welcome_{}x{}", size.0, size.1), &text_and_styles(&buffer));
     }
     for _ in 0..3 {
         welcome.key(&down, area(SIZES[3]));
@@ -297,7 +297,7 @@ fn the_start_menu_at_every_size() {
 fn rewind_reaches_the_fault_and_undo_removes_it() {
     let mut lab = lab(SIZES[0]);
     lab.pass(Duration::from_secs(60));
-    let text = |lab: &mut Lab| export::text(&drawn(lab, SIZES[0]));
+    let text = |lab: &mut Lab| export::text(&render(lab, SIZES[0]));
     let end = lab.timeline().now();
     assert!(text(&mut lab).contains("power off"));
     // Rewind through the key events to just before the fault.
@@ -331,7 +331,7 @@ fn rewind_moves_past_typed_commands() {
         press(&mut lab, "<");
         let here = lab.timeline().session().position();
         assert!(
-            here < position || export::text(&drawn(&mut lab, SIZES[0])).contains("No earlier key event"),
+            here < position || export::text(&render(&mut lab, SIZES[0])).contains("No earlier key event"),
             "stuck at {here}"
         );
         if here == position {
@@ -350,11 +350,11 @@ fn on_changes_the_host_in_the_past_and_a_fork_stays_there() {
     for line in ["seek 2s", "on w1", "echo past-$(hostname)"] {
         lab.enter(line);
     }
-    assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("past-w1"));
+    assert!(export::text(&render(&mut lab, SIZES[0])).contains("past-w1"));
     for line in ["fork", "echo fork-$(hostname)"] {
         lab.enter(line);
     }
-    assert!(export::text(&drawn(&mut lab, SIZES[0])).contains("fork-w1"));
+    assert!(export::text(&render(&mut lab, SIZES[0])).contains("fork-w1"));
 }
 
 #[test]
@@ -365,8 +365,8 @@ fn a_frame_depends_only_on_state_and_size() {
         press(&mut one, &format!("esc {key}"));
         press(&mut other, &format!("esc {key}"));
         for size in [(200, 60), SIZES[2], (84, 50), (61, 19), (1, 1), (0, 0)] {
-            assert_eq!(drawn(&mut one, size), drawn(&mut other, size), "view {key} at {size:?}");
-            assert_eq!(drawn(&mut one, size), drawn(&mut one, size));
+            assert_eq!(render(&mut one, size), render(&mut other, size), "view {key} at {size:?}");
+            assert_eq!(render(&mut one, size), render(&mut one, size));
         }
     }
 }
@@ -375,13 +375,13 @@ fn a_frame_depends_only_on_state_and_size() {
 fn random_input_never_panics() {
     // `PROPTEST_CASES=1000` sends 100,000 inputs.
     let count = 100 * cases(15);
-    let (mut lab, mut child) = (lab(SIZES[0]), Child::new(7));
+    let (mut lab, mut input) = (lab(SIZES[0]), RandomInput::new(7));
     for number in 0..count {
-        child.plays(&mut lab);
+        input.send_to(&mut lab);
         if number % 16 == 0 {
-            let size = SIZES[child.any(4)];
-            let first = drawn(&mut lab, size);
-            assert_eq!(first, drawn(&mut lab, size), "drawing twice gives the same frame");
+            let size = SIZES[input.below(4)];
+            let first = render(&mut lab, size);
+            assert_eq!(first, render(&mut lab, size), "drawing twice gives the same frame");
         }
     }
 }
@@ -399,7 +399,7 @@ fn a_scenario_plays_from_start_to_end() {
         lab.pass(Duration::from_secs(5));
     }
     assert_eq!((lab.timeline().now(), lab.speed()), (end, 0), "playback pauses at the end");
-    assert!(export::text(&drawn(&mut lab, (80, 24))).contains("$ "), "the commands are shown");
+    assert!(export::text(&render(&mut lab, (80, 24))).contains("$ "), "the commands are shown");
 }
 
 #[test]
@@ -415,66 +415,66 @@ fn an_interactive_session_exports_as_a_scenario() {
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn the_ui_runs_and_resizes_in_a_real_terminal() {
-    let home = folder("screens");
-    let person = Person::at(&home, root(), &[]);
-    person.sees("Swarm with 3 managers and 3 workers");
-    person.types("\r");
-    person.sees("m3");
-    person.types("docker service create --name web --replicas 2 nginx\r");
-    person.sees("converged");
-    person.resizes(20, 64);
-    person.sees("REPLICAS");
-    person.resizes(10, 30);
-    person.sees("Terminal too small");
-    person.resizes(30, 100);
-    person.types("\x1b");
+    let home = scratch_folder("screens");
+    let terminal = Pty::start_in(&home, root(), &[]);
+    terminal.wait_for_text("Swarm with 3 managers and 3 workers");
+    terminal.send("\r");
+    terminal.wait_for_text("m3");
+    terminal.send("docker service create --name web --replicas 2 nginx\r");
+    terminal.wait_for_text("converged");
+    terminal.resize(20, 64);
+    terminal.wait_for_text("REPLICAS");
+    terminal.resize(10, 30);
+    terminal.wait_for_text("Terminal too small");
+    terminal.resize(30, 100);
+    terminal.send("\x1b");
     // Wait for the view to take focus, or Esc and the next key would be read as one sequence.
-    person.sees("i prompt");
-    person.types("?");
-    person.sees("key event");
-    assert_eq!(person.leaves(" q"), 0);
+    terminal.wait_for_text("i prompt");
+    terminal.send("?");
+    terminal.wait_for_text("key event");
+    assert_eq!(terminal.exit_with(" q"), 0);
 }
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn a_panic_leaves_the_terminal_as_it_was() {
-    let home = folder("screens-panic");
-    let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml", "--panic"]);
-    person.sees("requested by --panic");
-    person.comes_back();
+    let home = scratch_folder("screens-panic");
+    let terminal = Pty::start_in(&home, root(), &["play", "scenarios/kill-node.toml", "--panic"]);
+    terminal.wait_for_text("requested by --panic");
+    terminal.wait_for_clean_exit();
 }
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn ctrl_z_suspends_and_restores_the_ui() {
-    let home = folder("screens-stop");
-    let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml"]);
-    person.sees("Cluster");
-    person.types("\x1a");
-    person.is_back();
-    person.is_told("CONT");
-    person.sees("Cluster");
-    assert!(person.is_aside());
-    assert_eq!(person.leaves("q"), 0);
+    let home = scratch_folder("screens-stop");
+    let terminal = Pty::start_in(&home, root(), &["play", "scenarios/kill-node.toml"]);
+    terminal.wait_for_text("Cluster");
+    terminal.send("\x1a");
+    terminal.wait_for_main_screen();
+    terminal.send_signal("CONT");
+    terminal.wait_for_text("Cluster");
+    assert!(terminal.on_alternate_screen());
+    assert_eq!(terminal.exit_with("q"), 0);
 }
 
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "needs the XDG folders")]
 fn conflicting_key_bindings_are_reported() {
-    let home = folder("screens-settings");
+    let home = scratch_folder("screens-settings");
     std::fs::create_dir_all(home.join("swarmlab")).expect("a writable folder");
     std::fs::write(home.join("swarmlab/config.toml"), "[keys]\npause = \"q\"\n").expect("a writable folder");
-    let person = Person::at(&home, root(), &[]);
-    person.sees("q is bound to both quit and pause");
+    let terminal = Pty::start_in(&home, root(), &[]);
+    terminal.wait_for_text("q is bound to both quit and pause");
 }
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn a_signal_leaves_the_terminal_as_it_was() {
-    let home = folder("screens-signal");
-    let person = Person::at(&home, root(), &["play", "scenarios/kill-node.toml"]);
-    person.sees("Cluster");
-    assert!(person.is_aside());
-    person.is_told("TERM");
-    person.comes_back();
+    let home = scratch_folder("screens-signal");
+    let terminal = Pty::start_in(&home, root(), &["play", "scenarios/kill-node.toml"]);
+    terminal.wait_for_text("Cluster");
+    assert!(terminal.on_alternate_screen());
+    terminal.send_signal("TERM");
+    terminal.wait_for_clean_exit();
 }

@@ -1,6 +1,6 @@
 //! What the views show about quorum, roles, tasks and events.
 
-use super::{drawn, press};
+use super::{press, render};
 use crate::support::root;
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::buffer::Buffer;
@@ -8,15 +8,15 @@ use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 use swarmlab::engine::Duration;
 use swarmlab::i18n::Locale;
-use swarmlab::lesson::{Course, Guide, Language, Teller, Words};
+use swarmlab::lesson::{Course, Guide, Language, LessonPresenter, LessonText};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Timeline};
 use swarmlab::swarm::world::DataCentre;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::messages::{ENGLISH, Messages, RUSSIAN, fill};
-use swarmlab::tui::picture::Picture;
+use swarmlab::tui::snapshot::ClusterSnapshot;
 use swarmlab::tui::theme::{ASCII, Palette, Theme};
-use swarmlab::tui::{Lab, Shelf, Welcome, export, keymap};
+use swarmlab::tui::{Lab, MenuEntries, Welcome, export, keymap};
 
 const SMALL: (u16, u16) = (40, 12);
 const NORMAL: (u16, u16) = (80, 24);
@@ -41,7 +41,7 @@ fn run(lab: &mut Lab, line: &str, seconds: i64) {
 
 #[track_caller]
 fn shows(lab: &mut Lab, size: (u16, u16), expected: &[&str]) -> String {
-    let text = export::text(&drawn(lab, size));
+    let text = export::text(&render(lab, size));
     for part in expected {
         assert!(text.contains(part), "{part:?} is missing:\n{text}");
     }
@@ -65,11 +65,11 @@ fn every_view_shows_the_quorum_of_one_to_seven_managers_in_plain_ascii() {
         for reachable in [needed, needed - 1] {
             let last = if reachable == needed { total } else { needed };
             (reachable + 1..=last).for_each(|number| run(&mut lab, &format!("kill m{number}"), 1));
-            let lost = !Picture::of(lab.timeline().session()).raft.quorum;
+            let lost = !ClusterSnapshot::of(lab.timeline().session()).raft.quorum;
             assert_eq!(lost, reachable < needed);
             for (view, size) in (1..=4).flat_map(|view| [(view, SMALL), (view, NORMAL)]) {
                 press(&mut lab, &format!("esc {view}"));
-                let buffer = drawn(&mut lab, size);
+                let buffer = render(&mut lab, size);
                 let text = export::text(&buffer);
                 let line = text.lines().nth(usize::from(lost)).unwrap().replace(" of ", "/");
                 assert!(text.is_ascii() && line.contains(&format!("{reachable}/{total}")), "{text}");
@@ -113,7 +113,7 @@ fn the_diagram_follows_a_partition_through_the_election() {
     shows(&mut lab, NORMAL, &["╳", "no majority: 1 of 3", "majority: 2 of 3", "no heartbeat", "Quorum 2/3"]);
     let elected = (0..60).any(|_| {
         lab.pass(Duration::from_secs(1));
-        matches!(&*Picture::of(lab.timeline().session()).raft.leader, "m2" | "m3")
+        matches!(&*ClusterSnapshot::of(lab.timeline().session()).raft.leader, "m2" | "m3")
     });
     assert!(elected);
     shows(&mut lab, NORMAL, &["✓ vote granted", "won the election"]);
@@ -126,7 +126,7 @@ fn tasks_have_their_service_colour_and_show_tags_during_an_update() {
     let mut lab = swarm();
     run(&mut lab, CREATE, 10);
     let colour = |lab: &mut Lab, name: &str| {
-        let buffer = drawn(lab, NORMAL);
+        let buffer = render(lab, NORMAL);
         buffer[position(&buffer, name)].fg
     };
     let web = colour(&mut lab, "web.1");
@@ -188,7 +188,7 @@ fn the_timeline_counts_containers_that_actually_run() {
         ["kill w2 daemon", "boot w2", "stop w3", "boot w1", "docker run -d nginx", "docker service scale -d web=2"]
     {
         run(&mut lab, line, 45);
-        assert_eq!(counts(&mut lab).last(), Picture::of(lab.timeline().session()).truly.get("web"), "{line}");
+        assert_eq!(counts(&mut lab).last(), ClusterSnapshot::of(lab.timeline().session()).truly.get("web"), "{line}");
     }
 }
 
@@ -196,7 +196,7 @@ fn the_timeline_counts_containers_that_actually_run() {
 fn clicks_switch_tabs_and_select_a_whole_box() {
     let mut lab = swarm();
     let click = |lab: &mut Lab, part: &str, down: u16| {
-        let (column, row) = position(&drawn(lab, NORMAL), part);
+        let (column, row) = position(&render(lab, NORMAL), part);
         let kind = MouseEventKind::Down(MouseButton::Left);
         lab.mouse(&MouseEvent { kind, column, row: row + down, modifiers: KeyModifiers::NONE });
     };
@@ -231,7 +231,7 @@ fn the_fault_menu_and_key_help_fit_a_normal_terminal() {
 #[test]
 fn the_start_menu_counts_the_items_out_of_view() {
     let lessons = (1..=30).map(|number| (number, "Title".to_owned())).collect();
-    let mut menu = Welcome::new(&Config::default(), Shelf { lessons, ..Shelf::default() });
+    let mut menu = Welcome::new(&Config::default(), MenuEntries { lessons, ..MenuEntries::default() });
     let area = Rect::new(0, 0, NORMAL.0, NORMAL.1);
     for (key, indicator, absent) in [("g", "↓ 14 more", '↑'), ("G", "↑ 14 more", '↓')] {
         let _ = menu.press(&keymap::key(key).unwrap(), area);
@@ -276,9 +276,9 @@ fn a_lesson_gives_its_unused_rows_to_a_long_table() {
     let (timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, Some(80)).unwrap();
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
     lab.resize(NORMAL.0, NORMAL.1);
-    let words = Words { intro: "Count the tasks.".into(), ..Words::default() };
-    lab.teach(Teller::new(guide, words.into(), Language::En, number));
-    let prompt_row = |lab: &mut Lab| position(&drawn(lab, NORMAL), "Prompt").1;
+    let words = LessonText { intro: "Count the tasks.".into(), ..LessonText::default() };
+    lab.teach(LessonPresenter::new(guide, words.into(), Language::En, number));
+    let prompt_row = |lab: &mut Lab| position(&render(lab, NORMAL), "Prompt").1;
     let before = prompt_row(&mut lab);
     run(&mut lab, "docker service scale -d web=8", 15);
     run(&mut lab, "docker service ps web", 1);

@@ -1,13 +1,13 @@
 //! A new user's session, guided only by the help: create a service, kill the leader, step through the election, fork,
 //! and save a scenario with the same fingerprint.
 
-use crate::support::folder;
-use crate::support::terminal::Person;
-use crate::support::{fingerprint, parsed};
+use crate::support::scratch_folder;
+use crate::support::terminal::Pty;
+use crate::support::{fingerprint, parse_scenario};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use swarmlab::engine::Duration;
-use swarmlab::observe::Observed;
+use swarmlab::observe::WorldView;
 use swarmlab::predicate::{Condition, Verdict};
 use swarmlab::scenario::run::{Options, built_in_images, run};
 use swarmlab::scenario::write;
@@ -18,9 +18,9 @@ use swarmlab::tui::{Lab, export, keymap};
 
 /// The first item of the start menu.
 fn sandbox() -> Lab {
-    let mut centre = DataCentre::swarm(0, 3, 3);
-    centre.catalogue = built_in_images();
-    let mut lab = Lab::new(Timeline::new(Session::new(&centre)), Config::default(), Vec::new());
+    let mut config = DataCentre::swarm(0, 3, 3);
+    config.catalogue = built_in_images();
+    let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
     lab.resize(120, 40);
     lab
 }
@@ -38,9 +38,9 @@ fn text(lab: &mut Lab) -> String {
 }
 
 #[track_caller]
-fn sees(lab: &mut Lab, what: &str) {
+fn assert_shows(lab: &mut Lab, expected: &str) {
     let text = text(lab);
-    assert!(text.contains(what), "{what:?} is not on the screen\n{text}");
+    assert!(text.contains(expected), "{expected:?} is not on the screen\n{text}");
 }
 
 /// Advances time in frame-sized steps.
@@ -54,22 +54,22 @@ fn wait(lab: &mut Lab, seconds: i64) {
 fn from_the_help_to_a_scenario() {
     let mut lab = sandbox();
     press(&mut lab, "?");
-    sees(&mut lab, "inject a fault");
-    sees(&mut lab, "save x.toml");
+    assert_shows(&mut lab, "inject a fault");
+    assert_shows(&mut lab, "save x.toml");
     press(&mut lab, "esc");
     lab.enter("docker service create --name web --replicas 5 nginx");
     wait(&mut lab, 5);
     // A fault takes effect while the create command is still waiting.
     press(&mut lab, "esc f");
-    sees(&mut lab, "Cut the power");
+    assert_shows(&mut lab, "Cut the power");
     press(&mut lab, "enter enter");
     wait(&mut lab, 1);
-    sees(&mut lab, "power off");
+    assert_shows(&mut lab, "power off");
     // Other commands are queued until the create finishes.
     press(&mut lab, "l s");
     lab.enter("on m2");
     wait(&mut lab, 40);
-    sees(&mut lab, "m1");
+    assert_shows(&mut lab, "m1");
     // Step backwards through the election. Each step shows its cause.
     press(&mut lab, "ctrl-c esc 4 <");
     let mut steps = Vec::new();
@@ -84,10 +84,10 @@ fn from_the_help_to_a_scenario() {
         "{steps}"
     );
     press(&mut lab, "end 2");
-    sees(&mut lab, "won the election for term 3");
+    assert_shows(&mut lab, "won the election for term 3");
     // Follow the causes from the election to the fault.
     press(&mut lab, "down right right c c c");
-    sees(&mut lab, "kill m1");
+    assert_shows(&mut lab, "kill m1");
     // Fork here and compare the branches. The pending create continues in the new branch.
     press(&mut lab, "F i");
     lab.enter("kill w1");
@@ -95,12 +95,12 @@ fn from_the_help_to_a_scenario() {
     press(&mut lab, "esc space");
     wait(&mut lab, 20);
     press(&mut lab, "1 =");
-    sees(&mut lab, "Differences at");
+    assert_shows(&mut lab, "Differences at");
     press(&mut lab, "esc i");
     lab.enter("save by-hand.toml");
     let recording = lab.timeline().recording();
     let scenario = write::scenario(&recording, "by-hand").unwrap_or_else(|problem| panic!("{problem}"));
-    let again = run(&parsed(&scenario), &Options::default());
+    let again = run(&parse_scenario(&scenario), &Options::default());
     assert_eq!(Some(fingerprint(again.session.world())), recording.fingerprint.map(|own| own.to_string()));
 }
 
@@ -116,7 +116,8 @@ fn commands_typed_ahead_run_in_order() {
     assert!(!early.contains("\nlater") && early.contains("echo later"), "{early}");
     wait(&mut lab, 6);
     let late = text(&mut lab);
-    let at = |what: &str| late.find(what).unwrap_or_else(|| panic!("{what:?} is not on the screen\n{late}"));
+    let at =
+        |expected: &str| late.find(expected).unwrap_or_else(|| panic!("{expected:?} is not on the screen\n{late}"));
     assert!(at("$ wait 5s") < at("$ kill w1") && at("$ kill w1") < at("$ echo later"), "{late}");
     // Ctrl-C cancels both the running and the queued commands.
     lab.enter("wait 1m");
@@ -129,40 +130,40 @@ fn commands_typed_ahead_run_in_order() {
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn a_session_survives_resizing_and_saves_files() {
-    let home = folder("newcomer");
-    let person = Person::at(&home, &home, &[]);
-    person.sees("Swarm with 3 managers and 3 workers");
-    person.sees("lesson");
-    person.types("\r");
-    person.sees("m3");
-    person.types("docker service create --name web --replicas 2 nginx\r");
-    person.sees("converged");
-    person.types("kill m1\r");
-    person.sees("power off");
+    let home = scratch_folder("newcomer");
+    let terminal = Pty::start_in(&home, &home, &[]);
+    terminal.wait_for_text("Swarm with 3 managers and 3 workers");
+    terminal.wait_for_text("lesson");
+    terminal.send("\r");
+    terminal.wait_for_text("m3");
+    terminal.send("docker service create --name web --replicas 2 nginx\r");
+    terminal.wait_for_text("converged");
+    terminal.send("kill m1\r");
+    terminal.wait_for_text("power off");
     for view in ["1", "2", "3", "4"] {
-        person.types(&format!("\x1b{view}"));
+        terminal.send(&format!("\x1b{view}"));
         for (rows, columns) in [(18, 60), (12, 40), (3, 7), (60, 200), (30, 100)] {
-            person.resizes(rows, columns);
+            terminal.resize(rows, columns);
         }
-        person.sees(&format!("[{view}"));
+        terminal.wait_for_text(&format!("[{view}"));
     }
-    person.types("isave lab.toml\r");
-    person.sees("Saved lab.toml");
-    person.types("save lab.rec\r");
-    person.sees("Saved lab.rec");
-    assert_eq!(person.leaves("\x1bq"), 0);
+    terminal.send("isave lab.toml\r");
+    terminal.wait_for_text("Saved lab.toml");
+    terminal.send("save lab.rec\r");
+    terminal.wait_for_text("Saved lab.rec");
+    assert_eq!(terminal.exit_with("\x1bq"), 0);
     // The recording was saved after the scenario, so it may be longer.
     let read = |name: &str| std::fs::read_to_string(home.join(name)).expect("the file exists");
     let recording = Recording::parse(&read("lab.rec")).expect("valid input");
-    let scenario = run(&parsed(&read("lab.toml")), &Options::default());
+    let scenario = run(&parse_scenario(&read("lab.toml")), &Options::default());
     assert!(scenario.session.world().now() <= recording.end.at);
-    let ran = std::process::Command::new(env!("CARGO_BIN_EXE_swarmlab"))
+    let result = std::process::Command::new(env!("CARGO_BIN_EXE_swarmlab"))
         .args(["run", "lab.toml"])
         .current_dir(&home)
         .output()
         .expect("it runs");
-    let told = String::from_utf8_lossy(&ran.stdout);
-    assert!(ran.status.success() && told.contains(&fingerprint(scenario.session.world())), "{told}");
+    let output = String::from_utf8_lossy(&result.stdout);
+    assert!(result.status.success() && output.contains(&fingerprint(scenario.session.world())), "{output}");
 }
 
 #[test]
@@ -175,7 +176,7 @@ fn mistyped_commands_are_left_out_of_a_saved_scenario() {
     wait(&mut lab, 20);
     let scenario = write::scenario(&lab.timeline().recording(), "slips").unwrap_or_else(|problem| panic!("{problem}"));
     assert!(!scenario.contains("ave x") && scenario.contains("docker service create"), "{scenario}");
-    let again = run(&parsed(&scenario), &Options::default());
+    let again = run(&parse_scenario(&scenario), &Options::default());
     let running = Condition::parse(r#"services["web"].running == 3"#).expect("a condition");
-    assert_eq!(running.judge(&Observed(again.session.world())), Verdict::True);
+    assert_eq!(running.judge(&WorldView(again.session.world())), Verdict::True);
 }

@@ -1,6 +1,6 @@
 //! Exhausted subnets.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
 #[test]

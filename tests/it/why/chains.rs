@@ -1,10 +1,10 @@
 //! The order of an answer: its headline, the links of its chain, the root cause, and the scheduler's table.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
-fn lab() -> Lab {
-    Lab::swarm(7, 1, 2)
+fn lab() -> WhyHarness {
+    WhyHarness::swarm(7, 1, 2)
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn restart_policy_follows_the_headline() {
 
 #[test]
 fn old_repair_is_not_blamed_after_a_later_election() {
-    let mut lab = Lab::swarm(3, 3, 2);
+    let mut lab = WhyHarness::swarm(3, 3, 2);
     lab.ask("wait 30s; on m2; partition m1 | m2 m3 w1 w2; wait 60s; why leader").assert_in_order(&[
         fact!(election_timeout),
         fault("partition m1 | m2 m3 w1 w2").then(fact!(manager_isolated, node = "m1", leader = "m2")),
@@ -109,7 +109,7 @@ fn old_repair_is_not_blamed_after_a_later_election() {
 
 #[test]
 fn role_and_reachability_have_their_own_chains() {
-    let mut lab = Lab::swarm(7, 3, 2);
+    let mut lab = WhyHarness::swarm(7, 3, 2);
     lab.ask("docker node demote m2; wait 30s; why m2").assert_in_order(&[
         fact!(node_status, state = "Ready", role = "worker"),
         fact!(role_heading).then(fact!(certified, role = "worker").then(fact!(manager_stopped))),

@@ -1,6 +1,6 @@
 //! Replicated and global jobs.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
 #[test]

@@ -1,7 +1,7 @@
 //! Translations, and scenarios that match on the wording of release 0.1.0.
 
-use super::lab::Lab;
-use crate::support::{Ended, complaints, parsed, program, settings};
+use super::harness::WhyHarness;
+use crate::support::{ProcessOutput, parse_scenario, program, run_failures, snapshot_settings};
 use swarmlab::i18n::Locale;
 use swarmlab::scenario::run::{Options, run};
 use swarmlab::session::Timeline;
@@ -9,8 +9,8 @@ use swarmlab::session::Timeline;
 const SCRIPT: &str = "docker service create -d --name web --replicas 2 -p 80:80 nginx; wait 10s; kill w1; wait 30s; \
                       open http://m1:80";
 
-fn played() -> Lab {
-    let mut lab = Lab::swarm(0, 1, 2);
+fn cluster_after_script() -> WhyHarness {
+    let mut lab = WhyHarness::swarm(0, 1, 2);
     lab.run(SCRIPT);
     lab
 }
@@ -21,12 +21,12 @@ fn russian() -> Locale {
 
 #[test]
 fn prompt_answers_in_the_session_locale() {
-    let mut lab = played();
+    let mut lab = cluster_after_script();
     for locale in [Locale::ENGLISH, russian()] {
         lab.session.set_locale(locale);
         let subjects = ["web.2", "w1", "leader", "request", "request 9", "wbe"];
         let all = subjects.map(|subject| format!("$ why {subject}\n{}", lab.run(&format!("why {subject}")))).join("\n");
-        settings().bind(|| insta::assert_snapshot!(format!("why_prompt_{}", locale.code()), all));
+        snapshot_settings().bind(|| insta::assert_snapshot!(format!("why_prompt_{}", locale.code()), all));
     }
 }
 
@@ -34,10 +34,11 @@ fn prompt_answers_in_the_session_locale() {
 fn timeline_and_subcommand_answer_in_the_chosen_locale() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let file = folder.path().join("why.rec").display().to_string();
-    let swarmlab = |args: &[&str]| Ended::from(program(args).env("SWARMLAB_LANG", "ru").output().expect("it starts"));
+    let swarmlab =
+        |args: &[&str]| ProcessOutput::from(program(args).env("SWARMLAB_LANG", "ru").output().expect("it starts"));
     let script = format!("{SCRIPT}; why w1");
     let shell = swarmlab(&["shell", "--managers", "1", "--workers", "2", "--record", &file, "-c", &script]);
-    let session = played().session;
+    let session = cluster_after_script().session;
     let expected = session.explain("w1").expect("the node exists").render(russian());
     assert_eq!(swarmlab(&["why", &file, "w1"]).stdout, expected);
     assert!(shell.stdout.ends_with(&expected), "{}", shell.stdout);
@@ -51,7 +52,7 @@ fn timeline_and_subcommand_answer_in_the_chosen_locale() {
 
 #[test]
 fn scenario_can_match_the_released_wording_and_line_breaks() {
-    let scenario = parsed(&format!(
+    let scenario = parse_scenario(&format!(
         r#"
         format = 1
         name = "legacy"
@@ -75,5 +76,5 @@ fn scenario_can_match_the_released_wording_and_line_breaks() {
         ]
         "#
     ));
-    assert_eq!(complaints(&scenario, &run(&scenario, &Options::default())), [""; 0]);
+    assert_eq!(run_failures(&scenario, &run(&scenario, &Options::default())), [""; 0]);
 }

@@ -1,6 +1,6 @@
 //! Elections, quorum and Raft membership.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
 #[test]
@@ -28,7 +28,8 @@ fn quorum_loss_and_recovery_name_their_causes() {
 #[test]
 fn demoted_leader_transfers_leadership() {
     for wait in ["", "wait 5s; "] {
-        let answer = Lab::swarm(0, 3, 3).ask(&format!("{wait}docker node demote m1; on m2; wait 5s; why leader"));
+        let answer =
+            WhyHarness::swarm(0, 3, 3).ask(&format!("{wait}docker node demote m1; on m2; wait 5s; why leader"));
         answer.assert_in_order(&[
             fact!(election_started, node = "m2").and(fact!(election_transfer)),
             command("m1", "docker node demote m1"),
@@ -39,7 +40,7 @@ fn demoted_leader_transfers_leadership() {
 #[test]
 fn first_election_is_not_a_timeout() {
     for managers in [1, 3] {
-        Lab::swarm(0, managers, 3)
+        WhyHarness::swarm(0, managers, 3)
             .ask("why leader")
             .assert_in_order(&[fact!(election_started, node = "m1").and(fact!(election_first))]);
     }
@@ -47,10 +48,10 @@ fn first_election_is_not_a_timeout() {
 
 #[test]
 fn reconnected_manager_forces_an_election() {
-    let answer = Lab::swarm(0, 3, 3).ask("partition m3 | m1 m2 w1 w2 w3; wait 40s; heal; wait 30s; why leader");
-    let ended = fact!(cleared_fault, command = "partition m3 | m1 m2 w1 w2 w3");
-    answer.assert_in_order(&[fact!(stepped_down, node = "m1"), because(repair("heal")), ended]);
-    let answer = Lab::swarm(0, 3, 3)
+    let answer = WhyHarness::swarm(0, 3, 3).ask("partition m3 | m1 m2 w1 w2 w3; wait 40s; heal; wait 30s; why leader");
+    let result = fact!(cleared_fault, command = "partition m3 | m1 m2 w1 w2 w3");
+    answer.assert_in_order(&[fact!(stepped_down, node = "m1"), because(repair("heal")), result]);
+    let answer = WhyHarness::swarm(0, 3, 3)
         .ask("kill m1; on m2; wait 40s; partition m2 | m3; wait 30s; boot m1; wait 40s; heal; wait 1m; why leader");
     answer.assert_in_order(&[
         fact!(stepped_down, node = "m3"),
@@ -62,7 +63,7 @@ fn reconnected_manager_forces_an_election() {
 
 #[test]
 fn single_manager_is_elected_after_boot() {
-    let answer = Lab::swarm(0, 1, 3).ask("kill m1; wait 20s; boot m1; wait 20s; why leader");
+    let answer = WhyHarness::swarm(0, 1, 3).ask("kill m1; wait 20s; boot m1; wait 20s; why leader");
     answer.assert_in_order(&[
         fact!(leader, node = "m1"),
         because(repair("boot m1")),
@@ -72,7 +73,7 @@ fn single_manager_is_elected_after_boot() {
 
 #[test]
 fn isolated_manager_does_not_know_the_leader() {
-    let answer = Lab::swarm(0, 3, 3).ask("block m1 2377; wait 1m; why leader");
+    let answer = WhyHarness::swarm(0, 3, 3).ask("block m1 2377; wait 1m; why leader");
     answer.assert_in_order(&[fact!(leader, node = "m3"), fact!(manager_isolated, node = "m1", leader = "m3")]);
 }
 
@@ -235,7 +236,7 @@ fn restored_quorum_awaits_an_election() {
             ],
         );
     }
-    Lab::swarm(114, 3, 1)
+    WhyHarness::swarm(114, 3, 1)
         .ask("stop m1; stop m2; stop m3; wait 10s; boot m1; boot m2; boot m3; wait 5s; why leader")
         .assert(&[fact!(election_pending), fact!(quorum_since, command = "boot m2")]);
 }
@@ -275,15 +276,15 @@ fn every_fault_behind_quorum_loss_is_listed() {
 #[test]
 fn uncommitted_events_still_lead_to_the_fault() {
     let create = "docker service create -d --name web --replicas 6 nginx; wait 10s; block m1 2377";
-    Lab::swarm(1, 3, 3)
+    WhyHarness::swarm(1, 3, 3)
         .ask(&format!("{create}; crash web.1; wait 90s; on m2; why web.1"))
         .assert(&[fact!(task_restarted), because(fault("crash web.1"))]);
-    Lab::swarm(150, 3, 2).ask(&format!("{create}; wait 30s; on m2; docker node ls; why w1")).assert(&[
+    WhyHarness::swarm(150, 3, 2).ask(&format!("{create}; wait 30s; on m2; docker node ls; why w1")).assert(&[
         fact!(node_down, node = "w1").or(fact!(node_status, node = "w1", state = "Down")),
         fault("block m1 2377"),
         !fact!(node_joined, node = "w1"),
     ]);
-    Lab::swarm(1, 3, 2).ask("cut m1 -> m2; wait 30s; kill m1; wait 40s; why m2").assert(&[
+    WhyHarness::swarm(1, 3, 2).ask("cut m1 -> m2; wait 30s; kill m1; wait 40s; why m2").assert(&[
         fact!(node_ready, node = "m2"),
         because(fact!(became_leader, node = "m3")),
         !fact!(node_flaps).or(fact!(node_flapped)),
@@ -293,7 +294,7 @@ fn uncommitted_events_still_lead_to_the_fault() {
 #[test]
 fn new_swarm_is_independent_of_the_old_one() {
     let after_leaving =
-        |script: &str| Lab::machines(2).ask(&format!("docker swarm init; docker swarm leave --force; {script}"));
+        |script: &str| WhyHarness::machines(2).ask(&format!("docker swarm init; docker swarm leave --force; {script}"));
     after_leaving("docker swarm init; wait 2s; why leader")
         .assert(&[fact!(election_only_manager), !command("h1", "docker swarm leave*")]);
     after_leaving("why h1").assert(&[
@@ -313,7 +314,7 @@ fn new_swarm_is_independent_of_the_old_one() {
 
 #[test]
 fn stopped_manager_is_not_mistaken_for_a_worker() {
-    let mut lab = Lab::swarm(0, 3, 3);
+    let mut lab = WhyHarness::swarm(0, 3, 3);
     lab.run("kill m1 daemon; wait 2s");
     let notice = lab.run("block w1 2377");
     assert!(notice.contains("w1") && notice.contains("manager"), "{notice}");
@@ -333,7 +334,7 @@ fn election_is_blamed_on_the_leader_failure() {
 
 #[test]
 fn causes_survive_a_period_without_a_leader() {
-    let mut lab = Lab::swarm(0, 3, 2);
+    let mut lab = WhyHarness::swarm(0, 3, 2);
     lab.run("docker service create -d --name web --replicas 5 nginx; wait 20s; kill m2; kill m3; wait 40s");
     lab.ask("boot m2; wait 30s; why m2").assert(&[because(repair("boot m2").or(fact!(became_leader, node = "m1")))]);
     // The task on m3 was replaced long before its node was removed, so its being orphaned explains nothing.

@@ -2,9 +2,9 @@
 
 mod addresses;
 mod chains;
+mod harness;
 mod images;
 mod jobs;
-mod lab;
 mod locales;
 mod managers;
 mod nodes;

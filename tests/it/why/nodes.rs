@@ -1,6 +1,6 @@
 //! Node state, availability and membership.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 use crate::support::scenario;
 use swarmlab::scenario::run::{Options, run};
@@ -26,8 +26,10 @@ fn unrelated_and_repaired_faults_are_not_blamed() {
 
 #[test]
 fn boot_is_not_blamed_for_a_down_node() {
-    let before = Lab::swarm(0, 3, 3).ask("kill w1; wait 20s; partition w1 | m1 m2 m3 w2 w3; boot w1; wait 1m; why w1");
-    let after = Lab::swarm(0, 3, 3).ask("kill w1; wait 20s; boot w1; partition w1 | m1 m2 m3 w2 w3; wait 1m; why w1");
+    let before =
+        WhyHarness::swarm(0, 3, 3).ask("kill w1; wait 20s; partition w1 | m1 m2 m3 w2 w3; boot w1; wait 1m; why w1");
+    let after =
+        WhyHarness::swarm(0, 3, 3).ask("kill w1; wait 20s; boot w1; partition w1 | m1 m2 m3 w2 w3; wait 1m; why w1");
     for answer in [before, after] {
         answer.assert_in_order(&[
             fact!(node_down, node = "w1").and(fact!(heartbeat_timeout)),
@@ -42,7 +44,7 @@ fn boot_is_not_blamed_for_a_down_node() {
 #[test]
 fn expired_certificate_prevents_reconnection() {
     let recording = run(&scenario("certificate-expiry.toml"), &Options::default()).session.recording();
-    let of = |question| Answers::from(replayed(&recording, question));
+    let of = |question| Answers::from(explain_recording(&recording, question));
     let gone = fact!(node_down, node = "w1").and(fact!(heartbeat_timeout));
     let expired = of("w1 --at 1h40m50s");
     expired.assert_in_order(&[
@@ -61,8 +63,8 @@ fn expired_certificate_prevents_reconnection() {
 
 #[test]
 fn down_and_drained_have_separate_causes() {
-    let answer =
-        Lab::swarm(0, 3, 3).ask("docker node update --availability drain w1; wait 5s; kill w1; wait 30s; why w1");
+    let answer = WhyHarness::swarm(0, 3, 3)
+        .ask("docker node update --availability drain w1; wait 5s; kill w1; wait 30s; why w1");
     answer.assert_in_order(&[
         fact!(node_status, state = "Down", availability = "Drain"),
         because(fault("kill w1")),
@@ -174,7 +176,7 @@ fn full_disk_is_reported() {
 #[test]
 fn failed_join_names_the_command() {
     let lines = "docker swarm init; ssh h2 docker swarm join --token SWMTKN-1-wrong h1:2377; why h2";
-    Lab::machines(2)
+    WhyHarness::machines(2)
         .ask(lines)
         .assert(&[fact!(join_failed), command("h2", "docker swarm join --token SWMTKN-1-wrong h1:2377")]);
 }

@@ -1,6 +1,6 @@
 //! Pending tasks and the scheduler's decision.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
 #[test]

@@ -1,6 +1,6 @@
 //! `why request`.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
 #[test]

@@ -1,6 +1,6 @@
 //! Replica counts, scaling and removal.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
 #[test]
@@ -288,7 +288,7 @@ fn container_can_outlive_its_service() {
 #[test]
 fn task_keeps_the_id_of_its_former_node() {
     let join = "docker swarm join --token $(ssh m1 docker swarm join-token -q worker) m1:2377";
-    let mut lab = Lab::swarm(0, 3, 3);
+    let mut lab = WhyHarness::swarm(0, 3, 3);
     lab.run("docker service create -d --name agent --mode global nginx; wait 5s");
     let old = format!("agent.{}", lab.run("docker node ls -q --filter name=w1").trim());
     lab.ask(&format!("ssh w1 docker swarm leave; wait 20s; on w1; {join}; on m1; wait 10s; why agent"))

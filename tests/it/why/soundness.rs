@@ -8,30 +8,30 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
-use swarmlab::observe::why::{Explanation, Fact, Found};
+use swarmlab::observe::why::{Explanation, Fact, SchedulingDetails};
 use swarmlab::session::{Session, TerminalId};
 use swarmlab::swarm::world::{DaemonState, DataCentre};
 
 /// How long a fault may precede its effect, in seconds. A node is marked Down after 16 s, and a new leader waits up to
 /// three times as long.
-const NOTICED: f64 = 50.0;
+const MAX_DETECTION_SECONDS: f64 = 50.0;
 
 /// A sample of the cluster's actual state.
-struct Truth {
+struct ActualState {
     at: f64,
     /// Hosts that are powered off, paused or without a daemon.
-    still: Vec<String>,
+    inactive_hosts: Vec<String>,
     /// One-way links that are down.
     cuts: Vec<(String, String)>,
 }
 
-fn truth(session: &Session) -> Truth {
+fn sample_state(session: &Session) -> ActualState {
     let world = session.world();
     let name = |host: HostId| world.env.name(host).to_string();
-    let still = world.hosts().iter().filter(|host| host.daemon != DaemonState::Running || host.is_paused());
-    Truth {
+    let inactive = world.hosts().iter().filter(|host| host.daemon != DaemonState::Running || host.is_paused());
+    ActualState {
         at: world.now().nanos() as f64 / 1e9,
-        still: still.map(|host| host.name.to_string()).collect(),
+        inactive_hosts: inactive.map(|host| host.name.to_string()).collect(),
         cuts: world.env.net.cuts().into_iter().map(|(from, to)| (name(from), name(to))).collect(),
     }
 }
@@ -97,23 +97,25 @@ fn line() -> impl Strategy<Value = (String, i64)> {
 }
 
 /// Whether the fault was active shortly before the effect, on a host that the effect involves.
-fn stood(fault: &str, effect: &Fact, at: f64, truths: &[Truth]) -> bool {
+fn was_active(fault: &str, effect: &Fact, at: f64, samples: &[ActualState]) -> bool {
     let words: Vec<&str> = fault.split_whitespace().collect();
-    let about: Vec<&str> = HOSTS.into_iter().filter(|host| involves(effect, host)).collect();
-    let mut lately = truths.iter().filter(|truth| truth.at <= at + 1.0 && truth.at >= at - NOTICED);
+    let involved: Vec<&str> = HOSTS.into_iter().filter(|host| involves(effect, host)).collect();
+    let mut recent = samples
+        .iter()
+        .filter(|sample_state| sample_state.at <= at + 1.0 && sample_state.at >= at - MAX_DETECTION_SECONDS);
     match words[0] {
         "kill" | "stop" | "pause" if HOSTS.contains(&words[1]) => {
-            lately.any(|truth| truth.still.iter().any(|host| host == words[1]))
+            recent.any(|sample_state| sample_state.inactive_hosts.iter().any(|host| host == words[1]))
         }
-        "partition" | "cut" | "link" => lately.any(|truth| {
-            let touches = |host: &str| about.is_empty() || about.contains(&host);
-            truth.cuts.iter().any(|(from, to)| touches(from) || touches(to))
+        "partition" | "cut" | "link" => recent.any(|sample_state| {
+            let touches = |host: &str| involved.is_empty() || involved.contains(&host);
+            sample_state.cuts.iter().any(|(from, to)| touches(from) || touches(to))
         }),
         _ => true,
     }
 }
 
-fn check(subject: &str, answer: &Explanation, truths: &[Truth]) -> Result<(), TestCaseError> {
+fn check(subject: &str, answer: &Explanation, samples: &[ActualState]) -> Result<(), TestCaseError> {
     for line in answer.to_string().lines() {
         let can_break = !line.contains('`') && line.trim().contains(' ');
         prop_assert!(!can_break || line.chars().count() <= 80, "too wide: {line}");
@@ -133,7 +135,7 @@ fn check(subject: &str, answer: &Explanation, truths: &[Truth]) -> Result<(), Te
         if let Some(fault) = find(cause, "fault") {
             let fault = &fault.arguments[0].1;
             prop_assert!(
-                stood(fault, effect, seconds(effect), truths),
+                was_active(fault, effect, seconds(effect), samples),
                 "why {subject}: `{fault}` did not cause {effect:?}:\n{answer}"
             );
         }
@@ -155,16 +157,16 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn every_named_cause_was_active(seed in 0..1000u64, story in prop::collection::vec(line(), 4..14)) {
+    fn every_named_cause_was_active(seed in 0..1000u64, script in prop::collection::vec(line(), 4..14)) {
         let mut session = Session::new(&DataCentre::swarm(seed, 3, 2));
         let terminal = session.open(HostId(0), None);
-        let begin = "image bad:1 exits=1 after=3s; docker service create -d --name a --replicas 4 nginx";
-        let mut truths = Vec::new();
-        for (line, wait) in std::iter::once(&(begin.to_owned(), 10)).chain(&story) {
-            play(&mut session, terminal, line, *wait, &mut truths);
+        let setup = "image bad:1 exits=1 after=3s; docker service create -d --name a --replicas 4 nginx";
+        let mut samples = Vec::new();
+        for (line, wait) in std::iter::once(&(setup.to_owned(), 10)).chain(&script) {
+            play(&mut session, terminal, line, *wait, &mut samples);
             for subject in HOSTS.iter().chain(&SERVICES).chain(&["a.1", "a.2", "b.w1", "c.1", "d.1", "leader"]) {
-                if let Ok(answer) = Explanation::of(session.world(), subject, &Found::default()) {
-                    check(subject, &answer, &truths)?;
+                if let Ok(answer) = Explanation::of(session.world(), subject, &SchedulingDetails::default()) {
+                    check(subject, &answer, &samples)?;
                 }
             }
         }
@@ -172,14 +174,14 @@ proptest! {
 }
 
 /// Runs a line, then samples the actual state once a second. The line may fail, for example if its daemon is down.
-fn play(session: &mut Session, terminal: TerminalId, line: &str, seconds: i64, truths: &mut Vec<Truth>) {
+fn play(session: &mut Session, terminal: TerminalId, line: &str, seconds: i64, samples: &mut Vec<ActualState>) {
     session.type_lines(terminal, line).expect("the line parses");
     session.run_terminal(terminal, session.world().now() + Duration::from_minutes(1));
     session.interrupt(terminal);
     session.take_output(terminal);
     for _ in 0..seconds {
-        truths.push(truth(session));
+        samples.push(sample_state(session));
         session.run(session.world().now() + Duration::from_secs(1), |_| true);
     }
-    truths.push(truth(session));
+    samples.push(sample_state(session));
 }

@@ -1,8 +1,8 @@
 //! How subjects, commands and faults are named.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
-use crate::support::ended;
+use crate::support::run_program;
 
 #[test]
 fn one_command_of_a_line_is_blamed() {
@@ -45,14 +45,14 @@ fn verb_and_subcommand_print_the_same() {
     let recording = folder.path().join("why.rec").display().to_string();
     let script = "docker service create -d --name web --replicas 4 nginx > /dev/null; wait 20s
         docker node update --availability drain w1 > /dev/null; wait 10s";
-    assert_eq!(ended(&["shell", "--record", &recording, "-c", script]).status, Some(0));
+    assert_eq!(run_program(&["shell", "--record", &recording, "-c", script]).status, Some(0));
     for subject in ["web", "web.2", "w1", "leader"] {
-        let answer = ended(&["why", &recording, subject]);
+        let answer = run_program(&["why", &recording, subject]);
         assert_eq!(answer.status, Some(0), "{}", answer.stderr);
-        assert_eq!(ended(&["shell", "-c", &format!("{script}; why {subject}")]).stdout, answer.stdout);
+        assert_eq!(run_program(&["shell", "-c", &format!("{script}; why {subject}")]).stdout, answer.stdout);
     }
-    let early = ended(&["why", &recording, "w1", "--at", "10s"]).stdout;
-    assert_eq!(early, ended(&["shell", "-c", "wait 10s; why w1"]).stdout);
+    let early = run_program(&["why", &recording, "w1", "--at", "10s"]).stdout;
+    assert_eq!(early, run_program(&["shell", "-c", "wait 10s; why w1"]).stdout);
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn old_task_is_found_by_id() {
 #[test]
 fn subject_is_expanded_by_the_shell() {
     let printed = |script: &str| {
-        Lab::swarm(0, 3, 3).run(&format!("docker service create --name web -d nginx; wait 20s; {script}"))
+        WhyHarness::swarm(0, 3, 3).run(&format!("docker service create --name web -d nginx; wait 20s; {script}"))
     };
     assert_eq!(printed("why $(docker service ps -q web)"), printed("why web.1"));
     assert_eq!(printed("X=w1; why $X; why \"$(echo leader)\""), printed("why w1; why leader"));
@@ -142,7 +142,7 @@ fn subject_is_expanded_by_the_shell() {
 
 #[test]
 fn task_without_a_slot_is_found_by_node_name_or_id() {
-    let mut lab = Lab::swarm(7, 3, 3);
+    let mut lab = WhyHarness::swarm(7, 3, 3);
     lab.run("docker service create -d --name agent --mode global nginx");
     lab.run("docker service create -d --name rj --mode replicated-job --replicas 2 nginx");
     lab.run("docker service create -d --name gj --mode global-job nginx; wait 20s");
@@ -165,5 +165,5 @@ fn missing_service_names_the_failed_command() {
     let create = "docker service create -d --name sec --secret nosuch nginx";
     let script = format!("{create}; why sec");
     check(&script, &[fact!(create_failed, name = "sec", command = create)]);
-    assert_eq!(ended(&["shell", "-c", &script]).status, Some(1));
+    assert_eq!(run_program(&["shell", "-c", &script]).status, Some(1));
 }

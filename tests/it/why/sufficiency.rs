@@ -2,7 +2,7 @@
 //!
 //! Symptoms are read from the cluster's state, never from the answer. The method and results are in docs/fidelity.md.
 
-use super::lab::{Lab, check};
+use super::harness::{WhyHarness, check};
 use super::pattern::{fact, fault, find};
 use crate::support::sample;
 use rand::seq::{IndexedRandom, SliceRandom};
@@ -10,7 +10,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::collections::{BTreeMap, BTreeSet};
 use swarmlab::observe::why::Fact;
-use swarmlab::observe::{Observed, View};
+use swarmlab::observe::{View, WorldView};
 
 /// Faults and their recoveries. `A` is any host, `M` another host that is a manager, `T` a task, `G` a split of all hosts.
 const KINDS: [(&str, Option<&str>); 19] = [
@@ -52,7 +52,7 @@ struct Injection {
 }
 
 struct Run {
-    start: Lab,
+    start: WhyHarness,
     injections: Vec<Injection>,
     end: u32,
 }
@@ -61,7 +61,7 @@ impl Run {
     /// Four to eight distinct faults within a minute. About half of them are recovered from.
     fn generate(seed: u64, rng: &mut ChaCha8Rng) -> Self {
         let managers = if seed % 4 == 3 { 5 } else { 3 };
-        let mut start = Lab::swarm(seed, managers, 3);
+        let mut start = WhyHarness::swarm(seed, managers, 3);
         start.run(SERVICES);
         let mut hosts: Vec<String> = start.session.world().hosts().iter().map(|host| host.name.to_string()).collect();
         let (count, end) = (rng.random_range(4..=8), rng.random_range(70..130));
@@ -99,14 +99,14 @@ impl Run {
         script + &format!("wait {}s", self.end - now)
     }
 
-    fn play(&self, selected: &[usize]) -> Lab {
+    fn play(&self, selected: &[usize]) -> WhyHarness {
         let mut lab = self.start.clone();
         lab.run(&self.script(selected));
         lab
     }
 
-    fn symptoms(&self, lab: &Lab) -> BTreeSet<Symptom> {
-        let (before, after) = (Observed(self.start.session.world()), Observed(lab.session.world()));
+    fn symptoms(&self, lab: &WhyHarness) -> BTreeSet<Symptom> {
+        let (before, after) = (WorldView(self.start.session.world()), WorldView(lab.session.world()));
         let mut symptoms = BTreeSet::new();
         let mut add = |holds: bool, kind, subject: &str| symptoms.extend(holds.then(|| (kind, subject.to_owned())));
         let leader = after.raft().leader.clone();

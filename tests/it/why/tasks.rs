@@ -1,6 +1,6 @@
 //! Task failures, restarts and rescheduling.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
 #[test]
@@ -183,14 +183,14 @@ fn lost_old_task_does_not_affect_its_replacement() {
 #[test]
 fn manual_stop_is_blamed_on_its_command() {
     for order in ["stop", "kill", "restart", "rm -f"] {
-        let ended = format!(
+        let result = format!(
             "docker service create --name web --detach nginx; wait 15s
              docker {order} $(docker ps -q); wait 20s
              why web"
         );
         let cause = because(command("m1", &format!("docker {order} $(docker ps -q)*")));
         check(
-            &ended,
+            &result,
             &[fact!(task_on, name = "web.1", node = "m1"), cause, !because(command("m1", "docker service create*"))],
         );
     }

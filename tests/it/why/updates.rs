@@ -1,6 +1,6 @@
 //! Rolling updates and rollbacks.
 
-use super::lab::*;
+use super::harness::*;
 use super::pattern::*;
 
 #[test]
@@ -79,7 +79,7 @@ fn failure_ratio_is_shown() {
 
 #[test]
 fn failed_rollback_blames_both_images() {
-    let answer = Lab::swarm(0, 3, 3).ask(
+    let answer = WhyHarness::swarm(0, 3, 3).ask(
         "docker service create --name web --replicas 3 --update-failure-action rollback --detach nginx; wait 15s
          image httpd exits=2; image nginx exits=5 after=1s; docker service update --image httpd --detach web; wait 30s; why web",
     );

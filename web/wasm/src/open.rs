@@ -5,8 +5,8 @@ use crate::courses::{Courses, Found};
 use crate::protocol::{Problem, Source, Target};
 use swarmlab::engine::{Duration, Time};
 use swarmlab::i18n::Locale;
-use swarmlab::lesson::grade::own_seed;
-use swarmlab::lesson::{Attempt, Claim, Sources, Teller};
+use swarmlab::lesson::grade::personal_seed;
+use swarmlab::lesson::{Attempt, Claim, LessonPresenter, Sources};
 use swarmlab::scenario::run::Options;
 use swarmlab::session::{Recording, Timeline};
 use swarmlab::tui::config::Config;
@@ -16,7 +16,7 @@ use swarmlab::tui::view::VIEWS;
 use swarmlab::tui::{Lab, Sandbox};
 
 /// A timeline, its lesson, and warnings for the user.
-type Loaded = (Timeline, Option<Teller>, Vec<Problem>);
+type Loaded = (Timeline, Option<LessonPresenter>, Vec<Problem>);
 
 /// Returns the lab and warnings for the user.
 pub fn lab(
@@ -31,7 +31,7 @@ pub fn lab(
     let (mut timeline, teller, warnings) = match source {
         Source::Lesson { name, student } => {
             let found = courses.find(&name, locale).ok_or_else(|| Problem::new("unknown_lesson", name))?;
-            let seed = parse_seed(seed)?.or_else(|| Some(own_seed(student.as_ref()?, &found.lesson.id)));
+            let seed = parse_seed(seed)?.or_else(|| Some(personal_seed(student.as_ref()?, &found.lesson.id)));
             let attempt = Attempt::start(found.lesson, seed, student.as_deref(), Some(80));
             with_lesson(attempt.map_err(|error| Problem::new("bad_course", error))?, &found, locale)
         }
@@ -96,7 +96,7 @@ fn replay(recording: &Recording, courses: &Courses, locale: Locale) -> Result<Lo
 }
 
 fn with_lesson(attempt: Attempt, found: &Found<'_>, locale: Locale) -> Loaded {
-    let mut teller = Teller::localized(attempt.guide, found.words.clone(), locale, found.number);
+    let mut teller = LessonPresenter::localized(attempt.guide, found.words.clone(), locale, found.number);
     match found.next {
         Some(_) => teller.offer_next(),
         None => teller.ends_course(),

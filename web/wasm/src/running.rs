@@ -11,10 +11,10 @@ use std::time::Duration;
 use swarmlab::docker::TERMINAL;
 use swarmlab::engine::Time;
 use swarmlab::lesson::progress::Progress;
-use swarmlab::lesson::{Phase, Teller};
+use swarmlab::lesson::{LessonPresenter, Phase};
 use swarmlab::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use swarmlab::tui::keymap::{self, Action};
-use swarmlab::tui::{Lab, Wish, export};
+use swarmlab::tui::{Lab, TerminalAction, export};
 use swarmlab::{scenario, session};
 
 /// Real milliseconds that one tick may spend simulating.
@@ -22,7 +22,7 @@ const TICK_BUDGET: f64 = 30.0;
 
 /// Changes whenever there is something new to save.
 #[derive(PartialEq)]
-struct Stamp {
+struct SaveMarker {
     /// Without resizes, so that a lab is not saved just for being displayed.
     inputs: usize,
     busy: usize,
@@ -30,7 +30,7 @@ struct Stamp {
     phase: Option<Phase>,
 }
 
-impl Stamp {
+impl SaveMarker {
     fn of(lab: &Lab) -> Self {
         let session = lab.timeline().present();
         Self {
@@ -49,23 +49,23 @@ impl Stamp {
 pub struct Running {
     pub lab: Lab,
     area: Rect,
-    saved: Stamp,
+    saved: SaveMarker,
     /// The files that `put` can read.
     uploads: BTreeMap<String, Vec<u8>>,
 }
 
 impl Running {
     pub fn new(lab: Lab) -> Self {
-        Self { saved: Stamp::of(&lab), lab, area: Rect::default(), uploads: BTreeMap::new() }
+        Self { saved: SaveMarker::of(&lab), lab, area: Rect::default(), uploads: BTreeMap::new() }
     }
 
     pub fn handle(&mut self, input: Input) -> Result<Value, Problem> {
         let typed = !matches!(input, Input::Tick(_));
-        let quit = self.apply(input)? == Wish::Quit || self.lab.is_over();
+        let quit = self.apply(input)? == TerminalAction::Quit || self.lab.is_over();
         self.serve_uploads();
         let downloads = self.downloads();
         let screen = (typed || self.lab.is_changed()).then(|| self.screen());
-        let edited = std::mem::replace(&mut self.saved, Stamp::of(&self.lab)) != self.saved;
+        let edited = std::mem::replace(&mut self.saved, SaveMarker::of(&self.lab)) != self.saved;
         Ok(json!({
             "screen": screen,
             "snapshot": edited.then(|| self.snapshot()),
@@ -77,18 +77,18 @@ impl Running {
             "copied": self.lab.take_copied(),
             "downloads": downloads,
             "quit": quit,
-            "next": self.lab.lesson().is_some_and(Teller::next_requested),
+            "next": self.lab.lesson().is_some_and(LessonPresenter::next_requested),
         }))
     }
 
-    fn apply(&mut self, input: Input) -> Result<Wish, Problem> {
+    fn apply(&mut self, input: Input) -> Result<TerminalAction, Problem> {
         let lab = &mut self.lab;
         match input {
-            Input::Key(name) => return Ok(key(&name).map_or(Wish::Nothing, |key| lab.key(&key))),
+            Input::Key(name) => return Ok(key(&name).map_or(TerminalAction::Nothing, |key| lab.key(&key))),
             Input::Text(text) => {
                 let mut keys = text.chars().map(|letter| KeyEvent::new(KeyCode::Char(letter), KeyModifiers::NONE));
-                if keys.any(|key| lab.key(&key) == Wish::Quit) {
-                    return Ok(Wish::Quit);
+                if keys.any(|key| lab.key(&key) == TerminalAction::Quit) {
+                    return Ok(TerminalAction::Quit);
                 }
             }
             Input::Paste(text) => lab.paste(&text),
@@ -117,7 +117,7 @@ impl Running {
             Input::Slower => return Ok(lab.act(Action::Slower)),
             Input::Faster => return Ok(lab.act(Action::Faster)),
         }
-        Ok(Wish::Nothing)
+        Ok(TerminalAction::Nothing)
     }
 
     fn screen(&mut self) -> Value {
@@ -137,7 +137,7 @@ impl Running {
             let content = match lookup(&self.uploads, &want.local).as_slice() {
                 [] => Err("cannot be read: drop the file on the page first".to_owned()),
                 [(name, content)] if name.is_empty() => Ok(content.clone()),
-                folder => Ok(session::Want::pack_folder(folder)),
+                folder => Ok(session::FileRequest::pack_folder(folder)),
             };
             timeline.hand_in(want.terminal, content.map(Into::into));
         }

@@ -14,69 +14,69 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub const DETACH: &str = "detach";
 
 /// The line editor's key handler.
-pub struct Keys {
+pub struct KeyHandler {
     /// The bindings for all other keys.
-    pub usual: Emacs,
+    pub fallback: Emacs,
     /// Whether the input goes to a container.
     pub attached: bool,
     /// Whether a hint is displayed after the cursor.
-    pub ghost: Arc<AtomicBool>,
+    pub hint_visible: Arc<AtomicBool>,
     /// Ctrl-P was pressed and may start the detach sequence.
-    pub held: bool,
+    pub ctrl_p_pending: bool,
 }
 
 fn control(letter: char) -> Event {
     Event::Key(KeyEvent::new(KeyCode::Char(letter), KeyModifiers::CONTROL))
 }
 
-impl Keys {
-    fn usual(&mut self, event: Event) -> ReedlineEvent {
-        ReedlineRawEvent::try_from(event).map_or(ReedlineEvent::None, |event| self.usual.parse_event(event))
+impl KeyHandler {
+    fn fallback(&mut self, event: Event) -> ReedlineEvent {
+        ReedlineRawEvent::try_from(event).map_or(ReedlineEvent::None, |event| self.fallback.parse_event(event))
     }
 }
 
-impl EditMode for Keys {
+impl EditMode for KeyHandler {
     fn parse_event(&mut self, event: ReedlineRawEvent) -> ReedlineEvent {
         let event = Event::from(event);
-        let held = std::mem::take(&mut self.held);
-        if event == control('c') && self.ghost.swap(false, Ordering::Relaxed) {
+        let ctrl_p_pending = std::mem::take(&mut self.ctrl_p_pending);
+        if event == control('c') && self.hint_visible.swap(false, Ordering::Relaxed) {
             let _ = execute!(std::io::stderr(), Clear(ClearType::FromCursorDown));
         }
         if !self.attached {
-            return self.usual(event);
+            return self.fallback(event);
         }
-        if held && event == control('q') {
+        if ctrl_p_pending && event == control('q') {
             return ReedlineEvent::ExecuteHostCommand(DETACH.into());
         }
-        if event == control('p') && !held {
-            self.held = true;
+        if event == control('p') && !ctrl_p_pending {
+            self.ctrl_p_pending = true;
             return ReedlineEvent::None;
         }
         if event == control('z') {
             return ReedlineEvent::None;
         }
-        let then = self.usual(event);
-        if held { ReedlineEvent::Multiple(vec![self.usual(control('p')), then]) } else { then }
+        let parsed = self.fallback(event);
+        if ctrl_p_pending { ReedlineEvent::Multiple(vec![self.fallback(control('p')), parsed]) } else { parsed }
     }
 
     fn edit_mode(&self) -> PromptEditMode {
-        self.usual.edit_mode()
+        self.fallback.edit_mode()
     }
 }
 
 /// Shows history hints only at the end of the line, where they can be erased on their own.
-pub struct Ghost {
+pub struct EndOfLineHinter {
     /// The source of hints.
     pub hints: DefaultHinter,
     /// Whether a hint is displayed.
-    pub shown: Arc<AtomicBool>,
+    pub visible: Arc<AtomicBool>,
 }
 
-impl Hinter for Ghost {
+impl Hinter for EndOfLineHinter {
     fn handle(&mut self, line: &str, cursor: usize, history: &dyn History, colours: bool, folder: &str) -> String {
         let hint = self.hints.handle(line, cursor, history, colours, folder);
         let hint = if cursor == line.len() { hint } else { String::new() };
-        self.shown.store(!hint.is_empty(), Ordering::Relaxed);
+        self.visible.store(!hint.is_empty(), Ordering::Relaxed);
         hint
     }
 

@@ -1,8 +1,8 @@
 //! Converts a Compose service into a service spec, with Docker's error messages. cli.md §10.2, §10.4.
 
-use super::mount::{Wanted, mount};
+use super::mount::{ServiceVolume, mount};
 use super::{IMAGE, Network, is_user_defined, labelled, scoped};
-use crate::docker::compose::{Project, read};
+use crate::docker::compose::{Project, deserialize};
 use crate::docker::value;
 use crate::swarm::api::{
     ConfigReference, ContainerSpec, CredentialSpec, DiscreteResource, DnsConfig, Driver, EndpointSpec, GenericResource,
@@ -47,7 +47,7 @@ struct Service {
     tty: bool,
     ulimits: BTreeMap<String, Limit>,
     user: String,
-    volumes: Vec<Wanted>,
+    volumes: Vec<ServiceVolume>,
     working_dir: String,
 }
 
@@ -67,9 +67,9 @@ struct Deploy {
     labels: Labels,
     update_config: Option<Update>,
     rollback_config: Option<Update>,
-    resources: Amounts,
+    resources: DeployResources,
     restart_policy: Option<Restart>,
-    placement: Places,
+    placement: DeployPlacement,
     endpoint_mode: String,
 }
 
@@ -88,14 +88,14 @@ struct Update {
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Amounts {
-    limits: Option<Amount>,
-    reservations: Option<Amount>,
+struct DeployResources {
+    limits: Option<ResourceValues>,
+    reservations: Option<ResourceValues>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Amount {
+struct ResourceValues {
     cpus: String,
     memory: String,
     pids: i64,
@@ -128,7 +128,7 @@ struct Restart {
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Places {
+struct DeployPlacement {
     constraints: Vec<String>,
     preferences: Vec<Preference>,
     max_replicas_per_node: u64,
@@ -209,7 +209,7 @@ pub fn service(
         serde_json::from_value(Value::Object(map.clone())).map_err(|error| format!("swarmlab: {error}"))?;
     let deploy = &service.deploy;
     let mode = mode(&deploy.mode, deploy.replicas)?;
-    let mounts = service.volumes.iter().map(|wanted| mount(wanted, stack, project)).collect::<Result<_, _>>()?;
+    let mounts = service.volumes.iter().map(|entry| mount(entry, stack, project)).collect::<Result<_, _>>()?;
     let resources = resources(&deploy.resources)?;
     let restart_policy = restart_policy(&service.restart, deploy.restart_policy.as_ref())?;
     let healthcheck = healthcheck(service.healthcheck.as_ref())?;
@@ -281,9 +281,9 @@ fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, String> {
     }
 }
 
-fn resources(amounts: &Amounts) -> Result<ResourceRequirements, String> {
-    let part = |amount: &Amount| {
-        let cpus = if amount.cpus.is_empty() { 0 } else { value::cpus(&amount.cpus)? };
+fn resources(config: &DeployResources) -> Result<ResourceRequirements, String> {
+    let convert = |values: &ResourceValues| {
+        let cpus = if values.cpus.is_empty() { 0 } else { value::cpus(&values.cpus)? };
         let generic = |generic: &Generic| GenericResource {
             discrete_resource_spec: generic
                 .discrete_resource_spec
@@ -293,14 +293,14 @@ fn resources(amounts: &Amounts) -> Result<ResourceRequirements, String> {
         };
         Ok::<_, String>(Resources {
             nano_cpus: cpus,
-            memory_bytes: amount.memory.parse().unwrap_or_default(),
-            pids: amount.pids,
-            generic_resources: amount.generic_resources.iter().map(generic).collect(),
+            memory_bytes: values.memory.parse().unwrap_or_default(),
+            pids: values.pids,
+            generic_resources: values.generic_resources.iter().map(generic).collect(),
         })
     };
     Ok(ResourceRequirements {
-        limits: amounts.limits.as_ref().map(part).transpose()?,
-        reservations: amounts.reservations.as_ref().map(part).transpose()?,
+        limits: config.limits.as_ref().map(convert).transpose()?,
+        reservations: config.reservations.as_ref().map(convert).transpose()?,
         ..ResourceRequirements::default()
     })
 }
@@ -364,22 +364,22 @@ fn healthcheck(check: Option<&Healthcheck>) -> Result<Option<HealthConfig>, Stri
 
 /// Converts the service's networks. On user-defined networks, the service's key is added as an alias.
 fn networks(
-    wanted: &BTreeMap<String, Option<Attachment>>,
+    attachments: &BTreeMap<String, Option<Attachment>>,
     stack: &str,
     name: &str,
     project: &Project,
 ) -> Result<Vec<NetworkAttachmentConfig>, String> {
     let default = BTreeMap::from([("default".to_owned(), None)]);
-    let wanted = if wanted.is_empty() { &default } else { wanted };
+    let attachments = if attachments.is_empty() { &default } else { attachments };
     let mut networks = Vec::new();
-    for (key, attachment) in wanted {
-        let known: Option<Network> = project.networks.get(key).map(read);
-        if known.is_none() && key != "default" {
+    for (key, attachment) in attachments {
+        let definition: Option<Network> = project.networks.get(key).map(deserialize);
+        if definition.is_none() && key != "default" {
             return Err(format!("undefined network \"{key}\""));
         }
         let attachment = attachment.clone().unwrap_or_default();
-        let own = known.map(|network| network.name).filter(|name| !name.is_empty());
-        let target = own.unwrap_or_else(|| scoped(stack, key));
+        let explicit_name = definition.map(|network| network.name).filter(|name| !name.is_empty());
+        let target = explicit_name.unwrap_or_else(|| scoped(stack, key));
         let mut aliases = attachment.aliases;
         if is_user_defined(&target) {
             aliases.push(name.to_owned());
@@ -390,20 +390,20 @@ fn networks(
     Ok(networks)
 }
 
-fn credentials(given: &Credentials) -> Result<Option<CredentialSpec>, String> {
-    let kinds = [("Config", &given.config), ("File", &given.file), ("Registry", &given.registry)];
+fn credentials(spec: &Credentials) -> Result<Option<CredentialSpec>, String> {
+    let kinds = [("Config", &spec.config), ("File", &spec.file), ("Registry", &spec.registry)];
     let named: Vec<String> =
         kinds.iter().filter(|(_, value)| !value.is_empty()).map(|(kind, _)| format!("\"{kind}\"")).collect();
     match &named[..] {
         [] => Ok(None),
-        [one, other] => Err(format!("invalid credential spec: cannot specify both {one} and {other}")),
+        [first, second] => Err(format!("invalid credential spec: cannot specify both {first} and {second}")),
         [rest @ .., last] if rest.len() > 1 => {
             Err(format!("invalid credential spec: cannot specify both {}, and {last}", rest.join(", ")))
         }
-        _ if !given.config.is_empty() => Err("swarmlab: a credential_spec in a config is not modelled".into()),
+        _ if !spec.config.is_empty() => Err("swarmlab: a credential_spec in a config is not modelled".into()),
         _ => Ok(Some(CredentialSpec {
-            file: given.file.clone(),
-            registry: given.registry.clone(),
+            file: spec.file.clone(),
+            registry: spec.registry.clone(),
             ..CredentialSpec::default()
         })),
     }
@@ -460,14 +460,14 @@ fn ulimit((name, limit): (String, Limit)) -> Ulimit {
     Ulimit { name, hard, soft }
 }
 
-fn placement(places: &Places) -> Placement {
+fn placement(config: &DeployPlacement) -> Placement {
     let spread = |preference: &Preference| PlacementPreference {
         spread: SpreadOver { spread_descriptor: preference.spread.clone() },
     };
     Placement {
-        constraints: places.constraints.clone(),
-        preferences: places.preferences.iter().map(spread).collect(),
-        max_replicas: places.max_replicas_per_node,
+        constraints: config.constraints.clone(),
+        preferences: config.preferences.iter().map(spread).collect(),
+        max_replicas: config.max_replicas_per_node,
         platforms: Vec::new(),
     }
 }

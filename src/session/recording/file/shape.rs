@@ -90,13 +90,13 @@ fn is_zero(number: &usize) -> bool {
 }
 
 impl Hosts {
-    pub fn of(centre: &DataCentre) -> Option<Self> {
-        let count = |role: Option<Role>| centre.hosts.iter().filter(|host| host.role == role).count();
+    pub fn of(config: &DataCentre) -> Option<Self> {
+        let count = |role: Option<Role>| config.hosts.iter().filter(|host| host.role == role).count();
         let hosts =
             Self { managers: count(Some(Role::Manager)), workers: count(Some(Role::Worker)), machines: count(None) };
-        let usual: Vec<FileHost> = hosts.specs().ok()?.iter().map(Into::into).collect();
-        let own: Vec<FileHost> = centre.hosts.iter().map(Into::into).collect();
-        (usual == own).then_some(hosts)
+        let defaults: Vec<FileHost> = hosts.specs().ok()?.iter().map(Into::into).collect();
+        let actual: Vec<FileHost> = config.hosts.iter().map(Into::into).collect();
+        (defaults == actual).then_some(hosts)
     }
 
     pub fn specs(&self) -> Result<Vec<HostSpec>, String> {
@@ -187,19 +187,19 @@ impl TryFrom<&FileHost> for HostSpec {
 pub struct FileLink {
     latency: String,
     jitter: String,
-    #[serde(default, skip_serializing_if = "no_share")]
+    #[serde(default, skip_serializing_if = "is_zero_rate")]
     loss_per_million: u32,
-    #[serde(default, skip_serializing_if = "no_share")]
+    #[serde(default, skip_serializing_if = "is_zero_rate")]
     duplicate_per_million: u32,
-    #[serde(default, skip_serializing_if = "is_usual")]
+    #[serde(default, skip_serializing_if = "is_default_mtu")]
     mtu: u16,
 }
 
-fn is_usual(mtu: &u16) -> bool {
+fn is_default_mtu(mtu: &u16) -> bool {
     *mtu == 0
 }
 
-fn no_share(share: &u32) -> bool {
+fn is_zero_rate(share: &u32) -> bool {
     *share == 0
 }
 
@@ -218,8 +218,8 @@ impl From<&LinkSpec> for FileLink {
 impl FileLink {
     pub fn read(&self) -> Result<LinkSpec, String> {
         Ok(LinkSpec {
-            latency: span(&self.latency, Duration::ZERO)?,
-            jitter: span(&self.jitter, Duration::ZERO)?,
+            latency: parse_duration(&self.latency, Duration::ZERO)?,
+            jitter: parse_duration(&self.jitter, Duration::ZERO)?,
             loss_per_million: self.loss_per_million,
             duplicate_per_million: self.duplicate_per_million,
             mtu: self.mtu,
@@ -285,23 +285,23 @@ impl FileSettings {
             return Err(format!("`election_tick` must be at most 1000, not {}", self.election_tick));
         }
         // With a zero period, virtual time would never advance.
-        let least = Duration::from_millis(1);
-        settings.heartbeat_period = span(&self.heartbeat_period, least)?;
-        settings.tick = span(&self.tick, least)?;
-        settings.disk_latency = span(&self.disk_latency, Duration::from_nanos(1))?;
-        settings.api_latency = span(&self.api_latency, Duration::ZERO)?;
+        let min = Duration::from_millis(1);
+        settings.heartbeat_period = parse_duration(&self.heartbeat_period, min)?;
+        settings.tick = parse_duration(&self.tick, min)?;
+        settings.disk_latency = parse_duration(&self.disk_latency, Duration::from_nanos(1))?;
+        settings.api_latency = parse_duration(&self.api_latency, Duration::ZERO)?;
         settings.heartbeat_tick = self.heartbeat_tick;
         settings.election_tick = self.election_tick;
         settings.task_history_limit = self.task_history_limit;
         let named = |name: &String| Driver { name: name.clone(), ..Driver::default() };
         settings.task_log_driver = self.task_log_driver.as_ref().map(named);
         if let Some(expiry) = &self.node_cert_expiry {
-            settings.node_cert_expiry = span(expiry, Duration::from_hours(1))?;
+            settings.node_cert_expiry = parse_duration(expiry, Duration::from_hours(1))?;
         }
         settings.shuffle_ties = self.shuffle_ties;
         settings.ipvs = !self.without_ipvs;
         if let Some(step) = &self.port_teardown {
-            settings.port_teardown = span(step, Duration::ZERO)?;
+            settings.port_teardown = parse_duration(step, Duration::ZERO)?;
         }
         if let Some(name) = &self.policy {
             settings.policy =
@@ -368,10 +368,10 @@ pub fn unhex(text: &str) -> Option<Vec<u8>> {
     Some(digits.chunks(2).map(|pair| pair[0] << 4 | pair[1]).collect())
 }
 
-pub fn span(text: &str, least: Duration) -> Result<Duration, String> {
-    let span = Duration::parse(text).map_err(|error| error.to_string())?;
-    if span < least || span > limits::MAX_DURATION {
-        return Err(format!("expected a duration from {least} to {}, not {text}", limits::MAX_DURATION));
+pub fn parse_duration(text: &str, min: Duration) -> Result<Duration, String> {
+    let parse_duration = Duration::parse(text).map_err(|error| error.to_string())?;
+    if parse_duration < min || parse_duration > limits::MAX_DURATION {
+        return Err(format!("expected a duration from {min} to {}, not {text}", limits::MAX_DURATION));
     }
-    Ok(span)
+    Ok(parse_duration)
 }

@@ -167,7 +167,7 @@ pub const KEYS: [&str; 29] = [
 ];
 
 /// The keys that take no value.
-const ALONE: [(&str, ImageChange); 7] = [
+const FLAGS: [(&str, ImageChange); 7] = [
     ("missing", ImageChange::Missing),
     ("needs_login", ImageChange::NeedsLogin),
     ("ok", ImageChange::Ok),
@@ -186,7 +186,7 @@ impl Reader<'_> {
         keys.extend(Definition::default().fields().iter().map(|(key, _)| *key));
         let from = self.next;
         loop {
-            if let Some((_, change)) = ALONE.iter().find(|(word, _)| self.peek() == Some(word)) {
+            if let Some((_, change)) = FLAGS.iter().find(|(word, _)| self.peek() == Some(word)) {
                 self.next += 1;
                 changes.push(change.clone());
                 continue;
@@ -202,7 +202,7 @@ impl Reader<'_> {
             }
         }
         if self.next == from {
-            self.need("a behaviour (exits=STATUS, missing, slow=DURATION, ...)")?;
+            self.require("a behaviour (exits=STATUS, missing, slow=DURATION, ...)")?;
         }
         match (exits, after) {
             (Some(Some(code)), after) => {
@@ -231,14 +231,14 @@ impl Reader<'_> {
                 _ => Hosts::Named(named()?),
             })
         };
-        let pages = || {
-            let page = |url: &str| match url.starts_with("http://") {
+        let urls = || {
+            let parse_url = |url: &str| match url.starts_with("http://") {
                 true => Ok(url.into()),
                 false => {
                     Err(self.error(span, format!("`{url}` is not a valid URL")).help("use http://NAME[:PORT]/PATH"))
                 }
             };
-            value.split(',').map(page).collect::<Read<Vec<Arc<str>>>>()
+            value.split(',').map(parse_url).collect::<Read<Vec<Arc<str>>>>()
         };
         let ports = || {
             let port = |text: &str| match text.parse::<u16>() {
@@ -252,7 +252,7 @@ impl Reader<'_> {
             Field::OptionalDuration(field) => *field = Some(self.duration(value, span, true)?),
             Field::Number(field) => *field = self.status(value, span)?.into(),
             Field::Size(field) => *field = size()?,
-            Field::Urls(field) => *field = pages()?,
+            Field::Urls(field) => *field = urls()?,
             Field::Ports(field) => *field = Some(ports()?),
             Field::Hosts(field) => *field = hosts()?,
             _ => {}

@@ -48,7 +48,7 @@ impl<'a> Reader<'a> {
         arg
     }
 
-    pub(super) fn need(&mut self, what: &str) -> Read<Arg> {
+    pub(super) fn require(&mut self, what: &str) -> Read<Arg> {
         self.take().ok_or_else(|| {
             if self.next <= 1 {
                 self.error(self.head(), format!("`{}` needs {what}", self.verb))
@@ -60,7 +60,7 @@ impl<'a> Reader<'a> {
     }
 
     fn host(&mut self) -> Read<String> {
-        let arg = self.need("a host")?;
+        let arg = self.require("a host")?;
         self.host_name(&arg)
     }
 
@@ -77,10 +77,10 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses the second host of a link, which must differ from the first.
-    fn other_host(&self, one: &str, arg: &Arg) -> Read<String> {
+    fn other_host(&self, first: &str, arg: &Arg) -> Read<String> {
         let other = self.host_name(arg)?;
-        if other == one {
-            return Err(self.error(arg.span, format!("expected two different hosts, but both are `{one}`")));
+        if other == first {
+            return Err(self.error(arg.span, format!("expected two different hosts, but both are `{first}`")));
         }
         Ok(other)
     }
@@ -91,7 +91,7 @@ impl<'a> Reader<'a> {
     }
 
     pub(super) fn task(&mut self, what: &str) -> Read<String> {
-        let arg = self.need(what)?;
+        let arg = self.require(what)?;
         if arg.text.is_empty() || arg.text.starts_with('-') {
             return Err(self.error(arg.span, format!("`{}` is not a valid name", arg.text)));
         }
@@ -100,7 +100,7 @@ impl<'a> Reader<'a> {
 
     /// Parses `word NAME`, as in `as NAME`, and returns the name.
     fn named(&mut self, word: &str) -> Read<String> {
-        let arg = self.need(&format!("`{word} NAME`"))?;
+        let arg = self.require(&format!("`{word} NAME`"))?;
         if arg.text != word {
             return Err(self.error(arg.span, format!("expected `{word}`, found `{}`", arg.text)));
         }
@@ -146,7 +146,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns `parsed`, or an error if arguments remain.
-    fn done<T>(&self, parsed: T) -> Read<T> {
+    fn finish<T>(&self, parsed: T) -> Read<T> {
         match self.args.get(self.next) {
             None => Ok(parsed),
             Some(arg) => {
@@ -178,7 +178,7 @@ impl<'a> Reader<'a> {
         let Some(doc) = table().iter().find(|doc| doc.name == name) else {
             let error = ShellError::new(head.span, format!("unknown lab command `{name}`"));
             return Err(match nearest(name, table().iter().map(|doc| doc.name)) {
-                Some(near) => error.help(format!("did you mean `{near}`?")),
+                Some(suggestion) => error.help(format!("did you mean `{suggestion}`?")),
                 None => error.help("run `help` for a list"),
             });
         };
@@ -190,7 +190,7 @@ impl<'a> Reader<'a> {
             "policy" | "rebalance" => LabCommand::Scheduling(self.scheduling()?),
             _ => LabCommand::Verb(self.body()?),
         };
-        self.done(command)
+        self.finish(command)
     }
 
     fn ssh(&mut self, form: &str) -> Read<Verb> {
@@ -222,7 +222,7 @@ impl<'a> Reader<'a> {
                 let exit = match self.take() {
                     None => None,
                     Some(arg) if arg.text == "exit" => {
-                        let arg = self.need("an exit status")?;
+                        let arg = self.require("an exit status")?;
                         Some(self.status(&arg.text, arg.span)?)
                     }
                     Some(arg) => match arg.text.strip_prefix("exit=") {
@@ -246,7 +246,7 @@ impl<'a> Reader<'a> {
             "cut" => self.cut()?,
             "block" => {
                 let host = self.host()?;
-                let arg = self.need("a port")?;
+                let arg = self.require("a port")?;
                 let port = self.port(&arg)?;
                 let out = match self.take() {
                     None => false,
@@ -267,7 +267,7 @@ impl<'a> Reader<'a> {
             "clock" => self.clock()?,
             "disk" => {
                 let host = self.host()?;
-                let arg = self.need("`full`, `slow=DURATION` or `ok`")?;
+                let arg = self.require("`full`, `slow=DURATION` or `ok`")?;
                 let state = match (arg.text.as_str(), arg.text.strip_prefix("slow=")) {
                     ("full", _) => DiskState::Full,
                     ("ok", _) => DiskState::Ok,
@@ -279,7 +279,7 @@ impl<'a> Reader<'a> {
             "backup" => Verb::Backup { host: self.host()?, name: self.named("as")? },
             "restore" => Verb::Restore { host: self.host()?, name: self.named("from")? },
             "registry" => {
-                let arg = self.need("`down`, `up` or `slow=DURATION`")?;
+                let arg = self.require("`down`, `up` or `slow=DURATION`")?;
                 let state = match (arg.text.as_str(), arg.text.strip_prefix("slow=")) {
                     ("down", _) => RegistryState::Down,
                     ("up", _) => RegistryState::Up,
@@ -291,7 +291,7 @@ impl<'a> Reader<'a> {
             "image" => self.image()?,
             "put" => {
                 let local = self.task("a local file")?;
-                let arg = self.need("`as PATH`")?;
+                let arg = self.require("`as PATH`")?;
                 if arg.text != "as" {
                     return Err(self.error(arg.span, format!("expected `as`, found `{}`", arg.text)));
                 }
@@ -302,7 +302,7 @@ impl<'a> Reader<'a> {
                 let mut times = 1;
                 if let Some(arg) = self.take() {
                     let value = match arg.text.strip_prefix("--times") {
-                        Some("") => self.need("a number")?,
+                        Some("") => self.require("a number")?,
                         Some(text) if text.starts_with('=') => Arg { text: text[1..].to_string(), span: arg.span },
                         _ => return Err(self.error(arg.span, format!("unexpected argument `{}`", arg.text))),
                     };
@@ -336,7 +336,7 @@ impl<'a> Reader<'a> {
             "undo" => Verb::Undo,
             "fork" => Verb::Fork,
             "seek" => {
-                let arg = self.need("a time since the start, or a mark")?;
+                let arg = self.require("a time since the start, or a mark")?;
                 let numeric = arg.text.starts_with(|c: char| c.is_ascii_digit() || "+-.".contains(c));
                 let to = match Duration::parse(&arg.text) {
                     Err(_) if !numeric => SeekTarget::Mark(arg.text),
@@ -375,7 +375,7 @@ impl<'a> Reader<'a> {
     }
 
     fn wait(&mut self) -> Read<Verb> {
-        let arg = self.need("a duration or a condition")?;
+        let arg = self.require("a duration or a condition")?;
         if arg.text != "until" {
             return Ok(Verb::Wait(self.duration(&arg.text, arg.span, true)?));
         }
@@ -383,7 +383,7 @@ impl<'a> Reader<'a> {
         let words: Vec<&str> = self.args.iter().map(|arg| arg.text.as_str()).collect();
         let count = words.len();
         let (mut stop, mut limit) = (self.line.len(), None);
-        if let Some(at) = words.windows(3).rposition(|three| three == ["for", "up", "to"])
+        if let Some(at) = words.windows(3).rposition(|window| window == ["for", "up", "to"])
             && at >= 2
         {
             if at + 3 == count {
@@ -478,8 +478,9 @@ impl<'a> Reader<'a> {
         let Some(arg) = self.take() else { return Ok(None) };
         let (key, value) = arg.text.split_once('=').unwrap_or((arg.text.as_str(), ""));
         if !keys.contains(&key) {
-            let near = nearest(key, keys.iter().copied()).map(|near| format!("; did you mean `{near}`?"));
-            let message = format!("unknown option `{key}`{}", near.unwrap_or_default());
+            let suggestion =
+                nearest(key, keys.iter().copied()).map(|suggestion| format!("; did you mean `{suggestion}`?"));
+            let message = format!("unknown option `{key}`{}", suggestion.unwrap_or_default());
             return Err(self.error(arg.span, message));
         }
         if value.is_empty() {
@@ -510,7 +511,7 @@ impl<'a> Reader<'a> {
 
     fn link(&mut self) -> Read<Verb> {
         let a = self.host()?;
-        let b = self.need("a host")?;
+        let b = self.require("a host")?;
         let b = self.other_host(&a, &b)?;
         if let Some(state) = self.link_state()? {
             return Ok(Verb::LinkState { a, b, state });
@@ -529,14 +530,14 @@ impl<'a> Reader<'a> {
                 "loss" => loss = Some(share()?),
                 "mtu" => {
                     let bytes = value.parse().ok().filter(|bytes| (576..=9_000).contains(bytes));
-                    let wrong = || self.error(span, format!("invalid MTU `{value}`: must be between 576 and 9000"));
-                    mtu = Some(bytes.ok_or_else(wrong)?);
+                    let invalid = || self.error(span, format!("invalid MTU `{value}`: must be between 576 and 9000"));
+                    mtu = Some(bytes.ok_or_else(invalid)?);
                 }
                 _ => duplicate = Some(share()?),
             }
         }
         if self.next == from {
-            self.need("a setting (latency, jitter, loss, duplicate, mtu, `down`, `up` or `flap=DURATION`)")?;
+            self.require("a setting (latency, jitter, loss, duplicate, mtu, `down`, `up` or `flap=DURATION`)")?;
         }
         Ok(Verb::Link { a, b, latency, jitter, loss, duplicate, mtu })
     }
@@ -546,8 +547,8 @@ impl<'a> Reader<'a> {
         let (mut rate, mut length) = (None, None);
         while let Some((key, value, span)) = self.setting(&["rate", "for"])? {
             if key == "rate" {
-                let wrong = || self.error(span, format!("invalid rate `{value}`: expected a value such as 200/s"));
-                rate = Some(Rate::parse(&value).ok_or_else(wrong)?);
+                let invalid = || self.error(span, format!("invalid rate `{value}`: expected a value such as 200/s"));
+                rate = Some(Rate::parse(&value).ok_or_else(invalid)?);
             } else {
                 length = Some(self.duration(&value, span, true)?);
             }
@@ -559,7 +560,7 @@ impl<'a> Reader<'a> {
     }
 
     fn url(&mut self, max_hosts: usize) -> Read<Url> {
-        let arg = self.need("a URL such as http://w1:8080/")?;
+        let arg = self.require("a URL such as http://w1:8080/")?;
         // The scheme is optional, as in browsers and curl.
         let rest = arg.text.strip_prefix("http://").unwrap_or(&arg.text);
         if rest.contains("://") {

@@ -21,7 +21,7 @@ fn every_example_of_the_table_parses() {
 }
 
 #[test]
-fn the_forms_of_the_house_plan() {
+fn parses_documented_forms() {
     let name = |name: &str| name.to_string();
     assert_eq!(read("ssh w1"), Verb::On { host: name("w1") });
     assert_eq!(read("docker-machine ssh w1"), Verb::On { host: name("w1") });
@@ -86,7 +86,7 @@ fn the_verb_image_takes_the_keys_of_a_scenario() {
 }
 
 #[test]
-fn a_wrong_line_says_what_was_expected() {
+fn errors_show_the_expected_form() {
     let mut shown = String::new();
     for line in [
         "kill",

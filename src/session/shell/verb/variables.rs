@@ -23,7 +23,7 @@ pub(crate) fn variables(line: &str) -> impl Iterator<Item = (Span, &str)> {
 }
 
 /// Expands each `$NAME` and `${NAME}` that has a value. Returns `None` if there is none.
-pub fn filled_in(line: &str, value: impl Fn(&str) -> Option<String>) -> Option<String> {
+pub fn expand_variables(line: &str, value: impl Fn(&str) -> Option<String>) -> Option<String> {
     let (mut expanded, mut copied) = (String::new(), 0);
     for (span, text) in variables(line).filter_map(|(span, name)| Some((span, value(name)?))) {
         expanded += &line[copied..span.start];

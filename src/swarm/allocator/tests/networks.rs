@@ -3,7 +3,7 @@
 use super::*;
 use crate::swarm::api;
 use crate::swarm::object::testing::plain_node;
-use crate::swarm::object::{IpamConfig, NodeDescription, Subnet, Uses, VXLAN_IDS};
+use crate::swarm::object::{IpamConfig, NodeDescription, Subnet, TaskReferences, VXLAN_IDS};
 use std::net::Ipv4Addr;
 
 fn overlay(name: &str) -> NetworkSpec {
@@ -15,14 +15,17 @@ fn with_subnets(name: &str, subnets: &[&str]) -> NetworkSpec {
     NetworkSpec { ipam: subnets.iter().map(ipam).collect(), ..overlay(name) }
 }
 
-fn show(places: &[Attachment]) -> Vec<String> {
-    places.iter().map(|place| place.cidr().unwrap_or_else(|| place.network.name().to_string())).collect()
+fn show(attachments: &[Attachment]) -> Vec<String> {
+    attachments
+        .iter()
+        .map(|attachment| attachment.cidr().unwrap_or_else(|| attachment.network.name().to_string()))
+        .collect()
 }
 
 /// A service's spec with its networks, ports and endpoint mode.
-fn shape(networks: &[NetworkKey], ports: &[PortConfig], mode: &str) -> Arc<ServiceSpec> {
+fn spec_with(networks: &[NetworkKey], ports: &[PortConfig], mode: &str) -> Arc<ServiceSpec> {
     let plain = spec(ports);
-    let uses = Uses { networks: networks.to_vec(), files: Vec::new() };
+    let uses = TaskReferences { networks: networks.to_vec(), files: Vec::new() };
     let endpoint = api::EndpointSpec { mode: mode.into(), ports: Vec::new() };
     Arc::new(ServiceSpec {
         api: Arc::new(api::ServiceSpec { endpoint_spec: Some(endpoint), ..api::ServiceSpec::default() }),
@@ -34,13 +37,13 @@ fn shape(networks: &[NetworkKey], ports: &[PortConfig], mode: &str) -> Arc<Servi
 impl Bench {
     fn create_on(&mut self, networks: &[NetworkKey], ports: &[PortConfig]) -> ServiceKey {
         let key = self.create(&[]);
-        self.reshape(key, networks, ports, "vip");
+        self.update_spec(key, networks, ports, "vip");
         key
     }
 
-    fn reshape(&mut self, key: ServiceKey, networks: &[NetworkKey], ports: &[PortConfig], mode: &str) {
+    fn update_spec(&mut self, key: ServiceKey, networks: &[NetworkKey], ports: &[PortConfig], mode: &str) {
         let mut service = Service::clone(self.state.services.get(key).expect("made"));
-        service.spec = shape(networks, ports, mode);
+        service.spec = spec_with(networks, ports, mode);
         self.write(|tx| tx.put_service(service, Why::Request));
     }
 
@@ -78,7 +81,7 @@ impl Bench {
         });
     }
 
-    fn end(&mut self, tasks: &[TaskKey]) {
+    fn shut_down(&mut self, tasks: &[TaskKey]) {
         self.change(tasks, Why::Reported, |task| task.status.state = TaskState::Shutdown);
     }
 
@@ -90,7 +93,7 @@ impl Bench {
         tasks.iter().map(|task| show(&self.state.tasks.get(*task).expect("made").networks).join(" ")).collect()
     }
 
-    fn places(&self, nodes: &[NodeKey]) -> Vec<String> {
+    fn node_addresses(&self, nodes: &[NodeKey]) -> Vec<String> {
         nodes.iter().map(|node| show(&self.state.nodes.get(*node).expect("made").attachments).join(" ")).collect()
     }
 
@@ -103,12 +106,12 @@ impl Bench {
 
 /// Addresses are allocated in the order recorded on a real cluster.
 #[test]
-fn addresses_go_out_as_they_were_recorded() {
+fn addresses_are_allocated_in_the_recorded_order() {
     let mut bench = Bench::new();
     let ingress = bench.state.ingress().expect("there is one").key;
     assert_eq!(bench.pools(ingress), ["10.0.0.0/24 10.0.0.1 4096"]);
     let nodes: Vec<NodeKey> = (0..4).map(|_| bench.node()).collect();
-    assert_eq!(bench.places(&nodes), ["10.0.0.2/24", "10.0.0.3/24", "10.0.0.4/24", "10.0.0.5/24"]);
+    assert_eq!(bench.node_addresses(&nodes), ["10.0.0.2/24", "10.0.0.3/24", "10.0.0.4/24", "10.0.0.5/24"]);
     let net1 = bench.network(overlay("net1"));
     assert_eq!(bench.pools(net1), ["10.0.1.0/24 10.0.1.1 4097"]);
     let a = bench.create_on(&[net1], &[]);
@@ -118,29 +121,29 @@ fn addresses_go_out_as_they_were_recorded() {
     for (task, node) in first.iter().zip([nodes[0], nodes[1], nodes[3]]) {
         bench.assign(*task, node);
     }
-    let places = ["10.0.0.2/24 10.0.1.6/24", "10.0.0.3/24 10.0.1.7/24", "10.0.0.4/24", "10.0.0.5/24 10.0.1.8/24"];
-    assert_eq!(bench.places(&nodes), places);
+    let attachments = ["10.0.0.2/24 10.0.1.6/24", "10.0.0.3/24 10.0.1.7/24", "10.0.0.4/24", "10.0.0.5/24 10.0.1.8/24"];
+    assert_eq!(bench.node_addresses(&nodes), attachments);
     // Scale to 5: both new tasks go to the node that had none.
     let more = bench.tasks(a, 2);
     more.iter().for_each(|task| bench.assign(*task, nodes[2]));
     assert_eq!(bench.addresses(&more), ["10.0.1.9/24", "10.0.1.10/24"]);
-    assert_eq!(bench.places(&nodes[2..3]), ["10.0.0.4/24 10.0.1.11/24"]);
+    assert_eq!(bench.node_addresses(&nodes[2..3]), ["10.0.0.4/24 10.0.1.11/24"]);
     // Scale to 2: the two idle nodes are detached from the network.
-    bench.end(&[first[2], more[0], more[1]]);
-    assert_eq!(bench.places(&nodes[2..]), ["10.0.0.4/24", "10.0.0.5/24"]);
+    bench.shut_down(&[first[2], more[0], more[1]]);
+    assert_eq!(bench.node_addresses(&nodes[2..]), ["10.0.0.4/24", "10.0.0.5/24"]);
     // Scale to 4: released addresses are not reused.
     let again = bench.tasks(a, 2);
     bench.assign(again[1], nodes[3]);
     bench.assign(again[0], nodes[2]);
     assert_eq!(bench.addresses(&again), ["10.0.1.12/24", "10.0.1.13/24"]);
-    assert_eq!(bench.places(&nodes[2..]), ["10.0.0.4/24 10.0.1.15/24", "10.0.0.5/24 10.0.1.14/24"]);
+    assert_eq!(bench.node_addresses(&nodes[2..]), ["10.0.0.4/24 10.0.1.15/24", "10.0.0.5/24 10.0.1.14/24"]);
     // A service with a published port gets its ingress VIP first. A DNSRR service gets no VIP.
     let b = bench.create_on(&[net1], &[port(80, 8011)]);
     assert_eq!(bench.vips(b), ["10.0.0.6/24", "10.0.1.16/24"]);
     let tasks = bench.tasks(b, 2);
     assert_eq!(bench.addresses(&tasks), ["10.0.0.7/24 10.0.1.17/24", "10.0.0.8/24 10.0.1.18/24"]);
     let c = bench.create(&[]);
-    bench.reshape(c, &[net1], &[], "dnsrr");
+    bench.update_spec(c, &[net1], &[], "dnsrr");
     assert!(bench.vips(c).is_empty());
     let tasks = bench.tasks(c, 2);
     assert_eq!(bench.addresses(&tasks), ["10.0.1.19/24", "10.0.1.20/24"]);
@@ -172,8 +175,8 @@ fn subnets_and_vxlan_ids() {
 fn the_clusters_own_pool_is_used() {
     let mut bench = Bench::new();
     let pool = ["20.20.0.0/16".to_owned()].into();
-    let known = Cluster::clone(bench.state.cluster.as_ref().expect("made"));
-    let cluster = Cluster { default_addr_pool: pool, subnet_size: 26, ..known };
+    let current = Cluster::clone(bench.state.cluster.as_ref().expect("made"));
+    let cluster = Cluster { default_addr_pool: pool, subnet_size: 26, ..current };
     bench.write(|tx| tx.put_cluster(cluster, Why::Request));
     let (one, two) = (bench.network(overlay("one")), bench.network(overlay("two")));
     assert_eq!(bench.pools(one), ["20.20.0.0/26 20.20.0.1 4097"]);
@@ -197,7 +200,7 @@ fn an_overlapping_subnet_leaves_everything_waiting() {
 }
 
 /// A spec's networks, ports and endpoint mode, and the expected VIPs.
-type Wanted<'a> = (&'a [NetworkKey], &'a [PortConfig], &'a str, &'a [&'a str]);
+type VipCase<'a> = (&'a [NetworkKey], &'a [PortConfig], &'a str, &'a [&'a str]);
 
 /// VIPs follow the spec, and retained ones keep their addresses.
 #[test]
@@ -206,7 +209,7 @@ fn virtual_addresses_follow_the_spec() {
     let (a, b) = (bench.network(overlay("a")), bench.network(overlay("b")));
     let service = bench.create_on(&[a], &[]);
     let mesh = [port(80, 8080)];
-    let steps: [Wanted; 7] = [
+    let steps: [VipCase; 7] = [
         (&[a, b], &[], "vip", &["10.0.1.2/24", "10.0.2.2/24"]),
         (&[b], &[], "vip", &["10.0.2.2/24"]),
         (&[b], &mesh, "vip", &["10.0.2.2/24", "10.0.0.2/24"]),
@@ -216,13 +219,13 @@ fn virtual_addresses_follow_the_spec() {
         (&[], &[], "vip", &[]),
     ];
     for (networks, ports, mode, vips) in steps {
-        bench.reshape(service, networks, ports, mode);
+        bench.update_spec(service, networks, ports, mode);
         assert_eq!(bench.vips(service), vips, "{networks:?} {mode}");
     }
 }
 
 #[test]
-fn the_hosts_own_networks_have_no_addresses_to_give() {
+fn node_local_networks_allocate_no_addresses() {
     let mut bench = Bench::new();
     let node = bench.node();
     let host = bench.network(NetworkSpec { name: "host".into(), driver: "host".into(), ..NetworkSpec::default() });
@@ -230,7 +233,7 @@ fn the_hosts_own_networks_have_no_addresses_to_give() {
     let tasks = bench.tasks(service, 1);
     bench.assign(tasks[0], node);
     assert_eq!((bench.vips(service), bench.addresses(&tasks)), (vec!["host".into()], vec!["host".into()]));
-    assert_eq!(bench.places(&[node]), ["10.0.0.2/24"], "no load balancer is needed there");
+    assert_eq!(bench.node_addresses(&[node]), ["10.0.0.2/24"], "no load balancer is needed there");
 }
 
 /// Recorded with a /29 and five replicas: four tasks get addresses and no load balancer does. A released address goes
@@ -245,23 +248,23 @@ fn a_small_subnet_is_used_up() {
     assert_eq!(bench.vips(service), ["10.66.0.2/29"]);
     assert_eq!(bench.addresses(&tasks), ["10.66.0.3/29", "10.66.0.4/29", "10.66.0.5/29", "10.66.0.6/29", ""]);
     assert_eq!(bench.state_of(tasks[4]), TaskState::New, "without a reason that anybody could see");
-    for (place, task) in tasks[..4].iter().enumerate() {
-        bench.assign(*task, nodes[place / 2]);
+    for (index, task) in tasks[..4].iter().enumerate() {
+        bench.assign(*task, nodes[index / 2]);
     }
-    assert_eq!(bench.places(&nodes), ["10.0.0.2/24", "10.0.0.3/24"], "no address left for the load balancers");
-    bench.end(&[tasks[1]]);
-    assert_eq!(bench.places(&nodes), ["10.0.0.2/24 10.66.0.4/29", "10.0.0.3/24"]);
+    assert_eq!(bench.node_addresses(&nodes), ["10.0.0.2/24", "10.0.0.3/24"], "no address left for the load balancers");
+    bench.shut_down(&[tasks[1]]);
+    assert_eq!(bench.node_addresses(&nodes), ["10.0.0.2/24 10.66.0.4/29", "10.0.0.3/24"]);
     assert_eq!(bench.state_of(tasks[4]), TaskState::New);
-    bench.end(&[tasks[3]]);
-    assert_eq!(bench.places(&nodes), ["10.0.0.2/24 10.66.0.4/29", "10.0.0.3/24 10.66.0.6/29"]);
-    bench.end(&[tasks[2]]);
-    assert_eq!(bench.places(&nodes[1..]), ["10.0.0.3/24"], "nobody uses it there any more");
+    bench.shut_down(&[tasks[3]]);
+    assert_eq!(bench.node_addresses(&nodes), ["10.0.0.2/24 10.66.0.4/29", "10.0.0.3/24 10.66.0.6/29"]);
+    bench.shut_down(&[tasks[2]]);
+    assert_eq!(bench.node_addresses(&nodes[1..]), ["10.0.0.3/24"], "nobody uses it there any more");
     assert_eq!(bench.addresses(&tasks[4..]), ["10.66.0.5/29"]);
 }
 
 /// Removing a network releases all its addresses, including those of tasks that are still stopping.
 #[test]
-fn a_removed_network_is_left() {
+fn a_removed_network_releases_its_addresses() {
     let mut bench = Bench::new();
     let node = bench.node();
     let net = bench.network(overlay("net"));
@@ -270,10 +273,10 @@ fn a_removed_network_is_left() {
     bench.assign(tasks[0], node);
     bench.write(|tx| tx.remove_service(service, Why::Request));
     bench.write(|tx| tx.remove_network(net, Why::Request));
-    assert_eq!(bench.places(&[node]), ["10.0.0.2/24"]);
+    assert_eq!(bench.node_addresses(&[node]), ["10.0.0.2/24"]);
     let next = bench.network(overlay("next"));
     let other = bench.create_on(&[next], &[]);
-    bench.end(&tasks);
+    bench.shut_down(&tasks);
     assert_eq!(bench.vips(other), ["10.0.1.2/24"]);
     let tasks = bench.tasks(other, 1);
     assert_eq!(bench.addresses(&tasks), ["10.0.1.3/24"], "the dead one's address was not on this network");
@@ -281,14 +284,14 @@ fn a_removed_network_is_left() {
 
 /// A new leader restores the allocations and searches from the lowest free address.
 #[test]
-fn a_new_leader_gives_nothing_twice() {
+fn a_new_leader_allocates_nothing_twice() {
     let mut bench = Bench::new();
     let node = bench.node();
     let net = bench.network(overlay("net"));
     let service = bench.create_on(&[net], &[]);
     let tasks = bench.tasks(service, 3);
     tasks.iter().for_each(|task| bench.assign(*task, node));
-    bench.end(&tasks[..1]);
+    bench.shut_down(&tasks[..1]);
     let mut out = Outbox::default();
     bench.allocator = Allocator::start(&bench.state, bench.now, &mut out);
     assert!(out.turns.is_empty(), "nothing to do");
@@ -304,7 +307,7 @@ enum Step {
     Network(usize, Option<u8>),
     RemoveNetwork(usize),
     Service(Vec<usize>, bool),
-    Reshape(usize, Vec<usize>, bool, bool),
+    UpdateSpec(usize, Vec<usize>, bool, bool),
     RemoveService(usize),
     Tasks(usize, u32),
     Assign(usize, usize),
@@ -319,7 +322,7 @@ fn step() -> impl Strategy<Value = Step> {
         2 => (0usize..6, prop::option::of(27u8..30)).prop_map(|(n, length)| Step::Network(n, length)),
         1 => (0usize..6).prop_map(Step::RemoveNetwork),
         3 => (nets(), any::<bool>()).prop_map(|(nets, port)| Step::Service(nets, port)),
-        2 => (0usize..6, nets(), any::<bool>(), any::<bool>()).prop_map(|(s, n, port, rr)| Step::Reshape(s, n, port, rr)),
+        2 => (0usize..6, nets(), any::<bool>(), any::<bool>()).prop_map(|(s, n, port, rr)| Step::UpdateSpec(s, n, port, rr)),
         1 => (0usize..6).prop_map(Step::RemoveService),
         5 => (0usize..6, 1u32..6).prop_map(|(s, count)| Step::Tasks(s, count)),
         6 => (0usize..40, 0usize..3).prop_map(|(t, n)| Step::Assign(t, n)),
@@ -330,13 +333,13 @@ fn step() -> impl Strategy<Value = Step> {
 }
 
 /// A cluster driven by generated actions.
-struct Walk {
+struct RandomCluster {
     bench: Bench,
     nodes: Vec<NodeKey>,
     services: Vec<ServiceKey>,
 }
 
-impl Walk {
+impl RandomCluster {
     fn networks(&self) -> Vec<NetworkKey> {
         self.bench.state.networks.values().filter(|n| !n.spec.ingress).map(|n| n.key).collect()
     }
@@ -352,7 +355,7 @@ impl Walk {
         picked.into_iter().collect()
     }
 
-    fn take(&mut self, step: &Step) {
+    fn apply(&mut self, step: &Step) {
         let number = u16::try_from(self.bench.state.services.next_key().0).expect("few");
         let ports = |wanted: bool| if wanted { vec![port(80, 8000 + number)] } else { Vec::new() };
         match step {
@@ -372,10 +375,10 @@ impl Walk {
                 let networks = self.pick(wanted);
                 self.services.push(self.bench.create_on(&networks, &ports(*mesh)));
             }
-            Step::Reshape(s, wanted, mesh, dnsrr) => {
+            Step::UpdateSpec(s, wanted, mesh, dnsrr) => {
                 let Some(key) = self.services.get(*s).copied() else { return };
                 let (networks, mode) = (self.pick(wanted), if *dnsrr { "dnsrr" } else { "vip" });
-                self.bench.reshape(key, &networks, &ports(*mesh && !*dnsrr), mode);
+                self.bench.update_spec(key, &networks, &ports(*mesh && !*dnsrr), mode);
             }
             Step::RemoveService(s) if *s < self.services.len() => {
                 let key = self.services.remove(*s);
@@ -396,7 +399,7 @@ impl Walk {
             }
             Step::End(t) => {
                 if let Some(key) = self.live().get(*t).copied() {
-                    self.bench.end(&[key]);
+                    self.bench.shut_down(&[key]);
                 }
             }
             Step::Failover => {
@@ -414,34 +417,37 @@ impl Walk {
         let mut ids = BTreeSet::new();
         let mut taken: BTreeSet<(NetworkKey, Ipv4Addr)> = BTreeSet::new();
         for network in state.networks.values() {
-            let Some(given) = &network.allocated else { continue };
-            for pool in &given.pools {
+            let Some(allocation) = &network.allocated else { continue };
+            for pool in &allocation.pools {
                 prop_assert!(blocks.iter().all(|other| !other.overlaps(pool.subnet)), "{} overlaps", pool.subnet);
                 blocks.push(pool.subnet);
                 taken.insert((network.key, pool.gateway));
             }
-            for id in &given.vxlan_ids {
+            for id in &allocation.vxlan_ids {
                 prop_assert!(ids.insert(*id), "VXLAN id {} twice", id);
             }
         }
         let live = || state.tasks.values().filter(|task| task.status.state <= TaskState::Running);
         let services = state.services.values().flat_map(|service| service.endpoint.vips.iter());
         let nodes = state.nodes.values().flat_map(|node| node.attachments.iter());
-        for place in services.chain(nodes).chain(live().flat_map(|task| task.networks.iter())) {
+        for attachment in services.chain(nodes).chain(live().flat_map(|task| task.networks.iter())) {
             // Addresses on a removed network no longer count.
-            if let (Some(address), Some(_)) = (place.address, state.networks.get(place.network.key)) {
-                prop_assert!(taken.insert((place.network.key, address)), "{} twice", address);
+            if let (Some(address), Some(_)) = (attachment.address, state.networks.get(attachment.network.key)) {
+                prop_assert!(taken.insert((attachment.network.key, address)), "{} twice", address);
             }
         }
         for task in live().filter(|task| task.status.state > TaskState::New) {
-            prop_assert!(task.networks.iter().all(|place| place.address.is_some()));
+            prop_assert!(task.networks.iter().all(|attachment| attachment.address.is_some()));
         }
         for node in state.nodes.values() {
             let tasks = state.tasks_of_node(node.key).filter(|task| task.status.state <= TaskState::Running);
             let used: BTreeSet<NetworkKey> =
-                tasks.flat_map(|task| task.networks.iter().map(|place| place.network.key)).collect();
-            for place in node.attachments.iter() {
-                prop_assert!(place.network.spec.ingress || used.contains(&place.network.key), "an idle load balancer");
+                tasks.flat_map(|task| task.networks.iter().map(|attachment| attachment.network.key)).collect();
+            for attachment in node.attachments.iter() {
+                prop_assert!(
+                    attachment.network.spec.ingress || used.contains(&attachment.network.key),
+                    "an idle load balancer"
+                );
             }
         }
         Ok(())
@@ -454,25 +460,25 @@ proptest! {
     /// Under any actions and leader changes, addresses are unique, subnets are disjoint, and everything is released in
     /// the end.
     #[test]
-    fn nothing_is_given_twice_and_all_is_given_back(steps in prop::collection::vec(step(), 1..60)) {
+    fn addresses_are_unique_and_eventually_released(steps in prop::collection::vec(step(), 1..60)) {
         let mut bench = Bench::new();
         let nodes = (0..3).map(|_| bench.node()).collect();
-        let mut walk = Walk { bench, nodes, services: Vec::new() };
+        let mut cluster = RandomCluster { bench, nodes, services: Vec::new() };
         for step in &steps {
-            walk.take(step);
-            walk.check()?;
+            cluster.apply(step);
+            cluster.check()?;
         }
         // After removing everything, only the ingress network's reserved and node addresses remain.
-        let live = walk.live();
-        walk.bench.end(&live);
-        while !walk.services.is_empty() {
-            walk.take(&Step::RemoveService(0));
+        let live = cluster.live();
+        cluster.bench.shut_down(&live);
+        while !cluster.services.is_empty() {
+            cluster.apply(&Step::RemoveService(0));
         }
-        while !walk.networks().is_empty() {
-            walk.take(&Step::RemoveNetwork(0));
+        while !cluster.networks().is_empty() {
+            cluster.apply(&Step::RemoveNetwork(0));
         }
-        walk.check()?;
-        prop_assert_eq!(walk.bench.allocator.networks.in_use(), 3 + 3, "network, gateway, broadcasts; three nodes");
-        prop_assert!(walk.bench.state.nodes.values().all(|node| node.attachments.len() == 1));
+        cluster.check()?;
+        prop_assert_eq!(cluster.bench.allocator.networks.in_use(), 3 + 3, "network, gateway, broadcasts; three nodes");
+        prop_assert!(cluster.bench.state.nodes.values().all(|node| node.attachments.len() == 1));
     }
 }

@@ -1,7 +1,7 @@
 //! Templates in services, secrets and configs, as SwarmKit's `template` package expands them.
 
 use super::typed::Typed;
-use super::{Run, functions, parse};
+use super::{Executor, functions, parse};
 use crate::swarm::api::go::quote;
 use crate::swarm::api::{ContainerSpec, Labels};
 use serde_json::Value;
@@ -28,7 +28,7 @@ pub fn text(template: &str, context: &Value, lookup: Option<Lookup>) -> Result<S
         let text = match (name, arguments, lookup.filter(|_| PAYLOAD_FUNCTIONS.contains(&name))) {
             (_, [argument], Some(lookup)) => lookup(name, &argument.display())?,
             (_, _, Some(_)) => {
-                return Err(format!("{}{name}: want 1 got {}", functions::WRONG_NUMBER, arguments.len()));
+                return Err(format!("{}{name}: want 1 got {}", functions::WRONG_ARG_COUNT, arguments.len()));
             }
             // Unlike the client's `join`, this one takes the separator first.
             ("join", [separator, parts @ ..], _) => {
@@ -39,18 +39,23 @@ pub fn text(template: &str, context: &Value, lookup: Option<Lookup>) -> Result<S
         Ok(Value::String(text).into())
     };
     let dot = Typed::new(context.clone(), "*template.Context");
-    let mut run =
-        Run { call: &call, strict: true, steps: 0, out: String::new(), variables: vec![("$".into(), dot.clone())] };
+    let mut run = Executor {
+        call: &call,
+        strict: true,
+        steps: 0,
+        out: String::new(),
+        variables: vec![("$".into(), dot.clone())],
+    };
     let is_function = if lookup.is_some() { is_payload_function } else { is_spec_function };
     // Go's errors contain the name of the template, which is empty only in the client.
-    let named = |error: String| {
+    let with_template_name = |error: String| {
         error.replacen("template: :", "template: expansion:", 1).replacen(
             r#"executing """#,
             r#"executing "expansion""#,
             1,
         )
     };
-    parse::parse(template, is_function).and_then(|nodes| run.nodes(&nodes, &dot)).map_err(named)?;
+    parse::parse(template, is_function).and_then(|nodes| run.nodes(&nodes, &dot)).map_err(with_template_name)?;
     Ok(run.out)
 }
 
@@ -69,14 +74,14 @@ pub fn has_templates(spec: &ContainerSpec) -> bool {
 
 /// Expands the environment, the mounts and the hostname. Errors are SwarmKit's.
 pub fn container_spec(spec: &ContainerSpec, context: &Value) -> Result<ContainerSpec, String> {
-    let expand = |template: &str, what: &str| {
-        text(template, context, None).map_err(|error| format!("expanding {what}: {error}"))
+    let expand = |template: &str, description: &str| {
+        text(template, context, None).map_err(|error| format!("expanding {description}: {error}"))
     };
-    let expand_map = |map: &mut Labels, what: &str| -> Result<(), String> {
+    let expand_map = |map: &mut Labels, description: &str| -> Result<(), String> {
         for (key, value) in map {
             *value = expand(
                 value,
-                &format!("mounts failed: expanding {what}: expanding map entry {}={}", quote(key), quote(value)),
+                &format!("mounts failed: expanding {description}: expanding map entry {}={}", quote(key), quote(value)),
             )?;
         }
         Ok(())
@@ -88,8 +93,8 @@ pub fn container_spec(spec: &ContainerSpec, context: &Value) -> Result<Container
         }
     }
     for mount in &mut spec.mounts {
-        for (path, what) in [(&mut mount.source, "source"), (&mut mount.target, "target")] {
-            *path = expand(path, &format!("mounts failed: expanding mount {what} {}", quote(path)))?;
+        for (path, description) in [(&mut mount.source, "source"), (&mut mount.target, "target")] {
+            *path = expand(path, &format!("mounts failed: expanding mount {description} {}", quote(path)))?;
         }
         if let Some(volume) = &mut mount.volume_options {
             expand_map(&mut volume.labels, "volume labels")?;

@@ -18,7 +18,7 @@ pub fn exists(name: &str) -> bool {
 }
 
 /// Prefix of argument count errors.
-pub const WRONG_NUMBER: &str = "wrong number of args for ";
+pub const WRONG_ARG_COUNT: &str = "wrong number of args for ";
 
 /// The minimum number of arguments, and whether it is also the maximum.
 fn arity(name: &str) -> (usize, bool) {
@@ -33,10 +33,10 @@ fn arity(name: &str) -> (usize, bool) {
 
 /// Calls a function.
 pub fn call(name: &str, arguments: &[Typed]) -> Result<Typed, String> {
-    let (least, exactly) = arity(name);
-    if arguments.len() < least || (exactly && arguments.len() > least) {
+    let (min, exactly) = arity(name);
+    if arguments.len() < min || (exactly && arguments.len() > min) {
         let at_least = if exactly { "" } else { "at least " };
-        return Err(format!("{WRONG_NUMBER}{name}: want {at_least}{least} got {}", arguments.len()));
+        return Err(format!("{WRONG_ARG_COUNT}{name}: want {at_least}{min} got {}", arguments.len()));
     }
     let argument = |index: usize| arguments.get(index).ok_or("missing argument for comparison");
     let text = |index: usize| argument(index).map(Typed::display).map_err(str::to_owned);
@@ -50,12 +50,12 @@ pub fn call(name: &str, arguments: &[Typed]) -> Result<Typed, String> {
         "eq" => {
             let first = argument(0)?;
             argument(1)?;
-            if arguments[1..].iter().any(|other| unlike(first, other)) {
+            if arguments[1..].iter().any(|other| incomparable(first, other)) {
                 return Err("incompatible types for comparison".into());
             }
             Value::Bool(arguments[1..].iter().any(|other| compare(first, other) == Some(Ordering::Equal)))
         }
-        "ne" if unlike(argument(0)?, argument(1)?) => return Err("incompatible types for comparison".into()),
+        "ne" if incomparable(argument(0)?, argument(1)?) => return Err("incompatible types for comparison".into()),
         "ne" => Value::Bool(compare(argument(0)?, argument(1)?) != Some(Ordering::Equal)),
         "lt" | "le" | "gt" | "ge" => {
             let order = compare(argument(0)?, argument(1)?).ok_or("incompatible types for comparison")?;
@@ -91,7 +91,7 @@ pub fn call(name: &str, arguments: &[Typed]) -> Result<Typed, String> {
         "truncate" => Value::String(text(0)?.chars().take(number(1)?).collect()),
         "pad" => {
             let text = text(0)?;
-            let (before, after) = (number(1)?.min(WIDEST), number(2)?.min(WIDEST));
+            let (before, after) = (number(1)?.min(MAX_WIDTH), number(2)?.min(MAX_WIDTH));
             let padded = format!("{}{text}{}", " ".repeat(before), " ".repeat(after));
             Value::String(if text.is_empty() { text } else { padded })
         }
@@ -114,35 +114,35 @@ pub fn call(name: &str, arguments: &[Typed]) -> Result<Typed, String> {
                 }
             }
         }
-        "print" => Value::String(printed(arguments)),
+        "print" => Value::String(sprint(arguments)),
         "println" => Value::String(arguments.iter().map(Typed::display).collect::<Vec<_>>().join(" ") + "\n"),
         "printf" => Value::String(printf(&text(0)?, &arguments[1..])?),
         "html" => {
-            let text = printed(arguments)
+            let text = sprint(arguments)
                 .replace('\0', "\u{fffd}")
                 .replace('&', "&amp;")
                 .replace('<', "&lt;")
                 .replace('>', "&gt;");
             Value::String(text.replace('"', "&#34;").replace('\'', "&#39;"))
         }
-        "js" => Value::String(printed(arguments).chars().map(in_script).collect()),
-        "urlquery" => Value::String(printed(arguments).bytes().map(in_query).collect()),
+        "js" => Value::String(sprint(arguments).chars().map(js_escape).collect()),
+        "urlquery" => Value::String(sprint(arguments).bytes().map(query_escape).collect()),
         _ => return Err("no such function".into()),
     };
     Ok(value.into())
 }
 
 /// Escapes a character for a JavaScript string literal.
-fn in_script(letter: char) -> String {
-    match letter {
-        '\\' | '\'' | '"' => format!("\\{letter}"),
-        '<' | '>' | '&' | '=' | '\0'..='\u{1f}' => format!("\\u{:04X}", u32::from(letter)),
-        _ => letter.to_string(),
+fn js_escape(c: char) -> String {
+    match c {
+        '\\' | '\'' | '"' => format!("\\{c}"),
+        '<' | '>' | '&' | '=' | '\0'..='\u{1f}' => format!("\\u{:04X}", u32::from(c)),
+        _ => c.to_string(),
     }
 }
 
 /// Escapes a byte for a URL query.
-fn in_query(byte: u8) -> String {
+fn query_escape(byte: u8) -> String {
     match byte {
         b' ' => "+".into(),
         b'-' | b'_' | b'.' | b'~' => char::from(byte).to_string(),
@@ -152,7 +152,7 @@ fn in_query(byte: u8) -> String {
 }
 
 /// Maximum padding and field width, which bounds memory use.
-pub(super) const WIDEST: usize = 10_000;
+pub(super) const MAX_WIDTH: usize = 10_000;
 
 /// Word boundaries as in Go's `strings.Title`.
 fn separates_words(c: char) -> bool {
@@ -160,23 +160,23 @@ fn separates_words(c: char) -> bool {
 }
 
 fn capitalised(word: &str) -> String {
-    let mut letters = word.chars();
-    letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
+    let mut chars = word.chars();
+    chars.next().map(|first| first.to_uppercase().chain(chars).collect()).unwrap_or_default()
 }
 
 /// Go's `fmt.Sprint`: adds a space between operands only when neither is a string.
-fn printed(arguments: &[Typed]) -> String {
+fn sprint(arguments: &[Typed]) -> String {
     let mut out = String::new();
-    for (place, argument) in arguments.iter().enumerate() {
-        let apart = place > 0 && !argument.value.is_string() && !arguments[place - 1].value.is_string();
-        out += if apart { " " } else { "" };
+    for (index, argument) in arguments.iter().enumerate() {
+        let needs_space = index > 0 && !argument.value.is_string() && !arguments[index - 1].value.is_string();
+        out += if needs_space { " " } else { "" };
         out += &argument.display();
     }
     out
 }
 
 /// Whether two values have different basic types (number, string, boolean) and so cannot be compared.
-fn unlike(left: &Typed, right: &Typed) -> bool {
+fn incomparable(left: &Typed, right: &Typed) -> bool {
     let kind = |value: &Value| match value {
         Value::Number(_) => 1,
         Value::String(_) => 2,

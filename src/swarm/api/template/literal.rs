@@ -82,7 +82,7 @@ fn unit(rest: &mut &str, quote: char) -> Option<Unit> {
         ('\\', Some('u')) => (Unit::Char(char::from_u32(code(2, 6, 16)?)?), 6),
         ('\\', Some('U')) => (Unit::Char(char::from_u32(code(2, 10, 16)?)?), 10),
         ('\\', Some(c)) if c == quote => (Unit::Char(c), 2),
-        ('\\', letter) => (Unit::Char(ESCAPES.iter().find(|(known, _)| Some(*known) == letter)?.1), 2),
+        ('\\', letter) => (Unit::Char(ESCAPES.iter().find(|(escape, _)| Some(*escape) == letter)?.1), 2),
         (c, _) => (Unit::Char(c), c.len_utf8()),
     };
     *rest = &text[length..];

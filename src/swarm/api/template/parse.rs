@@ -31,7 +31,7 @@ pub struct Pipeline {
     /// The commands, in order.
     pub commands: Vec<Command>,
     /// Start position.
-    pub place: Place,
+    pub place: SourcePosition,
 }
 
 /// A function or value with arguments.
@@ -49,26 +49,26 @@ pub enum Term {
     /// `.`
     Dot,
     /// `.A.B`
-    Field(Vec<String>, Place),
+    Field(Vec<String>, SourcePosition),
     /// `$x.A`
-    Variable(String, Vec<String>, Place),
+    Variable(String, Vec<String>, SourcePosition),
     /// A literal.
     Literal(Value),
     /// `( pipeline ).A`
-    Parenthesis(Box<Pipeline>, Vec<String>, Place),
+    Parenthesis(Box<Pipeline>, Vec<String>, SourcePosition),
     /// A function's name.
-    Function(String, Place),
+    Function(String, SourcePosition),
 }
 
 /// A source position, for error messages.
 #[derive(Clone, Debug)]
-pub struct Place {
+pub struct SourcePosition {
     line: usize,
     column: usize,
     text: String,
 }
 
-impl Place {
+impl SourcePosition {
     /// Formats an execution error as Go does.
     pub fn error(&self, problem: &str) -> String {
         format!(r#"template: :{}:{}: executing "" at <{}>: {problem}"#, self.line, self.column, self.text)
@@ -76,10 +76,10 @@ impl Place {
 
     /// Formats an error from a function call. Argument count errors have no "error calling" prefix.
     pub fn call_error(&self, name: &str, command: &Command, problem: &str) -> String {
-        if problem.starts_with(functions::WRONG_NUMBER) {
+        if problem.starts_with(functions::WRONG_ARG_COUNT) {
             return self.error(problem);
         }
-        Place { text: command.text.clone(), ..self.clone() }.error(&format!("error calling {name}: {problem}"))
+        SourcePosition { text: command.text.clone(), ..self.clone() }.error(&format!("error calling {name}: {problem}"))
     }
 }
 
@@ -122,12 +122,12 @@ pub fn parse(text: &str, is_function: fn(&str) -> bool) -> Result<Vec<Node>, Str
     let (nodes, end) = parser.block(0)?;
     match end {
         Terminator::Eof => Ok(nodes),
-        Terminator::End => Err(at(parser.line, "unexpected {{end}}")),
-        Terminator::Else(_) => Err(at(parser.line, "unexpected {{else}}")),
+        Terminator::End => Err(parse_error(parser.line, "unexpected {{end}}")),
+        Terminator::Else(_) => Err(parse_error(parser.line, "unexpected {{else}}")),
     }
 }
 
-fn at(line: usize, problem: &str) -> String {
+fn parse_error(line: usize, problem: &str) -> String {
     format!("template: :{line}: {problem}")
 }
 
@@ -141,27 +141,28 @@ fn split(text: &str) -> Result<Vec<Part>, String> {
         if trim {
             before = before.trim_start();
         }
-        let mut inside = open + 2;
-        if text[inside..].starts_with("- ") {
+        let mut body_start = open + 2;
+        if text[body_start..].starts_with("- ") {
             before = before.trim_end();
-            inside += 1;
+            body_start += 1;
         }
         if !before.is_empty() {
             parts.push(Part::Text(before.to_owned()));
         }
         let line = text[..open].matches('\n').count() + 1;
         let column = |at: usize| at - text[..at].rfind('\n').map_or(0, |newline| newline + 1);
-        if text[inside..].trim_start().starts_with("/*") {
-            let close = text[inside..].find("*/").map(|at| at + inside).ok_or(at(line, "unclosed comment"))?;
+        if text[body_start..].trim_start().starts_with("/*") {
+            let close =
+                text[body_start..].find("*/").map(|at| at + body_start).ok_or(parse_error(line, "unclosed comment"))?;
             let end = text[close..]
                 .find("}}")
                 .map(|at| at + close)
-                .ok_or(at(line, "comment ends before closing delimiter"))?;
+                .ok_or(parse_error(line, "comment ends before closing delimiter"))?;
             trim = text[close + 2..end].ends_with('-');
             rest = end + 2;
             continue;
         }
-        let (tokens, end, trimmed) = lex(text, inside, line, &column)?;
+        let (tokens, end, trimmed) = lex(text, body_start, line, &column)?;
         trim = trimmed;
         rest = end;
         parts.push(Part::Action { tokens, line });
@@ -182,51 +183,54 @@ fn lex(
     column: &dyn Fn(usize) -> usize,
 ) -> Result<(Vec<Lexed>, usize, bool), String> {
     let mut tokens: Vec<Lexed> = Vec::new();
-    let mut here = start;
+    let mut offset = start;
     loop {
-        let rest = &text[here..];
+        let rest = &text[offset..];
         if rest.starts_with("}}") {
-            return Ok((tokens, here + 2, false));
+            return Ok((tokens, offset + 2, false));
         }
         if rest.starts_with("-}}") || rest.starts_with(" -}}") {
-            return Ok((tokens, here + rest.find("}}").unwrap_or(0) + 2, true));
+            return Ok((tokens, offset + rest.find("}}").unwrap_or(0) + 2, true));
         }
-        let Some(c) = rest.chars().next() else { return Err(at(line, "unclosed action")) };
+        let Some(c) = rest.chars().next() else { return Err(parse_error(line, "unclosed action")) };
         let name = |from: usize| {
             text[from..].find(|c: char| !c.is_alphanumeric() && c != '_').map_or(text.len(), |end| end + from)
         };
         let constant = |read: Result<(Value, usize), String>| {
-            read.map(|(value, length)| (Token::Literal(value), here + length)).map_err(|problem| at(line, &problem))
+            read.map(|(value, length)| (Token::Literal(value), offset + length))
+                .map_err(|problem| parse_error(line, &problem))
         };
         let (token, end) = match c {
             c if c.is_whitespace() => {
-                (Token::Space, rest.find(|c: char| !c.is_whitespace()).map_or(text.len(), |end| end + here))
+                (Token::Space, rest.find(|c: char| !c.is_whitespace()).map_or(text.len(), |end| end + offset))
             }
-            '|' => (Token::Pipe, here + 1),
-            ',' => (Token::Comma, here + 1),
-            '(' => (Token::Open, here + 1),
-            ')' => (Token::Close, here + 1),
-            '=' => (Token::Assign, here + 1),
-            ':' if rest.starts_with(":=") => (Token::Declare, here + 2),
+            '|' => (Token::Pipe, offset + 1),
+            ',' => (Token::Comma, offset + 1),
+            '(' => (Token::Open, offset + 1),
+            ')' => (Token::Close, offset + 1),
+            '=' => (Token::Assign, offset + 1),
+            ':' if rest.starts_with(":=") => (Token::Declare, offset + 2),
             '.' if rest[1..].starts_with(|c: char| c.is_ascii_digit()) => constant(literal::number(rest))?,
-            '.' => match name(here + 1) {
-                end if end == here + 1 => (Token::Dot, end),
-                end => (Token::Field(text[here + 1..end].to_owned()), end),
+            '.' => match name(offset + 1) {
+                end if end == offset + 1 => (Token::Dot, end),
+                end => (Token::Field(text[offset + 1..end].to_owned()), end),
             },
             '$' => {
-                let end = name(here + 1);
-                (Token::Variable(text[here..end].to_owned()), end)
+                let end = name(offset + 1);
+                (Token::Variable(text[offset..end].to_owned()), end)
             }
             '"' => constant(literal::string(rest))?,
             '\'' => constant(literal::character(rest))?,
             '`' => {
-                let end = text[here + 1..].find('`').ok_or(at(line, "unterminated raw quoted string"))? + here + 1;
-                (Token::Literal(Value::String(text[here + 1..end].replace('\r', ""))), end + 1)
+                let end = text[offset + 1..].find('`').ok_or(parse_error(line, "unterminated raw quoted string"))?
+                    + offset
+                    + 1;
+                (Token::Literal(Value::String(text[offset + 1..end].replace('\r', ""))), end + 1)
             }
             '0'..='9' | '-' | '+' => constant(literal::number(rest))?,
             c if c.is_alphabetic() || c == '_' => {
-                let end = name(here);
-                let token = match &text[here..end] {
+                let end = name(offset);
+                let token = match &text[offset..end] {
                     "true" => Token::Literal(Value::Bool(true)),
                     "false" => Token::Literal(Value::Bool(false)),
                     "nil" => Token::Literal(Value::Null),
@@ -234,11 +238,11 @@ fn lex(
                 };
                 (token, end)
             }
-            c => return Err(at(line, &format!("unexpected {c:?} in command"))),
+            c => return Err(parse_error(line, &format!("unexpected {c:?} in command"))),
         };
-        let source = if token == Token::Space { " " } else { &text[here..end] };
-        tokens.push(Lexed { token, text: source.to_owned(), line, column: column(here) });
-        here = end;
+        let source = if token == Token::Space { " " } else { &text[offset..end] };
+        tokens.push(Lexed { token, text: source.to_owned(), line, column: column(offset) });
+        offset = end;
     }
 }
 
@@ -249,7 +253,7 @@ enum Terminator {
 }
 
 /// Maximum nesting depth.
-const DEPTH: usize = 100;
+const MAX_DEPTH: usize = 100;
 
 struct Parser {
     is_function: fn(&str) -> bool,
@@ -261,8 +265,8 @@ struct Parser {
 
 impl Parser {
     fn block(&mut self, depth: usize) -> Result<(Vec<Node>, Terminator), String> {
-        if depth > DEPTH {
-            return Err(at(self.line, "exceeded maximum template depth"));
+        if depth > MAX_DEPTH {
+            return Err(parse_error(self.line, "exceeded maximum template depth"));
         }
         let mut nodes = Vec::new();
         while let Some(part) = self.parts.get(self.next) {
@@ -290,7 +294,7 @@ impl Parser {
                 }
                 "if" | "with" | "range" => nodes.push(self.control(&keyword, &words[1..], depth)?),
                 "define" | "template" | "block" | "break" | "continue" => {
-                    return Err(at(self.line, &unsupported(&format!("{{{{{keyword}}}}}"))));
+                    return Err(parse_error(self.line, &unsupported(&format!("{{{{{keyword}}}}}"))));
                 }
                 _ => nodes.push(Node::Action(self.pipeline(&words, depth)?)),
             }
@@ -301,7 +305,7 @@ impl Parser {
     fn control(&mut self, keyword: &str, words: &[Lexed], depth: usize) -> Result<Node, String> {
         let scope = self.variables.len();
         if trim(words).is_empty() {
-            return Err(at(self.line, &format!("missing value for {keyword}")));
+            return Err(parse_error(self.line, &format!("missing value for {keyword}")));
         }
         let pipeline = self.pipeline(trim(words), depth)?;
         let (then, mut end) = self.block(depth + 1)?;
@@ -310,16 +314,18 @@ impl Parser {
             match rest {
                 None => (otherwise, end) = self.block(depth + 1)?,
                 Some(words) if matches!(&words[0].token, Token::Word(word) if word == "if" || word == "with") => {
-                    let Token::Word(word) = &words[0].token else { return Err(at(self.line, "unexpected else")) };
+                    let Token::Word(word) = &words[0].token else {
+                        return Err(parse_error(self.line, "unexpected else"));
+                    };
                     otherwise = vec![self.control(word, &words[1..], depth + 1)?];
                     end = Terminator::End;
                 }
-                Some(_) => return Err(at(self.line, "unexpected token in else")),
+                Some(_) => return Err(parse_error(self.line, "unexpected token in else")),
             }
         }
         match end {
-            Terminator::Eof => return Err(at(self.line, "unexpected EOF")),
-            Terminator::Else(_) => return Err(at(self.line, "expected end; found {{else}}")),
+            Terminator::Eof => return Err(parse_error(self.line, "unexpected EOF")),
+            Terminator::Else(_) => return Err(parse_error(self.line, "expected end; found {{else}}")),
             Terminator::End => {}
         }
         self.variables.truncate(scope);
@@ -331,11 +337,11 @@ impl Parser {
     }
 
     fn pipeline(&mut self, words: &[Lexed], depth: usize) -> Result<Pipeline, String> {
-        if depth > DEPTH {
-            return Err(at(self.line, "exceeded maximum template depth"));
+        if depth > MAX_DEPTH {
+            return Err(parse_error(self.line, "exceeded maximum template depth"));
         }
-        let Some(first) = words.first() else { return Err(at(self.line, "missing value for command")) };
-        let place = Place { line: first.line, column: first.column, text: String::new() };
+        let Some(first) = words.first() else { return Err(parse_error(self.line, "missing value for command")) };
+        let position = SourcePosition { line: first.line, column: first.column, text: String::new() };
         let mut variables = Vec::new();
         let mut declares = false;
         let mut body = words;
@@ -346,7 +352,7 @@ impl Parser {
                 match &lexed.token {
                     Token::Variable(name) => variables.push(name.clone()),
                     Token::Comma | Token::Space => {}
-                    _ => return Err(at(self.line, "unexpected assignment")),
+                    _ => return Err(parse_error(self.line, "unexpected assignment")),
                 }
             }
             if declares {
@@ -370,7 +376,7 @@ impl Parser {
         }
         commands.push(self.command(&body[from..], depth)?);
         let text = commands.iter().map(|command| command.text.as_str()).collect::<Vec<_>>().join(" | ");
-        Ok(Pipeline { variables, declares, commands, place: Place { text, ..place } })
+        Ok(Pipeline { variables, declares, commands, place: SourcePosition { text, ..position } })
     }
 
     fn command(&mut self, words: &[Lexed], depth: usize) -> Result<Command, String> {
@@ -379,47 +385,50 @@ impl Parser {
         let mut index = 0;
         while let Some(lexed) = words.get(index) {
             index += 1;
-            let mut place = Place { line: lexed.line, column: lexed.column, text: String::new() };
+            let mut position = SourcePosition { line: lexed.line, column: lexed.column, text: String::new() };
             let mut term = match &lexed.token {
                 Token::Space => continue,
                 Token::Dot => Term::Dot,
-                Token::Field(name) => Term::Field(vec![name.clone()], place.clone()),
+                Token::Field(name) => Term::Field(vec![name.clone()], position.clone()),
                 Token::Variable(name) if self.variables.contains(name) => {
-                    Term::Variable(name.clone(), Vec::new(), place.clone())
+                    Term::Variable(name.clone(), Vec::new(), position.clone())
                 }
-                Token::Variable(name) => return Err(at(self.line, &format!("undefined variable {name:?}"))),
+                Token::Variable(name) => return Err(parse_error(self.line, &format!("undefined variable {name:?}"))),
                 Token::Literal(value) => Term::Literal(value.clone()),
                 Token::Word(name) if (self.is_function)(name) => {
-                    place.text = name.clone();
-                    Term::Function(name.clone(), place.clone())
+                    position.text = name.clone();
+                    Term::Function(name.clone(), position.clone())
                 }
-                Token::Word(name) => return Err(at(self.line, &format!("function {name:?} not defined"))),
+                Token::Word(name) => return Err(parse_error(self.line, &format!("function {name:?} not defined"))),
                 Token::Open => {
-                    let close = closing(words, index).ok_or_else(|| at(self.line, "unclosed left paren"))?;
+                    let close = closing(words, index).ok_or_else(|| parse_error(self.line, "unclosed left paren"))?;
                     let inner = self.pipeline(trim(&words[index..close]), depth + 1)?;
                     index = close + 1;
-                    Term::Parenthesis(Box::new(inner), Vec::new(), place.clone())
+                    Term::Parenthesis(Box::new(inner), Vec::new(), position.clone())
                 }
-                Token::Close => return Err(at(self.line, "unexpected right paren")),
-                _ => return Err(at(self.line, "unexpected token in operand")),
+                Token::Close => return Err(parse_error(self.line, "unexpected right paren")),
+                _ => return Err(parse_error(self.line, "unexpected token in operand")),
             };
             let mut more = Vec::new();
             while let Some(Lexed { token: Token::Field(name), column, .. }) = words.get(index) {
                 if more.is_empty() {
-                    place.column = *column;
+                    position.column = *column;
                 }
                 more.push(name.clone());
                 index += 1;
             }
-            if let Term::Field(names, at) | Term::Variable(_, names, at) | Term::Parenthesis(_, names, at) = &mut term {
+            if let Term::Field(names, term_position)
+            | Term::Variable(_, names, term_position)
+            | Term::Parenthesis(_, names, term_position) = &mut term
+            {
                 names.extend(more);
-                place.text = names.iter().map(|name| format!(".{name}")).collect();
-                *at = place;
+                position.text = names.iter().map(|name| format!(".{name}")).collect();
+                *term_position = position;
             }
             terms.push(term);
         }
         if terms.is_empty() {
-            return Err(at(self.line, "missing value for command"));
+            return Err(parse_error(self.line, "missing value for command"));
         }
         Ok(Command { terms, text: words.iter().map(|lexed| lexed.text.as_str()).collect() })
     }

@@ -3,7 +3,7 @@
 //! Formats that are not implemented are errors, never approximations: `%p`, `%#v` of a composite value, and the binary,
 //! hexadecimal and `#` forms of floating-point numbers.
 
-use super::functions::WIDEST;
+use super::functions::MAX_WIDTH;
 use super::typed::{Composite, Typed};
 use super::unsupported;
 use crate::swarm::api::go::quote_with;
@@ -55,9 +55,9 @@ impl<'a> Scanner<'a> {
         self.rest.strip_prefix(c).inspect(|rest| self.rest = rest).is_some()
     }
 
-    fn take_while(&mut self, wanted: fn(char) -> bool) -> &'a str {
+    fn take_while(&mut self, predicate: fn(char) -> bool) -> &'a str {
         let taken;
-        (taken, self.rest) = self.rest.split_at(self.rest.find(|c| !wanted(c)).unwrap_or(self.rest.len()));
+        (taken, self.rest) = self.rest.split_at(self.rest.find(|c| !predicate(c)).unwrap_or(self.rest.len()));
         taken
     }
 
@@ -87,7 +87,7 @@ impl<'a> Scanner<'a> {
 
     /// Consumes what follows a `%`. Returns `None` if the format ends before the verb.
     fn directive(&mut self, out: &mut String) -> Option<Directive> {
-        let bounded = |size: i64| size.unsigned_abs().min(WIDEST as u64) as usize;
+        let bounded = |size: i64| size.unsigned_abs().min(MAX_WIDTH as u64) as usize;
         self.bad_index = false;
         let flags = self.take_while(|c| "-0+# ".contains(c));
         let [left, zero, plus, sharp, space] = ['-', '0', '+', '#', ' '].map(|flag| flags.contains(flag));
@@ -143,7 +143,7 @@ impl Directive {
             _ if textual && value.bytes().is_some() => self.string(&value.bytes().unwrap_or_default()),
             (_, Some(composite)) => Some(self.composite(composite)?),
             (Value::String(text), _) => self.string(text.as_bytes()),
-            (Value::Bool(truth), _) => matches!(self.verb, 't' | 'v').then(|| self.pad(&truth.to_string())),
+            (Value::Bool(flag), _) => matches!(self.verb, 't' | 'v').then(|| self.pad(&flag.to_string())),
             (Value::Number(number), _) => match number.as_i128().filter(|_| !value.kind.starts_with("float")) {
                 Some(integer) => self.integer(integer),
                 None => self.float(number.as_f64().unwrap_or_default())?,
@@ -215,9 +215,9 @@ impl Directive {
             'c' => return Some(self.pad(&replaced)),
             'q' => return Some(self.pad(&quote_with(&replaced, '\'', self.plus))),
             'U' => {
-                let shown = character.filter(|c| self.sharp && !c.is_control()).map(|c| format!(" '{c}'"));
+                let glyph = character.filter(|c| self.sharp && !c.is_control()).map(|c| format!(" '{c}'"));
                 let digits = self.precision.unwrap_or(0).max(4);
-                return Some(spaces.pad(&format!("U+{:0digits$X}{}", value as u64, shown.unwrap_or_default())));
+                return Some(spaces.pad(&format!("U+{:0digits$X}{}", value as u64, glyph.unwrap_or_default())));
             }
             _ => return None,
         };
@@ -225,8 +225,8 @@ impl Directive {
             return Some(spaces.pad(""));
         }
         let sign = self.sign(value < 0);
-        let least = self.precision.unwrap_or(self.zero_padding(sign));
-        let digits = format!("{digits:0>least$}");
+        let min_digits = self.precision.unwrap_or(self.zero_padding(sign));
+        let digits = format!("{digits:0>min_digits$}");
         let prefix = if self.sharp && !(prefix == "0" && digits.starts_with('0')) { prefix } else { "" };
         let octal = if self.verb == 'O' { "0o" } else { "" };
         Some(spaces.pad(&self.cased(format!("{sign}{octal}{prefix}{digits}"))))
@@ -242,8 +242,8 @@ impl Directive {
             _ => return Ok(None),
         };
         let sign = self.sign(value.is_sign_negative());
-        let least = self.zero_padding(sign);
-        Ok(Some(self.pad(&self.cased(format!("{sign}{digits:0>least$}")))))
+        let min_digits = self.zero_padding(sign);
+        Ok(Some(self.pad(&self.cased(format!("{sign}{digits:0>min_digits$}")))))
     }
 
     fn sign(self, negative: bool) -> &'static str {

@@ -2,15 +2,15 @@
 //!
 //! Field access and truthiness follow Go's `text/template`; formatting follows `fmt`'s `%v`.
 
-use super::types::{self, Field, Kind};
+use super::types::{self, Field, GoType};
 use crate::swarm::api::time::{EPOCH_UNIX_SECONDS, date, go_string, parse_rfc3339};
 use crate::swarm::api::{go, json};
 use serde_json::{Map, Value};
 
 /// The type of a missing map entry, which prints as `<no value>`.
-pub(super) const NOTHING: Kind = "nothing";
+pub(super) const NO_VALUE: GoType = "nothing";
 /// Untyped JSON (`interface {}`), in which a missing key is an error.
-pub const RAW: Kind = "";
+pub const RAW: GoType = "";
 
 /// A value and its type.
 #[derive(Clone, Debug)]
@@ -18,7 +18,7 @@ pub struct Typed {
     /// The value. `null` also represents Go's nil.
     pub value: Value,
     /// Its Go type.
-    pub kind: Kind,
+    pub kind: GoType,
 }
 
 /// The elements of a value that is not a scalar.
@@ -36,23 +36,23 @@ impl From<Value> for Typed {
 
 impl Typed {
     /// Tags a value with a Go type.
-    pub fn new(value: Value, kind: Kind) -> Typed {
+    pub fn new(value: Value, kind: GoType) -> Typed {
         Typed { value, kind }
     }
 
     /// The type with any pointer indirection removed.
-    fn target(&self) -> Kind {
-        let is_pointer = self.kind.starts_with('*') && types::structure(self.kind).is_none();
+    fn pointee_type(&self) -> GoType {
+        let is_pointer = self.kind.starts_with('*') && types::struct_def(self.kind).is_none();
         if is_pointer { self.kind.trim_start_matches('*') } else { self.kind }
     }
 
     /// Whether the value is true in a Go template condition.
     pub fn truth(&self) -> bool {
         match &self.value {
-            Value::Null => types::structure(self.kind).is_some(),
-            _ if self.kind == NOTHING => false,
+            Value::Null => types::struct_def(self.kind).is_some(),
+            _ if self.kind == NO_VALUE => false,
             // Non-nil pointers and all structs are true.
-            _ if self.kind.starts_with('*') || types::structure(self.kind).is_some() => true,
+            _ if self.kind.starts_with('*') || types::struct_def(self.kind).is_some() => true,
             Value::Bool(value) => *value,
             Value::Number(number) => number.as_f64() != Some(0.0),
             Value::String(text) => !text.is_empty(),
@@ -63,11 +63,11 @@ impl Typed {
 
     /// Formats the value like Go's `%v`.
     pub fn display(&self) -> String {
-        if self.kind == NOTHING {
+        if self.kind == NO_VALUE {
             return "<no value>".into();
         }
         let mut out = String::new();
-        print(&mut out, &self.value, if self.value.is_null() { self.kind } else { self.target() });
+        print(&mut out, &self.value, if self.value.is_null() { self.kind } else { self.pointee_type() });
         out
     }
 
@@ -79,9 +79,9 @@ impl Typed {
     }
 
     /// The name that `%T` prints.
-    pub(super) fn type_name(&self) -> Kind {
+    pub(super) fn type_name(&self) -> GoType {
         match &self.value {
-            _ if !matches!(self.kind, RAW | NOTHING) => self.kind,
+            _ if !matches!(self.kind, RAW | NO_VALUE) => self.kind,
             Value::Null => "<nil>",
             Value::Bool(_) => "bool",
             Value::Number(number) if number.is_f64() => "float64",
@@ -94,23 +94,23 @@ impl Typed {
 
     /// Whether the Go type has a `String` method.
     pub(super) fn is_stringer(&self) -> bool {
-        matches!(self.target(), "time.Time" | "time.Duration" | "os.FileMode" | "netip.Addr" | "netip.Prefix")
+        matches!(self.pointee_type(), "time.Time" | "time.Duration" | "os.FileMode" | "netip.Addr" | "netip.Prefix")
     }
 
     /// The elements of a slice, map or struct; `None` for a scalar or a nil pointer.
     pub(super) fn composite(&self) -> Option<Composite> {
-        let kind = if self.value.is_null() { self.kind } else { self.target() };
+        let kind = if self.value.is_null() { self.kind } else { self.pointee_type() };
         Some(if let Some(bytes) = self.bytes() {
             Composite::Slice(bytes.into_iter().map(|byte| Typed::new(byte.into(), "uint8")).collect())
-        } else if let Some(structure) = types::structure(kind) {
+        } else if let Some(structure) = types::struct_def(kind) {
             if structure.open {
                 return Typed::from(self.value.clone()).composite();
             }
-            let field = |field: &Field| (field.name, Typed::new(content(field, &self.value), field.kind));
+            let field = |field: &Field| (field.name, Typed::new(field_value(field, &self.value), field.kind));
             Composite::Struct(structure.fields.iter().map(field).collect())
         } else if self.value.is_array() || types::element(kind).is_some() {
             Composite::Slice(self.items().ok()?.into_iter().map(|(_, item)| item).collect())
-        } else if self.value.is_object() || types::values(kind).is_some() {
+        } else if self.value.is_object() || types::map_value(kind).is_some() {
             Composite::Map(self.items().ok()?)
         } else {
             return None;
@@ -119,7 +119,7 @@ impl Typed {
 
     /// Whether this is a row of a list.
     pub fn is_row(&self) -> bool {
-        self.kind.starts_with('*') && self.value.is_object() && types::structure(self.target()).is_none()
+        self.kind.starts_with('*') && self.value.is_object() && types::struct_def(self.pointee_type()).is_none()
     }
 
     /// Serialises like Go's `encoding/json`. `escape` enables HTML escaping.
@@ -129,13 +129,13 @@ impl Typed {
 
     /// Looks up a struct field or map key, with Go's error messages.
     pub fn field(&self, name: &str) -> Result<Typed, String> {
-        let kind = self.target();
+        let kind = self.pointee_type();
         if let ("time.Time", Value::String(text)) = (kind, &self.value)
-            && let Some(found) = of_time(text, name)
+            && let Some(found) = time_method(text, name)
         {
             return Ok(found);
         }
-        if let Some(structure) = types::structure(kind) {
+        if let Some(structure) = types::struct_def(kind) {
             if self.value.is_null() && self.kind.starts_with('*') {
                 return Err(format!("nil pointer evaluating {}.{name}", self.kind));
             }
@@ -147,10 +147,10 @@ impl Typed {
                 _ => Err(format!("can't evaluate field {name} in type {}", self.kind)),
             };
         }
-        if let Some(inner) = types::values(kind) {
+        if let Some(inner) = types::map_value(kind) {
             return Ok(match self.value.get(name) {
                 Some(value) => Typed::new(value.clone(), inner),
-                None => Typed::new(Value::Null, NOTHING),
+                None => Typed::new(Value::Null, NO_VALUE),
             });
         }
         match (&self.value, kind) {
@@ -200,13 +200,13 @@ impl Typed {
             ("1", "%-m"),
         ];
         let Value::String(text) = self.value.clone() else { return None };
-        let nanos = parse_rfc3339(&text).filter(|_| self.target() == "time.Time")?;
+        let nanos = parse_rfc3339(&text).filter(|_| self.pointee_type() == "time.Time")?;
         let (mut out, mut rest) = (String::new(), layout);
         while let Some(letter) = rest.chars().next() {
             match PARTS.iter().find(|(part, _)| rest.starts_with(part)) {
-                Some((part, form)) => {
-                    let shown = date(nanos, &form.replace('-', ""));
-                    out += if form.contains('-') { shown.trim_start_matches('0') } else { &shown };
+                Some((part, pattern)) => {
+                    let rendered = date(nanos, &pattern.replace('-', ""));
+                    out += if pattern.contains('-') { rendered.trim_start_matches('0') } else { &rendered };
                     rest = &rest[part.len()..];
                 }
                 None => {
@@ -221,21 +221,21 @@ impl Typed {
     /// The bytes of a `[]byte`, which is Base64 in JSON.
     pub fn bytes(&self) -> Option<Vec<u8>> {
         match &self.value {
-            Value::String(text) if self.target() == "[]uint8" => Some(base64(text)),
-            Value::Null if self.target() == "[]uint8" => Some(Vec::new()),
+            Value::String(text) if self.pointee_type() == "[]uint8" => Some(base64(text)),
+            Value::Null if self.pointee_type() == "[]uint8" => Some(Vec::new()),
             _ => None,
         }
     }
 
     /// The keys and values that `range` iterates over, in order.
     pub fn items(&self) -> Result<Vec<(Typed, Typed)>, String> {
-        let kind = self.target();
-        let inner = types::element(kind).or_else(|| types::values(kind)).unwrap_or(RAW);
+        let kind = self.pointee_type();
+        let inner = types::element(kind).or_else(|| types::map_value(kind)).unwrap_or(RAW);
         Ok(match &self.value {
             Value::Array(items) => {
                 items.iter().enumerate().map(|(i, v)| (Value::from(i).into(), Typed::new(v.clone(), inner))).collect()
             }
-            Value::Object(fields) if types::structure(kind).is_none() => sorted(fields)
+            Value::Object(fields) if types::struct_def(kind).is_none() => sorted(fields)
                 .into_iter()
                 .map(|(key, value)| (Value::from(key.as_str()).into(), Typed::new(value.clone(), inner)))
                 .collect(),
@@ -246,8 +246,8 @@ impl Typed {
 
     /// Go's `index` with one key.
     pub fn at(&self, key: &Typed) -> Result<Typed, String> {
-        let kind = self.target();
-        if let Some(inner) = types::values(kind) {
+        let kind = self.pointee_type();
+        if let Some(inner) = types::map_value(kind) {
             let found = self.value.get(key.display().as_str()).cloned();
             return Ok(Typed::new(found.unwrap_or_else(|| zero(inner)), inner));
         }
@@ -258,7 +258,7 @@ impl Typed {
                 let found = found.ok_or_else(|| format!("reflect: slice index out of range: {}", key.display()))?;
                 Ok(Typed::new(found.clone(), types::element(kind).unwrap_or(RAW)))
             }
-            Value::Object(fields) if types::structure(kind).is_none() => {
+            Value::Object(fields) if types::struct_def(kind).is_none() => {
                 Ok(fields.get(&key.display()).cloned().unwrap_or_default().into())
             }
             Value::Null if types::element(kind).is_some() => {
@@ -271,10 +271,10 @@ impl Typed {
 }
 
 /// Evaluates a `time.Time` method that takes no arguments.
-fn of_time(text: &str, name: &str) -> Option<Typed> {
+fn time_method(text: &str, name: &str) -> Option<Typed> {
     let nanos = parse_rfc3339(text)?;
     let unix = EPOCH_UNIX_SECONDS + nanos.div_euclid(1_000_000_000);
-    let number = |form: &str| date(nanos, form).trim().parse::<i64>().ok().map(Value::from);
+    let number = |pattern: &str| date(nanos, pattern).trim().parse::<i64>().ok().map(Value::from);
     let value = match name {
         "Year" => number("%Y")?,
         "Month" => date(nanos, "%B").into(),
@@ -299,14 +299,14 @@ fn of_time(text: &str, name: &str) -> Option<Typed> {
 /// Looks up a field in the struct itself, then in its embedded structs.
 fn member(fields: &'static [Field], value: &Value, name: &str) -> Option<Typed> {
     if let Some(field) = fields.iter().find(|field| field.name == name) {
-        return Some(Typed::new(content(field, value), field.kind));
+        return Some(Typed::new(field_value(field, value), field.kind));
     }
     let embedded = fields.iter().filter(|field| field.embedded);
-    embedded.filter_map(|field| types::structure(field.kind)).find_map(|inner| member(&inner.fields, value, name))
+    embedded.filter_map(|field| types::struct_def(field.kind)).find_map(|inner| member(&inner.fields, value, name))
 }
 
 /// A field's value in the struct's JSON, or its zero value if omitted.
-fn content(field: &Field, value: &Value) -> Value {
+fn field_value(field: &Field, value: &Value) -> Value {
     if field.embedded {
         return value.clone();
     }
@@ -314,14 +314,14 @@ fn content(field: &Field, value: &Value) -> Value {
 }
 
 /// Go's zero value.
-fn zero(kind: Kind) -> Value {
+fn zero(kind: GoType) -> Value {
     match kind {
         "string" | "netip.Addr" | "netip.Prefix" => "".into(),
         "bool" => false.into(),
         "time.Time" => "0001-01-01T00:00:00Z".into(),
         "time.Duration" | "os.FileMode" | "float32" => 0.into(),
         number if number.starts_with("int") || number.starts_with("uint") => 0.into(),
-        other if types::structure(other).is_some() => Value::Object(Map::new()),
+        other if types::struct_def(other).is_some() => Value::Object(Map::new()),
         _ => Value::Null,
     }
 }
@@ -332,8 +332,8 @@ fn sorted(fields: &Map<String, Value>) -> Vec<(&String, &Value)> {
     fields
 }
 
-fn print(out: &mut String, value: &Value, kind: Kind) {
-    if let Some(target) = kind.strip_prefix('*').filter(|_| types::structure(kind).is_none()) {
+fn print(out: &mut String, value: &Value, kind: GoType) {
+    if let Some(target) = kind.strip_prefix('*').filter(|_| types::struct_def(kind).is_none()) {
         match value {
             Value::Null => out.push_str("<nil>"),
             _ if matches!(target, "time.Time" | "time.Duration") => print(out, value, target),
@@ -341,11 +341,11 @@ fn print(out: &mut String, value: &Value, kind: Kind) {
         }
         return;
     }
-    if let Some(structure) = types::structure(kind).filter(|structure| !structure.open) {
+    if let Some(structure) = types::struct_def(kind).filter(|structure| !structure.open) {
         out.push('{');
         for (index, field) in structure.fields.iter().enumerate() {
             out.push_str(if index > 0 { " " } else { "" });
-            print(out, &content(field, value), field.kind);
+            print(out, &field_value(field, value), field.kind);
         }
         out.push('}');
         return;
@@ -370,7 +370,7 @@ fn print(out: &mut String, value: &Value, kind: Kind) {
             list(out, "[", items.iter(), |out, item| print(out, item, inner));
         }
         (_, Value::Object(fields)) => {
-            let inner = types::values(kind).unwrap_or(RAW);
+            let inner = types::map_value(kind).unwrap_or(RAW);
             list(out, "map[", sorted(fields).into_iter(), |out, (key, value)| {
                 out.push_str(key);
                 out.push(':');
@@ -378,7 +378,7 @@ fn print(out: &mut String, value: &Value, kind: Kind) {
             });
         }
         (kind, Value::Null) if types::element(kind).is_some() => out.push_str("[]"),
-        (kind, Value::Null) if types::values(kind).is_some() => out.push_str("map[]"),
+        (kind, Value::Null) if types::map_value(kind).is_some() => out.push_str("map[]"),
         (_, Value::Null) => out.push_str("<nil>"),
         (_, Value::Bool(value)) => out.push_str(if *value { "true" } else { "false" }),
         (_, Value::Number(number)) if number.is_f64() => {
@@ -410,8 +410,9 @@ fn address(value: &Value) -> String {
 /// Formats permissions, such as `-r--r--r--`.
 fn file_mode(mode: u64) -> String {
     let letters = "rwxrwxrwx".chars().enumerate();
-    let rights: String = letters.map(|(bit, letter)| if mode >> (8 - bit) & 1 == 1 { letter } else { '-' }).collect();
-    format!("-{rights}")
+    let permissions: String =
+        letters.map(|(bit, letter)| if mode >> (8 - bit) & 1 == 1 { letter } else { '-' }).collect();
+    format!("-{permissions}")
 }
 
 fn base64(text: &str) -> Vec<u8> {

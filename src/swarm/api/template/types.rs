@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// A Go type name, such as `[]string` or `*swarm.UpdateStatus`. Empty means `interface {}`.
-pub type Kind = &'static str;
+pub type GoType = &'static str;
 
 /// One field of a struct.
 #[derive(Clone, Copy, Debug)]
@@ -18,7 +18,7 @@ pub struct Field {
     /// The key in JSON.
     pub key: &'static str,
     /// Its type.
-    pub kind: Kind,
+    pub kind: GoType,
     /// Whether this is an embedded struct, whose fields are promoted and flattened in JSON.
     pub embedded: bool,
 }
@@ -166,38 +166,38 @@ events.Actor: ID string, Attributes map[string]string
 ";
 
 static STRUCTS: LazyLock<BTreeMap<&'static str, Struct>> = LazyLock::new(|| {
-    TYPES.lines().filter_map(|line| line.split_once(':')).map(|(name, fields)| (name, read(fields))).collect()
+    TYPES.lines().filter_map(|line| line.split_once(':')).map(|(name, fields)| (name, parse_struct(fields))).collect()
 });
 
-fn read(fields: &'static str) -> Struct {
-    let mut found = Struct::default();
+fn parse_struct(fields: &'static str) -> Struct {
+    let mut definition = Struct::default();
     for field in fields.split(',').map(str::trim).filter(|field| !field.is_empty()) {
         if field == ".." {
-            found.open = true;
+            definition.open = true;
         } else if let Some(kind) = field.strip_prefix('+') {
             let name = kind.rsplit('.').next().unwrap_or(kind);
-            found.fields.push(Field { name, key: "", kind, embedded: true });
+            definition.fields.push(Field { name, key: "", kind, embedded: true });
         } else if let Some((names, kind)) = field.split_once(' ') {
             let (name, key) = names.split_once('=').unwrap_or((names, names));
-            found.fields.push(Field { name, key, kind, embedded: false });
+            definition.fields.push(Field { name, key, kind, embedded: false });
         }
     }
-    found
+    definition
 }
 
 /// The definition of a struct type, or `None` for other types.
-pub fn structure(kind: Kind) -> Option<&'static Struct> {
+pub fn struct_def(kind: GoType) -> Option<&'static Struct> {
     // Every cell of a table has one of these two types.
     if matches!(kind, "" | "string") { None } else { STRUCTS.get(kind) }
 }
 
 /// The element type of a slice.
-pub fn element(kind: Kind) -> Option<Kind> {
+pub fn element(kind: GoType) -> Option<GoType> {
     kind.strip_prefix("[]")
 }
 
 /// The value type of a map.
-pub fn values(kind: Kind) -> Option<Kind> {
+pub fn map_value(kind: GoType) -> Option<GoType> {
     kind.strip_prefix("map[").and_then(|rest| rest.split_once(']')).map(|(_, kind)| match kind {
         "interface" => "",
         kind => kind,
@@ -209,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_type_that_is_named_is_known() {
+    fn every_referenced_type_is_defined() {
         // Types of unmodelled fields, which are always nil.
         const NEVER: [&str; 7] = [
             "storage.DriverData",
@@ -221,10 +221,10 @@ mod tests {
             "os.FileMode",
         ];
         const PLAIN: [&str; 4] = ["time.Time", "time.Duration", "netip.Addr", "netip.Prefix"];
-        for (name, structure) in STRUCTS.iter() {
-            for field in &structure.fields {
+        for (name, struct_def) in STRUCTS.iter() {
+            for field in &struct_def.fields {
                 let mut kind = field.kind;
-                while let Some(inner) = kind.strip_prefix('*').or_else(|| element(kind)).or_else(|| values(kind)) {
+                while let Some(inner) = kind.strip_prefix('*').or_else(|| element(kind)).or_else(|| map_value(kind)) {
                     kind = inner;
                 }
                 let known = !kind.contains('.') || PLAIN.contains(&kind) || NEVER.contains(&kind);

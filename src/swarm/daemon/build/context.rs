@@ -1,11 +1,11 @@
 //! Selects files from a build context: `.dockerignore` and the sources of `COPY`.
 
-use crate::swarm::daemon::tree::{Entry, Tree, inside, whole};
+use crate::swarm::daemon::tree::{Entry, Tree, dir_prefix, normalize_path};
 use regex::Regex;
 
 /// Compiles a path pattern. The first group captures the match, and the second any path below it.
 fn pattern(glob: &str) -> Result<Regex, String> {
-    let mut body = regex::escape(whole(glob).trim_end_matches('/'));
+    let mut body = regex::escape(normalize_path(glob).trim_end_matches('/'));
     let wildcards = [(r"/\*\*/", "/(?:.*/)?"), (r"\*\*", ".*"), (r"\*", "[^/]*"), (r"\?", "[^/]")];
     for (from, to) in wildcards.into_iter().chain([(r"\[\^", "[^"), (r"\[", "["), (r"\]", "]"), (r"\-", "-")]) {
         body = body.replace(from, to);
@@ -15,7 +15,7 @@ fn pattern(glob: &str) -> Result<Regex, String> {
 
 /// The files of a host's folder that `.dockerignore` does not exclude, with the folder as their root.
 pub(crate) fn load(disk: &Tree, folder: &str) -> Result<Tree, String> {
-    let prefix = inside(folder);
+    let prefix = dir_prefix(folder);
     let ignore = disk.file(&format!("{prefix}.dockerignore")).map(|file| String::from_utf8_lossy(&file.content));
     let mut rules = Vec::new();
     for line in ignore.unwrap_or_default().trim_start_matches('\u{feff}').lines().map(str::trim) {
@@ -49,7 +49,7 @@ pub(super) fn select(
             (None, Entry::File(_)) if into_folder => path.rsplit('/').next().unwrap_or_default(),
             (None, _) => "",
         };
-        selected.push((whole(&format!("{target}/{rest}")), entry.clone()));
+        selected.push((normalize_path(&format!("{target}/{rest}")), entry.clone()));
     }
     Ok(selected)
 }

@@ -8,21 +8,21 @@ use crate::swarm::api::{
     Top,
 };
 use crate::swarm::client::RequestId;
-use crate::swarm::daemon::engine::mounting::anonymous_volumes;
-use crate::swarm::daemon::engine::{Container, ContainerState, Own, Owner};
-use crate::swarm::daemon::exec::programs::Found;
+use crate::swarm::daemon::engine::volume_mounts::anonymous_volumes;
+use crate::swarm::daemon::engine::{Container, ContainerState, Owner, Standalone};
+use crate::swarm::daemon::exec::programs::ProgramLookup;
 use crate::swarm::daemon::program::Program;
 use crate::swarm::daemon::{AttachCall, Daemon, Output, exec, limits, mounts, volumes};
 use crate::swarm::object::{ContainerId, Id};
 use std::sync::Arc;
 
 /// The adjectives of generated names.
-const LEFT: [&str; 20] = [
+const ADJECTIVES: [&str; 20] = [
     "amazing", "bold", "brave", "busy", "clever", "cool", "eager", "elegant", "epic", "fervent", "gallant", "happy",
     "keen", "loving", "modest", "nifty", "quirky", "serene", "sharp", "zen",
 ];
 /// The surnames of generated names.
-const RIGHT: [&str; 20] = [
+const SURNAMES: [&str; 20] = [
     "bohr", "curie", "darwin", "dijkstra", "einstein", "euler", "fermat", "franklin", "galileo", "gauss", "hopper",
     "johnson", "kepler", "lamport", "lovelace", "meitner", "newton", "noether", "shannon", "turing",
 ];
@@ -40,19 +40,19 @@ pub(super) fn check_name(name: &str) -> Result<(), ApiError> {
 
 impl Daemon<'_> {
     /// Validates the requested name, or generates an unused one.
-    fn container_name(&self, wanted: &str, id: ContainerId) -> Result<Arc<str>, ApiError> {
+    fn container_name(&self, requested: &str, id: ContainerId) -> Result<Arc<str>, ApiError> {
         let holder = |name: &str| {
-            let made = self.engine.containers.values().find(|container| &*container.name == name);
-            made.map(|container| container.id).or_else(|| self.engine.is_name_promised(name))
+            let existing = self.engine.containers.values().find(|container| &*container.name == name);
+            existing.map(|container| container.id).or_else(|| self.engine.is_name_promised(name))
         };
-        let name = wanted.trim_start_matches('/');
+        let name = requested.trim_start_matches('/');
         if name.is_empty() {
             let key = self.cx.seed.key("container.name", &id.0);
             let pick = |from: &[&'static str], number: u64| {
                 from[usize::try_from(key.below(number, from.len() as u64)).unwrap_or(0)]
             };
             for draw in 0..50 {
-                let name = format!("{}_{}", pick(&LEFT, 2 * draw), pick(&RIGHT, 2 * draw + 1));
+                let name = format!("{}_{}", pick(&ADJECTIVES, 2 * draw), pick(&SURNAMES, 2 * draw + 1));
                 if holder(&name).is_none() {
                     return Ok(name.as_str().into());
                 }
@@ -75,38 +75,38 @@ impl Daemon<'_> {
     /// Creates a container. The answer follows when it exists.
     pub fn container_create(
         &mut self,
-        order: &ContainerCreate,
+        request: &ContainerCreate,
         RequestId { client, number }: RequestId,
     ) -> Result<(), ApiError> {
-        for endpoint in &order.endpoints {
+        for endpoint in &request.endpoints {
             let network = match endpoint.network.as_str() {
                 "" | "default" => "bridge".to_owned(),
                 name => self.engine.bridges.name_of(name),
             };
-            if let Some(why) = self.engine.bridges.refuses_address(&network, &endpoint.address) {
-                let text = format!("invalid config for network {network}: {INVALID_ENDPOINT}{why}");
+            if let Some(reason) = self.engine.bridges.refuses_address(&network, &endpoint.address) {
+                let text = format!("invalid config for network {network}: {INVALID_ENDPOINT}{reason}");
                 return Err(ApiError::new(400, text));
             }
         }
-        let image = order.spec.image.as_str();
-        let reference = self.image_named(image).ok_or_else(|| {
+        let image = request.spec.image.as_str();
+        let reference = self.resolve_image_name(image).ok_or_else(|| {
             ApiError::new(404, format!("No such image: {}", crate::swarm::daemon::images::with_tag(image)))
         })?;
-        let refused = limits::of_container(&order.spec, &self.engine.paths)
-            .or_else(|| limits::beyond(&order.limits, self.description))
-            .or_else(|| limits::of_host(&order.host, order.limits.memory_bytes));
-        if let Some(text) = refused {
+        let error = limits::container_error(&request.spec, &self.engine.paths)
+            .or_else(|| limits::limits_error(&request.limits, self.description))
+            .or_else(|| limits::host_options_error(&request.host, request.limits.memory_bytes));
+        if let Some(text) = error {
             return Err(ApiError::new(400, text));
         }
-        if let Some(text) = order
+        if let Some(text) = request
             .mounts
             .iter()
             .filter(|mount| mount.kind == "volume" && !mount.source.is_empty())
-            .find_map(|mount| volumes::bad_name(&mount.source))
+            .find_map(|mount| volumes::name_error(&mount.source))
         {
             return Err(ApiError::new(400, text));
         }
-        for mount in order.mounts.iter().filter(|mount| mount.kind == "bind") {
+        for mount in request.mounts.iter().filter(|mount| mount.kind == "bind") {
             if self.engine.paths.has(&mount.source) {
                 continue;
             }
@@ -116,7 +116,7 @@ impl Daemon<'_> {
             let now = self.wall();
             self.engine.paths.put_folder(&mount.source, now);
         }
-        if let Some(other) = order.network.strip_prefix("container:") {
+        if let Some(other) = request.network.strip_prefix("container:") {
             if self.find_container(other).is_err() {
                 let text = format!("joining network namespace of container: No such container: {other}");
                 return Err(ApiError::new(404, text));
@@ -126,29 +126,32 @@ impl Daemon<'_> {
                 "swarmlab: the network of another container is not modelled yet as a network mode (--network container:NAME)",
             ));
         }
-        let id = self.cx.ids.own_container(self.name, &order.name);
-        let name = self.container_name(&order.name, id)?;
+        let id = self.cx.ids.own_container(self.name, &request.name);
+        let name = self.container_name(&request.name, id)?;
         let (behaviour, contents) = self.engine.resolve_image(&reference, self.cx.catalogue);
-        let program = Program::server(&behaviour, &contents, &order.spec);
-        let words: Vec<String> = order.spec.command.iter().chain(&order.spec.args).cloned().collect();
+        let program = Program::server(&behaviour, &contents, &request.spec);
+        let words: Vec<String> = request.spec.command.iter().chain(&request.spec.args).cloned().collect();
         if let Some(text) = exec::not_modelled(&words)
-            && Found::in_image(&behaviour, &contents, &words[0]) != Found::Missing
+            && ProgramLookup::in_image(&behaviour, &contents, &words[0]) != ProgramLookup::Missing
             && !(contents.built
                 || contents.is_server(&words[0])
                 || behaviour.command.split(' ').next() == Some(&words[0]))
         {
             return Err(ApiError::new(501, text));
         }
-        let mode = match order.network.as_str() {
+        let mode = match request.network.as_str() {
             "" | "default" => "bridge",
             mode => mode,
         };
         let mut endpoints = vec![EndpointRequest { network: mode.to_owned(), ..EndpointRequest::default() }];
-        for wanted in &order.endpoints {
-            let network = self.engine.bridges.name_of(&wanted.network);
-            match endpoints.iter_mut().find(|known| known.network == wanted.network || known.network == network) {
-                Some(known) => *known = wanted.clone(),
-                None => endpoints.push(wanted.clone()),
+        for requested in &request.endpoints {
+            let network = self.engine.bridges.name_of(&requested.network);
+            match endpoints
+                .iter_mut()
+                .find(|existing| existing.network == requested.network || existing.network == network)
+            {
+                Some(existing) => *existing = requested.clone(),
+                None => endpoints.push(requested.clone()),
             }
         }
         for endpoint in &mut endpoints {
@@ -157,33 +160,33 @@ impl Daemon<'_> {
                 return Err(ApiError::new(400, "network-scoped aliases are only supported for user-defined networks"));
             }
         }
-        let targets: Vec<&str> = order.mounts.iter().map(|mount| mount.target.as_str()).collect();
-        let brought = anonymous_volumes(&contents, &targets).map(|target| MountRequest {
+        let targets: Vec<&str> = request.mounts.iter().map(|mount| mount.target.as_str()).collect();
+        let image_volumes = anonymous_volumes(&contents, &targets).map(|target| MountRequest {
             kind: "volume".into(),
             target,
             ..MountRequest::default()
         });
-        let wanted = order.mounts.iter().cloned().chain(brought);
-        let mounts: Vec<MountRequest> = wanted
+        let requested = request.mounts.iter().cloned().chain(image_volumes);
+        let mounts: Vec<MountRequest> = requested
             .enumerate()
-            .map(|(place, mut mount)| {
+            .map(|(index, mut mount)| {
                 if mount.kind == "volume" && mount.source.is_empty() {
-                    mount.source = volumes::unnamed(self.cx.seed, id, place);
+                    mount.source = volumes::anonymous_name(self.cx.seed, id, index);
                 }
                 mount
             })
             .collect();
-        let mut order = order.clone();
-        if order.publish_all {
-            let taken: Vec<u16> = order.ports.iter().map(|port| port.target).collect();
-            let exposed = behaviour.listen.iter().map(|port| (*port, "tcp".to_owned())).chain(order.expose.clone());
-            order.ports.extend(
+        let mut request = request.clone();
+        if request.publish_all {
+            let taken: Vec<u16> = request.ports.iter().map(|port| port.target).collect();
+            let exposed = behaviour.listen.iter().map(|port| (*port, "tcp".to_owned())).chain(request.expose.clone());
+            request.ports.extend(
                 exposed.filter(|(port, _)| !taken.contains(port)).map(|(target, protocol)| {
                     crate::swarm::api::PortRequest { target, protocol, ..Default::default() }
                 }),
             );
         }
-        let own = Own {
+        let standalone = Standalone {
             ports: Vec::new(),
             wires: Vec::new(),
             endpoints,
@@ -191,13 +194,13 @@ impl Daemon<'_> {
             backoff: Duration::ZERO,
             stopped: false,
             again: None,
-            order: Arc::new(order),
+            order: Arc::new(request),
         };
-        let owner = Owner::User(Box::new(own));
+        let owner = Owner::User(Box::new(standalone));
         let mut container = Container::new(id, name, image, behaviour, program, owner, Id::default());
         container.contents = contents;
         container.mounts = mounts.into();
-        self.engine_do(|engine, around, out| engine.make_for(client, number, container, around, out));
+        self.engine_do(|engine, cx, out| engine.make_for(client, number, container, cx, out));
         Ok(())
     }
 
@@ -226,7 +229,7 @@ impl Daemon<'_> {
             return Ok(());
         }
         let RequestId { client, number } = request_id;
-        self.engine_do(|engine, around, out| engine.attach_for(id, client, number, seen, start, around, out));
+        self.engine_do(|engine, cx, out| engine.attach_for(id, client, number, seen, start, cx, out));
         Ok(())
     }
 
@@ -247,7 +250,7 @@ impl Daemon<'_> {
             return Err(ApiError::new(409, format!("container {} is not running", id.text())));
         }
         let request = request.clone();
-        self.engine_do(|engine, around, out| engine.exec_for(id, request, request_id.into(), around, out));
+        self.engine_do(|engine, cx, out| engine.exec_for(id, request, request_id.into(), cx, out));
         Ok(())
     }
 
@@ -269,14 +272,14 @@ impl Daemon<'_> {
 
     pub fn container_prune(&mut self, filters: &Filters) -> Answer {
         filters.check(&["label", "label!", "until"])?;
-        let ended = self.engine.containers.values().filter(|container| {
+        let stopped = self.engine.containers.values().filter(|container| {
             matches!(container.state, ContainerState::Created | ContainerState::Exited { .. })
                 && !container.is_restarting()
                 && filters.selects_for_pruning(container.labels())
         });
-        let gone: Vec<ContainerId> = ended.map(|container| container.id).collect();
-        self.outputs.extend(gone.iter().copied().map(Output::Remove));
-        Ok(Response::Pruned(Pruned { names: gone.into_iter().map(ContainerId::text).collect(), reclaimed: 0 }))
+        let removed: Vec<ContainerId> = stopped.map(|container| container.id).collect();
+        self.outputs.extend(removed.iter().copied().map(Output::Remove));
+        Ok(Response::Pruned(Pruned { names: removed.into_iter().map(ContainerId::text).collect(), reclaimed: 0 }))
     }
 
     /// `docker network connect`
@@ -288,45 +291,45 @@ impl Daemon<'_> {
     ) -> Result<(), ApiError> {
         let network = self.engine.bridges.name_of(&endpoint.network);
         let container = self.find_container(name)?;
-        let (id, runs) = (container.id, container.runs());
-        let Some(own) = container.own() else {
+        let (id, running) = (container.id, container.runs());
+        let Some(standalone) = container.own() else {
             return Err(ApiError::new(501, "swarmlab: connecting a task's container by hand is not modelled yet"));
         };
-        let on_it = own.endpoints.iter().any(|known| known.network == network);
-        if runs && on_it && self.engine.provision.guest_on(id, &network).is_some() {
+        let connected = standalone.endpoints.iter().any(|existing| existing.network == network);
+        if running && connected && self.engine.provision.guest_on(id, &network).is_some() {
             let text = format!("{} is already attached to network {network}", container.name);
             return Err(ApiError::new(409, text));
         }
-        if let Some(why) = self.engine.bridges.refuses_address(&network, &endpoint.address) {
-            return Err(ApiError::new(400, format!("{INVALID_ENDPOINT}{why}")));
+        if let Some(reason) = self.engine.bridges.refuses_address(&network, &endpoint.address) {
+            return Err(ApiError::new(400, format!("{INVALID_ENDPOINT}{reason}")));
         }
-        let modes = || own.endpoints.iter().map(|known| known.network.as_str());
-        let refused = match network.as_str() {
+        let modes = || standalone.endpoints.iter().map(|existing| existing.network.as_str());
+        let error = match network.as_str() {
             "host" if modes().all(|mode| mode != "host") => {
                 "cannot connect container to host network - container must be created in host network mode"
             }
-            _ if on_it => "",
+            _ if connected => "",
             _ if modes().any(|mode| mode == "host") => {
                 "container sharing network namespace with another container or host cannot be connected to any other network"
             }
-            name if modes().chain([name]).any(|mode| mode == "none") && !own.endpoints.is_empty() => {
+            name if modes().chain([name]).any(|mode| mode == "none") && !standalone.endpoints.is_empty() => {
                 "container cannot be connected to multiple networks with one of the networks in private (none) mode"
             }
             _ => "",
         };
-        if !refused.is_empty() {
-            return Err(ApiError::new(400, refused));
+        if !error.is_empty() {
+            return Err(ApiError::new(400, error));
         }
-        if on_it && !runs {
+        if connected && !running {
             // The endpoint is already configured.
             self.reply(request_id, Ok(Response::Done));
             return Ok(());
         }
         let endpoint = EndpointRequest { network, ..endpoint.clone() };
-        let there = self.engine.bridges.knows(&endpoint.network)
+        let available = self.engine.bridges.knows(&endpoint.network)
             || self.engine.provision.guest_on(id, &endpoint.network).is_some();
         // A stopped container gets its addresses when it starts.
-        if runs && !there {
+        if running && !available {
             let request = Request::NetworkConnect { container: name.into(), endpoint: endpoint.clone() };
             let call =
                 AttachCall { container: id, endpoints: vec![endpoint], request: Arc::new(request), starts: false };
@@ -334,29 +337,31 @@ impl Daemon<'_> {
             return Ok(());
         }
         let mut result = Ok(());
-        self.engine_do(|engine, around, out| result = engine.connect(id, &endpoint, around, out));
+        self.engine_do(|engine, cx, out| result = engine.connect(id, &endpoint, cx, out));
         result.map(|()| self.reply(request_id, Ok(Response::Done)))
     }
 
     /// `docker network disconnect`
     pub fn network_disconnect(&mut self, network: &str, name: &str) -> Answer {
         let local = self.engine.bridges.name_of(network);
-        let of_swarm = self.engine.provision.instances().find(|instance| instance.network.is_called(&local));
-        let of_swarm = of_swarm.map(|instance| instance.network.key);
-        if !self.engine.bridges.knows(&local) && of_swarm.is_none() {
+        let swarm_network = self.engine.provision.instances().find(|instance| instance.network.is_called(&local));
+        let swarm_network = swarm_network.map(|instance| instance.network.key);
+        if !self.engine.bridges.knows(&local) && swarm_network.is_none() {
             return Err(ApiError::new(404, format!("network {network} not found")).into());
         }
         let container = self.find_container(name)?;
         let id = container.id;
-        if local == "host" && container.runs() && self.engine.local_networks(container).iter().any(|own| own == "host")
+        if local == "host"
+            && container.runs()
+            && self.engine.local_networks(container).iter().any(|name_on_host| name_on_host == "host")
         {
             let text = "cannot disconnect container from host network - container was created in host network mode";
             return Err(ApiError::new(400, text).into());
         }
-        let mut was = false;
-        self.engine_do(|engine, around, out| was = engine.disconnect(id, &local, around, out));
-        if was {
-            self.outputs.extend(of_swarm.map(|network| Output::Detach(id, network)));
+        let mut was_connected = false;
+        self.engine_do(|engine, cx, out| was_connected = engine.disconnect(id, &local, cx, out));
+        if was_connected {
+            self.outputs.extend(swarm_network.map(|network| Output::Detach(id, network)));
             return Ok(Response::Done);
         }
         Err(ApiError::new(403, format!("container {} is not connected to network {local}", id.text())).into())

@@ -16,41 +16,41 @@ use crate::swarm::daemon::networks::{bridge_mac, endpoint_id, mac, sandbox_id};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-const USUAL_DRIVER: &str = "json-file";
+const DEFAULT_LOG_DRIVER: &str = "json-file";
 
 /// The `HostConfig` section.
 fn host_config(container: &Container) -> ContainerHostConfig {
-    let (spec, limits, own) = (container.spec(), container.limits(), container.own());
+    let (spec, limits, standalone) = (container.spec(), container.limits(), container.own());
     let logs = container.task().and_then(|task| task.log_driver.as_ref());
     let list = |items: &[String]| (!items.is_empty()).then(|| items.to_vec());
     let dns = container.dns();
     let extra_hosts: Vec<String> =
         container.extra_hosts().iter().map(|(name, address)| format!("{name}:{address}")).collect();
-    let asked = own.map(|own| &own.order.host.log);
-    let driver = logs.map(|driver| (&driver.name, &driver.options)).or(asked.map(|log| (&log.driver, &log.config)));
-    let network_mode = match own {
-        Some(own) => own.endpoints.first().map_or("bridge", |endpoint| &endpoint.network).to_owned(),
+    let requested = standalone.map(|standalone| &standalone.order.host.log);
+    let driver = logs.map(|driver| (&driver.name, &driver.options)).or(requested.map(|log| (&log.driver, &log.config)));
+    let network_mode = match standalone {
+        Some(standalone) => standalone.endpoints.first().map_or("bridge", |endpoint| &endpoint.network).to_owned(),
         None => container
             .task()
             .and_then(|task| task.networks.first())
-            .map_or_else(|| "default".to_owned(), |place| place.network.id.text()),
+            .map_or_else(|| "default".to_owned(), |attachment| attachment.network.id.text()),
     };
     let options = options(container);
     ContainerHostConfig {
         log_config: LogConfig {
             driver: match driver {
                 Some((name, _)) if !name.is_empty() => name.clone(),
-                _ => USUAL_DRIVER.into(),
+                _ => DEFAULT_LOG_DRIVER.into(),
             },
             config: driver.map(|(_, options)| options.clone()).unwrap_or_default(),
         },
         network_mode,
-        port_bindings: own.map(|own| bindings(&own.order.ports)).unwrap_or_default(),
+        port_bindings: standalone.map(|standalone| bindings(&standalone.order.ports)).unwrap_or_default(),
         restart_policy: HostRestartPolicy {
-            name: own.map_or_else(String::new, |own| own.order.restart.clone()),
-            maximum_retry_count: own.map_or(0, |own| own.order.restart_limit),
+            name: standalone.map_or_else(String::new, |standalone| standalone.order.restart.clone()),
+            maximum_retry_count: standalone.map_or(0, |standalone| standalone.order.restart_limit),
         },
-        auto_remove: own.is_some_and(|own| own.order.auto_remove),
+        auto_remove: standalone.is_some_and(|standalone| standalone.order.auto_remove),
         volume_driver: options.volume_driver,
         annotations: options.annotations,
         cap_add: list(&spec.capability_add),
@@ -64,9 +64,9 @@ fn host_config(container: &Container) -> ContainerHostConfig {
         ipc_mode: options.ipc,
         oom_score_adj: spec.oom_score_adj,
         pid_mode: options.pid,
-        privileged: own.is_some_and(|own| own.order.privileged),
-        publish_all_ports: own.is_some_and(|own| own.order.publish_all),
-        readonly_rootfs: spec.read_only || own.is_some_and(|own| own.order.read_only),
+        privileged: standalone.is_some_and(|standalone| standalone.order.privileged),
+        publish_all_ports: standalone.is_some_and(|standalone| standalone.order.publish_all),
+        readonly_rootfs: spec.read_only || standalone.is_some_and(|standalone| standalone.order.read_only),
         security_opt: list(&options.security),
         storage_opt: options.storage,
         uts_mode: options.uts,
@@ -97,8 +97,8 @@ fn host_config(container: &Container) -> ContainerHostConfig {
 
 /// The remaining host options. A task has only those that a service can set.
 fn options(container: &Container) -> HostOptions {
-    if let Some(own) = container.own() {
-        return own.order.host.clone();
+    if let Some(standalone) = container.own() {
+        return standalone.order.host.clone();
     }
     let resources = container.task().and_then(|task| task.spec.api.resources.as_ref());
     HostOptions {
@@ -117,14 +117,14 @@ fn bindings(ports: &[PortRequest]) -> BTreeMap<String, Vec<HostPort>> {
     let mut bindings: BTreeMap<String, Vec<HostPort>> = BTreeMap::new();
     for port in ports {
         let published = if port.published == 0 { String::new() } else { port.published.to_string() };
-        let place = HostPort { host_ip: port.address.clone(), host_port: published };
-        bindings.entry(format!("{}/{}", port.target, port.protocol)).or_default().push(place);
+        let binding = HostPort { host_ip: port.address.clone(), host_port: published };
+        bindings.entry(format!("{}/{}", port.target, port.protocol)).or_default().push(binding);
     }
     bindings
 }
 
 /// A container's effective configuration: its own values, with the image's as defaults.
-struct MadeFrom {
+struct EffectiveConfig {
     entrypoint: Vec<String>,
     command: Vec<String>,
     env: Vec<String>,
@@ -132,11 +132,11 @@ struct MadeFrom {
     stop_signal: String,
 }
 
-impl MadeFrom {
+impl EffectiveConfig {
     fn of(container: &Container) -> Self {
         let spec = container.spec();
         let image = &container.contents;
-        let (entrypoint, command) = image.made_from(&container.behaviour);
+        let (entrypoint, command) = image.entrypoint_and_cmd(&container.behaviour);
         // Overriding the entrypoint also clears the image's command.
         let (entrypoint, command) = match (spec.command.is_empty(), spec.args.is_empty()) {
             (true, true) => (entrypoint, command),
@@ -145,10 +145,10 @@ impl MadeFrom {
         };
         let mut env = container.env();
         let set = |name: &str| env.iter().any(|set| set.split('=').next() == Some(name));
-        let kept: Vec<String> =
-            image.env.iter().filter(|own| !set(own.split('=').next().unwrap_or_default())).cloned().collect();
-        env.extend(kept);
-        let or = |asked: &str, image: &str| if asked.is_empty() { image } else { asked }.to_owned();
+        let inherited: Vec<String> =
+            image.env.iter().filter(|variable| !set(variable.split('=').next().unwrap_or_default())).cloned().collect();
+        env.extend(inherited);
+        let or = |requested: &str, image: &str| if requested.is_empty() { image } else { requested }.to_owned();
         Self {
             entrypoint,
             command,
@@ -163,11 +163,11 @@ impl Daemon<'_> {
     pub fn container_inspect(&self, name: &str) -> Answer {
         let container = self.find_container(name)?;
         let spec = container.spec();
-        let own = container.own();
+        let standalone = container.own();
         let health = container.health_now(self.cx.now);
         let id = container.id.text();
         let words = &container.program.words;
-        let made = MadeFrom::of(container);
+        let config = EffectiveConfig::of(container);
         let folder = format!("/var/lib/docker/containers/{id}");
         Ok(Response::Container(Arc::new(ContainerInspect {
             created: rfc3339(container.created_stamp.nanos()),
@@ -180,7 +180,7 @@ impl Daemon<'_> {
             hosts_path: format!("{folder}/hosts"),
             log_path: format!("{folder}/{id}-json.log"),
             name: format!("/{}", container.name),
-            restart_count: own.map_or(0, |own| own.restarts),
+            restart_count: standalone.map_or(0, |standalone| standalone.restarts),
             driver: "overlayfs".into(),
             platform: "linux".into(),
             mount_label: String::new(),
@@ -197,21 +197,23 @@ impl Daemon<'_> {
                 hostname: container.hostname(),
                 domainname: String::new(),
                 user: spec.user.clone(),
-                attach_stdin: own.is_some_and(|own| own.order.attached && own.order.open_stdin),
-                attach_stdout: own.is_some_and(|own| own.order.attached),
-                attach_stderr: own.is_some_and(|own| own.order.attached),
+                attach_stdin: standalone
+                    .is_some_and(|standalone| standalone.order.attached && standalone.order.open_stdin),
+                attach_stdout: standalone.is_some_and(|standalone| standalone.order.attached),
+                attach_stderr: standalone.is_some_and(|standalone| standalone.order.attached),
                 exposed_ports: container.exposed().iter().map(|port| (format!("{port}/tcp"), Labels::new())).collect(),
-                tty: own.map_or(spec.tty, |own| own.order.tty),
-                open_stdin: own.is_some_and(|own| own.order.open_stdin),
-                stdin_once: own.is_some_and(|own| own.order.attached && own.order.open_stdin),
-                env: made.env,
-                cmd: Some(made.command).filter(|words| !words.is_empty()),
+                tty: standalone.map_or(spec.tty, |standalone| standalone.order.tty),
+                open_stdin: standalone.is_some_and(|standalone| standalone.order.open_stdin),
+                stdin_once: standalone
+                    .is_some_and(|standalone| standalone.order.attached && standalone.order.open_stdin),
+                env: config.env,
+                cmd: Some(config.command).filter(|words| !words.is_empty()),
                 image: container.image.to_string(),
-                working_dir: made.dir,
-                entrypoint: Some(made.entrypoint).filter(|words| !words.is_empty()),
+                working_dir: config.dir,
+                entrypoint: Some(config.entrypoint).filter(|words| !words.is_empty()),
                 healthcheck: spec.healthcheck.clone().or_else(|| container.behaviour.healthcheck.clone()),
                 labels: labels(container),
-                stop_signal: made.stop_signal,
+                stop_signal: config.stop_signal,
             },
             network_settings: self.network_settings(container),
             id,
@@ -220,33 +222,35 @@ impl Daemon<'_> {
 
     /// The `NetworkSettings` section.
     fn network_settings(&self, container: &Container) -> NetworkSettings {
-        let runs = container.runs();
-        let sandbox_id = if runs { sandbox_id(self.cx.seed, container.id) } else { String::new() };
+        let running = container.runs();
+        let sandbox_id = if running { sandbox_id(self.cx.seed, container.id) } else { String::new() };
         let mut ports: BTreeMap<String, Option<Vec<HostPort>>> = BTreeMap::new();
-        if runs {
+        if running {
             ports.extend(container.exposed().iter().map(|port| (format!("{port}/tcp"), None)));
             for bound in bound_ports(container) {
                 let addresses =
                     if bound.address.is_empty() { vec!["0.0.0.0", "::"] } else { vec![bound.address.as_str()] };
-                let on = |address: &str| HostPort { host_ip: address.into(), host_port: bound.published.to_string() };
+                let host_port =
+                    |address: &str| HostPort { host_ip: address.into(), host_port: bound.published.to_string() };
                 let at = ports.entry(format!("{}/{}", bound.target, bound.protocol)).or_default();
-                at.get_or_insert_default().extend(addresses.into_iter().map(on));
+                at.get_or_insert_default().extend(addresses.into_iter().map(host_port));
             }
         }
         let mut networks = BTreeMap::new();
-        let own_networks = self.own_networks();
+        let local_networks = self.local_networks();
         // `docker_gwbridge` is attached implicitly and is not listed.
         for name in self.engine.local_networks(container).into_iter().filter(|name| name != GATEWAY_BRIDGE) {
-            let Some(network) = own_networks.iter().find(|network| network.name == name) else { continue };
-            let asked = container.own().and_then(|own| own.endpoints.iter().find(|endpoint| endpoint.network == name));
+            let Some(network) = local_networks.iter().find(|network| network.name == name) else { continue };
+            let requested =
+                container.own().and_then(|own| own.endpoints.iter().find(|endpoint| endpoint.network == name));
             let lease = self.engine.bridges.leased(&name, container.id);
-            let named = !matches!(name.as_str(), BRIDGE | GATEWAY_BRIDGE | "host" | "none");
-            let aliases = asked.map(|asked| asked.aliases.clone()).filter(|aliases| !aliases.is_empty());
+            let user_defined = !matches!(name.as_str(), BRIDGE | GATEWAY_BRIDGE | "host" | "none");
+            let aliases = requested.map(|requested| requested.aliases.clone()).filter(|aliases| !aliases.is_empty());
             networks.insert(
                 name,
                 EndpointSettings {
                     network_id: network.id.clone(),
-                    endpoint_id: if runs {
+                    endpoint_id: if running {
                         endpoint_id(self.cx.seed, &network.id, container.id)
                     } else {
                         String::new()
@@ -255,7 +259,7 @@ impl Daemon<'_> {
                     ip_address: lease.map(|lease| lease.address.to_string()).unwrap_or_default(),
                     mac_address: lease.map(|lease| bridge_mac(container.id, lease.address)).unwrap_or_default(),
                     ip_prefix_len: lease.map_or(0, |lease| lease.subnet.length),
-                    dns_names: named.then(|| {
+                    dns_names: user_defined.then(|| {
                         let own = [container.name.to_string(), container.id.text()[..12].to_owned()];
                         own.into_iter().chain(aliases.clone().unwrap_or_default()).collect()
                     }),
@@ -264,33 +268,33 @@ impl Daemon<'_> {
                 },
             );
         }
-        for place in self.engine.places(container).filter(|place| !place.network.is_node_local()) {
-            let network = &place.network;
-            let subnet = place.address.and_then(|address| network.subnet_of(address));
+        for attachment in self.engine.places(container).filter(|attachment| !attachment.network.is_node_local()) {
+            let network = &attachment.network;
+            let subnet = attachment.address.and_then(|address| network.subnet_of(address));
             let endpoints = container.own().map(|own| &own.endpoints[..]).unwrap_or_default();
-            let asked = endpoints.iter().find(|endpoint| network.is_called(&endpoint.network));
-            let aliases = asked.map(|asked| asked.aliases.clone()).filter(|aliases| !aliases.is_empty());
+            let requested = endpoints.iter().find(|endpoint| network.is_called(&endpoint.network));
+            let aliases = requested.map(|requested| requested.aliases.clone()).filter(|aliases| !aliases.is_empty());
             let names = [container.name.to_string(), container.id.text()[..12].to_owned()];
             networks.insert(
                 network.name().to_string(),
                 EndpointSettings {
                     network_id: network.id.text(),
-                    endpoint_id: if runs {
+                    endpoint_id: if running {
                         endpoint_id(self.cx.seed, &network.id.text(), container.id)
                     } else {
                         String::new()
                     },
-                    ip_address: place.address.map(|address| address.to_string()).unwrap_or_default(),
-                    mac_address: place.address.map(mac).unwrap_or_default(),
+                    ip_address: attachment.address.map(|address| address.to_string()).unwrap_or_default(),
+                    mac_address: attachment.address.map(mac).unwrap_or_default(),
                     ip_prefix_len: subnet.map_or(0, |subnet| subnet.length),
-                    ipam_config: place.address.map(|a| Labels::from([("IPv4Address".to_owned(), a.to_string())])),
+                    ipam_config: attachment.address.map(|a| Labels::from([("IPv4Address".to_owned(), a.to_string())])),
                     dns_names: Some(names.into_iter().chain(aliases.clone().unwrap_or_default()).collect()),
                     aliases,
                     ..EndpointSettings::default()
                 },
             );
         }
-        let sandbox_key = if runs { format!("/var/run/docker/netns/{}", &sandbox_id[..12]) } else { String::new() };
+        let sandbox_key = if running { format!("/var/run/docker/netns/{}", &sandbox_id[..12]) } else { String::new() };
         NetworkSettings { sandbox_id, sandbox_key, ports, networks }
     }
 
@@ -304,7 +308,7 @@ impl Daemon<'_> {
             ContainerState::Exited { code, .. } => ("exited", code),
         };
         // Timestamps are by the host's clock.
-        let moment = |stamp: Option<Time>| {
+        let format_time = |stamp: Option<Time>| {
             stamp.map_or_else(|| "0001-01-01T00:00:00Z".to_owned(), |stamp| rfc3339(stamp.nanos()))
         };
         let finished = matches!(container.state, ContainerState::Exited { .. }).then_some(container.state_stamp);
@@ -318,17 +322,17 @@ impl Daemon<'_> {
             pid: if container.runs() { container.pid() } else { 0 },
             exit_code: i64::from(code),
             error: container.error.as_deref().unwrap_or_default().to_owned(),
-            started_at: moment(container.started_stamp),
-            finished_at: moment(finished),
+            started_at: format_time(container.started_stamp),
+            finished_at: format_time(finished),
             health: health.map(|health| ContainerHealth {
                 status: health.status().as_str().into(),
                 failing_streak: health.failing_streak(),
-                log: health.log().map(|result| self.result(result, health)).collect(),
+                log: health.log().map(|result| self.healthcheck_result(result, health)).collect(),
             }),
         }
     }
 
-    fn result(&self, result: &ProbeResult, health: &Health) -> HealthcheckResult {
+    fn healthcheck_result(&self, result: &ProbeResult, health: &Health) -> HealthcheckResult {
         HealthcheckResult {
             start: rfc3339(self.cx.clock.wall(result.start).nanos()),
             end: rfc3339(self.cx.clock.wall(result.end).nanos()),

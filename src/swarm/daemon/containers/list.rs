@@ -46,11 +46,11 @@ fn check(filters: &Filters) -> Result<(), ApiError> {
             return Err(invalid(text));
         }
     }
-    for (key, what, known) in [("status", "state", &STATES[..]), ("health", "health", &HEALTH[..])] {
-        if let Some(value) = filters.get(key).iter().find(|value| !known.contains(&value.as_str())) {
-            let known = known.join(", ");
+    for (key, noun, allowed) in [("status", "state", &STATES[..]), ("health", "health", &HEALTH[..])] {
+        if let Some(value) = filters.get(key).iter().find(|value| !allowed.contains(&value.as_str())) {
+            let allowed = allowed.join(", ");
             let text =
-                format!("invalid filter '{key}={value}': invalid value for {what} ({value}): must be one of {known}");
+                format!("invalid filter '{key}={value}': invalid value for {noun} ({value}): must be one of {allowed}");
             return Err(invalid(text));
         }
     }
@@ -63,11 +63,11 @@ fn check(filters: &Filters) -> Result<(), ApiError> {
 }
 
 /// Whether `80`, `80/udp` or `8000-8010/tcp` covers a port.
-fn covers(wanted: &str, port: u16, protocol: &str) -> bool {
-    let (range, of) = wanted.split_once('/').unwrap_or((wanted, "tcp"));
+fn covers(filter: &str, port: u16, protocol: &str) -> bool {
+    let (range, filter_protocol) = filter.split_once('/').unwrap_or((filter, "tcp"));
     let (first, last) = range.split_once('-').unwrap_or((range, range));
     match (first.parse::<u16>(), last.parse::<u16>()) {
-        (Ok(first), Ok(last)) => of == protocol && (first..=last).contains(&port),
+        (Ok(first), Ok(last)) => filter_protocol == protocol && (first..=last).contains(&port),
         _ => false,
     }
 }
@@ -79,24 +79,24 @@ impl Daemon<'_> {
         // Newest first, then by name.
         let mut containers: Vec<&Container> = self.engine.containers.values().collect();
         containers.sort_by(|a, b| b.created_stamp.cmp(&a.created_stamp).then_with(|| a.name.cmp(&b.name)));
-        let place = |name: &String| -> Result<ContainerId, ApiError> { Ok(self.find_container(name)?.id) };
-        if let Some(before) = filters.get("before").last().map(place).transpose()? {
+        let id_of = |name: &String| -> Result<ContainerId, ApiError> { Ok(self.find_container(name)?.id) };
+        if let Some(before) = filters.get("before").last().map(id_of).transpose()? {
             let at = containers.iter().position(|container| container.id == before).unwrap_or(0);
             containers.drain(..=at);
         }
-        if let Some(since) = filters.get("since").last().map(place).transpose()? {
+        if let Some(since) = filters.get("since").last().map(id_of).transpose()? {
             let at = containers.iter().position(|container| container.id == since).unwrap_or(containers.len());
             containers.truncate(at);
         }
         let any_state = all || limit.is_some() || !filters.get("status").is_empty();
         let now = self.cx.now;
-        let shown = self.wall();
+        let wall_time = self.wall();
         let listed = containers
             .into_iter()
             .filter(|container| any_state || container.runs() || container.is_restarting())
-            .filter(|container| is_task.is_none_or(|wanted| wanted == container.task().is_some()))
-            .filter(|container| self.is_wanted(container, filters))
-            .map(|container| summary(container, now, shown))
+            .filter(|container| is_task.is_none_or(|filter| filter == container.task().is_some()))
+            .filter(|container| self.matches_filters(container, filters))
+            .map(|container| summary(container, now, wall_time))
             .filter(|row| {
                 filters.any("status", |status| row.state == status)
                     && filters.any("health", |health| row.health == health)
@@ -107,31 +107,33 @@ impl Daemon<'_> {
     }
 
     /// Applies the filters that need more than the container's row.
-    fn is_wanted(&self, container: &Container, filters: &Filters) -> bool {
+    fn matches_filters(&self, container: &Container, filters: &Filters) -> bool {
         let name = &*container.name;
-        let ended = |code: &str| match container.state {
-            ContainerState::Exited { code: own, .. } => code.parse() == Ok(i64::from(own)),
+        let exited_with = |code: &str| match container.state {
+            ContainerState::Exited { code: exit_code, .. } => code.parse() == Ok(i64::from(exit_code)),
             _ => false,
         };
         (filters.finds("name", name) || filters.finds("name", &format!("/{name}")))
             && filters.finds("id", &container.id.text())
-            && filters.any("exited", ended)
+            && filters.any("exited", exited_with)
             && filters.any("ancestor", |image| {
-                self.image_named(image).is_some_and(|reference| reference == canonical(&container.image))
+                self.resolve_image_name(image).is_some_and(|reference| reference == canonical(&container.image))
             })
-            && filters.any("network", |wanted| self.is_on(container, wanted))
-            && filters.any("volume", |wanted| {
-                container.mounts.iter().any(|mount| mount.source == wanted || mount.target == wanted)
+            && filters.any("network", |filter| self.is_on_network(container, filter))
+            && filters.any("volume", |filter| {
+                container.mounts.iter().any(|mount| mount.source == filter || mount.target == filter)
             })
             && self.has_port(container, filters)
     }
 
-    fn is_on(&self, container: &Container, wanted: &str) -> bool {
-        let own = self.engine.local_networks(container);
-        let mut places = self.engine.places(container);
-        own.iter().any(|name| name == wanted)
-            || own.contains(&self.engine.bridges.name_of(wanted))
-            || places.any(|place| &**place.network.name() == wanted || place.network.id.text().starts_with(wanted))
+    fn is_on_network(&self, container: &Container, filter: &str) -> bool {
+        let local = self.engine.local_networks(container);
+        let mut attachments = self.engine.places(container);
+        local.iter().any(|name| name == filter)
+            || local.contains(&self.engine.bridges.name_of(filter))
+            || attachments.any(|attachment| {
+                &**attachment.network.name() == filter || attachment.network.id.text().starts_with(filter)
+            })
     }
 
     /// A container matches if it meets either the `publish` or the `expose` filter.
@@ -143,10 +145,10 @@ impl Daemon<'_> {
         let mut bound = bound_ports(container);
         let listens = !port_column(container).is_empty();
         bound.any(|port| {
-            published.iter().any(|wanted| covers(wanted, port.published, &port.protocol))
-                || exposed.iter().any(|wanted| covers(wanted, port.target, &port.protocol))
+            published.iter().any(|filter| covers(filter, port.published, &port.protocol))
+                || exposed.iter().any(|filter| covers(filter, port.target, &port.protocol))
         }) || listens
-            && container.exposed().iter().any(|port| exposed.iter().any(|wanted| covers(wanted, *port, "tcp")))
+            && container.exposed().iter().any(|port| exposed.iter().any(|filter| covers(filter, *port, "tcp")))
     }
 }
 
@@ -155,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ports_are_given_alone_or_in_ranges() {
+    fn port_filter_accepts_single_ports_and_ranges() {
         assert!(covers("80", 80, "tcp") && covers("8000-8010/udp", 8005, "udp"));
         assert!(!covers("80", 80, "udp") && !covers("x", 80, "tcp") && !covers("8000-8010", 8011, "tcp"));
     }

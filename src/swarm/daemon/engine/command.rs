@@ -1,15 +1,15 @@
 //! A container's main command: how it starts, launches the image's server, receives signals and exits.
 
 use super::output::Output;
-use super::{Container, Engine, EngineOutbox, Surroundings};
+use super::{Container, Engine, EngineContext, EngineOutbox};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::swarm::api::ExecRequest;
-use crate::swarm::daemon::exec::programs::{Found, basename};
+use crate::swarm::daemon::exec::programs::{ProgramLookup, basename};
 use crate::swarm::daemon::exec::{Progress, Role, environment};
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::program::{KILL, Launch, Launcher, Program};
-use crate::swarm::daemon::tree::whole;
+use crate::swarm::daemon::tree::normalize_path;
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
@@ -46,7 +46,7 @@ impl Runtime {
     }
 
     pub fn has_socket(&self, port: (u16, bool)) -> bool {
-        self.sockets.iter().any(|(_, own)| *own == port)
+        self.sockets.iter().any(|(_, open)| *open == port)
     }
 
     pub(super) fn output_mut(&mut self) -> &mut Output {
@@ -58,30 +58,30 @@ impl Engine {
     /// Decides what a starting container runs, now that its files are in place.
     pub(super) fn resolve_command(&mut self, id: ContainerId, now: Time) {
         let Some(container) = self.containers.get_mut(&id) else { return };
-        let own: &Container = container;
+        let current: &Container = container;
         // Most containers run their image unchanged, which needs no search.
-        let unchanged = own.spec().command.is_empty()
-            && own.spec().args.is_empty()
-            && own.files.is_empty()
-            && own.contents.id.is_empty()
-            && own.mounts.iter().all(|mount| mount.kind != "bind");
-        let find = |name: &str| match unchanged && own.behaviour.lacks.iter().all(|lacked| &**lacked != name) {
-            true => Found::Present,
-            false => own.find_program(&own.layer, &self.paths, name),
+        let unchanged = current.spec().command.is_empty()
+            && current.spec().args.is_empty()
+            && current.files.is_empty()
+            && current.contents.id.is_empty()
+            && current.mounts.iter().all(|mount| mount.kind != "bind");
+        let find = |name: &str| match unchanged && current.behaviour.lacks.iter().all(|missing| &**missing != name) {
+            true => ProgramLookup::Present,
+            false => current.find_program(&current.layer, &self.paths, name),
         };
         let launcher = Launcher {
-            behaviour: &own.behaviour,
-            contents: &own.contents,
-            spec: own.spec(),
-            piped: own.runtime.input.is_some(),
+            behaviour: &current.behaviour,
+            contents: &current.contents,
+            spec: current.spec(),
+            piped: current.runtime.input.is_some(),
             find: &find,
-            environment: &|| environment(own, &ExecRequest::default()),
+            environment: &|| environment(current, &ExecRequest::default()),
         };
-        let mut program = Program::clone(&own.program);
+        let mut program = Program::clone(&current.program);
         let (skipped, launch) = launcher.launch(&mut program);
         let argv = &program.words[skipped..];
         let name = argv.first().map_or("", String::as_str);
-        if own.files.iter().any(|file| whole(&file.path) == name && file.mode & 0o111 == 0) {
+        if current.files.iter().any(|file| normalize_path(&file.path) == name && file.mode & 0o111 == 0) {
             program.missing = Some(format!("exec: \"{name}\": permission denied").into());
         }
         let mut runtime = Runtime {
@@ -110,15 +110,15 @@ impl Engine {
     }
 
     /// Starts the script of a container that has one, and shows the first lines to attached clients.
-    pub(super) fn begin_main(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    pub(super) fn begin_main(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         if let Some(container) = self.containers.get_mut(&id).filter(|container| container.script) {
             let stdin = container.runtime.input.take().as_deref().unwrap_or_default().to_owned();
             let request = ExecRequest { command: container.runtime.argv().to_vec(), stdin, ..ExecRequest::default() };
-            let number = self.spawn(id, request, Role::Main, around.now, out);
+            let number = self.spawn(id, request, Role::Main, cx.now, out);
             self.containers.entry(id).and_modify(|container| container.runtime.main = Some(number));
         }
-        self.show(id, around.now, out);
-        self.show_later(id, around, out);
+        self.flush_output(id, cx.now, out);
+        self.schedule_output(id, cx, out);
     }
 
     /// Applies a step of a container's script.
@@ -126,13 +126,13 @@ impl Engine {
         &mut self,
         id: ContainerId,
         progress: Progress,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         if !progress.output.is_empty() || progress.repeat.is_some() {
             let output = container.runtime.output_mut();
-            output.write(&progress.output, false, around.now);
+            output.write(&progress.output, false, cx.now);
             output.repeat = progress.repeat;
         }
         let changed = progress.server_stopped || progress.server.is_some();
@@ -142,21 +142,21 @@ impl Engine {
         if let Some((argv, replaces_shell)) = progress.server {
             Arc::make_mut(&mut container.program).serve(&container.behaviour);
             container.configure_ports(&argv, &self.paths);
-            container.runtime.serving_since = Some(around.now);
+            container.runtime.serving_since = Some(cx.now);
             container.runtime.assumed_server = !container.contents.is_server(&argv[0]);
             if replaces_shell {
                 (container.runtime.main, container.runtime.argv) = (None, (argv.into(), 0));
             }
-            self.update_own_fate(id, None, around, out);
+            self.reschedule_exit(id, None, cx, out);
         }
         if changed {
-            self.recheck(id, around.now, out);
+            self.recheck(id, cx.now, out);
         }
         if progress.status.is_some() {
-            self.update_own_fate(id, progress.status, around, out);
+            self.reschedule_exit(id, progress.status, cx, out);
         }
-        self.show(id, around.now, out);
-        self.show_later(id, around, out);
+        self.flush_output(id, cx.now, out);
+        self.schedule_output(id, cx, out);
     }
 
     /// Sends a signal to process 1 at a given time. Returns how long after it the container exits, and with which code, if

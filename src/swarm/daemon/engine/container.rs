@@ -2,9 +2,9 @@
 //!
 //! Source: control-plane.md §2.1; cli.md §5.8.
 
-use super::access_log::Visit;
+use super::access_log::AccessLogEntry;
 use super::command::Runtime;
-use super::process::Fate;
+use super::process::ProcessExit;
 use crate::engine::{Duration, EventId, Time};
 use crate::swarm::api::{ContainerCreate, ContainerSpec, EndpointRequest, PortRequest, Resources};
 use crate::swarm::daemon::health::Health;
@@ -38,11 +38,11 @@ pub struct Container {
     /// The last output lines of that command after it has exited, each flagged if it went to stderr.
     pub said: Arc<[(bool, Arc<str>)]>,
     /// The access log of the current run, oldest first.
-    pub visits: Arc<VecDeque<Visit>>,
+    pub visits: Arc<VecDeque<AccessLogEntry>>,
     /// Whether it belongs to a task or is standalone.
     pub owner: Owner,
     /// The task's spec with templates expanded, if it has any.
-    pub(super) filled: Option<Arc<ContainerSpec>>,
+    pub(super) expanded_spec: Option<Arc<ContainerSpec>>,
     /// Host ports that were assigned dynamically to the task's host-mode ports.
     pub chosen_ports: Option<Arc<[u16]>>,
     /// Creation time.
@@ -77,15 +77,15 @@ pub struct Container {
     pub layer: Tree,
     pub(crate) runtime: Runtime,
     /// Whether its anonymous volumes are removed with it.
-    pub(super) takes_volumes: bool,
+    pub(super) removes_volumes: bool,
     /// Incremented by each lifecycle operation to invalidate earlier timers.
-    pub(super) stamp: u32,
+    pub(super) generation: u32,
     /// Incremented to invalidate earlier health timers.
-    pub(super) health_stamp: u32,
+    pub(super) health_generation: u32,
     /// How the process would exit if left alone.
-    pub(super) own_fate: Option<Fate>,
+    pub(super) natural_exit: Option<ProcessExit>,
     /// How the process will exit, given the signals sent so far.
-    pub(super) fate: Option<Fate>,
+    pub(super) scheduled_exit: Option<ProcessExit>,
     /// Whether it is being stopped because its health check failed.
     pub(super) unhealthy: bool,
 }
@@ -96,12 +96,12 @@ pub enum Owner {
     /// A swarm task, managed by the agent.
     Task(Arc<Task>),
     /// A standalone container, which Swarm does not manage.
-    User(Box<Own>),
+    User(Box<Standalone>),
 }
 
 /// The state specific to a standalone container.
 #[derive(Clone, Debug)]
-pub struct Own {
+pub struct Standalone {
     /// The create request.
     pub order: Arc<ContainerCreate>,
     /// The networks that it joins when running. The first was given at creation.
@@ -120,7 +120,7 @@ pub struct Own {
     pub again: Option<Time>,
 }
 
-impl Own {
+impl Standalone {
     /// Whether the restart policy applies after an exit with `code`.
     pub fn wants_restart(&self, code: i32) -> bool {
         match self.order.restart.as_str() {
@@ -165,11 +165,11 @@ impl Container {
         owner: Owner,
         node_id: Id,
     ) -> Self {
-        Self::of_image(id, name, (image.into(), behaviour, Contents::of(image)), program, owner, node_id)
+        Self::with_contents(id, name, (image.into(), behaviour, Contents::of(image)), program, owner, node_id)
     }
 
     /// Like [`Self::new`], with the image's contents given.
-    pub(super) fn of_image(
+    pub(super) fn with_contents(
         id: ContainerId,
         name: Arc<str>,
         (image, behaviour, contents): (Arc<str>, Arc<ImageBehaviour>, Arc<Contents>),
@@ -178,9 +178,9 @@ impl Container {
         node_id: Id,
     ) -> Self {
         // The agent and `--rm` both remove anonymous volumes.
-        let takes_volumes = match &owner {
+        let removes_volumes = match &owner {
             Owner::Task(_) => true,
-            Owner::User(own) => own.order.auto_remove,
+            Owner::User(standalone) => standalone.order.auto_remove,
         };
         Self {
             id,
@@ -194,7 +194,7 @@ impl Container {
             said: Arc::default(),
             visits: Arc::default(),
             owner,
-            filled: None,
+            expanded_spec: None,
             chosen_ports: None,
             created_at: Time::ZERO,
             created_stamp: Time::ZERO,
@@ -212,11 +212,11 @@ impl Container {
             mounts: Arc::default(),
             layer: Tree::default(),
             runtime: Runtime::default(),
-            takes_volumes,
-            stamp: 0,
-            health_stamp: 0,
-            own_fate: None,
-            fate: None,
+            removes_volumes,
+            generation: 0,
+            health_generation: 0,
+            natural_exit: None,
+            scheduled_exit: None,
             unhealthy: false,
         }
     }
@@ -240,39 +240,39 @@ impl Container {
     }
 
     /// The standalone state, or `None` for a task's container.
-    pub fn own(&self) -> Option<&Own> {
+    pub fn own(&self) -> Option<&Standalone> {
         match &self.owner {
             Owner::Task(_) => None,
-            Owner::User(own) => Some(own),
+            Owner::User(standalone) => Some(standalone),
         }
     }
 
-    pub(super) fn own_mut(&mut self) -> Option<&mut Own> {
+    pub(super) fn standalone_mut(&mut self) -> Option<&mut Standalone> {
         match &mut self.owner {
             Owner::Task(_) => None,
-            Owner::User(own) => Some(own),
+            Owner::User(standalone) => Some(standalone),
         }
     }
 
     /// The container spec, with templates expanded.
     pub fn spec(&self) -> &ContainerSpec {
         match &self.owner {
-            Owner::Task(task) => self.filled.as_deref().unwrap_or(&task.spec.api.container_spec),
-            Owner::User(own) => &own.order.spec,
+            Owner::Task(task) => self.expanded_spec.as_deref().unwrap_or(&task.spec.api.container_spec),
+            Owner::User(standalone) => &standalone.order.spec,
         }
     }
 
     /// The spec's environment, plus variables for the task's generic resources.
     pub fn env(&self) -> Vec<String> {
-        let given = self.task().map(|task| Generic::environment(&task.assigned_generic));
-        self.spec().env.iter().cloned().chain(given.into_iter().flatten()).collect()
+        let generic = self.task().map(|task| Generic::environment(&task.assigned_generic));
+        self.spec().env.iter().cloned().chain(generic.into_iter().flatten()).collect()
     }
 
     /// Resource limits.
     pub fn limits(&self) -> Option<&Resources> {
         match &self.owner {
             Owner::Task(task) => task.spec.api.resources.as_ref().and_then(|resources| resources.limits.as_ref()),
-            Owner::User(own) => Some(&own.order.limits),
+            Owner::User(standalone) => Some(&standalone.order.limits),
         }
     }
 
@@ -298,12 +298,12 @@ impl Container {
         if u16::try_from(port).is_ok_and(opened) {
             return self.runs();
         }
-        let guessed = || self.asked_ports().any(|own| u32::from(own) == port);
+        let guessed = || self.published_target_ports().any(|listening| u32::from(listening) == port);
         self.runs()
             && self.program.own
             && match self.ports.as_deref() {
                 None if self.guesses_ports() => guessed(),
-                ports => ports.unwrap_or(&self.behaviour.listen).iter().any(|own| u32::from(*own) == port),
+                ports => ports.unwrap_or(&self.behaviour.listen).iter().any(|listening| u32::from(*listening) == port),
             }
     }
 
@@ -312,7 +312,7 @@ impl Container {
         if !self.guesses_ports() {
             return self.behaviour.listen.clone();
         }
-        let mut ports: Vec<u16> = self.asked_ports().collect();
+        let mut ports: Vec<u16> = self.published_target_ports().collect();
         ports.sort_unstable();
         ports.dedup();
         ports
@@ -321,15 +321,15 @@ impl Container {
     /// Whether to assume that it listens on its published ports, because the image's ports are unknown.
     fn guesses_ports(&self) -> bool {
         (self.behaviour.guesses_ports || (self.runtime.assumed_server && self.behaviour.is_shell()))
-            && self.asked_ports().next().is_some()
+            && self.published_target_ports().next().is_some()
     }
 
     /// The container-side TCP ports that are published.
-    pub(crate) fn asked_ports(&self) -> impl Iterator<Item = u16> {
-        let of_task = self.task().into_iter().flat_map(|task| task.ports.iter());
-        let of_task = of_task.filter(|port| port.protocol == Protocol::Tcp).map(|port| port.target);
-        let own = self.own().into_iter().flat_map(|own| own.order.ports.iter());
-        of_task.chain(own.filter(|port| port.protocol == "tcp").map(|port| port.target))
+    pub(crate) fn published_target_ports(&self) -> impl Iterator<Item = u16> {
+        let task_ports = self.task().into_iter().flat_map(|task| task.ports.iter());
+        let task_ports = task_ports.filter(|port| port.protocol == Protocol::Tcp).map(|port| port.target);
+        let standalone = self.own().into_iter().flat_map(|standalone| standalone.order.ports.iter());
+        task_ports.chain(standalone.filter(|port| port.protocol == "tcp").map(|port| port.target))
     }
 
     /// The labels from the spec, without those that Swarm adds.
@@ -339,25 +339,25 @@ impl Container {
 
     /// Whether an automatic restart is pending.
     pub fn is_restarting(&self) -> bool {
-        self.own().is_some_and(|own| own.again.is_some())
+        self.own().is_some_and(|standalone| standalone.again.is_some())
     }
 
     /// The stop signal from the spec, falling back to the image's.
     pub(super) fn stop_signal(&self) -> i32 {
         match self.spec().stop_signal.as_str() {
-            "" => self.signal_of_image(),
+            "" => self.image_stop_signal(),
             text => signal(text).unwrap_or(TERM),
         }
     }
 
-    fn signal_of_image(&self) -> i32 {
+    fn image_stop_signal(&self) -> i32 {
         signal(&self.contents.stop_signal).unwrap_or(TERM)
     }
 
     /// The delay and exit code if `signal` terminates the program. An image's own program treats the image's stop
     /// signal like SIGTERM.
     pub(super) fn ended_by(&self, signal: i32) -> Option<(Duration, i32)> {
-        let meant = self.program.own && signal == self.signal_of_image();
-        self.program.ended_by(if meant { TERM } else { signal })
+        let is_stop_signal = self.program.own && signal == self.image_stop_signal();
+        self.program.ended_by(if is_stop_signal { TERM } else { signal })
     }
 }

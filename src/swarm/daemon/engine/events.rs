@@ -2,7 +2,7 @@
 //!
 //! Source: cli.md §5.9; recording docker-29/03.
 
-use super::{Container, EngineOutbox, Owner, Surroundings};
+use super::{Container, EngineContext, EngineOutbox, Owner};
 use crate::engine::{Duration, Time};
 use crate::swarm::daemon::health::Health;
 use crate::swarm::object::{ContainerId, Id, Network};
@@ -11,16 +11,16 @@ use std::sync::Arc;
 
 /// An engine event.
 #[derive(Clone, Debug)]
-pub struct Occurrence {
+pub struct EngineEvent {
     /// The time on the host's clock.
     pub at: Time,
     /// The action and the object that it applies to.
-    pub subject: Subject,
+    pub subject: EventSubject,
 }
 
 /// The action of an event and the object that it applies to.
 #[derive(Clone, Debug)]
-pub enum Subject {
+pub enum EventSubject {
     /// A container event.
     Container {
         /// `create`, `start`, `die`.
@@ -43,7 +43,7 @@ pub enum Subject {
         /// `connect`, `disconnect`, `create`, `destroy`.
         action: &'static str,
         /// The network.
-        network: Wire,
+        network: EventNetwork,
         /// The container that connected or disconnected.
         container: Option<ContainerId>,
     },
@@ -70,7 +70,7 @@ pub enum Subject {
     /// Health checking of a container has stopped. The events of its probes are generated lazily from this record.
     Probed {
         /// The container, as an event without an action.
-        of: Box<Subject>,
+        of: Box<EventSubject>,
         /// The final state of the health check.
         health: Box<Health>,
         /// When health checking stopped.
@@ -91,7 +91,7 @@ pub enum Subject {
 
 /// The network of an event.
 #[derive(Clone, Debug)]
-pub enum Wire {
+pub enum EventNetwork {
     /// A local network.
     Local {
         /// The network's name.
@@ -105,32 +105,33 @@ pub enum Wire {
     Swarm(Arc<Network>),
 }
 
-/// Emits a container event. `ahead` is the offset of the host's clock.
+/// Emits a container event. `clock_offset` is the offset of the host's clock.
 pub fn container(
     container: &Container,
     action: impl Into<Cow<'static, str>>,
-    more: &[(&'static str, &str)],
-    ahead: Duration,
-    around: &Surroundings<'_>,
+    attributes: &[(&'static str, &str)],
+    clock_offset: Duration,
+    cx: &EngineContext<'_>,
     out: &mut EngineOutbox,
 ) {
-    out.events.push(Occurrence { at: around.now + ahead, subject: to_container(container, action, more) });
+    out.events
+        .push(EngineEvent { at: cx.now + clock_offset, subject: container_subject(container, action, attributes) });
 }
 
 /// Builds the subject of a container event.
-pub fn to_container(
+pub fn container_subject(
     container: &Container,
     action: impl Into<Cow<'static, str>>,
-    more: &[(&'static str, &str)],
-) -> Subject {
-    Subject::Container {
+    attributes: &[(&'static str, &str)],
+) -> EventSubject {
+    EventSubject::Container {
         action: action.into(),
         id: container.id,
         name: container.name.clone(),
         image: container.image.clone(),
         owner: container.owner.clone(),
         node_id: container.node_id,
-        more: more.iter().map(|(key, value)| (*key, (*value).to_owned())).collect(),
+        more: attributes.iter().map(|(key, value)| (*key, (*value).to_owned())).collect(),
     }
 }
 

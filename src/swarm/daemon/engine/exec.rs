@@ -2,30 +2,30 @@
 //!
 //! The world performs each step, because a command can reach other hosts. Follows moby `daemon/exec.go`.
 
-use super::{Container, Engine, EngineAlarm, EngineOutbox, Surroundings, events};
+use super::{Container, Engine, EngineContext, EngineOutbox, EngineTimer, events};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::shell::Pid;
-use crate::swarm::api::{ExecRequest, Executed, Response, ShellState};
+use crate::swarm::api::{ExecRequest, ExecResult, Response, ShellState};
 use crate::swarm::client::ClientId;
 use crate::swarm::daemon::exec::{Process, Progress, Role, environment, is_shell};
 use crate::swarm::daemon::program::KILL;
 use crate::swarm::daemon::tree::Change;
 use crate::swarm::object::ContainerId;
-use crate::swarm::requests::client::Heard;
+use crate::swarm::requests::client::JournalEntry;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Delay between an exec request and the command's first step.
-const STARTUP: Duration = Duration::from_millis(60);
+const STARTUP_DELAY: Duration = Duration::from_millis(60);
 /// Minimum interval between two chunks of streamed output.
-const FLUSH: Duration = Duration::from_millis(500);
+const FLUSH_INTERVAL: Duration = Duration::from_millis(500);
 /// Maximum size of the output that waits for a client, in MiB.
-const UNREAD_MIB: usize = 16;
+const MAX_UNREAD_MIB: usize = 16;
 
 /// A command that runs inside a container.
 #[derive(Clone, Debug)]
-pub struct Executing {
+pub struct RunningExec {
     /// Its container.
     pub container: ContainerId,
     /// The command.
@@ -35,28 +35,28 @@ pub struct Executing {
     /// When it started.
     pub started: Time,
     /// Responses that have arrived since its last step.
-    pub told: Vec<Heard>,
+    pub told: Vec<JournalEntry>,
     pub(crate) role: Role,
     /// Absent during a step.
     pub(crate) process: Option<Arc<Process>>,
     /// Output that no client has received yet.
-    pub(crate) unread: Executed,
+    pub(crate) unread: ExecResult,
     pub(super) client: Option<(ClientId, u64)>,
     /// The earliest timer that is set.
-    alarm: Time,
+    next_timer: Time,
     /// When the client last received output.
-    flushed: Time,
+    last_flush: Time,
     /// Whether its exit has been reported. The entry may remain for an interactive shell or background jobs.
     reported: bool,
     /// The result and the file changes that were given to [`Engine::executed`].
-    result: Option<Executed>,
+    result: Option<ExecResult>,
     changes: VecDeque<(Time, Change)>,
 }
 
-impl Executing {
+impl RunningExec {
     /// Its ID, 64 hex digits.
-    fn id(&self, number: u32, around: &Surroundings<'_>) -> String {
-        let key = around.seed.key("exec.id", &(self.container.0, number));
+    fn id(&self, number: u32, cx: &EngineContext<'_>) -> String {
+        let key = cx.seed.key("exec.id", &(self.container.0, number));
         format!("{:032x}{:032x}", key.at_u128(0), key.at_u128(1))
     }
 
@@ -66,13 +66,13 @@ impl Executing {
 
     /// Ensures a step no later than `at`.
     pub(super) fn wake(&mut self, number: u32, at: Time, out: &mut EngineOutbox) {
-        if at < self.alarm {
-            self.alarm = at;
-            out.alarms.push((at, EngineAlarm::Exec(number)));
+        if at < self.next_timer {
+            self.next_timer = at;
+            out.alarms.push((at, EngineTimer::Exec(number)));
         }
     }
 
-    fn answer(&mut self, result: Executed, out: &mut EngineOutbox) {
+    fn answer(&mut self, result: ExecResult, out: &mut EngineOutbox) {
         if let Some((client, request)) = self.client.take() {
             out.answers.push((client, request, Ok(Response::Executed(Arc::new(result)))));
         }
@@ -91,7 +91,7 @@ impl Engine {
     ) -> u32 {
         let number = self.next_number();
         let process = self.containers.get(&id).map(|container| Process::new(environment(container, &request), role));
-        let exec = Executing {
+        let exec = RunningExec {
             container: id,
             request,
             main: role == Role::Main,
@@ -99,10 +99,10 @@ impl Engine {
             told: Vec::new(),
             role,
             process: process.map(Arc::new),
-            unread: Executed::default(),
+            unread: ExecResult::default(),
             client: None,
-            alarm: Time::MAX,
-            flushed: at,
+            next_timer: Time::MAX,
+            last_flush: at,
             reported: false,
             result: None,
             changes: VecDeque::new(),
@@ -117,11 +117,11 @@ impl Engine {
         id: ContainerId,
         mut request: ExecRequest,
         client: (ClientId, u64),
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        let (typed, detach) = (request.shell.is_some(), request.detach);
-        let at = around.now + if typed { Duration::from_millis(1) } else { STARTUP };
+        let (interactive, detach) = (request.shell.is_some(), request.detach);
+        let at = cx.now + if interactive { Duration::from_millis(1) } else { STARTUP_DELAY };
         let continues = request.shell.as_ref().is_some_and(ShellState::is_running);
         if let Some(number) = request.shell.as_mut().and_then(ShellState::take_handle)
             && let Some(exec) =
@@ -130,35 +130,35 @@ impl Engine {
             if continues || exec.reported {
                 if !continues && let Some(process) = exec.process_mut() {
                     process.fresh = true;
-                    (exec.request, exec.reported, exec.flushed) = (request, false, at);
+                    (exec.request, exec.reported, exec.last_flush) = (request, false, at);
                 }
                 exec.client = Some(client);
                 return exec.wake(number, at, out);
             }
             // The previous line was interrupted. A new shell takes over its variables.
-            self.drop_command(number, around.now, out);
+            self.drop_command(number, cx.now, out);
         }
         if continues {
-            let killed = Executed { status: 137, ..Executed::default() };
+            let killed = ExecResult { status: 137, ..ExecResult::default() };
             return out.answers.push((client.0, client.1, Ok(Response::Executed(Arc::new(killed)))));
         }
         let number = self.spawn(id, request, Role::Exec, at, out);
         let Some(exec) = self.executing.get_mut(&number) else { return };
         exec.client = Some(client);
         // The lines of an interactive shell are not commands of their own.
-        if let Some(container) = self.containers.get(&id).filter(|_| !typed) {
-            let (own, line) = (exec.id(number, around), events::exec_line(&exec.request.command));
+        if let Some(container) = self.containers.get(&id).filter(|_| !interactive) {
+            let (exec_id, line) = (exec.id(number, cx), events::exec_line(&exec.request.command));
             for action in ["exec_create", "exec_start"] {
-                events::container(container, format!("{action}: {line}"), &[("execID", &own)], self.ahead, around, out);
+                events::container(container, format!("{action}: {line}"), &[("execID", &exec_id)], self.ahead, cx, out);
             }
         }
         if detach {
-            exec.answer(Executed::default(), out);
+            exec.answer(ExecResult::default(), out);
         }
     }
 
     /// A command that has not ended.
-    pub fn executing(&self, number: u32) -> Option<&Executing> {
+    pub fn executing(&self, number: u32) -> Option<&RunningExec> {
         self.executing.get(&number).filter(|exec| exec.result.is_none())
     }
 
@@ -168,7 +168,7 @@ impl Engine {
     }
 
     /// Passes responses to a command.
-    pub fn told(&mut self, number: u32, new: impl IntoIterator<Item = Heard>) {
+    pub fn told(&mut self, number: u32, new: impl IntoIterator<Item = JournalEntry>) {
         if let Some(exec) = self.executing.get_mut(&number) {
             exec.told.extend(new);
         }
@@ -176,7 +176,7 @@ impl Engine {
 
     /// Records which request a job of a command waits for.
     pub(crate) fn requested(&mut self, number: u32, pid: Pid, request: u64) {
-        if let Some(process) = self.executing.get_mut(&number).and_then(Executing::process_mut) {
+        if let Some(process) = self.executing.get_mut(&number).and_then(RunningExec::process_mut) {
             process.requested(pid, request);
         }
     }
@@ -184,8 +184,8 @@ impl Engine {
     /// Takes a process out for a step, unless its container is paused. [`Self::apply_step`] puts it back.
     pub(crate) fn take_process(&mut self, number: u32, now: Time) -> Option<Arc<Process>> {
         let exec = self.executing.get_mut(&number)?;
-        if exec.alarm <= now {
-            exec.alarm = Time::MAX;
+        if exec.next_timer <= now {
+            exec.next_timer = Time::MAX;
         }
         let container = self.containers.get_mut(&exec.container).filter(|container| container.paused.is_none())?;
         let process = exec.process.as_ref()?;
@@ -202,7 +202,7 @@ impl Engine {
         number: u32,
         process: Arc<Process>,
         mut progress: Progress,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
         let Some((id, role)) = self.executing.get(&number).map(|exec| (exec.container, exec.role)) else { return };
@@ -219,11 +219,11 @@ impl Engine {
             (container.layer, changed) = (written.layer, true);
             if let Some(disk) = written.disk {
                 self.paths = disk;
-                self.disk_changed(around.now, out);
+                self.disk_changed(cx.now, out);
             }
         }
         if changed {
-            self.container_changed(id, around.now, out);
+            self.container_changed(id, cx.now, out);
         }
         let Some(exec) = self.executing.get_mut(&number) else { return };
         exec.told.clear();
@@ -236,83 +236,83 @@ impl Engine {
                 if progress.status.is_some() {
                     self.executing.remove(&number);
                 }
-                self.main_progress(id, progress, around, out);
+                self.main_progress(id, progress, cx, out);
             }
             Role::HealthCheck => {
                 progress.append_to(&mut exec.unread);
-                self.check_progress(number, progress.status, around.now, out);
+                self.check_progress(number, progress.status, cx.now, out);
             }
-            Role::Exec => self.exec_progress(number, &progress, around, out),
+            Role::Exec => self.exec_progress(number, &progress, cx, out),
         }
         if let Some(signal) = signal {
-            self.take_signal(id, signal, around, out);
+            self.deliver_signal(id, signal, cx, out);
         }
     }
 
-    fn exec_progress(&mut self, number: u32, progress: &Progress, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    fn exec_progress(&mut self, number: u32, progress: &Progress, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some(exec) = self.executing.get_mut(&number) else { return };
         let Some(process) = exec.process.clone() else { return };
-        let (typed, due) = (exec.request.shell.is_some(), exec.flushed + FLUSH);
+        let (interactive, due) = (exec.request.shell.is_some(), exec.last_flush + FLUSH_INTERVAL);
         // A client that has received output asks for more at once, unless it was interrupted.
-        let unattended = exec.client.is_none() && !(typed && exec.reported);
-        let abandoned = unattended && (exec.request.detach || exec.reported || around.now >= due);
+        let unattended = exec.client.is_none() && !(interactive && exec.reported);
+        let abandoned = unattended && (exec.request.detach || exec.reported || cx.now >= due);
         if !abandoned {
             progress.append_to(&mut exec.unread);
         }
         let unread = exec.unread.stdout.len() + exec.unread.stderr.len();
         let mut keep = true;
-        if unread > UNREAD_MIB << 20 {
-            exec.unread.stderr += &format!("swarmlab: {}\n", t!(container_output_limit, limit = UNREAD_MIB));
-            let result = Executed { status: 1, ..std::mem::take(&mut exec.unread) };
-            self.report_exit(number, result, around, out);
+        if unread > MAX_UNREAD_MIB << 20 {
+            exec.unread.stderr += &format!("swarmlab: {}\n", t!(container_output_limit, limit = MAX_UNREAD_MIB));
+            let result = ExecResult { status: 1, ..std::mem::take(&mut exec.unread) };
+            self.report_exit(number, result, cx, out);
             keep = false;
         } else if exec.reported {
-            keep = typed || process.has_jobs();
+            keep = interactive || process.has_jobs();
         } else if abandoned && exec.request.tty && !exec.request.detach {
             keep = false;
         } else if unattended && !abandoned {
             exec.wake(number, due, out);
         } else if let Some(status) = progress.status {
-            let opens =
+            let opens_shell =
                 exec.request.tty && status == 0 && matches!(&exec.request.command[..], [name] if is_shell(name));
-            let mut shell = if typed || opens { process.shell_state() } else { None };
-            if typed {
+            let mut shell = if interactive || opens_shell { process.shell_state() } else { None };
+            if interactive {
                 shell = shell.map(|state| state.with_handle(number, false));
             }
-            keep = if typed { shell.is_some() } else { process.has_jobs() };
-            let result = Executed { status, shell, ..std::mem::take(&mut exec.unread) };
-            self.report_exit(number, result, around, out);
-        } else if unread > 0 && exec.request.streams() && around.now < due {
+            keep = if interactive { shell.is_some() } else { process.has_jobs() };
+            let result = ExecResult { status, shell, ..std::mem::take(&mut exec.unread) };
+            self.report_exit(number, result, cx, out);
+        } else if unread > 0 && exec.request.streams() && cx.now < due {
             exec.wake(number, due, out);
         } else if unread > 0 && exec.request.streams() {
-            let state = process.shell_state().filter(|_| typed).unwrap_or_default();
+            let state = process.shell_state().filter(|_| interactive).unwrap_or_default();
             let shell = Some(state.with_handle(number, true));
-            let part = Executed { shell, ..std::mem::take(&mut exec.unread) };
-            exec.flushed = around.now;
-            exec.answer(part, out);
+            let chunk = ExecResult { shell, ..std::mem::take(&mut exec.unread) };
+            exec.last_flush = cx.now;
+            exec.answer(chunk, out);
         }
         if !keep {
-            self.drop_command(number, around.now, out);
+            self.drop_command(number, cx.now, out);
         }
     }
 
-    fn report_exit(&mut self, number: u32, result: Executed, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    fn report_exit(&mut self, number: u32, result: ExecResult, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some(exec) = self.executing.get_mut(&number) else { return };
         let (id, status) = (exec.container, result.status);
         let ends_container = exec.main || (exec.request.main && result.shell.is_none());
         if let Some(container) = self.containers.get(&id).filter(|_| exec.request.shell.is_none()) {
-            let (own, code) = (exec.id(number, around), status.to_string());
-            events::container(container, "exec_die", &[("execID", &own), ("exitCode", &code)], self.ahead, around, out);
+            let (exec_id, code) = (exec.id(number, cx), status.to_string());
+            events::container(container, "exec_die", &[("execID", &exec_id), ("exitCode", &code)], self.ahead, cx, out);
         }
         exec.reported = true;
         exec.answer(result, out);
         if ends_container {
-            self.end(id, status, around, out);
+            self.end(id, status, cx, out);
         }
     }
 
     /// Removes a command and closes its sockets.
-    pub(super) fn drop_command(&mut self, number: u32, now: Time, out: &mut EngineOutbox) -> Option<Executing> {
+    pub(super) fn drop_command(&mut self, number: u32, now: Time, out: &mut EngineOutbox) -> Option<RunningExec> {
         let exec = self.executing.remove(&number)?;
         let sockets = &mut self.containers.get_mut(&exec.container)?.runtime.sockets;
         if sockets.iter().any(|(owner, _)| *owner == number) {
@@ -325,7 +325,7 @@ impl Engine {
     /// Kills the commands of a container that has stopped.
     pub(super) fn kill_commands(&mut self, id: ContainerId, out: &mut EngineOutbox) {
         for exec in self.executing.values_mut().filter(|exec| exec.container == id) {
-            let result = Executed { status: 137, ..std::mem::take(&mut exec.unread) };
+            let result = ExecResult { status: 137, ..std::mem::take(&mut exec.unread) };
             exec.answer(result, out);
         }
         self.executing.retain(|_, exec| exec.container != id);
@@ -373,7 +373,7 @@ impl Engine {
         out: &mut EngineOutbox,
     ) -> Option<String> {
         let container = self.containers.get_mut(&id)?;
-        let number = container.runtime.sockets.iter().find(|(_, own)| *own == port)?.0;
+        let number = container.runtime.sockets.iter().find(|(_, socket)| *socket == port)?.0;
         let exec = self.executing.get_mut(&number)?;
         resume(exec, container, now);
         exec.wake(number, now, out);
@@ -382,40 +382,40 @@ impl Engine {
         reply
     }
 
-    /// Replaces the rest of a command with a given result and file changes. It ends `takes` after its start.
+    /// Replaces the rest of a command with a given result and file changes. It ends `duration` after its start.
     pub fn executed(
         &mut self,
         number: u32,
-        (result, changes): (Executed, Vec<(Duration, Change)>),
-        takes: Duration,
-        around: &Surroundings<'_>,
+        (result, changes): (ExecResult, Vec<(Duration, Change)>),
+        duration: Duration,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
         let Some(exec) = self.executing.get_mut(&number) else { return };
         exec.result = Some(result);
         exec.changes = changes.into_iter().map(|(after, change)| (exec.started + after, change)).collect();
-        out.alarms.extend(exec.changes.iter().map(|(at, _)| (around.now.max(*at), EngineAlarm::ExecWrites(number))));
-        out.alarms.push(((exec.started + takes).max(around.now), EngineAlarm::ExecDone(number)));
+        out.alarms.extend(exec.changes.iter().map(|(at, _)| (cx.now.max(*at), EngineTimer::ExecWrites(number))));
+        out.alarms.push(((exec.started + duration).max(cx.now), EngineTimer::ExecDone(number)));
     }
 
-    pub(super) fn exec_writes(&mut self, number: u32, around: &Surroundings<'_>) {
+    pub(super) fn exec_writes(&mut self, number: u32, cx: &EngineContext<'_>) {
         let Some(exec) = self.executing.get_mut(&number) else { return };
-        let due = exec.changes.partition_point(|(at, _)| *at <= around.now);
+        let due = exec.changes.partition_point(|(at, _)| *at <= cx.now);
         let changes: Vec<Change> = exec.changes.drain(..due).map(|(_, change)| change).collect();
         let id = exec.container;
-        self.write(id, &changes, around);
+        self.write(id, &changes, cx);
     }
 
-    pub(super) fn exec_done(&mut self, number: u32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    pub(super) fn exec_done(&mut self, number: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         if let Some(result) = self.executing.get_mut(&number).and_then(|exec| exec.result.take()) {
-            self.report_exit(number, result, around, out);
-            self.drop_command(number, around.now, out);
+            self.report_exit(number, result, cx, out);
+            self.drop_command(number, cx.now, out);
         }
     }
 }
 
 /// Brings a repeating script and its log up to date.
-fn resume(exec: &mut Executing, container: &mut Container, now: Time) {
+fn resume(exec: &mut RunningExec, container: &mut Container, now: Time) {
     if let Some(process) = exec.process_mut() {
         if process.is_repeating() {
             container.runtime.output_mut().settle(now);

@@ -5,31 +5,31 @@
 //!
 //! Source: moby/swarmkit `agent/worker.go` (Subscribe); moby `daemon/cluster/executor/container/controller.go` (Logs).
 
-use super::{Attacher, Container, ContainerState, Engine, EngineAlarm, EngineOutbox, Surroundings};
+use super::{AttachedClient, Container, ContainerState, Engine, EngineContext, EngineOutbox, EngineTimer};
 use crate::engine::{Duration, Time};
-use crate::swarm::api::{Attached, LogLine, Response};
-use crate::swarm::daemon::containers::{chosen, log_of, log_since};
-use crate::swarm::logbroker::{LogOrder, SubscriptionMessage};
+use crate::swarm::api::{AttachChunk, LogLine, Response};
+use crate::swarm::daemon::containers::{filter_log, log_of, log_since};
+use crate::swarm::logbroker::{SubscriptionChange, SubscriptionMessage};
 use crate::swarm::object::ContainerId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The consumers of container output on one host.
 #[derive(Clone, Debug, Default)]
-pub struct Following {
+pub struct LogFollowers {
     /// Attached clients, by container.
-    pub(super) attachers: BTreeMap<ContainerId, Vec<Attacher>>,
+    pub(super) attachers: BTreeMap<ContainerId, Vec<AttachedClient>>,
     /// Log subscriptions with `follow` set, by subscription ID.
     followers: BTreeMap<u64, Follower>,
     /// The deadline of each container's next-line timer.
-    armed: BTreeMap<ContainerId, Time>,
+    next_line_at: BTreeMap<ContainerId, Time>,
 }
 
 #[derive(Clone, Debug)]
 struct Follower {
     message: Arc<SubscriptionMessage>,
     /// Per-container cursor: lines before it have been sent.
-    seen: BTreeMap<ContainerId, u64>,
+    cursors: BTreeMap<ContainerId, u64>,
 }
 
 impl Follower {
@@ -39,54 +39,54 @@ impl Follower {
 }
 
 /// The cursor just after a line with timestamp `at`.
-fn stamp(at: i64) -> u64 {
+fn cursor_after(at: i64) -> u64 {
     u64::try_from(at).unwrap_or(0) + 1
 }
 
 impl Engine {
     /// Opens or closes a log broker subscription for this host's tasks.
-    pub fn log_order(&mut self, order: &LogOrder, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    pub fn log_order(&mut self, order: &SubscriptionChange, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let message = match order {
-            LogOrder::Subscribe(message) => message,
-            LogOrder::Close(id) => {
-                self.following.followers.remove(id);
+            SubscriptionChange::Subscribe(message) => message,
+            SubscriptionChange::Close(id) => {
+                self.log_followers.followers.remove(id);
                 return;
             }
         };
-        let mut follower = Follower { message: message.clone(), seen: BTreeMap::new() };
-        let mut wanted: Vec<&Container> = self.containers.values().filter(|c| follower.follows(c)).collect();
+        let mut follower = Follower { message: message.clone(), cursors: BTreeMap::new() };
+        let mut selected: Vec<&Container> = self.containers.values().filter(|c| follower.follows(c)).collect();
         let slot = |container: &Container| container.task().map_or(0, |task| task.slot);
-        wanted.sort_by_key(|container| (slot(container), container.created_at, container.id));
+        selected.sort_by_key(|container| (slot(container), container.created_at, container.id));
         let mut lines = Vec::new();
-        for container in &wanted {
-            let written = if container.has_log() { log_of(container, around.now) } else { Vec::new() };
-            if let Some(last) = written.last() {
-                follower.seen.insert(container.id, stamp(last.at));
+        for container in &selected {
+            let log = if container.has_log() { log_of(container, cx.now) } else { Vec::new() };
+            if let Some(last) = log.last() {
+                follower.cursors.insert(container.id, cursor_after(last.at));
             }
-            lines.extend(chosen(written, &message.options));
+            lines.extend(filter_log(log, &message.options));
         }
-        let wanted: Vec<ContainerId> = wanted.into_iter().map(|container| container.id).collect();
+        let selected: Vec<ContainerId> = selected.into_iter().map(|container| container.id).collect();
         let follow = message.options.follow;
         if !follow || !lines.is_empty() {
             out.published.push((message.id, lines, !follow));
         }
         if follow {
-            self.following.followers.insert(message.id, follower);
-            wanted.into_iter().for_each(|id| self.show_later(id, around, out));
+            self.log_followers.followers.insert(message.id, follower);
+            selected.into_iter().for_each(|id| self.schedule_output(id, cx, out));
         }
     }
 
     /// Drops all subscriptions when the agent's session ends.
     pub fn close_logs(&mut self) {
-        self.following.followers.clear();
+        self.log_followers.followers.clear();
     }
 
     /// Sends new output lines to attached clients and subscriptions.
-    pub(super) fn show(&mut self, id: ContainerId, now: Time, out: &mut EngineOutbox) {
-        let attachers = self.following.attachers.remove(&id);
+    pub(super) fn flush_output(&mut self, id: ContainerId, now: Time, out: &mut EngineOutbox) {
+        let attachers = self.log_followers.attachers.remove(&id);
         let Some(container) = self.containers.get(&id) else { return };
         let mut followers: Vec<_> =
-            self.following.followers.values_mut().filter(|follower| follower.follows(container)).collect();
+            self.log_followers.followers.values_mut().filter(|follower| follower.follows(container)).collect();
         if attachers.is_none() && followers.is_empty() {
             return;
         }
@@ -94,45 +94,46 @@ impl Engine {
             ContainerState::Exited { code, .. } => Some(code),
             _ => None,
         };
-        let positions = followers.iter().map(|follower| follower.seen.get(&id).copied().unwrap_or(0));
+        let positions = followers.iter().map(|follower| follower.cursors.get(&id).copied().unwrap_or(0));
         let oldest = positions.chain(attachers.iter().flatten().map(|attacher| attacher.seen)).min().unwrap_or(0);
         let lines = log_since(container, Time::from_nanos(i64::try_from(oldest).unwrap_or(i64::MAX)), now);
-        let unseen = |seen: u64| lines.iter().filter(|line| stamp(line.at) > seen).cloned().collect::<Vec<LogLine>>();
+        let unseen =
+            |seen: u64| lines.iter().filter(|line| cursor_after(line.at) > seen).cloned().collect::<Vec<LogLine>>();
         for follower in followers.iter_mut().filter(|_| container.has_log()) {
-            let seen = follower.seen.entry(id).or_default();
+            let seen = follower.cursors.entry(id).or_default();
             let new = unseen(*seen);
             if let Some(last) = new.last() {
-                *seen = stamp(last.at);
+                *seen = cursor_after(last.at);
                 let since = follower.message.options.since.unwrap_or(i64::MIN);
                 let new = new.into_iter().filter(|line| line.at >= since).collect();
                 out.published.push((follower.message.id, new, false));
             }
         }
-        let mut left = Vec::new();
+        let mut still_waiting = Vec::new();
         for attacher in attachers.unwrap_or_default() {
             let mut new = unseen(attacher.seen);
             let unterminated = container.runtime.output.as_ref().map_or([false; 2], |output| output.unterminated);
             for stderr in [false, true].into_iter().filter(|stderr| unterminated[usize::from(*stderr)]) {
                 if let Some(last) = new.iter_mut().rfind(|line| line.stderr == stderr) {
-                    last.details.insert(Attached::PARTIAL.into(), "true".into());
+                    last.details.insert(AttachChunk::PARTIAL.into(), "true".into());
                 }
             }
             if new.is_empty() && ended.is_none() {
-                left.push(attacher);
+                still_waiting.push(attacher);
                 continue;
             }
-            let seen = new.iter().map(|line| stamp(line.at)).max().unwrap_or(attacher.seen);
-            let part = Attached { lines: Arc::new(new), seen, ended };
-            out.answers.push((attacher.client, attacher.number, Ok(Response::Attached(part))));
+            let seen = new.iter().map(|line| cursor_after(line.at)).max().unwrap_or(attacher.seen);
+            let chunk = AttachChunk { lines: Arc::new(new), seen, ended };
+            out.answers.push((attacher.client, attacher.number, Ok(Response::Attached(chunk))));
         }
-        if !left.is_empty() {
-            self.following.attachers.insert(id, left);
+        if !still_waiting.is_empty() {
+            self.log_followers.attachers.insert(id, still_waiting);
         }
     }
 
     /// Whether any client or subscription follows the container's output.
     pub(super) fn is_watched(&self, id: ContainerId) -> bool {
-        let following = &self.following;
+        let following = &self.log_followers;
         following.attachers.contains_key(&id)
             || self.containers.get(&id).is_some_and(|container| {
                 container.has_log() && following.followers.values().any(|follower| follower.follows(container))
@@ -140,26 +141,26 @@ impl Engine {
     }
 
     /// Sets the timer for a container's next line, if its output is being followed.
-    pub(super) fn show_later(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    pub(super) fn schedule_output(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let watched = self.is_watched(id);
         let Some(container) = self.containers.get(&id) else { return };
-        let following = &mut self.following;
+        let following = &mut self.log_followers;
         let (ContainerState::Running { since }, true) = (container.state, watched) else { return };
         let since = container.runtime.serving_since.unwrap_or(since);
-        let of_server = container.behaviour.log_every.as_ref().filter(|_| container.program.own).map(|(every, _)| {
+        let server_line = container.behaviour.log_every.as_ref().filter(|_| container.program.own).map(|(every, _)| {
             let step = every.as_nanos().max(1_000_000);
-            since + Duration::from_nanos(((around.now - since).as_nanos() / step + 1) * step)
+            since + Duration::from_nanos(((cx.now - since).as_nanos() / step + 1) * step)
         });
-        let of_script = container.runtime.output.as_ref().and_then(|output| output.next_line(around.now));
-        let Some(next) = of_server.into_iter().chain(of_script).min() else { return };
-        if following.armed.insert(id, next) != Some(next) {
-            out.alarms.push((next, EngineAlarm::Writes(id)));
+        let script_line = container.runtime.output.as_ref().and_then(|output| output.next_line(cx.now));
+        let Some(next) = server_line.into_iter().chain(script_line).min() else { return };
+        if following.next_line_at.insert(id, next) != Some(next) {
+            out.alarms.push((next, EngineTimer::Writes(id)));
         }
     }
 
-    pub(super) fn writes(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
-        self.following.armed.remove(&id);
-        self.show(id, around.now, out);
-        self.show_later(id, around, out);
+    pub(super) fn on_output_timer(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
+        self.log_followers.next_line_at.remove(&id);
+        self.flush_output(id, cx.now, out);
+        self.schedule_output(id, cx, out);
     }
 }

@@ -3,19 +3,19 @@
 //!
 //! Source: control-plane.md §2.1; recording docker-29/04.
 
-use super::access_log::{lacks_page, page_tested};
+use super::access_log::{health_check_path, lacks_page};
 use super::{
-    Container, Duration, Engine, EngineAlarm, EngineOutbox, Happened, Occurrence, Subject, Surroundings, Time, events,
-    gossip_pause,
+    Container, ContainerEvent, Duration, Engine, EngineContext, EngineEvent, EngineOutbox, EngineTimer, EventSubject,
+    Time, events, gossip_pause,
 };
 use crate::i18n::t;
 use crate::swarm::api::{ExecRequest, HealthConfig};
 use crate::swarm::daemon::exec::{Role, environment};
-use crate::swarm::daemon::health::{Answers, Health, HealthCheck, HealthStatus};
+use crate::swarm::daemon::health::{Health, HealthCheck, HealthStatus, ProbeBehaviour};
 use crate::swarm::daemon::image::{familiar, without_digest};
-use crate::swarm::daemon::mounts::Paths;
+use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::program;
-use crate::swarm::network::Sandbox;
+use crate::swarm::network::SandboxEvent;
 use crate::swarm::object::ContainerId;
 
 /// A century in nanoseconds, used as an endless start period.
@@ -30,7 +30,7 @@ const PLACEHOLDER_TEST: &str = "curl -f http://localhost/ || exit 1";
 
 impl Container {
     /// Whether the container is running and, if it has a health check, healthy.
-    pub(super) fn is_well(&self) -> bool {
+    pub(super) fn is_ready(&self) -> bool {
         self.runs() && self.health.as_ref().is_none_or(|health| health.status() == HealthStatus::Healthy)
     }
 
@@ -55,14 +55,14 @@ impl Container {
 
 impl Engine {
     /// Starts probing when the process starts.
-    pub(super) fn begin_health(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    pub(super) fn begin_health(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.health = container.check().map(|check| {
-            let (health, runs_check) = initial_health(container, &self.paths, check, around.now);
+            let (health, runs_check) = initial_health(container, &self.paths, check, cx.now);
             container.runtime.runs_check = runs_check;
             Box::new(health)
         });
-        if !self.recheck(id, around.now, out) {
+        if !self.recheck(id, cx.now, out) {
             self.arm_health(id, out);
         }
     }
@@ -116,18 +116,18 @@ impl Engine {
                 test
             ));
         }
-        let (code, takes) = match status {
+        let (code, duration) = match status {
             _ if assumed => (0, now - exec.started),
             Some(code) => (code, now - exec.started),
             None => (-1, Duration::MAX),
         };
         let output: String = exec.unread.stdout.chars().chain(exec.unread.stderr.chars()).take(OUTPUT_LIMIT).collect();
-        if let Some(before) = health.report(exec.started, takes.max(container.behaviour.probe), code, &output) {
-            let (of, until) =
-                (Box::new(events::to_container(container, "", &[])), exec.started - Duration::from_nanos(1));
-            out.events.push(Occurrence {
+        if let Some(before) = health.report(exec.started, duration.max(container.behaviour.probe), code, &output) {
+            let (event, until) =
+                (Box::new(events::container_subject(container, "", &[])), exec.started - Duration::from_nanos(1));
+            out.events.push(EngineEvent {
                 at: now + self.ahead,
-                subject: Subject::Probed { of, health: Box::new(before), until },
+                subject: EventSubject::Probed { of: event, health: Box::new(before), until },
             });
         }
         if !(process.volatile && self.recheck(id, now + Duration::from_nanos(1), out)) {
@@ -139,38 +139,41 @@ impl Engine {
     /// Sets the timer for the next status change, invalidating earlier ones.
     pub(super) fn arm_health(&mut self, id: ContainerId, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
-        container.health_stamp += 1;
+        container.health_generation += 1;
         if let Some(change) = container.health.as_ref().and_then(|health| health.next_change()) {
-            out.alarms.push((change, EngineAlarm::Health(id, container.health_stamp)));
+            out.alarms.push((change, EngineTimer::Health(id, container.health_generation)));
         }
     }
 
-    pub(super) fn health_changes(
+    pub(super) fn on_health_timer(
         &mut self,
         id: ContainerId,
-        stamp: u32,
-        around: &Surroundings<'_>,
+        generation: u32,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        let Some(container) = self.containers.get_mut(&id).filter(|container| container.health_stamp == stamp) else {
+        let Some(container) =
+            self.containers.get_mut(&id).filter(|container| container.health_generation == generation)
+        else {
             return;
         };
         let Some(health) = &mut container.health else { return };
-        health.advance(around.now);
+        health.advance(cx.now);
         let status = health.status();
-        out.happened.push(Happened::Health(container.name.clone(), status == HealthStatus::Healthy));
-        let told = if status == HealthStatus::Healthy { "health_status: healthy" } else { "health_status: unhealthy" };
-        events::container(container, told, &[], self.ahead, around, out);
+        out.happened.push(ContainerEvent::Health(container.name.clone(), status == HealthStatus::Healthy));
+        let action =
+            if status == HealthStatus::Healthy { "health_status: healthy" } else { "health_status: unhealthy" };
+        events::container(container, action, &[], self.ahead, cx, out);
         match status {
-            HealthStatus::Healthy => self.answer_start(id, out),
+            HealthStatus::Healthy => self.complete_start(id, out),
             // Only a task controller that is starting or waiting on the container stops it.
             HealthStatus::Unhealthy if self.starting.contains_key(&id) || self.waiting.contains_key(&id) => {
                 container.unhealthy = true;
                 if let Some(task) = container.task().cloned() {
-                    self.tell_networks(id, Sandbox::Stops, out);
+                    self.notify_networks(id, SandboxEvent::Stops, out);
                     let pause = gossip_pause(&task);
-                    self.tell_signal_after(id, pause, around, out);
-                    self.begin_stop(id, pause, task.spec.stop_grace_period, None, around, out);
+                    self.emit_kill_event_after(id, pause, cx, out);
+                    self.begin_stop(id, pause, task.spec.stop_grace_period, None, cx, out);
                 }
             }
             _ => {}
@@ -179,33 +182,33 @@ impl Engine {
     }
 
     /// Makes all future probes fail. Returns whether the container has a health check.
-    pub fn make_unhealthy(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) -> bool {
+    pub fn make_unhealthy(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) -> bool {
         let Some(container) = self.containers.get_mut(&id) else { return false };
         let Some(health) = &mut container.health else { return false };
-        health.advance(around.now);
-        health.answers.bad_from = Some(around.now);
+        health.advance(cx.now);
+        health.answers.bad_from = Some(cx.now);
         self.arm_health(id, out);
         true
     }
 }
 
 /// Stops probing a container, and emits the probe events up to `now`.
-pub(super) fn over(container: &mut Container, now: Time, shown: Time, out: &mut EngineOutbox) {
+pub(super) fn stop_probing(container: &mut Container, now: Time, host_time: Time, out: &mut EngineOutbox) {
     let Some(health) = &mut container.health else { return };
     health.advance(now);
     let past = health.is_watched().then(|| health.clone());
     health.unwatch();
     if let Some(health) = past {
-        let of = Box::new(events::to_container(container, "", &[]));
-        out.events.push(Occurrence { at: shown, subject: Subject::Probed { of, health, until: now } });
+        let event = Box::new(events::container_subject(container, "", &[]));
+        out.events.push(EngineEvent { at: host_time, subject: EventSubject::Probed { of: event, health, until: now } });
     }
 }
 
 /// The health of a container that starts now, and whether its check has to be run.
-fn initial_health(container: &Container, disk: &Paths, check: HealthCheck, now: Time) -> (Health, bool) {
+fn initial_health(container: &Container, disk: &HostFileSystem, check: HealthCheck, now: Time) -> (Health, bool) {
     let image = &container.behaviour;
     let never = image.never_ready || image.never_healthy;
-    let inherited = container.spec().healthcheck.as_ref().is_none_or(|own| own.test.is_empty());
+    let inherited = container.spec().healthcheck.as_ref().is_none_or(|config| config.test.is_empty());
     let placeholder = inherited && !container.contents.built && check.test[1..] == [PLACEHOLDER_TEST];
     let described = never || placeholder || image.healthy_after > Duration::ZERO || image.unhealthy_after.is_some();
     let find = |name: &str| container.find_program(&container.layer, disk, name);
@@ -213,18 +216,21 @@ fn initial_health(container: &Container, disk: &Paths, check: HealthCheck, now: 
         program::predict_test(&check.test, environment(container, &ExecRequest::default()), &find)
         && if described { ending.code != 0 } else { silent }
     {
-        let answers =
-            Answers { good_from: (ending.code == 0).then_some(now), bad_from: None, takes: ending.after + OVERHEAD };
-        let mut health = Health::new(check, answers, now);
+        let behaviour = ProbeBehaviour {
+            good_from: (ending.code == 0).then_some(now),
+            bad_from: None,
+            takes: ending.after + OVERHEAD,
+        };
+        let mut health = Health::new(check, behaviour, now);
         health.set_output(now, ending.code, "");
         return (health, false);
     }
     let serves = container.program.own || container.script;
-    let no_page = || page_tested(&check.test).is_some_and(|page| !serves || lacks_page(container, disk, &page));
-    let answers = Answers {
+    let no_page = || health_check_path(&check.test).is_some_and(|page| !serves || lacks_page(container, disk, &page));
+    let behaviour = ProbeBehaviour {
         good_from: (described && !never && !no_page()).then(|| now + image.healthy_after),
         bad_from: image.unhealthy_after.map(|after| now + after),
         takes: image.probe,
     };
-    (Health::new(check, answers, now), !described)
+    (Health::new(check, behaviour, now), !described)
 }

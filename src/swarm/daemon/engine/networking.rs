@@ -3,11 +3,11 @@
 //!
 //! Source: networking.md §5.5, §6; recordings docker-29/03 and 05.
 
-use super::{Container, Engine, EngineOutbox, Occurrence, Owner, Subject, Surroundings, events::Wire};
-use crate::net::USUAL_MTU;
+use super::{Container, Engine, EngineContext, EngineEvent, EngineOutbox, EventSubject, Owner, events::EventNetwork};
+use crate::net::DEFAULT_MTU;
 use crate::swarm::api::{ApiError, PortRequest};
 use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE, Lease};
-use crate::swarm::network::Sandbox;
+use crate::swarm::network::SandboxEvent;
 use crate::swarm::network::interface::Interface;
 use crate::swarm::network::view::View;
 use crate::swarm::object::{Attachment, ContainerId, Network, NetworkKey, PortConfig, Protocol};
@@ -15,10 +15,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The first ephemeral port.
-const EPHEMERAL: u16 = 32_768;
+const FIRST_EPHEMERAL_PORT: u16 = 32_768;
 
 /// Returns the driver of the local network `name`.
-fn builtin(name: &str) -> &'static str {
+fn local_driver(name: &str) -> &'static str {
     match name {
         "host" => "host",
         "none" => "null",
@@ -35,8 +35,8 @@ impl Engine {
     /// The interfaces of a container. At its start they are numbered overlay networks first, then local ones, then ingress.
     pub(crate) fn interfaces(&self, container: &Container) -> Vec<Interface> {
         let mut all = Vec::new();
-        let places: Vec<&Attachment> = self.places(container).collect();
-        let of_swarm = |place: &Attachment| {
+        let attachments: Vec<&Attachment> = self.places(container).collect();
+        let swarm_interface = |place: &Attachment| {
             let address = place.address?;
             Some(Interface {
                 number: 0,
@@ -49,7 +49,7 @@ impl Engine {
                 gateway: None,
             })
         };
-        all.extend(places.iter().copied().filter(|place| !place.network.spec.ingress).filter_map(of_swarm));
+        all.extend(attachments.iter().copied().filter(|place| !place.network.spec.ingress).filter_map(swarm_interface));
         for name in self.local_networks(container) {
             if let Some(lease) = self.bridges.leased(&name, container.id) {
                 all.push(Interface {
@@ -59,16 +59,16 @@ impl Engine {
                     ingress: false,
                     address: lease.address,
                     subnet: lease.subnet,
-                    mtu: USUAL_MTU,
+                    mtu: DEFAULT_MTU,
                     gateway: Some(lease.gateway).filter(|_| !self.bridges.is_internal(&name)),
                 });
             }
         }
-        all.extend(places.iter().copied().filter(|place| place.network.spec.ingress).filter_map(of_swarm));
-        let wires = container.own().map(|own| &own.wires[..]).unwrap_or_default();
+        all.extend(attachments.iter().copied().filter(|place| place.network.spec.ingress).filter_map(swarm_interface));
+        let slots = container.own().map(|standalone| &standalone.wires[..]).unwrap_or_default();
         for (place, interface) in all.iter_mut().enumerate() {
-            let kept = wires.iter().position(|wire| wire.as_ref() == Some(&interface.network));
-            interface.number = kept.unwrap_or(wires.len() + place);
+            let assigned = slots.iter().position(|slot| slot.as_ref() == Some(&interface.network));
+            interface.number = assigned.unwrap_or(slots.len() + place);
         }
         all.sort_by_key(|interface| interface.number);
         all
@@ -76,35 +76,36 @@ impl Engine {
 
     /// Returns the local networks that a container is connected to while it runs.
     pub fn local_networks(&self, container: &Container) -> Vec<String> {
-        self.local_networks_but(container, None)
+        self.local_networks_without(container, None)
     }
 
     /// Like [`Self::local_networks`], as if the container had left the swarm network `left`.
-    fn local_networks_but(&self, container: &Container, left: Option<NetworkKey>) -> Vec<String> {
+    fn local_networks_without(&self, container: &Container, left: Option<NetworkKey>) -> Vec<String> {
         match &container.owner {
             Owner::Task(task) => {
-                let overlay = |place: &&Attachment| !place.network.is_node_local();
+                let overlay = |attachment: &&Attachment| !attachment.network.is_node_local();
                 let mut names: Vec<String> = task
                     .networks
                     .iter()
                     .filter(|p| p.network.is_node_local())
                     .map(|p| p.network.name().to_string())
                     .collect();
-                if task.networks.iter().any(|place| overlay(&place) && !place.network.spec.internal) {
+                if task.networks.iter().any(|attachment| overlay(&attachment) && !attachment.network.spec.internal) {
                     names.push(GATEWAY_BRIDGE.into());
                 } else if task.networks.is_empty() {
                     names.push(BRIDGE.into());
                 }
                 names
             }
-            Owner::User(own) => {
-                let of_swarm = |name: &str| self.provision.guest_on(container.id, name).is_some();
-                let names = own.endpoints.iter().map(|endpoint| endpoint.network.clone());
-                let mut names: Vec<String> = names.filter(|name| !of_swarm(name)).collect();
+            Owner::User(standalone) => {
+                let is_swarm_network = |name: &str| self.provision.guest_on(container.id, name).is_some();
+                let names = standalone.endpoints.iter().map(|endpoint| endpoint.network.clone());
+                let mut names: Vec<String> = names.filter(|name| !is_swarm_network(name)).collect();
                 // A container with only swarm networks needs `docker_gwbridge` for external connectivity.
-                let mut stays = self.provision.guest(container.id).filter(|place| Some(place.network.key) != left);
-                let open = stays.any(|place| !place.network.spec.internal);
-                if names.is_empty() && open {
+                let mut remaining =
+                    self.provision.guest(container.id).filter(|attachment| Some(attachment.network.key) != left);
+                let has_external = remaining.any(|attachment| !attachment.network.spec.internal);
+                if names.is_empty() && has_external {
                     names.push(GATEWAY_BRIDGE.into());
                 }
                 names
@@ -114,64 +115,66 @@ impl Engine {
 
     /// Returns a container's attachments to swarm networks.
     pub fn places<'a>(&'a self, container: &'a Container) -> impl Iterator<Item = &'a Attachment> {
-        let of_task = container.task().map_or(&[] as &[Attachment], |task| &task.networks);
-        of_task.iter().chain(self.provision.guest(container.id))
+        let task_attachments = container.task().map_or(&[] as &[Attachment], |task| &task.networks);
+        task_attachments.iter().chain(self.provision.guest(container.id))
     }
 
     /// Returns the overlay networks that a container is attached to.
     fn overlays(&self, id: ContainerId) -> Vec<Arc<Network>> {
-        let places = self.containers.get(&id).map(|container| self.places(container));
-        let places = places.into_iter().flatten().filter(|place| !place.network.is_node_local());
-        places.map(|place| place.network.clone()).collect()
+        let attachments = self.containers.get(&id).map(|container| self.places(container));
+        let attachments = attachments.into_iter().flatten().filter(|attachment| !attachment.network.is_node_local());
+        attachments.map(|attachment| attachment.network.clone()).collect()
     }
 
-    /// Returns the protocol and number of each host port bound by a running container other than `but`.
-    fn taken_ports(&self, but: ContainerId) -> BTreeSet<(String, u16)> {
-        let others = self.containers.values().filter(|container| container.id != but && container.runs());
+    /// Returns the protocol and number of each host port bound by a running container other than `except`.
+    fn taken_ports(&self, except: ContainerId) -> BTreeSet<(String, u16)> {
+        let others = self.containers.values().filter(|container| container.id != except && container.runs());
         others.flat_map(bound_ports).map(|port| (port.protocol, port.published)).collect()
     }
 
     /// Allocates the addresses and host ports of a container that is about to start.
     ///
     /// Fails if a port is in use, or if a standalone container cannot get an address on one of its networks.
-    pub(super) fn plug_in(
+    pub(super) fn set_up_networking(
         &mut self,
         id: ContainerId,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) -> Result<(), ApiError> {
         let Some(container) = self.containers.get(&id) else { return Ok(()) };
         let networks = self.local_networks(container);
         let name = container.name.clone();
-        let endpoints = container.own().map(|own| own.endpoints.clone()).unwrap_or_default();
+        let endpoints = container.own().map(|standalone| standalone.endpoints.clone()).unwrap_or_default();
         let task = container.task().cloned();
         let mut ports = match &container.owner {
-            Owner::User(own) => own.order.ports.clone(),
+            Owner::User(standalone) => standalone.order.ports.clone(),
             Owner::Task(_) => bound_ports(container).collect(),
         };
         let mut chosen = Vec::new();
         if !ports.is_empty() {
             let mut taken = self.taken_ports(id);
             // dockerd holds every routing mesh port open on every node.
-            let held = |port: &PortRequest, number: u16| {
+            let held_by_mesh = |port: &PortRequest, number: u16| {
                 let protocol = if port.protocol == "udp" { Protocol::Udp } else { Protocol::Tcp };
-                around.mesh.is_some_and(|mesh| mesh.published(number, protocol).is_some())
+                cx.mesh.is_some_and(|mesh| mesh.published(number, protocol).is_some())
             };
             for port in &mut ports {
                 if port.published == 0 {
-                    let free =
-                        |number: &u16| !taken.contains(&(port.protocol.clone(), *number)) && !held(port, *number);
-                    port.published = (EPHEMERAL..=u16::MAX).find(free).unwrap_or(EPHEMERAL);
+                    let free = |number: &u16| {
+                        !taken.contains(&(port.protocol.clone(), *number)) && !held_by_mesh(port, *number)
+                    };
+                    port.published = (FIRST_EPHEMERAL_PORT..=u16::MAX).find(free).unwrap_or(FIRST_EPHEMERAL_PORT);
                     chosen.push(port.published);
-                } else if held(port, port.published) {
+                } else if held_by_mesh(port, port.published) {
                     let address = if port.address.is_empty() { "0.0.0.0" } else { &port.address };
                     let (number, protocol) = (port.published, &port.protocol);
-                    let why = format!("failed to bind host port {address}:{number}/{protocol}: address already in use");
-                    return Err(no_connectivity(&name, id, around, &why));
+                    let reason =
+                        format!("failed to bind host port {address}:{number}/{protocol}: address already in use");
+                    return Err(port_bind_error(&name, id, cx, &reason));
                 } else if taken.contains(&(port.protocol.clone(), port.published)) {
                     let address = if port.address.is_empty() { "0.0.0.0" } else { &port.address };
-                    let why = format!("Bind for {address}:{} failed: port is already allocated", port.published);
-                    return Err(no_connectivity(&name, id, around, &why));
+                    let reason = format!("Bind for {address}:{} failed: port is already allocated", port.published);
+                    return Err(port_bind_error(&name, id, cx, &reason));
                 }
                 taken.insert((port.protocol.clone(), port.published));
             }
@@ -189,17 +192,17 @@ impl Engine {
             }
         }
         if let Some(container) = self.containers.get_mut(&id) {
-            match container.own_mut() {
-                Some(own) => (own.ports, own.wires) = (ports, Vec::new()),
+            match container.standalone_mut() {
+                Some(standalone) => (standalone.ports, standalone.wires) = (ports, Vec::new()),
                 None => container.chosen_ports = (!chosen.is_empty()).then(|| chosen.into()),
             }
         }
-        self.wire_up(id, None);
+        self.update_interfaces(id, None);
         for network in self.overlays(id) {
-            self.tell_wire("connect", Wire::Swarm(network), id, around, out);
+            self.emit_network_event("connect", EventNetwork::Swarm(network), id, cx, out);
         }
         for network in networks {
-            self.tell_wire("connect", self.wire(&network), id, around, out);
+            self.emit_network_event("connect", self.event_network(&network), id, cx, out);
         }
         Ok(())
     }
@@ -208,64 +211,64 @@ impl Engine {
     ///
     /// It joins `docker_gwbridge` if no other network provides external connectivity. Remaining interfaces keep their
     /// numbers, and a new one takes the lowest free number.
-    fn wire_up(&mut self, id: ContainerId, left: Option<NetworkKey>) {
+    fn update_interfaces(&mut self, id: ContainerId, left: Option<NetworkKey>) {
         let Some(container) = self.containers.get(&id).filter(|container| container.own().is_some()) else { return };
-        let local = self.local_networks_but(container, left);
-        let of_swarm = self.provision.guest(id).filter(|place| Some(place.network.key) != left);
-        let wanted: Vec<Arc<str>> = of_swarm
-            .map(|place| place.network.name().clone())
+        let local = self.local_networks_without(container, left);
+        let attachments = self.provision.guest(id).filter(|attachment| Some(attachment.network.key) != left);
+        let wanted: Vec<Arc<str>> = attachments
+            .map(|attachment| attachment.network.name().clone())
             .chain(local.iter().map(|name| name.as_str().into()))
             .collect();
-        let way_out = local.iter().any(|name| name == GATEWAY_BRIDGE);
+        let needs_gateway = local.iter().any(|name| name == GATEWAY_BRIDGE);
         match self.bridges.leased(GATEWAY_BRIDGE, id) {
             // If the pool is exhausted, the container silently has no external connectivity.
-            None if way_out => drop(self.bridges.lease(GATEWAY_BRIDGE, id, None)),
-            Some(_) if !way_out => self.bridges.release_one(GATEWAY_BRIDGE, id),
+            None if needs_gateway => drop(self.bridges.lease(GATEWAY_BRIDGE, id, None)),
+            Some(_) if !needs_gateway => self.bridges.release_one(GATEWAY_BRIDGE, id),
             _ => {}
         }
-        let Some(own) = self.containers.get_mut(&id).and_then(Container::own_mut) else { return };
-        for wire in &mut own.wires {
-            wire.take_if(|name| !wanted.contains(name));
+        let Some(standalone) = self.containers.get_mut(&id).and_then(Container::standalone_mut) else { return };
+        for slot in &mut standalone.wires {
+            slot.take_if(|name| !wanted.contains(name));
         }
         for name in wanted {
-            if own.wires.contains(&Some(name.clone())) {
+            if standalone.wires.contains(&Some(name.clone())) {
                 continue;
             }
-            match own.wires.iter_mut().find(|wire| wire.is_none()) {
+            match standalone.wires.iter_mut().find(|slot| slot.is_none()) {
                 Some(free) => *free = Some(name),
-                None => own.wires.push(Some(name)),
+                None => standalone.wires.push(Some(name)),
             }
         }
     }
 
     /// Disconnects a container that has exited from all its networks.
-    pub(super) fn unplug(&mut self, id: ContainerId, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    pub(super) fn tear_down_networking(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get(&id) else { return };
         let networks = self.local_networks(container);
         self.bridges.release(id);
         for network in self.overlays(id) {
-            self.tell_wire("disconnect", Wire::Swarm(network), id, around, out);
+            self.emit_network_event("disconnect", EventNetwork::Swarm(network), id, cx, out);
         }
         for network in networks {
-            self.tell_wire("disconnect", self.wire(&network), id, around, out);
+            self.emit_network_event("disconnect", self.event_network(&network), id, cx, out);
         }
     }
 
     /// Describes a local network for an event.
-    pub(super) fn wire(&self, name: &str) -> Wire {
-        Wire::Local { name: name.into(), id: self.bridges.id_of(name), driver: builtin(name) }
+    pub(super) fn event_network(&self, name: &str) -> EventNetwork {
+        EventNetwork::Local { name: name.into(), id: self.bridges.id_of(name), driver: local_driver(name) }
     }
 
-    fn tell_wire(
+    fn emit_network_event(
         &self,
         action: &'static str,
-        network: Wire,
+        network: EventNetwork,
         container: ContainerId,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        let subject = Subject::Network { action, network, container: Some(container) };
-        out.events.push(Occurrence { at: around.now + self.ahead, subject });
+        let subject = EventSubject::Network { action, network, container: Some(container) };
+        out.events.push(EngineEvent { at: cx.now + self.ahead, subject });
     }
 
     /// Connects a standalone container to a network (`docker network connect`).
@@ -277,34 +280,34 @@ impl Engine {
         &mut self,
         id: ContainerId,
         endpoint: &crate::swarm::api::EndpointRequest,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) -> Result<(), ApiError> {
         let Some(container) = self.containers.get(&id) else { return Ok(()) };
-        let runs = container.runs();
-        let Some(own) = container.own() else { return Ok(()) };
-        if own.endpoints.iter().any(|known| known.network == endpoint.network) {
+        let running = container.runs();
+        let Some(standalone) = container.own() else { return Ok(()) };
+        if standalone.endpoints.iter().any(|existing| existing.network == endpoint.network) {
             let name = &container.name;
             let text = format!("endpoint with name {name} already exists in network {}", endpoint.network);
             return Err(ApiError::new(403, text));
         }
-        let of_swarm = self.provision.guest_on(id, &endpoint.network).map(|place| place.network.clone());
-        if runs && of_swarm.is_none() {
+        let swarm_network = self.provision.guest_on(id, &endpoint.network).map(|attachment| attachment.network.clone());
+        if running && swarm_network.is_none() {
             self.bridges.lease(&endpoint.network, id, endpoint.address.parse().ok())?;
         }
-        if let Some(own) = self.containers.get_mut(&id).and_then(Container::own_mut) {
-            own.endpoints.push(endpoint.clone());
+        if let Some(standalone) = self.containers.get_mut(&id).and_then(Container::standalone_mut) {
+            standalone.endpoints.push(endpoint.clone());
         }
-        if !runs {
+        if !running {
             return Ok(());
         }
-        self.wire_up(id, None);
-        match of_swarm {
+        self.update_interfaces(id, None);
+        match swarm_network {
             Some(network) => {
-                self.tell_wire("connect", Wire::Swarm(network), id, around, out);
-                self.tell_networks(id, Sandbox::Joined, out);
+                self.emit_network_event("connect", EventNetwork::Swarm(network), id, cx, out);
+                self.notify_networks(id, SandboxEvent::Joined, out);
             }
-            None => self.tell_wire("connect", self.wire(&endpoint.network), id, around, out),
+            None => self.emit_network_event("connect", self.event_network(&endpoint.network), id, cx, out),
         }
         Ok(())
     }
@@ -314,36 +317,38 @@ impl Engine {
         &mut self,
         id: ContainerId,
         network: &str,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) -> bool {
         let Some(container) = self.containers.get_mut(&id) else { return false };
-        let runs = container.runs();
-        let Some(own) = container.own_mut() else { return false };
-        let Some(place) = own.endpoints.iter().position(|known| known.network == network) else { return false };
-        own.endpoints.remove(place);
+        let running = container.runs();
+        let Some(standalone) = container.standalone_mut() else { return false };
+        let Some(place) = standalone.endpoints.iter().position(|existing| existing.network == network) else {
+            return false;
+        };
+        standalone.endpoints.remove(place);
         if let Some(place) = self.provision.guest_on(id, network) {
             let left = place.network.clone();
-            self.tell_networks(id, Sandbox::Leaves(left.key), out);
-            self.wire_up(id, Some(left.key));
-            self.tell_wire("disconnect", Wire::Swarm(left), id, around, out);
+            self.notify_networks(id, SandboxEvent::Leaves(left.key), out);
+            self.update_interfaces(id, Some(left.key));
+            self.emit_network_event("disconnect", EventNetwork::Swarm(left), id, cx, out);
             return true;
         }
         self.bridges.release_one(network, id);
-        if runs {
-            self.wire_up(id, None);
-            self.tell_wire("disconnect", self.wire(network), id, around, out);
+        if running {
+            self.update_interfaces(id, None);
+            self.emit_network_event("disconnect", self.event_network(network), id, cx, out);
         }
         true
     }
 }
 
 /// The error for a host port that cannot be bound.
-fn no_connectivity(name: &str, id: ContainerId, around: &Surroundings<'_>, why: &str) -> ApiError {
-    let endpoint = around.seed.key("network.endpoint.own", &id.0);
+fn port_bind_error(name: &str, id: ContainerId, cx: &EngineContext<'_>, reason: &str) -> ApiError {
+    let endpoint = cx.seed.key("network.endpoint.own", &id.0);
     let endpoint = format!("{:032x}{:032x}", endpoint.at_u128(0), endpoint.at_u128(1));
     let text = format!(
-        "failed to set up container networking: driver failed programming external connectivity on endpoint {name} ({endpoint}): {why}"
+        "failed to set up container networking: driver failed programming external connectivity on endpoint {name} ({endpoint}): {reason}"
     );
     ApiError::new(500, text)
 }
@@ -351,7 +356,7 @@ fn no_connectivity(name: &str, id: ContainerId, around: &Surroundings<'_>, why: 
 /// Returns the host ports that a running container binds.
 pub fn bound_ports(container: &Container) -> Box<dyn Iterator<Item = PortRequest> + '_> {
     match &container.owner {
-        Owner::User(own) => Box::new(own.ports.iter().cloned()),
+        Owner::User(standalone) => Box::new(standalone.ports.iter().cloned()),
         Owner::Task(task) => {
             Box::new(PortConfig::on_node(&task.ports, container.chosen_ports.as_deref()).map(|port| PortRequest {
                 target: port.target,

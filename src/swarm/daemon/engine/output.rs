@@ -5,9 +5,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Number of recent lines to keep.
-const KEPT: usize = 1_000;
+const MAX_LINES: usize = 1_000;
 /// Maximum line length in bytes; Docker splits longer lines.
-const LONGEST_LINE: usize = 16 << 10;
+const MAX_LINE_BYTES: usize = 16 << 10;
 
 /// The time of a line, whether it went to stderr, and its text.
 pub(crate) type Line = (Time, bool, Arc<str>);
@@ -49,17 +49,17 @@ impl Output {
     /// Adds the output of one step. `last` also flushes unfinished lines.
     pub fn write(&mut self, pieces: &[(bool, String)], last: bool, now: Time) {
         if !pieces.is_empty() {
-            self.lines.drain(..self.lines.len().saturating_sub(KEPT));
+            self.lines.drain(..self.lines.len().saturating_sub(MAX_LINES));
         }
         // Readers remember their position as a time, so two steps must not share one.
         let at = self.lines.back().map_or(now, |(at, ..)| now.max(*at + Duration::from_nanos(1)));
         for (stderr, text) in pieces {
             let partial = &mut self.partial[usize::from(*stderr)];
-            for letter in text.chars() {
-                if letter != '\n' {
-                    partial.push(letter);
+            for c in text.chars() {
+                if c != '\n' {
+                    partial.push(c);
                 }
-                if letter == '\n' || partial.len() >= LONGEST_LINE {
+                if c == '\n' || partial.len() >= MAX_LINE_BYTES {
                     self.lines.push_back((at, *stderr, std::mem::take(partial).into()));
                 }
             }
@@ -86,9 +86,9 @@ impl Output {
         let mut lines: Vec<Line> = self.lines.range(first..).cloned().collect();
         if let Some(repeat) = self.repeat.as_ref().filter(|repeat| !repeat.lines.is_empty()) {
             let last = repeat.round_at(now);
-            let first = (last - (KEPT / repeat.lines.len()) as i64).max(repeat.round_at(since)) - 1;
+            let first = (last - (MAX_LINES / repeat.lines.len()) as i64).max(repeat.round_at(since)) - 1;
             lines.extend(repeat.rounds(first.max(0), last).filter(|(at, ..)| (since..=now).contains(at)));
-            lines.drain(..lines.len().saturating_sub(KEPT.max(repeat.lines.len())));
+            lines.drain(..lines.len().saturating_sub(MAX_LINES.max(repeat.lines.len())));
         }
         lines
     }

@@ -6,7 +6,7 @@
 //!
 //! Source: control-plane.md §2.1 (table of images that cannot be pulled); recordings docker-29/01 and 04.
 
-use super::{CREATE, Duration, Engine, EngineAlarm, EngineOutbox, Surroundings};
+use super::{CREATE_TIME, Duration, Engine, EngineContext, EngineOutbox, EngineTimer};
 use crate::engine::Time;
 use crate::swarm::agent::Outcome;
 use crate::swarm::api::{ApiError, Response};
@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// How long a registry takes to answer when there is nothing to download.
-const LOOKUP: Duration = Duration::from_millis(20);
+const LOOKUP_TIME: Duration = Duration::from_millis(20);
 
 /// A pull in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,7 +37,8 @@ impl Engine {
         }
         let name = canonical(reference);
         self.custom_image(reference).is_some()
-            || (self.images.contains_key(&name) && self.custom_images.keys().all(|own| without_digest(own) != name))
+            || (self.images.contains_key(&name)
+                && self.custom_images.keys().all(|stored| without_digest(stored) != name))
     }
 
     /// Records that an image is present under these reference forms.
@@ -55,56 +56,55 @@ impl Engine {
         self.pull_errors.contains_key(&task)
     }
 
-    pub(super) fn prepare(
-        &mut self,
-        task: Arc<Task>,
-        operation: u32,
-        around: &Surroundings<'_>,
-        out: &mut EngineOutbox,
-    ) {
+    pub(super) fn prepare(&mut self, task: Arc<Task>, operation: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         if !self.provision.has_joined(&task) {
             out.outcomes.push((task.key, operation, Outcome::Refused(POOL_OVERLAPS.into())));
             return;
         }
         let image = &*task.spec.image;
-        let (here, pinned) = (self.has_image(image), image.contains('@'));
+        let (is_local, pinned) = (self.has_image(image), image.contains('@'));
         let exact = pinned && self.custom_image(image).is_some();
-        if around.disk_full {
-            let place = match here {
+        if cx.disk_full {
+            let failed_operation = match is_local {
                 true => "mkdir /var/lib/docker/containers",
                 false => "write /var/lib/containerd/io.containerd.content.v1.content/ingest",
             };
-            let err = format!("{place}: no space left on device");
+            let err = format!("{failed_operation}: no space left on device");
             out.outcomes.push((task.key, operation, Outcome::Refused(err.into())));
             return;
         }
-        if here && (exact || !around.registry.is_mutable(image, around.catalogue)) {
+        if is_local && (exact || !cx.registry.is_mutable(image, cx.catalogue)) {
             // A tag is resolved at the registry every time; a local digest is not.
-            let asked =
-                if pinned || !around.registry.reaches(around.host) { Duration::ZERO } else { around.registry.delay() };
-            return self.create_after(task, operation, asked, around, out);
+            let lookup_delay =
+                if pinned || !cx.registry.reaches(cx.host) { Duration::ZERO } else { cx.registry.delay() };
+            return self.create_after(task, operation, lookup_delay, cx, out);
         }
         if let Some(err) = self.pull_errors.get(&task.key) {
             out.outcomes.push((task.key, operation, Outcome::Temporary(err.clone())));
             return;
         }
-        match self.begin_pull(image, agent(&task, around), around) {
+        match self.begin_pull(image, agent_requester(&task, cx), cx) {
             Ok(ends) => {
-                out.alarms.push((ends, EngineAlarm::Pulled(task.key, operation)));
+                out.alarms.push((ends, EngineTimer::Pulled(task.key, operation)));
                 self.preparing.insert(task.key, (operation, task));
             }
-            Err(error) => self.pull_failed(task, operation, error, around, out),
+            Err(error) => self.pull_failed(task, operation, error, cx, out),
         }
     }
 
     /// Starts a pull, or joins one in progress. Returns its completion time.
-    fn begin_pull(&mut self, reference: &str, by: Requester, around: &Surroundings<'_>) -> Result<Time, PullFailure> {
-        let (name, registry) = (canonical(reference), around.registry);
-        let running = self.pulls.get(&name).map(|pull| pull.ends.max(around.now));
+    fn begin_pull(
+        &mut self,
+        reference: &str,
+        requester: Requester,
+        cx: &EngineContext<'_>,
+    ) -> Result<Time, PullFailure> {
+        let (name, registry) = (canonical(reference), cx.registry);
+        let running = self.pulls.get(&name).map(|pull| pull.ends.max(cx.now));
         // A registry in the cluster is contacted when the pull ends.
-        let hosted = registry.is_hosted(reference, around.catalogue);
+        let hosted = registry.is_hosted(reference, cx.catalogue);
         if !hosted
-            && let Err(failure) = registry.locate(reference, by, around.catalogue)
+            && let Err(failure) = registry.locate(reference, requester, cx.catalogue)
             && (running.is_none() || failure.0 == PullError::Denied)
         {
             return Err(failure);
@@ -113,39 +113,45 @@ impl Engine {
             return Ok(ends);
         }
         let download = match registry.expected(reference) {
-            Some(image) if self.custom_images.values().any(|own| own.id() == image.id()) => LOOKUP,
+            Some(image) if self.custom_images.values().any(|stored| stored.id() == image.id()) => LOOKUP_TIME,
             Some(image) => image.behaviour.pull,
-            None if hosted => LOOKUP,
-            None => around.catalogue.behaviour(reference).pull,
+            None if hosted => LOOKUP_TIME,
+            None => cx.catalogue.behaviour(reference).pull,
         };
-        let ends = around.now + download + if hosted { Duration::ZERO } else { registry.delay() };
-        self.pulls.insert(name, Pull { ends, outages: registry.outages(around.host) });
+        let ends = cx.now + download + if hosted { Duration::ZERO } else { registry.delay() };
+        self.pulls.insert(name, Pull { ends, outages: registry.outages(cx.host) });
         Ok(ends)
     }
 
     /// Stores the image, unless there was a registry outage during the pull.
-    fn end_pull(&mut self, reference: &str, by: Requester, around: &Surroundings<'_>) -> Result<(), PullFailure> {
-        let (name, registry) = (canonical(reference), around.registry);
+    fn end_pull(&mut self, reference: &str, requester: Requester, cx: &EngineContext<'_>) -> Result<(), PullFailure> {
+        let (name, registry) = (canonical(reference), cx.registry);
         let broken = match self.pulls.remove(&name) {
-            Some(pull) => pull.outages != registry.outages(around.host),
+            Some(pull) => pull.outages != registry.outages(cx.host),
             None => !self.images.contains_key(&name),
         };
-        if broken && !registry.is_hosted(reference, around.catalogue) {
+        if broken && !registry.is_hosted(reference, cx.catalogue) {
             return Err(registry.failure(PullError::Broken, reference));
         }
-        let mutable = registry.is_mutable(reference, around.catalogue);
-        self.store_image(reference, if mutable { registry.locate(reference, by, around.catalogue)? } else { None });
+        let mutable = registry.is_mutable(reference, cx.catalogue);
+        self.store_image(reference, if mutable { registry.locate(reference, requester, cx.catalogue)? } else { None });
         Ok(())
     }
 
-    pub(super) fn pulled(&mut self, task: TaskKey, operation: u32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
+    pub(super) fn on_task_pull_timer(
+        &mut self,
+        task: TaskKey,
+        operation: u32,
+        cx: &EngineContext<'_>,
+        out: &mut EngineOutbox,
+    ) {
         if self.preparing.get(&task).is_none_or(|(current, _)| *current != operation) {
             return;
         }
         let (_, task) = self.preparing.remove(&task).expect("looked up just now");
-        match self.end_pull(&task.spec.image, agent(&task, around), around) {
-            Ok(()) => self.create_after(task, operation, Duration::ZERO, around, out),
-            Err(error) => self.pull_failed(task, operation, error, around, out),
+        match self.end_pull(&task.spec.image, agent_requester(&task, cx), cx) {
+            Ok(()) => self.create_after(task, operation, Duration::ZERO, cx, out),
+            Err(error) => self.pull_failed(task, operation, error, cx, out),
         }
     }
 
@@ -154,12 +160,12 @@ impl Engine {
         task: Arc<Task>,
         operation: u32,
         (error, text): PullFailure,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
         // The agent falls back on the node's own copy of a tag.
         if self.custom_image(&task.spec.image).is_some() {
-            return self.create_after(task, operation, Duration::ZERO, around, out);
+            return self.create_after(task, operation, Duration::ZERO, cx, out);
         }
         let (task, text) = (task.key, Arc::<str>::from(text));
         let outcome = if error.is_temporary() {
@@ -177,25 +183,25 @@ impl Engine {
         task: Arc<Task>,
         operation: u32,
         after: Duration,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        let key = around.seed.key("container.create", &task.id.0);
-        let more = Duration::from_nanos(key.below(u64::from(operation), CREATE.as_nanos() as u64) as i64);
-        out.alarms.push((around.now + after + CREATE + more, EngineAlarm::Prepared(task.key, operation)));
+        let key = cx.seed.key("container.create", &task.id.0);
+        let jitter = Duration::from_nanos(key.below(u64::from(operation), CREATE_TIME.as_nanos() as u64) as i64);
+        out.alarms.push((cx.now + after + CREATE_TIME + jitter, EngineTimer::Prepared(task.key, operation)));
         self.preparing.insert(task.key, (operation, task));
     }
 
     /// Drops a stopping task's interest in its image, and cancels the pull if nothing else waits for it.
-    pub(super) fn give_up_pull(&mut self, task: &Task) {
+    pub(super) fn cancel_pull(&mut self, task: &Task) {
         self.pull_errors.remove(&task.key);
         if self.pulls.is_empty() {
             return;
         }
         let reference = canonical(&task.spec.image);
-        let wanted = self.preparing.values().any(|(_, other)| canonical(&other.spec.image) == reference)
+        let still_needed = self.preparing.values().any(|(_, other)| canonical(&other.spec.image) == reference)
             || self.client_pulls.values().any(|(_, _, other, _)| *other == reference);
-        if !wanted {
+        if !still_needed {
             self.pulls.remove(&reference);
         }
     }
@@ -206,49 +212,49 @@ impl Engine {
         client: ClientId,
         number: u64,
         reference: &str,
-        around: &Surroundings<'_>,
+        cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        let (asked, reference) = (reference.to_owned(), canonical(reference));
-        let (registry, by) = (around.registry, user(&asked, around));
-        let ends = if self.has_image(&asked) && !registry.is_mutable(&asked, around.catalogue) {
+        let (requested, reference) = (reference.to_owned(), canonical(reference));
+        let (registry, requester) = (cx.registry, client_requester(&requested, cx));
+        let ends = if self.has_image(&requested) && !registry.is_mutable(&requested, cx.catalogue) {
             // The registry is queried even for a local image.
-            registry.locate(&asked, by, around.catalogue).map(|_| around.now + registry.delay())
+            registry.locate(&requested, requester, cx.catalogue).map(|_| cx.now + registry.delay())
         } else {
-            self.begin_pull(&asked, by, around)
+            self.begin_pull(&requested, requester, cx)
         };
         match ends {
             Ok(ends) => {
                 let pull = self.next_number();
-                self.client_pulls.insert(pull, (client, number, reference, asked));
-                out.alarms.push((ends, EngineAlarm::ClientPulled(pull)));
+                self.client_pulls.insert(pull, (client, number, reference, requested));
+                out.alarms.push((ends, EngineTimer::ClientPulled(pull)));
             }
             Err(error) => {
-                out.answers.push((client, number, Err(refusal(error))));
+                out.answers.push((client, number, Err(to_api_error(error))));
             }
         }
     }
 
-    pub(super) fn client_pulled(&mut self, number: u32, around: &Surroundings<'_>, out: &mut EngineOutbox) {
-        let Some((client, request, reference, asked)) = self.client_pulls.remove(&number) else { return };
-        let known = self.images.get(&reference).copied();
-        let before = self.has_image(&asked).then(|| self.image_id(&asked));
+    pub(super) fn on_client_pull_timer(&mut self, number: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
+        let Some((client, request, reference, requested)) = self.client_pulls.remove(&number) else { return };
+        let existing = self.images.get(&reference).copied();
+        let before = self.has_image(&requested).then(|| self.image_id(&requested));
         // An image that is present only under another reference form counts as newer.
-        let newer = ImageNames::of(&asked).without(known.unwrap_or_default()) != ImageNames::default();
-        let answer = match self.end_pull(&asked, user(&asked, around), around) {
-            Err(error) => Err(refusal(error)),
+        let newer = ImageNames::of(&requested).without(existing.unwrap_or_default()) != ImageNames::default();
+        let result = match self.end_pull(&requested, client_requester(&requested, cx), cx) {
+            Err(error) => Err(to_api_error(error)),
             Ok(()) => {
                 let name = crate::swarm::daemon::image::familiar(&reference).to_owned();
-                let subject = super::Subject::Image { action: "pull", id: name.clone(), name };
-                out.events.push(super::Occurrence { at: around.now + self.ahead, subject });
-                let id = self.image_id(&asked);
+                let subject = super::EventSubject::Image { action: "pull", id: name.clone(), name };
+                out.events.push(super::EngineEvent { at: cx.now + self.ahead, subject });
+                let id = self.image_id(&requested);
                 let changed = before.as_ref() != Some(&id);
-                let all = self.custom_image(&asked).map_or_else(|| layers(&reference), layers_of);
+                let all = self.custom_image(&requested).map_or_else(|| layers(&reference), layers_of);
                 let layers = if changed { all } else { Vec::new() };
                 Ok(Response::ImagePulled { digest: format!("sha256:{id}"), layers, newer: newer || changed, reference })
             }
         };
-        out.answers.push((client, request, answer));
+        out.answers.push((client, request, result));
     }
 
     /// The pulls in progress and their completion times.
@@ -258,18 +264,18 @@ impl Engine {
 }
 
 /// `docker pull` uses the host's own logins.
-fn user<'a>(reference: &str, around: &Surroundings<'a>) -> Requester<'a> {
-    around.registry.client(around.host, &around.description.hostname, reference)
+fn client_requester<'a>(reference: &str, cx: &EngineContext<'a>) -> Requester<'a> {
+    cx.registry.client(cx.host, &cx.description.hostname, reference)
 }
 
 /// The agent has only the credentials that were forwarded with the service.
-fn agent<'a>(task: &Task, around: &Surroundings<'a>) -> Requester<'a> {
-    let credentials = &around.registry.distribution.service_credentials;
+fn agent_requester<'a>(task: &Task, cx: &EngineContext<'a>) -> Requester<'a> {
+    let credentials = &cx.registry.distribution.service_credentials;
     let logged_in = !credentials.is_empty()
         && credentials.get(&task.service_id.to_string()).is_some_and(|registry| registry == domain(&task.spec.image));
-    Requester { host: around.host, hostname: &around.description.hostname, logged_in }
+    Requester { host: cx.host, hostname: &cx.description.hostname, logged_in }
 }
 
-fn refusal((error, text): PullFailure) -> ApiError {
+fn to_api_error((error, text): PullFailure) -> ApiError {
     ApiError::new(if error.is_temporary() { 500 } else { 404 }, text)
 }

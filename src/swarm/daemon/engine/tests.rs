@@ -14,7 +14,7 @@ fn plain() -> ImageBehaviour {
     ImageBehaviour { pull: Duration::from_secs(2), start: Duration::from_millis(100), ..ImageBehaviour::default() }
 }
 
-fn stubborn() -> ImageBehaviour {
+fn ignores_sigterm() -> ImageBehaviour {
     ImageBehaviour { stop: None, ..plain() }
 }
 
@@ -27,7 +27,7 @@ fn args(words: &[&str]) -> TaskSpec {
     with(ContainerSpec { args, ..ContainerSpec::default() })
 }
 
-fn checked(command: &str) -> TaskSpec {
+fn with_health_check(command: &str) -> TaskSpec {
     with(ContainerSpec {
         healthcheck: Some(HealthConfig {
             test: vec!["CMD-SHELL".into(), command.into()],
@@ -46,7 +46,7 @@ fn exited(code: i32) -> Outcome {
 }
 
 #[test]
-fn a_container_is_pulled_made_started_and_stopped() {
+fn container_is_pulled_created_started_and_stopped() {
     let mut bench = Bench::new(plain());
     bench.prepare(TaskSpec::default());
     let (at, outcome) = bench.next_outcome();
@@ -63,16 +63,16 @@ fn a_container_is_pulled_made_started_and_stopped() {
 }
 
 #[test]
-fn one_that_ignores_the_signal_is_killed_after_its_grace_period() {
-    let mut bench = Bench::running(stubborn(), TaskSpec::default());
+fn ignored_stop_signal_leads_to_sigkill() {
+    let mut bench = Bench::running(ignores_sigterm(), TaskSpec::default());
     let (took, outcome) = bench.stop();
     assert_eq!((took, outcome), (10_150, Outcome::Stopped { code: 137 }));
     let spec = with(ContainerSpec { stop_grace_period: Some(1_000_000_000), ..ContainerSpec::default() });
-    assert_eq!(Bench::running(stubborn(), spec).stop().0, 1150);
+    assert_eq!(Bench::running(ignores_sigterm(), spec).stop().0, 1150);
 }
 
 #[test]
-fn the_stop_signal_is_the_services() {
+fn service_stop_signal_is_used() {
     let signal = |name: &str| with(ContainerSpec { stop_signal: name.into(), ..ContainerSpec::default() });
     assert_eq!(Bench::running(plain(), signal("SIGQUIT")).stop(), (200, Outcome::Stopped { code: 0 }));
     assert_eq!(Bench::running(plain(), signal("SIGUSR1")).stop(), (10_150, Outcome::Stopped { code: 137 }));
@@ -82,13 +82,13 @@ fn the_stop_signal_is_the_services() {
 }
 
 #[test]
-fn one_that_ends_while_it_is_being_stopped_is_not_killed() {
-    let mut bench = Bench::running(stubborn(), args(&["sh", "-c", "sleep 3; exit 4"]));
+fn exit_during_grace_period_keeps_its_code() {
+    let mut bench = Bench::running(ignores_sigterm(), args(&["sh", "-c", "sleep 3; exit 4"]));
     assert_eq!(bench.stop(), (3000, Outcome::Stopped { code: 4 }));
 }
 
 #[test]
-fn ends_by_itself_with_its_code() {
+fn container_exits_on_its_own() {
     let mut bench = Bench::running(
         ImageBehaviour { exit: Some(ImageExit { after: Duration::from_secs(7), code: 3 }), ..plain() },
         TaskSpec::default(),
@@ -98,7 +98,7 @@ fn ends_by_itself_with_its_code() {
 
 /// Recording docker-29/04.
 #[test]
-fn a_missing_program_fails_at_the_start_with_the_recorded_words() {
+fn missing_program_fails_to_start() {
     let mut bench = Bench::new(ImageBehaviour { lacks: vec!["/no/such".into()], ..plain() });
     bench.prepare(args(&["/no/such"]));
     bench.next_outcome();
@@ -108,26 +108,27 @@ fn a_missing_program_fails_at_the_start_with_the_recorded_words() {
 }
 
 #[test]
-fn the_registrys_refusals_end_a_task_and_its_absence_does_not() {
-    let refusal = |image: ImageBehaviour| {
+fn registry_errors_are_fatal_but_outages_are_temporary() {
+    let prepare_outcome = |image: ImageBehaviour| {
         let mut bench = Bench::new(image);
         bench.prepare(TaskSpec::default());
         bench.next_outcome()
     };
-    let (at, outcome) = refusal(ImageBehaviour { missing: true, ..plain() });
+    let (at, outcome) = prepare_outcome(ImageBehaviour { missing: true, ..plain() });
     let text = "failed to resolve reference \"docker.io/library/app:1\": docker.io/library/app:1: not found";
     assert_eq!((at, outcome), (0, Outcome::Refused(text.into())));
-    let (_, outcome) = refusal(ImageBehaviour { needs_login: true, ..plain() });
+    let (_, outcome) = prepare_outcome(ImageBehaviour { needs_login: true, ..plain() });
     let text = "pull access denied for app, repository does not exist or may require 'docker login'";
     assert_eq!(outcome, Outcome::Refused(text.into()));
-    let (_, outcome) = refusal(ImageBehaviour { reachable_from: Hosts::Named(vec!["other".into()]), ..plain() });
+    let (_, outcome) =
+        prepare_outcome(ImageBehaviour { reachable_from: Hosts::Named(vec!["other".into()]), ..plain() });
     assert!(matches!(outcome, Outcome::Temporary(_)), "{outcome:?}");
 }
 
 /// As in Docker 29.7.2 (control-plane.md §2.1), a task pulls once and then repeats the cached error, even after the
 /// registry recovers.
 #[test]
-fn a_registry_that_was_down_once_is_remembered_by_the_task_and_not_by_the_next() {
+fn pull_error_is_cached_per_task() {
     let mut bench = Bench::new(plain());
     bench.registry(RegistryChange::Down);
     bench.prepare(TaskSpec::default());
@@ -145,10 +146,10 @@ fn a_registry_that_was_down_once_is_remembered_by_the_task_and_not_by_the_next()
 }
 
 #[test]
-fn a_pull_under_way_breaks_with_the_registry_and_is_shared() {
+fn pull_in_progress_is_shared_and_fails_on_outage() {
     let mut bench = Bench::new(plain());
     bench.prepare(TaskSpec::default());
-    bench.pass(1000);
+    bench.advance(1000);
     bench.registry(RegistryChange::Down);
     bench.registry(RegistryChange::Up);
     let (at, outcome) = bench.next_outcome();
@@ -156,7 +157,7 @@ fn a_pull_under_way_breaks_with_the_registry_and_is_shared() {
     assert_eq!(at, 1000);
     let mut bench = Bench::new(plain());
     bench.prepare(TaskSpec::default());
-    bench.pass(1500);
+    bench.advance(1500);
     bench.another_task();
     bench.prepare(TaskSpec::default());
     for _ in 0..2 {
@@ -166,7 +167,7 @@ fn a_pull_under_way_breaks_with_the_registry_and_is_shared() {
 }
 
 #[test]
-fn an_image_that_is_here_needs_no_registry() {
+fn local_image_needs_no_registry() {
     let mut bench = Bench::new(ImageBehaviour { preloaded: Hosts::Named(vec!["h1".into()]), missing: true, ..plain() });
     bench.registry(RegistryChange::Down);
     bench.prepare(TaskSpec::default());
@@ -181,8 +182,8 @@ fn an_image_that_is_here_needs_no_registry() {
 /// Recording docker-29/04: the task stays `starting`, becomes unhealthy, and is killed after its grace period.
 #[test]
 fn an_unhealthy_container_is_stopped_and_its_task_never_ran() {
-    let mut bench = Bench::new(stubborn());
-    bench.prepare(checked("false"));
+    let mut bench = Bench::new(ignores_sigterm());
+    bench.prepare(with_health_check("false"));
     bench.next_outcome();
     let (at, outcome) = bench.start();
     let detail = ": dockerexec: unhealthy container";
@@ -195,9 +196,9 @@ fn an_unhealthy_container_is_stopped_and_its_task_never_ran() {
 /// [quirk] If an unhealthy container exits with 0 on its stop signal, the agent treats the start as successful and the
 /// task as complete.
 #[test]
-fn one_that_is_too_slow_to_get_well_and_ends_well_counts_as_complete() {
+fn unhealthy_container_that_exits_zero_completes() {
     let mut bench = Bench::new(ImageBehaviour { healthy_after: Duration::from_secs(5), ..plain() });
-    bench.prepare(checked("curl -f http://localhost/"));
+    bench.prepare(with_health_check("curl -f http://localhost/"));
     bench.next_outcome();
     assert_eq!(bench.start().1, Outcome::Started);
     assert_eq!(bench.ran_for(), 1060 + 1060 + 200);
@@ -206,8 +207,8 @@ fn one_that_is_too_slow_to_get_well_and_ends_well_counts_as_complete() {
 }
 
 #[test]
-fn in_the_start_period_there_is_time_to_get_well() {
-    let mut spec = checked("curl -f http://localhost/");
+fn start_period_allows_slow_startup() {
+    let mut spec = with_health_check("curl -f http://localhost/");
     let check = spec.container_spec.healthcheck.as_mut().expect("it has one");
     (check.start_period, check.start_interval) = (30_000_000_000, 500_000_000);
     let image = ImageBehaviour {
@@ -230,11 +231,11 @@ fn in_the_start_period_there_is_time_to_get_well() {
 }
 
 #[test]
-fn nobody_stops_an_unhealthy_container_that_no_task_waits_for() {
-    let mut bench = Bench::running(plain(), checked("true"));
+fn unmanaged_unhealthy_container_keeps_running() {
+    let mut bench = Bench::running(plain(), with_health_check("true"));
     bench.cancel();
     bench.make_unhealthy();
-    bench.pass(60_000);
+    bench.advance(60_000);
     assert!(bench.container().runs());
     assert_eq!(
         bench.container().health_now(bench.now()).map(|health| health.status()),
@@ -244,10 +245,10 @@ fn nobody_stops_an_unhealthy_container_that_no_task_waits_for() {
 
 /// A healthy container needs one timer for the first success, and none for later probes.
 #[test]
-fn a_healthy_container_costs_one_alarm_and_no_more() {
-    let mut bench = Bench::running(plain(), checked("true"));
-    bench.pass(24 * 3600 * 1000);
-    assert_eq!(bench.health_alarms(), 1);
+fn healthy_container_needs_one_timer() {
+    let mut bench = Bench::running(plain(), with_health_check("true"));
+    bench.advance(24 * 3600 * 1000);
+    assert_eq!(bench.health_timers(), 1);
     let health = bench.container().health_now(bench.now()).expect("it is checked");
     assert_eq!(health.log().count(), 5);
     let last = health.log().last().expect("probes were run").end;
@@ -255,7 +256,7 @@ fn a_healthy_container_costs_one_alarm_and_no_more() {
 }
 
 #[test]
-fn memory_grows_to_its_limit_and_the_kernel_kills() {
+fn exceeding_the_memory_limit_triggers_oom_kill() {
     let limited = TaskSpec {
         resources: Some(ResourceRequirements {
             limits: Some(Resources { memory_bytes: 64 << 20, ..Resources::default() }),
@@ -269,7 +270,7 @@ fn memory_grows_to_its_limit_and_the_kernel_kills() {
     assert!(bench.container().oom_killed);
     // Without a limit, it can use all of the host's memory.
     let mut bench = Bench::running(image, TaskSpec::default());
-    bench.pass(60_000);
+    bench.advance(60_000);
     assert!(bench.container().runs());
     // A container that starts above its limit is killed almost immediately.
     let mut bench = Bench::running(ImageBehaviour { memory: 65 << 20, ..plain() }, limited);
@@ -277,7 +278,7 @@ fn memory_grows_to_its_limit_and_the_kernel_kills() {
 }
 
 #[test]
-fn the_engine_refuses_what_swarmkit_let_pass() {
+fn engine_rejects_invalid_swappiness() {
     let mut bench = Bench::new(plain());
     bench.prepare(TaskSpec {
         resources: Some(ResourceRequirements { memory_swappiness: Some(200), ..ResourceRequirements::default() }),
@@ -289,48 +290,48 @@ fn the_engine_refuses_what_swarmkit_let_pass() {
 
 /// Recording docker-29/12.
 #[test]
-fn hands_on_a_tasks_container_do_as_recorded() {
-    let mut bench = Bench::running(stubborn(), TaskSpec::default());
+fn manual_operations_on_a_task_container_match_recording() {
+    let mut bench = Bench::running(ignores_sigterm(), TaskSpec::default());
     bench.freeze();
-    bench.pass(2000);
+    bench.advance(2000);
     assert!(bench.no_outcome(), "a pause is not noticed");
     bench.unfreeze();
     bench.kill(9);
     assert_eq!(bench.next_outcome(), (0, exited(137)));
-    let mut bench = Bench::running(stubborn(), TaskSpec::default());
+    let mut bench = Bench::running(ignores_sigterm(), TaskSpec::default());
     bench.restart(1000);
     assert_eq!(bench.next_outcome(), (1150, exited(137)));
-    bench.pass(1000);
+    bench.advance(1000);
     assert!(bench.container().runs(), "the container goes on beside its task's successor");
-    assert_eq!(bench.answers(), 1);
-    let mut bench = Bench::running(stubborn(), TaskSpec::default());
+    assert_eq!(bench.reply_count(), 1);
+    let mut bench = Bench::running(ignores_sigterm(), TaskSpec::default());
     bench.rename("foo");
     bench.remove_task();
-    bench.pass(60_000);
+    bench.advance(60_000);
     assert!(bench.only_container().runs(), "it survives the service");
 }
 
 #[test]
-fn what_stands_still_ends_later() {
+fn pause_delays_the_exit() {
     let exit = Some(ImageExit { after: Duration::from_secs(7), code: 3 });
     let mut bench = Bench::running(ImageBehaviour { exit, ..plain() }, TaskSpec::default());
     bench.freeze();
-    bench.pass(10_000);
+    bench.advance(10_000);
     bench.unfreeze();
     assert_eq!(bench.next_outcome(), (7000, exited(3)));
     // A stop unpauses the container first.
     let mut bench = Bench::running(plain(), TaskSpec::default());
     bench.freeze();
-    bench.pass(1000);
+    bench.advance(1000);
     assert_eq!(bench.stop(), (200, Outcome::Stopped { code: 0 }));
 }
 
 #[test]
-fn a_daemon_that_dies_kills_nobody() {
-    let mut bench = Bench::running(stubborn(), TaskSpec::default());
+fn daemon_death_cancels_pending_sigkill() {
+    let mut bench = Bench::running(ignores_sigterm(), TaskSpec::default());
     bench.begin_stop();
-    bench.pass(3000);
+    bench.advance(3000);
     bench.daemon_dies();
-    bench.pass(60_000);
+    bench.advance(60_000);
     assert!(bench.container().runs());
 }

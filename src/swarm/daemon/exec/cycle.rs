@@ -5,7 +5,7 @@ use crate::shell::{Pid, Shell};
 use crate::swarm::daemon::engine::output::Repeat;
 
 /// The longest cycle that is detected, in sleeps.
-const LONGEST: usize = 8;
+const MAX_CYCLE_LEN: usize = 8;
 /// After a failed search, this many sleeps pass before the next: a loop with a counter never repeats.
 const BACKOFF: u32 = 100;
 
@@ -41,7 +41,7 @@ impl Detector {
         output: &[(bool, String)],
         now: Time,
     ) -> Option<Repeat> {
-        if self.history.len() > LONGEST {
+        if self.history.len() > MAX_CYCLE_LEN {
             *self = Self { skip: BACKOFF, ..Self::default() };
         }
         if self.skip > 0 {

@@ -5,20 +5,20 @@
 //! Source: recordings docker-29/01 (resolv.conf) and 07; networking.md §3.4.
 
 use super::ExecContext;
-use super::programs::Found;
+use super::programs::ProgramLookup;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::swarm::api::DnsConfig;
-use crate::swarm::daemon::engine::access_log::itself;
-use crate::swarm::daemon::engine::written::{lies_in, to_layer};
-use crate::swarm::daemon::mounts::Paths;
-use crate::swarm::daemon::official::ITSELF;
-use crate::swarm::daemon::tree::{Change, Entry, File, Tree, above, inside, whole};
-use crate::swarm::network::connection::Page;
+use crate::swarm::daemon::engine::access_log::default_page_text;
+use crate::swarm::daemon::engine::filesystem::{apply_to_layer, is_within};
+use crate::swarm::daemon::mounts::HostFileSystem;
+use crate::swarm::daemon::official::DEFAULT_PAGE_MARKER;
+use crate::swarm::daemon::tree::{Change, Entry, File, Tree, dir_prefix, normalize_path, parent_dir};
+use crate::swarm::network::connection::HttpPage;
 use std::sync::Arc;
 
 /// Directories that every image is assumed to have.
-const FOLDERS: [&str; 26] = [
+const STANDARD_DIRS: [&str; 26] = [
     "bin",
     "dev",
     "etc",
@@ -47,20 +47,20 @@ const FOLDERS: [&str; 26] = [
     "usr/share",
 ];
 /// Files that the engine generates in a container.
-const MADE: [&str; 5] = ["/etc/hostname", "/etc/hosts", "/etc/passwd", "/etc/resolv.conf", "/proc/mounts"];
+const GENERATED_FILES: [&str; 5] = ["/etc/hostname", "/etc/hosts", "/etc/passwd", "/etc/resolv.conf", "/proc/mounts"];
 /// Files that the engine bind-mounts individually, so they cannot be removed.
-const MOUNTED: [&str; 3] = ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"];
+const BIND_MOUNTED_FILES: [&str; 3] = ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"];
 /// Maximum total size of the files on one host. Without it, a script that doubles a file would exhaust memory.
-const MOST_BYTES: usize = 16 << 20;
+const MAX_HOST_BYTES: usize = 16 << 20;
 
 /// A file that has reached this size cannot be appended to, because every append copies it.
-const APPEND_BYTES: usize = 1 << 20;
+const MAX_APPENDABLE_BYTES: usize = 1 << 20;
 
 /// The files after a step that changed them.
-pub(crate) struct Written {
+pub(crate) struct FileChanges {
     pub layer: Tree,
     /// The host's files, if they have changed.
-    pub disk: Option<Paths>,
+    pub disk: Option<HostFileSystem>,
     pub changes: Vec<Change>,
 }
 
@@ -68,7 +68,7 @@ pub(crate) struct Written {
 pub(super) struct Files<'a> {
     pub cx: ExecContext<'a>,
     layer: Tree,
-    disk: Paths,
+    disk: HostFileSystem,
     changes: Vec<Change>,
     /// Whether the layer and the disk have changed.
     changed: (bool, bool),
@@ -86,8 +86,8 @@ impl<'a> Files<'a> {
         self.changed.0 || self.changed.1
     }
 
-    pub fn written(self) -> Option<Written> {
-        self.is_changed().then(|| Written {
+    pub fn written(self) -> Option<FileChanges> {
+        self.is_changed().then(|| FileChanges {
             layer: self.layer,
             disk: self.changed.1.then_some(self.disk),
             changes: self.changes,
@@ -98,7 +98,7 @@ impl<'a> Files<'a> {
         self.cx.wall
     }
 
-    pub fn program(&self, name: &str) -> Found {
+    pub fn program(&self, name: &str) -> ProgramLookup {
         self.cx.container.find_program(&self.layer, &self.disk, name)
     }
 
@@ -107,12 +107,12 @@ impl<'a> Files<'a> {
         let container = self.cx.container;
         let (layer, disk) = (&self.layer, &self.disk);
         if let Some(file) = container.file(layer, disk, path) {
-            let own = file.content.starts_with(ITSELF.encode_utf8(&mut [0; 4]).as_bytes());
-            let content = if own { self.page().into_bytes().into() } else { file.content };
+            let is_default_page = file.content.starts_with(DEFAULT_PAGE_MARKER.encode_utf8(&mut [0; 4]).as_bytes());
+            let content = if is_default_page { self.default_page().into_bytes().into() } else { file.content };
             // Users' files enter the lab without their modes, and `RUN chmod` is not executed.
             let imported = || {
                 container.mount_at(path).map_or(layer.get(path).is_none(), |mount| mount.kind == "bind")
-                    && container.files.iter().all(|given| whole(&given.path) != path)
+                    && container.files.iter().all(|injected| normalize_path(&injected.path) != path)
             };
             let mode = if file.mode == 0o644 && content.starts_with(b"#!") && imported() { 0o755 } else { file.mode };
             return Some(File { content, mode, ..file });
@@ -126,7 +126,7 @@ impl<'a> Files<'a> {
             // The third-party image in the recordings has none, so `ls -l` shows its groups as numbers.
             "/etc/group" if !container.contents.name.contains('/') => "root:x:0:root\n".into(),
             "/etc/passwd" => "root:x:0:0:root:/root:/bin/sh\n".into(),
-            "/etc/resolv.conf" => resolver(&self.cx),
+            "/etc/resolv.conf" => resolv_conf(&self.cx),
             "/proc/mounts" => mounts(&self.cx),
             _ => return None,
         };
@@ -135,8 +135,8 @@ impl<'a> Files<'a> {
     }
 
     /// The default page of the image's web server.
-    fn page(&self) -> String {
-        Page::of(&itself(self.cx.container))
+    fn default_page(&self) -> String {
+        HttpPage::of(&default_page_text(self.cx.container))
     }
 
     /// Whether `path` is a directory.
@@ -146,18 +146,18 @@ impl<'a> Files<'a> {
         if path == "/" || container.has_folder(layer, disk, path) {
             return true;
         }
-        let configured = container.contents.config.iter().any(|config| lies_in(above(config), path));
+        let configured = container.contents.config.iter().any(|config| is_within(parent_dir(config), path));
         // The runtime creates the working directory.
-        let works_in = [&container.spec().dir, &container.contents.workdir].iter().any(|dir| lies_in(dir, path));
+        let in_workdir = [&container.spec().dir, &container.contents.workdir].iter().any(|dir| is_within(dir, path));
         layer.get(path).is_none()
             && container.mount_at(path).is_none()
-            && (works_in || configured || FOLDERS.contains(&&path[1..]))
+            && (in_workdir || configured || STANDARD_DIRS.contains(&&path[1..]))
     }
 
     /// Whether a path that has no file here may exist in the real image.
     pub fn may_be_in_image(&self, path: &str) -> bool {
         let container = self.cx.container;
-        let within = |dirs: &[&str]| dirs.iter().any(|dir| !dir.is_empty() && lies_in(path, dir));
+        let within = |dirs: &[&str]| dirs.iter().any(|dir| !dir.is_empty() && is_within(path, dir));
         let unknown_image = container.contents.base.is_empty() || container.contents.skipped_run;
         (unknown_image || within(&["/bin", "/etc", "/lib", "/opt", "/proc", "/sbin", "/sys", "/usr", "/var"]))
             && !within(&["/tmp", "/run/secrets", &container.contents.site])
@@ -169,30 +169,31 @@ impl<'a> Files<'a> {
     /// The sorted names in a directory.
     pub fn names(&self, path: &str) -> Vec<String> {
         let (layer, disk) = (&self.layer, &self.disk);
-        let (container, above) = (self.cx.container, inside(path));
+        let (container, prefix) = (self.cx.container, dir_prefix(path));
         let mut names = match container.spot(path).disk {
-            Some(there) => disk.written().names(&there),
+            Some(host_path) => disk.written().names(&host_path),
             None => layer.names(path),
         };
-        let mut add = |whole: &str, folder: bool| {
-            if let Some(rest) = whole.strip_prefix(&above).filter(|rest| !rest.is_empty()) {
-                let (name, deeper) = rest.split_once('/').map_or((rest, folder), |(name, _)| (name, true));
-                *names.entry(name.to_owned()).or_default() |= deeper;
+        let mut add = |absolute_path: &str, folder: bool| {
+            if let Some(rest) = absolute_path.strip_prefix(&prefix).filter(|rest| !rest.is_empty()) {
+                let (name, is_dir) = rest.split_once('/').map_or((rest, folder), |(name, _)| (name, true));
+                *names.entry(name.to_owned()).or_default() |= is_dir;
             }
         };
         if container.mount_at(path).is_none() {
-            let brought = container.contents.files.within(path).map(|(file, _)| file.to_owned());
-            let files = MADE.iter().map(|path| (*path).to_owned()).chain(brought).map(|path| (path, false));
-            let folders = FOLDERS.iter().map(|folder| (format!("/{folder}"), true));
-            for (known, folder) in files.chain(folders).filter(|(known, _)| layer.get(known).is_none()) {
-                add(&known, folder);
+            let image_files = container.contents.files.within(path).map(|(file, _)| file.to_owned());
+            let files =
+                GENERATED_FILES.iter().map(|path| (*path).to_owned()).chain(image_files).map(|path| (path, false));
+            let folders = STANDARD_DIRS.iter().map(|folder| (format!("/{folder}"), true));
+            for (entry, folder) in files.chain(folders).filter(|(entry, _)| layer.get(entry).is_none()) {
+                add(&entry, folder);
             }
         }
         for file in container.files.iter() {
-            add(&whole(&file.path), false);
+            add(&normalize_path(&file.path), false);
         }
         for mount in container.mounts.iter() {
-            let target = whole(&mount.target);
+            let target = normalize_path(&mount.target);
             add(&target, container.has_folder(layer, disk, &target));
         }
         names.into_keys().collect()
@@ -205,19 +206,19 @@ impl<'a> Files<'a> {
         if let Some(mount) = volume.filter(|mount| engine.volumes.is_remote(&mount.source)) {
             return Err(format!("{}{}", super::NOTICE, t!(container_remote_volume, volume = mount.source)));
         }
-        let spot = container.spot(path);
-        if spot.read_only || lies_in(path, "/proc") || lies_in(path, "/sys") {
+        let location = container.spot(path);
+        if location.read_only || is_within(path, "/proc") || is_within(path, "/sys") {
             return Err("Read-only file system".into());
         }
-        *(if spot.disk.is_some() { &mut self.changed.1 } else { &mut self.changed.0 }) = true;
-        Ok(spot.disk)
+        *(if location.disk.is_some() { &mut self.changed.1 } else { &mut self.changed.0 }) = true;
+        Ok(location.disk)
     }
 
     fn change(&mut self, change: Change) -> Result<(), String> {
         let at = self.wall_clock();
         match self.writable(change.path())? {
-            Some(there) => self.disk.apply(&change.moved(there), at),
-            None => to_layer(&mut self.layer, &change, at),
+            Some(host_path) => self.disk.apply(&change.moved(host_path), at),
+            None => apply_to_layer(&mut self.layer, &change, at),
         }
         self.changes.push(change);
         Ok(())
@@ -225,7 +226,7 @@ impl<'a> Files<'a> {
 
     pub fn put(&mut self, path: &str, file: File) -> Result<(), String> {
         match self.writable(path)? {
-            Some(there) => self.disk.put(there, file),
+            Some(host_path) => self.disk.put(host_path, file),
             None => self.layer.put(path.to_owned(), Entry::File(file)),
         }
         Ok(())
@@ -236,13 +237,13 @@ impl<'a> Files<'a> {
         if self.is_folder(path) {
             return Err("Is a directory".into());
         }
-        if !self.is_folder(above(path)) {
+        if !self.is_folder(parent_dir(path)) {
             return Err(crate::shell::NOT_FOUND.into());
         }
         let at = self.wall_clock();
         let old = self.file(path).unwrap_or(File { content: Arc::default(), mode: 0o644, owner, at });
         let kept: &[u8] = if append { &old.content } else { &[] };
-        if kept.len() >= APPEND_BYTES && !content.is_empty() {
+        if kept.len() >= MAX_APPENDABLE_BYTES && !content.is_empty() {
             return Err("File too large".into());
         }
         let used = self.used.unwrap_or_else(|| {
@@ -250,7 +251,7 @@ impl<'a> Files<'a> {
             others.map(|other| other.layer.bytes()).sum::<usize>() + self.layer.bytes() + self.disk.written().bytes()
         });
         let used = used.saturating_sub(old.content.len()) + kept.len() + content.len();
-        if !content.is_empty() && (self.cx.disk_full || used > MOST_BYTES) {
+        if !content.is_empty() && (self.cx.disk_full || used > MAX_HOST_BYTES) {
             return Err("No space left on device".into());
         }
         let all = if append && content.is_empty() { old.content.clone() } else { [kept, content].concat().into() };
@@ -267,10 +268,11 @@ impl<'a> Files<'a> {
     /// Removes a file, or a directory with its contents.
     pub fn remove(&mut self, path: &str) -> Result<(), String> {
         let container = self.cx.container;
-        let lies = |target: &str| whole(target) == path || whole(target).starts_with(&inside(path));
-        let mounted = MOUNTED.iter().any(|file| lies(file))
-            || container.mounts.iter().any(|mount| lies(&mount.target))
-            || container.files.iter().any(|file| lies(&file.path));
+        let is_affected =
+            |target: &str| normalize_path(target) == path || normalize_path(target).starts_with(&dir_prefix(path));
+        let mounted = BIND_MOUNTED_FILES.iter().any(|file| is_affected(file))
+            || container.mounts.iter().any(|mount| is_affected(&mount.target))
+            || container.files.iter().any(|file| is_affected(&file.path));
         if mounted {
             return Err("Resource busy".into());
         }
@@ -295,15 +297,15 @@ fn hosts(cx: &ExecContext<'_>) -> String {
     text
 }
 
-fn resolver(cx: &ExecContext<'_>) -> String {
+fn resolv_conf(cx: &ExecContext<'_>) -> String {
     let host = cx.host_resolver;
     let DnsConfig { nameservers, search, mut options } = cx.container.dns();
     let all = [("nameservers", &nameservers), ("search", &search), ("options", &options)];
-    let overrides: Vec<&str> = all.into_iter().filter(|(_, told)| !told.is_empty()).map(|(name, _)| name).collect();
+    let overrides: Vec<&str> = all.into_iter().filter(|(_, values)| !values.is_empty()).map(|(name, _)| name).collect();
     let overrides = format!("# Overrides: [{}]\n", overrides.join(" "));
     let internal = cx.interfaces().iter().any(|interface| interface.has_names());
-    let dots = if options.iter().any(|option| option.starts_with("ndots:")) { "override" } else { "internal" };
-    if internal && dots == "internal" {
+    let ndots_source = if options.iter().any(|option| option.starts_with("ndots:")) { "override" } else { "internal" };
+    if internal && ndots_source == "internal" {
         options.push("ndots:0".into());
     }
     let line = |name: &str, words: &[String]| match words {
@@ -315,7 +317,7 @@ fn resolver(cx: &ExecContext<'_>) -> String {
     if internal {
         let servers = if nameservers.is_empty() { format!("host({host})") } else { nameservers.join(" ") };
         return format!(
-            "{head}nameserver 127.0.0.11\n{rest}\n# Based on host file: '/etc/resolv.conf' (internal resolver)\n# ExtServers: [{servers}]\n{overrides}# Option ndots from: {dots}\n"
+            "{head}nameserver 127.0.0.11\n{rest}\n# Based on host file: '/etc/resolv.conf' (internal resolver)\n# ExtServers: [{servers}]\n{overrides}# Option ndots from: {ndots_source}\n"
         );
     }
     let servers = if nameservers.is_empty() { vec![host.to_owned()] } else { nameservers };
@@ -329,13 +331,13 @@ fn mounts(cx: &ExecContext<'_>) -> String {
         text += &format!("tmpfs {} tmpfs ro,relatime 0 0\n", file.path);
     }
     for mount in cx.container.mounts.iter() {
-        let ways = if mount.read_only { "ro" } else { "rw" };
+        let mode = if mount.read_only { "ro" } else { "rw" };
         text += &match mount.kind.as_str() {
-            "tmpfs" => format!("tmpfs {} tmpfs {ways},nosuid,nodev,noexec,relatime 0 0\n", mount.target),
-            _ => format!("/dev/sda1 {} ext4 {ways},relatime 0 0\n", mount.target),
+            "tmpfs" => format!("tmpfs {} tmpfs {mode},nosuid,nodev,noexec,relatime 0 0\n", mount.target),
+            _ => format!("/dev/sda1 {} ext4 {mode},relatime 0 0\n", mount.target),
         };
     }
-    for path in MOUNTED {
+    for path in BIND_MOUNTED_FILES {
         text += &format!("/dev/sda1 {path} ext4 rw,relatime 0 0\n");
     }
     text

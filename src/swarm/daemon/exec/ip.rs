@@ -3,8 +3,8 @@
 //! Source: networking.md §6; recording docker-29/01.
 
 use super::super::networks::{bridge_mac, mac};
+use super::CommandOutput;
 use super::ExecContext;
-use super::Left;
 use crate::swarm::network::interface::Interface;
 use std::net::Ipv4Addr;
 
@@ -25,18 +25,18 @@ ip neigh show|flush [to PREFIX] [dev DEV] [nud STATE]
 ip rule [list] | add|del SELECTOR ACTION
 ";
 
-pub(super) fn ip(cx: &ExecContext<'_>, args: &[&str]) -> Left {
+pub(super) fn ip(cx: &ExecContext<'_>, args: &[&str]) -> CommandOutput {
     let mut words = args.iter().copied().peekable();
     let mut one_line = false;
     while let Some(flag) = words.next_if(|word| word.starts_with('-')) {
         match flag {
             "-o" | "-oneline" => one_line = true,
             "-4" => {}
-            "-6" | "-0" => return Left::unsupported("ip", flag),
+            "-6" | "-0" => return CommandOutput::unsupported("ip", flag),
             "-f" | "-family" => {
                 words.next();
             }
-            _ => return Left::failed(1, IP_USAGE),
+            _ => return CommandOutput::failed(1, IP_USAGE),
         }
     }
     let interfaces = cx.interfaces();
@@ -44,33 +44,33 @@ pub(super) fn ip(cx: &ExecContext<'_>, args: &[&str]) -> Left {
     let rest: Vec<&str> = words.filter(|word| !matches!(*word, "s" | "show" | "list" | "ls" | "dev")).collect();
     let is = |name: &str| !object.is_empty() && name.starts_with(object);
     if rest.len() > usize::from(is("address")) || ["link", "neigh", "tunnel"].into_iter().any(is) || object == "rule" {
-        Left::unsupported("ip", &args.join(" "))
+        CommandOutput::unsupported("ip", &args.join(" "))
     } else if is("address") {
         addresses(cx, &interfaces, one_line, rest.first().copied())
     } else if is("route") {
-        Left::said(routes(&interfaces))
+        CommandOutput::success(routes(&interfaces))
     } else {
-        Left::failed(1, IP_USAGE)
+        CommandOutput::failed(1, IP_USAGE)
     }
 }
 
 /// The interface index of the container's end of a veth pair. The peer has the next index.
-fn index(cx: &ExecContext<'_>, number: usize) -> usize {
+fn interface_index(cx: &ExecContext<'_>, number: usize) -> usize {
     let base = 10 + usize::try_from(cx.container.id.0 % 40).unwrap_or(0) * 4;
     base + number * 4
 }
 
-fn hardware(cx: &ExecContext<'_>, interface: &Interface) -> String {
+fn mac_address(cx: &ExecContext<'_>, interface: &Interface) -> String {
     if interface.key.is_some() {
         return mac(interface.address);
     }
     bridge_mac(cx.container.id, interface.address)
 }
 
-fn addresses(cx: &ExecContext<'_>, interfaces: &[Interface], one_line: bool, only: Option<&str>) -> Left {
-    let shown = |name: &str| only.is_none_or(|only| only == name);
+fn addresses(cx: &ExecContext<'_>, interfaces: &[Interface], one_line: bool, only: Option<&str>) -> CommandOutput {
+    let is_selected = |name: &str| only.is_none_or(|only| only == name);
     let mut out = String::new();
-    if shown("lo") {
+    if is_selected("lo") {
         out += match one_line {
             true => "1: lo    inet 127.0.0.1/8 scope host lo\\       valid_lft forever preferred_lft forever\n",
             false => {
@@ -78,32 +78,32 @@ fn addresses(cx: &ExecContext<'_>, interfaces: &[Interface], one_line: bool, onl
             }
         };
     }
-    let mut found = shown("lo");
+    let mut found = is_selected("lo");
     for interface in interfaces {
         let (number, name) = (interface.number, format!("eth{}", interface.number));
-        if !shown(&name) {
+        if !is_selected(&name) {
             continue;
         }
         found = true;
-        let own = index(cx, number);
+        let ifindex = interface_index(cx, number);
         let (address, length) = (interface.address, interface.subnet.length);
         let last = Ipv4Addr::from(interface.subnet.last());
         let inet = format!("inet {address}/{length} brd {last} scope global {name}");
         out += &match one_line {
-            true => format!("{own}: {name}    {inet}\\       valid_lft forever preferred_lft forever\n"),
+            true => format!("{ifindex}: {name}    {inet}\\       valid_lft forever preferred_lft forever\n"),
             false => {
                 let mtu = interface.mtu;
                 format!(
-                    "{own}: {name}@if{}: <BROADCAST,MULTICAST,UP,LOWER_UP,M-DOWN> mtu {mtu} qdisc noqueue \n    link/ether {} brd ff:ff:ff:ff:ff:ff\n    {inet}\n       valid_lft forever preferred_lft forever\n",
-                    own + 1,
-                    hardware(cx, interface)
+                    "{ifindex}: {name}@if{}: <BROADCAST,MULTICAST,UP,LOWER_UP,M-DOWN> mtu {mtu} qdisc noqueue \n    link/ether {} brd ff:ff:ff:ff:ff:ff\n    {inet}\n       valid_lft forever preferred_lft forever\n",
+                    ifindex + 1,
+                    mac_address(cx, interface)
                 )
             }
         };
     }
     match only {
-        Some(only) if !found => Left::failed(1, format!("ip: can't find device '{only}'\n")),
-        _ => Left::said(out),
+        Some(only) if !found => CommandOutput::failed(1, format!("ip: can't find device '{only}'\n")),
+        _ => CommandOutput::success(out),
     }
 }
 

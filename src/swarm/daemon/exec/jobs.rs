@@ -2,7 +2,7 @@
 
 use super::process::{EXEC_PID, Process, Role, Step};
 use super::programs::{self, basename};
-use super::{Left, NOTICE, ip, ps};
+use super::{CommandOutput, NOTICE, ip, ps};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::shell::{self, Exec, Pid, Stream, System};
@@ -11,7 +11,7 @@ use crate::swarm::daemon::image::{ImageBehaviour, familiar, without_digest};
 use crate::swarm::daemon::program::is_last_command;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
-use crate::swarm::requests::client::{Client, Heard, Wants};
+use crate::swarm::requests::client::{Client, JournalEntry, PendingOperation};
 use crate::swarm::requests::nc::{self, Listener};
 use crate::swarm::requests::options::Options;
 use crate::swarm::requests::ping::Ping;
@@ -43,7 +43,7 @@ pub(super) enum Work {
     Client {
         exec: Box<Exec>,
         started: Time,
-        told: Vec<Heard>,
+        told: Vec<JournalEntry>,
         request: Option<u64>,
     },
     Ping {
@@ -107,7 +107,7 @@ impl Process {
 }
 
 /// `Ok` holds a job's next wake time and work; `Err` holds its final output.
-type Next = Result<(Time, Work), Left>;
+type JobStep = Result<(Time, Work), CommandOutput>;
 
 impl<'a> Step<'a, '_> {
     pub fn container(&self) -> &'a Container {
@@ -118,7 +118,7 @@ impl<'a> Step<'a, '_> {
         familiar(without_digest(&self.container().image))
     }
 
-    fn client<'b>(&self, started: Time, journal: &'b [Heard]) -> Client<'b>
+    fn client<'b>(&self, started: Time, journal: &'b [JournalEntry]) -> Client<'b>
     where
         'a: 'b,
     {
@@ -126,15 +126,15 @@ impl<'a> Step<'a, '_> {
     }
 
     pub fn receive_responses(&mut self) {
-        for heard in &self.exec.told {
-            let Heard::Page(outcome, _, number) = heard else { continue };
+        for entry in &self.exec.told {
+            let JournalEntry::Page(outcome, _, number) = entry else { continue };
             self.process.read_placeholder |=
                 matches!(outcome, Outcome::Answered(page) if page.file.is_none() && page.status < 400);
             for job in &mut self.process.jobs {
-                if let Work::Client { told, request, .. } = &mut job.work
+                if let Work::Client { told: journal, request, .. } = &mut job.work
                     && request.take_if(|request| *request == *number).is_some()
                 {
-                    told.push(heard.clone());
+                    journal.push(entry.clone());
                     job.wake = self.now;
                 }
             }
@@ -168,14 +168,14 @@ impl<'a> Step<'a, '_> {
         let Job { pid, command, work, .. } = self.process.jobs.remove(index);
         let next = match work {
             Work::Start(exec) => self.start_program(exec),
-            Work::Exit(status) => Err(Left::failed(status, "")),
+            Work::Exit(status) => Err(CommandOutput::failed(status, "")),
             Work::Server(status) => {
                 self.progress.server_stopped = true;
-                Err(Left::failed(status, ""))
+                Err(CommandOutput::failed(status, ""))
             }
-            Work::Client { exec, started, told, .. } => self.run_client(exec, started, told),
+            Work::Client { exec, started, told: journal, .. } => self.run_client(exec, started, journal),
             Work::Ping { ping, started } => self.run_ping(pid, ping, started),
-            Work::Listen(_) => Err(Left::failed(1, "nc: timeout\n")),
+            Work::Listen(_) => Err(CommandOutput::failed(1, "nc: timeout\n")),
             Work::Follow { path, offset } => self.follow(pid, path, offset),
         };
         match next {
@@ -185,7 +185,7 @@ impl<'a> Step<'a, '_> {
         true
     }
 
-    fn finish(&mut self, pid: Pid, result: &Left) {
+    fn finish(&mut self, pid: Pid, result: &CommandOutput) {
         for line in result.err.split_inclusive('\n') {
             if line.starts_with(NOTICE) {
                 self.notice(line.to_owned().into());
@@ -198,18 +198,18 @@ impl<'a> Step<'a, '_> {
         self.process.shell.finish(pid, result.status);
     }
 
-    fn print(&mut self, pid: Pid, text: &str) -> Result<(), Left> {
+    fn print(&mut self, pid: Pid, text: &str) -> Result<(), CommandOutput> {
         let written = text.is_empty() || self.process.shell.write(pid, Stream::Out, text, None);
-        if written { Ok(()) } else { Err(Left::failed(BROKEN_PIPE, "")) }
+        if written { Ok(()) } else { Err(CommandOutput::failed(BROKEN_PIPE, "")) }
     }
 
-    fn start_program(&mut self, exec: Box<Exec>) -> Next {
+    fn start_program(&mut self, exec: Box<Exec>) -> JobStep {
         let args: Vec<&str> = exec.argv[1..].iter().map(String::as_str).collect();
         let (name, container) = (basename(&exec.argv[0]), self.container());
         // A health check is rerun when its container changes. A script has no such signal.
         self.depends_on_others(self.exec.role != Role::HealthCheck);
         if let Some((text, stderr)) = container.contents.reply(&exec.argv) {
-            return Err(if stderr { Left::failed(0, text) } else { Left::said(text) });
+            return Err(if stderr { CommandOutput::failed(0, text) } else { CommandOutput::success(text) });
         }
         match name {
             "ip" => return Err(ip::ip(&self.machine.files.cx, &args)),
@@ -235,37 +235,37 @@ impl<'a> Step<'a, '_> {
     }
 
     fn is_own_address(&self, address: Ipv4Addr) -> bool {
-        address.is_loopback() || self.machine.files.cx.interfaces().iter().any(|own| own.address == address)
+        address.is_loopback() || self.machine.files.cx.interfaces().iter().any(|interface| interface.address == address)
     }
 
-    fn note_lookups(&mut self, heard: Vec<Heard>) {
-        for heard in &heard {
-            let Heard::Name(name, answer) = heard else { continue };
+    fn note_lookups(&mut self, entries: Vec<JournalEntry>) {
+        for entries in &entries {
+            let JournalEntry::Name(name, answer) = entries else { continue };
             let fixed = &**name == "localhost" || name.parse::<Ipv4Addr>().is_ok();
             self.depends_on_others(!fixed && **name != self.container().hostname());
             if *answer == Answer::NoSuchName && clients::is_public_name(name) {
                 self.progress.assumptions.push(t!(container_no_internet, name));
             }
         }
-        self.progress.heard.extend(heard);
+        self.progress.heard.extend(entries);
     }
 
-    fn run_client(&mut self, exec: Box<Exec>, started: Time, mut told: Vec<Heard>) -> Next {
+    fn run_client(&mut self, exec: Box<Exec>, started: Time, mut journal: Vec<JournalEntry>) -> JobStep {
         let args: Vec<&str> = exec.argv[1..].iter().map(String::as_str).collect();
         let (name, container) = (basename(&exec.argv[0]), self.container());
-        let client = self.client(started, &told);
+        let client = self.client(started, &journal);
         let result = clients::run(&client, name, &args, &input(&exec));
         let result =
             result.or_else(|| Some(clients::probe(&client, name, container.probe(&exec.argv, &variables(&exec))?)));
-        let (mut result, (heard, wants)) = (result.unwrap_or_default(), client.finish());
-        told.extend(heard.iter().cloned());
-        self.note_lookups(heard);
+        let (mut result, (new_entries, pending)) = (result.unwrap_or_default(), client.finish());
+        journal.extend(new_entries.iter().cloned());
+        self.note_lookups(new_entries);
         self.depends_on_others(name == "nslookup" || self.exec.role != Role::HealthCheck);
-        let wake = match wants {
-            Some(Wants::Moment(at)) => at,
-            Some(wants @ Wants::Page { to, .. }) => {
+        let wake = match pending {
+            Some(PendingOperation::Moment(at)) => at,
+            Some(pending @ PendingOperation::Page { to, .. }) => {
                 self.note_connection(to);
-                self.progress.requests.push((exec.pid, wants));
+                self.progress.requests.push((exec.pid, pending));
                 Time::MAX
             }
             None if started + result.took > self.now => started + result.took,
@@ -284,15 +284,19 @@ impl<'a> Step<'a, '_> {
                 return Err(result);
             }
         };
-        Ok((wake, Work::Client { exec, started, told, request: None }))
+        Ok((wake, Work::Client { exec, started, told: journal, request: None }))
     }
 
     fn note_connection(&mut self, (address, port): (Ipv4Addr, u16)) {
-        let (container, own) = (self.container(), self.is_own_address(address));
+        let (container, is_local) = (self.container(), self.is_own_address(address));
         // Without interfaces it may be on the host's network, where `localhost` reaches other containers.
         let shared = self.machine.files.cx.interfaces().is_empty();
-        self.depends_on_others(!own || shared || container.behaviour.asks().next().is_some());
-        if own && self.exec.role == Role::HealthCheck && self.runs_unknown_server() && !container.listens(port.into()) {
+        self.depends_on_others(!is_local || shared || container.behaviour.asks().next().is_some());
+        if is_local
+            && self.exec.role == Role::HealthCheck
+            && self.runs_unknown_server()
+            && !container.listens(port.into())
+        {
             self.progress.assumed_port = Some(port);
             self.progress.assumptions.push(t!(container_port_assumed, image = self.image(), port = port.to_string()));
         }
@@ -305,7 +309,7 @@ impl<'a> Step<'a, '_> {
         container.program.own && (unknown || container.runtime.assumed_server)
     }
 
-    fn start_ping(&mut self, args: &[&str]) -> Next {
+    fn start_ping(&mut self, args: &[&str]) -> JobStep {
         let client = self.client(self.now, &[]);
         let ping = Ping::start(&client, args);
         match &ping {
@@ -315,7 +319,7 @@ impl<'a> Step<'a, '_> {
         Ok((self.now, Work::Ping { ping: Box::new(ping?), started: self.now }))
     }
 
-    fn run_ping(&mut self, pid: Pid, mut ping: Box<Ping>, started: Time) -> Next {
+    fn run_ping(&mut self, pid: Pid, mut ping: Box<Ping>, started: Time) -> JobStep {
         let local = matches!(ping.name.as_str(), "localhost" | "127.0.0.1");
         self.depends_on_others(!local || self.exec.role != Role::HealthCheck);
         let (result, ended) = ping.step(&self.client(started, &[]));
@@ -326,17 +330,17 @@ impl<'a> Step<'a, '_> {
         Ok(((self.now + result.took).max(self.admit()), Work::Ping { ping, started }))
     }
 
-    fn listen(&self, listener: Listener) -> Next {
+    fn listen(&self, listener: Listener) -> JobStep {
         let (container, port) = (self.container(), (listener.port, listener.udp));
         let by_server = !listener.udp && container.listens(listener.port.into()) && !container.runtime.has_socket(port);
         let processes = self.machine.files.cx.engine.processes(container.id).chain([&*self.process]);
         if by_server || processes.flat_map(Process::ports).any(|open| open == port) {
-            return Err(Left::failed(1, "nc: bind: Address in use\n"));
+            return Err(CommandOutput::failed(1, "nc: bind: Address in use\n"));
         }
         Ok((listener.timeout.map_or(Time::MAX, |timeout| self.now + timeout), Work::Listen(listener)))
     }
 
-    fn start_following(&mut self, dir: &str, args: &[&str]) -> Next {
+    fn start_following(&mut self, dir: &str, args: &[&str]) -> JobStep {
         let options = Options::parse("tail", args, "fFqn:", &[])?;
         let [name] = options.operands[..] else { return self.assume_idle("tail -f") };
         let path = shell::absolute(dir, name);
@@ -345,7 +349,9 @@ impl<'a> Step<'a, '_> {
             Err(_) if options.has('F') => return Ok((Time::MAX, Work::Follow { path, offset: 0 })),
             // The file would have come from a program that was not run.
             Err(_) if self.process.unmodelled => return self.assume_idle("tail -f"),
-            Err(error) => return Err(Left::failed(1, format!("tail: can't open '{name}': {error}\ntail: no files\n"))),
+            Err(error) => {
+                return Err(CommandOutput::failed(1, format!("tail: can't open '{name}': {error}\ntail: no files\n")));
+            }
         };
         let count = options.number("tail", 'n')?.unwrap_or(10) as usize;
         let lines: Vec<usize> = content.split_inclusive(|byte| *byte == b'\n').map(<[u8]>::len).collect();
@@ -354,8 +360,8 @@ impl<'a> Step<'a, '_> {
         Ok((Time::MAX, Work::Follow { path, offset: lines.iter().take(skipped).sum() }))
     }
 
-    fn follow(&mut self, pid: Pid, path: String, offset: usize) -> Next {
-        let content = self.machine.read(&path).map_err(|error| Left::failed(1, format!("tail: {error}\n")))?;
+    fn follow(&mut self, pid: Pid, path: String, offset: usize) -> JobStep {
+        let content = self.machine.read(&path).map_err(|error| CommandOutput::failed(1, format!("tail: {error}\n")))?;
         if content.len() == offset {
             return Ok((Time::MAX, Work::Follow { path, offset }));
         }
@@ -365,8 +371,8 @@ impl<'a> Step<'a, '_> {
         Ok((self.now + Duration::from_secs(1), Work::Follow { path, offset: content.len() }))
     }
 
-    /// The container's processes, followed by `own` if the program lists itself.
-    fn process_table(&mut self, own: Option<String>) -> Vec<ps::Entry> {
+    /// The container's processes, followed by `self_command` if the program lists itself.
+    fn process_table(&mut self, self_command: Option<String>) -> Vec<ps::Entry> {
         let (container, engine) = (self.container(), &self.machine.files.cx.engine);
         self.depends_on_others(container.script);
         self.process.unmodelled |= self.runs_unknown_server();
@@ -378,47 +384,54 @@ impl<'a> Step<'a, '_> {
                 table.push(ps::Entry { pid, user: user.clone(), command: job.command.clone() });
             }
         }
-        let own = own.filter(|command| *command != table[0].command);
-        table.extend(own.map(|command| ps::Entry { pid: EXEC_PID, user: self.machine.user.name.clone(), command }));
+        let self_command = self_command.filter(|command| *command != table[0].command);
+        table.extend(self_command.map(|command| ps::Entry {
+            pid: EXEC_PID,
+            user: self.machine.user.name.clone(),
+            command,
+        }));
         table
     }
 
-    fn assume_idle(&mut self, program: &str) -> Next {
+    fn assume_idle(&mut self, program: &str) -> JobStep {
         self.progress.assumptions.push(t!(container_daemon_assumed, image = self.image(), program));
         Ok((Time::MAX, Work::Exit(0)))
     }
 
     /// Handles a program that the image has, or may have, and that the lab cannot run.
-    fn assume_program(&mut self, exec: &Exec) -> Next {
+    fn assume_program(&mut self, exec: &Exec) -> JobStep {
         let (container, image, program) = (self.container(), self.image(), basename(&exec.argv[0]));
         self.process.unmodelled = true;
         if programs::installs(&exec.argv) {
             self.machine.installed = true;
             self.progress.assumptions.push(t!(container_install_assumed, image, program));
-            return Err(Left::default());
+            return Err(CommandOutput::default());
         }
         if self.exec.role != Role::Main {
-            return Err(Left::notice(126, &t!(container_program_not_modelled, program)));
+            return Err(CommandOutput::notice(126, &t!(container_program_not_modelled, program)));
         }
-        let known = container.contents.is_server(program);
-        if !known && programs::is_daemon(&exec.argv) && program != "httpd" {
+        let is_image_server = container.contents.is_server(program);
+        if !is_image_server && programs::is_daemon(&exec.argv) && program != "httpd" {
             return self.assume_idle(program);
         }
         let last = exec.replaces_shell || is_last_command(&self.process.shell, exec.pid);
-        if !(known || programs::is_daemon(&exec.argv) || (last && !programs::is_tool(&container.contents, program))) {
+        if !(is_image_server
+            || programs::is_daemon(&exec.argv)
+            || (last && !programs::is_tool(&container.contents, program)))
+        {
             self.progress.assumptions.push(t!(container_success_assumed, image, program));
-            return Err(Left::default());
+            return Err(CommandOutput::default());
         }
         if let Some(error) = container.contents.startup_error(&exec.argv, &variables(exec)) {
-            return Err(Left::failed(1, format!("{}\n", error.trim_end())));
+            return Err(CommandOutput::failed(1, format!("{}\n", error.trim_end())));
         }
-        if !known {
+        if !is_image_server {
             self.progress.assumptions.push(t!(container_server_assumed, image, program));
         }
         self.progress.server = Some((exec.argv.clone(), exec.replaces_shell));
         if exec.argv == ["nginx"] && !last {
             // Without `daemon off` it moves to the background.
-            return Err(Left::default());
+            return Err(CommandOutput::default());
         }
         Ok(match container.behaviour.exit.filter(|_| !container.behaviour.is_shell()) {
             Some(exit) => (self.now.saturating_add(exit.after), Work::Server(exit.code)),

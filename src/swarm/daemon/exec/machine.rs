@@ -1,12 +1,12 @@
 //! A container as the shell's [`System`]. It records what a command depends on, so that its result can be reused.
 
 use super::files::Files;
-use super::programs::{self, Found, basename};
+use super::programs::{self, ProgramLookup, basename};
 use crate::engine::Stream;
 use crate::shell::{self, Lookup, Metadata, NOT_FOUND, System};
 use crate::swarm::api::time::date;
 use crate::swarm::daemon::bridge::GATEWAY_BRIDGE;
-use crate::swarm::daemon::tree::{File, above};
+use crate::swarm::daemon::tree::{File, parent_dir};
 use std::cell::Cell;
 use std::sync::Arc;
 
@@ -61,9 +61,9 @@ pub(super) struct Machine<'a> {
 }
 
 impl Machine<'_> {
-    pub fn find(&self, name: &str) -> Found {
+    pub fn find(&self, name: &str) -> ProgramLookup {
         match self.files.program(name) {
-            Found::Missing if self.installed => Found::Unknown,
+            ProgramLookup::Missing if self.installed => ProgramLookup::Unknown,
             found => found,
         }
     }
@@ -77,7 +77,11 @@ impl Machine<'_> {
 
     fn may_change_entry(&self, path: &str) -> Result<(), String> {
         let mounted = self.files.cx.container.mount_at(path).is_some();
-        if self.user.ids.0 != 0 && !mounted && ROOT_ONLY.contains(&above(path)) { Err(DENIED.into()) } else { Ok(()) }
+        if self.user.ids.0 != 0 && !mounted && ROOT_ONLY.contains(&parent_dir(path)) {
+            Err(DENIED.into())
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -177,11 +181,11 @@ impl System for Machine<'_> {
         let args: Vec<&str> = argv[1..].iter().map(String::as_str).collect();
         let name = basename(&argv[0]);
         match self.find(&argv[0]) {
-            Found::Missing => {
+            ProgramLookup::Missing => {
                 self.read_files.set(true);
                 Lookup::Missing
             }
-            Found::Script => Lookup::Default,
+            ProgramLookup::Script => Lookup::Default,
             _ if shell::provides(name) && !programs::follows_file(name, &args) => Lookup::Default,
             _ => Lookup::External { reads_stdin: name == "nc" && crate::swarm::requests::nc::reads_stdin(&args) },
         }

@@ -5,7 +5,7 @@
 use super::ExecContext;
 use super::NOTICE;
 use super::cycle::Detector;
-use super::files::{Files, Written};
+use super::files::{FileChanges, Files};
 use super::jobs::{Job, Work};
 use super::machine::{Machine, User};
 use super::programs::is_shell;
@@ -14,10 +14,10 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::shell::limits::ITERATIONS;
 use crate::shell::{Disposition, Effect, Environment, Flavor, Pid, Shell, Stream};
-use crate::swarm::api::{ExecRequest, Executed, ShellState};
-use crate::swarm::daemon::engine::Executing;
+use crate::swarm::api::{ExecRequest, ExecResult, ShellState};
+use crate::swarm::daemon::engine::RunningExec;
 use crate::swarm::daemon::engine::output::Repeat;
-use crate::swarm::requests::client::{Heard, Wants};
+use crate::swarm::requests::client::{JournalEntry, PendingOperation};
 use std::cell::Cell;
 
 /// The process ID of every command but the container's own.
@@ -43,10 +43,10 @@ pub(crate) enum Role {
 pub(crate) struct Progress {
     /// Output, and whether it went to stderr.
     pub output: Vec<(bool, String)>,
-    pub written: Option<Written>,
+    pub written: Option<FileChanges>,
     pub assumptions: Vec<Text>,
-    pub heard: Vec<Heard>,
-    pub requests: Vec<(Pid, Wants)>,
+    pub heard: Vec<JournalEntry>,
+    pub requests: Vec<(Pid, PendingOperation)>,
     /// The image's server was started with these words, and whether it replaced the shell.
     pub server: Option<(Vec<String>, bool)>,
     /// The image's server was killed.
@@ -70,7 +70,7 @@ impl Progress {
         }
     }
 
-    pub fn append_to(&self, result: &mut Executed) {
+    pub fn append_to(&self, result: &mut ExecResult) {
         for (stderr, text) in &self.output {
             *(if *stderr { &mut result.stderr } else { &mut result.stdout }) += text;
         }
@@ -98,7 +98,7 @@ pub(crate) struct Process {
     spinning: bool,
     cycle: Detector,
     /// When the rate limit will have recovered completely.
-    rested: Time,
+    limit_recovers_at: Time,
 }
 
 impl Process {
@@ -118,12 +118,12 @@ impl Process {
             read_placeholder: false,
             spinning: false,
             cycle: Detector::default(),
-            rested: Time::ZERO,
+            limit_recovers_at: Time::ZERO,
         }
     }
 
     /// Runs until every job waits.
-    pub fn step(&mut self, cx: ExecContext<'_>, exec: &Executing) -> Progress {
+    pub fn step(&mut self, cx: ExecContext<'_>, exec: &RunningExec) -> Progress {
         let ExecContext { container, now, .. } = cx;
         let machine = Machine {
             files: Files::of(cx),
@@ -197,7 +197,7 @@ impl Process {
 /// A process during one step.
 pub(super) struct Step<'a, 'p> {
     pub process: &'p mut Process,
-    pub exec: &'a Executing,
+    pub exec: &'a RunningExec,
     pub machine: Machine<'a>,
     pub now: Time,
     pub progress: Progress,
@@ -212,7 +212,7 @@ impl Step<'_, '_> {
             self.process.shell.start_line(request.command.get(2).map_or("", String::as_str));
             return true;
         }
-        if let Some((status, stderr, text)) = start::refusal(&self.machine, request) {
+        if let Some((status, stderr, text)) = start::start_error(&self.machine, request) {
             self.progress.print(stderr, text);
             self.progress.status = Some(status);
             return false;
@@ -261,7 +261,7 @@ impl Step<'_, '_> {
                     if slices < 3 && !(endless && self.progress.output.is_empty()) {
                         earlier = Some(self.process.shell.clone());
                         self.refuel(if slices == 1 { SLICE } else { ITERATIONS });
-                    } else if !self.give_up(slices < 3) {
+                    } else if !self.stop_busy_loop(slices < 3) {
                         return;
                     }
                 }
@@ -289,10 +289,10 @@ impl Step<'_, '_> {
     fn recover_from_unknown_file(&mut self) -> bool {
         let Some(path) = self.machine.unknown_path.take() else { return false };
         let (container, image) = (self.container(), self.image());
-        let complained = self.progress.output.iter().any(|(stderr, _)| *stderr);
+        let wrote_stderr = self.progress.output.iter().any(|(stderr, _)| *stderr);
         let service =
             container.task().is_some_and(|task| task.job_iteration.is_none()) && !container.behaviour.is_shell();
-        if self.exec.role != Role::Main || !service || !complained {
+        if self.exec.role != Role::Main || !service || !wrote_stderr {
             self.progress.assumptions.push(t!(container_file_assumed_missing, image, path));
             return false;
         }
@@ -310,7 +310,7 @@ impl Step<'_, '_> {
     }
 
     /// Stops running a busy loop. `exact` means that the loop has no effects. Returns whether the shell continues.
-    fn give_up(&mut self, exact: bool) -> bool {
+    fn stop_busy_loop(&mut self, exact: bool) -> bool {
         if self.exec.role == Role::Exec && !self.exec.request.detach {
             self.notice(t!(container_loop_aborted, limit = ITERATIONS));
             self.process.shell.abort(1);
@@ -331,8 +331,8 @@ impl Step<'_, '_> {
     /// Applies the rate limit. Returns the earliest time for one more sleep or program.
     pub fn admit(&mut self) -> Time {
         let cost = Duration::from_millis(1_000 / RATE);
-        self.process.rested = self.process.rested.max(self.now) + cost;
-        let earliest = self.process.rested.saturating_sub(cost * BURST);
+        self.process.limit_recovers_at = self.process.limit_recovers_at.max(self.now) + cost;
+        let earliest = self.process.limit_recovers_at.saturating_sub(cost * BURST);
         if earliest > self.now {
             self.progress.assumptions.push(t!(container_loop_slowed, image = self.image(), rate = RATE));
         }

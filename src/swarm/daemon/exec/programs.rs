@@ -4,9 +4,9 @@ use crate::i18n::t;
 use crate::shell::{self, Grammar};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::{Contents, ImageBehaviour};
-use crate::swarm::daemon::mounts::Paths;
+use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::official::PATH;
-use crate::swarm::daemon::tree::{Tree, whole};
+use crate::swarm::daemon::tree::{Tree, normalize_path};
 
 /// Programs that look up names and open connections.
 pub(super) const CLIENTS: [&str; 5] = ["curl", "getent", "nc", "nslookup", "wget"];
@@ -15,7 +15,7 @@ const OTHERS: [&str; 5] = ["ip", "pgrep", "pidof", "ping", "ps"];
 
 /// The result of looking for a program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Found {
+pub(crate) enum ProgramLookup {
     /// A shell script that was mounted, copied or written into the container.
     Script,
     Present,
@@ -24,14 +24,19 @@ pub(crate) enum Found {
     Missing,
 }
 
-impl Found {
+impl ProgramLookup {
     pub fn in_image(behaviour: &ImageBehaviour, contents: &Contents, name: &str) -> Self {
-        if name.is_empty() || behaviour.lacks.iter().any(|lacked| [name, basename(name)].contains(&&**lacked)) {
+        if name.is_empty() || behaviour.lacks.iter().any(|missing| [name, basename(name)].contains(&&**missing)) {
             return Self::Missing;
         }
         match contents.has_program(name) {
             Some(true) => Self::Present,
-            _ if contents.made_from(behaviour).1.first().is_some_and(|own| own == name && !contents.built) => {
+            _ if contents
+                .entrypoint_and_cmd(behaviour)
+                .1
+                .first()
+                .is_some_and(|listed| listed == name && !contents.built) =>
+            {
                 Self::Present
             }
             Some(false) => Self::Missing,
@@ -43,30 +48,30 @@ impl Found {
 
 impl Container {
     /// Looks for a program by name or path. A relative path matches in any directory; the shell then resolves it exactly.
-    pub(crate) fn find_program(&self, layer: &Tree, disk: &Paths, name: &str) -> Found {
-        let in_image = Found::in_image(&self.behaviour, &self.contents, name);
-        if in_image == Found::Present && !name.contains('/') && is_modelled(name) {
+    pub(crate) fn find_program(&self, layer: &Tree, disk: &HostFileSystem, name: &str) -> ProgramLookup {
+        let in_image = ProgramLookup::in_image(&self.behaviour, &self.contents, name);
+        if in_image == ProgramLookup::Present && !name.contains('/') && is_modelled(name) {
             return in_image;
         }
         let file = |path: &str| self.file(layer, disk, path);
         let anywhere = || {
-            let (supplied, suffix) = (self.supplied_paths(disk), whole(name));
+            let (supplied, suffix) = (self.supplied_paths(disk), normalize_path(name));
             let paths = layer.within("/").map(|(path, _)| path).chain(supplied.iter().map(String::as_str));
             paths.filter(|path| path.ends_with(&suffix)).find_map(file)
         };
         let found = match name.find('/') {
-            Some(0) => file(&whole(name)),
+            Some(0) => file(&normalize_path(name)),
             Some(_) => anywhere(),
             // The script may have changed `PATH`.
             None => PATH.split(':').find_map(|dir| file(&format!("{dir}/{name}"))).or_else(|| {
                 anywhere().filter(|file| {
-                    in_image != Found::Present && (file.mode & 0o111 != 0 || file.content.starts_with(b"#!"))
+                    in_image != ProgramLookup::Present && (file.mode & 0o111 != 0 || file.content.starts_with(b"#!"))
                 })
             }),
         };
         match found {
-            Some(file) if is_shell_script(&file.content) => Found::Script,
-            Some(_) => Found::Present,
+            Some(file) if is_shell_script(&file.content) => ProgramLookup::Script,
+            Some(_) => ProgramLookup::Present,
             None => in_image,
         }
     }
@@ -90,7 +95,7 @@ pub(crate) fn is_modelled(name: &str) -> bool {
 }
 
 /// Whether a program is a standard utility, modelled or not.
-pub fn is_usual(name: &str) -> bool {
+pub fn is_standard_utility(name: &str) -> bool {
     is_modelled(name)
         || ["dig", "dnf", "host", "netcat", "yum"].contains(&name)
         || ["alpine", "debian"].into_iter().any(|base| Contents::of(base).has_program(name) == Some(true))
@@ -100,7 +105,7 @@ pub fn is_usual(name: &str) -> bool {
 pub(crate) fn is_tool(contents: &Contents, name: &str) -> bool {
     let starts_server = name.ends_with(".sh") || matches!(name, "gosu" | "su-exec");
     let database = !contents.speaks_http() && contents.protocol != "fastcgi";
-    is_usual(name) || (database && !starts_server && contents.programs.iter().any(|own| own == name))
+    is_standard_utility(name) || (database && !starts_server && contents.programs.iter().any(|listed| listed == name))
 }
 
 fn has_flag(args: &[impl AsRef<str>], letters: &[char]) -> bool {
@@ -131,8 +136,8 @@ pub(super) fn installs(words: &[String]) -> bool {
 /// The error for a command that consists of a standard utility which the lab cannot run.
 pub fn not_modelled(words: &[String]) -> Option<String> {
     let program = basename(words.first()?);
-    let refused = is_usual(program) && !is_modelled(program) && !is_daemon(words);
-    refused.then(|| format!("{}{}", super::NOTICE, t!(container_program_not_modelled, program)))
+    let unsupported = is_standard_utility(program) && !is_modelled(program) && !is_daemon(words);
+    unsupported.then(|| format!("{}{}", super::NOTICE, t!(container_program_not_modelled, program)))
 }
 
 /// Whether a program is a shell.

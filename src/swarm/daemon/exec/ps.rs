@@ -1,6 +1,6 @@
 //! BusyBox's `ps`, `pgrep` and `pidof`. An image's server counts as one process.
 
-use super::Left;
+use super::CommandOutput;
 use super::programs::basename;
 use crate::swarm::requests::options::Options;
 
@@ -17,7 +17,7 @@ impl Entry {
     }
 }
 
-pub(super) fn ps(table: &[Entry], args: &[&str]) -> Result<Left, Left> {
+pub(super) fn ps(table: &[Entry], args: &[&str]) -> Result<CommandOutput, CommandOutput> {
     // BusyBox accepts `aux` and `-ef`, and prints the same table for them.
     let options = Options::parse("ps", args, "o:aAdeflw", &[])?;
     let mut columns: Vec<&str> = options.values('o').flat_map(|list| list.split(',')).collect();
@@ -27,30 +27,30 @@ pub(super) fn ps(table: &[Entry], args: &[&str]) -> Result<Left, Left> {
     let mut rows = vec![String::new(); table.len() + 1];
     for column in columns {
         let (name, title) = column.split_once('=').map_or((column, None), |(name, title)| (name, Some(title)));
-        let (usual, width, cell): (&str, usize, fn(&Entry) -> String) = match name {
+        let (default_title, width, cell): (&str, usize, fn(&Entry) -> String) = match name {
             "pid" => ("PID", 5, |entry| format!("{:>5}", entry.pid)),
             "user" => ("USER", 8, |entry| entry.user.clone()),
             "time" => ("TIME", 5, |_| " 0:00".to_owned()),
             "comm" => ("COMMAND", 16, |entry| entry.name().to_owned()),
             "args" => ("COMMAND", 0, |entry| entry.command.clone()),
-            _ => return Err(Left::unsupported("ps", &format!("-o {name}"))),
+            _ => return Err(CommandOutput::unsupported("ps", &format!("-o {name}"))),
         };
-        let cells = std::iter::once(title.unwrap_or(usual).to_owned()).chain(table.iter().map(cell));
+        let cells = std::iter::once(title.unwrap_or(default_title).to_owned()).chain(table.iter().map(cell));
         for (row, cell) in rows.iter_mut().zip(cells) {
             *row += &format!("{cell:<width$} ");
         }
     }
     let rows = rows.iter().map(|row| row.trim_end()).filter(|row| !row.is_empty());
-    Ok(Left::said(rows.flat_map(|row| [row, "\n"]).collect::<String>()))
+    Ok(CommandOutput::success(rows.flat_map(|row| [row, "\n"]).collect::<String>()))
 }
 
 /// `pgrep` or `pidof`.
-pub(super) fn find(table: &[Entry], program: &str, args: &[&str]) -> Result<Left, Left> {
+pub(super) fn find(table: &[Entry], program: &str, args: &[&str]) -> Result<CommandOutput, CommandOutput> {
     let pidof = program == "pidof";
     let options = Options::parse(program, args, if pidof { "" } else { "fx" }, &[])?;
     let pattern = match options.operands[..] {
         [pattern] if !pattern.contains(['*', '[', '^', '$', '|', '\\', '(', '+', '?']) => pattern,
-        _ => return Err(Left::unsupported(program, &format!("'{}'", options.operands.join(" ")))),
+        _ => return Err(CommandOutput::unsupported(program, &format!("'{}'", options.operands.join(" ")))),
     };
     let matches = |entry: &&Entry| {
         let text = if options.has('f') { &entry.command } else { entry.name() };
@@ -58,7 +58,7 @@ pub(super) fn find(table: &[Entry], program: &str, args: &[&str]) -> Result<Left
     };
     let found: Vec<String> = table.iter().filter(matches).map(|entry| entry.pid.to_string()).collect();
     match found.is_empty() {
-        true => Ok(Left::failed(1, "")),
-        false => Ok(Left::said(found.join(if pidof { " " } else { "\n" }) + "\n")),
+        true => Ok(CommandOutput::failed(1, "")),
+        false => Ok(CommandOutput::success(found.join(if pidof { " " } else { "\n" }) + "\n")),
     }
 }

@@ -19,8 +19,8 @@ fn check(interval: i64, retries: u64) -> HealthCheck {
     }
 }
 
-fn answers(good_from: Option<i64>, bad_from: Option<i64>) -> Answers {
-    Answers { good_from: good_from.map(at), bad_from: bad_from.map(at), takes: Duration::from_millis(60) }
+fn answers(good_from: Option<i64>, bad_from: Option<i64>) -> ProbeBehaviour {
+    ProbeBehaviour { good_from: good_from.map(at), bad_from: bad_from.map(at), takes: Duration::from_millis(60) }
 }
 
 /// Recording docker-29/04: with a 1 s interval and 2 retries, a failing test is unhealthy after two intervals and two
@@ -35,11 +35,11 @@ fn two_failures_in_a_row_are_unhealthy_as_recorded() {
     assert_eq!((health.status(), health.failing_streak()), (HealthStatus::Unhealthy, 2));
     assert_eq!(health.next_change(), None, "it stays so");
     health.advance(at(1_000_000));
-    assert_eq!(health.log().count(), LOG);
+    assert_eq!(health.log().count(), MAX_LOG_ENTRIES);
 }
 
 #[test]
-fn one_success_is_healthy_and_forgets_the_failures() {
+fn one_success_resets_the_failing_streak() {
     let mut health = Health::new(check(1000, 3), answers(Some(2500), None), at(0));
     health.advance(at(2200));
     assert_eq!(health.failing_streak(), 2);
@@ -50,7 +50,7 @@ fn one_success_is_healthy_and_forgets_the_failures() {
 }
 
 #[test]
-fn in_the_start_period_failures_do_not_count_and_probes_come_by_its_own_interval() {
+fn start_period_ignores_failures_and_uses_start_interval() {
     let check = HealthCheck {
         start_period: Duration::from_secs(10),
         start_interval: Duration::from_secs(2),
@@ -68,7 +68,7 @@ fn in_the_start_period_failures_do_not_count_and_probes_come_by_its_own_interval
 
 #[test]
 fn a_probe_that_takes_too_long_has_failed() {
-    let slow = Answers { takes: Duration::from_secs(3), ..answers(Some(0), None) };
+    let slow = ProbeBehaviour { takes: Duration::from_secs(3), ..answers(Some(0), None) };
     let mut health = Health::new(check(1000, 1), slow, at(0));
     assert_eq!(health.next_change(), Some(at(2000)));
     health.advance(at(2000));
@@ -87,7 +87,7 @@ fn a_pause_makes_it_unhealthy_until_the_next_success() {
 }
 
 #[test]
-fn the_services_values_win_and_the_images_fill_the_gaps() {
+fn service_values_override_image_values() {
     let image = HealthConfig { test: vec!["CMD".into(), "ok".into()], interval: 5, retries: 9, ..Default::default() };
     let service = HealthConfig { interval: 7, ..Default::default() };
     let merged = HealthCheck::merged(Some(&image), Some(&service)).expect("the image has a test");
@@ -102,7 +102,7 @@ fn the_services_values_win_and_the_images_fill_the_gaps() {
 /// Reference implementation that runs every probe.
 struct Naive {
     check: HealthCheck,
-    answers: Answers,
+    answers: ProbeBehaviour,
     status: HealthStatus,
     streak: u64,
     log: Vec<ProbeResult>,
@@ -111,7 +111,7 @@ struct Naive {
 }
 
 impl Naive {
-    fn new(check: HealthCheck, answers: Answers) -> Self {
+    fn new(check: HealthCheck, answers: ProbeBehaviour) -> Self {
         let (status, log, changes) = (HealthStatus::Starting, Vec::new(), Vec::new());
         let mut naive = Self { check, answers, status, streak: 0, log, changes, timer: Time::ZERO };
         naive.reset(Time::ZERO);
@@ -161,7 +161,7 @@ proptest! {
     fn the_outcome_is_that_of_probing_each_time(
         interval in 1i64..4000, timeout in 1i64..300, period in 0i64..9000, start_interval in 1i64..3000,
         retries in 1u64..6, takes in 0i64..320, good in proptest::option::of(0i64..15_000),
-        bad in proptest::option::of(0i64..30_000), mut looks in proptest::collection::vec(0i64..60_000, 1..12),
+        bad in proptest::option::of(0i64..30_000), mut observations in proptest::collection::vec(0i64..60_000, 1..12),
     ) {
         let check = HealthCheck {
             test: vec!["CMD".into()],
@@ -171,26 +171,26 @@ proptest! {
             start_interval: Duration::from_millis(start_interval),
             retries,
         };
-        let answers = Answers { takes: Duration::from_millis(takes), ..answers(good, bad) };
-        looks.sort_unstable();
+        let answers = ProbeBehaviour { takes: Duration::from_millis(takes), ..answers(good, bad) };
+        observations.sort_unstable();
         let mut naive = Naive::new(check.clone(), answers);
-        let mut quick = Health::new(check.clone(), answers, Time::ZERO);
-        for look in looks {
-            naive.advance(at(look));
-            quick.advance(at(look));
-            prop_assert_eq!((quick.status(), quick.failing_streak()), (naive.status, naive.streak), "at {} ms", look);
-            let last = naive.log.len().saturating_sub(LOG);
-            let log: Vec<_> = quick.log().copied().collect();
-            prop_assert_eq!(&log[..], &naive.log[last..], "at {} ms", look);
+        let mut lazy = Health::new(check.clone(), answers, Time::ZERO);
+        for observed_at in observations {
+            naive.advance(at(observed_at));
+            lazy.advance(at(observed_at));
+            prop_assert_eq!((lazy.status(), lazy.failing_streak()), (naive.status, naive.streak), "at {} ms", observed_at);
+            let last = naive.log.len().saturating_sub(MAX_LOG_ENTRIES);
+            let log: Vec<_> = lazy.log().copied().collect();
+            prop_assert_eq!(&log[..], &naive.log[last..], "at {} ms", observed_at);
         }
         // There is exactly one timer per status change, at the time of that change.
         let mut naive = Naive::new(check.clone(), answers);
         naive.advance(at(200_000));
-        let mut quick = Health::new(check, answers, Time::ZERO);
+        let mut lazy = Health::new(check, answers, Time::ZERO);
         let mut changes = Vec::new();
-        while let Some(change) = quick.next_change().filter(|change| *change <= at(200_000)) {
-            quick.advance(change);
-            changes.push((change, quick.status()));
+        while let Some(change) = lazy.next_change().filter(|change| *change <= at(200_000)) {
+            lazy.advance(change);
+            changes.push((change, lazy.status()));
         }
         prop_assert_eq!(changes, naive.changes);
     }

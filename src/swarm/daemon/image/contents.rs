@@ -4,8 +4,8 @@ use super::built_in::{self, is_listed, text};
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
 use crate::engine::Time;
 use crate::memo::Memo;
-use crate::swarm::daemon::official::{FOLDERS, ITSELF, PATH};
-use crate::swarm::daemon::tree::{Change, Tree, above};
+use crate::swarm::daemon::official::{DEFAULT_PAGE_MARKER, PATH, ROOT_DIRECTORIES};
+use crate::swarm::daemon::tree::{Change, Tree, parent_dir};
 use std::sync::{Arc, LazyLock};
 
 /// A tag may be this many major or minor versions ahead of the newest known one.
@@ -118,14 +118,15 @@ impl Contents {
             image.requires_error = format!("Error: {} must be set", self.requires.join(" or "));
         }
         for page in &self.pages {
-            let (path, content) = (format!("{}/{page}", self.site), format!("{ITSELF}\n").into_bytes().into());
+            let (path, content) =
+                (format!("{}/{page}", self.site), format!("{DEFAULT_PAGE_MARKER}\n").into_bytes().into());
             image.files.apply(&Change::Write { path, content, append: false }, Time::ZERO);
         }
         image
     }
 
     /// The entrypoint and default command. A `command` key in the behaviour overrides those of a built-in image.
-    pub(crate) fn made_from(&self, behaviour: &ImageBehaviour) -> (Vec<String>, Vec<String>) {
+    pub(crate) fn entrypoint_and_cmd(&self, behaviour: &ImageBehaviour) -> (Vec<String>, Vec<String>) {
         let overridden = *behaviour.command != *DEFAULT_COMMAND && self.cmd != [&*behaviour.command];
         if !self.built && (overridden || (self.entrypoint.is_empty() && self.cmd.is_empty())) {
             return (Vec::new(), behaviour.command.split(' ').map(str::to_owned).collect());
@@ -145,7 +146,7 @@ impl Contents {
 
     /// Adds or replaces a `NAME=VALUE` pair.
     pub(crate) fn set_variable(&mut self, variable: String) {
-        match self.env.iter().position(|known| known.split('=').next() == variable.split('=').next()) {
+        match self.env.iter().position(|existing| existing.split('=').next() == variable.split('=').next()) {
             Some(index) => self.env[index] = variable,
             None => self.env.push(variable),
         }
@@ -176,7 +177,7 @@ impl Contents {
             let is_version = part.strip_prefix('v').unwrap_or(part).split('.').all(|number| {
                 number.starts_with(digit) && ["", "a", "b", "rc", "beta", "alpha"].contains(&number.trim_matches(digit))
             });
-            is_version || is_listed("tags", word) || self.tags.iter().any(|own| own == word)
+            is_version || is_listed("tags", word) || self.tags.iter().any(|listed| listed == word)
         })
     }
 
@@ -188,17 +189,18 @@ impl Contents {
     pub(crate) fn has_program(&self, program: &str) -> Option<bool> {
         let name = basename(program);
         let path = self.env.iter().find_map(|variable| variable.strip_prefix("PATH=")).unwrap_or(PATH);
-        let starts_with_it = |words: &[String]| !self.built && words.first().is_some_and(|first| first == program);
-        if self.files.file(program).is_some() || starts_with_it(&self.entrypoint) || starts_with_it(&self.cmd) {
+        let starts_with_program = |words: &[String]| !self.built && words.first().is_some_and(|first| first == program);
+        if self.files.file(program).is_some() || starts_with_program(&self.entrypoint) || starts_with_program(&self.cmd)
+        {
             return Some(true);
         }
         let certain = !self.base.is_empty() && !self.skipped_run;
-        if name != program && !path.split(':').any(|folder| folder == above(program)) {
-            if self.programs.iter().chain(&self.servers).any(|own| own == program) {
+        if name != program && !path.split(':').any(|folder| folder == parent_dir(program)) {
+            if self.programs.iter().chain(&self.servers).any(|listed| listed == program) {
                 return Some(true);
             }
             let absent = match program.strip_prefix('/')?.split_once('/') {
-                Some((top, _)) => !FOLDERS.contains(&top),
+                Some((top, _)) => !ROOT_DIRECTORIES.contains(&top),
                 None => self.complete,
             };
             return (certain && absent).then_some(false);
@@ -219,7 +221,7 @@ impl Contents {
     }
 
     pub(super) fn lists_program(&self, name: &str) -> bool {
-        self.programs.iter().any(|own| own == name) || self.is_server(name)
+        self.programs.iter().any(|listed| listed == name) || self.is_server(name)
     }
 
     /// Whether a program starts the image's own server, directly or as its entrypoint script.
@@ -235,8 +237,8 @@ impl Contents {
             let name = name.strip_suffix("_FILE").unwrap_or(name);
             !value.is_empty() && self.requires.iter().any(|required| required == name || required == variable)
         };
-        let only_asks = words.iter().any(|word| word == "--help" || word == "--version");
-        let starts = self.requires.is_empty() || only_asks || env.iter().chain(&self.env).any(satisfies);
+        let is_info_request = words.iter().any(|word| word == "--help" || word == "--version");
+        let starts = self.requires.is_empty() || is_info_request || env.iter().chain(&self.env).any(satisfies);
         (!starts).then_some(self.requires_error.as_str())
     }
 
@@ -245,9 +247,9 @@ impl Contents {
         let [program, argument] = words else { return None };
         let program = Some(basename(program)).filter(|name| self.lists_program(name))?;
         let mut replies = built_in::commands("reply", program).into_iter();
-        let reply = replies.find(|reply| text(reply, "arguments").split(' ').any(|known| known == argument))?;
+        let reply = replies.find(|reply| text(reply, "arguments").split(' ').any(|listed| listed == argument))?;
         let output = format!("{}{}\n", text(reply, "stdout"), text(reply, "stderr"));
-        let known = !self.version.is_empty() || !output.contains("{version}");
-        known.then(|| (output.replace("{version}", &self.version), reply.get("stderr").is_some()))
+        let listed = !self.version.is_empty() || !output.contains("{version}");
+        listed.then(|| (output.replace("{version}", &self.version), reply.get("stderr").is_some()))
     }
 }

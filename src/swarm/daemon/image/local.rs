@@ -49,7 +49,9 @@ impl Engine {
         let name = canonical(reference);
         let Some(id) = pinned_id(reference) else { return self.custom_images.get(&name) };
         let mut images = self.custom_images.iter();
-        images.find(|(own, image)| image.id() == id && repository(own) == repository(&name)).map(|(_, image)| image)
+        images
+            .find(|(stored_name, image)| image.id() == id && repository(stored_name) == repository(&name))
+            .map(|(_, image)| image)
     }
 
     pub(crate) fn image(&self, reference: &str, catalogue: &Catalogue) -> Image {
@@ -99,7 +101,11 @@ impl Engine {
 
     /// The full names of the lab's own images that were pulled as `name@digest`.
     fn pinned_names(&self, name: &str) -> Vec<String> {
-        self.custom_images.keys().filter(|own| *own != name && without_digest(own) == name).cloned().collect()
+        self.custom_images
+            .keys()
+            .filter(|stored_name| *stored_name != name && without_digest(stored_name) == name)
+            .cloned()
+            .collect()
     }
 
     /// Every full name on this host.
@@ -118,10 +124,10 @@ impl Engine {
     pub(crate) fn untag(&mut self, full_name: &str) {
         self.custom_images.remove(full_name);
         let name = without_digest(full_name);
-        let mut left = self.images.remove(name).unwrap_or_default().without(ImageNames::of(full_name));
-        left.pinned |= !self.pinned_names(name).is_empty();
-        if left != ImageNames::default() {
-            self.images.insert(name.to_owned(), left);
+        let mut remaining = self.images.remove(name).unwrap_or_default().without(ImageNames::of(full_name));
+        remaining.pinned |= !self.pinned_names(name).is_empty();
+        if remaining != ImageNames::default() {
+            self.images.insert(name.to_owned(), remaining);
         }
     }
 }

@@ -4,8 +4,8 @@ use super::Contents;
 use super::built_in::{self, text};
 use super::contents::basename;
 use crate::swarm::daemon::Container;
-use crate::swarm::daemon::mounts::Paths;
-use crate::swarm::daemon::tree::whole;
+use crate::swarm::daemon::mounts::HostFileSystem;
+use crate::swarm::daemon::tree::normalize_path;
 use crate::swarm::requests::programs::Probe;
 
 /// The values of a flag, or of a variable if `option` starts with `$`. A leading `*` matches any prefix.
@@ -35,21 +35,21 @@ fn ports_in(text: &str) -> Vec<u16> {
 }
 
 impl Contents {
-    /// Recognises a probe. `own_port` is where the container's server listens, if that is not the default.
+    /// Recognises a probe. `host_port` is where the container's server listens, if that is not the default.
     pub(crate) fn probe(&self, words: &[String], env: &[String], own_port: Option<u16>) -> Option<Probe> {
         let (program, arguments) = words.split_first()?;
         let program = Some(basename(program)).filter(|name| self.lists_program(name))?;
         let probe = *built_in::commands("probe", program).first()?;
-        let wanted = text(probe, "arguments");
+        let required = text(probe, "arguments");
         let mut tokens = arguments.iter().flat_map(|word| word.split(['(', ')', '{', ':', ' ', '"', '\'']));
-        if !wanted.is_empty() && !tokens.any(|token| token.eq_ignore_ascii_case(wanted)) {
+        if !required.is_empty() && !tokens.any(|token| token.eq_ignore_ascii_case(required)) {
             return None;
         }
         let option = |key| text(probe, key).split_whitespace().find_map(|name| values(name, arguments, env).pop());
         let url = arguments.iter().find_map(|word| word.split_once("://")?.1.split('/').next()?.rsplit('@').next());
         let address = option("host_options").or(url).unwrap_or(text(probe, "default_host"));
-        let (shown, port) = address.split_once(':').map_or((address, None), |(host, port)| (host, Some(port)));
-        let host = if shown.is_empty() || shown.starts_with('/') { "localhost" } else { shown };
+        let (given_host, port) = address.split_once(':').map_or((address, None), |(host, port)| (host, Some(port)));
+        let host = if given_host.is_empty() || given_host.starts_with('/') { "localhost" } else { given_host };
         let port = match option("port_options").or(port) {
             Some(port) => port.parse().ok()?,
             None => own_port
@@ -60,7 +60,7 @@ impl Contents {
             line if line.is_empty() || option("quiet").is_some() => String::new(),
             line => {
                 let line = line.replace("{port}", &port.to_string());
-                line.replace("{host}", if shown.is_empty() { host } else { shown }) + "\n"
+                line.replace("{host}", if given_host.is_empty() { host } else { given_host }) + "\n"
             }
         };
         let status = probe["status"].as_integer()?.try_into().ok()?;
@@ -89,7 +89,7 @@ impl Container {
     }
 
     /// Decides where the server listens, given the command that starts it.
-    pub(crate) fn configure_ports(&mut self, words: &[String], disk: &Paths) {
+    pub(crate) fn configure_ports(&mut self, words: &[String], disk: &HostFileSystem) {
         let image = &self.contents;
         if image.port_options.is_empty() && image.port_directives.is_empty() && image.protocol.is_empty() {
             return;
@@ -111,7 +111,9 @@ impl Container {
         for path in self.supplied_paths(disk) {
             let is_main = image.config.contains(&path) || words.iter().any(|word| word.ends_with(&path));
             let folder = format!("{path}/");
-            let related = |own: &String| own.starts_with(&folder) || (own.ends_with('/') && path.starts_with(own));
+            let related = |config_path: &String| {
+                config_path.starts_with(&folder) || (config_path.ends_with('/') && path.starts_with(config_path))
+            };
             if !is_main && !image.config.iter().any(related) {
                 continue;
             }
@@ -132,16 +134,16 @@ impl Container {
         }
         // A configuration that the lab cannot interpret may open any of the published ports.
         if guesses || (main.is_empty() && extra.is_empty()) {
-            extra.extend(self.asked_ports());
+            extra.extend(self.published_target_ports());
         }
         let defaults = self.behaviour.listen.iter().skip(usize::from(!main.is_empty()));
         self.ports = Some(main.iter().chain(defaults).chain(&extra).copied().collect());
     }
 
     /// The paths that were mounted, written or copied into the container.
-    pub(crate) fn supplied_paths(&self, disk: &Paths) -> Vec<String> {
-        let mut paths: Vec<String> = self.files.iter().map(|file| whole(&file.path)).collect();
-        paths.extend(self.mounts.iter().map(|mount| whole(&mount.target)));
+    pub(crate) fn supplied_paths(&self, disk: &HostFileSystem) -> Vec<String> {
+        let mut paths: Vec<String> = self.files.iter().map(|file| normalize_path(&file.path)).collect();
+        paths.extend(self.mounts.iter().map(|mount| normalize_path(&mount.target)));
         paths.extend(self.written(disk).map(|(path, _)| path));
         if !self.contents.id.is_empty() {
             paths.extend(self.contents.files.within("/").map(|(path, _)| path.to_owned()));

@@ -53,14 +53,14 @@ impl Default for Definition {
 
 impl Definition {
     pub(crate) fn new(image: &ImageBehaviour, contents: Option<&Contents>) -> Self {
-        let usual = ImageBehaviour::default();
+        let defaults = ImageBehaviour::default();
         let (log_every, line) = image.log_every.clone().unzip();
         Self {
             behaviour: image.clone(),
             contents: contents.cloned().unwrap_or_default(),
-            stop: image.stop.or(usual.stop).unwrap_or_default(),
+            stop: image.stop.or(defaults.stop).unwrap_or_default(),
             ignores_sigterm: image.stop.is_none(),
-            listen: (!image.guesses_ports || image.listen != usual.listen).then(|| image.listen.clone()),
+            listen: (!image.guesses_ports || image.listen != defaults.listen).then(|| image.listen.clone()),
             command: image.command.to_string(),
             log_every,
             log_line: line.filter(|line| image.log.last() != Some(line)).as_deref().unwrap_or_default().to_owned(),
@@ -176,11 +176,11 @@ impl Contents {
     }
 }
 
-/// `base` with every key that `over` sets to something other than its default.
-pub(super) fn overlay(base: &ImageBehaviour, over: &ImageBehaviour) -> ImageBehaviour {
+/// `base` with every key that `overrides` sets to something other than its default.
+pub(super) fn overlay(base: &ImageBehaviour, overrides: &ImageBehaviour) -> ImageBehaviour {
     let mut table = Definition::new(base, None).into_toml();
-    table.extend(Definition::new(over, None).into_toml());
-    Definition::from_toml(&table).map_or_else(|_| over.clone(), |definition| definition.finish().0)
+    table.extend(Definition::new(overrides, None).into_toml());
+    Definition::from_toml(&table).map_or_else(|_| overrides.clone(), |definition| definition.finish().0)
 }
 
 /// The durations of a `healthcheck` table, in nanoseconds. Zero selects Docker's default.
@@ -198,7 +198,7 @@ pub(crate) fn bytes(text: &str) -> Option<i64> {
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
     let unit = text[digits..].trim().to_ascii_lowercase();
     let unit = unit.trim_end_matches('b').trim_end_matches('i');
-    let power = ["", "k", "m", "g", "t"].iter().position(|known| *known == unit)?;
+    let power = ["", "k", "m", "g", "t"].iter().position(|suffix| *suffix == unit)?;
     text[..digits].parse::<i64>().ok()?.checked_mul(1 << (10 * power))
 }
 

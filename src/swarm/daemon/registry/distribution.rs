@@ -57,7 +57,8 @@ impl Registry {
 
     /// The docker client of a host, asking for `reference`.
     pub(crate) fn client<'a>(&self, host: HostId, hostname: &'a str, reference: &str) -> Requester<'a> {
-        let logged_in = self.distribution.logins.iter().any(|(own, to)| *own == host && to == domain(reference));
+        let logged_in =
+            self.distribution.logins.iter().any(|(login_host, to)| *login_host == host && to == domain(reference));
         Requester { host, hostname, logged_in }
     }
 
@@ -104,7 +105,7 @@ impl Registry {
 
     fn has_repository(&self, reference: &str) -> bool {
         let name = canonical(reference);
-        self.distribution.tags.keys().any(|own| repository(own) == repository(&name))
+        self.distribution.tags.keys().any(|tagged| repository(tagged) == repository(&name))
     }
 
     pub(crate) fn failure(&self, error: PullError, reference: &str) -> PullFailure {
@@ -115,14 +116,17 @@ impl Registry {
     pub(crate) fn locate(
         &self,
         reference: &str,
-        by: Requester,
+        requester: Requester,
         catalogue: &Catalogue,
     ) -> Result<Option<Image>, PullFailure> {
         let fail = |error| Err(self.failure(error, reference));
         let image = if self.is_hosted(reference, catalogue) {
-            self.locate_hosted(reference, by)?
+            self.locate_hosted(reference, requester)?
         } else {
-            match (self.gives(&catalogue.behaviour(reference), by.host, by.hostname), self.pushed(reference)) {
+            match (
+                self.gives(&catalogue.behaviour(reference), requester.host, requester.hostname),
+                self.pushed(reference),
+            ) {
                 (Err(PullError::Unreachable), _) => return fail(PullError::Unreachable),
                 (_, Some(image)) => image,
                 _ if self.is_local_name(reference) && pinned_id(reference).is_none() => {
@@ -130,7 +134,7 @@ impl Registry {
                     let hidden = domain(reference) == HUB && !self.has_repository(reference);
                     return fail(if hidden { PullError::Denied } else { PullError::Missing });
                 }
-                (Err(PullError::Denied), _) if by.logged_in && catalogue.has(reference) => return Ok(None),
+                (Err(PullError::Denied), _) if requester.logged_in && catalogue.has(reference) => return Ok(None),
                 (Err(error), _) => return fail(error),
                 (Ok(()), None) => return Ok(None),
             }
@@ -140,24 +144,24 @@ impl Registry {
         if entry.is_some_and(|entry| entry.missing) {
             return fail(PullError::Missing);
         }
-        if !by.logged_in && (private || entry.is_some_and(|entry| entry.needs_login)) {
+        if !requester.logged_in && (private || entry.is_some_and(|entry| entry.needs_login)) {
             return fail(PullError::Denied);
         }
         Ok(Some(image.clone()))
     }
 
-    fn locate_hosted(&self, reference: &str, by: Requester) -> Result<&Image, PullFailure> {
+    fn locate_hosted(&self, reference: &str, requester: Requester) -> Result<&Image, PullFailure> {
         let (domain, name) = (domain(reference), full_name(reference));
-        let route = self.distribution.routes.iter().find(|(host, to, _)| *host == by.host && to == domain);
+        let route = self.distribution.routes.iter().find(|(host, to, _)| *host == requester.host && to == domain);
         match route.map(|(_, _, route)| route) {
             None => Err(self.failure(PullError::Unreachable, reference)),
-            Some(Err(why)) => {
+            Some(Err(reason)) => {
                 let path = repository(without_registry(reference));
                 let request = format!("Head \"http://{domain}/v2/{path}/manifests/{}\"", tag(reference));
-                let text = format!("failed to resolve reference \"{name}\": failed to do request: {request}: {why}");
+                let text = format!("failed to resolve reference \"{name}\": failed to do request: {request}: {reason}");
                 Err((PullError::Unreachable, text))
             }
-            Some(Ok(storage)) if storage.needs_login && !by.logged_in => {
+            Some(Ok(storage)) if storage.needs_login && !requester.logged_in => {
                 Err(self.failure(PullError::Denied, reference))
             }
             Some(Ok(storage)) => {

@@ -2,11 +2,11 @@
 //! driver does, so pushed images are lost exactly when that volume is.
 
 use crate::engine::Time;
-use crate::swarm::daemon::engine::access_log::Served;
+use crate::swarm::daemon::engine::access_log::StaticResponse;
 use crate::swarm::daemon::image::local::pinned_id;
 use crate::swarm::daemon::image::{repository, tag, without_registry};
-use crate::swarm::daemon::mounts::Paths;
-use crate::swarm::daemon::tree::{Change, Tree, whole};
+use crate::swarm::daemon::mounts::HostFileSystem;
+use crate::swarm::daemon::tree::{Change, Tree, normalize_path};
 use crate::swarm::daemon::{Container, Engine};
 use crate::swarm::object::ContainerId;
 use serde_json::json;
@@ -25,21 +25,25 @@ pub(crate) struct Storage {
 
 impl Storage {
     /// `None` if the container is not a registry.
-    pub(crate) fn of(container: &Container, disk: &Paths) -> Option<Self> {
+    pub(crate) fn of(container: &Container, disk: &HostFileSystem) -> Option<Self> {
         if container.contents.name != "registry" {
             return None;
         }
         let env = container.env();
-        let folder = env.iter().find_map(|set| set.strip_prefix("REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY="));
-        let root = whole(&format!("{}/docker/registry/v2/repositories", folder.unwrap_or("/var/lib/registry")));
-        let spot = container.spot(&root);
-        let on_disk = spot.disk.is_some();
+        let folder =
+            env.iter().find_map(|variable| variable.strip_prefix("REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY="));
+        let root =
+            normalize_path(&format!("{}/docker/registry/v2/repositories", folder.unwrap_or("/var/lib/registry")));
+        let location = container.spot(&root);
+        let on_disk = location.disk.is_some();
         Some(Self {
             files: if on_disk { disk.written() } else { &container.layer }.clone(),
-            root: spot.disk.unwrap_or(root),
+            root: location.disk.unwrap_or(root),
             on_disk,
-            read_only: spot.read_only,
-            needs_login: env.iter().any(|set| set.starts_with("REGISTRY_AUTH") && set != "REGISTRY_AUTH=none"),
+            read_only: location.read_only,
+            needs_login: env
+                .iter()
+                .any(|variable| variable.starts_with("REGISTRY_AUTH") && variable != "REGISTRY_AUTH=none"),
         })
     }
 
@@ -68,9 +72,9 @@ impl Storage {
     }
 
     /// Answers the version check, the catalogue and tag lists of the registry's HTTP API.
-    pub(crate) fn serve(&self, path: &str) -> Served {
+    pub(crate) fn serve(&self, path: &str) -> StaticResponse {
         let body = match path.split('?').next().unwrap_or_default().trim_matches('/') {
-            "" => return Served::Itself,
+            "" => return StaticResponse::Itself,
             "v2" => "{}".to_owned(),
             "v2/_catalog" => {
                 let paths = self.files.within(&self.root).map(|(path, _)| &path[self.root.len() + 1..]);
@@ -84,11 +88,11 @@ impl Storage {
                     path.strip_prefix("v2/").and_then(|rest| rest.strip_suffix("/tags/list")).unwrap_or_default();
                 let tags = self.files.names(&format!("{}/{name}/_manifests/tags", self.root));
                 if tags.is_empty() {
-                    return Served::Unknown;
+                    return StaticResponse::Unknown;
                 }
                 format!("{}\n", json!({ "name": name, "tags": tags.into_keys().collect::<Vec<_>>() }))
             }
         };
-        Served::Page(body.into_bytes().into())
+        StaticResponse::Page(body.into_bytes().into())
     }
 }

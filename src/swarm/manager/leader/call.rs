@@ -21,10 +21,10 @@ use std::sync::Arc;
 pub struct LeaderCall {
     pub(super) kind: CallKind,
     /// The trace event that caused the request.
-    pub(super) asked_by: EventId,
-    pub(super) reply: ReplyTo,
+    pub(super) cause: EventId,
+    pub(super) reply: ReplyTarget,
     /// The response to send once the transaction commits.
-    pub(super) answer: Option<Arc<Answer>>,
+    pub(super) response: Option<Arc<Answer>>,
     pub(super) grant: Option<Box<JoinGrant>>,
 }
 
@@ -36,7 +36,7 @@ pub(super) enum CallKind {
 
 /// The destination of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ReplyTo {
+pub enum ReplyTarget {
     /// The leader's own daemon.
     Own {
         /// The call ID.
@@ -71,15 +71,15 @@ impl Manager {
         let is_reachable = &|member| self.peers.get(member).is_some_and(|peer| peer.active);
         controlapi::read(
             request,
-            &controlapi::View { state: &self.state, leader: self.member, is_reachable, address, settings },
+            &controlapi::ReadContext { state: &self.state, leader: self.member, is_reachable, address, settings },
         )
     }
 
-    /// Queues a write request. `asked_by` is the trace event that caused it.
+    /// Queues a write request. `cause` is the trace event that caused it.
     pub(crate) fn leader_call(
         &mut self,
         request: Arc<ControlRequest>,
-        reply: ReplyTo,
+        reply: ReplyTarget,
         asked_by: EventId,
         cx: &mut Context<'_>,
     ) {
@@ -94,14 +94,14 @@ impl Manager {
         &mut self,
         request: Arc<JoinRequest>,
         host: HostId,
-        reply: ReplyTo,
+        reply: ReplyTarget,
         asked_by: EventId,
         cx: &mut Context<'_>,
     ) {
         self.leader_queue(CallKind::Join(request, host), reply, asked_by, cx);
     }
 
-    fn leader_queue(&mut self, kind: CallKind, reply: ReplyTo, asked_by: EventId, cx: &mut Context<'_>) {
+    fn leader_queue(&mut self, kind: CallKind, reply: ReplyTarget, asked_by: EventId, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         let number = leader.next_call;
         leader.next_call += 1;
@@ -109,24 +109,24 @@ impl Manager {
             CallKind::Api(_) => Writer::Api(number),
             CallKind::Join(..) => Writer::Join(number),
         };
-        leader.calls.insert(number, LeaderCall { kind, asked_by, reply, answer: None, grant: None });
-        leader.ask(writer);
+        leader.calls.insert(number, LeaderCall { kind, cause: asked_by, reply, response: None, grant: None });
+        leader.request_turn(writer);
         self.leader_grant(cx);
     }
 
     pub(crate) fn leader_reply(
         &self,
-        reply: ReplyTo,
+        reply: ReplyTarget,
         answer: Answer,
         grant: Option<Box<JoinGrant>>,
         cx: &mut Context<'_>,
     ) {
         match reply {
-            ReplyTo::Own { call } => cx.emit(Output::Answer(call, Arc::new(answer))),
-            ReplyTo::Follower { host, call } => {
+            ReplyTarget::Own { call } => cx.emit(Output::Answer(call, Arc::new(answer))),
+            ReplyTarget::Follower { host, call } => {
                 cx.send(host, Body::CallDone { call, answer: Arc::new(answer) });
             }
-            ReplyTo::Joiner { host, call, via } => {
+            ReplyTarget::Joiner { host, call, via } => {
                 let result = match (grant, answer) {
                     (Some(grant), Ok(_)) => Ok(JoinGrant { lineage: self.lineage, ..*grant }),
                     (_, Err(Failure::Api(error))) => Err(JoinError { message: error.message }),
@@ -140,10 +140,10 @@ impl Manager {
 }
 
 impl LeaderCall {
-    pub(super) fn carry_out(&mut self, tx: &mut Transaction, members: &MembersView, cx: &mut Context<'_>) {
+    pub(super) fn execute(&mut self, tx: &mut Transaction, members: &MembersView, cx: &mut Context<'_>) {
         match &self.kind {
             CallKind::Api(request) => {
-                self.answer = Some(Arc::new(controlapi::write(request, tx, members, cx.ids, cx.seed)))
+                self.response = Some(Arc::new(controlapi::write(request, tx, members, cx.ids, cx.seed)))
             }
             CallKind::Join(request, host) => match controlapi::join(request, *host, tx, cx.ids) {
                 Ok(grant) => {
@@ -151,9 +151,9 @@ impl LeaderCall {
                         cx.audit(Audit::Joined { request: request.clone(), role: grant.role, cluster });
                     }
                     self.grant = Some(Box::new(grant));
-                    self.answer = Some(Arc::new(Ok(crate::swarm::api::Response::Done)));
+                    self.response = Some(Arc::new(Ok(crate::swarm::api::Response::Done)));
                 }
-                Err(error) => self.answer = Some(Arc::new(Err(error.into()))),
+                Err(error) => self.response = Some(Arc::new(Err(error.into()))),
             },
         }
     }

@@ -17,23 +17,23 @@ impl Manager {
     /// Starts a daemon's log subscription, or ends it if `request` is `None`.
     pub(crate) fn leader_logs(&mut self, subscriber: Subscriber, request: Option<&Request>, cx: &mut Context<'_>) {
         let (state, now) = (&*self.state, cx.monotonic());
-        for (node, next) in self.leader.as_ref().map(|leader| leader.broker.overdue(now)).unwrap_or_default() {
-            if let Some(leader) = self.leader.as_mut().filter(|_| !cx.net.passable(cx.host, next, EPHEMERAL)) {
+        for (node, next_hop) in self.leader.as_ref().map(|leader| leader.broker.overdue(now)).unwrap_or_default() {
+            if let Some(leader) = self.leader.as_mut().filter(|_| !cx.net.passable(cx.host, next_hop, EPHEMERAL)) {
                 leader.broker.given_up(node);
             }
         }
         let Some(leader) = &mut self.leader else {
-            return answer(subscriber, Err(lost_leadership()), cx);
+            return send_to_subscriber(subscriber, Err(lost_leadership()), cx);
         };
-        let refused = match request {
+        let rejection = match request {
             Some(request) => leader.broker.subscribe(request, subscriber, state, now, cx.loops).err(),
             None => {
                 leader.broker.leave(subscriber);
                 None
             }
         };
-        if let Some(error) = refused {
-            answer(subscriber, Err(error.into()), cx);
+        if let Some(error) = rejection {
+            send_to_subscriber(subscriber, Err(error.into()), cx);
         }
         self.leader_drain(cx);
     }
@@ -41,26 +41,26 @@ impl Manager {
     /// Handles log lines from an agent.
     pub(super) fn leader_log_lines(&mut self, message: &ToDispatcher, cx: &mut Context<'_>) {
         let ToDispatcher::Logs { node, session, subscription, lines, done } = message else { return };
-        self.leader_broker(cx, |broker| broker.publish(*node, *session, *subscription, lines, *done));
+        self.with_broker(cx, |broker| broker.publish(*node, *session, *subscription, lines, *done));
     }
 
     /// Handles the reset of the connection to `peer`.
     pub(crate) fn leader_log_reset(&mut self, peer: HostId, cx: &mut Context<'_>) {
-        self.leader_broker(cx, |broker| broker.reset(peer));
+        self.with_broker(cx, |broker| broker.reset(peer));
     }
 
     /// Handles a stream's TCP user timeout: breaks the stream if the node is unreachable.
-    pub(super) fn leader_log_doubt(&mut self, node: NodeKey, session: u64, cx: &mut Context<'_>) {
+    pub(super) fn leader_log_timeout(&mut self, node: NodeKey, session: u64, cx: &mut Context<'_>) {
         let Some(leader) = &self.leader else { return };
-        let next = leader.broker.doubted(node, session);
-        if next.is_some_and(|next| !cx.net.passable(cx.host, next, EPHEMERAL)) {
-            self.leader_broker(cx, |broker| broker.given_up(node));
+        let next_hop = leader.broker.doubted(node, session);
+        if next_hop.is_some_and(|next_hop| !cx.net.passable(cx.host, next_hop, EPHEMERAL)) {
+            self.with_broker(cx, |broker| broker.given_up(node));
         }
     }
 
-    fn leader_broker(&mut self, cx: &mut Context<'_>, act: impl FnOnce(&mut LogBroker)) {
+    fn with_broker(&mut self, cx: &mut Context<'_>, action: impl FnOnce(&mut LogBroker)) {
         let Some(leader) = &mut self.leader else { return };
-        act(&mut leader.broker);
+        action(&mut leader.broker);
         self.leader_log_drain(cx);
     }
 
@@ -81,12 +81,12 @@ impl Manager {
             cx.send_to_agent(route, message);
         }
         for (subscriber, part) in parts {
-            answer(subscriber, Ok(part), cx);
+            send_to_subscriber(subscriber, Ok(part), cx);
         }
     }
 }
 
-pub(super) fn answer(subscriber: Subscriber, part: Result<LogPart, Failure>, cx: &mut Context<'_>) {
+pub(super) fn send_to_subscriber(subscriber: Subscriber, part: Result<LogPart, Failure>, cx: &mut Context<'_>) {
     let (stream, part) = (subscriber.stream, Arc::new(part));
     if subscriber.host == cx.host {
         cx.emit(Output::Log(stream, part));

@@ -3,12 +3,12 @@
 //! Only future draws change, so every run that such a test tries is one that the model could produce by itself.
 
 use crate::swarm::manager::context::Context;
-use crate::swarm::manager::{ElectionDraws, Manager};
+use crate::swarm::manager::{ElectionTimeoutRng, Manager};
 use crate::swarm::scheduler::Ties;
 
 impl Manager {
     pub(crate) fn redraw(&mut self, cx: &mut Context<'_>) {
-        self.raft.redraw(ElectionDraws(cx.seed.stream("raft.election", &(&cx.names[cx.host.index()], cx.boot))));
+        self.raft.redraw(ElectionTimeoutRng(cx.seed.stream("raft.election", &(&cx.names[cx.host.index()], cx.boot))));
         let Some(leader) = &mut self.leader else { return };
         leader.dispatcher.redraw(cx.seed);
         if let Some(loops) = leader.loops.as_mut().filter(|_| cx.settings.shuffle_ties) {

@@ -8,20 +8,25 @@ use crate::swarm::object::Id;
 /// A [`Hop`] with untranslated messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Step {
-    pub(crate) place: Text,
-    pub(crate) what: Text,
-    pub(crate) crosses: bool,
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) location: Text,
+    pub(crate) description: Text,
+    pub(crate) crosses_link: bool,
+    pub(crate) cause: Option<DropCause>,
 }
 
 impl Step {
     /// A hop within one node.
-    pub(crate) fn new(place: Text, what: Text) -> Self {
-        Self { place, what, crosses: false, trouble: None }
+    pub(crate) fn new(location: Text, description: Text) -> Self {
+        Self { location, description, crosses_link: false, cause: None }
     }
 
     pub(crate) fn in_english(&self) -> Hop {
-        Hop { place: self.place.to_string(), what: self.what.to_string(), crosses: self.crosses, trouble: self.trouble }
+        Hop {
+            place: self.location.to_string(),
+            what: self.description.to_string(),
+            crosses: self.crosses_link,
+            trouble: self.cause,
+        }
     }
 }
 
@@ -35,12 +40,12 @@ pub struct Hop {
     /// Whether the packet crosses a link between two nodes here.
     pub crosses: bool,
     /// The cause, if the packet is dropped or delayed here.
-    pub trouble: Option<Trouble>,
+    pub trouble: Option<DropCause>,
 }
 
 /// Why a packet was dropped or delayed, which `why` traces back to a fault or command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Trouble {
+pub enum DropCause {
     /// Nothing listens on this port of the host.
     Nobody(HostId, u16),
     /// The host is off.
@@ -60,7 +65,7 @@ pub enum Trouble {
 
 impl Hop {
     /// Creates a hop within one node.
-    pub fn new(place: impl Into<String>, what: impl Into<String>) -> Self {
-        Self { place: place.into(), what: what.into(), crosses: false, trouble: None }
+    pub fn new(location: impl Into<String>, description: impl Into<String>) -> Self {
+        Self { place: location.into(), what: description.into(), crosses: false, trouble: None }
     }
 }

@@ -5,53 +5,53 @@
 //! all possible balancer states and, after each response, discards those that would have picked differently. At least
 //! one must remain.
 
-use super::tests::{endpoint, served};
+use super::tests::{endpoint, endpoint_record};
 use super::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A balancer's relevant state: its backends with their weights, and its last pick.
-type Shape = (Vec<(u8, u8)>, Option<usize>);
+type BalancerState = (Vec<(u8, u8)>, Option<usize>);
 
-fn shape(balancer: &Balancer) -> Shape {
+fn state_of(balancer: &Balancer) -> BalancerState {
     let list = balancer.backends.iter().map(|backend| (backend.address.octets()[3], backend.weight));
     (list.collect(), balancer.last)
 }
 
 /// All states reachable before the next response in `rest`. A backend that answers later may be added now, and one that
 /// does not answer soon may be disabled or removed.
-fn possible(known: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Balancer> {
-    let mut found: BTreeMap<Shape, Balancer> = BTreeMap::new();
-    let mut todo = known;
+fn reachable_states(initial: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Balancer> {
+    let mut found: BTreeMap<BalancerState, Balancer> = BTreeMap::new();
+    let mut todo = initial;
     while let Some(balancer) = todo.pop() {
-        if found.contains_key(&shape(&balancer)) {
+        if found.contains_key(&state_of(&balancer)) {
             continue;
         }
-        for &who in all {
-            let own = balancer.backends.iter().find(|backend| backend.address.octets()[3] == who);
-            let next = rest.iter().position(|answer| *answer == who);
+        for &id in all {
+            let existing = balancer.backends.iter().find(|backend| backend.address.octets()[3] == id);
+            let next = rest.iter().position(|answer| *answer == id);
             let mut other = balancer.clone();
-            match own {
-                None if next.is_some() => other.put(endpoint(who), &served(who, false)),
-                Some(own) if own.weight == 0 => other.remove(endpoint(who)),
+            match existing {
+                None if next.is_some() => other.put(endpoint(id), &endpoint_record(id, false)),
+                Some(existing) if existing.weight == 0 => other.remove(endpoint(id)),
                 Some(_) if next.is_none_or(|next| next > balancer.backends.len() + 1) => {
-                    other.put(endpoint(who), &served(who, true));
+                    other.put(endpoint(id), &endpoint_record(id, true));
                 }
                 _ => continue,
             }
             todo.push(other);
         }
-        found.insert(shape(&balancer), balancer);
+        found.insert(state_of(&balancer), balancer);
     }
     found.into_values().collect()
 }
 
 /// The index of the first response that no balancer state can produce, if any.
-fn first_wrong(answers: &str) -> Option<usize> {
+fn first_mismatch(answers: &str) -> Option<usize> {
     let answers: Vec<u8> = answers.bytes().filter(u8::is_ascii_uppercase).collect();
     let all: Vec<u8> = answers.iter().copied().collect::<BTreeSet<u8>>().into_iter().collect();
-    let mut balancers = vec![Balancer::new(&(ServiceKey(0), "svc".into()), &served(0, false), 256)];
+    let mut balancers = vec![Balancer::new(&(ServiceKey(0), "svc".into()), &endpoint_record(0, false), 256)];
     for at in 0..answers.len() {
-        balancers = possible(balancers, &all, &answers[at..]);
+        balancers = reachable_states(balancers, &all, &answers[at..]);
         balancers.retain_mut(|balancer| {
             let Some(turn) = balancer.next() else { return false };
             balancer.take(turn);
@@ -65,7 +65,7 @@ fn first_wrong(answers: &str) -> Option<usize> {
 }
 
 #[test]
-fn recorded_rounds_are_those_of_a_balancer() {
+fn recorded_sequences_match_the_balancer() {
     let rounds = |round: &str, count: usize| round.repeat(count);
     // A node is drained: D replaces A and, being the newest, is picked first.
     let drained = format!("ABC{}{}B", rounds("BC", 19), rounds("BDC", 6));
@@ -77,9 +77,9 @@ fn recorded_rounds_are_those_of_a_balancer() {
     // Port 7946 is blocked: a node loses two of four backends and regains them, newest first.
     let lost = format!("{}AB{}{}", rounds("ABCD", 14), rounds("DB", 28), rounds("ACDB", 15));
     for answers in [drained, outside, entry, inside, lost] {
-        assert_eq!(first_wrong(&answers), None, "{answers}");
+        assert_eq!(first_mismatch(&answers), None, "{answers}");
     }
     // One sequence above is truncated where two clients' packets were reordered. An impossible sequence must be
     // rejected.
-    assert_eq!(first_wrong("ABCABCABCACBABCABC"), Some(10));
+    assert_eq!(first_mismatch("ABCABCABCACBABCABC"), Some(10));
 }

@@ -2,14 +2,16 @@
 //!
 //! It has no managers or containers.
 
-use super::plane::{Around, Event, Fidelity, Plane};
-use super::{Gossip, Key, Known, NetworkId, News, Out, Peer, Transport};
+#[doc(hidden)]
+pub use self::ClusterNetwork as Wires;
+use super::plane::{Event, Fidelity, GossipContext, Plane};
+use super::{Gossip, GossipEvent, GossipOutput, Key, MembershipState, NetworkId, Peer, Transport};
 use crate::engine::{Duration, Kernel, Limits, QueueKind, Seed, Stream, Time};
 use std::sync::Arc;
 
 /// The cluster's network. All links are alike, apart from faults.
 #[derive(Clone, Debug)]
-pub struct Wires {
+pub struct ClusterNetwork {
     /// The minimum delay of a packet.
     pub latency: Duration,
     /// The upper bound of the random extra delay.
@@ -24,11 +26,11 @@ pub struct Wires {
     pub no_streams: Vec<bool>,
     /// For each host, the time from which its own firewall rejects outbound packets.
     pub refused: Vec<Option<Time>>,
-    chance: Stream,
+    rng: Stream,
     kernel: Kernel<Event<u64>>,
 }
 
-impl Wires {
+impl ClusterNetwork {
     fn pass(&self, a: u16, b: u16, by: Transport) -> bool {
         let closed = match by {
             Transport::Datagram => &self.no_datagrams,
@@ -39,7 +41,7 @@ impl Wires {
     }
 }
 
-impl Around<u64> for Wires {
+impl GossipContext<u64> for ClusterNetwork {
     fn now(&self) -> Time {
         self.kernel.now()
     }
@@ -49,9 +51,9 @@ impl Around<u64> for Wires {
     }
 
     fn carry(&mut self, from: u16, to: u16, by: Transport, after: Duration) -> Option<Time> {
-        let lost = by == Transport::Datagram && self.chance.chance(self.loss_per_million.into(), 1_000_000);
-        let takes = self.latency + self.chance.between(Duration::ZERO, self.jitter);
-        (!lost && self.pass(from, to, by)).then(|| self.kernel.now() + after + takes)
+        let lost = by == Transport::Datagram && self.rng.chance(self.loss_per_million.into(), 1_000_000);
+        let delay = self.latency + self.rng.between(Duration::ZERO, self.jitter);
+        (!lost && self.pass(from, to, by)).then(|| self.kernel.now() + after + delay)
     }
 
     fn reach(&self, a: u16, b: u16) -> bool {
@@ -72,15 +74,15 @@ impl Around<u64> for Wires {
 #[derive(Clone, Debug)]
 pub struct Cluster {
     plane: Plane<u64>,
-    wires: Wires,
+    network: ClusterNetwork,
     /// The start count of each host's daemon.
     starts: Vec<u32>,
     seed: Seed,
     bootstrap: Arc<[u16]>,
-    news: Vec<(Time, u16, News<u64>)>,
+    reported: Vec<(Time, u16, GossipEvent<u64>)>,
 }
 
-fn chance(seed: Seed, me: Peer) -> Stream {
+fn peer_rng(seed: Seed, me: Peer) -> Stream {
     seed.stream("gossip", &(me.host, me.start))
 }
 
@@ -88,7 +90,7 @@ impl Cluster {
     /// Creates `hosts` hosts with no daemon running. The first three are the bootstrap hosts.
     pub fn new(seed: u64, hosts: u16, fidelity: Fidelity) -> Cluster {
         let (n, seed) = (usize::from(hosts), Seed(seed));
-        let wires = Wires {
+        let network = ClusterNetwork {
             latency: Duration::from_micros(500),
             jitter: Duration::from_micros(200),
             loss_per_million: 0,
@@ -96,11 +98,11 @@ impl Cluster {
             no_datagrams: vec![false; n],
             no_streams: vec![false; n],
             refused: vec![None; n],
-            chance: seed.stream("gossip wires", &()),
+            rng: seed.stream("gossip wires", &()),
             kernel: Kernel::new(Time::ZERO, QueueKind::default(), Limits::default()),
         };
         let bootstrap = (0..hosts.min(3)).collect();
-        Cluster { plane: Plane::new(fidelity), wires, starts: vec![0; n], seed, bootstrap, news: Vec::new() }
+        Cluster { plane: Plane::new(fidelity), network, starts: vec![0; n], seed, bootstrap, reported: Vec::new() }
     }
 
     /// Creates a converged cluster with all nodes on one network.
@@ -108,20 +110,20 @@ impl Cluster {
         let mut cluster = Cluster::new(seed, hosts, fidelity);
         cluster.starts.fill(1);
         let peers: Vec<Peer> = (0..hosts).map(|host| Peer { host, start: 1 }).collect();
-        let known = Known::standing(Time::ZERO, &peers, &[network]);
+        let membership = MembershipState::standing(Time::ZERO, &peers, &[network]);
         let seed = cluster.seed;
-        cluster.plane.stand(&mut cluster.wires, &cluster.bootstrap, &known, |me| chance(seed, me));
+        cluster.plane.stand(&mut cluster.network, &cluster.bootstrap, &membership, |me| peer_rng(seed, me));
         cluster
     }
 
     /// The current time.
     pub fn now(&self) -> Time {
-        self.wires.now()
+        self.network.now()
     }
 
     /// How many events were handled so far.
     pub fn events(&self) -> u64 {
-        self.wires.kernel.handled()
+        self.network.kernel.handled()
     }
 
     /// Whether all machines are asleep.
@@ -135,14 +137,14 @@ impl Cluster {
     }
 
     /// Takes the events reported since the last call, with their times and hosts.
-    pub fn take_news(&mut self) -> Vec<(Time, u16, News<u64>)> {
-        std::mem::take(&mut self.news)
+    pub fn take_news(&mut self) -> Vec<(Time, u16, GossipEvent<u64>)> {
+        std::mem::take(&mut self.reported)
     }
 
     /// Changes the network, to inject or heal a fault.
-    pub fn wires(&mut self, change: impl FnOnce(&mut Wires)) {
-        change(&mut self.wires);
-        self.plane.disturbed(&mut self.wires);
+    pub fn wires(&mut self, change: impl FnOnce(&mut ClusterNetwork)) {
+        change(&mut self.network);
+        self.plane.disturbed(&mut self.network);
     }
 
     /// Starts a host's daemon.
@@ -150,12 +152,12 @@ impl Cluster {
         let starts = &mut self.starts[usize::from(host)];
         *starts += 1;
         let me = Peer { host, start: *starts };
-        self.plane.start(&mut self.wires, me, self.bootstrap.clone(), chance(self.seed, me));
+        self.plane.start(&mut self.network, me, self.bootstrap.clone(), peer_rng(self.seed, me));
     }
 
     /// Kills a host's daemon. The host stays up and refuses connections.
     pub fn kill(&mut self, host: u16) {
-        self.plane.stop(&mut self.wires, host);
+        self.plane.stop(&mut self.network, host);
     }
 
     /// Makes a host's daemon leave gracefully.
@@ -183,24 +185,24 @@ impl Cluster {
         self.act(host, |gossip, now, _| gossip.delete(now, network, key));
     }
 
-    fn act(&mut self, host: u16, act: impl FnOnce(&mut Gossip<u64>, Time, &mut Out<u64>)) {
-        self.plane.act(&mut self.wires, host, act);
+    fn act(&mut self, host: u16, act: impl FnOnce(&mut Gossip<u64>, Time, &mut GossipOutput<u64>)) {
+        self.plane.act(&mut self.network, host, act);
     }
 
     /// Advances time.
     pub fn run(&mut self, length: Duration) {
         let end = self.now() + length;
-        while self.wires.kernel.next_time().is_some_and(|next| next <= end) {
+        while self.network.kernel.next_time().is_some_and(|next| next <= end) {
             self.step();
         }
-        self.wires.kernel.advance_to(end);
+        self.network.kernel.advance_to(end);
     }
 
     /// Handles the next event, if there is one.
     pub fn step(&mut self) -> bool {
-        let Some(happening) = self.wires.kernel.pop() else { return false };
-        self.plane.handle(&mut self.wires, happening.event);
-        self.news.extend(self.plane.heard().into_iter().map(|(host, news)| (happening.at, host, news)));
+        let Some(fired) = self.network.kernel.pop() else { return false };
+        self.plane.handle(&mut self.network, fired.event);
+        self.reported.extend(self.plane.heard().into_iter().map(|(host, event)| (fired.at, host, event)));
         true
     }
 }

@@ -1,7 +1,7 @@
 //! Gossip packets, and the membership updates that are piggybacked on them.
 
-use super::attendance::Attendance;
 use super::members::Member;
+use super::network_membership::NetworkMembership;
 use super::records::{Record, Table};
 use super::{NetworkId, Peer};
 use crate::engine::{Duration, Time};
@@ -38,7 +38,7 @@ pub struct Packet<V> {
     /// The sender sends this to every peer directly, so it need not be rebroadcast.
     pub direct: bool,
     /// Piggybacked membership updates.
-    pub rumours: Vec<Rumour>,
+    pub rumours: Vec<MemberUpdate>,
     /// The message.
     pub body: Body<V>,
 }
@@ -81,7 +81,7 @@ pub enum Body<V> {
         /// Whether this is the response.
         answer: bool,
         /// The sender's membership state.
-        known: Known,
+        known: MembershipState,
     },
     /// A bulk sync request or response with all records of the common networks.
     Sync {
@@ -110,28 +110,28 @@ impl<V> Body<V> {
 
 /// A node's member list and network memberships.
 #[derive(Clone, Debug, Default)]
-pub struct Known {
+pub struct MembershipState {
     pub(super) members: Arc<Vec<Member>>,
-    pub(super) networks: Vec<(NetworkId, Arc<Vec<Attendance>>)>,
+    pub(super) networks: Vec<(NetworkId, Arc<Vec<NetworkMembership>>)>,
 }
 
-impl Known {
+impl MembershipState {
     /// The state of a converged cluster in which all `peers` are on all `networks`.
-    pub fn standing(now: Time, peers: &[Peer], networks: &[NetworkId]) -> Known {
+    pub fn standing(now: Time, peers: &[Peer], networks: &[NetworkId]) -> MembershipState {
         let mut peers = peers.to_vec();
         peers.sort_unstable();
-        let attendance: Arc<Vec<_>> =
-            Arc::new(peers.iter().map(|&peer| Attendance { peer, time: 1, here: true }).collect());
-        Known {
+        let membership: Arc<Vec<_>> =
+            Arc::new(peers.iter().map(|&peer| NetworkMembership { peer, time: 1, here: true }).collect());
+        MembershipState {
             members: Arc::new(peers.into_iter().map(|peer| Member::alive(peer, 1, now)).collect()),
-            networks: networks.iter().map(|&network| (network, attendance.clone())).collect(),
+            networks: networks.iter().map(|&network| (network, membership.clone())).collect(),
         }
     }
 }
 
 /// A membership update, which is broadcast to the whole cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Rumour {
+pub enum MemberUpdate {
     /// The member is alive, with this incarnation. Only the member itself raises that number.
     Alive(Peer, u32),
     /// The first peer, at this incarnation, is suspected by the second.
@@ -139,21 +139,23 @@ pub enum Rumour {
     /// The first peer, at this incarnation, is declared dead by the second. If they are equal, it has left.
     Dead(Peer, u32, Peer),
     /// A node has joined or left a network.
-    Attends(NetworkId, Attendance),
+    Attends(NetworkId, NetworkMembership),
 }
 
 /// The key of an update. A newer update with the same key replaces an older one in the queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Subject {
+pub(super) enum UpdateKey {
     Member(Peer),
-    Attendance(NetworkId, Peer),
+    NetworkMembership(NetworkId, Peer),
 }
 
-impl Rumour {
-    pub(super) fn subject(&self) -> Subject {
+impl MemberUpdate {
+    pub(super) fn key(&self) -> UpdateKey {
         match *self {
-            Rumour::Alive(peer, _) | Rumour::Suspect(peer, ..) | Rumour::Dead(peer, ..) => Subject::Member(peer),
-            Rumour::Attends(network, attendance) => Subject::Attendance(network, attendance.peer),
+            MemberUpdate::Alive(peer, _) | MemberUpdate::Suspect(peer, ..) | MemberUpdate::Dead(peer, ..) => {
+                UpdateKey::Member(peer)
+            }
+            MemberUpdate::Attends(network, membership) => UpdateKey::NetworkMembership(network, membership.peer),
         }
     }
 }

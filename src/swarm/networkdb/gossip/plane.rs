@@ -1,10 +1,12 @@
 //! The driver for all gossip machines of a swarm: wake-ups, packet delivery and sleep mode.
 //!
-//! It has no clock or network of its own. The owner provides them through [`Around`], passes each [`Event`] back when
+//! It has no clock or network of its own. The owner provides them through [`GossipContext`], passes each [`Event`] back when
 //! it is due, reports [changes](Plane::disturbed) of hosts or links, and collects the machines' [events](Plane::heard).
 
+#[doc(hidden)]
+pub use self::GossipContext as Around;
 use super::timing::PROBE_INTERVAL;
-use super::{Gossip, Known, News, Out, Packet, Peer, Transport, settled};
+use super::{Gossip, GossipEvent, GossipOutput, MembershipState, Packet, Peer, Transport, settled};
 use crate::engine::{Duration, Stream, Time};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -76,7 +78,7 @@ impl<V> Hash for Event<V> {
 }
 
 /// The machines' environment: the clock, the network and the hosts.
-pub trait Around<V> {
+pub trait GossipContext<V> {
     /// The current time.
     fn now(&self) -> Time;
     /// Schedules an event.
@@ -105,13 +107,13 @@ pub struct Plane<V> {
     machines: Vec<Option<Arc<Machine<V>>>>,
     asleep: bool,
     /// A quiescence check is scheduled.
-    looks: bool,
-    last_news: Time,
-    heard: Vec<(u16, News<V>)>,
+    check_scheduled: bool,
+    last_update: Time,
+    heard: Vec<(u16, GossipEvent<V>)>,
 }
 
 /// The delay after an update before checking that all sleeping machines have converged.
-const CERTAINTY: Duration = Duration::from_secs(10);
+const CONVERGENCE_DELAY: Duration = Duration::from_secs(10);
 
 impl<V: Clone> Plane<V> {
     /// Creates a plane without machines.
@@ -120,41 +122,41 @@ impl<V: Clone> Plane<V> {
             fidelity,
             machines: Vec::new(),
             asleep: fidelity == Fidelity::Quick,
-            looks: false,
-            last_news: Time::MIN,
+            check_scheduled: false,
+            last_update: Time::MIN,
             heard: Vec::new(),
         }
     }
 
-    /// Adds the members of a converged cluster with the state `known`. `chance` should be keyed by the host and start.
+    /// Adds the members of a converged cluster with the state `state`. `rng` should be keyed by the host and start.
     pub fn stand(
         &mut self,
-        around: &mut impl Around<V>,
+        cx: &mut impl GossipContext<V>,
         bootstrap: &Arc<[u16]>,
-        known: &Known,
-        chance: impl Fn(Peer) -> Stream,
+        state: &MembershipState,
+        rng: impl Fn(Peer) -> Stream,
     ) {
-        for member in known.members.iter() {
+        for member in state.members.iter() {
             let me = member.peer;
-            self.put(Gossip::standing(around.now(), me, bootstrap.clone(), chance(me), known));
+            self.put(Gossip::standing(cx.now(), me, bootstrap.clone(), rng(me), state));
         }
         if self.fidelity == Fidelity::Packets {
-            self.disturbed(around);
+            self.disturbed(cx);
         }
     }
 
     /// Starts a daemon, which joins its bootstrap hosts. Replaces any machine on that host.
-    pub fn start(&mut self, around: &mut impl Around<V>, me: Peer, bootstrap: Arc<[u16]>, chance: Stream) {
-        let mut out = Out::default();
-        self.put(Gossip::start(around.now(), me, bootstrap, chance, &mut out));
-        self.done(around, me.host, out);
-        self.disturbed(around);
+    pub fn start(&mut self, cx: &mut impl GossipContext<V>, me: Peer, bootstrap: Arc<[u16]>, rng: Stream) {
+        let mut out = GossipOutput::default();
+        self.put(Gossip::start(cx.now(), me, bootstrap, rng, &mut out));
+        self.apply_output(cx, me.host, out);
+        self.disturbed(cx);
     }
 
     /// Removes a daemon without a graceful leave.
-    pub fn stop(&mut self, around: &mut impl Around<V>, host: u16) {
+    pub fn stop(&mut self, cx: &mut impl GossipContext<V>, host: u16) {
         if self.machines.get_mut(usize::from(host)).and_then(Option::take).is_some() {
-            self.disturbed(around);
+            self.disturbed(cx);
         }
     }
 
@@ -176,18 +178,23 @@ impl<V: Clone> Plane<V> {
     }
 
     /// Applies an operation to a host's machine, such as joining a network or writing a record.
-    pub fn act(&mut self, around: &mut impl Around<V>, host: u16, act: impl FnOnce(&mut Gossip<V>, Time, &mut Out<V>)) {
-        let now = around.now();
+    pub fn act(
+        &mut self,
+        cx: &mut impl GossipContext<V>,
+        host: u16,
+        act: impl FnOnce(&mut Gossip<V>, Time, &mut GossipOutput<V>),
+    ) {
+        let now = cx.now();
         let Some(machine) = self.machine(host) else { return };
-        let mut out = Out::default();
+        let mut out = GossipOutput::default();
         act(&mut machine.gossip, now, &mut out);
-        self.done(around, host, out);
-        self.last_news = now;
-        self.look_after(around, CERTAINTY);
+        self.apply_output(cx, host, out);
+        self.last_update = now;
+        self.schedule_check(cx, CONVERGENCE_DELAY);
     }
 
     /// Takes the events that the machines have reported since the last call, in order.
-    pub fn heard(&mut self) -> Vec<(u16, News<V>)> {
+    pub fn heard(&mut self) -> Vec<(u16, GossipEvent<V>)> {
         std::mem::take(&mut self.heard)
     }
 
@@ -197,90 +204,90 @@ impl<V: Clone> Plane<V> {
     }
 
     /// Wakes all machines after a host or link has changed.
-    pub fn disturbed(&mut self, around: &mut impl Around<V>) {
+    pub fn disturbed(&mut self, cx: &mut impl GossipContext<V>) {
         self.asleep = false;
-        let now = around.now();
+        let now = cx.now();
         for host in 0..self.machines.len() as u16 {
             if let Some(machine) = self.machine(host) {
                 machine.gossip.rouse(now);
-                self.watch(around, host);
+                self.schedule_wake(cx, host);
             }
         }
-        self.look_after(around, PROBE_INTERVAL);
+        self.schedule_check(cx, PROBE_INTERVAL);
     }
 
-    fn look_after(&mut self, around: &mut impl Around<V>, after: Duration) {
-        if self.fidelity == Fidelity::Quick && !self.looks {
-            self.looks = true;
-            around.schedule(around.now() + after, Event::Look);
+    fn schedule_check(&mut self, cx: &mut impl GossipContext<V>, after: Duration) {
+        if self.fidelity == Fidelity::Quick && !self.check_scheduled {
+            self.check_scheduled = true;
+            cx.schedule(cx.now() + after, Event::Look);
         }
     }
 
-    fn look(&mut self, around: &mut impl Around<V>) {
-        self.looks = false;
-        let now = around.now();
-        let certain = CERTAINTY - (now - self.last_news);
-        if self.asleep && certain > Duration::ZERO {
-            return self.look_after(around, certain);
+    fn check_quiescence(&mut self, cx: &mut impl GossipContext<V>) {
+        self.check_scheduled = false;
+        let now = cx.now();
+        let remaining = CONVERGENCE_DELAY - (now - self.last_update);
+        if self.asleep && remaining > Duration::ZERO {
+            return self.schedule_check(cx, remaining);
         }
         let machines = self.machines.iter().flatten().map(|machine| &machine.gossip);
-        let running: Vec<&Gossip<V>> = machines.filter(|gossip| around.runs(gossip.me().host)).collect();
-        let settled = settled(now, &running, |a, b| around.reach(a, b));
+        let running: Vec<&Gossip<V>> = machines.filter(|gossip| cx.runs(gossip.me().host)).collect();
+        let settled = settled(now, &running, |a, b| cx.reach(a, b));
         match (settled, self.asleep) {
-            (true, false) => self.sleep(around, certain),
-            (false, true) => self.disturbed(around),
-            (false, false) => self.look_after(around, PROBE_INTERVAL),
+            (true, false) => self.sleep(cx, remaining),
+            (false, true) => self.disturbed(cx),
+            (false, false) => self.schedule_check(cx, PROBE_INTERVAL),
             (true, true) => {}
         }
     }
 
-    fn sleep(&mut self, around: &mut impl Around<V>, certain: Duration) {
+    fn sleep(&mut self, cx: &mut impl GossipContext<V>, remaining: Duration) {
         self.asleep = true;
         for host in 0..self.machines.len() as u16 {
             if let Some(machine) = self.machine(host) {
-                machine.gossip.sleep(around.now());
-                self.watch(around, host);
+                machine.gossip.sleep(cx.now());
+                self.schedule_wake(cx, host);
             }
         }
-        if certain > Duration::ZERO {
-            self.look_after(around, certain);
+        if remaining > Duration::ZERO {
+            self.schedule_check(cx, remaining);
         }
     }
 
     /// Schedules a machine's next wake-up.
-    fn watch(&mut self, around: &mut impl Around<V>, host: u16) {
-        let now = around.now();
+    fn schedule_wake(&mut self, cx: &mut impl GossipContext<V>, host: u16) {
+        let now = cx.now();
         let Some(machine) = self.machine(host) else { return };
         let next = machine.gossip.next_wake().max(now);
         if next < machine.wake {
             machine.wake = next;
-            around.schedule(next, Event::Wake { host, at: next });
+            cx.schedule(next, Event::Wake { host, at: next });
         }
     }
 
-    fn done(&mut self, around: &mut impl Around<V>, host: u16, out: Out<V>) {
+    fn apply_output(&mut self, cx: &mut impl GossipContext<V>, host: u16, out: GossipOutput<V>) {
         for send in out.sends {
-            if let Some(at) = around.carry(host, send.to, send.by, send.after) {
-                around.schedule(at, Event::Packet { to: send.to, by: send.by, packet: send.packet });
+            if let Some(at) = cx.carry(host, send.to, send.by, send.after) {
+                cx.schedule(at, Event::Packet { to: send.to, by: send.by, packet: send.packet });
             }
         }
-        self.heard.extend(out.news.into_iter().map(|news| (host, news)));
-        self.watch(around, host);
+        self.heard.extend(out.news.into_iter().map(|event| (host, event)));
+        self.schedule_wake(cx, host);
     }
 
     /// Handles a scheduled event.
-    pub fn handle(&mut self, around: &mut impl Around<V>, event: Event<V>) {
-        let now = around.now();
-        let mut out = Out::default();
+    pub fn handle(&mut self, cx: &mut impl GossipContext<V>, event: Event<V>) {
+        let now = cx.now();
+        let mut out = GossipOutput::default();
         let host = match event {
             Event::Packet { to, by, packet } => {
                 // A paused daemon reads nothing. A running host without a daemon refuses connections.
-                let runs = around.runs(to);
+                let runs = cx.runs(to);
                 match self.machine(to).filter(|_| runs) {
                     Some(machine) => machine.gossip.receive(now, by, &packet, &mut out),
                     None if runs && by == Transport::Stream => {
-                        if let Some(at) = around.carry(to, packet.from.host, by, Duration::ZERO) {
-                            around.schedule(at, Event::Refused { to: packet.from.host, host: to });
+                        if let Some(at) = cx.carry(to, packet.from.host, by, Duration::ZERO) {
+                            cx.schedule(at, Event::Refused { to: packet.from.host, host: to });
                         }
                     }
                     None => {}
@@ -294,7 +301,7 @@ impl<V: Clone> Plane<V> {
                 to
             }
             Event::Wake { host, at } => {
-                let (runs, refuses) = (around.runs(host), around.refuses(host));
+                let (runs, refuses) = (cx.runs(host), cx.refuses(host));
                 let Some(machine) = self.machine(host).filter(|machine| machine.wake == at) else { return };
                 machine.gossip.mute(refuses);
                 machine.wake = Time::MAX;
@@ -308,8 +315,8 @@ impl<V: Clone> Plane<V> {
                 }
                 host
             }
-            Event::Look => return self.look(around),
+            Event::Look => return self.check_quiescence(cx),
         };
-        self.done(around, host, out);
+        self.apply_output(cx, host, out);
     }
 }

@@ -2,13 +2,13 @@
 //!
 //! Follows networking.md §2.4.
 
-use super::alarm::Task;
-use super::message::{Body, Packet, Rumour, Transport};
+use super::message::{Body, MemberUpdate, Packet, Transport};
 use super::node::Gossip;
 use super::spread::sample;
 use super::stream::Purpose;
-use super::timing::{PROBE_INTERVAL, PROBE_TIMEOUT, WORST_HEALTH};
-use super::{Out, Peer, Standing};
+use super::timers::TimerKind;
+use super::timing::{MAX_HEALTH_SCORE, PROBE_INTERVAL, PROBE_TIMEOUT};
+use super::{GossipOutput, MemberState, Peer};
 use crate::engine::{Duration, Time};
 use std::sync::Arc;
 
@@ -37,10 +37,10 @@ struct Probe {
     /// Whether indirect probes were requested.
     indirect: bool,
     /// Number of indirect probes requested, and of nacks received.
-    asked: u32,
+    expected_nacks: u32,
     nacks: u32,
     /// The TCP fallback succeeded: UDP is being lost, but the member is alive.
-    saved: bool,
+    tcp_ack: bool,
 }
 
 /// An indirect probe on behalf of another node.
@@ -48,8 +48,8 @@ struct Probe {
 struct Relay {
     number: u32,
     /// The requesting host and its sequence number.
-    asker: u16,
-    asked: u32,
+    requester: u16,
+    requester_number: u32,
     ends: Time,
 }
 
@@ -63,40 +63,40 @@ impl Prober {
 impl<V: Clone> Gossip<V> {
     /// Starts a round with the live members in random order.
     pub(super) fn begin_round(&mut self, now: Time) {
-        self.recount(now);
+        self.reap_members(now);
         let me = self.me;
         let order = &mut self.prober.order;
         order.clear();
         order
             .extend(self.members.iter().filter(|member| member.lives() && member.peer != me).map(|member| member.peer));
-        self.chance.shuffle(order);
+        self.rng.shuffle(order);
         self.prober.next = 0;
     }
 
     /// Moves to a random position in the round, after sleep mode.
     pub(super) fn skip_part_of_round(&mut self) {
-        self.prober.next = self.chance.below(self.prober.order.len() as u64 + 1) as usize;
+        self.prober.next = self.rng.below(self.prober.order.len() as u64 + 1) as usize;
     }
 
-    pub(super) fn go_on_probing(&mut self, now: Time, out: &mut Out<V>) {
+    pub(super) fn advance_probe(&mut self, now: Time, out: &mut GossipOutput<V>) {
         match &self.prober.current {
             None => self.probe_next(now, out),
-            Some(probe) if !probe.indirect => self.ask_others(now, out),
-            Some(probe) if probe.saved => self.end_probe(now, -1),
+            Some(probe) if !probe.indirect => self.probe_indirectly(now, out),
+            Some(probe) if probe.tcp_ack => self.end_probe(now, -1),
             Some(_) => self.suspect_target(now),
         }
     }
 
-    fn probe_next(&mut self, now: Time, out: &mut Out<V>) {
+    fn probe_next(&mut self, now: Time, out: &mut GossipOutput<V>) {
         if self.muted {
-            return self.alarms.tick(Task::Probe, now);
+            return self.timers.tick(TimerKind::Probe, now);
         }
         let mut rounds = 0;
         let target = loop {
             let Some(&peer) = self.prober.order.get(self.prober.next) else {
                 rounds += 1;
                 if rounds > 1 {
-                    return self.alarms.tick(Task::Probe, now);
+                    return self.timers.tick(TimerKind::Probe, now);
                 }
                 self.begin_round(now);
                 continue;
@@ -106,7 +106,7 @@ impl<V: Clone> Gossip<V> {
                 break *member;
             }
         };
-        let number = self.number();
+        let number = self.next_sequence();
         let interval = Duration::from_nanos(PROBE_INTERVAL.as_nanos() * i64::from(self.prober.health + 1));
         self.prober.current = Some(Probe {
             number,
@@ -115,94 +115,101 @@ impl<V: Clone> Gossip<V> {
             began: now,
             ends: now + interval,
             indirect: false,
-            asked: 0,
+            expected_nacks: 0,
             nacks: 0,
-            saved: false,
+            tcp_ack: false,
         });
-        if target.standing == Standing::Suspect {
+        if target.standing == MemberState::Suspect {
             // Notify the suspect directly, so that it can refute at once.
-            let rumours = vec![Rumour::Suspect(target.peer, target.incarnation, self.me)];
-            let packet = Packet { from: self.me, direct: false, rumours, body: Body::Rumours };
+            let updates = vec![MemberUpdate::Suspect(target.peer, target.incarnation, self.me)];
+            let packet = Packet { from: self.me, direct: false, rumours: updates, body: Body::Rumours };
             let (by, after) = (Transport::Datagram, Duration::ZERO);
             out.sends.push(super::Send { to: target.peer.host, by, after, packet: Arc::new(packet) });
         }
         self.send(target.peer.host, Transport::Datagram, Body::Ping { number, target: target.peer }, out);
-        self.alarms.set(Task::Probe, now + PROBE_TIMEOUT);
+        self.timers.set(TimerKind::Probe, now + PROBE_TIMEOUT);
     }
 
     /// Starts the indirect probes and the TCP fallback after the direct probe has timed out.
-    fn ask_others(&mut self, now: Time, out: &mut Out<V>) {
+    fn probe_indirectly(&mut self, now: Time, out: &mut GossipOutput<V>) {
         let Some(Probe { number, target, ends, .. }) = self.prober.current else { return };
         let members = self.members.clone();
         let me = self.me;
         let can_help = |at: usize| {
             let member = members[at];
-            member.standing == Standing::Alive && member.peer != me && member.peer != target
+            member.standing == MemberState::Alive && member.peer != me && member.peer != target
         };
-        let others = sample(&mut self.chance, members.len(), can_help);
+        let others = sample(&mut self.rng, members.len(), can_help);
         let probe = self.prober.current.as_mut().expect("it was just there");
-        (probe.indirect, probe.asked) = (true, others.len() as u32);
+        (probe.indirect, probe.expected_nacks) = (true, others.len() as u32);
         for at in others {
             self.send(members[at].peer.host, Transport::Datagram, Body::PingFor { number, target }, out);
         }
         self.dial(now, target.host, Purpose::Probe, ends, Body::Ping { number, target }, out);
-        self.alarms.set(Task::Probe, ends);
+        self.timers.set(TimerKind::Probe, ends);
     }
 
     /// Suspects the target after all probes have failed.
     fn suspect_target(&mut self, now: Time) {
-        let Some(Probe { target, incarnation, asked, nacks, .. }) = self.prober.current else { return };
+        let Some(Probe { target, incarnation, expected_nacks, nacks, .. }) = self.prober.current else { return };
         // Missing nacks suggest a local problem. Without any helpers, assume one.
-        let worse = if asked > 0 { asked.saturating_sub(nacks) as i32 } else { 1 };
-        self.end_probe(now, worse);
-        self.hear_suspect(now, target, incarnation, self.me);
+        let health_delta = if expected_nacks > 0 { expected_nacks.saturating_sub(nacks) as i32 } else { 1 };
+        self.end_probe(now, health_delta);
+        self.handle_suspect(now, target, incarnation, self.me);
     }
 
-    fn end_probe(&mut self, now: Time, worse: i32) {
+    fn end_probe(&mut self, now: Time, health_delta: i32) {
         let Some(probe) = self.prober.current.take() else { return };
         self.dials.retain(|dial| !dial.is_probe(probe.number));
-        self.prober.health = self.prober.health.saturating_add_signed(worse).min(WORST_HEALTH);
+        self.prober.health = self.prober.health.saturating_add_signed(health_delta).min(MAX_HEALTH_SCORE);
         // Make up for at most one missed tick.
-        let next = self.alarms.after(Task::Probe, probe.began);
-        self.alarms.set(Task::Probe, next.max(now));
+        let next = self.timers.after(TimerKind::Probe, probe.began);
+        self.timers.set(TimerKind::Probe, next.max(now));
     }
 
-    pub(super) fn hear_ack(&mut self, now: Time, by: Transport, number: u32, out: &mut Out<V>) {
+    pub(super) fn handle_ack(&mut self, now: Time, by: Transport, number: u32, out: &mut GossipOutput<V>) {
         if let Some(at) = self.prober.relays.iter().position(|relay| relay.number == number) {
             let relay = self.prober.relays.swap_remove(at);
-            return self.send(relay.asker, Transport::Datagram, Body::Ack { number: relay.asked }, out);
+            return self.send(relay.requester, Transport::Datagram, Body::Ack { number: relay.requester_number }, out);
         }
         match self.prober.current.as_mut().filter(|probe| probe.number == number) {
-            Some(probe) if by == Transport::Stream => probe.saved = true,
+            Some(probe) if by == Transport::Stream => probe.tcp_ack = true,
             Some(_) => self.end_probe(now, -1),
             None => {}
         }
     }
 
-    pub(super) fn hear_nack(&mut self, number: u32) {
+    pub(super) fn handle_nack(&mut self, number: u32) {
         if let Some(probe) = self.prober.current.as_mut().filter(|probe| probe.number == number) {
             probe.nacks += 1;
         }
     }
 
     /// Handles a request to probe `target` indirectly.
-    pub(super) fn ping_for(&mut self, now: Time, asker: u16, asked: u32, target: Peer, out: &mut Out<V>) {
-        let number = self.number();
-        self.prober.relays.push(Relay { number, asker, asked, ends: now + PROBE_TIMEOUT });
-        self.watch_relays();
+    pub(super) fn handle_indirect_ping(
+        &mut self,
+        now: Time,
+        requester: u16,
+        requester_number: u32,
+        target: Peer,
+        out: &mut GossipOutput<V>,
+    ) {
+        let number = self.next_sequence();
+        self.prober.relays.push(Relay { number, requester, requester_number, ends: now + PROBE_TIMEOUT });
+        self.arm_relay_timer();
         self.send(target.host, Transport::Datagram, Body::Ping { number, target }, out);
     }
 
-    pub(super) fn give_up_relays(&mut self, now: Time, out: &mut Out<V>) {
+    pub(super) fn expire_relays(&mut self, now: Time, out: &mut GossipOutput<V>) {
         while let Some(at) = self.prober.relays.iter().position(|relay| relay.ends <= now) {
             let relay = self.prober.relays.remove(at);
-            self.send(relay.asker, Transport::Datagram, Body::Nack { number: relay.asked }, out);
+            self.send(relay.requester, Transport::Datagram, Body::Nack { number: relay.requester_number }, out);
         }
-        self.watch_relays();
+        self.arm_relay_timer();
     }
 
-    fn watch_relays(&mut self) {
+    fn arm_relay_timer(&mut self) {
         let first = self.prober.relays.iter().map(|relay| relay.ends).min();
-        self.alarms.set(Task::Relay, first.unwrap_or(Time::MAX));
+        self.timers.set(TimerKind::Relay, first.unwrap_or(Time::MAX));
     }
 }

@@ -10,52 +10,52 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug)]
 pub(super) struct Queue<S, T> {
     /// Ordered by transmit count, then newest first.
-    waiting: BTreeMap<Place, (S, T)>,
-    places: BTreeMap<S, Place>,
+    queued: BTreeMap<Priority, (S, T)>,
+    priorities: BTreeMap<S, Priority>,
     pushed: u64,
 }
 
-type Place = (u32, Reverse<u64>);
+type Priority = (u32, Reverse<u64>);
 
 impl<S, T> Default for Queue<S, T> {
     fn default() -> Self {
-        Queue { waiting: BTreeMap::new(), places: BTreeMap::new(), pushed: 0 }
+        Queue { queued: BTreeMap::new(), priorities: BTreeMap::new(), pushed: 0 }
     }
 }
 
 impl<S, T> Queue<S, T> {
     pub(super) fn len(&self) -> usize {
-        self.waiting.len()
+        self.queued.len()
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.waiting.is_empty()
+        self.queued.is_empty()
     }
 }
 
 impl<S: Ord + Clone, T: Clone> Queue<S, T> {
     /// Queues a message, replacing any with the same key.
-    pub(super) fn push(&mut self, subject: S, news: T) {
+    pub(super) fn push(&mut self, key: S, message: T) {
         self.pushed += 1;
-        let place = (0, Reverse(self.pushed));
-        if let Some(old) = self.places.insert(subject.clone(), place) {
-            self.waiting.remove(&old);
+        let priority = (0, Reverse(self.pushed));
+        if let Some(old) = self.priorities.insert(key.clone(), priority) {
+            self.queued.remove(&old);
         }
-        self.waiting.insert(place, (subject, news));
+        self.queued.insert(priority, (key, message));
     }
 
-    /// Appends up to `room` messages to `told`. A message is dropped after `limit` transmissions.
-    pub(super) fn take(&mut self, room: usize, limit: u32, told: &mut Vec<T>) {
-        let places: Vec<Place> = self.waiting.keys().copied().take(room).collect();
-        for place in places {
-            let (subject, news) = self.waiting.remove(&place).expect("it was just there");
-            told.push(news.clone());
-            if place.0 + 1 < limit {
-                let next = (place.0 + 1, place.1);
-                self.places.insert(subject.clone(), next);
-                self.waiting.insert(next, (subject, news));
+    /// Appends up to `max` messages to `out`. A message is dropped after `limit` transmissions.
+    pub(super) fn take(&mut self, max: usize, limit: u32, out: &mut Vec<T>) {
+        let selected: Vec<Priority> = self.queued.keys().copied().take(max).collect();
+        for priority in selected {
+            let (key, message) = self.queued.remove(&priority).expect("it was just there");
+            out.push(message.clone());
+            if priority.0 + 1 < limit {
+                let next = (priority.0 + 1, priority.1);
+                self.priorities.insert(key.clone(), next);
+                self.queued.insert(next, (key, message));
             } else {
-                self.places.remove(&subject);
+                self.priorities.remove(&key);
             }
         }
     }
@@ -70,12 +70,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_least_told_first_then_the_newest() {
+    fn least_sent_then_newest_first() {
         let mut queue = Queue::default();
         let take = |queue: &mut Queue<char, u32>| {
-            let mut told = Vec::new();
-            queue.take(2, 2, &mut told);
-            told
+            let mut out = Vec::new();
+            queue.take(2, 2, &mut out);
+            out
         };
         queue.push('a', 1);
         queue.push('b', 2);
@@ -85,6 +85,6 @@ mod tests {
         assert_eq!(take(&mut queue), [4, 1]);
         assert_eq!(take(&mut queue), [4, 2]);
         assert_eq!(take(&mut queue), [1]);
-        assert!(queue.is_empty() && queue.places.is_empty());
+        assert!(queue.is_empty() && queue.priorities.is_empty());
     }
 }

@@ -5,11 +5,11 @@
 //!
 //! Follows networking.md §2.1, §2.2, §2.5.
 
-use super::alarm::Task;
-use super::members::Standing;
+use super::members::MemberState;
 use super::node::Gossip;
-use super::timing::{ENTRY_MEMORY, RELAY_LIMIT, TELLING};
-use super::{Key, NetworkId, News, Out, Peer};
+use super::timers::TimerKind;
+use super::timing::{ENTRY_REAP_TIME, PROPAGATION_WINDOW, RELAY_LIMIT};
+use super::{GossipEvent, GossipOutput, Key, NetworkId, Peer};
 use crate::engine::{Duration, Fingerprint, Time};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -37,7 +37,7 @@ pub struct Entry<V> {
 }
 
 impl<V> Entry<V> {
-    fn is_seen(&self) -> bool {
+    fn is_visible(&self) -> bool {
         self.until == Time::MAX && self.value.is_some()
     }
 }
@@ -69,13 +69,13 @@ impl<V> Table<V> {
     pub(super) fn digest_of(&self, owner: Peer, without: &[Key]) -> u64 {
         let owned = self.entries.range((owner, Key(0, 0))..=(owner, Key(u8::MAX, u128::MAX)));
         let counted = owned.filter(|((_, key), _)| !without.contains(key));
-        counted.fold(0, |sum, (&(_, key), entry)| sum.wrapping_add(share(owner, key, entry)))
+        counted.fold(0, |sum, (&(_, key), entry)| sum.wrapping_add(digest_term(owner, key, entry)))
     }
 
     pub(super) fn set(&mut self, owner: Peer, key: Key, entry: Entry<V>) {
-        self.digest = self.digest.wrapping_add(share(owner, key, &entry));
+        self.digest = self.digest.wrapping_add(digest_term(owner, key, &entry));
         if let Some(old) = self.entries.insert((owner, key), entry) {
-            self.digest = self.digest.wrapping_sub(share(owner, key, &old));
+            self.digest = self.digest.wrapping_sub(digest_term(owner, key, &old));
         }
     }
 
@@ -91,12 +91,12 @@ impl<V> Table<V> {
         keys.into_iter().filter_map(|key| Some((key, self.entries.remove(&(owner, key))?))).collect()
     }
 
-    fn forget(&mut self, now: Time) {
+    fn reap(&mut self, now: Time) {
         let digest = &mut self.digest;
         self.entries.retain(|&(owner, key), entry| {
             let keep = entry.until > now;
             if !keep {
-                *digest = digest.wrapping_sub(share(owner, key, entry));
+                *digest = digest.wrapping_sub(digest_term(owner, key, entry));
             }
             keep
         });
@@ -104,7 +104,7 @@ impl<V> Table<V> {
 }
 
 /// A record's contribution to its table's digest.
-fn share<V>(owner: Peer, key: Key, entry: &Entry<V>) -> u64 {
+fn digest_term<V>(owner: Peer, key: Key, entry: &Entry<V>) -> u64 {
     if entry.value.is_none() {
         return 0;
     }
@@ -129,23 +129,23 @@ impl<V: Clone> Gossip<V> {
     fn write(&mut self, now: Time, network: NetworkId, key: Key, value: Option<Arc<V>>) {
         let Some(joined) = self.networks.get_mut(&network).and_then(|network| network.joined.as_mut()) else { return };
         self.record_clock += 1;
-        let until = if value.is_some() { Time::MAX } else { now + ENTRY_MEMORY };
+        let until = if value.is_some() { Time::MAX } else { now + ENTRY_REAP_TIME };
         let entry = Entry { time: self.record_clock, value, until };
         Arc::make_mut(&mut joined.table).set(self.me, key, entry.clone());
-        joined.own.push(key, Record { owner: self.me, key, entry });
+        joined.local_queue.push(key, Record { owner: self.me, key, entry });
         joined.recent.push_back((now, key));
-        while joined.recent.front().is_some_and(|(told, _)| now - *told >= TELLING) {
+        while joined.recent.front().is_some_and(|(changed_at, _)| now - *changed_at >= PROPAGATION_WINDOW) {
             joined.recent.pop_front();
         }
-        self.alarms.tick(Task::Records, now);
+        self.timers.tick(TimerKind::RecordGossip, now);
     }
 
     /// The visible records of a network, including this node's own, sorted by owner and key.
     pub fn records(&self, network: NetworkId) -> impl Iterator<Item = (Peer, Key, &Arc<V>)> {
         let joined = self.networks.get(&network).and_then(|network| network.joined.as_ref());
         let entries = joined.into_iter().flat_map(|joined| &joined.table.entries);
-        let seen = entries.filter(|(_, entry)| entry.is_seen());
-        seen.filter_map(|(&(owner, key), entry)| Some((owner, key, entry.value.as_ref()?)))
+        let visible = entries.filter(|(_, entry)| entry.is_visible());
+        visible.filter_map(|(&(owner, key), entry)| Some((owner, key, entry.value.as_ref()?)))
     }
 
     /// The Lamport time of a record, even if it is hidden or deleted.
@@ -155,18 +155,18 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// Applies another node's record, and rebroadcasts it if it is new.
-    pub(super) fn hear_record(
+    pub(super) fn handle_record(
         &mut self,
         now: Time,
         id: NetworkId,
         record: &Record<V>,
         from_sync: bool,
-        out: &mut Out<V>,
+        out: &mut GossipOutput<V>,
     ) {
         let Record { owner, key, ref entry } = *record;
         self.record_clock = self.record_clock.max(entry.time);
-        let standing = self.member(owner).map(|member| member.standing);
-        if matches!(standing, None | Some(Standing::Left)) {
+        let owner_state = self.member(owner).map(|member| member.standing);
+        if matches!(owner_state, None | Some(MemberState::Left)) {
             return;
         }
         let Some(network) = self.networks.get_mut(&id).filter(|network| network.has(owner)) else { return };
@@ -175,66 +175,66 @@ impl<V: Clone> Gossip<V> {
         if old.is_some_and(|old| old.time >= entry.time) || entry.until <= now {
             return;
         }
-        let (was_known, was_seen) = (old.is_some(), old.is_some_and(Entry::is_seen));
+        let (was_known, was_visible) = (old.is_some(), old.is_some_and(Entry::is_visible));
         let mut entry = entry.clone();
         if entry.value.is_some() {
-            let hidden = standing == Some(Standing::Failed);
-            entry.until = if hidden { entry.until.min(now + ENTRY_MEMORY) } else { Time::MAX };
+            let hidden = owner_state == Some(MemberState::Failed);
+            entry.until = if hidden { entry.until.min(now + ENTRY_REAP_TIME) } else { Time::MAX };
         }
-        let news = match &entry.value {
-            Some(value) if entry.is_seen() => {
-                let news = if was_seen { News::Changed } else { News::Appeared };
-                Some(news(id, owner, key, value.clone()))
+        let event = match &entry.value {
+            Some(value) if entry.is_visible() => {
+                let event = if was_visible { GossipEvent::Changed } else { GossipEvent::Appeared };
+                Some(event(id, owner, key, value.clone()))
             }
-            _ if was_seen => Some(News::Vanished(id, owner, key)),
+            _ if was_visible => Some(GossipEvent::Vanished(id, owner, key)),
             _ => None,
         };
-        out.news.extend(news);
+        out.news.extend(event);
         // A tombstone for an unknown record may be a stale echo. Rebroadcast it only if it is recent and came from a
         // bulk sync.
         let echo = entry.value.is_none() && !was_known;
-        let recent = from_sync && entry.until - now > Duration::from_nanos(ENTRY_MEMORY.as_nanos() / 6);
-        let relay = joined.synced && (!echo || recent) && !(from_sync && joined.relayed.len() > RELAY_LIMIT);
+        let recent = from_sync && entry.until - now > Duration::from_nanos(ENTRY_REAP_TIME.as_nanos() / 6);
+        let relay = joined.synced && (!echo || recent) && !(from_sync && joined.relay_queue.len() > RELAY_LIMIT);
         Arc::make_mut(&mut joined.table).set(owner, key, entry.clone());
-        if relay && !self.is_told_by_all {
-            joined.relayed.push((owner, key), Record { owner, key, entry });
-            self.alarms.tick(Task::Records, now);
+        if relay && !self.suppress_rebroadcast {
+            joined.relay_queue.push((owner, key), Record { owner, key, entry });
+            self.timers.tick(TimerKind::RecordGossip, now);
         }
     }
 
     /// Merges a table from a bulk sync.
-    pub(super) fn merge_table(&mut self, now: Time, id: NetworkId, theirs: &Arc<Table<V>>, out: &mut Out<V>) {
+    pub(super) fn merge_table(&mut self, now: Time, id: NetworkId, remote: &Arc<Table<V>>, out: &mut GossipOutput<V>) {
         let Some(joined) = self.networks.get(&id).and_then(|network| network.joined.as_ref()) else { return };
-        if joined.table.digest == theirs.digest {
+        if joined.table.digest == remote.digest {
             return;
         }
-        for (&(owner, key), entry) in &theirs.entries {
-            self.hear_record(now, id, &Record { owner, key, entry: entry.clone() }, true, out);
+        for (&(owner, key), entry) in &remote.entries {
+            self.handle_record(now, id, &Record { owner, key, entry: entry.clone() }, true, out);
         }
     }
 
     /// Hides the records of a failed owner.
-    pub(super) fn hide(&mut self, now: Time, owner: Peer, out: &mut Out<V>) {
+    pub(super) fn hide(&mut self, now: Time, owner: Peer, out: &mut GossipOutput<V>) {
         self.change_owned(owner, |id, key, entry| {
-            if entry.is_seen() {
-                entry.until = now + ENTRY_MEMORY;
-                out.news.push(News::Vanished(id, owner, key));
+            if entry.is_visible() {
+                entry.until = now + ENTRY_REAP_TIME;
+                out.news.push(GossipEvent::Vanished(id, owner, key));
             }
         });
     }
 
     /// Makes the hidden records of a recovered owner visible again.
-    pub(super) fn restore(&mut self, now: Time, owner: Peer, out: &mut Out<V>) {
+    pub(super) fn restore(&mut self, now: Time, owner: Peer, out: &mut GossipOutput<V>) {
         self.change_owned(owner, |id, key, entry| {
             if let Some(value) = entry.value.as_ref().filter(|_| entry.until > now) {
                 entry.until = Time::MAX;
-                out.news.push(News::Appeared(id, owner, key, value.clone()));
+                out.news.push(GossipEvent::Appeared(id, owner, key, value.clone()));
             }
         });
     }
 
     /// Deletes all records of an owner that has left.
-    pub(super) fn purge(&mut self, owner: Peer, out: &mut Out<V>) {
+    pub(super) fn purge(&mut self, owner: Peer, out: &mut GossipOutput<V>) {
         let networks: Vec<NetworkId> = self.networks.keys().copied().collect();
         for id in networks {
             self.purge_network(id, owner, out);
@@ -243,16 +243,17 @@ impl<V: Clone> Gossip<V> {
 
     /// Drops the records of an owner that has left a network. As in NetworkDB's `deleteNodeNetworkEntries`, no tombstones
     /// stay: the leave event may arrive after records that the owner wrote when it had already rejoined.
-    pub(super) fn purge_network(&mut self, id: NetworkId, owner: Peer, out: &mut Out<V>) {
+    pub(super) fn purge_network(&mut self, id: NetworkId, owner: Peer, out: &mut GossipOutput<V>) {
         let Some(joined) = self.networks.get_mut(&id).and_then(|network| network.joined.as_mut()) else { return };
-        let seen = Arc::make_mut(&mut joined.table).take_owned(owner).into_iter().filter(|(_, entry)| entry.is_seen());
-        out.news.extend(seen.map(|(key, _)| News::Vanished(id, owner, key)));
+        let visible =
+            Arc::make_mut(&mut joined.table).take_owned(owner).into_iter().filter(|(_, entry)| entry.is_visible());
+        out.news.extend(visible.map(|(key, _)| GossipEvent::Vanished(id, owner, key)));
     }
 
     /// Applies `change` to an owner's entries. It may change only their reap times, which the digest ignores.
     fn change_owned(&mut self, owner: Peer, mut change: impl FnMut(NetworkId, Key, &mut Entry<V>)) {
         for (&id, network) in &mut self.networks {
-            let Some(joined) = network.joined.as_mut().filter(|_| !network.attendance.is_empty()) else { continue };
+            let Some(joined) = network.joined.as_mut().filter(|_| !network.memberships.is_empty()) else { continue };
             for (key, entry) in Arc::make_mut(&mut joined.table).owned(owner) {
                 change(id, key, entry);
             }
@@ -260,10 +261,10 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// Reaps expired tombstones and hidden records.
-    pub(super) fn forget_entries(&mut self, now: Time) {
+    pub(super) fn reap_entries(&mut self, now: Time) {
         for joined in self.networks.values_mut().filter_map(|network| network.joined.as_mut()) {
             if joined.table.entries.values().any(|entry| entry.until <= now) {
-                Arc::make_mut(&mut joined.table).forget(now);
+                Arc::make_mut(&mut joined.table).reap(now);
             }
         }
     }

@@ -3,42 +3,42 @@
 //!
 //! Follows networking.md §2.2.
 
-use super::alarm::Task;
-use super::attendance::Joined;
 use super::members::find;
-use super::message::{Body, Packet, Rumour, Send, Transport};
+use super::message::{Body, MemberUpdate, Packet, Send, Transport};
+use super::network_membership::Joined;
 use super::node::Gossip;
 use super::suspicion::digits;
-use super::timing::{FAN_OUT, PACKET_BYTES, RECORD_BYTES, RETRANSMIT_FACTOR, RUMOUR_BYTES, TELLING};
-use super::wave::wave;
-use super::{Key, NetworkId, Out, Peer, Record};
+use super::timers::TimerKind;
+use super::timing::{FAN_OUT, MEMBER_UPDATE_BYTES, PACKET_BYTES, PROPAGATION_WINDOW, RECORD_BYTES, RETRANSMIT_FACTOR};
+use super::wave::gossip_delays;
+use super::{GossipOutput, Key, NetworkId, Peer, Record};
 use crate::engine::{Duration, Stream, Time};
 use std::sync::Arc;
 
 /// Membership updates per packet.
-const RUMOURS: usize = PACKET_BYTES / RUMOUR_BYTES;
+const UPDATES_PER_PACKET: usize = PACKET_BYTES / MEMBER_UPDATE_BYTES;
 /// Records per packet.
-const RECORDS: usize = PACKET_BYTES / RECORD_BYTES;
+const RECORDS_PER_PACKET: usize = PACKET_BYTES / RECORD_BYTES;
 
 impl<V: Clone> Joined<V> {
     /// Whether any broadcasts are queued.
-    pub(super) fn has_news(&self) -> bool {
-        !self.own.is_empty() || !self.relayed.is_empty()
+    pub(super) fn has_broadcasts(&self) -> bool {
+        !self.local_queue.is_empty() || !self.relay_queue.is_empty()
     }
 
     /// The keys of this node's recent changes, which may still be propagating.
-    pub(super) fn told_lately(&self, now: Time) -> impl Iterator<Item = Key> {
-        self.recent.iter().filter(move |(told, _)| now - *told < TELLING).map(|(_, key)| *key)
+    pub(super) fn recent_keys(&self, now: Time) -> impl Iterator<Item = Key> {
+        self.recent.iter().filter(move |(changed_at, _)| now - *changed_at < PROPAGATION_WINDOW).map(|(_, key)| *key)
     }
 
     /// Requeues this node's recent changes on going to sleep, since peers will no longer relay them.
-    pub(super) fn tell_again(&mut self, now: Time, me: Peer) {
-        self.relayed.clear();
-        let lately: Vec<Key> = self.told_lately(now).collect();
-        for key in lately {
+    pub(super) fn requeue_recent(&mut self, now: Time, me: Peer) {
+        self.relay_queue.clear();
+        let keys: Vec<Key> = self.recent_keys(now).collect();
+        for key in keys {
             if let Some(entry) = self.table.get(me, key) {
                 let entry = entry.clone();
-                self.own.push(key, Record { owner: me, key, entry });
+                self.local_queue.push(key, Record { owner: me, key, entry });
             }
         }
     }
@@ -46,43 +46,43 @@ impl<V: Clone> Joined<V> {
 
 impl<V: Clone> Gossip<V> {
     /// Queues a membership update for broadcast.
-    pub(super) fn tell(&mut self, now: Time, rumour: Rumour) {
-        if !self.is_told_by_all {
-            self.rumours.push(rumour.subject(), rumour);
-            self.alarms.tick(Task::Rumours, now);
+    pub(super) fn broadcast(&mut self, now: Time, update: MemberUpdate) {
+        if !self.suppress_rebroadcast {
+            self.broadcasts.push(update.key(), update);
+            self.timers.tick(TimerKind::MemberGossip, now);
         }
     }
 
     /// Sends a packet, piggybacking queued updates if it is a datagram.
-    pub(super) fn send(&mut self, to: u16, by: Transport, body: Body<V>, out: &mut Out<V>) {
-        let mut rumours = Vec::new();
-        if by == Transport::Datagram && !self.asleep && !self.rumours.is_empty() {
-            self.rumours.take(RUMOURS - 1, RETRANSMIT_FACTOR * digits(self.size), &mut rumours);
+    pub(super) fn send(&mut self, to: u16, by: Transport, body: Body<V>, out: &mut GossipOutput<V>) {
+        let mut updates = Vec::new();
+        if by == Transport::Datagram && !self.asleep && !self.broadcasts.is_empty() {
+            self.broadcasts.take(UPDATES_PER_PACKET - 1, RETRANSMIT_FACTOR * digits(self.size), &mut updates);
         }
-        let packet = Arc::new(Packet { from: self.me, direct: false, rumours, body });
+        let packet = Arc::new(Packet { from: self.me, direct: false, rumours: updates, body });
         out.sends.push(Send { to, by, after: Duration::ZERO, packet });
     }
 
     /// A round of gossip about members.
-    pub(super) fn tell_rumours(&mut self, now: Time, out: &mut Out<V>) {
+    pub(super) fn gossip_members(&mut self, now: Time, out: &mut GossipOutput<V>) {
         let limit = RETRANSMIT_FACTOR * digits(self.size);
         if self.asleep {
             // The retransmit limit for membership updates counts packets rather than rounds.
             let to: Vec<u16> =
                 self.members.iter().filter(|m| m.lives() && m.peer != self.me).map(|m| m.peer.host).collect();
-            let mut rumours = Vec::new();
-            self.rumours.take(RUMOURS, 1, &mut rumours);
-            self.tell_directly(&to, limit, rumours, Body::Rumours, out);
+            let mut updates = Vec::new();
+            self.broadcasts.take(UPDATES_PER_PACKET, 1, &mut updates);
+            self.send_to_all(&to, limit, updates, Body::Rumours, out);
         } else {
             let members = self.members.clone();
-            let told = |at: usize| members[at].is_told(now) && members[at].peer != self.me;
-            for at in sample(&mut self.chance, members.len(), told) {
-                let mut rumours = Vec::new();
-                self.rumours.take(RUMOURS, limit, &mut rumours);
-                if rumours.is_empty() {
+            let is_target = |at: usize| members[at].is_gossip_target(now) && members[at].peer != self.me;
+            for at in sample(&mut self.rng, members.len(), is_target) {
+                let mut updates = Vec::new();
+                self.broadcasts.take(UPDATES_PER_PACKET, limit, &mut updates);
+                if updates.is_empty() {
                     break;
                 }
-                let packet = Arc::new(Packet { from: self.me, direct: false, rumours, body: Body::Rumours });
+                let packet = Arc::new(Packet { from: self.me, direct: false, rumours: updates, body: Body::Rumours });
                 out.sends.push(Send {
                     to: members[at].peer.host,
                     by: Transport::Datagram,
@@ -91,44 +91,49 @@ impl<V: Clone> Gossip<V> {
                 });
             }
             if members.len() == 1 {
-                self.rumours.clear();
+                self.broadcasts.clear();
             }
         }
-        if !self.rumours.is_empty() {
-            self.alarms.tick(Task::Rumours, now);
+        if !self.broadcasts.is_empty() {
+            self.timers.tick(TimerKind::MemberGossip, now);
         }
     }
 
     /// A round of gossip about records: one packet for each network with queued updates.
-    pub(super) fn tell_records(&mut self, now: Time, out: &mut Out<V>) {
+    pub(super) fn gossip_records(&mut self, now: Time, out: &mut GossipOutput<V>) {
         let networks: Vec<NetworkId> = self.networks.keys().copied().collect();
         for id in networks {
             let network = self.networks.get_mut(&id).expect("it was just there");
-            let Some(joined) = network.joined.as_mut().filter(|joined| joined.has_news()) else { continue };
-            let limit = RETRANSMIT_FACTOR * digits(network.attendance.iter().filter(|a| a.here).count() as u32);
-            let told = if self.asleep { 1 } else { limit };
+            let Some(joined) = network.joined.as_mut().filter(|joined| joined.has_broadcasts()) else { continue };
+            let limit = RETRANSMIT_FACTOR * digits(network.memberships.iter().filter(|a| a.here).count() as u32);
+            let transmit_limit = if self.asleep { 1 } else { limit };
             let mut records = Vec::new();
-            joined.own.take(RECORDS, told, &mut records);
-            joined.relayed.take(RECORDS - records.len(), told, &mut records);
-            if joined.has_news() {
-                self.alarms.tick(Task::Records, now);
+            joined.local_queue.take(RECORDS_PER_PACKET, transmit_limit, &mut records);
+            joined.relay_queue.take(RECORDS_PER_PACKET - records.len(), transmit_limit, &mut records);
+            if joined.has_broadcasts() {
+                self.timers.tick(TimerKind::RecordGossip, now);
             }
-            let (attendance, members, me) = (network.attendance.clone(), &self.members, self.me);
-            let reached = |at: usize| {
-                let there = attendance[at];
-                there.here && there.peer != me && find(members, there.peer).is_some_and(|member| member.lives())
+            let (memberships, members, me) = (network.memberships.clone(), &self.members, self.me);
+            let is_target = |at: usize| {
+                let membership = memberships[at];
+                membership.here
+                    && membership.peer != me
+                    && find(members, membership.peer).is_some_and(|member| member.lives())
             };
             let body = Body::Records(id, records);
             if self.asleep {
                 let to: Vec<u16> =
-                    (0..attendance.len()).filter(|&at| reached(at)).map(|at| attendance[at].peer.host).collect();
+                    (0..memberships.len()).filter(|&at| is_target(at)).map(|at| memberships[at].peer.host).collect();
                 // Include the join event: a peer that has not seen it would discard the records.
-                let mine = attendance.iter().find(|there| there.peer == me).map(|&there| Rumour::Attends(id, there));
-                self.tell_directly(&to, limit * FAN_OUT as u32, mine.into_iter().collect(), body, out);
+                let join_event = memberships
+                    .iter()
+                    .find(|membership| membership.peer == me)
+                    .map(|&membership| MemberUpdate::Attends(id, membership));
+                self.send_to_all(&to, limit * FAN_OUT as u32, join_event.into_iter().collect(), body, out);
             } else {
                 let packet = Arc::new(Packet { from: me, direct: false, rumours: Vec::new(), body });
-                for at in sample(&mut self.chance, attendance.len(), reached) {
-                    let (to, packet) = (attendance[at].peer.host, packet.clone());
+                for at in sample(&mut self.rng, memberships.len(), is_target) {
+                    let (to, packet) = (memberships[at].peer.host, packet.clone());
                     out.sends.push(Send { to, by: Transport::Datagram, after: Duration::ZERO, packet });
                 }
             }
@@ -136,36 +141,43 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// Sends to each of `to` with the delay that gossip would take if every node retransmitted `budget` times.
-    fn tell_directly(&mut self, to: &[u16], budget: u32, rumours: Vec<Rumour>, body: Body<V>, out: &mut Out<V>) {
-        let packet = Arc::new(Packet { from: self.me, direct: true, rumours, body });
-        let delays = wave(&mut self.chance, to.len(), budget);
+    fn send_to_all(
+        &mut self,
+        to: &[u16],
+        budget: u32,
+        updates: Vec<MemberUpdate>,
+        body: Body<V>,
+        out: &mut GossipOutput<V>,
+    ) {
+        let packet = Arc::new(Packet { from: self.me, direct: true, rumours: updates, body });
+        let delays = gossip_delays(&mut self.rng, to.len(), budget);
         let sends = to.iter().zip(delays);
         out.sends.extend(sends.map(|(&to, after)| Send { to, by: Transport::Datagram, after, packet: packet.clone() }));
     }
 
     /// Syncs with a node that has just joined a network. In sleep mode nothing is relayed, so it may have missed this
     /// node's recent changes.
-    pub(super) fn greet(&mut self, now: Time, id: NetworkId, peer: Peer, out: &mut Out<V>) {
+    pub(super) fn sync_new_member(&mut self, now: Time, id: NetworkId, peer: Peer, out: &mut GossipOutput<V>) {
         let joined = self.networks.get(&id).and_then(|network| network.joined.as_ref());
-        if self.asleep && joined.is_some_and(|joined| joined.told_lately(now).next().is_some()) {
+        if self.asleep && joined.is_some_and(|joined| joined.recent_keys(now).next().is_some()) {
             self.sync_with(now, peer, vec![id], out);
         }
     }
 }
 
 /// Up to [`FAN_OUT`] distinct random indices below `n` that satisfy `fits`.
-pub(super) fn sample(chance: &mut Stream, n: usize, fits: impl Fn(usize) -> bool) -> Vec<usize> {
+pub(super) fn sample(rng: &mut Stream, n: usize, fits: impl Fn(usize) -> bool) -> Vec<usize> {
     let mut found = Vec::with_capacity(FAN_OUT);
     if n <= 4 * FAN_OUT {
         let mut fitting: Vec<usize> = (0..n).filter(|&at| fits(at)).collect();
         while found.len() < FAN_OUT && !fitting.is_empty() {
-            found.push(fitting.swap_remove(chance.below(fitting.len() as u64) as usize));
+            found.push(fitting.swap_remove(rng.below(fitting.len() as u64) as usize));
         }
         return found;
     }
     // Like memberlist's `kRandomNodes`, this may find none if few are eligible.
     for _ in 0..3 * n {
-        let at = chance.below(n as u64) as usize;
+        let at = rng.below(n as u64) as usize;
         if !found.contains(&at) && fits(at) {
             found.push(at);
             if found.len() == FAN_OUT {

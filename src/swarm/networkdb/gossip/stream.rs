@@ -5,12 +5,12 @@
 //!
 //! Follows networking.md §2.2, §2.5.
 
-use super::alarm::Task;
-use super::message::{Body, Known, Packet, Send, Transport};
+use super::message::{Body, MembershipState, Packet, Send, Transport};
 use super::node::Gossip;
 use super::records::Table;
-use super::timing::{DIAL_TIMEOUT, EXCHANGE_INTERVAL, EXCHANGE_SCALE, RECONNECT_INTERVAL};
-use super::{NetworkId, Out, Peer, Standing};
+use super::timers::TimerKind;
+use super::timing::{DIAL_TIMEOUT, PUSH_PULL_INTERVAL, PUSH_PULL_SCALE_THRESHOLD, RECONNECT_INTERVAL};
+use super::{GossipOutput, MemberState, NetworkId, Peer};
 use crate::engine::{Duration, Time};
 use std::sync::Arc;
 
@@ -49,7 +49,7 @@ impl<V> Dial<V> {
     }
 
     /// Whether it targets a host that may not be a live member.
-    pub(super) fn is_search(&self) -> bool {
+    pub(super) fn is_discovery(&self) -> bool {
         matches!(self.purpose, Purpose::Reconnect | Purpose::Join)
     }
 
@@ -61,21 +61,29 @@ impl<V> Dial<V> {
 
 impl<V: Clone> Gossip<V> {
     /// Connects and sends a request. The response echoes its sequence number.
-    pub(super) fn dial(&mut self, now: Time, to: u16, purpose: Purpose, ends: Time, body: Body<V>, out: &mut Out<V>) {
+    pub(super) fn dial(
+        &mut self,
+        now: Time,
+        to: u16,
+        purpose: Purpose,
+        ends: Time,
+        body: Body<V>,
+        out: &mut GossipOutput<V>,
+    ) {
         let number = body.number();
         let packet = Arc::new(Packet { from: self.me, direct: false, rumours: Vec::new(), body });
         out.sends.push(Send { to, by: Transport::Stream, after: Duration::ZERO, packet: packet.clone() });
         self.dials.push(Dial { number, to, purpose, began: now, tries: 1, ends, packet });
-        self.watch_dials();
+        self.arm_dial_timer();
     }
 
-    fn watch_dials(&mut self) {
-        self.alarms.set(Task::Dial, self.dials.iter().map(Dial::next).min().unwrap_or(Time::MAX));
+    fn arm_dial_timer(&mut self) {
+        self.timers.set(TimerKind::Dial, self.dials.iter().map(Dial::next).min().unwrap_or(Time::MAX));
     }
 
-    pub(super) fn redial(&mut self, now: Time, out: &mut Out<V>) {
-        let given_up: Vec<u32> = self.dials.iter().filter(|dial| dial.ends <= now).map(|dial| dial.number).collect();
-        for number in given_up {
+    pub(super) fn redial(&mut self, now: Time, out: &mut GossipOutput<V>) {
+        let expired: Vec<u32> = self.dials.iter().filter(|dial| dial.ends <= now).map(|dial| dial.number).collect();
+        for number in expired {
             self.end_dial(now, number);
         }
         for dial in self.dials.iter_mut().filter(|dial| dial.next() <= now) {
@@ -83,7 +91,7 @@ impl<V: Clone> Gossip<V> {
             let (by, after) = (Transport::Stream, Duration::ZERO);
             out.sends.push(Send { to: dial.to, by, after, packet: dial.packet.clone() });
         }
-        self.watch_dials();
+        self.arm_dial_timer();
     }
 
     /// Handles a refused connection by ending all dials to that host.
@@ -97,99 +105,106 @@ impl<V: Clone> Gossip<V> {
     fn end_dial(&mut self, now: Time, number: u32) -> Option<Purpose> {
         let at = self.dials.iter().position(|dial| dial.number == number)?;
         let dial = self.dials.remove(at);
-        self.watch_dials();
+        self.arm_dial_timer();
         match dial.purpose {
             Purpose::Reconnect if !self.asleep => {
-                self.alarms.set(Task::Reconnect, now.max(dial.began + RECONNECT_INTERVAL));
+                self.timers.set(TimerKind::Reconnect, now.max(dial.began + RECONNECT_INTERVAL));
             }
             Purpose::FirstSync(id) if !self.dials.iter().any(|other| other.purpose == dial.purpose) => {
-                self.is_synced(id);
+                self.mark_synced(id);
             }
             _ => {}
         }
         Some(dial.purpose)
     }
 
-    fn is_synced(&mut self, id: NetworkId) {
+    fn mark_synced(&mut self, id: NetworkId) {
         if let Some(joined) = self.networks.get_mut(&id).and_then(|network| network.joined.as_mut()) {
             joined.synced = true;
         }
     }
 
-    fn exchange_with(&mut self, now: Time, host: u16, purpose: Purpose, out: &mut Out<V>) {
-        let number = self.number();
-        let body = Body::Exchange { number, answer: false, known: self.known() };
+    fn push_pull_with(&mut self, now: Time, host: u16, purpose: Purpose, out: &mut GossipOutput<V>) {
+        let number = self.next_sequence();
+        let body = Body::Exchange { number, answer: false, known: self.local_state() };
         self.dial(now, host, purpose, now + DIAL_TIMEOUT, body, out);
     }
 
     /// Dials all bootstrap hosts but its own.
-    pub(super) fn join_hosts(&mut self, now: Time, out: &mut Out<V>) {
+    pub(super) fn join_hosts(&mut self, now: Time, out: &mut GossipOutput<V>) {
         let (hosts, me) = (self.bootstrap.clone(), self.me.host);
         for &host in hosts.iter().filter(|host| **host != me) {
-            self.exchange_with(now, host, Purpose::Join, out);
+            self.push_pull_with(now, host, Purpose::Join, out);
         }
     }
 
     /// Rejoins the bootstrap hosts if none of them is a live member. This merges partitions that have forgotten each
     /// other.
-    pub(super) fn rejoin(&mut self, now: Time, out: &mut Out<V>) {
+    pub(super) fn rejoin(&mut self, now: Time, out: &mut GossipOutput<V>) {
         let me = self.me.host;
         let other = |host: u16| host != me && self.bootstrap.contains(&host);
         if !self.members.iter().any(|member| member.lives() && other(member.peer.host)) {
             self.join_hosts(now, out);
         }
-        self.alarms.tick(Task::Rejoin, now);
+        self.timers.tick(TimerKind::Rejoin, now);
     }
 
     /// Tries to reconnect to one random failed node, unless an attempt is in progress.
-    pub(super) fn reconnect(&mut self, now: Time, out: &mut Out<V>) {
+    pub(super) fn reconnect(&mut self, now: Time, out: &mut GossipOutput<V>) {
         if self.dials.iter().any(|dial| dial.purpose == Purpose::Reconnect) {
             return;
         }
-        let failed = |member: &&super::Member| member.standing == Standing::Failed;
+        let failed = |member: &&super::Member| member.standing == MemberState::Failed;
         let count = self.members.iter().filter(failed).count() as u64;
         if count > 0 {
-            let one = self.chance.below(count) as usize;
-            let host = self.members.iter().filter(failed).nth(one).expect("it was counted").peer.host;
-            self.exchange_with(now, host, Purpose::Reconnect, out);
+            let index = self.rng.below(count) as usize;
+            let host = self.members.iter().filter(failed).nth(index).expect("it was counted").peer.host;
+            self.push_pull_with(now, host, Purpose::Reconnect, out);
         }
     }
 
     /// The periodic push/pull, which is less frequent in a large cluster.
-    pub(super) fn exchange(&mut self, now: Time, out: &mut Out<V>) {
-        if let Some(peer) = self.random_living(|_| true) {
-            self.exchange_with(now, peer.host, Purpose::Exchange, out);
+    pub(super) fn push_pull(&mut self, now: Time, out: &mut GossipOutput<V>) {
+        if let Some(peer) = self.random_live_peer(|_| true) {
+            self.push_pull_with(now, peer.host, Purpose::Exchange, out);
         }
         // Add one interval for each doubling of the cluster size above the threshold.
-        let doublings = self.size.max(1).div_ceil(EXCHANGE_SCALE).next_power_of_two().ilog2();
-        self.alarms
-            .set(Task::Exchange, now + Duration::from_nanos(EXCHANGE_INTERVAL.as_nanos() * i64::from(doublings + 1)));
+        let doublings = self.size.max(1).div_ceil(PUSH_PULL_SCALE_THRESHOLD).next_power_of_two().ilog2();
+        self.timers.set(
+            TimerKind::PushPull,
+            now + Duration::from_nanos(PUSH_PULL_INTERVAL.as_nanos() * i64::from(doublings + 1)),
+        );
     }
 
-    fn random_living(&mut self, fits: impl Fn(Peer) -> bool) -> Option<Peer> {
+    fn random_live_peer(&mut self, fits: impl Fn(Peer) -> bool) -> Option<Peer> {
         let members = self.members.clone();
         let me = self.me;
         let fits = |at: usize| members[at].lives() && members[at].peer != me && fits(members[at].peer);
-        super::spread::sample(&mut self.chance, members.len(), fits).first().map(|&at| members[at].peer)
+        super::spread::sample(&mut self.rng, members.len(), fits).first().map(|&at| members[at].peer)
     }
 
-    pub(super) fn hear_exchange(
+    pub(super) fn handle_push_pull(
         &mut self,
         now: Time,
         from: Peer,
         number: u32,
-        answer: bool,
-        known: &Known,
-        out: &mut Out<V>,
+        is_response: bool,
+        state: &MembershipState,
+        out: &mut GossipOutput<V>,
     ) {
-        let purpose = if answer {
+        let purpose = if is_response {
             self.end_dial(now, number)
         } else {
             // Reply with the state from before the merge.
-            self.send(from.host, Transport::Stream, Body::Exchange { number, answer: true, known: self.known() }, out);
+            self.send(
+                from.host,
+                Transport::Stream,
+                Body::Exchange { number, answer: true, known: self.local_state() },
+                out,
+            );
             None
         };
-        self.merge(now, known, out);
+        self.merge(now, state, out);
         if purpose == Some(Purpose::Reconnect) {
             let networks = self.common_networks(from);
             self.sync_with(now, from, networks, out);
@@ -207,61 +222,71 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// Bulk sync with one peer, both ways.
-    pub(super) fn sync_with(&mut self, now: Time, peer: Peer, networks: Vec<NetworkId>, out: &mut Out<V>) {
+    pub(super) fn sync_with(&mut self, now: Time, peer: Peer, networks: Vec<NetworkId>, out: &mut GossipOutput<V>) {
         self.dial_sync(now, peer, networks, Purpose::Sync, out);
     }
 
-    fn dial_sync(&mut self, now: Time, peer: Peer, networks: Vec<NetworkId>, purpose: Purpose, out: &mut Out<V>) {
+    fn dial_sync(
+        &mut self,
+        now: Time,
+        peer: Peer,
+        networks: Vec<NetworkId>,
+        purpose: Purpose,
+        out: &mut GossipOutput<V>,
+    ) {
         let tables = self.tables(networks);
         if !tables.is_empty() {
-            let number = self.number();
+            let number = self.next_sequence();
             let body = Body::Sync { number, answer: false, tables };
             self.dial(now, peer.host, purpose, now + DIAL_TIMEOUT, body, out);
         }
     }
 
     /// Bulk syncs with every live member of a network that this node has just joined.
-    pub(super) fn sync_all(&mut self, now: Time, id: NetworkId, out: &mut Out<V>) {
-        let attendance = self.networks.get(&id).map(|network| network.attendance.clone()).unwrap_or_default();
+    pub(super) fn sync_all(&mut self, now: Time, id: NetworkId, out: &mut GossipOutput<V>) {
+        let memberships = self.networks.get(&id).map(|network| network.memberships.clone()).unwrap_or_default();
         let me = self.me;
-        for there in attendance.iter().filter(|there| there.here && there.peer != me) {
-            if self.member(there.peer).is_some_and(super::Member::lives) {
-                self.dial_sync(now, there.peer, vec![id], Purpose::FirstSync(id), out);
+        for membership in memberships.iter().filter(|membership| membership.here && membership.peer != me) {
+            if self.member(membership.peer).is_some_and(super::Member::lives) {
+                self.dial_sync(now, membership.peer, vec![id], Purpose::FirstSync(id), out);
             }
         }
         if !self.dials.iter().any(|dial| dial.purpose == Purpose::FirstSync(id)) {
-            self.is_synced(id);
+            self.mark_synced(id);
         }
     }
 
     /// The periodic bulk sync. For each network not yet covered, syncs all common networks with one random peer.
-    pub(super) fn sync(&mut self, now: Time, out: &mut Out<V>) {
-        self.forget_entries(now);
+    pub(super) fn sync(&mut self, now: Time, out: &mut GossipOutput<V>) {
+        self.reap_entries(now);
         let mut waiting: Vec<NetworkId> =
             self.networks.iter().filter(|(_, network)| network.joined.is_some()).map(|(&id, _)| id).collect();
         while let Some(id) = waiting.pop() {
-            let attendance = self.networks[&id].attendance.clone();
-            let is_there =
-                |peer| attendance.binary_search_by_key(&peer, |there| there.peer).is_ok_and(|at| attendance[at].here);
-            if let Some(peer) = self.random_living(is_there) {
+            let memberships = self.networks[&id].memberships.clone();
+            let is_member = |peer| {
+                memberships
+                    .binary_search_by_key(&peer, |membership| membership.peer)
+                    .is_ok_and(|at| memberships[at].here)
+            };
+            if let Some(peer) = self.random_live_peer(is_member) {
                 let common = self.common_networks(peer);
                 waiting.retain(|id| !common.contains(id));
                 self.sync_with(now, peer, common, out);
             }
         }
-        self.alarms.tick(Task::Sync, now);
+        self.timers.tick(TimerKind::Sync, now);
     }
 
-    pub(super) fn hear_sync(
+    pub(super) fn handle_bulk_sync(
         &mut self,
         now: Time,
         from: Peer,
         number: u32,
-        answer: bool,
+        is_response: bool,
         tables: &[(NetworkId, Arc<Table<V>>)],
-        out: &mut Out<V>,
+        out: &mut GossipOutput<V>,
     ) {
-        if answer {
+        if is_response {
             self.end_dial(now, number);
         } else {
             let tables = self.tables(tables.iter().map(|(id, _)| *id));

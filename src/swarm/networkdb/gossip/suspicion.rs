@@ -3,7 +3,7 @@
 //! Logarithms are computed in integers, so that all platforms agree.
 
 use super::Peer;
-use super::timing::{PROBE_INTERVAL, SUSPICION_FACTOR, SUSPICION_STRETCH};
+use super::timing::{PROBE_INTERVAL, SUSPICION_FACTOR, SUSPICION_MAX_FACTOR};
 use crate::engine::{Duration, Time};
 
 /// A member under suspicion.
@@ -12,47 +12,53 @@ pub(super) struct Suspicion {
     pub(super) suspect: Peer,
     began: Time,
     /// The number of confirmations at which the timeout reaches its minimum.
-    wanted: usize,
-    shortest: Duration,
+    expected_confirmations: usize,
+    min_timeout: Duration,
     /// The original accuser, followed by the members that confirmed.
-    from: Vec<Peer>,
+    accusers: Vec<Peer>,
 }
 
 impl Suspicion {
     /// Starts a suspicion in a cluster of `size` members.
     pub(super) fn new(now: Time, suspect: Peer, from: Peer, size: u32) -> Suspicion {
-        let wanted = (SUSPICION_FACTOR - 2) as usize;
+        let expected = (SUSPICION_FACTOR - 2) as usize;
         // This node and the suspect cannot confirm. If too few others remain, expect no confirmations.
-        let wanted = if (size as usize).saturating_sub(2) < wanted { 0 } else { wanted };
-        Suspicion { suspect, began: now, wanted, shortest: shortest(size), from: vec![from] }
+        let expected = if (size as usize).saturating_sub(2) < expected { 0 } else { expected };
+        Suspicion {
+            suspect,
+            began: now,
+            expected_confirmations: expected,
+            min_timeout: min_timeout(size),
+            accusers: vec![from],
+        }
     }
 
     /// Records a confirmation. Returns whether it is new and should be rebroadcast.
     pub(super) fn confirm(&mut self, from: Peer) -> bool {
-        let worth = self.from.len() <= self.wanted && !self.from.contains(&from);
-        if worth {
-            self.from.push(from);
+        let is_new = self.accusers.len() <= self.expected_confirmations && !self.accusers.contains(&from);
+        if is_new {
+            self.accusers.push(from);
         }
-        worth
+        is_new
     }
 
     /// When the suspect will be declared failed, given the current confirmations.
-    pub(super) fn ends(&self) -> Time {
-        let confirmed = self.from.len() as u32 - 1;
-        let longest = Duration::from_nanos(self.shortest.as_nanos() * SUSPICION_STRETCH);
-        if self.wanted == 0 {
-            return self.began + self.shortest;
+    pub(super) fn deadline(&self) -> Time {
+        let confirmed = self.accusers.len() as u32 - 1;
+        let longest = Duration::from_nanos(self.min_timeout.as_nanos() * SUSPICION_MAX_FACTOR);
+        if self.expected_confirmations == 0 {
+            return self.began + self.min_timeout;
         }
         // As in memberlist, scale by the ratio of logarithms and truncate to milliseconds.
-        let span = longest.as_millis() - self.shortest.as_millis();
-        let (done, all) = (log2(confirmed + 1), log2(self.wanted as u32 + 1));
+        let span = longest.as_millis() - self.min_timeout.as_millis();
+        let (done, all) = (log2(confirmed + 1), log2(self.expected_confirmations as u32 + 1));
         let saved = (span as u128 * done as u128).div_ceil(all as u128) as i64;
-        self.began + Duration::from_millis((longest.as_millis() - saved).max(self.shortest.as_millis()))
+        self.began + Duration::from_millis((longest.as_millis() - saved).max(self.min_timeout.as_millis()))
     }
 }
 
 /// The minimum timeout: 4 s for up to ten members, and 8 s for a hundred.
-fn shortest(size: u32) -> Duration {
+fn min_timeout(size: u32) -> Duration {
     let thousandths = log10_thousandths(size).max(1_000);
     Duration::from_millis(i64::from(SUSPICION_FACTOR) * thousandths * PROBE_INTERVAL.as_millis() / 1_000)
 }
@@ -80,10 +86,10 @@ fn log2(n: u32) -> i64 {
     if n < 2 {
         return 0;
     }
-    let whole = n.ilog2();
+    let integer = n.ilog2();
     // The mantissa is in [1, 2) with 62 fractional bits. Each squaring yields one bit of the logarithm.
-    let mut mantissa = u128::from(n) << (62 - whole);
-    let mut log = i64::from(whole);
+    let mut mantissa = u128::from(n) << (62 - integer);
+    let mut log = i64::from(integer);
     for _ in 0..32 {
         mantissa = (mantissa * mantissa) >> 62;
         let bit = mantissa >> 63;
@@ -104,18 +110,18 @@ mod tests {
     /// The timeouts in milliseconds after 0, 1, 2, ... confirmations.
     fn times(size: u32) -> Vec<i64> {
         let mut suspicion = Suspicion::new(Time::ZERO, peer(0), peer(1), size);
-        let mut times = vec![(suspicion.ends() - Time::ZERO).as_millis()];
+        let mut times = vec![(suspicion.deadline() - Time::ZERO).as_millis()];
         for host in 2.. {
             if !suspicion.confirm(peer(host)) {
                 break;
             }
-            times.push((suspicion.ends() - Time::ZERO).as_millis());
+            times.push((suspicion.deadline() - Time::ZERO).as_millis());
         }
         times
     }
 
     #[test]
-    fn logarithms_in_whole_numbers() {
+    fn integer_logarithms() {
         assert_eq!([1, 10, 25, 100, 1_000].map(log10_thousandths), [0, 1_000, 1_397, 2_000, 3_000]);
         assert_eq!([1, 2, 9, 10, 99, 100, 999, 1_000].map(digits), [1, 1, 1, 2, 2, 3, 3, 4]);
     }
@@ -128,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn one_voice_counts_once() {
+    fn duplicate_confirmations_are_ignored() {
         let mut suspicion = Suspicion::new(Time::ZERO, peer(0), peer(1), 10);
         assert!(!suspicion.confirm(peer(1)));
         assert!(suspicion.confirm(peer(2)));

@@ -2,6 +2,13 @@
 //!
 //! Source: networking.md §2.2, §2.4, §9.
 
+#[doc(hidden)]
+pub use self::{
+    ENTRY_REAP_TIME as ENTRY_MEMORY, LEAVE_TIMEOUT as FAREWELL, MAX_HEALTH_SCORE as WORST_HEALTH,
+    MEMBER_UPDATE_BYTES as RUMOUR_BYTES, NODE_REAP_TIME as NODE_MEMORY, PROPAGATION_WINDOW as TELLING,
+    PUSH_PULL_INTERVAL as EXCHANGE_INTERVAL, PUSH_PULL_SCALE_THRESHOLD as EXCHANGE_SCALE,
+    SUSPICION_MAX_FACTOR as SUSPICION_STRETCH,
+};
 use crate::engine::Duration;
 
 /// The interval between gossip rounds, for both membership updates and records.
@@ -13,7 +20,7 @@ pub const PACKET_BYTES: usize = 1_400;
 /// The encoded size of an endpoint record. This is an estimate, by which five fit in a packet.
 pub const RECORD_BYTES: usize = 260;
 /// The encoded size of a membership update.
-pub const RUMOUR_BYTES: usize = 90;
+pub const MEMBER_UPDATE_BYTES: usize = 90;
 /// An update is sent this many times ceil(log10(n + 1)), for n nodes.
 pub const RETRANSMIT_FACTOR: u32 = 4;
 
@@ -22,22 +29,22 @@ pub const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// The timeout of a direct probe.
 pub const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
 /// The maximum Lifeguard health score. The probe interval is multiplied by the score plus one.
-pub const WORST_HEALTH: u32 = 7;
+pub const MAX_HEALTH_SCORE: u32 = 7;
 
 /// The minimum suspicion timeout is this many probe intervals times log10 of the cluster size.
 pub const SUSPICION_FACTOR: u32 = 4;
 /// The ratio of the maximum suspicion timeout, without confirmations, to the minimum.
-pub const SUSPICION_STRETCH: i64 = 6;
+pub const SUSPICION_MAX_FACTOR: i64 = 6;
 
 /// How long a failed node remains a gossip target.
 pub const GOSSIP_TO_THE_DEAD: Duration = Duration::from_secs(30);
 /// The interval between push/pull exchanges with a random peer.
-pub const EXCHANGE_INTERVAL: Duration = Duration::from_secs(30);
+pub const PUSH_PULL_INTERVAL: Duration = Duration::from_secs(30);
 /// An upper bound on an update's propagation time by gossip. This is not a Docker timer: it is how long a machine
 /// remembers its recent changes for sleep mode.
-pub const TELLING: Duration = Duration::from_secs(5);
+pub const PROPAGATION_WINDOW: Duration = Duration::from_secs(5);
 /// The cluster size above which the push/pull interval grows.
-pub const EXCHANGE_SCALE: u32 = 32;
+pub const PUSH_PULL_SCALE_THRESHOLD: u32 = 32;
 /// The interval between bulk syncs with a random peer of each network.
 pub const SYNC_INTERVAL: Duration = Duration::from_secs(30);
 /// The TCP connection timeout.
@@ -48,10 +55,10 @@ pub const RECONNECT_INTERVAL: Duration = Duration::from_secs(1);
 pub const REJOIN_INTERVAL: Duration = Duration::from_secs(60);
 
 /// How long tombstones and a failed node's hidden records are kept.
-pub const ENTRY_MEMORY: Duration = Duration::from_minutes(30);
+pub const ENTRY_REAP_TIME: Duration = Duration::from_minutes(30);
 /// How long a failed or departed node is remembered.
-pub const NODE_MEMORY: Duration = Duration::from_hours(24);
+pub const NODE_REAP_TIME: Duration = Duration::from_hours(24);
 /// The relay queue length above which records from a bulk sync are not rebroadcast.
 pub const RELAY_LIMIT: usize = 500;
 /// How long a leaving daemon broadcasts its leave message.
-pub const FAREWELL: Duration = Duration::from_secs(1);
+pub const LEAVE_TIMEOUT: Duration = Duration::from_secs(1);

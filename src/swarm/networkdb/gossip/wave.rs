@@ -10,32 +10,35 @@ use std::collections::BinaryHeap;
 /// The delay until each of `n` peers receives an update, if every node sends it `budget` times.
 ///
 /// A peer that gossip misses (one in many thousands) gets it with the next bulk sync.
-pub(super) fn wave(chance: &mut Stream, n: usize, budget: u32) -> Vec<Duration> {
-    let mut heard: Vec<Option<Duration>> = vec![None; n];
+pub(super) fn gossip_delays(rng: &mut Stream, n: usize, budget: u32) -> Vec<Duration> {
+    let mut received: Vec<Option<Duration>> = vec![None; n];
     let mut missing = n;
     // (tick, sender, remaining transmissions). The origin has index `n`.
     let mut ticks = BinaryHeap::from([Reverse((Duration::ZERO, n, budget))]);
-    while let Some(Reverse((now, who, left))) = ticks.pop().filter(|_| missing > 0) {
+    while let Some(Reverse((now, sender, remaining))) = ticks.pop().filter(|_| missing > 0) {
         // Pick among `n` targets. A sender's own index stands for the origin.
-        let mut told = [usize::MAX; FAN_OUT];
-        let sends = FAN_OUT.min(n).min(left as usize);
+        let mut targets = [usize::MAX; FAN_OUT];
+        let sends = FAN_OUT.min(n).min(remaining as usize);
         for packet in 0..sends {
             let to = loop {
-                let to = chance.below(n as u64) as usize;
-                if !told.contains(&to) {
+                let to = rng.below(n as u64) as usize;
+                if !targets.contains(&to) {
                     break to;
                 }
             };
-            told[packet] = to;
-            if to != who && heard[to].is_none() {
-                heard[to] = Some(now);
+            targets[packet] = to;
+            if to != sender && received[to].is_none() {
+                received[to] = Some(now);
                 missing -= 1;
-                ticks.push(Reverse((now + chance.between(Duration::ZERO, GOSSIP_TICK), to, budget)));
+                ticks.push(Reverse((now + rng.between(Duration::ZERO, GOSSIP_TICK), to, budget)));
             }
         }
-        if left as usize > sends {
-            ticks.push(Reverse((now + GOSSIP_TICK, who, left - sends as u32)));
+        if remaining as usize > sends {
+            ticks.push(Reverse((now + GOSSIP_TICK, sender, remaining - sends as u32)));
         }
     }
-    heard.into_iter().map(|heard| heard.unwrap_or_else(|| chance.between(Duration::ZERO, SYNC_INTERVAL))).collect()
+    received
+        .into_iter()
+        .map(|received| received.unwrap_or_else(|| rng.between(Duration::ZERO, SYNC_INTERVAL)))
+        .collect()
 }

@@ -237,8 +237,8 @@ impl Spread {
 
     /// Whether taking over `peers` would spare an observer no failure detection and no reconnection.
     fn agrees(&self, observer: Observer, peers: &Peers) -> bool {
-        let own = peers.get(self.representative(observer).index()).copied().flatten();
-        own.is_none_or(|own| own.verdict() == Some((false, false)))
+        let entry = peers.get(self.representative(observer).index()).copied().flatten();
+        entry.is_none_or(|entry| entry.verdict() == Some((false, false)))
             && self.peers_of(observer).iter().zip(peers).all(|pair| match pair {
                 (Some(ours), Some(theirs)) => ours.verdict().is_some() && ours.verdict() == theirs.verdict(),
                 _ => true,

@@ -135,9 +135,9 @@ impl fmt::Display for TlsError {
             TlsError::OutOfTime { wall, bound, after } => write!(
                 f,
                 "certificate has expired or is not yet valid: current time {} is {} {}",
-                seconds(*wall),
+                rfc3339_seconds(*wall),
                 if *after { "after" } else { "before" },
-                seconds(*bound)
+                rfc3339_seconds(*bound)
             ),
             TlsError::UnknownAuthority => f.write_str("certificate signed by unknown authority"),
         }
@@ -158,7 +158,7 @@ impl fmt::Display for LoadError {
 }
 
 /// Formats a time as RFC 3339 without fractional seconds.
-fn seconds(time: Time) -> String {
+fn rfc3339_seconds(time: Time) -> String {
     let second = Duration::from_secs(1).as_nanos();
     rfc3339(time.nanos().div_euclid(second) * second)
 }
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn out_of_time_is_said_with_both_times() {
+    fn validity_error_includes_both_times() {
         let late = certificate().verify(RootId(1), at(25) + Duration::from_millis(1)).unwrap_err();
         assert_eq!(
             late.to_string(),
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn a_daemon_says_why_it_does_not_start() {
+    fn load_error_matches_docker() {
         let text = certificate().load(at(25), false).unwrap_err().to_string();
         assert_eq!(
             text,
@@ -212,12 +212,12 @@ mod tests {
     }
 
     #[test]
-    fn while_a_root_is_replaced_old_and_new_trust_accept() {
-        let crossed = Certificate { issuer: RootId(2), cross_signed_by: Some(RootId(1)), ..certificate() };
+    fn cross_signed_certificate_is_accepted_by_both_roots() {
+        let cross_signed = Certificate { issuer: RootId(2), cross_signed_by: Some(RootId(1)), ..certificate() };
         for trust in [RootId(1), RootId(2)] {
-            assert_eq!(crossed.verify(trust, at(0)), Ok(()));
+            assert_eq!(cross_signed.verify(trust, at(0)), Ok(()));
         }
-        let foreign = crossed.verify(RootId(3), at(0)).unwrap_err();
+        let foreign = cross_signed.verify(RootId(3), at(0)).unwrap_err();
         assert_eq!(
             foreign.to_string(),
             "transport: authentication handshake failed: x509: certificate signed by unknown authority"
@@ -228,7 +228,7 @@ mod tests {
     proptest! {
         /// Loading and verification agree on the validity period, and force-new-cluster only ignores expiry.
         #[test]
-        fn one_clock_one_verdict(hours in -50i64..100) {
+        fn load_and_verify_agree_on_validity(hours in -50i64..100) {
             let certificate = certificate();
             let (verified, loaded) = (certificate.verify(RootId(1), at(hours)), certificate.load(at(hours), false));
             prop_assert_eq!(verified.is_ok(), loaded.is_ok());

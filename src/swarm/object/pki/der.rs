@@ -11,7 +11,7 @@ pub(super) fn base64(bytes: &[u8], padded: bool) -> String {
 }
 
 /// Decodes unpadded base64. Returns `None` for invalid or non-canonical input.
-pub(super) fn unbase64(text: &str) -> Option<Vec<u8>> {
+pub(super) fn decode_base64(text: &str) -> Option<Vec<u8>> {
     BASE64_STANDARD_NO_PAD.decode(text).ok()
 }
 
@@ -51,7 +51,7 @@ const EXTENSIONS: [u8; 48] = [
     0x1d, 0x06, 0x03, 0x55, 0x1d, 0x0e, 0x04, 0x16, 0x04, 0x14,
 ];
 
-fn drawn(key: &Key, from: u64, count: usize) -> Vec<u8> {
+fn random_bytes(key: &Key, from: u64, count: usize) -> Vec<u8> {
     let words: Vec<_> = (from..from + count.div_ceil(16) as u64).map(|at| key.at_u128(at).to_be_bytes()).collect();
     let mut bytes = words.into_flattened();
     bytes.truncate(count);
@@ -60,7 +60,7 @@ fn drawn(key: &Key, from: u64, count: usize) -> Vec<u8> {
 
 /// A root's public key in DER, derived from `key`.
 pub(super) fn public_key(key: &Key) -> Vec<u8> {
-    [&PUBLIC_KEY[..], &drawn(key, 16, 64)].concat()
+    [&PUBLIC_KEY[..], &random_bytes(key, 16, 64)].concat()
 }
 
 /// Wraps a body of up to 64 KiB in a DER SEQUENCE.
@@ -85,7 +85,7 @@ fn utc(time: Time) -> Vec<u8> {
 
 /// A positive DER INTEGER of 32 random bytes. With the `high` bit set, it needs a leading zero.
 fn integer(key: &Key, from: u64, high: bool) -> Vec<u8> {
-    let mut bytes = drawn(key, from, 32);
+    let mut bytes = random_bytes(key, from, 32);
     bytes[0] = if high { bytes[0] | 0x80 } else { bytes[0] & 0x7f | 0x40 };
     let head: &[u8] = if high { &[0x02, 33, 0] } else { &[0x02, 32] };
     [head, &bytes].concat()
@@ -93,7 +93,7 @@ fn integer(key: &Key, from: u64, high: bool) -> Vec<u8> {
 
 /// A root certificate in DER, with random fields derived from `key`.
 pub(super) fn root(key: &Key, not_before: Time, not_after: Time) -> Vec<u8> {
-    let mut serial = drawn(key, 32, 20);
+    let mut serial = random_bytes(key, 32, 20);
     serial[0] = serial[0] & 0x7f | 0x40;
     let mut body = Vec::with_capacity(320);
     body.extend([0xa0, 0x03, 0x02, 0x01, 0x02, 0x02, 20]);
@@ -104,13 +104,13 @@ pub(super) fn root(key: &Key, not_before: Time, not_after: Time) -> Vec<u8> {
     body.extend(NAME);
     body.extend(public_key(key));
     body.extend(EXTENSIONS);
-    body.extend(drawn(key, 40, 20));
-    let mut whole = sequence(body);
-    whole.extend(SIGNATURE_ALGORITHM);
+    body.extend(random_bytes(key, 40, 20));
+    let mut certificate = sequence(body);
+    certificate.extend(SIGNATURE_ALGORITHM);
     let signature = sequence([integer(key, 48, false), integer(key, 56, true)].concat());
-    whole.extend([0x03, u8::try_from(signature.len() + 1).expect("two integers"), 0]);
-    whole.extend(signature);
-    sequence(whole)
+    certificate.extend([0x03, u8::try_from(signature.len() + 1).expect("two integers"), 0]);
+    certificate.extend(signature);
+    sequence(certificate)
 }
 
 #[cfg(test)]
@@ -118,15 +118,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn base_64_is_the_standard_one() {
+    fn base64_matches_rfc_4648() {
         for (bytes, text) in [("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foobar", "Zm9vYmFy")] {
             assert_eq!(base64(bytes.as_bytes(), true), text);
             let bare = text.trim_end_matches('=');
             assert_eq!(base64(bytes.as_bytes(), false), bare);
-            assert_eq!(unbase64(bare).as_deref(), Some(bytes.as_bytes()));
+            assert_eq!(decode_base64(bare).as_deref(), Some(bytes.as_bytes()));
         }
         for bad in ["Z", "Zg==", "Zh", "Z g", "Zm9"] {
-            assert_eq!(unbase64(bad), None, "{bad}");
+            assert_eq!(decode_base64(bad), None, "{bad}");
         }
     }
 

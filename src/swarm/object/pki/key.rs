@@ -25,7 +25,7 @@ impl UnlockKey {
 
     /// Parses the `SWMKEY-1-...` form.
     pub fn parse(text: &str) -> Result<Self, UnlockError> {
-        let bytes = text.strip_prefix(PREFIX).and_then(der::unbase64).ok_or(UnlockError::Malformed)?;
+        let bytes = text.strip_prefix(PREFIX).and_then(der::decode_base64).ok_or(UnlockError::Malformed)?;
         Ok(Self(bytes.try_into().map_err(|_| UnlockError::Malformed)?))
     }
 }
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_have_their_text() {
+    fn keys_round_trip_through_text() {
         let text = key(0).to_string();
         assert_eq!(text.len(), 52);
         assert!(text.starts_with("SWMKEY-1-"));
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn what_unlock_says() {
+    fn unlock_errors_match_docker() {
         let mut keys = DiskKeys::new(true, Kek::default());
         assert_eq!(keys.unlock("whatever"), Err(UnlockError::NotLocked));
         keys.apply(kek(5, Some(0)));
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn a_manager_that_was_down_needs_the_key_that_it_knew() {
+    fn a_manager_that_missed_a_rotation_needs_the_old_key() {
         let mut keys = DiskKeys::new(true, kek(3, Some(0)));
         // The key was rotated at version 9 while the manager was down. It unlocks with the old key, then catches up.
         assert_eq!(keys.unlock(&key(1).to_string()), Err(UnlockError::WrongKey));
@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn locking_alone_replaces_the_key_of_the_log() {
+    fn only_enabling_autolock_rotates_the_dek() {
         let mut keys = DiskKeys::new(true, Kek::default());
         keys.apply(kek(2, None));
         assert!(!keys.wants_snapshot(10, 4));

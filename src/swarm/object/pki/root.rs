@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn its_text_has_the_real_shape() {
+    fn pem_has_a_realistic_structure() {
         let root = RootCa::new(RootId(0x1234_5678_9abc_def0_0fed_cba9_8765_4321), at(0));
         let text = root.pem();
         let lines: Vec<&str> = text.lines().collect();

@@ -65,7 +65,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_digest_survives_the_way_through_a_token(id: u128, secret: u128) {
+        fn digest_round_trips_through_a_token(id: u128, secret: u128) {
             let root = RootCa::new(RootId(id), Time::ZERO);
             let text = token(&root, Id(secret));
             prop_assert_eq!(text.len(), 85);
@@ -73,15 +73,15 @@ mod tests {
         }
 
         #[test]
-        fn no_text_is_a_surprise(text in ".{0,100}") {
+        fn parsing_never_panics(text in ".{0,100}") {
             let _ = token_digest(&text);
         }
     }
 
     #[test]
-    fn what_is_not_a_token() {
+    fn malformed_tokens_are_rejected() {
         let good = token(&RootCa::new(RootId(7), Time::ZERO), Id(7));
-        let bads = [
+        let malformed = [
             "".to_owned(),
             "notatoken".into(),
             "foobaz".into(),
@@ -94,7 +94,7 @@ mod tests {
             format!("{good}0"),
             format!("{good}-"),
         ];
-        for bad in bads {
+        for bad in malformed {
             assert_eq!(token_digest(&bad), None, "{bad}");
         }
     }

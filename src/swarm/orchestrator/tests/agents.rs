@@ -3,7 +3,7 @@
 
 use super::specs::Image;
 use crate::engine::{Duration, Time};
-use crate::swarm::agent::{Action, AgentAlarm, AgentOutbox, AgentTask, Outcome};
+use crate::swarm::agent::{Action, AgentOutbox, AgentTask, AgentTimer, Outcome};
 use crate::swarm::object::{ContainerId, NodeKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{Transaction, Why};
 use std::collections::BTreeMap;
@@ -30,7 +30,7 @@ pub enum Output {
 #[derive(Clone, Debug, Default)]
 pub struct Agent {
     pub connected: bool,
-    pub tasks: BTreeMap<TaskKey, Held>,
+    pub tasks: BTreeMap<TaskKey, FakeTask>,
     /// Reports that could not be sent.
     pub unsent: BTreeMap<TaskKey, Output>,
     pub assign_armed: bool,
@@ -38,7 +38,7 @@ pub struct Agent {
 
 /// A task and its container.
 #[derive(Clone, Debug)]
-pub struct Held {
+pub struct FakeTask {
     machine: AgentTask,
     image: Image,
     /// The operation in progress.
@@ -65,32 +65,32 @@ impl Agent {
     ) {
         self.tasks.retain(|key, _| tasks.iter().any(|task| task.key == *key));
         for task in tasks {
-            if let Some(known) = self.tasks.get_mut(&task.key) {
+            if let Some(existing) = self.tasks.get_mut(&task.key) {
                 let mut out = AgentOutbox::default();
-                if known.machine.update(task, now, &mut out) {
-                    known.carry_out(task.key, out, now, outputs);
-                    known.go(task.key, now, outputs);
+                if existing.machine.update(task, now, &mut out) {
+                    existing.execute(task.key, out, now, outputs);
+                    existing.advance(task.key, now, outputs);
                 }
             } else if task.status.state <= TaskState::Running {
-                let mut new = Held {
+                let mut new = FakeTask {
                     machine: AgentTask::new(task.clone(), now),
                     image: image(task),
                     operation: None,
                     reported: (task.status.state, task.status.message, task.status.err.clone()),
                 };
-                new.go(task.key, now, outputs);
+                new.advance(task.key, now, outputs);
                 self.tasks.insert(task.key, new);
             }
         }
     }
 
     pub fn timer(&mut self, task: TaskKey, token: u32, now: Time, outputs: &mut Vec<Output>) {
-        let Some(known) = self.tasks.get_mut(&task) else { return };
-        if known.machine.wake(token) {
-            return known.go(task, now, outputs);
+        let Some(existing) = self.tasks.get_mut(&task) else { return };
+        if existing.machine.wake(token) {
+            return existing.advance(task, now, outputs);
         }
-        let Some((_, operation)) = known.operation.filter(|(number, _)| *number == token) else { return };
-        let image = &known.image;
+        let Some((_, operation)) = existing.operation.filter(|(number, _)| *number == token) else { return };
+        let image = &existing.image;
         let outcome = match operation {
             Operation::Prepare => match image.rejected.as_deref() {
                 Some(error) => Outcome::Refused(error.into()),
@@ -100,37 +100,37 @@ impl Agent {
             Operation::Wait => Outcome::Exited { code: image.exit.map_or(0, |(_, code)| code), detail: "" },
             Operation::Stop => Outcome::Stopped { code: 0 },
         };
-        known.ended(task, token, outcome, now, outputs);
+        existing.finish_operation(task, token, outcome, now, outputs);
     }
 
     /// Makes the task's container exit with `code`.
     pub fn exit(&mut self, task: TaskKey, code: i32, now: Time, outputs: &mut Vec<Output>) {
-        if let Some(known) = self.tasks.get_mut(&task)
-            && let Some((token, Operation::Wait)) = known.operation
+        if let Some(existing) = self.tasks.get_mut(&task)
+            && let Some((token, Operation::Wait)) = existing.operation
         {
-            known.ended(task, token, Outcome::Exited { code, detail: "" }, now, outputs);
+            existing.finish_operation(task, token, Outcome::Exited { code, detail: "" }, now, outputs);
         }
     }
 }
 
-impl Held {
-    fn ended(&mut self, task: TaskKey, token: u32, outcome: Outcome, now: Time, outputs: &mut Vec<Output>) {
+impl FakeTask {
+    fn finish_operation(&mut self, task: TaskKey, token: u32, outcome: Outcome, now: Time, outputs: &mut Vec<Output>) {
         let mut out = AgentOutbox::default();
         self.operation = None;
-        let goes_on = self.machine.outcome(token, outcome, now, &mut out);
-        self.carry_out(task, out, now, outputs);
-        if goes_on {
-            self.go(task, now, outputs);
+        let can_advance = self.machine.outcome(token, outcome, now, &mut out);
+        self.execute(task, out, now, outputs);
+        if can_advance {
+            self.advance(task, now, outputs);
         }
     }
 
     /// Advances the state machine until it blocks, reporting each state.
-    fn go(&mut self, task: TaskKey, now: Time, outputs: &mut Vec<Output>) {
+    fn advance(&mut self, task: TaskKey, now: Time, outputs: &mut Vec<Output>) {
         loop {
             self.report(task, outputs);
             let mut out = AgentOutbox::default();
             let more = self.machine.step_once(now, &mut out);
-            self.carry_out(task, out, now, outputs);
+            self.execute(task, out, now, outputs);
             if !more {
                 return self.report(task, outputs);
             }
@@ -142,15 +142,15 @@ impl Held {
             return;
         }
         let report = self.machine.report();
-        let news = (report.state, report.message, report.err);
-        if news != self.reported {
-            self.reported = news.clone();
-            let (state, message, err) = news;
+        let status = (report.state, report.message, report.err);
+        if status != self.reported {
+            self.reported = status.clone();
+            let (state, message, err) = status;
             outputs.push(Output::Report { task, state, message, err });
         }
     }
 
-    fn carry_out(&mut self, task: TaskKey, out: AgentOutbox, now: Time, outputs: &mut Vec<Output>) {
+    fn execute(&mut self, task: TaskKey, out: AgentOutbox, now: Time, outputs: &mut Vec<Output>) {
         for action in out.actions {
             let (token, operation, after) = match action {
                 Action::Prepare { operation, .. } => (operation, Operation::Prepare, Some(self.image.prepare)),
@@ -167,7 +167,7 @@ impl Held {
             outputs.extend(after.map(|after| Output::Timer { task, token, after }));
         }
         for (at, alarm) in out.alarms {
-            if let AgentAlarm::Task(task, token) = alarm {
+            if let AgentTimer::Task(task, token) = alarm {
                 outputs.push(Output::Timer { task, token, after: at - now });
             }
         }

@@ -6,8 +6,8 @@
 //! must then report the right error. Nodes stay down, drained, paused or too small, missing images stay missing, and
 //! paused updates stay paused.
 
-use super::bench::{Line, Written};
-use super::oracle::{self, MISSING, NO_SUCH_IMAGE, Past};
+use super::harness::{Line, LoggedChange};
+use super::oracle::{self, MISSING, NO_SUCH_IMAGE, ServiceHistory};
 use super::specs::Spec;
 use super::{Image, World, spec};
 use crate::engine::{Duration, Seed};
@@ -35,7 +35,7 @@ const CONSTRAINTS: [&str; 5] = [
 const CPU: i64 = 1_000_000_000;
 const GIB: i64 = 1 << 30;
 /// Number of log lines printed from each end of the log on failure.
-const STORY: usize = 60;
+const LOG_EXCERPT_LINES: usize = 60;
 
 /// The generated properties of a node.
 #[derive(Clone, Debug)]
@@ -54,7 +54,7 @@ fn machine() -> impl Strategy<Value = Machine> {
 }
 
 impl Machine {
-    fn shape(&self, node: &mut Node) {
+    fn apply_to(&self, node: &mut Node) {
         let description = Arc::make_mut(&mut node.description);
         description.nano_cpus = self.cpus * CPU;
         description.memory_bytes = self.memory * GIB;
@@ -77,7 +77,7 @@ fn label(node: &mut Node, key: &str, value: &str) {
 
 /// A service's placement requirements.
 #[derive(Clone, Debug)]
-struct Demands {
+struct PlacementNeeds {
     constraint: Option<usize>,
     preferences: usize,
     half_cpus: i64,
@@ -89,7 +89,7 @@ struct Demands {
     networked: bool,
 }
 
-fn demands() -> impl Strategy<Value = Demands> {
+fn demands() -> impl Strategy<Value = PlacementNeeds> {
     let rarely = |values: std::ops::Range<i64>| prop_oneof![3 => Just(0i64), 2 => values];
     (
         prop::option::weighted(0.3, 0..CONSTRAINTS.len()),
@@ -103,16 +103,18 @@ fn demands() -> impl Strategy<Value = Demands> {
         prop::bool::weighted(0.3),
     )
         .prop_map(
-            |(constraint, preferences, half_cpus, half_gib, gpus, port, max_replicas, built_for, networked)| Demands {
-                constraint,
-                preferences,
-                half_cpus,
-                half_gib,
-                gpus,
-                port,
-                max_replicas,
-                built_for,
-                networked,
+            |(constraint, preferences, half_cpus, half_gib, gpus, port, max_replicas, built_for, networked)| {
+                PlacementNeeds {
+                    constraint,
+                    preferences,
+                    half_cpus,
+                    half_gib,
+                    gpus,
+                    port,
+                    max_replicas,
+                    built_for,
+                    networked,
+                }
             },
         )
 }
@@ -161,10 +163,10 @@ fn policy() -> impl Strategy<Value = Policy> {
 }
 
 #[derive(Clone, Debug)]
-enum Deed {
+enum FuzzAction {
     /// Creates the service in a generated mode, or replaces its whole spec.
-    Spec(usize, usize, usize, u32, Demands, Policy),
-    Demands(usize, Demands),
+    Spec(usize, usize, usize, u32, PlacementNeeds, Policy),
+    PlacementNeeds(usize, PlacementNeeds),
     Policy(usize, Policy),
     Image(usize, usize),
     Replicas(usize, u32),
@@ -181,14 +183,16 @@ enum Deed {
     Failover,
 }
 
-fn service() -> impl Strategy<Value = Deed> {
+fn service() -> impl Strategy<Value = FuzzAction> {
     (0..NAMES.len(), 0usize..6, 0usize..7, 0u32..7, demands(), policy()).prop_map(
-        |(which, mode, image, replicas, demands, policy)| Deed::Spec(which, mode, image, replicas, demands, policy),
+        |(service_index, mode, image, replicas, demands, policy)| {
+            FuzzAction::Spec(service_index, mode, image, replicas, demands, policy)
+        },
     )
 }
 
-fn deed() -> impl Strategy<Value = Deed> {
-    let which = 0..NAMES.len();
+fn action() -> impl Strategy<Value = FuzzAction> {
+    let service_index = 0..NAMES.len();
     let node = 0u32..6;
     let availability = prop::sample::select(vec![
         Availability::Active,
@@ -198,26 +202,26 @@ fn deed() -> impl Strategy<Value = Deed> {
     ]);
     prop_oneof![
         4 => service(),
-        2 => (which.clone(), demands()).prop_map(|(s, d)| Deed::Demands(s, d)),
-        2 => (which.clone(), policy()).prop_map(|(s, p)| Deed::Policy(s, p)),
-        5 => (which.clone(), 0usize..7).prop_map(|(s, i)| Deed::Image(s, i)),
-        4 => (which.clone(), 0u32..7).prop_map(|(s, n)| Deed::Replicas(s, n)),
-        1 => which.clone().prop_map(Deed::Force),
-        2 => which.clone().prop_map(Deed::Rollback),
-        1 => which.clone().prop_map(Deed::Remove),
-        4 => (which, 0u32..7, 0i32..2).prop_map(|(s, slot, code)| Deed::Exit(s, slot, code)),
-        2 => node.clone().prop_map(Deed::Down),
-        3 => node.clone().prop_map(Deed::Up),
-        3 => (node.clone(), availability).prop_map(|(n, a)| Deed::Availability(n, a)),
-        2 => (node.clone(), machine()).prop_map(|(n, m)| Deed::Reshape(n, m)),
-        1 => node.prop_map(Deed::RemoveNode),
-        1 => machine().prop_map(Deed::AddNode),
-        2 => Just(Deed::Failover),
+        2 => (service_index.clone(), demands()).prop_map(|(s, d)| FuzzAction::PlacementNeeds(s, d)),
+        2 => (service_index.clone(), policy()).prop_map(|(s, p)| FuzzAction::Policy(s, p)),
+        5 => (service_index.clone(), 0usize..7).prop_map(|(s, i)| FuzzAction::Image(s, i)),
+        4 => (service_index.clone(), 0u32..7).prop_map(|(s, n)| FuzzAction::Replicas(s, n)),
+        1 => service_index.clone().prop_map(FuzzAction::Force),
+        2 => service_index.clone().prop_map(FuzzAction::Rollback),
+        1 => service_index.clone().prop_map(FuzzAction::Remove),
+        4 => (service_index, 0u32..7, 0i32..2).prop_map(|(s, slot, code)| FuzzAction::Exit(s, slot, code)),
+        2 => node.clone().prop_map(FuzzAction::Down),
+        3 => node.clone().prop_map(FuzzAction::Up),
+        3 => (node.clone(), availability).prop_map(|(n, a)| FuzzAction::Availability(n, a)),
+        2 => (node.clone(), machine()).prop_map(|(n, m)| FuzzAction::Reshape(n, m)),
+        1 => node.prop_map(FuzzAction::RemoveNode),
+        1 => machine().prop_map(FuzzAction::AddNode),
+        2 => Just(FuzzAction::Failover),
     ]
 }
 
 /// A simulation driven by generated actions.
-struct Play {
+struct FuzzRun {
     world: World,
     network: NetworkKey,
     specs: BTreeMap<usize, Spec>,
@@ -225,8 +229,8 @@ struct Play {
     nodes_changed: BTreeMap<&'static str, bool>,
 }
 
-impl Play {
-    fn new(chance: Option<u64>, latency: i64, machines: &[Machine]) -> Self {
+impl FuzzRun {
+    fn new(rng_seed: Option<u64>, latency: i64, machines: &[Machine]) -> Self {
         let mut world = World::new(0)
             .keeping()
             .image("app:crash", Image::exits(300, 1))
@@ -235,49 +239,49 @@ impl Play {
             .image("job:done", Image::exits(400, 0))
             .image("job:fails", Image::exits(400, 1))
             .image(MISSING, Image::rejected(NO_SUCH_IMAGE));
-        if let Some(seed) = chance {
+        if let Some(seed) = rng_seed {
             world = world.by_chance(Seed(seed));
         }
         world.strict = true;
         let network = world.state.networks.next_key();
         let overlay = NetworkSpec { name: "net".into(), driver: "overlay".into(), ..NetworkSpec::default() };
         world.write_now(|tx| {
-            let made = Network {
+            let object = Network {
                 key: network,
                 id: Id(77),
                 meta: Default::default(),
                 spec: Arc::new(overlay),
                 allocated: None,
             };
-            tx.put_network(made, Why::Request);
+            tx.put_network(object, Why::Request);
         });
         world.latency = Duration::from_millis(latency);
-        let mut play = Self { world, network, specs: BTreeMap::new(), nodes_changed: BTreeMap::new() };
+        let mut run = Self { world, network, specs: BTreeMap::new(), nodes_changed: BTreeMap::new() };
         for machine in machines {
-            play.add_node(machine);
+            run.add_node(machine);
         }
-        play
+        run
     }
 
     fn add_node(&mut self, machine: &Machine) {
-        self.world.add_node_as(|node| machine.shape(node));
+        self.world.add_node_as(|node| machine.apply_to(node));
     }
 
-    fn write(&mut self, which: usize, next: Spec) {
-        match self.specs.contains_key(&which) {
+    fn write(&mut self, service_index: usize, next: Spec) {
+        match self.specs.contains_key(&service_index) {
             true => self.world.update(&next),
             false => {
                 self.world.create(&next);
             }
         }
-        self.nodes_changed.insert(NAMES[which], false);
-        self.specs.insert(which, next);
+        self.nodes_changed.insert(NAMES[service_index], false);
+        self.specs.insert(service_index, next);
     }
 
-    fn change(&mut self, which: usize, change: impl FnOnce(&mut Spec)) {
-        if let Some(mut next) = self.specs.get(&which).cloned() {
+    fn change(&mut self, service_index: usize, change: impl FnOnce(&mut Spec)) {
+        if let Some(mut next) = self.specs.get(&service_index).cloned() {
             change(&mut next);
-            self.write(which, next);
+            self.write(service_index, next);
         }
     }
 
@@ -287,11 +291,11 @@ impl Play {
         Some(key)
     }
 
-    fn act(&mut self, deed: &Deed) {
-        match deed {
-            Deed::Spec(s, mode, image, replicas, demands, policy) => {
-                let known = self.specs.get(s).and_then(|spec| spec.mode);
-                let drawn = match mode {
+    fn apply(&mut self, action: &FuzzAction) {
+        match action {
+            FuzzAction::Spec(s, mode, image, replicas, demands, policy) => {
+                let current_mode = self.specs.get(s).and_then(|spec| spec.mode);
+                let generated_mode = match mode {
                     0..=2 => None,
                     3 => Some(Mode::Global),
                     4 => Some(Mode::ReplicatedJob { max_concurrent: 1 + *replicas / 2, total: *replicas }),
@@ -299,79 +303,79 @@ impl Play {
                 };
                 let mut next = spec(NAMES[*s], *replicas, "app:v1");
                 // A service's mode cannot change.
-                next.mode = if self.specs.contains_key(s) { known } else { drawn };
+                next.mode = if self.specs.contains_key(s) { current_mode } else { generated_mode };
                 self.set_image(&mut next, *image);
-                self.demand(&mut next, demands);
+                self.set_placement(&mut next, demands);
                 set_policy(&mut next, policy);
                 self.write(*s, next);
             }
-            Deed::Demands(s, demands) => {
+            FuzzAction::PlacementNeeds(s, demands) => {
                 if let Some(mut next) = self.specs.get(s).cloned() {
-                    self.demand(&mut next, demands);
+                    self.set_placement(&mut next, demands);
                     self.write(*s, next);
                 }
             }
-            Deed::Policy(s, policy) => self.change(*s, |spec| set_policy(spec, policy)),
-            Deed::Image(s, image) => {
+            FuzzAction::Policy(s, policy) => self.change(*s, |spec| set_policy(spec, policy)),
+            FuzzAction::Image(s, image) => {
                 if let Some(mut next) = self.specs.get(s).cloned() {
                     self.set_image(&mut next, *image);
                     self.write(*s, next);
                 }
             }
-            Deed::Replicas(s, replicas) => self.change(*s, |spec| {
+            FuzzAction::Replicas(s, replicas) => self.change(*s, |spec| {
                 spec.replicas = *replicas;
                 if let Some(Mode::ReplicatedJob { total, .. }) = &mut spec.mode {
                     *total = *replicas;
                 }
             }),
-            Deed::Force(s) => self.change(*s, |spec| spec.force += 1),
-            Deed::Rollback(s) => {
+            FuzzAction::Force(s) => self.change(*s, |spec| spec.force += 1),
+            FuzzAction::Rollback(s) => {
                 if self.specs.contains_key(s) && self.world.rollback(NAMES[*s]) {
                     self.nodes_changed.insert(NAMES[*s], false);
                 }
             }
-            Deed::Remove(s) => {
+            FuzzAction::Remove(s) => {
                 if self.specs.remove(s).is_some() {
                     self.world.remove(NAMES[*s]);
                 }
             }
-            Deed::Exit(s, slot, code) => {
+            FuzzAction::Exit(s, slot, code) => {
                 if self.specs.contains_key(s) {
                     self.world.exit_where(NAMES[*s], *code, |task| {
                         task.slot == *slot || (task.slot == 0 && task.node == Some(NodeKey(*slot)))
                     });
                 }
             }
-            Deed::Down(n) => {
+            FuzzAction::Down(n) => {
                 if let Some(node) = self.node(*n) {
                     self.world.node_down(node);
                 }
             }
-            Deed::Up(n) => {
+            FuzzAction::Up(n) => {
                 if let Some(node) = self.node(*n) {
                     self.world.node_up(node);
                 }
             }
-            Deed::Availability(n, availability) => {
+            FuzzAction::Availability(n, availability) => {
                 if let Some(node) = self.node(*n) {
                     self.world.availability(node, *availability);
                 }
             }
-            Deed::Reshape(n, machine) => {
+            FuzzAction::Reshape(n, machine) => {
                 if let Some(node) = self.node(*n) {
-                    self.world.change_node(node, |node| machine.shape(node));
+                    self.world.change_node(node, |node| machine.apply_to(node));
                 }
             }
-            Deed::RemoveNode(n) => {
+            FuzzAction::RemoveNode(n) => {
                 if let Some(node) = self.node(*n) {
                     self.world.remove_node(node);
                 }
             }
-            Deed::AddNode(machine) => {
+            FuzzAction::AddNode(machine) => {
                 self.nodes_changed.values_mut().for_each(|changed| *changed = true);
                 self.add_node(machine);
             }
-            Deed::Failover => self.world.failover(),
+            FuzzAction::Failover => self.world.failover(),
         }
     }
 
@@ -380,7 +384,7 @@ impl Play {
         spec.image = if job { JOB_IMAGES[image % JOB_IMAGES.len()] } else { IMAGES[image] };
     }
 
-    fn demand(&self, spec: &mut Spec, demands: &Demands) {
+    fn set_placement(&self, spec: &mut Spec, demands: &PlacementNeeds) {
         spec.constraints = demands.constraint.map(|at| CONSTRAINTS[at]).into_iter().collect();
         spec.preferences = ["node.labels.zone", "node.labels.rack"][..demands.preferences].to_vec();
         spec.nano_cpus = demands.half_cpus * CPU / 2;
@@ -388,7 +392,7 @@ impl Play {
         spec.gpus = demands.gpus;
         spec.ports = demands.port.map(|port| (port, false)).into_iter().collect();
         spec.max_replicas = demands.max_replicas;
-        spec.built_for = demands.built_for.map(|arm| if arm { "arm64" } else { "amd64" });
+        spec.architecture = demands.built_for.map(|arm| if arm { "arm64" } else { "amd64" });
         spec.networks = demands.networked.then_some(self.network).into_iter().collect();
     }
 
@@ -407,44 +411,48 @@ impl Play {
     }
 
     /// The log up to the first violation, abridged.
-    fn story(&self) -> String {
+    fn log_excerpt(&self) -> String {
         let log = match &self.world.broken {
             Some(_) => &self.world.log[..self.world.broken_at],
             None => &self.world.log[..],
         };
-        let tell = |line: &Line| {
+        let format_line = |line: &Line| {
             let err = match &line.what {
-                Written::Task { task, .. } => task.status.err.as_deref().unwrap_or(""),
-                Written::Made | Written::Service { .. } => "",
+                LoggedChange::Task { task, .. } => task.status.err.as_deref().unwrap_or(""),
+                LoggedChange::Made | LoggedChange::Service { .. } => "",
             };
             format!("\n{:>7} {} {} {err}", line.at, line.name, line.text)
         };
-        let (head, tail) = if log.len() > 2 * STORY { (STORY, log.len() - STORY) } else { (log.len(), log.len()) };
-        log[..head].iter().chain(&log[tail..]).map(tell).collect()
+        let (head, tail) = if log.len() > 2 * LOG_EXCERPT_LINES {
+            (LOG_EXCERPT_LINES, log.len() - LOG_EXCERPT_LINES)
+        } else {
+            (log.len(), log.len())
+        };
+        log[..head].iter().chain(&log[tail..]).map(format_line).collect()
     }
 
     fn check(&self) -> Result<(), TestCaseError> {
-        if let Some((promise, detail)) = &self.world.broken {
-            return Err(TestCaseError::fail(format!("{promise}: {detail}{}", self.story())));
+        if let Some((invariant, detail)) = &self.world.broken {
+            return Err(TestCaseError::fail(format!("{invariant}: {detail}{}", self.log_excerpt())));
         }
-        if let Some(broken) = check::broken_whole(&self.world.state) {
-            return Err(TestCaseError::fail(format!("{broken}{}", self.story())));
+        if let Some(violation) = check::store_violation(&self.world.state) {
+            return Err(TestCaseError::fail(format!("{violation}{}", self.log_excerpt())));
         }
-        let past = |service: &crate::swarm::object::Service| Past {
+        let past = |service: &crate::swarm::object::Service| ServiceHistory {
             nodes_changed: self.nodes_changed.get(&**service.name()).copied().unwrap_or(true),
         };
-        if let Err(wrong) = oracle::check(&self.world, past) {
-            return Err(TestCaseError::fail(format!("{wrong}{}", self.story())));
+        if let Err(mismatch) = oracle::check(&self.world, past) {
+            return Err(TestCaseError::fail(format!("{mismatch}{}", self.log_excerpt())));
         }
         Ok(())
     }
 }
 
 /// Prints the log when one of the harness's invariants panics.
-impl Drop for Play {
+impl Drop for FuzzRun {
     fn drop(&mut self) {
         if std::thread::panicking() {
-            eprintln!("{}", self.story());
+            eprintln!("{}", self.log_excerpt());
         }
     }
 }
@@ -478,23 +486,23 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn the_spec_is_reached_or_the_reason_is_told(
+    fn services_converge_or_report_the_reason(
         chance in prop::option::of(any::<u64>()),
         latency in prop::sample::select(vec![0i64, 0, 3]),
         machines in prop::collection::vec(machine(), 0..6),
         services in prop::collection::vec(service(), 1..4),
-        deeds in prop::collection::vec((deed(), pause()), 0..18),
+        actions in prop::collection::vec((action(), pause()), 0..18),
     ) {
-        let mut play = Play::new(chance, latency, &machines);
+        let mut run = FuzzRun::new(chance, latency, &machines);
         for service in &services {
-            play.act(service);
+            run.apply(service);
         }
-        for (deed, pause) in &deeds {
-            play.world.pass(*pause);
-            play.act(deed);
+        for (action, pause) in &actions {
+            run.world.pass(*pause);
+            run.apply(action);
         }
-        play.settle();
-        play.check()?;
+        run.settle();
+        run.check()?;
     }
 
     /// An unconstrained service spreads evenly over the values of each preferred label (a missing label counts as a
@@ -506,22 +514,22 @@ proptest! {
         preferences in 0usize..3,
         replicas in 0u32..25,
     ) {
-        let mut play = Play::new(chance, 0, &machines);
+        let mut run = FuzzRun::new(chance, 0, &machines);
         let mut web = spec("a", replicas, "app:v1");
         web.preferences = ["node.labels.zone", "node.labels.rack"][..preferences].to_vec();
-        play.world.create(&web);
-        play.world.pass(3000);
-        prop_assert_eq!(play.world.running("a"), replicas as usize);
+        run.world.create(&web);
+        run.world.pass(3000);
+        prop_assert_eq!(run.world.running("a"), replicas as usize);
         // A node's path in the preference tree: its label values, then its key.
         let path = |node: &Node| -> Vec<String> {
             let value = |key: &&str| node.spec.labels.get(*key).cloned().unwrap_or_default();
             let values = ["zone", "rack"][..preferences].iter().map(value);
             values.chain([node.key.0.to_string()]).collect()
         };
-        let paths: BTreeSet<Vec<String>> = play.world.state.nodes.values().map(|node| path(node)).collect();
+        let paths: BTreeSet<Vec<String>> = run.world.state.nodes.values().map(|node| path(node)).collect();
         let mut counts: BTreeMap<Vec<String>, usize> = BTreeMap::new();
-        for task in play.world.state.tasks.values() {
-            let node = play.world.state.nodes.get(task.node.expect("it runs")).expect("it is there");
+        for task in run.world.state.tasks.values() {
+            let node = run.world.state.nodes.get(task.node.expect("it runs")).expect("it is there");
             let path = path(node);
             (0..=path.len()).for_each(|depth| *counts.entry(path[..depth].to_vec()).or_default() += 1);
         }

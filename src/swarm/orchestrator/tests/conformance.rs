@@ -12,28 +12,28 @@
 //! sequence, and all messages and errors. Further seeds are tried until the recording's fully logged first run has been
 //! reproduced.
 //!
-//! `snapshots/conformance_reach.snap` shows which recorded values 200 seeds reach (`reach`). The significant deviations
+//! `snapshots/conformance_reach.snap` shows which recorded values 200 seeds reach (`coverage`). The significant deviations
 //! in it are the phases of long crash loops, where a real clock drifts by a few milliseconds per round, and recording
 //! 10, where the replay always terminates a node's first task.
 //!
 //! Timestamps of individual tasks are not compared, because each real step takes a few extra milliseconds.
 
+mod coverage;
 mod judge;
 mod known;
-mod reach;
 mod read;
 mod replay;
 
 use crate::engine::Duration;
+use coverage::Coverage;
 use judge::Judge;
-use reach::Reach;
 use read::Recording;
 use replay::Replay;
 
 /// Number of replays per recording.
 const SEEDS: u64 = 16;
 /// Maximum number of seeds tried to reproduce a recording's first run.
-const MOST_SEEDS: u64 = 512;
+const MAX_SEEDS: u64 = 512;
 
 /// Reads all recordings, sorted by file name.
 fn recordings() -> Vec<Recording> {
@@ -47,7 +47,7 @@ fn recordings() -> Vec<Recording> {
 fn replay_and_judge(recording: &Recording) -> Judge<'_> {
     let mut judge = Judge::new(recording);
     (0..SEEDS).for_each(|seed| judge.hear(&Replay::run(recording, seed)));
-    for seed in SEEDS..MOST_SEEDS {
+    for seed in SEEDS..MAX_SEEDS {
         if judge.has_met_the_printed_run() {
             break;
         }
@@ -66,33 +66,33 @@ fn every_recording_is_replayed() {
     let recordings = recordings();
     assert_eq!(recordings.len(), 50);
     let mut problems = Vec::new();
-    let mut met = std::collections::BTreeSet::new();
+    let mut matched = std::collections::BTreeSet::new();
     for recording in &recordings {
         for (difference, times) in replay_and_judge(recording).differences {
             match known::find(&recording.name, &difference) {
-                Some(known) if times <= known::MOST_TIMES => {
-                    met.insert(known);
+                Some(known) if times <= known::MAX_OCCURRENCES => {
+                    matched.insert(known);
                 }
                 _ => problems.push(format!("{}: with {times} of {SEEDS} seeds: {difference}", recording.name)),
             }
         }
     }
-    problems.extend(known::unmet(&met).map(|known| format!("no longer a difference: {known:?}")));
+    problems.extend(known::unmatched(&matched).map(|known| format!("no longer a difference: {known:?}")));
     assert!(problems.is_empty(), "{} differences\n{}\n", problems.len(), problems.join("\n"));
 }
 
 /// Returns the coverage report for `seeds` seeds, and the numbers of recorded and reached values.
-fn told(seeds: u64) -> (String, usize, usize) {
+fn coverage_report(seeds: u64) -> (String, usize, usize) {
     let recordings = recordings();
-    let mut reaches = Vec::new();
+    let mut coverages = Vec::new();
     let mut text = String::new();
     for recording in &recordings {
-        let mut reach = Reach::default();
-        (0..seeds).for_each(|seed| reach.hear(&Replay::run(recording, seed)));
-        reach.tell(recording, &mut text);
-        reaches.push(reach);
+        let mut coverage = Coverage::default();
+        (0..seeds).for_each(|seed| coverage.hear(&Replay::run(recording, seed)));
+        coverage.tell(recording, &mut text);
+        coverages.push(coverage);
     }
-    let (listed, reached) = reach::totals(&recordings, &reaches);
+    let (listed, reached) = coverage::totals(&recordings, &coverages);
     (
         format!("of {listed} recorded values of varying forms {reached} are reached with {seeds} seeds\n\n{text}"),
         listed,
@@ -103,18 +103,18 @@ fn told(seeds: u64) -> (String, usize, usize) {
 /// Checks that the seeds vary the outcome. Forms with many possible values, such as placement, overlap little with the
 /// recordings; forms with few should be covered fully.
 #[test]
-fn the_seeds_reach_most_of_what_was_seen() {
-    let (text, listed, reached) = told(SEEDS);
+fn seeds_cover_the_recorded_values() {
+    let (text, listed, reached) = coverage_report(SEEDS);
     assert!(reached * 10 > listed * 4, "{text}");
 }
 
 /// The coverage report with 200 seeds. Run it after changing the model; it takes minutes.
 #[test]
 #[ignore = "takes minutes: run it by name"]
-fn what_two_hundred_seeds_reach() {
+fn coverage_with_200_seeds() {
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path(concat!(env!("CARGO_MANIFEST_DIR"), "/snapshots"));
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
-    settings.bind(|| insta::assert_snapshot!("conformance_reach", told(200).0));
+    settings.bind(|| insta::assert_snapshot!("conformance_reach", coverage_report(200).0));
 }

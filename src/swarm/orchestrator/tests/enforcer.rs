@@ -75,7 +75,7 @@ fn test_reject_noncompliant_tasks_ignores_completed_job_tasks_in_reservations() 
 
 /// §4.4: the enforcer rejects only as many tasks as needed.
 #[test]
-fn what_no_longer_fits_is_rejected_until_the_rest_does() {
+fn tasks_are_rejected_until_the_rest_fit() {
     let mut world = World::new(1);
     let mut web = spec("web", 4, "app:v1");
     web.nano_cpus = 1_000_000_000;
@@ -88,7 +88,7 @@ fn what_no_longer_fits_is_rejected_until_the_rest_does() {
 
 /// §4.4: paused and drained nodes are not checked.
 #[test]
-fn only_active_nodes_are_looked_at() {
+fn only_active_nodes_are_checked() {
     let mut world = World::new(1);
     label(&mut world, 0, Some("high"));
     world.create(&spec("web", 1, "app:v1").constraint("node.labels.security==high"));
@@ -103,7 +103,7 @@ fn only_active_nodes_are_looked_at() {
 
 /// §4.4 [quirk]: after a task with a missing generic resource, the node's other tasks are not checked.
 #[test]
-fn a_missing_generic_resource_ends_the_look_at_a_node() {
+fn a_missing_generic_resource_stops_the_node_check() {
     let mut world = World::new(1);
     label(&mut world, 0, Some("high"));
     world.create(&spec("a", 2, "app:v1").constraint("node.labels.security==high"));

@@ -87,9 +87,9 @@ fn test_task_failure() {
     world.create(&service);
     world.until(2000);
     assert_eq!(counts(&world, 0), (0, 1), "it has ended for good");
-    let same = world.service(AGENT).key;
+    let service_key = world.service(AGENT).key;
     world.write_now(|tx| {
-        let service = (**tx.state().services.get(same).expect("it is there")).clone();
+        let service = (**tx.state().services.get(service_key).expect("it is there")).clone();
         tx.put_service(service, Why::Request);
     });
     world.until(3000);
@@ -105,10 +105,10 @@ fn test_initialization_extra_task() {
     let mut world = World::new(2);
     world.create(&global_spec(AGENT, "app:v1"));
     world.until(1000);
-    let twin = Task::clone(tasks(&world, 0)[0]);
+    let duplicate = Task::clone(tasks(&world, 0)[0]);
     world.while_no_leader_looks(|tx| {
         let key = tx.state().tasks.next_key();
-        tx.put_task(Task { key, id: crate::swarm::object::Id(77), ..twin }, Why::Request);
+        tx.put_task(Task { key, id: crate::swarm::object::Id(77), ..duplicate }, Why::Request);
     });
     world.failover();
     world.until(4000);
@@ -172,20 +172,20 @@ fn test_initialization_restart_history() {
         tx.put_task(Task { key, ..old }, Why::Request);
     });
     world.failover();
-    let made = world.made(AGENT);
+    let created = world.made(AGENT);
     assert!(world.exit_where(AGENT, 1, on_first));
     world.pass(1000);
-    assert_eq!((counts(&world, 0).0, world.made(AGENT)), (1, made + 1), "one more restart");
+    assert_eq!((counts(&world, 0).0, world.made(AGENT)), (1, created + 1), "one more restart");
     assert!(world.exit_where(AGENT, 1, on_first));
     world.pass(5000);
-    assert_eq!((counts(&world, 0).0, world.made(AGENT)), (0, made + 1), "and no other");
+    assert_eq!((counts(&world, 0).0, world.made(AGENT)), (0, created + 1), "and no other");
     assert_eq!(counts(&world, 1), (1, 2), "the other node is not concerned");
 }
 
 /// §4.2: a node that becomes active after an update gets the new version immediately, and the update status does not
 /// change.
 #[test]
-fn a_node_that_was_paused_during_an_update_catches_up_outside_of_it() {
+fn a_node_paused_during_an_update_is_updated_on_activation() {
     let mut world = World::new(3);
     let service = global_spec(AGENT, "app:v1");
     world.create(&service);
@@ -205,7 +205,7 @@ fn a_node_that_was_paused_during_an_update_catches_up_outside_of_it() {
 
 /// §4.2: a task is created even for a node without enough resources. It stays pending and reports the reason.
 #[test]
-fn a_task_waits_on_its_own_node() {
+fn a_task_stays_pending_on_a_node_without_resources() {
     let mut world = World::new(1);
     let mut service = global_spec(AGENT, "app:v1");
     service.nano_cpus = 5_000_000_000;
@@ -234,7 +234,7 @@ fn history_is_trimmed_by_node() {
 
 /// A new constraint shuts down tasks only on the nodes that fail it (§4.2, §6.5).
 #[test]
-fn a_constraint_takes_its_task_from_a_node() {
+fn a_new_constraint_stops_tasks_on_failing_nodes() {
     let mut world = World::new(2);
     world.change_node(NodeKey(1), |node| {
         Arc::make_mut(&mut node.spec.labels).insert("disk".to_owned(), "ssd".to_owned());

@@ -10,29 +10,29 @@ use crate::swarm::store::{Change, State, Why};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A slot: its service, and its number or, for global services, its node.
-type Place = (ServiceKey, u32, Option<NodeKey>);
+type SlotKey = (ServiceKey, u32, Option<NodeKey>);
 
 /// State that the checks carry between commits.
 #[derive(Clone, Debug, Default)]
 pub struct Invariants {
     /// Start conditions of the replacements that the restart supervisor created.
-    releases: BTreeMap<TaskKey, Release>,
+    start_conditions: BTreeMap<TaskKey, StartCondition>,
     /// Per slot: the latest spec version and the times of its restarts under the current leader.
-    restarts: BTreeMap<Place, (u64, Vec<Time>)>,
+    restarts: BTreeMap<SlotKey, (u64, Vec<Time>)>,
     ids: BTreeSet<u128>,
 }
 
 #[derive(Clone, Debug)]
-struct Release {
+struct StartCondition {
     service: ServiceKey,
     not_before: Time,
-    waits: Option<TaskKey>,
+    waits_for: Option<TaskKey>,
     since: Time,
 }
 
 impl Invariants {
     pub fn new_leader(&mut self) {
-        self.releases.clear();
+        self.start_conditions.clear();
         self.restarts.clear();
     }
 
@@ -46,24 +46,24 @@ impl Invariants {
         orchestrators: &Orchestrators,
     ) {
         // An update may adopt a waiting task and start it under its own rules.
-        self.releases.retain(|_, release| !orchestrators.is_updating(release.service));
+        self.start_conditions.retain(|_, release| !orchestrators.is_updating(release.service));
         // Once the old task's node has been down, even briefly, the replacement no longer waits.
-        for release in self.releases.values_mut() {
-            let node = release.waits.and_then(|old| before.tasks.get(old)).and_then(|old| old.node);
+        for release in self.start_conditions.values_mut() {
+            let node = release.waits_for.and_then(|old| before.tasks.get(old)).and_then(|old| old.node);
             if node.is_some_and(|key| after.nodes.get(key).is_none_or(|node| node.status.state == NodeState::Down)) {
-                release.waits = None;
+                release.waits_for = None;
             }
         }
-        for (change, why) in changes {
+        for (change, reason) in changes {
             match change {
                 Change::Task(new) => match before.tasks.get(new.key) {
-                    None => self.made(before, new, *why, writer, now),
+                    None => self.check_created(before, new, *reason, writer, now),
                     Some(old) => {
-                        written(old, new, writer);
+                        check_task_update(old, new, writer);
                         if old.desired == TaskState::Ready
                             && matches!(new.desired, TaskState::Running | TaskState::Complete)
                         {
-                            self.released(before, new, now);
+                            self.check_started(before, new, now);
                         }
                     }
                 },
@@ -75,7 +75,7 @@ impl Invariants {
                 }
                 Change::Service(new) => {
                     if let Some(old) = before.services.get(new.key) {
-                        status_changed(old, new, writer);
+                        check_update_status(old, new, writer);
                     }
                 }
                 _ => {}
@@ -95,25 +95,26 @@ impl Invariants {
         }
     }
 
-    fn made(&mut self, before: &State, new: &Task, why: Why, writer: Writer, now: Time) {
+    fn check_created(&mut self, before: &State, new: &Task, reason: Why, writer: Writer, now: Time) {
         assert!(self.ids.insert(new.id.0), "5: {new:?}");
         let mode = before.services.get(new.service).expect("6: a task belongs to a service").spec.mode;
-        let place_is_right = match mode {
+        let slot_is_valid = match mode {
             Mode::Replicated { .. } => new.slot >= 1 && new.node.is_none(),
             Mode::ReplicatedJob { total, .. } => new.slot < total && new.node.is_none(),
             Mode::Global | Mode::GlobalJob => new.slot == 0 && new.node.is_some(),
         };
-        assert!(place_is_right, "7: {new:?}");
+        assert!(slot_is_valid, "7: {new:?}");
         assert_eq!(new.status.state, TaskState::New, "2");
         assert!(matches!(writer, Writer::Orchestrator(_) | Writer::Restart(_) | Writer::Update(_)), "2: {writer:?}");
-        let (Why::Restart(old) | Why::NodeInvalid(old)) = why else { return };
+        let (Why::Restart(old) | Why::NodeInvalid(old)) = reason else { return };
         let Some(old) = before.tasks.get(old) else { return };
         let node = old.node.and_then(|node| before.nodes.get(node));
         let drained = node.is_some_and(|node| node.spec.availability == Availability::Drain);
         let not_before = if drained { now } else { now + old.spec.restart.delay };
         let down = node.is_some_and(|node| node.status.state == NodeState::Down);
-        let waits = (!old.status.state.is_terminal() && !down).then_some(old.key);
-        self.releases.insert(new.key, Release { service: new.service, not_before, waits, since: now });
+        let waits_for = (!old.status.state.is_terminal() && !down).then_some(old.key);
+        self.start_conditions
+            .insert(new.key, StartCondition { service: new.service, not_before, waits_for, since: now });
         // Invariant 22. [quirk] It does not hold for global jobs.
         if mode == Mode::GlobalJob {
             return;
@@ -127,8 +128,8 @@ impl Invariants {
             let within = |time: Time| time > end - policy.window && time < end;
             let count = times.iter().filter(|&&time| unlimited || within(time)).count() as u64;
             // Checking a later task of the slot drops history before its window, which this task's window may include.
-            let of_slot = |task: &Task| task.slot == new.slot && (new.node.is_none() || task.node == new.node);
-            let later = |task: &Task| of_slot(task) && task.age_stamp() > end;
+            let in_slot = |task: &Task| task.slot == new.slot && (new.node.is_none() || task.node == new.node);
+            let later = |task: &Task| in_slot(task) && task.age_stamp() > end;
             let forgotten = !unlimited && before.tasks_of_service(new.service).any(|task| later(task));
             assert!(forgotten || count < policy.max_attempts, "22: {new:?} after {times:?}");
         }
@@ -142,18 +143,20 @@ impl Invariants {
     }
 
     /// Invariant 9: a replacement starts only after its delay and after the old task has stopped.
-    fn released(&mut self, before: &State, new: &Task, now: Time) {
-        let Some(Release { not_before, waits, since, .. }) = self.releases.remove(&new.key) else { return };
+    fn check_started(&mut self, before: &State, new: &Task, now: Time) {
+        let Some(StartCondition { not_before, waits_for, since, .. }) = self.start_conditions.remove(&new.key) else {
+            return;
+        };
         assert!(now >= not_before, "9: too early: {new:?}");
-        if let Some(old) = waits.and_then(|old| before.tasks.get(old)) {
-            let given_up = now >= since + Duration::from_secs(60);
-            assert!(old.status.state.is_terminal() || given_up, "9: {old:?} still runs");
+        if let Some(old) = waits_for.and_then(|old| before.tasks.get(old)) {
+            let timed_out = now >= since + Duration::from_secs(60);
+            assert!(old.status.state.is_terminal() || timed_out, "9: {old:?} still runs");
         }
     }
 }
 
 /// Invariants 1-5: legal task updates.
-fn written(old: &Task, new: &Task, writer: Writer) {
+fn check_task_update(old: &Task, new: &Task, writer: Writer) {
     let (from, to) = (old.status.state, new.status.state);
     assert!(to >= from, "1: {old:?} -> {new:?}");
     assert!(new.desired >= old.desired, "1: {old:?} -> {new:?}");
@@ -176,7 +179,7 @@ fn written(old: &Task, new: &Task, writer: Writer) {
 }
 
 /// Invariants 17 and 18: legal update status transitions.
-fn status_changed(old: &Service, new: &Service, writer: Writer) {
+fn check_update_status(old: &Service, new: &Service, writer: Writer) {
     use UpdateState::{Completed, Paused, RollbackCompleted, RollbackPaused, RollbackStarted, Updating};
     if !matches!(writer, Writer::Update(_)) {
         return;

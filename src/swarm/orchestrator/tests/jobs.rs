@@ -26,15 +26,15 @@ fn in_state(world: &World, state: TaskState) -> usize {
 
 /// Upstream: `jobs/replicated/reconciler_test.go`.
 #[test]
-fn replicated_reconciler_begins_with_as_many_tasks_as_may_run() {
-    for (max_concurrent, total, made) in [(2, 5, 2), (7, 3, 3), (4, 4, 4), (3, 0, 0)] {
+fn replicated_reconciler_starts_up_to_max_concurrent_tasks() {
+    for (max_concurrent, total, expected_count) in [(2, 5, 2), (7, 3, 3), (4, 4, 4), (3, 0, 0)] {
         let mut world = World::new(3);
         world.create(&replicated(max_concurrent, total));
         world.until(700);
         let slots: Vec<_> = tasks(&world).iter().map(|task| task.slot).collect();
-        assert_eq!(slots, (0..made).collect::<Vec<_>>());
+        assert_eq!(slots, (0..expected_count).collect::<Vec<_>>());
         assert!(tasks(&world).iter().all(|task| task.desired == TaskState::Complete && task.job_iteration == Some(0)));
-        assert_eq!(in_state(&world, TaskState::Running), made as usize);
+        assert_eq!(in_state(&world, TaskState::Running), expected_count as usize);
     }
 }
 
@@ -65,7 +65,7 @@ fn replicated_reconciler_leaves_failed_tasks_to_the_restart_supervisor() {
 
 /// Upstream: `jobs/replicated/reconciler_test.go`.
 #[test]
-fn replicated_reconciler_never_begins_more_than_is_left_to_do() {
+fn replicated_reconciler_never_exceeds_remaining_completions() {
     let mut world = World::new(3).image("job:v1", Image::exits(200, 0));
     world.create(&replicated(4, 6));
     for at in (50..20_000).step_by(50) {
@@ -82,7 +82,7 @@ fn replicated_reconciler_never_begins_more_than_is_left_to_do() {
 
 /// Upstream: `jobs/replicated/reconciler_test.go`.
 #[test]
-fn replicated_reconciler_begins_a_new_execution_and_removes_what_still_runs_of_the_old() {
+fn replicated_reconciler_removes_running_tasks_of_the_old_iteration() {
     let mut world = World::new(2);
     let job = replicated(2, 4);
     world.create(&job);
@@ -103,12 +103,12 @@ fn replicated_reconciler_leaves_a_job_with_too_many_tasks_alone() {
     let mut world = World::new(1);
     world.create(&replicated(10, 20));
     world.until(500);
-    let one = Task::clone(tasks(&world)[0]);
+    let template = Task::clone(tasks(&world)[0]);
     world.while_no_leader_looks(|tx| {
         for number in 0..20u32 {
             let key = tx.state().tasks.next_key();
             let id = crate::swarm::object::Id(1_000 + u128::from(number));
-            tx.put_task(Task { key, id, ..one.clone() }, Why::Request);
+            tx.put_task(Task { key, id, ..template.clone() }, Why::Request);
         }
     });
     assert_eq!(tasks(&world).len(), 30);
@@ -119,7 +119,7 @@ fn replicated_reconciler_leaves_a_job_with_too_many_tasks_alone() {
 
 /// Upstream: `jobs/global/reconciler_test.go`.
 #[test]
-fn global_reconciler_goes_to_nodes_that_are_ready_and_active() {
+fn global_reconciler_uses_only_ready_active_nodes() {
     let mut world = World::new(5);
     world.availability(NodeKey(1), Availability::Drain);
     world.availability(NodeKey(2), Availability::Pause);
@@ -140,7 +140,7 @@ fn global_reconciler_goes_to_nodes_that_are_ready_and_active() {
 
 /// §4.3, quirk 12 (control-plane.md §14): the jobs orchestrator ignores node events, and slots start at 0.
 #[test]
-fn quirk_12_a_drained_node_keeps_its_tasks_of_a_replicated_job() {
+fn a_drained_node_keeps_its_replicated_job_tasks() {
     let mut world = World::new(2);
     world.create(&replicated(2, 2));
     world.until(1000);
@@ -170,7 +170,7 @@ fn a_node_that_joins_gets_no_task_of_a_global_job() {
 
 /// §4.3, quirk 12 (control-plane.md §14): a slot that cannot be restarted blocks the whole job.
 #[test]
-fn quirk_12_a_slot_out_of_attempts_stops_the_job() {
+fn a_slot_out_of_attempts_blocks_the_job() {
     let mut world = World::new(2).image("job:v1", Image::exits(200, 1));
     world.create(&replicated(1, 3).attempts(1, 0));
     world.until(30_000);
@@ -182,7 +182,7 @@ fn quirk_12_a_slot_out_of_attempts_stops_the_job() {
 /// §4.3, "only another task's end would trigger the refill": each task that terminates in a batch triggers a
 /// reconciliation, and the second finds both slots free.
 #[test]
-fn quirk_12_slots_that_end_together_are_filled_for_ever() {
+fn slots_that_fail_together_are_refilled_forever() {
     let mut world = World::new(2).image("job:v1", Image::exits(200, 1));
     world.create(&replicated(2, 2).condition(RestartCondition::None));
     world.until(10_000);
@@ -191,7 +191,7 @@ fn quirk_12_slots_that_end_together_are_filled_for_ever() {
 
 /// §5 [quirk]: a global job's restart history is recorded and looked up under different keys.
 #[test]
-fn a_global_job_does_not_honour_its_limit_of_attempts() {
+fn a_global_job_ignores_max_attempts() {
     let mut world = World::new(1).image("job:v1", Image::exits(200, 1));
     world.create(&global().attempts(1, 0).restart_delay(0));
     world.until(9000);
@@ -200,7 +200,7 @@ fn a_global_job_does_not_honour_its_limit_of_attempts() {
 
 /// §4.3: a completed job task is never restarted, whatever the restart condition, and never reaped as history.
 #[test]
-fn a_complete_task_of_a_job_stays() {
+fn completed_job_tasks_are_kept() {
     let mut world = World::new(1).image("job:v1", Image::exits(200, 0));
     world.create(&replicated(3, 9).condition(RestartCondition::Any));
     world.until(20_000);

@@ -4,7 +4,7 @@
 use super::specs::Spec;
 use super::{Image, World, spec};
 use crate::engine::Duration;
-use crate::swarm::component::{Kind, Outbox, Writer};
+use crate::swarm::component::{OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{
     Availability, FailureAction, Mode, NodeKey, RestartCondition, ServiceKey, Task, TaskState, UpdateOrder, UpdateState,
 };
@@ -19,7 +19,7 @@ const NAMES: [&str; 5] = ["a", "b", "global", "job", "globaljob"];
 const IMAGES: [&str; 4] = ["app:v1", "app:v2", "app:crash", "app:nopull"];
 
 #[derive(Clone, Debug)]
-enum Deed {
+enum RandomAction {
     Replicas(usize, u32),
     Image(usize, usize),
     Policy(usize, RestartCondition, u64),
@@ -36,7 +36,7 @@ enum Deed {
     Failover,
 }
 
-fn deed() -> impl Strategy<Value = Deed> {
+fn random_action() -> impl Strategy<Value = RandomAction> {
     let service = 0..NAMES.len();
     let order = prop::sample::select(vec![UpdateOrder::StopFirst, UpdateOrder::StartFirst]);
     let action = prop::sample::select(vec![FailureAction::Pause, FailureAction::Continue, FailureAction::Rollback]);
@@ -44,43 +44,43 @@ fn deed() -> impl Strategy<Value = Deed> {
         prop::sample::select(vec![RestartCondition::None, RestartCondition::OnFailure, RestartCondition::Any]);
     let availability = prop::sample::select(vec![Availability::Active, Availability::Pause, Availability::Drain]);
     prop_oneof![
-        4 => (service.clone(), 0u32..7).prop_map(|(s, n)| Deed::Replicas(s, n)),
-        6 => (service.clone(), 0..IMAGES.len()).prop_map(|(s, i)| Deed::Image(s, i)),
-        2 => (service.clone(), condition, 0u64..4).prop_map(|(s, c, n)| Deed::Policy(s, c, n)),
-        2 => (service.clone(), 0u64..4, order, action).prop_map(|(s, p, o, a)| Deed::Config(s, p, o, a)),
-        1 => service.clone().prop_map(Deed::Force),
-        2 => service.clone().prop_map(Deed::Rollback),
-        1 => service.clone().prop_map(Deed::Remove),
-        4 => (service, 1u32..7, 0i32..2).prop_map(|(s, slot, code)| Deed::Exit(s, slot, code)),
-        2 => (0u32..4).prop_map(Deed::Down),
-        2 => (0u32..4).prop_map(Deed::Up),
-        2 => (0u32..4, availability).prop_map(|(n, a)| Deed::Availability(n, a)),
-        1 => (0u32..4).prop_map(Deed::RemoveNode),
-        1 => Just(Deed::AddNode),
-        1 => Just(Deed::Failover),
+        4 => (service.clone(), 0u32..7).prop_map(|(s, n)| RandomAction::Replicas(s, n)),
+        6 => (service.clone(), 0..IMAGES.len()).prop_map(|(s, i)| RandomAction::Image(s, i)),
+        2 => (service.clone(), condition, 0u64..4).prop_map(|(s, c, n)| RandomAction::Policy(s, c, n)),
+        2 => (service.clone(), 0u64..4, order, action).prop_map(|(s, p, o, a)| RandomAction::Config(s, p, o, a)),
+        1 => service.clone().prop_map(RandomAction::Force),
+        2 => service.clone().prop_map(RandomAction::Rollback),
+        1 => service.clone().prop_map(RandomAction::Remove),
+        4 => (service, 1u32..7, 0i32..2).prop_map(|(s, slot, code)| RandomAction::Exit(s, slot, code)),
+        2 => (0u32..4).prop_map(RandomAction::Down),
+        2 => (0u32..4).prop_map(RandomAction::Up),
+        2 => (0u32..4, availability).prop_map(|(n, a)| RandomAction::Availability(n, a)),
+        1 => (0u32..4).prop_map(RandomAction::RemoveNode),
+        1 => Just(RandomAction::AddNode),
+        1 => Just(RandomAction::Failover),
     ]
 }
 
 /// A simulation driven by generated actions.
-struct Play {
+struct RandomRun {
     world: World,
     specs: BTreeMap<usize, Spec>,
 }
 
-impl Play {
+impl RandomRun {
     fn new(latency: i64) -> Self {
         let world = World::new(4)
             .image("app:crash", Image::exits(300, 1))
             .image("app:nopull", Image::rejected("No such image: app:nopull"));
-        let mut play = Self { world, specs: BTreeMap::new() };
-        play.world.latency = Duration::from_millis(latency);
-        play
+        let mut run = Self { world, specs: BTreeMap::new() };
+        run.world.latency = Duration::from_millis(latency);
+        run
     }
 
     /// The service's initial spec.
-    fn begin(which: usize) -> Spec {
-        let spec = spec(NAMES[which], 2, "app:v1");
-        match which {
+    fn initial_spec(service_index: usize) -> Spec {
+        let spec = spec(NAMES[service_index], 2, "app:v1");
+        match service_index {
             2 => spec.mode(Mode::Global),
             3 => spec.mode(Mode::ReplicatedJob { max_concurrent: 2, total: 2 }),
             4 => spec.mode(Mode::GlobalJob),
@@ -89,84 +89,84 @@ impl Play {
     }
 
     /// Applies `change` to the service's spec and updates the service, or creates it.
-    fn change(&mut self, which: usize, change: impl FnOnce(&mut Spec)) {
-        let known = self.specs.get(&which).cloned();
-        let mut next = known.clone().unwrap_or_else(|| Self::begin(which));
+    fn change(&mut self, service_index: usize, change: impl FnOnce(&mut Spec)) {
+        let current = self.specs.get(&service_index).cloned();
+        let mut next = current.clone().unwrap_or_else(|| Self::initial_spec(service_index));
         change(&mut next);
-        match known {
+        match current {
             Some(_) => self.world.update(&next),
             None => {
                 self.world.create(&next);
             }
         }
-        self.specs.insert(which, next);
+        self.specs.insert(service_index, next);
     }
 
     fn node(&self, number: u32) -> Option<NodeKey> {
         self.world.state.nodes.get(NodeKey(number)).map(|node| node.key)
     }
 
-    fn act(&mut self, deed: &Deed) {
-        match *deed {
-            Deed::Replicas(s, replicas) => self.change(s, |spec| {
+    fn act(&mut self, random_action: &RandomAction) {
+        match *random_action {
+            RandomAction::Replicas(s, replicas) => self.change(s, |spec| {
                 spec.replicas = replicas;
                 if let Some(Mode::ReplicatedJob { total, .. }) = &mut spec.mode {
                     *total = replicas;
                 }
             }),
-            Deed::Image(s, image) => self.change(s, |spec| spec.image = IMAGES[image]),
-            Deed::Policy(s, condition, attempts) => self.change(s, |spec| {
+            RandomAction::Image(s, image) => self.change(s, |spec| spec.image = IMAGES[image]),
+            RandomAction::Policy(s, condition, attempts) => self.change(s, |spec| {
                 spec.restart.condition = condition;
                 spec.restart.max_attempts = attempts;
             }),
-            Deed::Config(s, parallelism, order, action) => self.change(s, |spec| {
+            RandomAction::Config(s, parallelism, order, action) => self.change(s, |spec| {
                 spec.update.parallelism = parallelism;
                 spec.update.order = order;
                 spec.update.failure_action = action;
                 spec.rollback.order = order;
             }),
-            Deed::Force(s) => self.change(s, |spec| spec.force += 1),
-            Deed::Rollback(s) => {
+            RandomAction::Force(s) => self.change(s, |spec| spec.force += 1),
+            RandomAction::Rollback(s) => {
                 if self.specs.contains_key(&s) {
                     self.world.rollback(NAMES[s]);
                 }
             }
-            Deed::Remove(s) => {
+            RandomAction::Remove(s) => {
                 if self.specs.remove(&s).is_some() {
                     self.world.remove(NAMES[s]);
                 }
             }
-            Deed::Exit(s, slot, code) => {
+            RandomAction::Exit(s, slot, code) => {
                 if self.specs.contains_key(&s) {
                     self.world.exit_where(NAMES[s], code, |task| {
                         task.slot == slot || (task.slot == 0 && task.node == Some(NodeKey(slot)))
                     });
                 }
             }
-            Deed::Down(n) => {
+            RandomAction::Down(n) => {
                 if let Some(node) = self.node(n) {
                     self.world.node_down(node);
                 }
             }
-            Deed::Up(n) => {
+            RandomAction::Up(n) => {
                 if let Some(node) = self.node(n) {
                     self.world.node_up(node);
                 }
             }
-            Deed::Availability(n, availability) => {
+            RandomAction::Availability(n, availability) => {
                 if let Some(node) = self.node(n) {
                     self.world.availability(node, availability);
                 }
             }
-            Deed::RemoveNode(n) => {
+            RandomAction::RemoveNode(n) => {
                 if let Some(node) = self.node(n) {
                     self.world.remove_node(node);
                 }
             }
-            Deed::AddNode => {
+            RandomAction::AddNode => {
                 self.world.add_node();
             }
-            Deed::Failover => self.world.failover(),
+            RandomAction::Failover => self.world.failover(),
         }
     }
 
@@ -202,8 +202,8 @@ impl Play {
             // update. The new leader resumes only tasks that have not terminated (§4.6), and a job ignores terminated
             // tasks of earlier iterations (§4.3).
             let iteration = service.and_then(|service| service.job_status).map(|status| status.iteration);
-            let left = task.status.state.is_terminal() && task.job_iteration != iteration;
-            prop_assert!(task.desired != TaskState::Ready || left, "8: {task:?}");
+            let abandoned = task.status.state.is_terminal() && task.job_iteration != iteration;
+            prop_assert!(task.desired != TaskState::Ready || abandoned, "8: {task:?}");
             let stopping = task.desired >= TaskState::Shutdown
                 && (TaskState::Assigned..=TaskState::Running).contains(&task.status.state);
             prop_assert!(!stopping, "27: {task:?}");
@@ -253,8 +253,8 @@ impl Play {
             let lines = self.world.log.len();
             self.reconcile_all();
             let written = &self.world.log[lines..];
-            let goes = written.iter().all(|line| line.text == "deleted" || line.text.starts_with("remove "));
-            prop_assert!(goes, "28: {written:?}");
+            let only_removals = written.iter().all(|line| line.text == "deleted" || line.text.starts_with("remove "));
+            prop_assert!(only_removals, "28: {written:?}");
         }
         let before = self.world.proposals;
         self.reconcile_all();
@@ -274,17 +274,17 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn services_converge_after_anything(
+    fn services_converge_after_random_actions(
         latency in prop::sample::select(vec![0i64, 0, 3]),
-        deeds in prop::collection::vec((deed(), prop::sample::select(vec![0i64, 5, 150, 700, 1300, 4000])), 1..25),
+        steps in prop::collection::vec((random_action(), prop::sample::select(vec![0i64, 5, 150, 700, 1300, 4000])), 1..25),
     ) {
-        let mut play = Play::new(latency);
-        for (deed, pause) in &deeds {
-            play.act(deed);
-            play.world.pass(*pause);
+        let mut run = RandomRun::new(latency);
+        for (random_action, pause) in &steps {
+            run.act(random_action);
+            run.world.pass(*pause);
         }
-        play.settle();
-        play.check_quiescence()?;
+        run.settle();
+        run.check_quiescence()?;
     }
 
     /// Invariants 19 and 20.
@@ -336,7 +336,7 @@ proptest! {
 
 /// The simulation is deterministic, even when cloned mid-run.
 #[test]
-fn a_copy_goes_on_as_the_original_does() {
+fn a_clone_behaves_like_the_original() {
     let mut world = World::new(3).image("app:v2", Image::exits(900, 1));
     let service = spec("web", 6, "app:v1").parallelism(2);
     world.create(&service);
@@ -352,18 +352,18 @@ fn a_copy_goes_on_as_the_original_does() {
 
 /// A write turn with no pending work writes nothing.
 #[test]
-fn a_turn_too_many_is_harmless() {
+fn a_spurious_write_turn_is_harmless() {
     let mut world = World::new(1);
     world.create(&spec("web", 2, "app:v1"));
     world.until(2000);
     let before = world.proposals;
     for writer in [
-        Writer::Orchestrator(Kind::Replicated),
-        Writer::Orchestrator(Kind::Jobs),
-        Writer::Orchestrator(Kind::Global),
-        Writer::Restart(Kind::Replicated),
-        Writer::Restart(Kind::Jobs),
-        Writer::Restart(Kind::Global),
+        Writer::Orchestrator(OrchestratorKind::Replicated),
+        Writer::Orchestrator(OrchestratorKind::Jobs),
+        Writer::Orchestrator(OrchestratorKind::Global),
+        Writer::Restart(OrchestratorKind::Replicated),
+        Writer::Restart(OrchestratorKind::Jobs),
+        Writer::Restart(OrchestratorKind::Global),
         Writer::Enforcer,
         Writer::Update(ServiceKey(0)),
         Writer::Update(ServiceKey(9)),

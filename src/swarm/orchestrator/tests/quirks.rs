@@ -29,14 +29,14 @@ fn quirk_02_a_replacement_is_prepared_before_its_delay_is_over() {
     world.until(2000);
     assert!(world.exit("web", 1, 1));
     world.until(2400);
-    let shown = "1: shutdown/failed app:v1 v1 task: non-zero exit (1), ready/ready app:v1 v1";
-    assert_eq!(world.slots("web"), [shown], "it has a node, its image and its container");
+    let expected = "1: shutdown/failed app:v1 v1 task: non-zero exit (1), ready/ready app:v1 v1";
+    assert_eq!(world.slots("web"), [expected], "it has a node, its image and its container");
     world.until(20_000);
     assert_eq!(world.when("web.1#2", "running ready"), Some(10_000), "READY holds it until then");
 }
 
 #[test]
-fn quirk_06_scaling_is_an_update_it_takes_the_previous_specs_place_and_resumes_what_is_paused() {
+fn quirk_06_scaling_replaces_the_previous_spec_and_resumes_a_paused_update() {
     let mut world = World::new(3).image("app:bad", Image::rejected("no"));
     let service = spec("web", 3, "app:v1");
     world.create(&service);
@@ -68,7 +68,7 @@ fn quirk_07_failing_old_tasks_come_back_with_the_new_spec_while_paused() {
 }
 
 #[test]
-fn quirk_08_a_rollback_by_itself_forgets_the_previous_spec_and_one_by_hand_goes_back_and_forth() {
+fn quirk_08_automatic_rollback_drops_the_previous_spec_and_manual_swaps_it() {
     let mut world = World::new(3).image("app:bad", Image::exits(200, 1));
     let service = spec("web", 2, "app:v1").action(FailureAction::Rollback);
     world.create(&service);
@@ -102,7 +102,7 @@ fn quirk_09_a_task_that_completes_within_the_monitoring_fails_the_update() {
 }
 
 #[test]
-fn quirk_10_an_update_waits_for_ever_sleeps_after_the_last_slot_and_then_monitors() {
+fn quirk_10_an_update_has_no_timeout_and_ends_with_delay_and_monitor() {
     let mut world = World::new(1).image("app:v2", Image::default().start(3_600_000));
     let service = spec("web", 1, "app:v1").delay(700);
     world.create(&service);
@@ -111,8 +111,8 @@ fn quirk_10_an_update_waits_for_ever_sleeps_after_the_last_slot_and_then_monitor
     world.until(3_600_000);
     assert_eq!(world.status("web"), "updating", "an hour without a time-out");
     world.until(3_700_000);
-    let runs = world.when("web.1#2", "running running").expect("in the end");
-    assert_eq!(world.when("web", COMPLETED), Some(runs + 700 + 1000));
+    let started_at = world.when("web.1#2", "running running").expect("in the end");
+    assert_eq!(world.when("web", COMPLETED), Some(started_at + 700 + 1000));
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn quirk_13_global_tasks_wait_for_unknown_nodes_and_not_for_drained_or_lost_ones
 }
 
 #[test]
-fn quirk_17_a_stop_costs_a_second_more_and_the_replacement_stands_ready_meanwhile() {
+fn quirk_17_stopping_takes_an_extra_second_while_the_replacement_is_ready() {
     let mut world = World::new(1);
     let service = spec("web", 1, "app:v1");
     world.create(&service);
@@ -175,9 +175,9 @@ fn quirk_18_an_update_hangs_when_a_node_dies_holding_the_new_task() {
     world.until(2000);
     world.update(&service.image("app:v2"));
     world.until(5000);
-    let held = world.task("web.1#2").expect("made").clone();
-    assert_eq!((held.desired, held.status.state), (TaskState::Running, TaskState::Starting));
-    let node = held.node.expect("placed");
+    let awaited = world.task("web.1#2").expect("made").clone();
+    assert_eq!((awaited.desired, awaited.status.state), (TaskState::Running, TaskState::Starting));
+    let node = awaited.node.expect("placed");
     world.node_down(node);
     world.until(400_000);
     assert_eq!(world.running("web"), 3, "the service recovers");
@@ -186,11 +186,11 @@ fn quirk_18_an_update_hangs_when_a_node_dies_holding_the_new_task() {
     world.node_up(node);
     world.until(420_000);
     assert_eq!(world.status("web"), "paused");
-    assert!(world.service("web").update_status.as_ref().is_some_and(|s| s.message.ends_with(&held.id.text())));
+    assert!(world.service("web").update_status.as_ref().is_some_and(|s| s.message.ends_with(&awaited.id.text())));
 }
 
 #[test]
-fn quirk_19_a_long_delay_makes_the_monitoring_a_second_longer_than_itself() {
+fn quirk_19_a_long_delay_extends_the_monitor_period() {
     for (delay, monitored) in [(900, 1000), (1000, 2000), (2500, 3500)] {
         let mut world = World::new(1);
         let service = spec("web", 1, "app:v1").delay(delay);
@@ -198,8 +198,8 @@ fn quirk_19_a_long_delay_makes_the_monitoring_a_second_longer_than_itself() {
         world.until(1000);
         world.update(&service.image("app:v2"));
         world.until(30_000);
-        let runs = world.when("web.1#2", "running running").expect("it runs");
-        assert_eq!(world.when("web", COMPLETED), Some(runs + delay + monitored), "delay {delay}");
+        let started_at = world.when("web.1#2", "running running").expect("it runs");
+        assert_eq!(world.when("web", COMPLETED), Some(started_at + delay + monitored), "delay {delay}");
     }
 }
 
@@ -219,9 +219,9 @@ fn quirk_20_a_start_first_rollback_is_completed_twice() {
 }
 
 #[test]
-fn quirk_23_failures_are_judged_when_they_are_handled() {
+fn quirk_23_failures_are_evaluated_when_handled() {
     // The first task exits after 300 ms, while the last slot takes over five seconds to update.
-    let ended = |monitor: i64| {
+    let run_update = |monitor: i64| {
         let slow = Image::default().start(5000).slots(&[2]);
         let mut world = World::new(2).image("app:v2", Image::exits(300, 1).first(1).of_image().slots(&[1]));
         world = world.image("app:v2", slow);
@@ -233,12 +233,12 @@ fn quirk_23_failures_are_judged_when_they_are_handled() {
         let failed = world.when("web.1#2", "running failed").expect("it ends");
         let last = world.when("web.2#2", "running running").expect("it runs");
         assert!(failed < last - 3000);
-        let judged = world.story("web").pop().expect("it ends");
-        (world.status("web"), judged.0 - failed)
+        let last_status = world.story("web").pop().expect("it ends");
+        (world.status("web"), last_status.0 - failed)
     };
-    let (status, _) = ended(1000);
+    let (status, _) = run_update(1000);
     assert_eq!(status, "completed", "it failed within the monitoring, and by the time that anyone looks that is over");
-    let (status, late) = ended(10_000);
+    let (status, late) = run_update(10_000);
     assert_eq!(status, "paused");
     assert!(late > 3000, "{late} ms after the failure");
 }

@@ -2,23 +2,23 @@
 
 use super::{Image, World, spec};
 use crate::engine::{Duration, Time};
-use crate::swarm::component::{Alarm, Outbox, Writer};
+use crate::swarm::component::{LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{Cluster, Task, TaskState};
 use crate::swarm::orchestrator::{Mutant, Reaper};
 use crate::swarm::store::{Change, Event, Transaction, Why};
 use std::sync::Arc;
 
-fn limit(world: &mut World, limit: i64) {
+fn set_history_limit(world: &mut World, set_history_limit: i64) {
     let mut cluster = Cluster::clone(world.state.cluster.as_ref().expect("made"));
-    cluster.task_history_limit = limit;
+    cluster.task_history_limit = set_history_limit;
     world.write_now(|tx| tx.put_cluster(cluster, Why::Request));
 }
 
 /// Runs the reaper on one slot with tasks in the given (desired, observed) states. Returns the number of remaining
 /// tasks and whether the reaper's queues are empty.
-fn left(history: i64, tasks: &[(TaskState, TaskState)]) -> (usize, bool) {
+fn reap(history: i64, tasks: &[(TaskState, TaskState)]) -> (usize, bool) {
     let mut world = World::new(0);
-    limit(&mut world, history);
+    set_history_limit(&mut world, history);
     world.create(&spec("web", 1, "app:v1"));
     let template = Task::clone(world.state.tasks.values().next().expect("made"));
     let mut reaper = Reaper::start(&world.state, Time::ZERO, &mut Outbox::default());
@@ -33,19 +33,19 @@ fn left(history: i64, tasks: &[(TaskState, TaskState)]) -> (usize, bool) {
     }
     let mut tx = Transaction::new(&world.state, Time::ZERO);
     reaper.write(&mut tx);
-    let left = tx.state().tasks.len();
-    (left, reaper.is_clean())
+    let remaining = tx.state().tasks.len();
+    (remaining, reaper.is_clean())
 }
 
 /// Upstream: TestTick. History beyond the limit is deleted.
 #[test]
 fn test_tick() {
     let (run, stop) = (TaskState::Running, TaskState::Shutdown);
-    assert_eq!(left(1, &[(stop, stop), (run, run)]), (1, true));
-    assert_eq!(left(2, &[(stop, stop), (run, run)]), (2, true));
-    assert_eq!(left(-1, &[(stop, stop), (stop, stop), (run, run)]), (3, true), "a negative limit keeps all");
-    assert_eq!(left(0, &[(stop, stop), (stop, stop), (run, run)]), (1, true));
-    assert_eq!(left(1, &[(run, run), (run, run), (stop, stop)]), (2, false), "it looks again when two could not go");
+    assert_eq!(reap(1, &[(stop, stop), (run, run)]), (1, true));
+    assert_eq!(reap(2, &[(stop, stop), (run, run)]), (2, true));
+    assert_eq!(reap(-1, &[(stop, stop), (stop, stop), (run, run)]), (3, true), "a negative limit keeps all");
+    assert_eq!(reap(0, &[(stop, stop), (stop, stop), (run, run)]), (1, true));
+    assert_eq!(reap(1, &[(run, run), (run, run), (stop, stop)]), (2, false), "it looks again when two could not go");
 }
 
 /// Upstream: TestTickHistoryCleanup. Tasks that terminated or will never run are deleted; tasks that may run are kept.
@@ -56,13 +56,13 @@ fn test_tick_history_cleanup() {
     };
     let (run, stop) = (Running, TaskState::Shutdown);
     for state in [New, Pending, Complete, stop, Failed, Rejected, Orphaned] {
-        assert_eq!(left(1, &[(stop, state), (run, run)]).0, 1, "{state:?}");
+        assert_eq!(reap(1, &[(stop, state), (run, run)]).0, 1, "{state:?}");
     }
     for state in [Assigned, Accepted, Preparing, Ready, Starting, Running] {
-        assert_eq!(left(1, &[(stop, state), (run, run)]).0, 2, "{state:?}");
+        assert_eq!(reap(1, &[(stop, state), (run, run)]).0, 2, "{state:?}");
     }
     for state in [New, Pending] {
-        assert_eq!(left(1, &[(run, state), (run, run)]).0, 2, "it will run: {state:?}");
+        assert_eq!(reap(1, &[(run, state), (run, run)]).0, 2, "it will run: {state:?}");
     }
 }
 
@@ -76,14 +76,14 @@ fn test_task_reaper_batching() {
     let mut reaper = Reaper::start(&world.state, Time::ZERO, &mut out);
     assert!(out.turns.is_empty() && out.alarms.is_empty());
     let at = |millis| Time::ZERO + Duration::from_millis(millis);
-    let mut made = |reaper: &mut Reaper, slot: u32, now: Time, out: &mut Outbox| {
+    let mut create_task = |reaper: &mut Reaper, slot: u32, now: Time, out: &mut Outbox| {
         let task = Task { key: world.state.tasks.next_key(), slot, ..template.clone() };
         let event = world.state.apply(&Change::Task(Arc::new(task)));
         reaper.watch(&event, &world.state, now, out);
     };
-    made(&mut reaper, 1, at(0), &mut out);
-    made(&mut reaper, 1, at(200), &mut out);
-    assert_eq!(out.alarms, [(at(250), Alarm::Reaper)], "one timer, which a second event does not move");
+    create_task(&mut reaper, 1, at(0), &mut out);
+    create_task(&mut reaper, 1, at(200), &mut out);
+    assert_eq!(out.alarms, [(at(250), LeaderTimer::Reaper)], "one timer, which a second event does not move");
     let mut out = Outbox::default();
     reaper.alarm(&world.state, at(250), &mut out);
     assert_eq!(out.turns, [Writer::Reaper]);
@@ -91,16 +91,16 @@ fn test_task_reaper_batching() {
     reaper.write(&mut tx);
 
     let mut out = Outbox::default();
-    let mut made = |reaper: &mut Reaper, slot: u32, now: Time, out: &mut Outbox| {
+    let mut create_task = |reaper: &mut Reaper, slot: u32, now: Time, out: &mut Outbox| {
         let task = Task { key: world.state.tasks.next_key(), slot, ..template.clone() };
         let event = world.state.apply(&Change::Task(Arc::new(task)));
         reaper.watch(&event, &world.state, now, out);
     };
     for slot in 1..=1000 {
-        made(&mut reaper, slot, at(300), &mut out);
+        create_task(&mut reaper, slot, at(300), &mut out);
     }
     assert_eq!((out.turns.len(), out.alarms.len()), (0, 1));
-    made(&mut reaper, 1001, at(300), &mut out);
+    create_task(&mut reaper, 1001, at(300), &mut out);
     assert_eq!(out.turns, [Writer::Reaper], "at once");
     let mut tx = Transaction::new(&world.state, at(300));
     reaper.write(&mut tx);
@@ -111,7 +111,7 @@ fn test_task_reaper_batching() {
 
 /// Any task event starts a batch, so the reaper runs 0 to 250 ms after a task is created.
 #[test]
-fn any_event_of_a_task_starts_the_clock() {
+fn any_task_event_starts_a_batch() {
     let mut world = World::new(0);
     world.create(&spec("web", 1, "app:v1"));
     let task = world.state.tasks.values().next().expect("made").clone();
@@ -122,29 +122,29 @@ fn any_event_of_a_task_starts_the_clock() {
     reaper.watch(&update, &world.state, at(1000), &mut out);
     assert!(out.alarms.is_empty(), "no alarm for nothing");
     reaper.watch(&Event::Task { old: None, new: Some(task) }, &world.state, at(1100), &mut out);
-    assert_eq!(out.alarms, [(at(1250), Alarm::Reaper)]);
+    assert_eq!(out.alarms, [(at(1250), LeaderTimer::Reaper)]);
 }
 
 /// Quirk 24 (control-plane.md §14).
 #[test]
-fn quirk_24_recording_42_five_tasks_a_slot_stay_the_live_one_included() {
+fn recording_42_history_limit_includes_the_live_task() {
     let mut world = World::new(2).image("app:exit1", Image::exits(100, 1));
     world.create(&spec("web", 1, "app:exit1").restart_delay(200));
-    let mut most = 0;
+    let mut max_tasks = 0;
     for _ in 0..900 {
         world.pass(10);
         let tasks = world.state.tasks.len();
-        most = most.max(tasks);
+        max_tasks = max_tasks.max(tasks);
     }
-    assert_eq!(most, 6, "the sixth is seen until the reaper has run");
+    assert_eq!(max_tasks, 6, "the sixth is seen until the reaper has run");
     assert!(world.made("web") >= 20);
     assert!((5..=6).contains(&world.state.tasks.len()));
 }
 
 #[test]
-fn recording_43_a_limit_of_attempts_takes_the_place_of_the_history_limit() {
+fn recording_43_max_attempts_overrides_the_history_limit() {
     let mut world = World::new(2).image("app:exit1", Image::exits(100, 1));
-    limit(&mut world, 2);
+    set_history_limit(&mut world, 2);
     world.create(&spec("web", 1, "app:exit1").restart_delay(200));
     world.create(&spec("ma", 1, "app:exit1").restart_delay(200).attempts(7, 0));
     world.until(9000);
@@ -156,7 +156,7 @@ fn recording_43_a_limit_of_attempts_takes_the_place_of_the_history_limit() {
 
 /// A new limit takes effect when the next task is created in a slot.
 #[test]
-fn a_new_limit_waits_for_the_next_task() {
+fn a_new_limit_applies_from_the_next_task() {
     let mut world = World::new(1);
     world.create(&spec("web", 1, "app:v1").restart_delay(0));
     world.until(1000);
@@ -165,7 +165,7 @@ fn a_new_limit_waits_for_the_next_task() {
         world.pass(2000);
     }
     assert_eq!(world.state.tasks.len(), 5);
-    limit(&mut world, 2);
+    set_history_limit(&mut world, 2);
     world.pass(5000);
     assert_eq!(world.state.tasks.len(), 5);
     assert!(world.exit("web", 1, 1));
@@ -174,10 +174,10 @@ fn a_new_limit_waits_for_the_next_task() {
 }
 
 #[test]
-fn a_reaper_that_forgets_is_noticed() {
+fn a_reaper_that_never_deletes_is_detected() {
     let mut world = World::new(1).image("app:exit1", Image::exits(100, 1)).mutant(Mutant::ReaperForgets);
     world.create(&spec("web", 1, "app:exit1").restart_delay(200));
     world.until(9000);
     assert!(world.state.tasks.len() > 6);
-    assert_eq!(world.broken.map(|broken| broken.0), Some("the task reaper respects the history limit"));
+    assert_eq!(world.broken.map(|violation| violation.0), Some("the task reaper respects the history limit"));
 }

@@ -3,7 +3,7 @@
 
 use super::{Image, World, spec};
 use crate::engine::{Duration, Time};
-use crate::swarm::component::{Alarm, Outbox};
+use crate::swarm::component::{LeaderTimer, Outbox};
 use crate::swarm::object::{Availability, NodeKey, RestartCondition, TaskState};
 use crate::swarm::orchestrator::{Mutant, Orchestrators};
 use crate::swarm::store::Why;
@@ -40,10 +40,10 @@ fn test_orchestrator_restart_on_any() {
         }
     }
     // The replacement is created immediately with desired state READY, and moves to RUNNING later.
-    let story: Vec<_> =
+    let transitions: Vec<_> =
         world.log.iter().filter(|line| line.name == "any-exit1.1#2").map(|line| line.text.as_str()).collect();
     assert_eq!(
-        story[..11],
+        transitions[..11],
         [
             "ready new",
             "ready pending",
@@ -143,11 +143,11 @@ fn test_initialization_delay_start() {
     assert!(world.exit("web", 1, 1));
     world.until(2000);
     world.turns.clear();
-    let mut silent = world.clone();
-    silent.queue.retain(|_, happening| !matches!(happening, super::bench::Happening::Alarm(_)));
-    silent.until(20_000);
-    silent.failover();
-    assert_eq!(silent.when("web.1#2", "running ready"), Some(20_000));
+    let mut without_timers = world.clone();
+    without_timers.queue.retain(|_, event| !matches!(event, super::harness::BenchEvent::Alarm(_)));
+    without_timers.until(20_000);
+    without_timers.failover();
+    assert_eq!(without_timers.when("web.1#2", "running ready"), Some(20_000));
 }
 
 /// Upstream: TestInitializationRestartHistory, for a replicated service. A new leader counts the attempts still in the
@@ -168,10 +168,10 @@ fn test_initialization_restart_history() {
     }
     assert_eq!(world.made("web"), 4);
     world.failover();
-    for made in [5, 6] {
+    for created in [5, 6] {
         assert!(world.exit("web", 1, 1));
         world.pass(1000);
-        assert_eq!(world.made("web"), made);
+        assert_eq!(world.made("web"), created);
     }
     assert!(world.exit("web", 1, 1));
     world.pass(1000);
@@ -226,7 +226,7 @@ fn an_exhausted_slot_can_be_scaled_away() {
 }
 
 #[test]
-fn recording_02_the_replacement_waits_for_the_delay_while_the_old_one_is_out_of_reach() {
+fn recording_02_replacement_on_node_loss_waits_only_for_the_delay() {
     let mut world = World::new(4);
     world.create(&spec("web", 4, "app:v1"));
     world.until(2000);
@@ -245,7 +245,7 @@ fn recording_02_the_replacement_waits_for_the_delay_while_the_old_one_is_out_of_
 }
 
 #[test]
-fn recording_09_a_drained_nodes_tasks_move_without_delay_but_one_after_the_other() {
+fn recording_09_drain_skips_the_delay_but_waits_for_the_old_task() {
     let mut world = World::new(2);
     world.create(&spec("web", 2, "app:v1").restart_delay(8000));
     world.until(2000);
@@ -263,11 +263,11 @@ fn recording_09_a_drained_nodes_tasks_move_without_delay_but_one_after_the_other
 
 /// §5: the replacement waits at most one minute for the old task, counted from the start of the delay.
 #[test]
-fn a_predecessor_that_does_not_stop_has_a_minute() {
+fn waiting_for_the_old_task_times_out_after_a_minute() {
     for (delay, released) in [(8000, 62_000), (90_000, 92_000)] {
-        let stubborn = Image::default().stop(1_000_000);
+        let slow_to_stop = Image::default().stop(1_000_000);
         // The mutant restarts a running task on a healthy node, the only way to get both a delay and a wait.
-        let mut world = World::new(1).image("app:v1", stubborn).mutant(Mutant::Rebalances);
+        let mut world = World::new(1).image("app:v1", slow_to_stop).mutant(Mutant::Rebalances);
         world.create(&spec("web", 1, "app:v1").restart_delay(delay));
         world.until(2000);
         world.add_node();
@@ -305,7 +305,7 @@ fn a_predecessor_whose_node_is_lost_is_not_waited_for() {
 
 /// §5, step 1: a missing image does not cause a tight restart loop.
 #[test]
-fn a_task_that_fails_before_its_release_waits_for_its_delay() {
+fn a_task_that_fails_during_its_delay_is_replaced_after_it() {
     let mut world = World::new(1).image("app:nopull", Image::rejected("No such image: app:nopull"));
     world.create(&spec("web", 1, "app:nopull").restart_delay(5000));
     world.until(11_000);
@@ -354,7 +354,7 @@ fn tasks_whose_service_vanished_while_no_leader_ran_are_deleted() {
 /// §4.6: the remaining restart delay is the difference between the task's timestamp and the leader's wall clock, which
 /// may be skewed.
 #[test]
-fn a_new_leader_counts_what_is_left_of_a_delay_by_the_clock_that_shows_the_time() {
+fn a_new_leader_computes_the_remaining_delay_from_its_wall_clock() {
     let mut world = World::new(1);
     world.create(&spec("web", 1, "app:v1").restart_delay(5000));
     world.until(1000);
@@ -362,15 +362,18 @@ fn a_new_leader_counts_what_is_left_of_a_delay_by_the_clock_that_shows_the_time(
     world.until(2000);
     let stamp = world.task("web.1#2").expect("a replacement waits").age_stamp();
     let hour = Duration::from_minutes(60);
-    let alarm = |wall: Time| {
+    let timer_deadline = |wall: Time| {
         let mut out = Outbox::default();
         Orchestrators::start(&world.state, Time::ZERO, wall, &mut out);
-        out.alarms.iter().find(|(_, alarm)| matches!(alarm, Alarm::RestartDelay(_))).map(|(at, _)| *at)
+        out.alarms
+            .iter()
+            .find(|(_, timer_deadline)| matches!(timer_deadline, LeaderTimer::RestartDelay(_)))
+            .map(|(at, _)| *at)
     };
     let two_seconds_later = stamp + Duration::from_secs(2);
-    assert_eq!(alarm(two_seconds_later), Some(Time::ZERO + Duration::from_secs(3)));
-    assert_eq!(alarm(two_seconds_later + hour), None, "long over");
-    assert_eq!(alarm(stamp - hour), Some(Time::ZERO + Duration::from_secs(5)), "never more than the delay");
+    assert_eq!(timer_deadline(two_seconds_later), Some(Time::ZERO + Duration::from_secs(3)));
+    assert_eq!(timer_deadline(two_seconds_later + hour), None, "long over");
+    assert_eq!(timer_deadline(stamp - hour), Some(Time::ZERO + Duration::from_secs(5)), "never more than the delay");
 }
 
 /// Recording 45: the replacement goes to the node with the fewest tasks of the service. In a balanced cluster, that is
@@ -389,7 +392,7 @@ fn recording_45_a_crashed_task_comes_back_on_its_own_node_when_all_are_equal() {
 
 /// §4.7: Swarm does not rebalance. The mutant confirms that the test would detect it.
 #[test]
-fn nothing_moves_to_a_node_that_returns() {
+fn tasks_do_not_move_to_a_new_node() {
     let moved = |mutant: Option<Mutant>| {
         let mut world = World::new(2);
         if let Some(mutant) = mutant {

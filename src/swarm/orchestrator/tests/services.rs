@@ -6,7 +6,7 @@ use crate::swarm::object::{Availability, NodeKey, Task, TaskState};
 use crate::swarm::store::{Decision, Why};
 
 /// The sorted slot numbers of the service's live tasks.
-fn live(world: &World, name: &str) -> Vec<u32> {
+fn live_slots(world: &World, name: &str) -> Vec<u32> {
     let tasks = world.state.tasks_of_service(world.service(name).key);
     let mut slots: Vec<_> = tasks.filter(|task| task.desired <= TaskState::Running).map(|task| task.slot).collect();
     slots.sort_unstable();
@@ -41,13 +41,13 @@ fn test_replicated_scale_down() {
             }
         }
     });
-    assert_eq!(live(&world, "web"), [1, 2, 3, 4, 5, 6, 7]);
+    assert_eq!(live_slots(&world, "web"), [1, 2, 3, 4, 5, 6, 7]);
     world.update(&service.clone().replicas(6));
-    assert_eq!(live(&world, "web"), [1, 2, 3, 4, 5, 6], "the one without a node goes first");
+    assert_eq!(live_slots(&world, "web"), [1, 2, 3, 4, 5, 6], "the one without a node goes first");
     world.update(&service.clone().replicas(4));
-    assert_eq!(live(&world, "web"), [1, 2, 3, 4], "then the third and the second copy on the fullest node");
+    assert_eq!(live_slots(&world, "web"), [1, 2, 3, 4], "then the third and the second copy on the fullest node");
     world.update(&service.clone().replicas(2));
-    assert_eq!(live(&world, "web"), [2, 4], "then second copies, then what does not run");
+    assert_eq!(live_slots(&world, "web"), [2, 4], "then second copies, then what does not run");
 }
 
 /// Upstream: TestReplicatedOrchestrator. A deleted task is recreated.
@@ -58,7 +58,7 @@ fn test_replicated_orchestrator() {
     world.until(1000);
     let key = world.task("web.2#1").expect("made").key;
     world.write_now(|tx| tx.remove_task(key, Why::Request));
-    assert_eq!(live(&world, "web"), [1, 2, 3]);
+    assert_eq!(live_slots(&world, "web"), [1, 2, 3]);
     let new = world.task("web.2#2").expect("made again");
     assert_eq!((new.desired, new.status.message), (TaskState::Running, "pending task scheduling"));
     assert_eq!(world.when("web.2#2", "running new"), Some(1000));
@@ -82,7 +82,7 @@ fn test_drain() {
     assert_eq!(on(&world, 2), 0, "deleted");
     world.until(10_000);
     assert_eq!(on(&world, 3), 8);
-    assert_eq!(live(&world, "web"), [1, 2, 3, 4, 5, 6, 7, 8]);
+    assert_eq!(live_slots(&world, "web"), [1, 2, 3, 4, 5, 6, 7, 8]);
 
     // A new leader also finds a drained node.
     let mut world = World::new(3);
@@ -161,7 +161,7 @@ fn recording_04_scale_down_removes_second_copies_first() {
     let service = spec("web", 7, "app:v1");
     world.create(&service);
     world.until(2000);
-    let first: Vec<u32> = live(&world, "web");
+    let first: Vec<u32> = live_slots(&world, "web");
     assert_eq!(first, [1, 2, 3, 4, 5, 6, 7]);
     world.update(&service.clone().replicas(3));
     world.until(4500);
@@ -175,7 +175,7 @@ fn recording_04_scale_down_removes_second_copies_first() {
 }
 
 #[test]
-fn recording_06_tasks_that_wait_for_room_go_first() {
+fn recording_06_scale_down_removes_pending_tasks_first() {
     let mut world = World::new(3);
     let mut service = spec("web", 9, "app:v1");
     service.nano_cpus = 2_000_000_000;
@@ -197,7 +197,7 @@ fn recording_06_tasks_that_wait_for_room_go_first() {
 }
 
 #[test]
-fn recording_07_a_slot_that_does_not_run_goes_first_and_leaves_its_history() {
+fn recording_07_scale_down_removes_a_non_running_slot_and_keeps_its_history() {
     let mut world = World::new(3);
     let service = spec("web", 6, "app:v1").restart_delay(8000);
     world.create(&service);
@@ -208,7 +208,7 @@ fn recording_07_a_slot_that_does_not_run_goes_first_and_leaves_its_history() {
     assert_eq!(world.slots("web")[1], format!("{failed}, ready/ready app:v1 v1"));
     world.update(&service.replicas(5));
     world.until(6000);
-    assert_eq!(live(&world, "web"), [1, 3, 4, 5, 6]);
+    assert_eq!(live_slots(&world, "web"), [1, 3, 4, 5, 6]);
     assert_eq!(world.slots("web")[1], failed);
     assert_eq!(world.made("web"), 7);
 }
@@ -227,7 +227,7 @@ fn recording_61_a_large_scale_down_leaves_nodes_balanced() {
         assert_eq!(counts, per_node);
     }
     // Ties keep the lowest slots; SwarmKit's choice is arbitrary.
-    assert_eq!(live(&world, "web"), [1, 2, 3, 4]);
+    assert_eq!(live_slots(&world, "web"), [1, 2, 3, 4]);
 }
 
 #[test]
@@ -252,7 +252,7 @@ fn recording_50_labels_update_config_and_replicas_replace_nothing() {
 }
 
 #[test]
-fn a_dead_slots_number_is_used_again_and_keeps_its_history() {
+fn a_reused_slot_keeps_its_history() {
     let mut world = World::new(3);
     let service = spec("web", 3, "app:v1").restart_delay(8000);
     world.create(&service);
@@ -261,7 +261,7 @@ fn a_dead_slots_number_is_used_again_and_keeps_its_history() {
     world.until(1500);
     world.update(&service.clone().replicas(2));
     world.until(4000);
-    assert_eq!(live(&world, "web"), [1, 3]);
+    assert_eq!(live_slots(&world, "web"), [1, 3]);
     world.update(&service.replicas(3));
     world.until(6000);
     let history = "2: shutdown/failed app:v1 v1 task: non-zero exit (1), running/running app:v1 v3";
@@ -269,19 +269,19 @@ fn a_dead_slots_number_is_used_again_and_keeps_its_history() {
 }
 
 #[test]
-fn a_large_service_is_made_and_removed_in_transactions_of_200() {
+fn a_large_service_is_written_in_transactions_of_200() {
     let mut world = World::new(0);
     let service = spec("web", 950, "app:v1");
     let before = world.proposals;
     world.create(&service);
     world.until(10);
-    assert_eq!(live(&world, "web").len(), 950);
+    assert_eq!(live_slots(&world, "web").len(), 950);
     // One proposal for the service, five to create the tasks and five to make them PENDING.
     assert_eq!(world.proposals - before, 11);
     world.update(&service.replicas(100));
-    assert_eq!(live(&world, "web"), (1..=100).collect::<Vec<_>>());
-    let told = world.log.iter().filter(|line| line.text == "remove pending").count();
-    assert_eq!(told, 850, "all were told, none was deleted as a dead slot");
+    assert_eq!(live_slots(&world, "web"), (1..=100).collect::<Vec<_>>());
+    let marked_for_removal = world.log.iter().filter(|line| line.text == "remove pending").count();
+    assert_eq!(marked_for_removal, 850, "all were told, none was deleted as a dead slot");
     world.remove("web");
     world.until(2000);
     assert_eq!(world.state.tasks.len(), 0);

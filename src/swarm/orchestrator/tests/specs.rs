@@ -4,7 +4,7 @@ use crate::engine::Duration;
 use crate::swarm::api;
 use crate::swarm::object::{
     FailureAction, GenericRequest, Mode, NetworkKey, Platform, PortConfig, Protocol, Resources, RestartCondition,
-    RestartPolicy, ServiceSpec, TaskSpec, UpdateConfig, UpdateOrder, Uses,
+    RestartPolicy, ServiceSpec, TaskReferences, TaskSpec, UpdateConfig, UpdateOrder,
 };
 use crate::swarm::scheduler::Constraint;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ pub struct Spec {
     /// Number of generic resources of kind `GPU`.
     pub gpus: i64,
     /// The only architecture that the image supports, if restricted.
-    pub built_for: Option<&'static str>,
+    pub architecture: Option<&'static str>,
     pub networks: Vec<NetworkKey>,
     pub label: &'static str,
     pub env: &'static str,
@@ -57,7 +57,7 @@ pub fn spec(name: &'static str, replicas: u32, image: &'static str) -> Spec {
         nano_cpus: 0,
         memory_bytes: 0,
         gpus: 0,
-        built_for: None,
+        architecture: None,
         networks: Vec::new(),
         label: "",
         env: "",
@@ -143,13 +143,13 @@ impl Spec {
             preferences: self
                 .preferences
                 .iter()
-                .map(|over| api::PlacementPreference {
-                    spread: api::SpreadOver { spread_descriptor: (*over).to_owned() },
+                .map(|descriptor| api::PlacementPreference {
+                    spread: api::SpreadOver { spread_descriptor: (*descriptor).to_owned() },
                 })
                 .collect(),
             max_replicas: u64::from(self.max_replicas),
             platforms: self
-                .built_for
+                .architecture
                 .iter()
                 .map(|&architecture| api::Platform { architecture: architecture.to_owned(), os: "linux".to_owned() })
                 .collect(),
@@ -228,14 +228,14 @@ impl Spec {
                     .iter()
                     .map(|text| Constraint::parse(text).expect("a test writes constraints well"))
                     .collect(),
-                preferences: self.preferences.iter().map(|&over| over.into()).collect(),
+                preferences: self.preferences.iter().map(|&descriptor| descriptor.into()).collect(),
                 max_replicas: self.max_replicas,
                 generic: (self.gpus > 0)
                     .then(|| GenericRequest { kind: "GPU".into(), amount: self.gpus })
                     .into_iter()
                     .collect(),
                 platforms: self
-                    .built_for
+                    .architecture
                     .iter()
                     .map(|&architecture| Platform { os: "linux".into(), architecture: architecture.into() })
                     .collect(),
@@ -244,7 +244,7 @@ impl Spec {
                 restart: self.restart,
                 stop_grace_period: Duration::from_secs(10),
                 ports: self.ports.iter().map(port).collect(),
-                uses: Arc::new(Uses { networks: self.networks.clone(), files: Vec::new() }),
+                uses: Arc::new(TaskReferences { networks: self.networks.clone(), files: Vec::new() }),
             }),
             mode: self.mode.unwrap_or(Mode::Replicated { replicas: self.replicas }),
             update: self.update,

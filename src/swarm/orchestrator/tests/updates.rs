@@ -11,7 +11,7 @@ use std::sync::Arc;
 const COMPLETED: &str = "completed (update completed)";
 
 /// Sets the cluster's default log driver.
-fn default_driver(world: &mut World, name: &str) {
+fn set_default_log_driver(world: &mut World, name: &str) {
     let mut cluster = Cluster::clone(world.state.cluster.as_ref().expect("made"));
     cluster.task_log_driver = Some(Arc::new(Driver { name: name.to_owned(), ..Driver::default() }));
     world.write_now(|tx| tx.put_cluster(cluster, Why::Request));
@@ -37,7 +37,7 @@ fn test_updater_log_driver() {
     world.update(&service);
     world.pass(20_000);
     assert_eq!(live(&world), all("app:v2", "tasklogdriver"));
-    default_driver(&mut world, "clusterlogdriver");
+    set_default_log_driver(&mut world, "clusterlogdriver");
     service = service.image("app:v3").parallelism(1);
     world.update(&service);
     world.pass(20_000);
@@ -51,10 +51,10 @@ fn test_updater_log_driver() {
     world.update(&service);
     world.pass(20_000);
     assert_eq!(live(&world), all("app:v5", "clusterlogdriver"));
-    let made = world.made("web");
-    default_driver(&mut world, "another");
+    let created = world.made("web");
+    set_default_log_driver(&mut world, "another");
     world.pass(20_000);
-    assert_eq!((live(&world), world.made("web")), (all("app:v5", "clusterlogdriver"), made), "nothing is replaced");
+    assert_eq!((live(&world), world.made("web")), (all("app:v5", "clusterlogdriver"), created), "nothing is replaced");
     assert!(world.exit("web", 2, 1));
     world.pass(5000);
     let mut drivers: Vec<_> = live(&world).into_iter().map(|(_, driver)| driver).collect();
@@ -171,7 +171,7 @@ fn test_updater_rollback() {
 
 /// [quirk] §6.3: a rollback whose failure action is rollback pauses, then completes after the monitor period.
 #[test]
-fn a_rollback_that_wants_to_roll_back_is_paused_and_then_completed() {
+fn a_rollback_with_rollback_action_pauses_then_completes() {
     let mut world = World::new(3).image("app:v2", Image::exits(100, 1)).image("app:v1", Image::exits(100, 1).after(1));
     let service = spec("web", 2, "app:v1").action(FailureAction::Rollback).rollback_action(FailureAction::Rollback);
     world.create(&service);
@@ -209,7 +209,7 @@ fn a_second_request_during_an_update() {
 
 /// §6.1, §6.2: a request that supersedes a running update starts another slot immediately.
 #[test]
-fn two_slots_are_under_way_after_an_update_was_overtaken() {
+fn a_superseded_update_leaves_two_slots_in_progress() {
     let mut world = World::new(3).image("app:v1", Image::default().stop(5000));
     let service = spec("web", 3, "app:v1");
     world.create(&service);
@@ -258,7 +258,7 @@ fn scaling_with_a_new_image() {
 
 /// §6.5: a port change makes tasks dirty. [quirk] A simultaneous placement change that is still satisfied hides it.
 #[test]
-fn ports_are_dirty() {
+fn a_port_change_makes_tasks_dirty() {
     let mut world = World::new(2);
     let mut service = spec("web", 2, "app:v1").parallelism(0);
     world.create(&service);
@@ -278,7 +278,7 @@ fn ports_are_dirty() {
 
 /// An update also revives a slot whose restart attempts are exhausted.
 #[test]
-fn an_update_revives_what_ended_for_good() {
+fn an_update_revives_an_exhausted_slot() {
     let mut world = World::new(2);
     let service = spec("web", 2, "app:v1").attempts(1, 0).restart_delay(300);
     world.create(&service);
@@ -295,7 +295,7 @@ fn an_update_revives_what_ended_for_good() {
 
 /// Quirk 22 (control-plane.md §14): with shuffling enabled, the slot order is random but determined by the seed.
 #[test]
-fn quirk_22_slots_go_in_an_order_by_chance() {
+fn slot_order_depends_on_the_seed() {
     let order = |seed: Option<u64>| {
         let mut world = World::new(3);
         if let Some(seed) = seed {
@@ -337,7 +337,7 @@ fn an_update_with_slow_commits() {
 
 /// Task status reports must not trigger a service reconciliation.
 #[test]
-fn reports_of_tasks_cost_no_turn() {
+fn task_reports_trigger_no_reconciliation() {
     let mut world = World::new(2);
     world.create(&spec("web", 4, "app:v1"));
     world.until(1000);
@@ -386,7 +386,7 @@ fn test_updater_placement() {
 
 /// §6.2: the updater waits without a timeout.
 #[test]
-fn a_start_first_update_without_room_hangs_and_the_old_ones_run_on() {
+fn a_start_first_update_without_capacity_blocks_and_keeps_old_tasks() {
     let mut world = World::new(2);
     let mut service = spec("web", 2, "app:v1").start_first();
     service.nano_cpus = 3_000_000_000;
@@ -435,7 +435,7 @@ fn a_drain_during_an_update_counts_as_a_failure() {
 /// spec in that period clears the status and is otherwise ignored; resubmitting it later works. A different spec is
 /// always accepted.
 #[test]
-fn the_same_spec_again_right_after_a_pause_is_ignored_another_one_is_not() {
+fn resubmitting_the_same_spec_right_after_a_pause_is_ignored() {
     let service = spec("web", 4, "app:v1");
     let crash = |delay| service.clone().image("app:crash").delay(delay);
     let paused = |delay| {
@@ -478,7 +478,7 @@ fn the_same_spec_again_right_after_a_pause_is_ignored_another_one_is_not() {
 }
 
 #[test]
-fn an_updater_that_ignores_failures_is_noticed() {
+fn the_ignore_failures_mutant_completes_a_failing_update() {
     let mut world = World::new(3).image("app:crash", Image::exits(200, 1)).mutant(Mutant::UpdaterIgnoresFailures);
     let service = spec("web", 4, "app:v1");
     world.create(&service);

@@ -1,6 +1,6 @@
 //! Running totals of the requests that `load` sends: overall, and for each named scenario step.
 
-use super::{GAP, LONGEST};
+use super::{MAX_LATENCY_MICROS, OUTAGE_GAP};
 use crate::engine::{Duration, Time};
 use hdrhistogram::Histogram;
 use std::collections::BTreeMap;
@@ -34,15 +34,16 @@ impl RequestStats {
         self.total += 1;
         match result {
             RequestResult::Served(latency) => {
-                let empty = || Arc::new(Histogram::new_with_bounds(1, LONGEST, 2).expect("the bounds are valid"));
-                let micros = (latency.as_nanos().unsigned_abs() / 1_000).clamp(1, LONGEST);
+                let empty =
+                    || Arc::new(Histogram::new_with_bounds(1, MAX_LATENCY_MICROS, 2).expect("the bounds are valid"));
+                let micros = (latency.as_nanos().unsigned_abs() / 1_000).clamp(1, MAX_LATENCY_MICROS);
                 Arc::make_mut(self.latencies.get_or_insert_with(empty)).saturating_record(micros);
             }
             RequestResult::Failed { sent, next } => {
                 self.failed += 1;
                 // Timeouts are reported later than refusals, so one failure can join two earlier outages.
-                let first = self.outages.partition_point(|(_, end)| *end + GAP <= sent);
-                let after = self.outages.partition_point(|(start, _)| *start < next + GAP);
+                let first = self.outages.partition_point(|(_, end)| *end + OUTAGE_GAP <= sent);
+                let after = self.outages.partition_point(|(start, _)| *start < next + OUTAGE_GAP);
                 let joined = self.outages.drain(first..after).fold((sent, next), |a, b| (a.0.min(b.0), a.1.max(b.1)));
                 self.outages.insert(first, joined);
                 self.longest_outage = self.longest_outage.max(joined.1.since(joined.0));

@@ -56,22 +56,22 @@ fn test_ha() {
         let (a, b) = (lab.service("a", |_| {}), lab.service("b", |_| {}));
         lab.add(a, 18);
         lab.run();
-        assert_eq!(lab.shape(a), [4, 4, 4, 3, 3]);
+        assert_eq!(lab.sorted_spread(a), [4, 4, 4, 3, 3]);
         lab.add(b, 2);
         lab.run();
         let with_b: Vec<_> = nodes.iter().copied().filter(|&node| !lab.tasks_on(b, node).is_empty()).collect();
         assert!(with_b.iter().all(|&node| lab.tasks_on(a, node).len() == 3) && with_b.len() == 2);
         lab.add(a, 3);
         lab.run();
-        assert_eq!(lab.shape(a), [5, 4, 4, 4, 4]);
+        assert_eq!(lab.sorted_spread(a), [5, 4, 4, 4, 4]);
         assert!(with_b.iter().all(|&node| lab.tasks_on(a, node).len() == 4));
         lab.add(b, 1);
         lab.run();
-        assert_eq!(lab.shape(b), [1, 1, 1, 0, 0]);
+        assert_eq!(lab.sorted_spread(b), [1, 1, 1, 0, 0]);
         assert!(nodes.iter().all(|&node| lab.tasks_on(a, node).len() < 5 || lab.tasks_on(b, node).is_empty()));
         // A node that lost all its tasks is refilled first.
-        let gone: Vec<_> = [a, b].iter().flat_map(|&service| lab.tasks_on(service, nodes[0])).collect();
-        lab.delete(&gone);
+        let deleted: Vec<_> = [a, b].iter().flat_map(|&service| lab.tasks_on(service, nodes[0])).collect();
+        lab.delete(&deleted);
         lab.add(a, 4);
         lab.add(b, 2);
         lab.run();
@@ -123,7 +123,7 @@ fn test_scheduler_faulty_node() {
                 task.node = Some(n1);
                 task.status.state = TaskState::Running;
             });
-            let attempts = |lab: &mut Lab| -> Vec<_> {
+            let attempts = |lab: &mut SchedulerFixture| -> Vec<_> {
                 (0..8)
                     .map(|_| {
                         let task = lab.add(service, 1);
@@ -145,7 +145,7 @@ fn test_scheduler_faulty_node() {
 /// Failures of preassigned tasks do not count against the node.
 #[test]
 fn test_scheduler_faulty_node_preassigned() {
-    let mut lab = Lab::new(Ties::Natural);
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     let [n1, n2] = lab.nodes();
     let service = lab.service("web", |_| {});
     for _ in 0..8 {
@@ -200,7 +200,7 @@ fn test_scheduler_resource_constraint_dead_task() {
 
 #[test]
 fn test_scheduler_preexisting_dead_task() {
-    let mut lab = Lab::new(Ties::Natural);
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     let node = lab.node("n1", |node| capacity(node, CPU, GIB));
     let service = lab.service("web", |spec| spec.reserved.memory_bytes = GIB);
     lab.add_with(service, 1, |task| {
@@ -283,7 +283,7 @@ fn test_unscheduleable_task() {
 /// Tasks of a removed service leave the queue.
 #[test]
 fn test_scheduler_unassigned_map() {
-    let mut lab = Lab::new(Ties::Natural);
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     let service = lab.service("web", |_| {});
     let task = lab.add(service, 1)[0];
     lab.commit(|tx| tx.remove_service(service, Why::Request));
@@ -312,7 +312,7 @@ fn test_preassigned_tasks() {
 
 #[test]
 fn test_ignore_tasks() {
-    let mut lab = Lab::new(Ties::Natural);
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     let service = lab.service("web", |_| {});
     let task = lab.add_with(service, 1, |task| task.desired = TaskState::Shutdown)[0];
     lab.node("n1", |_| {});
@@ -377,8 +377,8 @@ fn test_multiple_preferences_scale_up() {
 
 /// The target count per branch includes an overfull branch's excess, so the next branch takes all new tasks.
 #[test]
-fn an_overfull_branch_makes_the_next_one_take_too_much() {
-    let mut lab = Lab::new(Ties::Natural);
+fn an_overfull_branch_skews_the_next_branch() {
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     let nodes: Vec<_> = ["a", "b", "c"].into_iter().map(|az| lab.node(az, |node| label(node, "az", az))).collect();
     let service = lab.service("web", |spec| spec.preferences = vec!["node.labels.az".into()]);
     lab.add_with(service, 10, |task| {
@@ -392,7 +392,7 @@ fn an_overfull_branch_makes_the_next_one_take_too_much() {
 
 #[test]
 fn a_placement_can_be_explained() {
-    let mut lab = Lab::new(Ties::Natural);
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     // Natural order puts w2 before w10, although they join in the opposite order.
     let w10 = lab.node("w10", |node| label(node, "az", "a"));
     let w2 = lab.node("w2", |_| {});
@@ -405,14 +405,14 @@ fn a_placement_can_be_explained() {
     });
     let task = lab.add(web, 1)[0];
     let verdicts = lab.scheduler.explain(&lab.state, task, lab.now);
-    let told: Vec<_> = verdicts.iter().map(|v| (v.node, v.branch[0].as_str(), v.total, v.verdict)).collect();
+    let actual: Vec<_> = verdicts.iter().map(|v| (v.node, v.branch[0].as_str(), v.total, v.verdict)).collect();
     let stopped = Verdict::Stopped(super::super::Filter::Ready);
-    assert_eq!(told, [(w2, "", 1, Verdict::Rank(2)), (w3, "", 0, stopped), (w10, "a", 0, Verdict::Rank(1))]);
+    assert_eq!(actual, [(w2, "", 1, Verdict::Rank(2)), (w3, "", 0, stopped), (w10, "a", 0, Verdict::Rank(1))]);
 }
 
 #[test]
-fn ties_go_by_hostname_and_tasks_by_slot() {
-    let mut lab = Lab::new(Ties::Natural);
+fn ties_are_broken_by_hostname_in_slot_order() {
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     for hostname in ["w10", "w2", "w1"] {
         lab.node(hostname, |_| {});
     }
@@ -428,7 +428,7 @@ fn ties_go_by_hostname_and_tasks_by_slot() {
 #[test]
 #[should_panic(expected = "the node is ready and active")]
 fn a_scheduler_that_ignores_down_nodes_is_caught() {
-    let mut lab = Lab::new(Ties::Natural);
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     lab.scheduler.set_mutant(Some(Mutant::IgnoresDown));
     lab.node("n1", |node| node.status.state = NodeState::Down);
     let service = lab.service("web", |_| {});

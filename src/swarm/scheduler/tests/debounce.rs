@@ -10,8 +10,8 @@ fn ms(millis: i64) -> Time {
 }
 
 #[test]
-fn it_waits_until_commits_have_paused_for_50_ms() {
-    let mut lab = Lab::new(Ties::Natural);
+fn a_tick_waits_for_50_ms_without_commits() {
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     lab.node("n1", |_| {});
     let service = lab.service("web", |_| {});
     lab.run();
@@ -35,8 +35,8 @@ fn it_waits_until_commits_have_paused_for_50_ms() {
 }
 
 #[test]
-fn it_waits_no_longer_than_a_second() {
-    let mut lab = Lab::new(Ties::Natural);
+fn a_tick_is_delayed_by_at_most_a_second() {
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     lab.node("n1", |_| {});
     let service = lab.service("web", |_| {});
     lab.run();
@@ -58,8 +58,8 @@ fn it_waits_no_longer_than_a_second() {
 
 /// Quirk 4 (control-plane.md §14).
 #[test]
-fn quirk_04_an_unschedulable_task_is_retried_once_and_then_left_in_peace() {
-    let mut lab = Lab::new(Ties::Natural);
+fn quirk_04_an_unschedulable_task_is_retried_only_once() {
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     let service = lab.service("web", |_| {});
     let task = lab.add(service, 1)[0];
     lab.run();
@@ -75,8 +75,8 @@ fn quirk_04_an_unschedulable_task_is_retried_once_and_then_left_in_peace() {
 }
 
 #[test]
-fn a_deleted_node_asks_for_no_tick_and_an_updated_one_does() {
-    let mut lab = Lab::new(Ties::Natural);
+fn node_updates_trigger_a_tick_but_deletions_do_not() {
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     let [n1, n2] = lab.nodes();
     let service = lab.service("web", |spec| spec.constraints = constraint("node.labels.x==y"));
     let task = lab.add(service, 1)[0];
@@ -91,8 +91,8 @@ fn a_deleted_node_asks_for_no_tick_and_an_updated_one_does() {
 }
 
 #[test]
-fn a_new_leader_asks_at_once() {
-    let mut lab = Lab::new(Ties::Natural);
+fn a_new_leader_schedules_immediately() {
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     lab.node("n1", |_| {});
     lab.restart();
     assert!(lab.out.turns.is_empty());
@@ -110,7 +110,7 @@ fn a_new_leader_asks_at_once() {
 /// since, and the retry then corrects it.
 #[test]
 fn quirk_05_the_first_message_after_a_partial_success_is_incomplete() {
-    let mut lab = Lab::new(Ties::Natural);
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     for i in 1..=3 {
         lab.node(&format!("n{i}"), |node| capacity(node, if i == 1 { CPU } else { 4 * CPU }, GIB));
     }

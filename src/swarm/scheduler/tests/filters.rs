@@ -8,7 +8,7 @@ fn platform(os: &str, architecture: &str) -> Platform {
     Platform { os: os.into(), architecture: architecture.into() }
 }
 
-fn describe(node: &mut Node) -> &mut NodeDescription {
+fn description_mut(node: &mut Node) -> &mut NodeDescription {
     Arc::make_mut(&mut node.description)
 }
 
@@ -16,13 +16,13 @@ fn describe(node: &mut Node) -> &mut NodeDescription {
 #[test]
 fn test_scheduler_compatible_platform() {
     for mut lab in labs() {
-        let n1 = lab.node("n1", |node| describe(node).architecture = "x86_64".into());
+        let n1 = lab.node("n1", |node| description_mut(node).architecture = "x86_64".into());
         let n2 = lab.node("n2", |node| {
-            describe(node).architecture = "aarch64".into();
+            description_mut(node).architecture = "aarch64".into();
         });
         let n3 = lab.node("n3", |node| {
-            describe(node).os = "windows".into();
-            describe(node).architecture = "amd64".into();
+            description_mut(node).os = "windows".into();
+            description_mut(node).architecture = "amd64".into();
         });
         let mut place = |name: &str, platforms: Vec<Platform>| {
             let service = lab.service(name, |spec| spec.platforms = platforms);
@@ -57,20 +57,21 @@ fn test_scheduler_plugin_constraint() {
             spec.plugins = vec![Plugin { kind: PluginKind::Volume, name: "plugin1".into() }];
         });
         let task = lab.add(service, 1)[0];
-        lab.node("n1", |node| describe(node).plugins = with(PluginKind::Volume, &[]));
+        lab.node("n1", |node| description_mut(node).plugins = with(PluginKind::Volume, &[]));
         lab.run();
         assert_eq!(lab.err(task), "no suitable node (missing plugin on 1 node)");
-        lab.node("n2", |node| describe(node).plugins = with(PluginKind::Volume, &["local"]));
+        lab.node("n2", |node| description_mut(node).plugins = with(PluginKind::Volume, &["local"]));
         lab.run();
         assert_eq!(lab.err(task), "no suitable node (missing plugin on 2 nodes)");
-        lab.node("n3", |node| describe(node).plugins = with(PluginKind::Network, &["plugin1"]));
+        lab.node("n3", |node| description_mut(node).plugins = with(PluginKind::Network, &["plugin1"]));
         lab.run();
         assert_eq!(lab.err(task), "no suitable node (missing plugin on 3 nodes)");
-        let n4 = lab.node("n4", |node| describe(node).plugins = with(PluginKind::Volume, &["local", "plugin1:latest"]));
+        let n4 = lab
+            .node("n4", |node| description_mut(node).plugins = with(PluginKind::Volume, &["local", "plugin1:latest"]));
         lab.run();
         assert_eq!(lab.node_of(task), Some(n4));
         // A node that has not reported its plugins passes.
-        let n5 = lab.node("n5", |node| describe(node).plugins = None);
+        let n5 = lab.node("n5", |node| description_mut(node).plugins = None);
         let other = lab.add(service, 1)[0];
         lab.run();
         assert_eq!(lab.node_of(other), Some(n5));
@@ -83,7 +84,8 @@ fn generic_resources_are_held_by_their_tasks() {
     for mut lab in labs() {
         let gpu = |name: &str| Generic::Named { kind: "GPU".into(), name: name.into() };
         lab.node("n1", |node| {
-            describe(node).generic = vec![gpu("a"), gpu("b"), Generic::Discrete { kind: "SSD".into(), amount: 3 }];
+            description_mut(node).generic =
+                vec![gpu("a"), gpu("b"), Generic::Discrete { kind: "SSD".into(), amount: 3 }];
         });
         lab.node("n2", |_| {});
         let request = |kind: &str, amount| GenericRequest { kind: kind.into(), amount };
@@ -106,7 +108,7 @@ fn generic_resources_are_held_by_their_tasks() {
 /// Quirk 3 (control-plane.md §14): a task stops counting for spreading as soon as it is shut down, but keeps its
 /// reservations and host port until it has stopped.
 #[test]
-fn quirk_03_a_stopping_task_weighs_nothing_and_still_holds_what_it_reserved() {
+fn quirk_03_a_stopping_task_is_not_counted_but_keeps_its_reservations() {
     for mut lab in labs() {
         let [n1, n2] = lab.nodes();
         let plain = lab.service("plain", |_| {});
@@ -126,11 +128,11 @@ fn quirk_03_a_stopping_task_weighs_nothing_and_still_holds_what_it_reserved() {
         lab.run();
         let stopping = held.iter().copied().find(|&task| lab.node_of(task) == Some(n2)).expect("one on each");
         lab.change(&[stopping], |task| task.desired = TaskState::Shutdown);
-        let waits = lab.add(big, 1)[0];
+        let pending = lab.add(big, 1)[0];
         lab.run();
-        assert_eq!(lab.err(waits), "no suitable node (insufficient resources on 2 nodes)");
+        assert_eq!(lab.err(pending), "no suitable node (insufficient resources on 2 nodes)");
         lab.report(&[stopping], TaskState::Shutdown);
         lab.run();
-        assert_eq!(lab.node_of(waits), Some(n2));
+        assert_eq!(lab.node_of(pending), Some(n2));
     }
 }

@@ -3,7 +3,7 @@
 
 use super::super::{Scheduler, Ties};
 use crate::engine::{Duration, Seed, Time};
-use crate::swarm::component::{Alarm, Outbox, Writer};
+use crate::swarm::component::{LeaderTimer, Outbox, Writer};
 pub(crate) use crate::swarm::object::testing::plain_node;
 pub(super) use crate::swarm::object::testing::{plain_service, plain_task, plain_task_spec};
 use crate::swarm::object::*;
@@ -15,7 +15,7 @@ use std::sync::Arc;
 pub(super) const GIB: i64 = 1 << 30;
 pub(super) const CPU: i64 = 1_000_000_000;
 
-pub(super) struct Lab {
+pub(super) struct SchedulerFixture {
     pub(super) state: State,
     pub(super) scheduler: Scheduler,
     pub(super) now: Time,
@@ -26,13 +26,13 @@ pub(super) struct Lab {
 }
 
 /// One harness with natural tie-breaking and eight with shuffled ties, for results that must not depend on ties.
-pub(super) fn labs() -> impl Iterator<Item = Lab> {
+pub(super) fn labs() -> impl Iterator<Item = SchedulerFixture> {
     std::iter::once(Ties::Natural)
         .chain((0..8).map(|seed| Ties::Shuffled(Seed(seed).stream("scheduler", &()))))
-        .map(Lab::new)
+        .map(SchedulerFixture::new)
 }
 
-impl Lab {
+impl SchedulerFixture {
     pub(super) fn new(ties: Ties) -> Self {
         let mut out = Outbox::default();
         let scheduler = Scheduler::start(ties.clone(), &State::default(), Time::ZERO, &mut out);
@@ -73,13 +73,13 @@ impl Lab {
             self.scheduler.write(&mut tx);
             let changes = tx.into_changes();
             self.writes += changes.len();
-            check(&self.state, &changes);
+            check_decisions(&self.state, &changes);
             self.apply(changes);
             return true;
         }
         let Some(next) = self.out.alarms.iter().map(|&(at, _)| at).min() else { return false };
         assert_eq!(self.out.alarms.len(), 1, "one alarm at a time");
-        assert_eq!(self.out.alarms.pop(), Some((next, Alarm::Scheduler)));
+        assert_eq!(self.out.alarms.pop(), Some((next, LeaderTimer::Scheduler)));
         self.now = self.now.max(next);
         self.scheduler.alarm(&self.state, self.now, &mut self.out);
         true
@@ -199,7 +199,7 @@ impl Lab {
     }
 
     /// [`Self::spread`] in descending order, which does not depend on tie-breaking.
-    pub(super) fn shape(&self, service: ServiceKey) -> Vec<usize> {
+    pub(super) fn sorted_spread(&self, service: ServiceKey) -> Vec<usize> {
         let mut spread = self.spread(service);
         spread.sort_unstable_by(|a, b| b.cmp(a));
         spread
@@ -228,15 +228,15 @@ pub(super) fn host_port(published: u16) -> Arc<[PortConfig]> {
 }
 
 /// Checks each decision of a transaction against invariants 11 to 13, on the state left by the preceding decisions.
-pub(super) fn check(before: &State, changes: &[(Change, Why)]) {
+pub(super) fn check_decisions(before: &State, changes: &[(Change, Why)]) {
     let mut state = before.clone();
-    for (change, why) in changes {
+    for (change, reason) in changes {
         let Change::Task(task) = change else { panic!("the scheduler writes tasks only") };
         let old = state.tasks.get(task.key).expect("the scheduler creates no task").clone();
-        let here = (old.status.state, task.status.state, task.node.is_some());
-        match why {
+        let transition = (old.status.state, task.status.state, task.node.is_some());
+        match reason {
             Why::Placed(_) => {
-                assert_eq!(here, (TaskState::Pending, TaskState::Assigned, true));
+                assert_eq!(transition, (TaskState::Pending, TaskState::Assigned, true));
                 assert!(old.node.is_none() || old.node == task.node, "a task never moves");
                 check_placement(&state, task);
             }
@@ -258,12 +258,12 @@ fn check_placement(state: &State, task: &Task) {
     let node = state.nodes.get(task.node.unwrap()).expect("the node exists");
     assert!(node.is_ready(), "the node is ready and active");
     assert!(task.spec.constraints.iter().all(|constraint| constraint.matches(node)), "constraints hold");
-    let there: Vec<_> = state
+    let others: Vec<_> = state
         .tasks_of_node(node.key)
         .filter(|task| (TaskState::Assigned..=TaskState::Running).contains(&task.status.state))
         .collect();
-    let sum = |of: fn(&Resources) -> i64| {
-        there.iter().map(|task| of(&task.spec.reserved)).sum::<i64>() + of(&task.spec.reserved)
+    let sum = |field: fn(&Resources) -> i64| {
+        others.iter().map(|task| field(&task.spec.reserved)).sum::<i64>() + field(&task.spec.reserved)
     };
     assert!(sum(|r| r.nano_cpus) <= node.description.nano_cpus, "CPUs suffice");
     assert!(sum(|r| r.memory_bytes) <= node.description.memory_bytes, "memory suffices");
@@ -271,8 +271,8 @@ fn check_placement(state: &State, task: &Task) {
         let host = |port: &&PortConfig| !port.ingress && port.published != 0;
         task.ports.iter().filter(host).map(|port| (port.protocol, port.published)).collect()
     };
-    assert!(there.iter().all(|other| ports(other).is_disjoint(&ports(task))), "host ports do not clash");
+    assert!(others.iter().all(|other| ports(other).is_disjoint(&ports(task))), "host ports do not clash");
     let siblings =
-        there.iter().filter(|other| other.service == task.service && other.desired <= TaskState::Complete).count();
+        others.iter().filter(|other| other.service == task.service && other.desired <= TaskState::Complete).count();
     assert!(task.spec.max_replicas == 0 || siblings < task.spec.max_replicas as usize, "the limit a node holds");
 }

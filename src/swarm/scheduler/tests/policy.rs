@@ -1,13 +1,13 @@
 //! Tests of the policies that Swarm mode lacks: Classic Swarm's strategies, and power of two choices.
 
-use super::lab::{CPU, GIB, Lab, capacity};
+use super::lab::{CPU, GIB, SchedulerFixture, capacity};
 use crate::engine::Seed;
 use crate::swarm::object::ServiceKey;
 use crate::swarm::scheduler::{Policy, Strategy, Ties};
 
 /// A cluster of three nodes with four CPUs each.
-fn lab(policy: Policy, seed: u64) -> Lab {
-    let mut lab = Lab::new(Ties::Natural);
+fn lab(policy: Policy, seed: u64) -> SchedulerFixture {
+    let mut lab = SchedulerFixture::new(Ties::Natural);
     lab.scheduler.set_policy(policy);
     lab.scheduler.set_draws(Seed(seed).stream("test.random", &()));
     for name in ["n1", "n2", "n3"] {
@@ -17,7 +17,7 @@ fn lab(policy: Policy, seed: u64) -> Lab {
 }
 
 /// Creates and schedules a service with `tasks` tasks that each reserve `cpus` CPUs.
-fn service(lab: &mut Lab, name: &str, tasks: usize, cpus: i64) -> ServiceKey {
+fn service(lab: &mut SchedulerFixture, name: &str, tasks: usize, cpus: i64) -> ServiceKey {
     let service = lab.service(name, |spec| spec.reserved.nano_cpus = cpus * CPU);
     lab.add(service, tasks);
     lab.run();
@@ -35,7 +35,7 @@ fn binpack_fills_one_node_before_it_touches_the_next() {
 }
 
 #[test]
-fn the_first_swarms_spread_looks_at_reservations_and_not_at_services() {
+fn classic_spread_ranks_by_reservations() {
     let mut lab = lab(Policy::Spread, 1);
     let big = service(&mut lab, "big", 1, 3);
     assert_eq!(lab.spread(big), [1, 0, 0]);
@@ -45,7 +45,7 @@ fn the_first_swarms_spread_looks_at_reservations_and_not_at_services() {
 }
 
 #[test]
-fn random_takes_any_node_that_passes_the_same_for_the_same_seed() {
+fn random_picks_eligible_nodes_reproducibly() {
     let place = |seed| {
         let mut lab = lab(Policy::Random, seed);
         let a = service(&mut lab, "a", 6, 1);
@@ -67,7 +67,7 @@ fn random_takes_any_node_that_passes_the_same_for_the_same_seed() {
 }
 
 #[test]
-fn no_policy_passes_over_a_filter() {
+fn every_policy_respects_the_filters() {
     for policy in Policy::ALL {
         let mut lab = lab(policy, 3);
         let a = service(&mut lab, "a", 20, 1);
@@ -98,9 +98,9 @@ fn random_and_two_choice_loads_follow_balls_into_bins_theory() {
             maxima += bins.iter().max().unwrap();
             loads.extend(bins);
         }
-        for (least, expected) in (1..).zip(shares) {
-            let share = loads.iter().filter(|&&load| load >= least).count() as f64 / loads.len() as f64;
-            assert!((share - expected).abs() < 0.02, "{strategy:?}: {share} of the nodes have at least {least}");
+        for (min_load, expected) in (1..).zip(shares) {
+            let share = loads.iter().filter(|&&load| load >= min_load).count() as f64 / loads.len() as f64;
+            assert!((share - expected).abs() < 0.02, "{strategy:?}: {share} of the nodes have at least {min_load}");
         }
         let mean = maxima as f64 / RUNS as f64;
         assert!((mean - maximum).abs() < 0.7, "{strategy:?}: mean maximum {mean}");

@@ -17,7 +17,7 @@ enum Step {
     Report { task: usize, state: TaskState },
     Stop { task: usize },
     Delete { task: usize },
-    Flip { node: usize, down: bool },
+    SetDown { node: usize, down: bool },
     Drain { node: usize, drain: bool },
     RemoveNode { node: usize },
     Global { service: usize, node: usize },
@@ -35,18 +35,18 @@ fn step() -> impl Strategy<Value = Step> {
         8 => (any::<usize>(), states).prop_map(|(task, state)| Step::Report { task, state }),
         3 => any::<usize>().prop_map(|task| Step::Stop { task }),
         2 => any::<usize>().prop_map(|task| Step::Delete { task }),
-        2 => (any::<usize>(), any::<bool>()).prop_map(|(node, down)| Step::Flip { node, down }),
+        2 => (any::<usize>(), any::<bool>()).prop_map(|(node, down)| Step::SetDown { node, down }),
         2 => (any::<usize>(), any::<bool>()).prop_map(|(node, drain)| Step::Drain { node, drain }),
         1 => any::<usize>().prop_map(|node| Step::RemoveNode { node }),
         2 => (any::<usize>(), any::<usize>()).prop_map(|(service, node)| Step::Global { service, node }),
     ]
 }
 
-fn pick<T: Copy>(items: &[T], draw: usize) -> Option<T> {
-    (!items.is_empty()).then(|| items[draw % items.len()])
+fn pick<T: Copy>(items: &[T], index: usize) -> Option<T> {
+    (!items.is_empty()).then(|| items[index % items.len()])
 }
 
-fn take(lab: &mut Lab, step: &Step) {
+fn apply_step(lab: &mut SchedulerFixture, step: &Step) {
     let nodes: Vec<_> = lab.state.nodes.iter().map(|(key, _)| key).collect();
     let services: Vec<_> = lab.state.services.iter().map(|(key, _)| key).collect();
     let tasks: Vec<_> = lab.state.tasks.iter().map(|(key, _)| key).collect();
@@ -97,7 +97,7 @@ fn take(lab: &mut Lab, step: &Step) {
                 lab.delete(&[task]);
             }
         }
-        Step::Flip { node, down } => {
+        Step::SetDown { node, down } => {
             if let Some(node) = pick(&nodes, node) {
                 let state = if down { NodeState::Down } else { NodeState::Ready };
                 lab.change_node(node, |node| node.status.state = state);
@@ -123,30 +123,30 @@ fn take(lab: &mut Lab, step: &Step) {
 }
 
 /// Checks that the incrementally updated mirror equals one rebuilt from the store.
-fn compare_with_a_new_leader(lab: &Lab) {
+fn compare_with_a_new_leader(lab: &SchedulerFixture) {
     let fresh = Scheduler::start(Ties::Natural, &lab.state, lab.now, &mut Outbox::default());
     let (kept, loaded) = (&lab.scheduler.mirror, &fresh.mirror);
     assert_eq!(kept.order, loaded.order);
     for (key, info) in loaded.nodes.iter() {
-        assert_eq!(kept.nodes.get(key).unwrap().taken(), info.taken(), "on {}", info.node.description.hostname);
+        assert_eq!(kept.nodes.get(key).unwrap().allocated(), info.allocated(), "on {}", info.node.description.hostname);
         for (service, _) in lab.state.services.iter() {
             assert_eq!(kept.load(service, key), loaded.load(service, key));
             // The dense counts must agree too. Counts of removed nodes are never read.
             let at = |row: &[u32]| row.get(key.0 as usize).copied().unwrap_or(0);
-            assert_eq!(at(&kept.of_service(service)), kept.load(service, key).of_service);
+            assert_eq!(at(&kept.service_counts(service)), kept.load(service, key).of_service);
         }
     }
 }
 
 /// Unassigned pending tasks, except those with `max_replicas`. Shutting a task down frees its replica count without
 /// triggering a tick (control-plane.md §3.1), so those may stay pending although a node fits.
-fn waiting(lab: &Lab) -> impl Iterator<Item = &Task> {
-    let waits = |task: &&Task| task.status.state == TaskState::Pending && task.node.is_none();
-    lab.state.tasks.values().map(AsRef::as_ref).filter(waits).filter(|task| task.spec.max_replicas == 0)
+fn waiting(lab: &SchedulerFixture) -> impl Iterator<Item = &Task> {
+    let is_pending = |task: &&Task| task.status.state == TaskState::Pending && task.node.is_none();
+    lab.state.tasks.values().map(AsRef::as_ref).filter(is_pending).filter(|task| task.spec.max_replicas == 0)
 }
 
 /// Checks that a task stays pending only if no node passes the filters.
-fn check_waiting(lab: &Lab) {
+fn check_waiting(lab: &SchedulerFixture) {
     for task in waiting(lab) {
         let verdicts = lab.scheduler.explain(&lab.state, task.key, lab.now);
         let passing = verdicts.iter().filter(|v| matches!(v.verdict, super::super::Verdict::Rank(_))).count();
@@ -159,9 +159,9 @@ proptest! {
     #[test]
     fn decisions_keep_the_invariants(seed in prop::option::of(any::<u64>()), steps in prop::collection::vec((step(), any::<bool>()), 1..60)) {
         let ties = seed.map_or(Ties::Natural, |seed| Ties::Shuffled(Seed(seed).stream("scheduler", &())));
-        let mut lab = Lab::new(ties);
+        let mut lab = SchedulerFixture::new(ties);
         for (step, settle) in &steps {
-            take(&mut lab, step);
+            apply_step(&mut lab, step);
             if *settle {
                 lab.run();
                 compare_with_a_new_leader(&lab);
@@ -177,9 +177,9 @@ proptest! {
     }
 
     #[test]
-    fn equal_nodes_get_equally_many(seed in prop::option::of(any::<u64>()), nodes in 1..12usize, adds in prop::collection::vec((0..4usize, 1..20usize), 1..8)) {
+    fn equal_nodes_get_equal_shares(seed in prop::option::of(any::<u64>()), nodes in 1..12usize, adds in prop::collection::vec((0..4usize, 1..20usize), 1..8)) {
         let ties = seed.map_or(Ties::Natural, |seed| Ties::Shuffled(Seed(seed).stream("scheduler", &())));
-        let mut lab = Lab::new(ties);
+        let mut lab = SchedulerFixture::new(ties);
         for i in 0..nodes {
             lab.node(&format!("n{i}"), |_| {});
         }
@@ -187,7 +187,7 @@ proptest! {
         for (service, count) in adds {
             lab.add(services[service], count);
             lab.run();
-            let spread = lab.shape(services[service]);
+            let spread = lab.sorted_spread(services[service]);
             prop_assert!(spread[0] - spread[nodes - 1] <= 1, "{:?}", spread);
         }
     }

@@ -33,7 +33,8 @@ impl World {
     pub(in crate::swarm::world) fn check_quorum(&mut self, reported: Quorum) {
         let all = self.raft_members();
         let up: Vec<_> = all.iter().copied().filter(|member| member.is_up()).collect();
-        let leader = up.iter().find(|member| member.manager().is_some_and(|own| own.raft.role() == Role::Leader));
+        let leader =
+            up.iter().find(|member| member.manager().is_some_and(|manager| manager.raft.role() == Role::Leader));
         let detail = match (leader, reported.is_available()) {
             (Some(leader), false) => format!("{} remains the leader", leader.host.name),
             (None, true) if self.can_hold_election(&up) => "no leader is elected".to_owned(),
@@ -44,8 +45,8 @@ impl World {
         let limit = self.env.settings.tick * (2 * i64::from(self.env.settings.election_tick) * ELECTIONS);
         let steady = up.iter().all(|member| member.host.clock.drift() == 0);
         match &self.env.checks.mismatch {
-            Some(known) if steady && known.members == members && known.elections == elections => {
-                if now - known.since >= limit {
+            Some(mismatch) if steady && mismatch.members == members && mismatch.elections == elections => {
+                if now - mismatch.since >= limit {
                     let Quorum { reachable, total } = reported;
                     let detail = format!("{reachable} of {total} members are reported reachable, but {detail}");
                     self.env.violate(INVARIANT, format!("{detail} for {limit}"));
@@ -84,7 +85,7 @@ mod tests {
     use crate::engine::Duration;
 
     /// The invariant that breaks within ten minutes after `script` if `report` counts the quorum.
-    fn broken(script: &str, report: fn(&World) -> Quorum) -> Option<&'static str> {
+    fn violated_invariant(script: &str, report: fn(&World) -> Quorum) -> Option<&'static str> {
         let mut lab = crate::Lab::new(3, 0);
         lab.run(script).unwrap();
         let mut world = lab.session().world().clone();
@@ -107,14 +108,14 @@ mod tests {
             let reachable = members.iter().filter(|member| member.host.manager.is_some()).count();
             Quorum { reachable, total: members.len() }
         };
-        assert_eq!(broken(script, by_host), Some(INVARIANT));
-        assert_eq!(broken(script, World::quorum), None);
+        assert_eq!(violated_invariant(script, by_host), Some(INVARIANT));
+        assert_eq!(violated_invariant(script, World::quorum), None);
     }
 
     #[test]
     fn reporting_a_lost_quorum_under_a_lasting_leader_breaks_the_invariant() {
         let one_too_few = |world: &World| Quorum { reachable: world.quorum().reachable - 1, ..world.quorum() };
-        assert_eq!(broken("kill m2", one_too_few), Some(INVARIANT));
-        assert_eq!(broken("kill m2", World::quorum), None);
+        assert_eq!(violated_invariant("kill m2", one_too_few), Some(INVARIANT));
+        assert_eq!(violated_invariant("kill m2", World::quorum), None);
     }
 }

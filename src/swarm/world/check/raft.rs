@@ -18,29 +18,29 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Number of log indexes per chunk of the written-entry history. Clones share chunks.
-const PART: Index = 64;
+const CHUNK_LEN: Index = 64;
 /// Number of votes remembered per member.
-const VOTES: usize = 64;
+const MAX_VOTES: usize = 64;
 /// Number of chunks remembered per lineage.
-const PARTS: usize = 64;
+const MAX_CHUNKS: usize = 64;
 
 type Payload = Arc<Proposal>;
 
 /// An entry that some member has written: index, term, previous entry's term and content ID.
-type Written = (Index, Term, Term, u64);
+type WrittenEntry = (Index, Term, Term, u64);
 
 /// The state of the Raft checks.
 #[derive(Clone, Debug, Default)]
-pub(in crate::swarm::world) struct Facts {
+pub(in crate::swarm::world) struct RaftChecks {
     leaders: BTreeMap<(LineageId, Term), HostId>,
     voted: BTreeMap<MemberId, BTreeMap<Term, MemberId>>,
-    reached: BTreeMap<MemberId, Reached>,
+    progress: BTreeMap<MemberId, MemberProgress>,
     replaced: BTreeMap<MemberId, HostId>,
     erased: BTreeSet<MemberId>,
-    written: BTreeMap<LineageId, BTreeMap<Index, Arc<Vec<Written>>>>,
+    written: BTreeMap<LineageId, BTreeMap<Index, Arc<Vec<WrittenEntry>>>>,
 }
 
-impl Facts {
+impl RaftChecks {
     /// The number of elections won so far.
     pub(super) fn elections(&self) -> usize {
         self.leaders.len()
@@ -54,7 +54,7 @@ impl Facts {
 
 /// The last observed state of a member's process.
 #[derive(Clone, Copy, Debug, Default)]
-struct Reached {
+struct MemberProgress {
     boot: Boot,
     term: Term,
     commit: Index,
@@ -64,7 +64,7 @@ struct Reached {
 }
 
 /// A number that identifies an entry's content.
-fn identity(kind: &EntryKind<Payload>) -> u64 {
+fn content_id(kind: &EntryKind<Payload>) -> u64 {
     match kind {
         EntryKind::Empty => 0,
         EntryKind::Normal(proposal) => proposal.id,
@@ -77,34 +77,34 @@ impl Env {
     /// guarantees do not cover such a member, so its earlier votes and the leader's view of its log are no longer
     /// checked. A violation that results elsewhere still stops the run, and names this host.
     pub fn disk_replaced(&mut self, host: HostId, member: MemberId) {
-        let facts = &mut Arc::make_mut(&mut self.checks).raft;
-        facts.voted.remove(&member);
-        facts.reached.remove(&member);
-        facts.replaced.insert(member, host);
+        let checks = &mut Arc::make_mut(&mut self.checks).raft;
+        checks.voted.remove(&member);
+        checks.progress.remove(&member);
+        checks.replaced.insert(member, host);
     }
 
     /// Records that a manager erased its log on becoming a worker. It may still be a member: SwarmKit's `Join` admits a
     /// demoted node whose manager certificate is still valid, and gives a known node its old Raft ID again. Its earlier
     /// progress and the leader's view of its log are therefore no longer checked.
     pub(in crate::swarm) fn log_erased(&mut self, member: MemberId) {
-        let facts = &mut Arc::make_mut(&mut self.checks).raft;
-        facts.voted.remove(&member);
-        facts.reached.remove(&member);
-        facts.erased.insert(member);
+        let checks = &mut Arc::make_mut(&mut self.checks).raft;
+        checks.voted.remove(&member);
+        checks.progress.remove(&member);
+        checks.erased.insert(member);
     }
 
     /// Checks Election Safety (at most one leader per term) and Leader Completeness (a new leader has every entry
     /// committed in an earlier term).
     pub fn check_election(&mut self, lineage: LineageId, term: Term, host: HostId, log: &Log<Payload>) {
-        let facts = &mut Arc::make_mut(&mut self.checks).raft;
-        let first = *facts.leaders.entry((lineage, term)).or_insert(host);
+        let checks = &mut Arc::make_mut(&mut self.checks).raft;
+        let first = *checks.leaders.entry((lineage, term)).or_insert(host);
         if first != host {
             let detail = format!("{} and {} both lead term {term}", self.name(first), self.name(host));
             self.violate("Election Safety", detail);
         }
         // A leader elected late for an older term need not have the entries that a newer leader committed.
         let Some((index, committed)) = self.lineages[lineage.0 as usize].last_before(term) else { return };
-        let missing = log.last_index() < index || log.term(index).is_some_and(|own| own != committed);
+        let missing = log.last_index() < index || log.term(index).is_some_and(|logged_term| logged_term != committed);
         if missing {
             let detail = format!(
                 "{} leads term {term} without entry {index} of term {committed}, which is committed; its log ends at {} of term {}",
@@ -120,28 +120,28 @@ impl Env {
     pub fn check_written(&mut self, host: HostId, lineage: LineageId, first: Index, log: &Log<Payload>) {
         let mut before = log.term(first - 1).unwrap_or(0);
         for entry in log.iter_from(first) {
-            let written = (entry.index, entry.term, before, identity(&entry.kind));
+            let written = (entry.index, entry.term, before, content_id(&entry.kind));
             before = entry.term;
-            let parts = Arc::make_mut(&mut self.checks).raft.written.entry(lineage).or_default();
-            let part = parts.entry(entry.index / PART).or_default();
-            let same = part.iter().rfind(|known| (known.0, known.1) == (entry.index, entry.term)).copied();
+            let chunks = Arc::make_mut(&mut self.checks).raft.written.entry(lineage).or_default();
+            let chunk = chunks.entry(entry.index / CHUNK_LEN).or_default();
+            let same = chunk.iter().rfind(|existing| (existing.0, existing.1) == (entry.index, entry.term)).copied();
             match same {
-                Some(known) if known != written => {
+                Some(existing) if existing != written => {
                     let detail = format!(
                         "{} writes entry {} of term {} after one of term {}, where another member has {:?}",
                         self.name(host),
                         entry.index,
                         entry.term,
                         written.2,
-                        known
+                        existing
                     );
                     return self.violate("Log Matching", detail);
                 }
                 Some(_) => {}
                 None => {
-                    Arc::make_mut(part).push(written);
-                    if parts.len() > PARTS {
-                        parts.pop_first();
+                    Arc::make_mut(chunk).push(written);
+                    if chunks.len() > MAX_CHUNKS {
+                        chunks.pop_first();
                     }
                 }
             }
@@ -167,7 +167,7 @@ impl Env {
             _ => None,
         };
         let hard = disk.hard_state;
-        let lost = match message.kind {
+        let unpersisted = match message.kind {
             _ if message.term > hard.term => Some(format!("term {}", message.term)),
             _ if vote.is_some_and(|vote| hard.term == message.term && hard.vote != vote) => Some("its vote".into()),
             MessageKind::AppendResponse if !message.reject && message.index > disk.log.last_index() => {
@@ -175,16 +175,16 @@ impl Env {
             }
             _ => None,
         };
-        if let Some(what) = lost {
-            let detail = format!("{} sends a {:?} before {what} is on its disk", self.name(host), message.kind);
+        if let Some(state) = unpersisted {
+            let detail = format!("{} sends a {:?} before {state} is on its disk", self.name(host), message.kind);
             self.violate("Raft state is persisted before replying", detail);
         }
         let Some(vote) = vote else { return };
         // With a slow disk, an old vote can be sent after a newer one, so votes are compared per term.
-        let known = Arc::make_mut(&mut self.checks).raft.voted.entry(member).or_default();
-        let before = *known.entry(message.term).or_insert(vote);
-        if known.len() > VOTES {
-            known.pop_first();
+        let votes = Arc::make_mut(&mut self.checks).raft.voted.entry(member).or_default();
+        let before = *votes.entry(message.term).or_insert(vote);
+        if votes.len() > MAX_VOTES {
+            votes.pop_first();
         }
         if before != vote {
             let detail = format!(
@@ -202,22 +202,22 @@ impl Env {
         let raft = &manager.raft;
         let (term, commit, applied, last) = (raft.term(), raft.commit(), raft.applied(), raft.last_index());
         let leads = raft.role() == Role::Leader;
-        let facts = &mut Arc::make_mut(&mut self.checks).raft;
-        let before = facts.reached.get(&manager.member).copied().unwrap_or_default();
+        let checks = &mut Arc::make_mut(&mut self.checks).raft;
+        let before = checks.progress.get(&manager.member).copied().unwrap_or_default();
         let leading = leads.then_some((term, last));
-        facts.reached.insert(manager.member, Reached { boot, term, commit, applied, leading });
-        let broken = if applied > commit || commit > last {
+        checks.progress.insert(manager.member, MemberProgress { boot, term, commit, applied, leading });
+        let violation = if applied > commit || commit > last {
             Some(("applied, committed and last entry keep their order", format!("{applied}, {commit}, {last}")))
         } else if before.boot == boot && (term < before.term || commit < before.commit || applied < before.applied) {
-            let seen = format!("{before:?}, then term {term}, commit {commit}, applied {applied}");
-            Some(("terms and indexes never go back", seen))
+            let observed = format!("{before:?}, then term {term}, commit {commit}, applied {applied}");
+            Some(("terms and indexes never go back", observed))
         } else if before.boot == boot && before.leading.is_some_and(|(led, end)| leads && led == term && last < end) {
             Some(("Leader Append-Only", format!("its log ended at {:?}, now at {last}", before.leading)))
         } else {
             None
         };
-        if let Some((invariant, seen)) = broken {
-            let detail = format!("{}: {seen}", self.name(host));
+        if let Some((invariant, observed)) = violation {
+            let detail = format!("{}: {observed}", self.name(host));
             self.violate(invariant, detail);
         }
     }
@@ -228,11 +228,11 @@ impl Env {
         let members = &manager.state.members;
         let voters: Vec<_> = manager.raft.voters().collect();
         let listed: Vec<_> = members.iter().map(|member| member.raft).collect();
-        let again = listed.iter().find(|member| manager.state.removed_members.contains(member));
+        let reused = listed.iter().find(|member| manager.state.removed_members.contains(member));
         let mut nodes: Vec<_> = members.iter().map(|member| member.node).collect();
         nodes.sort_unstable();
-        let twice = nodes.windows(2).any(|pair| pair[0] == pair[1]);
-        let detail = match (again, twice) {
+        let duplicate_node = nodes.windows(2).any(|pair| pair[0] == pair[1]);
+        let detail = match (reused, duplicate_node) {
             (Some(member), _) => format!("member {member:x} was removed once and is listed by {}", self.name(host)),
             (None, true) => format!("a node is two members in the store of {}", self.name(host)),
             (None, false) if voters != listed => {
@@ -272,16 +272,16 @@ impl World {
         let Some(manager) = host.manager.as_ref().filter(|manager| manager.raft.role() == Role::Leader) else { return };
         let (commit, term) = (manager.raft.commit(), manager.raft.term());
         let log = manager.raft.log();
-        let of_term = log.term(commit);
+        let entry_term = log.term(commit);
         // A member that this entry removes still counts towards it, but is no longer listed in the store.
         let disk_of = |member: MemberId| {
-            let listed = manager.state.members.iter().find(|known| known.raft == member);
-            let host = listed.map(|known| &self.hosts[known.host.index()]);
+            let listed = manager.state.members.iter().find(|listed_member| listed_member.raft == member);
+            let host = listed.map(|listed_member| &self.hosts[listed_member.host.index()]);
             let disk = host.and_then(|host| host.disk.raft.as_ref()).filter(|disk| disk.member == member);
             let mut anywhere = self.hosts.iter().filter_map(|host| host.disk.raft.as_ref());
             disk.or_else(|| anywhere.find(|disk| disk.member == member))
         };
-        let holds = |member: MemberId| {
+        let has_entry = |member: MemberId| {
             // `swarm leave --force` erases the log without telling Raft (`Cluster.Leave` in moby), so an earlier
             // acknowledgement still counts. `check_sent` has verified that the entry was on the disk then.
             if disk_of(member).is_none() || self.env.checks.raft.erased.contains(&member) {
@@ -290,53 +290,56 @@ impl World {
             disk_of(member).is_some_and(|disk| {
                 let stored = &disk.stored;
                 let snapshot = stored.snapshot.as_ref().is_some_and(|snapshot| snapshot.index >= commit);
-                snapshot || stored.log.term(commit) == of_term
+                snapshot || stored.log.term(commit) == entry_term
             })
         };
         // The candidate configurations: the current one, and the one before each membership change that was committed
         // and applied in this event.
-        let mut counted = vec![manager.raft.voters().collect::<Vec<_>>()];
+        let mut configurations = vec![manager.raft.voters().collect::<Vec<_>>()];
         let committed = log.iter_from((before + 1).max(log.first_index())).take_while(|entry| entry.index <= commit);
         let changes = committed.filter_map(|entry| match &entry.kind {
             EntryKind::ConfChange(change) => Some(*change),
             _ => None,
         });
         for change in changes.collect::<Vec<_>>().into_iter().rev() {
-            let mut voters = counted.last().cloned().unwrap_or_default();
+            let mut voters = configurations.last().cloned().unwrap_or_default();
             match change.kind {
                 ConfChangeKind::AddMember => voters.retain(|&voter| voter != change.member),
                 ConfChangeKind::RemoveMember => voters.push(change.member),
                 ConfChangeKind::UpdateMember => {}
             }
-            counted.push(voters);
+            configurations.push(voters);
         }
-        let held = |voters: &Vec<MemberId>| voters.iter().filter(|&&member| holds(member)).count() > voters.len() / 2;
-        let mut broken = None;
-        if of_term.is_some_and(|of_term| of_term != term) {
-            broken = Some((
+        let on_majority =
+            |voters: &Vec<MemberId>| voters.iter().filter(|&&member| has_entry(member)).count() > voters.len() / 2;
+        let mut violation = None;
+        if entry_term.is_some_and(|entry_term| entry_term != term) {
+            violation = Some((
                 "only entries of its own term are committed by a leader",
-                format!("entry {commit} is of term {of_term:?}, the leader's is {term}"),
+                format!("entry {commit} is of term {entry_term:?}, the leader's is {term}"),
             ));
-        } else if !counted.iter().any(held) {
-            broken = Some((
+        } else if !configurations.iter().any(on_majority) {
+            violation = Some((
                 "committed entries are persisted on a majority",
-                format!("entry {commit} of term {of_term:?} is not on a majority of the disks of {counted:x?}"),
+                format!(
+                    "entry {commit} of term {entry_term:?} is not on a majority of the disks of {configurations:x?}"
+                ),
             ));
         }
-        let Facts { replaced, erased, .. } = &self.env.checks.raft;
+        let RaftChecks { replaced, erased, .. } = &self.env.checks.raft;
         let intact = |member: &MemberId| !replaced.contains_key(member) && !erased.contains(member);
         for progress in manager.raft.progress().filter(|progress| intact(&progress.id)) {
             let last = disk_of(progress.id).map_or(progress.matched, |disk| disk.stored.log.last_index());
             let pending = progress.state == ProgressState::Snapshot && progress.next != progress.pending_snapshot + 1;
             if progress.matched >= progress.next || progress.matched > last || progress.inflight() > 256 || pending {
-                broken = Some((
+                violation = Some((
                     "a leader's view of the others' logs is sound",
                     format!("{progress:?}, whose log ends at {last}"),
                 ));
             }
         }
-        if let Some((invariant, seen)) = broken {
-            let detail = format!("{}: {seen}", self.env.name(leader));
+        if let Some((invariant, observed)) = violation {
+            let detail = format!("{}: {observed}", self.env.name(leader));
             self.env.violate(invariant, detail);
         }
     }

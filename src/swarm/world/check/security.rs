@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 /// The state of the security checks.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Seen {
+pub(super) struct SecurityChecks {
     /// The host that holds each node's key: the one that received its first certificate.
     holders: BTreeMap<Id, HostId>,
     /// The last observed cluster object of each cluster.
@@ -25,20 +25,20 @@ impl Env {
     /// and from that node's host.
     pub fn check_registration(
         &mut self,
-        shown: &Certificate,
+        presented: &Certificate,
         id: Id,
         node: Option<(Id, HostId)>,
         from: HostId,
         cluster: &Cluster,
     ) {
-        if shown.organization != cluster.id || cluster.blacklist.holds(id) {
+        if presented.organization != cluster.id || cluster.blacklist.holds(id) {
             let detail = format!("{} was admitted with the certificate of {id}", self.name(from));
             self.violate("only valid certificates are accepted", detail);
         }
-        if let Some((known, host)) = node
-            && (known != id || host != from)
+        if let Some((registered, host)) = node
+            && (registered != id || host != from)
         {
-            let detail = format!("{} registers as {known}, which is another host's node", self.name(from));
+            let detail = format!("{} registers as {registered}, which is another host's node", self.name(from));
             self.violate("One session a node", detail);
         }
     }
@@ -89,14 +89,14 @@ mod tests {
     use super::*;
     use crate::swarm::world::{DataCentre, World};
 
-    /// The invariant that is reported after `break_it` tampers with a fresh world.
-    fn seen(break_it: impl FnOnce(&mut World, Cluster)) -> &'static str {
+    /// The invariant that is reported after `tamper` tampers with a fresh world.
+    fn violated_invariant(tamper: impl FnOnce(&mut World, Cluster)) -> &'static str {
         let mut world = World::new(&DataCentre::swarm(1, 1, 1));
         world.run_until(crate::engine::Time::ZERO);
         let manager = world.hosts()[0].manager.as_ref().expect("it is a manager");
         let cluster = manager.state.cluster.as_deref().expect("it is made").clone();
         assert_eq!(world.violation(), None);
-        break_it(&mut world, cluster);
+        tamper(&mut world, cluster);
         world.violation().expect("something is broken").invariant
     }
 
@@ -105,37 +105,43 @@ mod tests {
     }
 
     #[test]
-    fn each_check_bites() {
-        let token = seen(|world, cluster| world.env.check_token("SWMTKN-1-x-y", Role::Worker, &cluster));
+    fn each_check_detects_its_violation() {
+        let token = violated_invariant(|world, cluster| world.env.check_token("SWMTKN-1-x-y", Role::Worker, &cluster));
         assert_eq!(token, "only current join tokens are accepted");
-        let role = seen(|world, _| {
-            let shown = certificate(world, 1);
-            world.env.check_signed(&shown, Some(Role::Manager), HostId(1));
+        let role = violated_invariant(|world, _| {
+            let presented = certificate(world, 1);
+            world.env.check_signed(&presented, Some(Role::Manager), HostId(1));
         });
         assert_eq!(role, "a certificate matches the node's role");
-        let holder = seen(|world, _| {
-            let shown = certificate(world, 1);
-            world.env.check_signed(&shown, Some(Role::Worker), HostId(1));
-            world.env.check_signed(&shown, Some(Role::Worker), HostId(0));
+        let holder = violated_invariant(|world, _| {
+            let presented = certificate(world, 1);
+            world.env.check_signed(&presented, Some(Role::Worker), HostId(1));
+            world.env.check_signed(&presented, Some(Role::Worker), HostId(0));
         });
         assert_eq!(holder, "a node's key belongs to one host");
-        let removed = seen(|world, mut cluster| {
-            let shown = certificate(world, 1);
+        let removed = violated_invariant(|world, mut cluster| {
+            let presented = certificate(world, 1);
             let wall = world.now();
-            Arc::make_mut(&mut cluster.blacklist).add(shown.node, cluster.node_cert_expiry, wall);
-            world.env.check_registration(&shown, shown.node, None, HostId(1), &cluster);
+            Arc::make_mut(&mut cluster.blacklist).add(presented.node, cluster.node_cert_expiry, wall);
+            world.env.check_registration(&presented, presented.node, None, HostId(1), &cluster);
         });
         assert_eq!(removed, "only valid certificates are accepted");
-        let twice = seen(|world, cluster| {
-            let shown = certificate(world, 1);
-            world.env.check_registration(&shown, shown.node, Some((shown.node, HostId(1))), HostId(0), &cluster);
+        let twice = violated_invariant(|world, cluster| {
+            let presented = certificate(world, 1);
+            world.env.check_registration(
+                &presented,
+                presented.node,
+                Some((presented.node, HostId(1))),
+                HostId(0),
+                &cluster,
+            );
         });
         assert_eq!(twice, "One session a node");
     }
 
     #[test]
-    fn a_root_that_comes_too_early_is_seen() {
-        let early = seen(|world, cluster| {
+    fn premature_root_rotation_is_detected() {
+        let early = violated_invariant(|world, cluster| {
             let state = world.hosts()[0].manager.as_ref().expect("it is a manager").state.clone();
             let next = crate::swarm::ca::RootCa { id: crate::swarm::ca::RootId(7), ..cluster.root };
             let mut rotating = cluster.clone();

@@ -29,7 +29,7 @@ impl Host {
     /// A host whose address the user never chose adopts it, so that tutorials work with their sample addresses.
     pub(super) fn advertise(&mut self, address: Ipv4Addr, flags: &AddressFlags, env: &mut Env) -> Result<(), ApiError> {
         if let Some(other) = env.net.host_at(address).filter(|other| *other != self.id) {
-            return Err(checks::taken(address, env.name(other)));
+            return Err(checks::address_in_use(address, env.name(other)));
         }
         env.ports.insert(self.id, checks::ports(flags.listen, flags.advertise));
         let mut interface = env.net.interface(self.id).clone();

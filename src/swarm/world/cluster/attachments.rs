@@ -6,40 +6,40 @@
 //!
 //! Source: networking.md §1.7, §1.8; moby `daemon/cluster/networks.go`.
 
-use super::CallAlarm;
+use super::CallTimer;
 use super::call::{Call, CallKind};
 use crate::engine::Duration;
 use crate::swarm::api::{ApiError, EndpointRequest};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::{AttachCall, ContainerState};
-use crate::swarm::dispatcher::GuestOrder;
+use crate::swarm::dispatcher::AttachmentRequest;
 use crate::swarm::object::{ContainerId, NetworkKey};
 use crate::swarm::world::{Env, Host};
 
 /// The timeout of an attachment request.
-const LIMIT: Duration = Duration::from_secs(20);
+const ATTACH_TIMEOUT: Duration = Duration::from_secs(20);
 
 impl Host {
     /// Asks the managers for a container's overlay addresses. The request fails if the host is in no swarm.
-    pub(in crate::swarm::world) fn attach(&mut self, request_id: RequestId, wanted: AttachCall, env: &mut Env) {
+    pub(in crate::swarm::world) fn attach(&mut self, request_id: RequestId, attach: AttachCall, env: &mut Env) {
         if self.agent.is_none() {
-            if wanted.starts {
-                self.engine_do(env, |engine, around, out| engine.removed_with_end(wanted.container, around, out));
+            if attach.starts {
+                self.engine_do(env, |engine, cx, out| engine.removed_with_end(attach.container, cx, out));
             }
-            let name = wanted.endpoints.first().map_or("", |place| &place.network);
-            return env.reply(request_id, Err(wanted.refused(404, &format!("network {name} not found")).into()));
+            let name = attach.endpoints.first().map_or("", |endpoint| &endpoint.network);
+            return env.reply(request_id, Err(attach.refused(404, &format!("network {name} not found")).into()));
         }
-        self.request_attachments(&wanted, env);
-        let call = self.call_open(request_id, CallKind::Attach(wanted), env);
-        self.call_alarm_in(call, LIMIT, CallAlarm::Deadline, env);
+        self.request_attachments(&attach, env);
+        let call = self.open_call(request_id, CallKind::Attach(attach), env);
+        self.schedule_call_timer(call, ATTACH_TIMEOUT, CallTimer::Deadline, env);
     }
 
-    fn request_attachments(&mut self, wanted: &AttachCall, env: &mut Env) {
-        for place in &wanted.endpoints {
-            let order = GuestOrder::Attach {
-                container: wanted.container,
-                network: place.network.clone(),
-                wanted: place.address.parse().ok(),
+    fn request_attachments(&mut self, attach: &AttachCall, env: &mut Env) {
+        for endpoint in &attach.endpoints {
+            let order = AttachmentRequest::Attach {
+                container: attach.container,
+                network: endpoint.network.clone(),
+                wanted: endpoint.address.parse().ok(),
             };
             self.agent_do(env, |agent, _, out| agent.guest(order, out));
         }
@@ -52,9 +52,9 @@ impl Host {
         network: Option<NetworkKey>,
         env: &mut Env,
     ) {
-        if self.engine.provision.guests().any(|guest| guest == container) {
-            self.engine.provision.forget_guest(container, network);
-            let order = GuestOrder::Detach { container, network };
+        if self.engine.provision.container_attachments().any(|guest| guest == container) {
+            self.engine.provision.release_attachments(container, network);
+            let order = AttachmentRequest::Detach { container, network };
             self.agent_do(env, |agent, _, out| agent.guest(order, out));
         }
     }
@@ -76,9 +76,9 @@ impl Host {
     /// The node has a new session. `first` is set for the first one since the daemon started.
     pub(in crate::swarm) fn restore_attachments(&mut self, first: bool, env: &mut Env) {
         if first {
-            self.engine_do(env, |engine, around, out| engine.resume_own(true, around, out));
+            self.engine_do(env, |engine, cx, out| engine.resume_own(true, cx, out));
         }
-        env.keys_came();
+        env.keys_received();
         self.attachments_changed(true, env);
     }
 
@@ -88,28 +88,29 @@ impl Host {
             .calls
             .iter()
             .filter_map(|(number, call)| match &call.kind {
-                CallKind::Attach(wanted) => Some((*number, wanted.clone())),
+                CallKind::Attach(attach) => Some((*number, attach.clone())),
                 _ => None,
             })
             .collect();
         if new_session {
             // Release the attachments of containers that exited while the node had no session.
-            let waits = |id: ContainerId| waiting.iter().any(|(_, wanted)| wanted.container == id);
+            let waits = |id: ContainerId| waiting.iter().any(|(_, attach)| attach.container == id);
             let idle = |id: &ContainerId| !self.needs_attachments(*id) && !waits(*id);
-            let idle: Vec<ContainerId> = self.engine.provision.guests().filter(idle).collect();
+            let idle: Vec<ContainerId> = self.engine.provision.container_attachments().filter(idle).collect();
             for container in idle {
                 self.detach(container, None, env);
             }
         }
-        for (number, wanted) in waiting {
-            let here =
-                |place: &EndpointRequest| self.engine.provision.guest_on(wanted.container, &place.network).is_some();
-            if wanted.endpoints.iter().all(here) {
+        for (number, attach) in waiting {
+            let is_attached = |endpoint: &EndpointRequest| {
+                self.engine.provision.guest_on(attach.container, &endpoint.network).is_some()
+            };
+            if attach.endpoints.iter().all(is_attached) {
                 if let Some(Call { request_id, .. }) = self.calls.remove(&number) {
-                    self.api_request(request_id.client, request_id.number, &wanted.request, env);
+                    self.api_request(request_id.client, request_id.number, &attach.request, env);
                 }
             } else if new_session {
-                self.request_attachments(&wanted, env);
+                self.request_attachments(&attach, env);
             }
         }
     }
@@ -123,35 +124,38 @@ impl Host {
         env: &mut Env,
     ) {
         let text = format!("Could not attach to network {network}: {}", error.message);
-        self.end_attach_call(|wanted| wanted.container == container, error.status, &text, env);
+        self.end_attach_call(|attach| attach.container == container, error.status, &text, env);
     }
 
     /// An attachment request has timed out.
     pub(super) fn attachment_timed_out(&mut self, call: u64, env: &mut Env) {
-        let Some(Call { kind: CallKind::Attach(wanted), .. }) = self.calls.get(&call) else { return };
-        let container = wanted.container;
+        let Some(Call { kind: CallKind::Attach(attach), .. }) = self.calls.get(&call) else { return };
+        let container = attach.container;
         let text = "attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded";
-        self.end_attach_call(|wanted| wanted.container == container, 500, text, env);
+        self.end_attach_call(|attach| attach.container == container, 500, text, env);
     }
 
-    fn end_attach_call(&mut self, meant: impl Fn(&AttachCall) -> bool, status: u16, text: &str, env: &mut Env) {
+    fn end_attach_call(&mut self, selects: impl Fn(&AttachCall) -> bool, status: u16, text: &str, env: &mut Env) {
         let found = self.calls.iter().find_map(|(number, call)| match &call.kind {
-            CallKind::Attach(wanted) if meant(wanted) => Some((*number, wanted.clone())),
+            CallKind::Attach(attach) if selects(attach) => Some((*number, attach.clone())),
             _ => None,
         });
-        let Some((number, wanted)) = found else { return };
+        let Some((number, attach)) = found else { return };
         let Some(call) = self.calls.remove(&number) else { return };
-        env.reply(call.request_id, Err(wanted.refused(status, text).into()));
-        for place in &wanted.endpoints {
-            let network =
-                self.engine.provision.guest_on(wanted.container, &place.network).map(|place| place.network.key);
-            let order = GuestOrder::Detach { container: wanted.container, network };
-            if wanted.starts || network.is_some() {
+        env.reply(call.request_id, Err(attach.refused(status, text).into()));
+        for endpoint in &attach.endpoints {
+            let network = self
+                .engine
+                .provision
+                .guest_on(attach.container, &endpoint.network)
+                .map(|endpoint| endpoint.network.key);
+            let order = AttachmentRequest::Detach { container: attach.container, network };
+            if attach.starts || network.is_some() {
                 self.agent_do(env, |agent, _, out| agent.guest(order, out));
             }
         }
-        if wanted.starts {
-            self.engine_do(env, |engine, around, out| engine.removed_with_end(wanted.container, around, out));
+        if attach.starts {
+            self.engine_do(env, |engine, cx, out| engine.removed_with_end(attach.container, cx, out));
         }
     }
 }

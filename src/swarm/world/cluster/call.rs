@@ -9,18 +9,18 @@ use crate::net::HostId;
 use crate::swarm::api::{Answer, ApiError, Code, Request, Response};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::AttachCall;
-use crate::swarm::manager::ReplyTo;
+use crate::swarm::manager::ReplyTarget;
 use crate::swarm::world::event::{Body, ClientId, ControlRequest, Event};
 use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
 /// Timeout of a request to the leader.
-const LIMIT: Duration = Duration::from_secs(20);
+const CALL_TIMEOUT: Duration = Duration::from_secs(20);
 /// Interval at which a call checks for a leader.
-const POLL: Duration = Duration::from_secs(1);
+const LEADER_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Delay before retrying after the known leader refuses the connection.
-const RETRY_POLL: Duration = Duration::from_millis(500);
+const REDIAL_DELAY: Duration = Duration::from_millis(500);
 
 pub(super) const NO_LEADER: &str = "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.";
 
@@ -39,7 +39,7 @@ pub(super) enum CallKind {
         request: Arc<ControlRequest>,
         warnings: Vec<String>,
         /// The leader to which it has been sent, if any.
-        at: Option<HostId>,
+        sent_to: Option<HostId>,
     },
     /// `swarm join`.
     Join(JoinCall),
@@ -54,12 +54,12 @@ pub(super) enum CallKind {
     /// A container start or network connect: waits for the container's network attachments.
     Attach(AttachCall),
     /// `network create` with an unknown driver: returns this response after the plugin search times out.
-    Search(Answer),
+    PluginSearch(Answer),
 }
 
 /// A timer of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum CallAlarm {
+pub enum CallTimer {
     /// Check for a leader again.
     Poll,
     /// The call has timed out.
@@ -73,77 +73,78 @@ pub enum CallAlarm {
 }
 
 impl Host {
-    pub(super) fn call_open(&mut self, request_id: RequestId, kind: CallKind, env: &mut Env) -> u64 {
+    pub(super) fn open_call(&mut self, request_id: RequestId, kind: CallKind, env: &mut Env) -> u64 {
         let call = env.next_call();
         self.calls.insert(call, Call { request_id, started: env.kernel.now(), kind });
         call
     }
 
-    pub(super) fn call_alarm_in(&self, call: u64, after: Duration, alarm: CallAlarm, env: &mut Env) {
-        env.kernel.schedule_in(self.clock.timer(after), Event::Call(self.id, self.boot, call, alarm));
+    pub(super) fn schedule_call_timer(&self, call: u64, after: Duration, timer: CallTimer, env: &mut Env) {
+        env.kernel.schedule_in(self.clock.timer(after), Event::Call(self.id, self.boot, call, timer));
     }
 
     /// Starts a request for the leader.
-    pub(super) fn call_start(
+    pub(super) fn start_call(
         &mut self,
         request_id: RequestId,
         request: ControlRequest,
         warnings: Vec<String>,
         env: &mut Env,
     ) {
-        let kind = CallKind::Control { request: Arc::new(request), warnings, at: None };
-        let call = self.call_open(request_id, kind, env);
+        let kind = CallKind::Control { request: Arc::new(request), warnings, sent_to: None };
+        let call = self.open_call(request_id, kind, env);
         if self.manager.as_ref().is_some_and(|manager| manager.has_lost_quorum()) {
             return self.call_done(call, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()), env);
         }
-        self.call_try(call, env);
+        self.try_call(call, env);
         // The leader's own daemon usually completes the call immediately.
         if self.calls.contains_key(&call) {
-            self.call_alarm_in(call, LIMIT, CallAlarm::Deadline, env);
+            self.schedule_call_timer(call, CALL_TIMEOUT, CallTimer::Deadline, env);
         }
     }
 
-    fn call_try(&mut self, number: u64, env: &mut Env) {
-        let own = self.id;
+    fn try_call(&mut self, number: u64, env: &mut Env) {
+        let self_id = self.id;
         let Some(manager) = &self.manager else { return };
-        let leader = manager.leader_host(own);
-        let reachable = leader.is_some_and(|leader| leader == own || manager.is_active(leader));
-        let leads = manager.leads();
-        let Some(Call { kind: CallKind::Control { request, at, .. }, .. }) = self.calls.get_mut(&number) else {
+        let leader = manager.leader_host(self_id);
+        let reachable = leader.is_some_and(|leader| leader == self_id || manager.is_active(leader));
+        let is_leader = manager.leads();
+        let Some(Call { kind: CallKind::Control { request, sent_to: at, .. }, .. }) = self.calls.get_mut(&number)
+        else {
             return;
         };
         let request = request.clone();
         match leader {
-            Some(leader) if leader == own && leads => {
-                *at = Some(own);
-                self.leader_call(request, ReplyTo::Own { call: number }, env);
+            Some(leader) if leader == self_id && is_leader => {
+                *at = Some(self_id);
+                self.leader_call(request, ReplyTarget::Own { call: number }, env);
             }
-            Some(leader) if leader != own && reachable => {
+            Some(leader) if leader != self_id && reachable => {
                 *at = Some(leader);
-                env.send(own, self.boot, leader, None, Body::Call { call: number, request });
+                env.send(self_id, self.boot, leader, None, Body::Call { call: number, request });
             }
-            _ => self.call_alarm_in(number, POLL, CallAlarm::Poll, env),
+            _ => self.schedule_call_timer(number, LEADER_POLL_INTERVAL, CallTimer::Poll, env),
         }
     }
 
     /// Handles a call's timer.
-    pub fn call_alarm(&mut self, call: u64, alarm: CallAlarm, env: &mut Env) {
-        if alarm == CallAlarm::Line {
+    pub fn call_alarm(&mut self, call: u64, timer: CallTimer, env: &mut Env) {
+        if timer == CallTimer::Line {
             return self.grant_lock(env);
         }
         if !self.calls.contains_key(&call) {
             return;
         }
-        match alarm {
-            CallAlarm::Poll => self.call_try(call, env),
-            CallAlarm::Deadline => self.call_deadline(call, env),
-            CallAlarm::Retry => self.join_try(call, env),
-            CallAlarm::Finish => self.call_finish(call, env),
-            CallAlarm::Line => {}
+        match timer {
+            CallTimer::Poll => self.try_call(call, env),
+            CallTimer::Deadline => self.on_call_deadline(call, env),
+            CallTimer::Retry => self.try_join(call, env),
+            CallTimer::Finish => self.call_finish(call, env),
+            CallTimer::Line => {}
         }
     }
 
-    fn call_deadline(&mut self, number: u64, env: &mut Env) {
+    fn on_call_deadline(&mut self, number: u64, env: &mut Env) {
         match self.calls.get(&number).map(|call| &call.kind) {
             Some(CallKind::Control { .. }) => {
                 let error = ApiError::grpc(Code::DeadlineExceeded, "context deadline exceeded");
@@ -151,19 +152,19 @@ impl Host {
             }
             Some(CallKind::Join(_)) => self.join_deadline(number, env),
             Some(CallKind::Attach(_)) => self.attachment_timed_out(number, env),
-            Some(CallKind::Leave(_)) => self.leave_stats(number, None, env),
+            Some(CallKind::Leave(_)) => self.reject_leave(number, None, env),
             _ => {}
         }
     }
 
     /// Completes a call with the leader's response.
-    pub fn call_done(&mut self, number: u64, answer: Answer, env: &mut Env) {
+    pub fn call_done(&mut self, number: u64, response: Answer, env: &mut Env) {
         if matches!(self.calls.get(&number), Some(Call { kind: CallKind::Leave(_), .. })) {
-            let stats = match &answer {
+            let stats = match &response {
                 Ok(Response::Nodes(nodes)) => Some(nodes.clone()),
                 _ => None,
             };
-            return self.leave_stats(number, stats.as_deref(), env);
+            return self.reject_leave(number, stats.as_deref(), env);
         }
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Control { request, warnings, .. } = call.kind else { return };
@@ -174,47 +175,47 @@ impl Host {
             | Request::NetworkPrune(_)),
         ) = &*request
         {
-            self.network_reply(call.request_id, request, answer, env);
+            self.network_reply(call.request_id, request, response, env);
             return self.release_lock(env);
         }
         if let (ControlRequest::Api(Request::ServiceCreate { spec, .. }), Ok(Response::ServiceCreated { id, .. }))
-        | (ControlRequest::Api(Request::ServiceUpdate { id, spec, .. }), Ok(_)) = (&*request, &answer)
+        | (ControlRequest::Api(Request::ServiceUpdate { id, spec, .. }), Ok(_)) = (&*request, &response)
         {
             env.registry.service_saved(id, &spec.task_template.container_spec.image, call.request_id.client, self.id);
         }
-        let answer = match (&*request, answer) {
-            (ControlRequest::Info, answer) => self.info(Some(answer), env),
+        let response = match (&*request, response) {
+            (ControlRequest::Info, response) => self.info(Some(response), env),
             (_, Ok(Response::ServiceCreated { id, .. })) => Ok(Response::ServiceCreated { id, warnings }),
             (_, Ok(Response::ServiceUpdated { .. })) => Ok(Response::ServiceUpdated { warnings }),
-            (_, answer) => answer,
+            (_, response) => response,
         };
-        env.reply(call.request_id, answer);
+        env.reply(call.request_id, response);
         self.release_lock(env);
     }
 
     /// Handles a connection reset by `peer`. Calls in flight fail with gRPC's stream error; a refused dial is retried,
     /// possibly at another leader.
     pub fn call_reset(&mut self, peer: HostId, refused: bool, env: &mut Env) {
-        let broken: Vec<_> = self
+        let affected: Vec<_> = self
             .calls
             .iter()
             .filter(|(_, call)| match &call.kind {
-                CallKind::Control { at, .. } => *at == Some(peer),
+                CallKind::Control { sent_to: at, .. } => *at == Some(peer),
                 CallKind::Join(join) => join.remote == Some(peer),
                 _ => false,
             })
             .map(|(number, call)| (*number, matches!(call.kind, CallKind::Join(_))))
             .collect();
-        for (number, join) in broken {
+        for (number, join) in affected {
             if join {
                 self.join_refused(number, peer, env);
                 continue;
             }
             if refused {
-                if let Some(Call { kind: CallKind::Control { at, .. }, .. }) = self.calls.get_mut(&number) {
+                if let Some(Call { kind: CallKind::Control { sent_to: at, .. }, .. }) = self.calls.get_mut(&number) {
                     *at = None;
                 }
-                self.call_alarm_in(number, RETRY_POLL, CallAlarm::Poll, env);
+                self.schedule_call_timer(number, REDIAL_DELAY, CallTimer::Poll, env);
                 continue;
             }
             let error = self.connection_reset(number, peer, env);
@@ -231,9 +232,9 @@ impl Host {
 
     /// Fails the calls sent to `peer` after a failed TLS handshake.
     pub fn call_refused(&mut self, peer: HostId, text: &str, env: &mut Env) {
-        let at_peer = |call: &Call| matches!(&call.kind, CallKind::Control { at, .. } if *at == Some(peer));
-        let broken: Vec<_> = self.calls.iter().filter(|(_, call)| at_peer(call)).map(|(number, _)| *number).collect();
-        for number in broken {
+        let at_peer = |call: &Call| matches!(&call.kind, CallKind::Control { sent_to: at, .. } if *at == Some(peer));
+        let affected: Vec<_> = self.calls.iter().filter(|(_, call)| at_peer(call)).map(|(number, _)| *number).collect();
+        for number in affected {
             self.call_done(number, Err(ApiError::new(503, text).into()), env);
         }
     }
@@ -255,7 +256,7 @@ impl Host {
     pub(in crate::swarm) fn take_swarm_clients(&mut self) -> Vec<RequestId> {
         let mut clients = self.take_held();
         self.calls.retain(|_, call| {
-            let survives = matches!(call.kind, CallKind::Attach(_) | CallKind::Search(_));
+            let survives = matches!(call.kind, CallKind::Attach(_) | CallKind::PluginSearch(_));
             if !survives {
                 clients.push(call.request_id);
             }

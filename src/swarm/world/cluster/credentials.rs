@@ -4,17 +4,19 @@
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::api::{ApiError, Failure, Response};
-use crate::swarm::ca::{Certificate, Credentials, Kek, Renewed, Renewer, RenewerAlarm, RenewerOutbox, UnlockError};
+use crate::swarm::ca::{
+    Certificate, Credentials, Kek, RenewalResult, Renewer, RenewerOutbox, RenewerTimer, UnlockError,
+};
 use crate::swarm::client::RequestId;
-use crate::swarm::dispatcher::CertificateNews;
+use crate::swarm::dispatcher::CertificateUpdate;
 use crate::swarm::object::Role;
 use crate::swarm::world::event::{Body, Event, TlsFailure};
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
 /// Time for a manager to start after it is unlocked.
-const UNLOCK: Duration = Duration::from_millis(560);
+const UNLOCK_DURATION: Duration = Duration::from_millis(560);
 
 pub(super) const LOCKED: &str = "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock it.";
 pub(super) const LOCKED_LEAVE: &str =
@@ -42,13 +44,13 @@ impl Host {
         let (Some(credentials), true) = (&self.disk.credentials, self.disk.node.is_some()) else { return true };
         if self.disk.raft.is_some() && credentials.keys.is_locked() && !unlocked {
             self.not_started = Some(NotStarted::Locked);
-            env.record(What::NotStarted { host: self.id, text: "the swarm is locked".into() });
+            env.record(TraceEvent::NotStarted { host: self.id, text: "the swarm is locked".into() });
             self.serve(env);
             return false;
         }
         if let Err(error) = credentials.certificate.load(self.wall(env.kernel.now()), force_new_cluster) {
             let text: Arc<str> = error.to_string().into();
-            env.record(What::NotStarted { host: self.id, text: text.clone() });
+            env.record(TraceEvent::NotStarted { host: self.id, text: text.clone() });
             self.not_started = Some(NotStarted::Failed(text));
             self.serve(env);
             return false;
@@ -70,53 +72,53 @@ impl Host {
         if self.renewer.is_some() || self.disk.node.is_none() {
             return;
         }
-        let draws = env.seed.stream("ca.renewer", &(&*self.name, self.boot));
+        let rng = env.seed.stream("ca.renewer", &(&*self.name, self.boot));
         let mut out = RenewerOutbox::default();
-        let renewer = Renewer::start(credentials.certificate, draws, self.wall(env.kernel.now()), &mut out);
+        let renewer = Renewer::start(credentials.certificate, rng, self.wall(env.kernel.now()), &mut out);
         self.renewer = Some(Box::new(renewer));
-        self.renewer_drain(out, Kek::default(), env);
+        self.apply_renewer_outputs(out, Kek::default(), env);
     }
 
     /// Handles a renewal timer.
-    pub fn renewer_alarm(&mut self, alarm: RenewerAlarm, env: &mut Env) {
+    pub fn renewer_alarm(&mut self, timer: RenewerTimer, env: &mut Env) {
         let wall = self.wall(env.kernel.now());
         let mut out = RenewerOutbox::default();
         let Some(renewer) = &mut self.renewer else { return };
-        renewer.alarm_rings(alarm, wall, &mut out);
-        self.renewer_drain(out, Kek::default(), env);
+        renewer.alarm_rings(timer, wall, &mut out);
+        self.apply_renewer_outputs(out, Kek::default(), env);
     }
 
     /// Handles the response to a renewal request.
-    pub fn renew_done(&mut self, number: u32, renewed: &Renewed, env: &mut Env) {
+    pub fn renew_done(&mut self, number: u32, renewed: &RenewalResult, env: &mut Env) {
         let wall = self.wall(env.kernel.now());
         let mut out = RenewerOutbox::default();
         let Some(renewer) = &mut self.renewer else { return };
         let granted = renewed.as_ref().ok().copied();
         renewer.answer(number, granted.map(|(certificate, _)| certificate), wall, &mut out);
-        self.renewer_drain(out, granted.map(|(_, kek)| kek).unwrap_or_default(), env);
+        self.apply_renewer_outputs(out, granted.map(|(_, kek)| kek).unwrap_or_default(), env);
     }
 
     /// Tells the renewer that its connection to a manager was lost.
-    fn renewer_lost(&mut self, env: &mut Env) {
+    fn renewer_disconnected(&mut self, env: &mut Env) {
         let wall = self.wall(env.kernel.now());
         let mut out = RenewerOutbox::default();
         let Some(renewer) = &mut self.renewer else { return };
         renewer.connection_lost(wall, &mut out);
-        self.renewer_drain(out, Kek::default(), env);
+        self.apply_renewer_outputs(out, Kek::default(), env);
     }
 
-    fn renewer_drain(&mut self, out: RenewerOutbox, kek: Kek, env: &mut Env) {
+    fn apply_renewer_outputs(&mut self, out: RenewerOutbox, kek: Kek, env: &mut Env) {
         if let Some(certificate) = out.install {
             self.install(certificate, kek, env);
         }
-        if let Some((after, alarm)) = out.alarm {
-            env.kernel.schedule_in(self.clock.timer(after), Event::Renewer(self.id, self.boot, alarm));
+        if let Some((after, timer)) = out.alarm {
+            env.kernel.schedule_in(self.clock.timer(after), Event::Renewer(self.id, self.boot, timer));
         }
-        if let Some((number, elsewhere)) = out.ask {
+        if let Some((number, skip_self)) = out.ask {
             let Some(credentials) = &self.disk.credentials else { return };
             let shown = credentials.certificate;
             // If there is no manager to ask, the attempt times out.
-            if let Some(manager) = self.authority(number, elsewhere, env) {
+            if let Some(manager) = self.choose_ca(number, skip_self, env) {
                 let body = Body::Renew { number, host: self.id, shown, via: None };
                 env.send(self.id, self.boot, manager, None, body);
             }
@@ -125,12 +127,12 @@ impl Host {
 
     /// Chooses the CA for a renewal. A manager tries itself first; a worker, or a manager whose own attempt failed,
     /// picks a random known manager.
-    fn authority(&self, number: u32, elsewhere: bool, env: &Env) -> Option<HostId> {
-        if self.manager.is_some() && !elsewhere {
+    fn choose_ca(&self, number: u32, skip_self: bool, env: &Env) -> Option<HostId> {
+        if self.manager.is_some() && !skip_self {
             return Some(self.id);
         }
-        let known = &self.disk.node.as_ref()?.managers;
-        let others: Vec<_> = known.iter().map(|(_, host)| *host).filter(|host| *host != self.id).collect();
+        let managers = &self.disk.node.as_ref()?.managers;
+        let others: Vec<_> = managers.iter().map(|(_, host)| *host).filter(|host| *host != self.id).collect();
         let draw = env.seed.key("ca.authority", &(&*self.name, self.boot));
         let chosen = draw.below(u64::from(number), others.len() as u64);
         others.get(chosen as usize).copied().or(self.manager.is_some().then_some(self.id))
@@ -141,7 +143,7 @@ impl Host {
         let before = credentials.certificate;
         credentials.install(certificate, kek);
         if before.role == certificate.role {
-            env.record(What::Certificate { host: self.id, role: certificate.role, until: certificate.not_after });
+            env.record(TraceEvent::Certificate { host: self.id, role: certificate.role, until: certificate.not_after });
         }
         if before.issuer != certificate.issuer || before.role != certificate.role {
             env.net.forget_handshakes(self.id);
@@ -151,29 +153,29 @@ impl Host {
             self.agent_do(env, |agent, now, out| agent.register_again(now, out));
         }
         if self.disk.node.as_ref().is_some_and(|node| node.role != certificate.role) {
-            self.certified(certificate.role, env);
+            self.on_role_certified(certificate.role, env);
         }
     }
 
     /// Handles a certificate update from the dispatcher session.
-    pub fn certificate_news(&mut self, news: &CertificateNews, env: &mut Env) {
+    pub fn certificate_news(&mut self, update: &CertificateUpdate, env: &mut Env) {
         let Some(credentials) = &mut self.disk.credentials else { return };
-        credentials.trust = news.root;
-        if news.rotate {
-            self.renewal_ordered(None, env);
+        credentials.trust = update.root;
+        if update.rotate {
+            self.request_renewal(None, env);
         }
     }
 
     /// Requests a new certificate, optionally for a different role.
-    pub(super) fn renewal_ordered(&mut self, role: Option<Role>, env: &mut Env) {
+    pub(super) fn request_renewal(&mut self, role: Option<Role>, env: &mut Env) {
         let mut out = RenewerOutbox::default();
         let Some(renewer) = &mut self.renewer else { return };
         renewer.order(role, &mut out);
-        self.renewer_drain(out, Kek::default(), env);
+        self.apply_renewer_outputs(out, Kek::default(), env);
     }
 
     /// Cancels a requested renewal.
-    pub(super) fn renewal_called_off(&mut self) {
+    pub(super) fn cancel_renewal(&mut self) {
         if let Some(renewer) = &mut self.renewer {
             renewer.call_off();
         }
@@ -183,13 +185,13 @@ impl Host {
     pub fn tls_failed(&mut self, peer: HostId, failure: &TlsFailure, env: &mut Env) {
         // Record each kind of failure once per peer, until a handshake succeeds.
         if self.refused_by.insert(peer, failure.stranger.is_some()) != Some(failure.stranger.is_some()) {
-            env.record(What::Refused { host: peer, peer: self.id, text: failure.text.as_str().into() });
+            env.record(TraceEvent::Refused { host: peer, peer: self.id, text: failure.text.as_str().into() });
         }
         // A worker that missed a root rotation fetches the new root; a manager does not.
         if let (Some(root), None, Some(credentials)) = (failure.stranger, &self.manager, &mut self.disk.credentials) {
             credentials.trust = root;
         }
-        self.renewer_lost(env);
+        self.renewer_disconnected(env);
         self.manager_peer_failed(peer, true, env);
         self.close_relayed(Some(peer), env);
         self.call_refused(peer, &failure.text, env);
@@ -198,7 +200,7 @@ impl Host {
 
     /// Handles a connection reset.
     pub fn credentials_reset(&mut self, env: &mut Env) {
-        self.renewer_lost(env);
+        self.renewer_disconnected(env);
     }
 
     /// Writes the autolock settings to disk after the manager has applied a cluster update.
@@ -211,16 +213,16 @@ impl Host {
 
     /// `swarm unlock`. Only a locked manager accepts a key; any other state returns its own error.
     pub(super) fn swarm_unlock(&mut self, request_id: RequestId, key: &str, env: &mut Env) {
-        let refuse = |error: UnlockError| -> Result<(), Failure> {
+        let reject = |error: UnlockError| -> Result<(), Failure> {
             Err(ApiError::new(error.status(), error.to_string()).into())
         };
-        let answer = match (&self.not_started, &self.disk.credentials) {
+        let result = match (&self.not_started, &self.disk.credentials) {
             (Some(NotStarted::Locked), Some(credentials)) => match credentials.keys.unlock(key) {
                 Ok(()) => {
                     if self.may_start(true, false, env) {
                         self.start_swarm_unlocked(env);
-                        let call = self.call_open(request_id, super::call::CallKind::Unlock, env);
-                        self.call_alarm_in(call, UNLOCK, super::CallAlarm::Finish, env);
+                        let call = self.open_call(request_id, super::call::CallKind::Unlock, env);
+                        self.schedule_call_timer(call, UNLOCK_DURATION, super::CallTimer::Finish, env);
                         return;
                     }
                     let text = match &self.not_started {
@@ -229,11 +231,11 @@ impl Host {
                     };
                     Err(ApiError::new(500, format!("swarm component could not be started: {text}")).into())
                 }
-                Err(error) => refuse(error),
+                Err(error) => reject(error),
             },
-            _ if self.manager.is_some() => refuse(UnlockError::NotLocked),
-            _ => Err(ApiError::new(503, self.no_manager()).into()),
+            _ if self.manager.is_some() => reject(UnlockError::NotLocked),
+            _ => Err(ApiError::new(503, self.no_manager_message()).into()),
         };
-        env.reply(request_id, answer.map(|()| Response::Done));
+        env.reply(request_id, result.map(|()| Response::Done));
     }
 }

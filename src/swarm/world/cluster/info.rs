@@ -15,7 +15,7 @@ impl Host {
     /// The answer to `GET /info`. On a manager, `cluster` is the leader's part of it.
     pub(super) fn info(&mut self, cluster: Option<Answer>, env: &mut Env) -> Answer {
         let swarm = self.swarm_info(cluster, env);
-        Ok(Response::Info(Arc::new(self.daemon_do(env, |daemon| daemon.info(swarm)))))
+        Ok(Response::Info(Arc::new(self.with_daemon(env, |daemon| daemon.info(swarm)))))
     }
 
     fn swarm_info(&self, cluster: Option<Answer>, env: &Env) -> SwarmInfo {
@@ -67,8 +67,8 @@ impl Host {
             cluster: None,
             warnings: Vec::new(),
         };
-        if let Some(broken) = self.broken.as_ref().filter(|broken| broken.waits) {
-            (info.local_node_state, info.error) = ("error".into(), broken.error.to_string());
+        if let Some(failure) = self.broken.as_ref().filter(|failure| failure.waits) {
+            (info.local_node_state, info.error) = ("error".into(), failure.error.to_string());
             (info.control_available, info.remote_managers) = (false, None);
         }
         match cluster {
@@ -90,8 +90,8 @@ impl Host {
 
     /// The ID of a manager's node, if it is this node or in this host's store.
     fn manager_id(&self, key: NodeKey) -> String {
-        let own = self.disk.node.as_ref().filter(|node| node.node == key).map(|node| node.id);
-        let known = self.manager.as_ref().and_then(|manager| manager.state.node_id(key));
-        own.or(known).map(|id| id.text()).unwrap_or_default()
+        let local_id = self.disk.node.as_ref().filter(|node| node.node == key).map(|node| node.id);
+        let stored_id = self.manager.as_ref().and_then(|manager| manager.state.node_id(key));
+        local_id.or(stored_id).map(|id| id.text()).unwrap_or_default()
     }
 }

@@ -1,7 +1,7 @@
 //! The daemon's side of `swarm init`, `join` and `leave` (raft-and-security.md §3.6, §5; cli.md §5.1).
 
 use super::addresses::AddressFlags;
-use super::call::{CallAlarm, CallKind};
+use super::call::{CallKind, CallTimer};
 use super::credentials::LOCKED_LEAVE;
 use crate::engine::Duration;
 use crate::net::HostId;
@@ -11,34 +11,34 @@ use crate::swarm::ca::Credentials;
 use crate::swarm::client::RequestId;
 use crate::swarm::controlapi::{Setup, at_init, check_at_init, new_cluster, new_node};
 use crate::swarm::daemon::checks;
-use crate::swarm::manager::{Input, RaftDisk, ReplyTo, member_context};
+use crate::swarm::manager::{Input, RaftDisk, ReplyTarget, member_context};
 use crate::swarm::object::{Availability, Labels, NodeDescription, NodeKey, Role, token_digest};
 use crate::swarm::store::{Lineage, LineageId};
 use crate::swarm::world::event::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest};
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Env, Host, NodeIdentity};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-const ALREADY_IN: &str =
+const ALREADY_IN_SWARM: &str =
     "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
-const TIMEOUT: &str = "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
+const JOIN_TIMED_OUT: &str = "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
 
 /// Time after which `swarm join` returns and the attempt continues in the background.
-const JOIN_LIMIT: Duration = Duration::from_secs(20);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// Number of attempts to obtain a certificate.
-const JOIN_TRIES: u32 = 5;
+const JOIN_ATTEMPTS: u32 = 5;
 /// Delay between attempts. The last error is reported after one more delay.
-const JOIN_PAUSE: Duration = Duration::from_secs(2);
+const JOIN_RETRY_DELAY: Duration = Duration::from_secs(2);
 /// Minimum duration of `swarm init`, covering unmodelled certificate and network setup.
-const INIT: Duration = Duration::from_millis(560);
+const MIN_INIT_DURATION: Duration = Duration::from_millis(560);
 /// Minimum duration of a worker's `swarm join`.
-const JOIN: Duration = Duration::from_millis(60);
-/// Duration of `swarm leave`. `LEAVE_BUSY` applies if there are task containers to remove.
-const LEAVE: Duration = Duration::from_millis(260);
-const LEAVE_BUSY: Duration = Duration::from_millis(850);
+const MIN_JOIN_DURATION: Duration = Duration::from_millis(60);
+/// Duration of `swarm leave`. `BUSY_LEAVE_DURATION` applies if there are task containers to remove.
+const LEAVE_DURATION: Duration = Duration::from_millis(260);
+const BUSY_LEAVE_DURATION: Duration = Duration::from_millis(850);
 /// Timeout for the manager statistics that `swarm leave` requests from the leader.
-const STATS_LIMIT: Duration = Duration::from_secs(5);
+const STATS_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A `swarm join` in progress.
 #[derive(Clone, Debug)]
@@ -50,10 +50,10 @@ pub(super) struct JoinCall {
     pub(super) remote: Option<HostId>,
     /// Whether that host listens on the port.
     listens: bool,
-    tries: u32,
-    refusal: String,
+    attempts: u32,
+    last_error: String,
     /// Whether the client has already received the timeout error, while the join continues in the background.
-    answered: bool,
+    in_background: bool,
     /// Whether the certificate has been issued, leaving only the agent's session to wait for.
     granted: bool,
 }
@@ -74,7 +74,7 @@ pub(super) struct LeaveCall {
 impl Host {
     pub(super) fn pending_join(&self) -> Option<String> {
         self.calls.values().find_map(|call| match &call.kind {
-            CallKind::Join(join) if join.answered => Some(join.remote_addr.clone()),
+            CallKind::Join(join) if join.in_background => Some(join.remote_addr.clone()),
             _ => None,
         })
     }
@@ -84,7 +84,7 @@ impl Host {
             return self.recover(request_id, init, env);
         }
         if self.disk.node.is_some() {
-            return env.reply(request_id, Err(ApiError::new(503, ALREADY_IN).into()));
+            return env.reply(request_id, Err(ApiError::new(503, ALREADY_IN_SWARM).into()));
         }
         self.stop_advertising(env);
         let addr = match checks::init(init, self.interface) {
@@ -120,7 +120,7 @@ impl Host {
         let stored = Stored::bootstrap(&[(member, member_context(node, self.id))]);
         self.disk.raft = Some(RaftDisk { member, lineage, stored });
         self.disk.node = Some(NodeIdentity { node, id, role: Role::Manager, lineage, managers: vec![(node, self.id)] });
-        self.call_open(request_id, CallKind::Init { refused: check_at_init(init).err() }, env);
+        self.open_call(request_id, CallKind::Init { refused: check_at_init(init).err() }, env);
         // The node that creates a cluster has its unlock key.
         if self.may_start(true, false, env) {
             self.start_swarm_unlocked(env);
@@ -131,7 +131,7 @@ impl Host {
 
     pub(super) fn swarm_join(&mut self, request_id: RequestId, join: &SwarmJoinRequest, env: &mut Env) {
         if self.disk.node.is_some() || self.pending_join().is_some() {
-            return env.reply(request_id, Err(ApiError::new(503, ALREADY_IN).into()));
+            return env.reply(request_id, Err(ApiError::new(503, ALREADY_IN_SWARM).into()));
         }
         self.stop_advertising(env);
         let addr = match checks::join(join, self.interface) {
@@ -171,33 +171,33 @@ impl Host {
             remote_addr: format!("{host}:{port}"),
             remote,
             listens,
-            tries: 0,
-            refusal: String::new(),
-            answered: false,
+            attempts: 0,
+            last_error: String::new(),
+            in_background: false,
             granted: false,
         });
-        let call = self.call_open(request_id, kind, env);
-        self.call_alarm_in(call, JOIN_LIMIT, CallAlarm::Deadline, env);
-        self.join_try(call, env);
+        let call = self.open_call(request_id, kind, env);
+        self.schedule_call_timer(call, JOIN_TIMEOUT, CallTimer::Deadline, env);
+        self.try_join(call, env);
     }
 
-    pub(super) fn join_try(&mut self, number: u64, env: &mut Env) {
-        let (own, boot) = (self.id, self.boot);
+    pub(super) fn try_join(&mut self, number: u64, env: &mut Env) {
+        let (self_id, boot) = (self.id, self.boot);
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Join(join) = &mut call.kind else { return };
-        if join.tries == JOIN_TRIES && !join.answered {
-            let (request_id, text) = (call.request_id, std::mem::take(&mut join.refusal));
+        if join.attempts == JOIN_ATTEMPTS && !join.in_background {
+            let (request_id, text) = (call.request_id, std::mem::take(&mut join.last_error));
             self.calls.remove(&number);
             return env.reply(request_id, Err(ApiError::new(500, text).into()));
         }
-        join.tries += 1;
+        join.attempts += 1;
         // A request to an unassigned address is dropped, and ends only by the join timeout.
         let Some(remote) = join.remote else { return };
         if !join.listens {
             return self.join_refused(number, remote, env);
         }
-        let body = Body::Join { call: number, host: own, request: join.request.clone(), via: None };
-        env.send(own, boot, remote, None, body);
+        let body = Body::Join { call: number, host: self_id, request: join.request.clone(), via: None };
+        env.send(self_id, boot, remote, None, body);
     }
 
     /// Fails a join attempt with "connection refused".
@@ -232,7 +232,7 @@ impl Host {
             return refuse(self, text, env);
         };
         if manager.leads() {
-            let reply = ReplyTo::Joiner { host, call, via };
+            let reply = ReplyTarget::Joiner { host, call, via };
             return self.leader_join(request, host, reply, env);
         }
         match manager.leader_host(self.id).filter(|leader| *leader != self.id && manager.is_active(*leader)) {
@@ -272,8 +272,8 @@ impl Host {
                 }
             }
             Err(error) => {
-                join.refusal = error.message;
-                self.call_alarm_in(number, JOIN_PAUSE, CallAlarm::Retry, env);
+                join.last_error = error.message;
+                self.schedule_call_timer(number, JOIN_RETRY_DELAY, CallTimer::Retry, env);
             }
         }
     }
@@ -282,9 +282,9 @@ impl Host {
     pub(super) fn join_failed(&mut self, number: u64, text: &str, env: &mut Env) {
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Join(join) = &call.kind else { return };
-        let answered = join.answered;
+        let in_background = join.in_background;
         self.forget_swarm(env);
-        if !answered {
+        if !in_background {
             env.reply(call.request_id, Err(ApiError::new(500, text).into()));
         }
     }
@@ -292,7 +292,7 @@ impl Host {
     /// Wipes the host's swarm state, and stops the node so that its timers cannot affect a later membership.
     pub fn forget_swarm(&mut self, env: &mut Env) {
         self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
-        self.networks_gone(env);
+        self.reset_networks(env);
         self.stop_advertising(env);
         self.setup = None;
         self.broken = None;
@@ -307,8 +307,8 @@ impl Host {
     pub(super) fn join_deadline(&mut self, number: u64, env: &mut Env) {
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Join(join) = &mut call.kind else { return };
-        if !std::mem::replace(&mut join.answered, true) {
-            env.reply(call.request_id, Err(ApiError::new(503, TIMEOUT).into()));
+        if !std::mem::replace(&mut join.in_background, true) {
+            env.reply(call.request_id, Err(ApiError::new(503, JOIN_TIMED_OUT).into()));
         }
     }
 
@@ -316,9 +316,9 @@ impl Host {
     pub fn node_is_in(&mut self, env: &mut Env) {
         self.serve(env);
         let now = env.kernel.now();
-        let manages = self.disk.node.as_ref().is_some_and(|node| node.role == Role::Manager);
+        let is_manager = self.disk.node.as_ref().is_some_and(|node| node.role == Role::Manager);
         // A manager must also be a Raft member.
-        let ready = !manages || self.manager.is_some();
+        let ready = !is_manager || self.manager.is_some();
         let has_session = self.agent.as_ref().is_some_and(|agent| agent.manager().is_some());
         if !ready || !has_session {
             return;
@@ -333,31 +333,31 @@ impl Host {
                 _ => false,
             })
             .map(|(number, call)| {
-                let least = match call.kind {
-                    CallKind::Join(_) if !manages => JOIN,
-                    CallKind::Init { .. } | CallKind::Join(_) => INIT,
+                let min_duration = match call.kind {
+                    CallKind::Join(_) if !is_manager => MIN_JOIN_DURATION,
+                    CallKind::Init { .. } | CallKind::Join(_) => MIN_INIT_DURATION,
                     _ => Duration::ZERO,
                 };
-                (*number, (call.started + least).max(now) - now)
+                (*number, (call.started + min_duration).max(now) - now)
             })
             .collect();
         for (number, after) in waiting {
-            self.call_alarm_in(number, after, CallAlarm::Finish, env);
+            self.schedule_call_timer(number, after, CallTimer::Finish, env);
         }
     }
 
     pub(super) fn call_finish(&mut self, number: u64, env: &mut Env) {
         let Some(call) = self.calls.remove(&number) else { return };
-        let answer = match call.kind {
+        let response = match call.kind {
             CallKind::Init { refused: Some(error) } => Err(error.into()),
             CallKind::Recover(_) | CallKind::Init { refused: None } => {
                 Ok(Response::SwarmInit(self.disk.node.as_ref().map(|n| n.id.text()).unwrap_or_default()))
             }
-            CallKind::Join(join) if join.answered => return,
-            CallKind::Search(answer) => answer,
+            CallKind::Join(join) if join.in_background => return,
+            CallKind::PluginSearch(response) => response,
             _ => Ok(Response::Done),
         };
-        env.reply(call.request_id, answer);
+        env.reply(call.request_id, response);
     }
 
     pub(super) fn swarm_leave(&mut self, request_id: RequestId, force: bool, env: &mut Env) {
@@ -376,29 +376,34 @@ impl Host {
             return env.reply(request_id, Err(ApiError::new(503, LOCKED_LEAVE).into()));
         }
         if self.manager.is_some() && !force {
-            let call = self.call_open(request_id, CallKind::Leave(LeaveCall { refusing: true }), env);
-            self.call_alarm_in(call, STATS_LIMIT, CallAlarm::Deadline, env);
-            let own = self.id;
-            let leader = self.manager.as_ref().and_then(|manager| manager.leader_host(own));
+            let call = self.open_call(request_id, CallKind::Leave(LeaveCall { refusing: true }), env);
+            self.schedule_call_timer(call, STATS_TIMEOUT, CallTimer::Deadline, env);
+            let self_id = self.id;
+            let leader = self.manager.as_ref().and_then(|manager| manager.leader_host(self_id));
             let request = Arc::new(ControlRequest::ManagerStats);
             match leader {
-                Some(leader) if leader == own => self.leader_call(request, ReplyTo::Own { call }, env),
-                Some(leader) => env.send(own, self.boot, leader, None, Body::Call { call, request }),
-                None => self.leave_stats(call, None, env),
+                Some(leader) if leader == self_id => self.leader_call(request, ReplyTarget::Own { call }, env),
+                Some(leader) => env.send(self_id, self.boot, leader, None, Body::Call { call, request }),
+                None => self.reject_leave(call, None, env),
             }
             return;
         }
-        let busy = self.engine.containers.values().any(|container| container.task().is_some());
-        env.remark(What::Left { host: self.id });
+        let has_tasks = self.engine.containers.values().any(|container| container.task().is_some());
+        env.remark(TraceEvent::Left { host: self.id });
         self.forget_swarm(env);
-        self.engine_do(env, |engine, around, out| engine.remove_all(around, out));
-        let call = self.call_open(request_id, CallKind::Leave(LeaveCall { refusing: false }), env);
-        self.call_alarm_in(call, if busy { LEAVE_BUSY } else { LEAVE }, CallAlarm::Finish, env);
+        self.engine_do(env, |engine, cx, out| engine.remove_all(cx, out));
+        let call = self.open_call(request_id, CallKind::Leave(LeaveCall { refusing: false }), env);
+        self.schedule_call_timer(
+            call,
+            if has_tasks { BUSY_LEAVE_DURATION } else { LEAVE_DURATION },
+            CallTimer::Finish,
+            env,
+        );
     }
 
     /// Rejects a manager's `swarm leave`, explaining the effect on the quorum. `nodes` is `None` if the statistics are
     /// unavailable.
-    pub(super) fn leave_stats(&mut self, number: u64, nodes: Option<&Vec<Node>>, env: &mut Env) {
+    pub(super) fn reject_leave(&mut self, number: u64, nodes: Option<&Vec<Node>>, env: &mut Env) {
         let refusing = matches!(
             self.calls.get(&number).map(|call| &call.kind),
             Some(CallKind::Leave(LeaveCall { refusing: true }))

@@ -9,7 +9,7 @@
 
 use super::addresses::AddressFlags;
 use super::call::CallKind;
-use super::role::{RoleAlarm, SERVE_LIMIT};
+use super::role::{RoleTimer, STARTUP_TIMEOUT};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::api::{ApiError, SwarmInitRequest};
@@ -19,15 +19,15 @@ use crate::swarm::manager::{Input, member_context};
 use crate::swarm::object::Role;
 use crate::swarm::store::LineageId;
 use crate::swarm::world::event::Event;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Env, Host};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Time to stop the old node and start the new one.
-const RESTART: Duration = Duration::from_millis(700);
+const RESTART_DURATION: Duration = Duration::from_millis(700);
 /// Additional time if containers are running: their grace period.
-const WITH_TASKS: Duration = Duration::from_secs(10);
+const CONTAINER_STOP_DURATION: Duration = Duration::from_secs(10);
 
 /// A `--force-new-cluster` in progress.
 #[derive(Clone, Debug)]
@@ -47,10 +47,10 @@ impl Host {
     /// First phase: stops the swarm node.
     pub(super) fn recover(&mut self, request_id: RequestId, init: &SwarmInitRequest, env: &mut Env) {
         if self.manager.is_none() {
-            let text = if self.role.is_joining() { super::PREPARED } else { super::NOT_A_MANAGER };
+            let text = if self.role.is_joining() { super::MANAGER_NOT_READY } else { super::NOT_A_MANAGER };
             return env.reply(request_id, Err(ApiError::new(503, text).into()));
         }
-        let (before, flags) = (
+        let (old_addr, flags) = (
             self.addr,
             AddressFlags {
                 listen: &init.listen_addr,
@@ -62,17 +62,17 @@ impl Host {
         {
             return env.reply(request_id, Err(error.into()));
         }
-        if self.addr != before {
-            env.assume(t!(assume_workers_follow, host = self.name, address = before));
+        if self.addr != old_addr {
+            env.assume(t!(assume_workers_follow, host = self.name, address = old_addr));
         }
-        let busy = self.engine.containers.values().any(|container| container.runs());
+        let has_containers = self.engine.containers.values().any(|container| container.runs());
         self.leader_stop(env);
         self.close_relayed(None, env);
         self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
         let call = RecoverCall { init: Arc::new(init.clone()), started: false };
-        let call = self.call_open(request_id, CallKind::Recover(call), env);
-        let takes = RESTART + if busy { WITH_TASKS } else { Duration::ZERO };
-        env.kernel.schedule_in(self.clock.timer(takes), Event::Role(self.id, self.boot, RoleAlarm::Recover(call)));
+        let call = self.open_call(request_id, CallKind::Recover(call), env);
+        let duration = RESTART_DURATION + if has_containers { CONTAINER_STOP_DURATION } else { Duration::ZERO };
+        env.kernel.schedule_in(self.clock.timer(duration), Event::Role(self.id, self.boot, RoleTimer::Recover(call)));
     }
 
     /// Second phase: rewrites the log and starts the node as the only member.
@@ -90,7 +90,7 @@ impl Host {
         node.lineage = lineage;
         node.managers = vec![(node.node, self.id)];
         debug_assert_eq!(node.role, Role::Manager, "only a manager comes here");
-        env.record(What::NewCluster { host: self.id });
+        env.record(TraceEvent::NewCluster { host: self.id });
         // The node was already unlocked. An expired certificate is accepted and renewed immediately.
         if self.may_start(true, true, env) {
             self.start_swarm_unlocked(env);
@@ -109,7 +109,7 @@ impl Host {
         if self.disk.node.is_none() {
             return self.serve(env);
         }
-        env.kernel.schedule_in(self.clock.timer(SERVE_LIMIT), Event::Role(self.id, self.boot, RoleAlarm::Serve));
+        env.kernel.schedule_in(self.clock.timer(STARTUP_TIMEOUT), Event::Role(self.id, self.boot, RoleTimer::Serve));
     }
 
     /// Starts serving the API, beginning with the requests queued during startup.
@@ -118,11 +118,11 @@ impl Host {
             return;
         }
         env.changes.hosts += 1;
-        for (client, number, request, asked) in std::mem::take(&mut self.early) {
+        for (client, number, request, cause) in std::mem::take(&mut self.early) {
             // Attribute the effects to the queued request, not to the daemon's start.
-            let started = env.kernel.follow((asked, false));
+            let outer = env.kernel.follow((cause, false));
             self.api_request(client, number, &request, env);
-            env.kernel.follow(started);
+            env.kernel.follow(outer);
         }
     }
 }

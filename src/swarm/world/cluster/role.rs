@@ -12,15 +12,15 @@ use crate::swarm::client::RequestId;
 use crate::swarm::manager::RaftDisk;
 use crate::swarm::object::Role;
 use crate::swarm::world::event::{Body, Event, MemberGrant};
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Env, Host};
 
 /// The timeout of a request to join Raft.
-const JOIN_LIMIT: Duration = Duration::from_secs(25);
+const RAFT_JOIN_TIMEOUT: Duration = Duration::from_secs(25);
 /// The initial backoff after a manager fails to start. It doubles with each failure.
-const RESTART: Duration = Duration::from_millis(200);
+const INITIAL_BACKOFF: Duration = Duration::from_millis(200);
 /// The maximum backoff.
-const RESTART_MAX: Duration = Duration::from_secs(30);
+const MAX_BACKOFF: Duration = Duration::from_secs(30);
 /// A removed manager waits this long, twice, for a worker certificate.
 const ROLE_WAIT: Duration = Duration::from_secs(16);
 /// The time to stop a manager that still has open streams.
@@ -28,11 +28,11 @@ const GRACEFUL_STOP: Duration = Duration::from_secs(8);
 /// How often a starting node polls for its manager's socket.
 const SOCKET_POLL: Duration = Duration::from_millis(500);
 /// A starting daemon waits at most this long for its node before it serves the API.
-pub(super) const SERVE_LIMIT: Duration = Duration::from_secs(20);
+pub(super) const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A timer of a role change. The numbers identify stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum RoleAlarm {
+pub enum RoleTimer {
     /// Retry joining Raft.
     Join(u64),
     /// The request to join Raft has timed out.
@@ -85,7 +85,7 @@ impl RoleChange {
 impl Host {
     /// Switches the agent to the local manager once its socket exists.
     pub fn own_manager_later(&self, env: &mut Env) {
-        env.kernel.schedule_in(SOCKET_POLL, Event::Role(self.id, self.boot, RoleAlarm::OwnManager));
+        env.kernel.schedule_in(SOCKET_POLL, Event::Role(self.id, self.boot, RoleTimer::OwnManager));
     }
 
     /// Whether this host serves Raft, as a manager or while joining.
@@ -94,59 +94,59 @@ impl Host {
     }
 
     /// Handles the desired role that the dispatcher has reported.
-    pub fn role_wanted(&mut self, wanted: Role, env: &mut Env) {
+    pub fn role_wanted(&mut self, desired: Role, env: &mut Env) {
         let Some(node) = &self.disk.node else { return };
-        if node.role == wanted {
+        if node.role == desired {
             if self.role.expected.take().is_some() {
-                self.renewal_called_off();
+                self.cancel_renewal();
             }
-        } else if self.role.expected != Some(wanted) {
-            self.role.expected = Some(wanted);
-            self.renewal_ordered(Some(wanted), env);
+        } else if self.role.expected != Some(desired) {
+            self.role.expected = Some(desired);
+            self.request_renewal(Some(desired), env);
         }
     }
 
     /// Handles a timer.
-    pub fn role_alarm(&mut self, alarm: RoleAlarm, env: &mut Env) {
-        match alarm {
-            RoleAlarm::Join(number) if self.role.joining.is_some_and(|(known, _)| known == number) => {
-                self.member_try(None, env);
+    pub fn role_alarm(&mut self, timer: RoleTimer, env: &mut Env) {
+        match timer {
+            RoleTimer::Join(number) if self.role.joining.is_some_and(|(attempt, _)| attempt == number) => {
+                self.try_raft_join(None, env);
             }
-            RoleAlarm::JoinTimeout(number) if self.role.joining.is_some_and(|(known, _)| known == number) => {
-                self.member_failed("rpc error: code = DeadlineExceeded desc = context deadline exceeded", env);
+            RoleTimer::JoinTimeout(number) if self.role.joining.is_some_and(|(attempt, _)| attempt == number) => {
+                self.raft_join_failed("rpc error: code = DeadlineExceeded desc = context deadline exceeded", env);
             }
-            RoleAlarm::RoleWait(waits) if self.role.waits == Some(waits) => self.role_wait_over(waits, env),
-            RoleAlarm::Stopped => self.manager_stopped(env),
-            RoleAlarm::Serve => self.serve(env),
-            RoleAlarm::OwnManager if self.manager.is_some() => {
-                let own = self.id;
+            RoleTimer::RoleWait(waits) if self.role.waits == Some(waits) => self.role_wait_over(waits, env),
+            RoleTimer::Stopped => self.manager_stopped(env),
+            RoleTimer::Serve => self.serve(env),
+            RoleTimer::OwnManager if self.manager.is_some() => {
+                let self_id = self.id;
                 self.role.preparing = false;
-                self.agent_do(env, |agent, now, out| agent.set_own_manager(Some(own), now, out));
+                self.agent_do(env, |agent, now, out| agent.set_own_manager(Some(self_id), now, out));
             }
-            RoleAlarm::Recover(call) => self.recover_restart(call, env),
+            RoleTimer::Recover(call) => self.recover_restart(call, env),
             _ => {}
         }
     }
 
     /// Returns the local manager, or else one that the agent knows.
-    fn some_manager(&mut self) -> Option<HostId> {
+    fn pick_manager(&mut self) -> Option<HostId> {
         if self.manager.is_some() {
             return Some(self.id);
         }
-        let own = self.id;
+        let self_id = self.id;
         let chosen = self.agent.as_mut().and_then(|agent| agent.manager().or_else(|| agent.choose_manager()));
-        chosen.filter(|host| *host != own).or_else(|| {
+        chosen.filter(|host| *host != self_id).or_else(|| {
             let node = self.disk.node.as_ref()?;
-            node.managers.iter().map(|(_, host)| *host).find(|host| *host != own)
+            node.managers.iter().map(|(_, host)| *host).find(|host| *host != self_id)
         })
     }
 
     /// Handles a new certificate for a different role.
-    pub(super) fn certified(&mut self, role: Role, env: &mut Env) {
+    pub(super) fn on_role_certified(&mut self, role: Role, env: &mut Env) {
         let Some(node) = &mut self.disk.node else { return };
         node.role = role;
         self.role.expected = None;
-        env.record(What::Certified { host: self.id, role });
+        env.record(TraceEvent::Certified { host: self.id, role });
         match role {
             Role::Manager if self.manager.is_none() => self.member_join(None, env),
             Role::Worker => {
@@ -161,30 +161,33 @@ impl Host {
     /// Starts to join Raft, through `remote` if it is given.
     pub fn member_join(&mut self, remote: Option<HostId>, env: &mut Env) {
         self.role.joining = Some((0, 0));
-        self.member_try(remote, env);
+        self.try_raft_join(remote, env);
     }
 
-    fn member_try(&mut self, remote: Option<HostId>, env: &mut Env) {
-        let Some((_, failed)) = self.role.joining else { return };
-        let (own, boot) = (self.id, self.boot);
+    fn try_raft_join(&mut self, remote: Option<HostId>, env: &mut Env) {
+        let Some((_, failures)) = self.role.joining else { return };
+        let (self_id, boot) = (self.id, self.boot);
         // The number is unique in the world, so a response to an earlier process cannot match it.
         let number = env.next_call();
-        self.role.joining = Some((number, failed));
-        env.kernel.schedule_in(self.clock.timer(JOIN_LIMIT), Event::Role(own, boot, RoleAlarm::JoinTimeout(number)));
-        let remote = remote.or_else(|| self.some_manager());
+        self.role.joining = Some((number, failures));
+        env.kernel.schedule_in(
+            self.clock.timer(RAFT_JOIN_TIMEOUT),
+            Event::Role(self_id, boot, RoleTimer::JoinTimeout(number)),
+        );
+        let remote = remote.or_else(|| self.pick_manager());
         let (Some(remote), Some(node)) = (remote, &self.disk.node) else { return };
-        let body = Body::MemberJoin { number, host: own, node: node.node, id: node.id, via: None };
-        env.send(own, boot, remote, None, body);
+        let body = Body::MemberJoin { number, host: self_id, node: node.node, id: node.id, via: None };
+        env.send(self_id, boot, remote, None, body);
     }
 
     /// Handles the response to a request to join Raft.
     pub fn member_joined(&mut self, number: u64, result: Result<MemberGrant, String>, env: &mut Env) {
-        if self.role.joining.is_none_or(|(known, _)| known != number) {
+        if self.role.joining.is_none_or(|(attempt, _)| attempt != number) {
             return;
         }
         match result {
             // The leader has added the member, and returns the same one to the next attempt.
-            Ok(_) if self.disk.full => self.member_failed("failed to create WAL: no space left on device", env),
+            Ok(_) if self.disk.full => self.raft_join_failed("failed to create WAL: no space left on device", env),
             Ok(grant) => {
                 let Some(node) = &mut self.disk.node else { return };
                 node.lineage = grant.lineage;
@@ -193,8 +196,8 @@ impl Host {
                 self.disk.raft = Some(RaftDisk { member, lineage, stored: Stored::joining() });
                 self.start_manager(&grant.members, env);
                 if self.calls.values().any(|call| matches!(&call.kind, CallKind::Join(join) if join.is_granted())) {
-                    let own = self.id;
-                    self.agent_do(env, |agent, now, out| agent.set_own_manager(Some(own), now, out));
+                    let self_id = self.id;
+                    self.agent_do(env, |agent, now, out| agent.set_own_manager(Some(self_id), now, out));
                 } else {
                     // Other nodes see a promoted manager before it serves requests. In recordings it is reachable after
                     // 0.5 s and answers `docker node ls` after 1 to 2 s.
@@ -203,28 +206,28 @@ impl Host {
                 }
                 self.node_is_in(env);
             }
-            Err(text) => self.member_failed(&text, env),
+            Err(text) => self.raft_join_failed(&text, env),
         }
     }
 
-    fn member_failed(&mut self, text: &str, env: &mut Env) {
+    fn raft_join_failed(&mut self, text: &str, env: &mut Env) {
         let waiting =
             self.calls.iter().find(|(_, call)| matches!(&call.kind, CallKind::Join(join) if join.is_granted()));
         if let Some((&number, _)) = waiting {
             // A failure during `swarm join` is not retried, and the host leaves the swarm.
             return self.join_failed(number, &format!("manager stopped: can't initialize raft node: {text}"), env);
         }
-        let Some((number, failed)) = &mut self.role.joining else { return };
-        let pause = (RESTART.as_nanos() << (*failed).min(10)).min(RESTART_MAX.as_nanos());
-        *failed += 1;
-        let alarm = RoleAlarm::Join(*number);
-        env.kernel.schedule_in(self.clock.timer(Duration::from_nanos(pause)), Event::Role(self.id, self.boot, alarm));
+        let Some((number, failures)) = &mut self.role.joining else { return };
+        let backoff = (INITIAL_BACKOFF.as_nanos() << (*failures).min(10)).min(MAX_BACKOFF.as_nanos());
+        *failures += 1;
+        let timer = RoleTimer::Join(*number);
+        env.kernel.schedule_in(self.clock.timer(Duration::from_nanos(backoff)), Event::Role(self.id, self.boot, timer));
     }
 
     /// Stops a manager that was removed from Raft and deletes its Raft state. The node continues as a worker once it
     /// has a worker certificate.
     pub fn manager_removed(&mut self, env: &mut Env) {
-        let Some(led_at) = self.manager.as_ref().map(|manager| manager.led_until) else { return };
+        let Some(led_until) = self.manager.as_ref().map(|manager| manager.led_until) else { return };
         let now = env.kernel.now();
         self.leader_stop(env);
         self.close_relayed(None, env);
@@ -233,11 +236,11 @@ impl Host {
         if let Some(disk) = self.disk.raft.take() {
             env.log_erased(disk.member);
         }
-        env.record(What::LeftRaft { host: self.id });
+        env.record(TraceEvent::LeftRaft { host: self.id });
         // Open agent sessions delay the shutdown of a recent leader's server.
-        self.role.stopping = led_at.is_some_and(|until: Time| now - until < GRACEFUL_STOP);
-        let takes = if self.role.stopping { GRACEFUL_STOP } else { Duration::from_millis(50) };
-        env.kernel.schedule_in(self.clock.timer(takes), Event::Role(self.id, self.boot, RoleAlarm::Stopped));
+        self.role.stopping = led_until.is_some_and(|until: Time| now - until < GRACEFUL_STOP);
+        let stop_duration = if self.role.stopping { GRACEFUL_STOP } else { Duration::from_millis(50) };
+        env.kernel.schedule_in(self.clock.timer(stop_duration), Event::Role(self.id, self.boot, RoleTimer::Stopped));
         let control: Vec<_> = self
             .calls
             .iter()
@@ -250,7 +253,7 @@ impl Host {
             }
         }
         self.role.waits = Some(0);
-        env.kernel.schedule_in(self.clock.timer(ROLE_WAIT), Event::Role(self.id, self.boot, RoleAlarm::RoleWait(0)));
+        env.kernel.schedule_in(self.clock.timer(ROLE_WAIT), Event::Role(self.id, self.boot, RoleTimer::RoleWait(0)));
         self.agent_do(env, |agent, now, out| agent.set_own_manager(None, now, out));
     }
 
@@ -283,14 +286,14 @@ impl Host {
         if waits == 0 {
             self.role.waits = Some(1);
             env.kernel
-                .schedule_in(self.clock.timer(ROLE_WAIT), Event::Role(self.id, self.boot, RoleAlarm::RoleWait(1)));
+                .schedule_in(self.clock.timer(ROLE_WAIT), Event::Role(self.id, self.boot, RoleTimer::RoleWait(1)));
             self.role.expected = Some(Role::Worker);
-            self.renewal_ordered(Some(Role::Worker), env);
+            self.request_renewal(Some(Role::Worker), env);
         } else {
             // Assume that the node has been promoted again.
             self.role.waits = None;
             self.role.expected = None;
-            self.renewal_called_off();
+            self.cancel_renewal();
             self.member_join(None, env);
         }
     }

@@ -19,7 +19,7 @@ pub struct LogStream {
     /// The number of the request that waits for the next lines.
     waiting: Option<u64>,
     /// The leader that serves the stream.
-    at: HostId,
+    leader: HostId,
     /// Lines that the client has yet to read.
     lines: Vec<LogLine>,
     ended: Option<Result<(), String>>,
@@ -34,72 +34,72 @@ impl LogStream {
 
 impl Host {
     pub(super) fn read_logs(&mut self, request_id: RequestId, stream: u64, env: &mut Env) {
-        let Some(known) = self.log_streams.get_mut(&stream) else {
+        let Some(log_stream) = self.log_streams.get_mut(&stream) else {
             return env.reply(request_id, Err(Failure::NoAnswer(NoAnswer::Died)));
         };
-        known.waiting = Some(request_id.number);
-        self.log_deliver(stream, env);
+        log_stream.waiting = Some(request_id.number);
+        self.deliver_logs(stream, env);
     }
 
     pub(super) fn close_logs(&mut self, request_id: RequestId, stream: u64, env: &mut Env) {
-        if let Some(known) = self.log_streams.remove(&stream) {
-            self.log_ask(stream, known.at, None, env);
+        if let Some(log_stream) = self.log_streams.remove(&stream) {
+            self.send_log_request(stream, log_stream.leader, None, env);
         }
         env.reply(request_id, Ok(Response::Done));
     }
 
     pub(super) fn open_logs(&mut self, request_id: RequestId, request: &Arc<Request>, env: &mut Env) {
-        let own = self.id;
+        let self_id = self.id;
         let Some(manager) = &self.manager else { return };
         let leader = manager
-            .leader_host(own)
-            .filter(|leader| if *leader == own { manager.leads() } else { manager.is_active(*leader) });
-        let Some(at) = leader else {
+            .leader_host(self_id)
+            .filter(|leader| if *leader == self_id { manager.leads() } else { manager.is_active(*leader) });
+        let Some(leader_host) = leader else {
             return env.reply(request_id, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()));
         };
         let stream = env.next_call();
         let opened = LogStream {
             client: request_id.client,
             waiting: Some(request_id.number),
-            at,
+            leader: leader_host,
             lines: Vec::new(),
             ended: None,
         };
         self.log_streams.insert(stream, opened);
-        self.log_ask(stream, at, Some(request.clone()), env);
+        self.send_log_request(stream, leader_host, Some(request.clone()), env);
     }
 
-    fn log_ask(&mut self, stream: u64, at: HostId, request: Option<Arc<Request>>, env: &mut Env) {
-        if at == self.id {
-            return self.leader_logs(Subscriber { host: at, stream }, request.as_deref(), env);
+    fn send_log_request(&mut self, stream: u64, leader_host: HostId, request: Option<Arc<Request>>, env: &mut Env) {
+        if leader_host == self.id {
+            return self.leader_logs(Subscriber { host: leader_host, stream }, request.as_deref(), env);
         }
-        env.send(self.id, self.boot, at, None, Body::Logs { stream, request });
+        env.send(self.id, self.boot, leader_host, None, Body::Logs { stream, request });
     }
 
     /// Handles a chunk of a log stream from the leader.
     pub fn log_part(&mut self, stream: u64, part: Result<LogPart, Failure>, env: &mut Env) {
-        let Some(known) = self.log_streams.get_mut(&stream) else { return };
+        let Some(log_stream) = self.log_streams.get_mut(&stream) else { return };
         match part {
             Ok(part) => {
-                known.lines.extend(part.lines.iter().cloned());
-                known.ended = part.ended;
-                self.log_deliver(stream, env);
+                log_stream.lines.extend(part.lines.iter().cloned());
+                log_stream.ended = part.ended;
+                self.deliver_logs(stream, env);
             }
             Err(error) => {
-                let known = self.log_streams.remove(&stream).and_then(LogStream::into_waiting);
-                if let Some(request_id) = known {
+                let log_stream = self.log_streams.remove(&stream).and_then(LogStream::into_waiting);
+                if let Some(request_id) = log_stream {
                     env.reply(request_id, Err(error));
                 }
             }
         }
     }
 
-    fn log_deliver(&mut self, stream: u64, env: &mut Env) {
-        let Some(known) = self.log_streams.get_mut(&stream) else { return };
-        let news = !known.lines.is_empty() || known.ended.is_some();
-        let Some(number) = known.waiting.take_if(|_| news) else { return };
-        let (lines, ended) = (std::mem::take(&mut known.lines), known.ended.take());
-        let request_id = RequestId { client: known.client, number };
+    fn deliver_logs(&mut self, stream: u64, env: &mut Env) {
+        let Some(log_stream) = self.log_streams.get_mut(&stream) else { return };
+        let has_output = !log_stream.lines.is_empty() || log_stream.ended.is_some();
+        let Some(number) = log_stream.waiting.take_if(|_| has_output) else { return };
+        let (lines, ended) = (std::mem::take(&mut log_stream.lines), log_stream.ended.take());
+        let request_id = RequestId { client: log_stream.client, number };
         if ended.is_some() {
             self.log_streams.remove(&stream);
         }
@@ -109,9 +109,13 @@ impl Host {
 
     /// Ends the streams from a leader whose connection was reset.
     pub fn logs_reset(&mut self, peer: HostId, env: &mut Env) {
-        let broken: Vec<u64> =
-            self.log_streams.iter().filter(|(_, known)| known.at == peer).map(|(stream, _)| *stream).collect();
-        for stream in broken {
+        let affected: Vec<u64> = self
+            .log_streams
+            .iter()
+            .filter(|(_, log_stream)| log_stream.leader == peer)
+            .map(|(stream, _)| *stream)
+            .collect();
+        for stream in affected {
             let error = self.connection_reset(stream, peer, env);
             let part = LogPart { stream, ended: Some(Err(error.message)), ..LogPart::default() };
             self.log_part(stream, Ok(part), env);

@@ -5,7 +5,7 @@
 //!
 //! Source: raft-and-security.md §3.6.
 
-use super::call::{CallAlarm, CallKind};
+use super::call::{CallKind, CallTimer};
 use crate::engine::Duration;
 use crate::swarm::api::Request;
 use crate::swarm::client::RequestId;
@@ -29,7 +29,7 @@ impl Host {
     /// step.
     pub(super) fn release_lock(&self, env: &mut Env) {
         if !self.line.is_empty() {
-            env.kernel.schedule_in(Duration::ZERO, Event::Call(self.id, self.boot, 0, CallAlarm::Line));
+            env.kernel.schedule_in(Duration::ZERO, Event::Call(self.id, self.boot, 0, CallTimer::Line));
         }
     }
 
@@ -40,12 +40,12 @@ impl Host {
                 return self.line.push_front((client, number, request, cause));
             }
             // A leave cancels the requests in progress, but not those queued behind it.
-            let behind = std::mem::take(&mut self.line);
+            let queued = std::mem::take(&mut self.line);
             // The effects are attributed to this request, and not to the one that held the lock.
             let outer = env.kernel.follow((cause, false));
             self.dispatch(RequestId { client, number }, &request, true, env);
             env.kernel.follow(outer);
-            self.line = behind;
+            self.line = queued;
         }
     }
 }

@@ -1,12 +1,12 @@
 //! Gives client programs their view of the network.
 
 use super::dns;
-use super::transit::packet_sent;
+use super::transit::send_first_packet;
 use crate::engine::{Duration, Key, Time};
 use crate::swarm::daemon::Container;
 use crate::swarm::network::interface::Interface;
 use crate::swarm::network::names::Answer;
-use crate::swarm::network::path::{Fate, Place};
+use crate::swarm::network::path::{PacketOutcome, RequestSource};
 use crate::swarm::requests::client::Network;
 use crate::swarm::world::{Env, Host};
 use std::net::Ipv4Addr;
@@ -16,12 +16,12 @@ use std::sync::Arc;
 pub(crate) struct NetworkAccess<'a> {
     pub hosts: &'a [Arc<Host>],
     pub env: &'a Env,
-    pub place: Place,
+    pub place: RequestSource,
 }
 
 impl<'a> NetworkAccess<'a> {
     pub fn container(&self) -> Option<(&'a Host, &'a Container)> {
-        let Place::Container(at) = self.place else { return None };
+        let RequestSource::Container(at) = self.place else { return None };
         let host = &*self.hosts[at.host.index()];
         Some((host, host.engine.containers.get(&at.container)?))
     }
@@ -38,31 +38,33 @@ impl Network for NetworkAccess<'_> {
 
     fn random(&self, purpose: &'static str, started: Time) -> Key {
         match self.place {
-            Place::Container(at) => self.env.seed.key(purpose, &(at.container.0, started.nanos())),
-            Place::Host(host) => self.env.seed.key(purpose, &(host, started.nanos())),
-            Place::Outside => self.env.seed.key(purpose, &started.nanos()),
+            RequestSource::Container(at) => self.env.seed.key(purpose, &(at.container.0, started.nanos())),
+            RequestSource::Host(host) => self.env.seed.key(purpose, &(host, started.nanos())),
+            RequestSource::Outside => self.env.seed.key(purpose, &started.nanos()),
         }
     }
 
     fn in_container(&self) -> bool {
-        matches!(self.place, Place::Container(_))
+        matches!(self.place, RequestSource::Container(_))
     }
 
     fn is_external(&self, address: Ipv4Addr) -> bool {
         let Some(interfaces) = self.interfaces() else { return false };
         let local =
             address.is_private() || address.is_loopback() || address.is_link_local() || address.is_unspecified();
-        !local && self.env.net.host_at(address).is_none() && !interfaces.iter().any(|own| own.subnet.contains(address))
+        !local
+            && self.env.net.host_at(address).is_none()
+            && !interfaces.iter().any(|interface| interface.subnet.contains(address))
     }
 
     fn reaches_internet(&self) -> bool {
         match self.place {
-            Place::Container(at) => {
+            RequestSource::Container(at) => {
                 self.env.registry.reaches(at.host)
-                    && self.interfaces().iter().flatten().any(|own| own.gateway.is_some())
+                    && self.interfaces().iter().flatten().any(|interface| interface.gateway.is_some())
             }
-            Place::Host(host) => self.env.registry.reaches(host),
-            Place::Outside => false,
+            RequestSource::Host(host) => self.env.registry.reaches(host),
+            RequestSource::Outside => false,
         }
     }
 
@@ -87,9 +89,10 @@ impl Network for NetworkAccess<'_> {
         dns::reverse(host, container, address)
     }
 
-    fn echo(&self, address: Ipv4Addr, bytes: u16, random: Key, sequence: u64) -> (Fate, Duration) {
-        let sent = packet_sent(self.hosts, self.env, (self.place, (address, 0)), None, (random, sequence), false);
-        let fits = sent.narrow.is_none_or(|narrow| bytes <= narrow.fits);
-        (if fits { sent.fate } else { Fate::Silence }, sent.travel)
+    fn echo(&self, address: Ipv4Addr, bytes: u16, random: Key, sequence: u64) -> (PacketOutcome, Duration) {
+        let packet =
+            send_first_packet(self.hosts, self.env, (self.place, (address, 0)), None, (random, sequence), false);
+        let fits = packet.narrow.is_none_or(|narrow| bytes <= narrow.fits);
+        (if fits { packet.fate } else { PacketOutcome::Silence }, packet.travel)
     }
 }

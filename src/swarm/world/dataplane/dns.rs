@@ -11,24 +11,24 @@ use crate::swarm::daemon::bridge::GATEWAY_BRIDGE;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::interface::Interface;
 use crate::swarm::network::names::Answer;
-use crate::swarm::network::path::Place;
+use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::world::{DaemonState, Env, Host};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// Resolves a name in a container, trying `/etc/hosts` before DNS. `draws` shuffles the addresses.
-pub fn resolve(host: &Host, container: &Container, name: &str, draws: Key, env: &Env) -> Answer {
-    match in_file(host, container, name) {
+/// Resolves a name in a container, trying `/etc/hosts` before DNS. `rng_key` shuffles the addresses.
+pub fn resolve(host: &Host, container: &Container, name: &str, rng_key: Key, env: &Env) -> Answer {
+    match lookup_hosts_file(host, container, name) {
         Some(address) => Answer::Addresses(vec![address]),
-        None => lookup(host, container, name, draws, env),
+        None => lookup(host, container, name, rng_key, env),
     }
 }
 
 /// Looks a name up in a container's `/etc/hosts`: its extra hosts and its own hostname.
-fn in_file(host: &Host, container: &Container, name: &str) -> Option<Ipv4Addr> {
-    let given = container.extra_hosts().into_iter().find(|(own, _)| own.eq_ignore_ascii_case(name));
-    if let Some((_, address)) = given {
+fn lookup_hosts_file(host: &Host, container: &Container, name: &str) -> Option<Ipv4Addr> {
+    let extra = container.extra_hosts().into_iter().find(|(host_name, _)| host_name.eq_ignore_ascii_case(name));
+    if let Some((_, address)) = extra {
         return address.parse().ok();
     }
     if !container.hostname().eq_ignore_ascii_case(name) {
@@ -39,7 +39,7 @@ fn in_file(host: &Host, container: &Container, name: &str) -> Option<Ipv4Addr> {
 }
 
 /// Queries the container's DNS server.
-pub fn lookup(host: &Host, container: &Container, name: &str, draws: Key, env: &Env) -> Answer {
+pub fn lookup(host: &Host, container: &Container, name: &str, rng_key: Key, env: &Env) -> Answer {
     let name = name.strip_suffix('.').unwrap_or(name).to_lowercase();
     if let Ok(address) = name.parse() {
         return Answer::Addresses(vec![address]);
@@ -47,65 +47,67 @@ pub fn lookup(host: &Host, container: &Container, name: &str, draws: Key, env: &
     if name == "localhost" {
         return Answer::Addresses(vec![Ipv4Addr::LOCALHOST]);
     }
-    let all = host.engine.interfaces(container);
-    let nets: Vec<&Interface> = all.iter().filter(|interface| interface.has_names()).collect();
+    let interfaces = host.engine.interfaces(container);
+    let nets: Vec<&Interface> = interfaces.iter().filter(|interface| interface.has_names()).collect();
     if !nets.is_empty() && (host.daemon != DaemonState::Running || host.is_paused()) {
         return Answer::Failed;
     }
     // Try the whole name, then each split into `NAME.NETWORK`.
     let mut candidates = vec![(name.as_str(), None)];
     candidates.extend(name.rmatch_indices('.').map(|(at, _)| (&name[..at], Some(&name[at + 1..]))));
-    for (wanted, network) in candidates {
+    for (candidate, network) in candidates {
         for net in nets.iter().filter(|net| network.is_none_or(|network| net.network.eq_ignore_ascii_case(network))) {
             let mut found = match net.key {
-                Some(key) => host.network.network(key).map(|known| known.find(wanted)).unwrap_or_default(),
-                None => on_bridge(host, &net.network, wanted),
+                Some(key) => host.network.network(key).map(|view| view.find(candidate)).unwrap_or_default(),
+                None => lookup_on_bridge(host, &net.network, candidate),
             };
             if !found.is_empty() {
                 found.sort_unstable();
                 found.dedup();
-                draws.stream().shuffle(&mut found);
+                rng_key.stream().shuffle(&mut found);
                 return Answer::Addresses(found);
             }
         }
     }
     // A container without a gateway cannot reach an upstream server.
-    if !all.is_empty() && all.iter().all(|interface| interface.gateway.is_none()) {
+    if !interfaces.is_empty() && interfaces.iter().all(|interface| interface.gateway.is_none()) {
         return Answer::Failed;
     }
-    outside(host, &container.dns().nameservers, env)
+    query_upstream(host, &container.dns().nameservers, env)
 }
 
 /// Queries the upstream servers in order. Public servers know no lab names; the lab's hosts run no DNS server and are
 /// skipped.
-fn outside(host: &Host, servers: &[String], env: &Env) -> Answer {
+fn query_upstream(host: &Host, servers: &[String], env: &Env) -> Answer {
     let listens = |server: &String| match server.parse::<Ipv4Addr>() {
         Ok(address) => !address.is_loopback() && env.net.host_at(address).is_none(),
         Err(_) => true,
     };
-    let asked = servers.is_empty() || servers.iter().any(listens);
-    if asked && env.registry.reaches(host.id) { Answer::NoSuchName } else { Answer::Failed }
+    let has_server = servers.is_empty() || servers.iter().any(listens);
+    if has_server && env.registry.reaches(host.id) { Answer::NoSuchName } else { Answer::Failed }
 }
 
 /// Explains a failed lookup. Returns the resolver that was queried, and the reason.
-pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: Place, name: &str) -> (Text, Text) {
-    let Place::Container(at) = from else {
-        let why = t!(why_dns_no_host, name);
+pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: RequestSource, name: &str) -> (Text, Text) {
+    let RequestSource::Container(at) = from else {
+        let reason = t!(why_dns_no_host, name);
         let resolver = match from {
-            Place::Host(host) => t!(why_dns_on, node = env.name(host)),
+            RequestSource::Host(host) => t!(why_dns_on, node = env.name(host)),
             _ => t!(why_dns_external),
         };
-        return (resolver, why);
+        return (resolver, reason);
     };
     let host = &*hosts[at.host.index()];
-    let place = t!(why_dns_on, node = host.name);
-    let Some(container) = host.engine.containers.get(&at.container) else { return (place, t!(why_dns_client_gone)) };
+    let resolver_name = t!(why_dns_on, node = host.name);
+    let Some(container) = host.engine.containers.get(&at.container) else {
+        return (resolver_name, t!(why_dns_client_gone));
+    };
     let nets: Vec<Interface> = host.engine.interfaces(container).into_iter().filter(Interface::has_names).collect();
     if nets.is_empty() {
-        return (place, t!(why_dns_no_network));
+        return (resolver_name, t!(why_dns_no_network));
     }
     if host.daemon != DaemonState::Running || host.is_paused() {
-        return (place, t!(why_dns_daemon_down, node = host.name));
+        return (resolver_name, t!(why_dns_daemon_down, node = host.name));
     }
     let name = name.strip_prefix("tasks.").unwrap_or(name);
     let is_task = |container: &&Container| {
@@ -113,39 +115,40 @@ pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: Place, name: 
     };
     let mut tasks =
         hosts.iter().flat_map(|host| host.engine.containers.values().filter(is_task).map(move |c| (host, c)));
-    let Some((there, task)) = tasks.next() else {
-        return (place, t!(why_dns_no_tasks, name));
+    let Some((task_host, task)) = tasks.next() else {
+        return (resolver_name, t!(why_dns_no_tasks, name));
     };
-    let on: Vec<&Arc<str>> = there
+    let task_networks: Vec<&Arc<str>> = task_host
         .engine
         .places(task)
-        .filter(|place| !place.network.spec.ingress && !place.network.is_node_local())
-        .map(|place| place.network.name())
+        .filter(|resolver_name| !resolver_name.network.spec.ingress && !resolver_name.network.is_node_local())
+        .map(|resolver_name| resolver_name.network.name())
         .collect();
-    let shared = on.iter().any(|network| nets.iter().any(|net| net.network == **network));
+    let shared = task_networks.iter().any(|network| nets.iter().any(|net| net.network == **network));
     let list = |names: Vec<&str>| if names.is_empty() { t!(why_dns_none) } else { Text::join(names, ", ") };
-    let why = if !shared {
-        let (theirs, ours) = (on.iter().map(|name| &***name).collect(), nets.iter().map(|net| &*net.network).collect());
-        t!(why_dns_other_network, name, networks = list(theirs), client_networks = list(ours))
-    } else if there.network.is_served(Endpoint::new(there.id, task.id)) {
-        let silent = there.daemon != DaemonState::Running || there.is_paused();
-        let why = if silent { t!(why_dns_peer_daemon_down, node = there.name) } else { Text::default() };
-        t!(why_dns_not_propagated, name, peer = there.name, node = host.name, reason = why)
+    let reason = if !shared {
+        let (task_names, client_names) =
+            (task_networks.iter().map(|name| &***name).collect(), nets.iter().map(|net| &*net.network).collect());
+        t!(why_dns_other_network, name, networks = list(task_names), client_networks = list(client_names))
+    } else if task_host.network.is_served(Endpoint::new(task_host.id, task.id)) {
+        let daemon_down = task_host.daemon != DaemonState::Running || task_host.is_paused();
+        let reason = if daemon_down { t!(why_dns_peer_daemon_down, node = task_host.name) } else { Text::default() };
+        t!(why_dns_not_propagated, name, peer = task_host.name, node = host.name, reason)
     } else {
         t!(why_dns_not_ready, name)
     };
-    (place, why)
+    (resolver_name, reason)
 }
 
 /// Resolves a name on a user-defined bridge.
-fn on_bridge(host: &Host, network: &str, name: &str) -> Vec<Ipv4Addr> {
+fn lookup_on_bridge(host: &Host, network: &str, name: &str) -> Vec<Ipv4Addr> {
     let mut found = Vec::new();
     for (id, lease) in host.engine.bridges.users(network) {
         let Some(container) = host.engine.containers.get(&id) else { continue };
-        let endpoints = container.own().map(|own| &own.endpoints[..]).unwrap_or_default();
+        let endpoints = container.own().map(|names| &names.endpoints[..]).unwrap_or_default();
         let aliases = endpoints.iter().filter(|endpoint| *endpoint.network == *network).flat_map(|e| &e.aliases);
-        let own = [container.name.to_string(), container.id.text()[..12].to_owned(), container.hostname()];
-        if own.iter().chain(aliases).any(|own| own.eq_ignore_ascii_case(name)) {
+        let names = [container.name.to_string(), container.id.text()[..12].to_owned(), container.hostname()];
+        if names.iter().chain(aliases).any(|names| names.eq_ignore_ascii_case(name)) {
             found.push(lease.address);
         }
     }

@@ -6,7 +6,7 @@
 //!
 //! Source: networking.md §5.3, §5.5, §6.
 
-use super::{Fate, Trouble, Walk, on_host_network};
+use super::{DropCause, PacketOutcome, PacketWalk, on_host_network};
 use crate::i18n::{ToText, t};
 use crate::net::HostId;
 use crate::swarm::api::PortRequest;
@@ -18,30 +18,36 @@ use crate::swarm::object::Protocol;
 use crate::swarm::world::Host;
 use std::net::Ipv4Addr;
 
-impl<'a> Walk<'a> {
+impl<'a> PacketWalk<'a> {
     /// Whether a container listens on a port of the packet's protocol.
     pub(super) fn listens(&self, container: &Container, port: u16) -> bool {
         if self.protocol == Protocol::Udp { listens_udp(container, port) } else { container.listens(u32::from(port)) }
     }
 
     /// Routes a packet from a host to an address on one of its bridges.
-    pub(super) fn own_bridge(&mut self, host: HostId, to: Ipv4Addr, port: u16) -> Fate {
-        let here = self.host(host);
-        match here.engine.bridges.bridge_at(to) {
-            Some((network, gateway)) => self.bridge(here, network, Some(gateway), gateway, to, port),
-            None => Fate::Silence,
+    pub(super) fn host_to_bridge(&mut self, host: HostId, to: Ipv4Addr, port: u16) -> PacketOutcome {
+        let source_host = self.host(host);
+        match source_host.engine.bridges.bridge_at(to) {
+            Some((network, gateway)) => self.bridge(source_host, network, Some(gateway), gateway, to, port),
+            None => PacketOutcome::Silence,
         }
     }
 
     /// Routes a packet from a container to a bridge that it is not attached to. Returns `None` if no bridge has the
     /// address.
-    pub(super) fn other_bridge(&mut self, host: &'a Host, from: Ipv4Addr, to: Ipv4Addr, port: u16) -> Option<Fate> {
+    pub(super) fn other_bridge(
+        &mut self,
+        host: &'a Host,
+        from: Ipv4Addr,
+        to: Ipv4Addr,
+        port: u16,
+    ) -> Option<PacketOutcome> {
         let (network, gateway) = host.engine.bridges.bridge_at(to)?;
         if to == gateway {
             return Some(self.bridge(host, network, Some(gateway), from, to, port));
         }
         self.note(|_| (host.name.to_text(), t!(why_hop_bridge_isolated, network)));
-        Some(Fate::Silence)
+        Some(PacketOutcome::Silence)
     }
 
     /// Routes a packet across a bridge.
@@ -53,109 +59,115 @@ impl<'a> Walk<'a> {
         from: Ipv4Addr,
         to: Ipv4Addr,
         port: u16,
-    ) -> Fate {
+    ) -> PacketOutcome {
         if gateway == Some(to) {
             self.note(|_| (host.name.to_text(), t!(why_hop_bridge_gateway, address = to, network)));
-            return if port == 0 { Fate::Echo } else { self.arrives(host.id, from, to, port) };
+            return if port == 0 { PacketOutcome::Echo } else { self.dispatch_port(host.id, from, to, port) };
         }
-        let itself = gateway == Some(from);
+        let from_host = gateway == Some(from);
         let entry =
             host.engine.ingress_gateway(&host.network).filter(|entry| network == GATEWAY_BRIDGE && entry.address == to);
         if entry.is_some()
-            && let Some(fate) = self.mesh_entry(host, itself, from, port)
+            && let Some(outcome) = self.mesh_entry(host, from_host, from, port)
         {
-            return fate;
+            return outcome;
         }
         let owner = host.engine.bridges.users(network).find(|(_, lease)| lease.address == to);
         match owner {
             None if entry.is_none() => {
                 self.note(|_| (host.name.to_text(), t!(why_hop_no_container, network, address = to)));
-                Fate::NoRoute
+                PacketOutcome::NoRoute
             }
-            Some((container, _)) if itself || network != GATEWAY_BRIDGE => {
-                self.program(Endpoint { host: host.id, container }, port, from)
+            Some((container, _)) if from_host || network != GATEWAY_BRIDGE => {
+                self.deliver_to_container(Endpoint { host: host.id, container }, port, from)
             }
             _ => {
                 self.note(|_| (host.name.to_text(), t!(why_hop_icc_disabled, network)));
-                Fate::Silence
+                PacketOutcome::Silence
             }
         }
     }
 
     /// Handles a packet at a node's ingress sandbox. Returns `None` if a container connects to an unpublished port.
-    fn mesh_entry(&mut self, host: &'a Host, itself: bool, from: Ipv4Addr, port: u16) -> Option<Fate> {
-        let known = host.network.ingress()?;
-        if let Some(published) = known.published(port, self.protocol).filter(|_| self.env.settings.ipvs) {
+    fn mesh_entry(&mut self, host: &'a Host, from_host: bool, from: Ipv4Addr, port: u16) -> Option<PacketOutcome> {
+        let ingress = host.network.ingress()?;
+        if let Some(published) = ingress.published(port, self.protocol).filter(|_| self.env.settings.ipvs) {
             self.note(|_| (host.name.to_text(), t!(why_hop_ingress_entry, port)));
-            return Some(self.through_mesh(host.id, known, published, from));
+            return Some(self.through_mesh(host.id, ingress, published, from));
         }
-        if !itself {
+        if !from_host {
             return None;
         }
         self.note(|_| (host.name.to_text(), t!(why_hop_ingress_only)));
-        Some(if port == 0 { Fate::Echo } else { Fate::Refused })
+        Some(if port == 0 { PacketOutcome::Echo } else { PacketOutcome::Refused })
     }
 
     /// The source address that a container sees for a request to its host port.
-    fn seen_at_own_port(&self, there: &Host, container: &Container, client: Ipv4Addr, to: Ipv4Addr) -> Ipv4Addr {
-        let near = client == there.interface || there.engine.bridges.bridge_at(client).is_some();
-        if !near && !to.is_loopback() {
+    fn source_at_host_port(
+        &self,
+        target_host: &Host,
+        container: &Container,
+        client: Ipv4Addr,
+        to: Ipv4Addr,
+    ) -> Ipv4Addr {
+        let is_local = client == target_host.interface || target_host.engine.bridges.bridge_at(client).is_some();
+        if !is_local && !to.is_loopback() {
             return client;
         }
-        let all = there.engine.interfaces(container);
+        let all = target_host.engine.interfaces(container);
         let bridge = all.iter().find_map(|interface| Some((&*interface.network, interface.gateway?)));
         match bridge {
             // Traffic that the host itself sends to `docker_gwbridge` is masqueraded, and a loopback source must be
             // rewritten.
-            Some((network, gateway)) if self.inside || to.is_loopback() || network == GATEWAY_BRIDGE => gateway,
+            Some((network, gateway)) if self.from_container || to.is_loopback() || network == GATEWAY_BRIDGE => gateway,
             _ => client,
         }
     }
 
     /// Handles a packet for a host port outside the routing mesh, which a local container may publish.
-    pub(super) fn own_port(&mut self, host: HostId, client: Ipv4Addr, to: Ipv4Addr, port: u16) -> Fate {
-        let there = self.host(host);
-        for container in there.engine.containers.values().filter(|container| container.runs()) {
+    pub(super) fn host_port(&mut self, host: HostId, client: Ipv4Addr, to: Ipv4Addr, port: u16) -> PacketOutcome {
+        let target_host = self.host(host);
+        for container in target_host.engine.containers.values().filter(|container| container.runs()) {
             // Most tasks publish only through the routing mesh.
             if container.task().is_some_and(|task| task.networks.is_empty() && task.ports.is_empty()) {
                 continue;
             }
             if on_host_network(container) && self.listens(container, port) {
-                return self.program(Endpoint { host, container: container.id }, port, client);
+                return self.deliver_to_container(Endpoint { host, container: container.id }, port, client);
             }
-            let accepts = |bound: &PortRequest| {
-                let address = bound.address.parse::<Ipv4Addr>().ok().filter(|address| !address.is_unspecified());
-                bound.published == port
-                    && bound.protocol == self.protocol.as_str()
+            let accepts = |binding: &PortRequest| {
+                let address = binding.address.parse::<Ipv4Addr>().ok().filter(|address| !address.is_unspecified());
+                binding.published == port
+                    && binding.protocol == self.protocol.as_str()
                     && address.is_none_or(|address| address == to)
             };
-            if let Some(bound) = bound_ports(container).find(accepts) {
+            if let Some(binding) = bound_ports(container).find(accepts) {
                 let endpoint = Endpoint { host, container: container.id };
-                let whose = self.called(endpoint);
-                self.note(|_| (there.name.to_text(), t!(why_hop_host_port, port, task = whose)));
-                let seen = self.seen_at_own_port(there, container, client, to);
-                return self.program(endpoint, bound.target, seen);
+                let task_name = self.endpoint_name(endpoint);
+                self.note(|_| (target_host.name.to_text(), t!(why_hop_host_port, port, task = task_name)));
+                let source = self.source_at_host_port(target_host, container, client, to);
+                return self.deliver_to_container(endpoint, binding.target, source);
             }
         }
-        let mut trouble = Trouble::Nobody(host, port);
+        let mut cause = DropCause::Nobody(host, port);
         self.note(|walk| {
-            let unheard = walk.unheard(there, port);
-            let why = unheard.map(|(why, lost)| {
-                trouble = lost.unwrap_or(trouble);
-                why
+            let unheard = walk.missing_backend_reason(target_host, port);
+            let reason = unheard.map(|(reason, lost)| {
+                cause = lost.unwrap_or(cause);
+                reason
             });
-            let why = why.unwrap_or_else(|| t!(why_no_backend));
-            (there.name.to_text(), t!(why_hop_port_closed, port, reason = why))
+            let reason = reason.unwrap_or_else(|| t!(why_no_backend));
+            (target_host.name.to_text(), t!(why_hop_port_closed, port, reason))
         });
-        self.ends_for(Some(trouble));
-        Fate::Refused
+        self.set_drop_cause(Some(cause));
+        PacketOutcome::Refused
     }
 }
 
 /// An image's default server is assumed to listen on the UDP ports that are published for it.
 fn listens_udp(container: &Container, port: u16) -> bool {
     let mut ports = container.task().into_iter().flat_map(|task| task.ports.iter());
-    let published = ports.any(|own| own.protocol == Protocol::Udp && own.target == port)
-        || bound_ports(container).any(|own| own.protocol == "udp" && own.target == port);
+    let published = ports.any(|binding| binding.protocol == Protocol::Udp && binding.target == port)
+        || bound_ports(container).any(|binding| binding.protocol == "udp" && binding.target == port);
     (container.program.own && published) || container.runtime.has_socket((port, true))
 }

@@ -5,7 +5,7 @@ use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::world::World;
 use crate::swarm::world::event::Event;
-use crate::swarm::world::record::What;
+use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub struct Flaps {
     links: BTreeMap<(HostId, HostId), Flap>,
-    begun: u64,
+    last_generation: u64,
 }
 
 /// The state of one flapping link.
@@ -21,7 +21,7 @@ pub struct Flaps {
 struct Flap {
     every: Duration,
     /// Generation number, used to ignore the events of an earlier flap.
-    number: u64,
+    generation: u64,
     down: bool,
 }
 
@@ -51,22 +51,24 @@ impl World {
         self.stop_flapping(a, b);
         self.set_link_down(a, b, every.is_some());
         if let Some(every) = every {
-            self.env.flaps.begun += 1;
-            let number = self.env.flaps.begun;
-            self.env.flaps.links.insert((a, b), Flap { every, number, down: true });
-            self.env.kernel.schedule_in(every, Event::Flap(a, b, number));
+            self.env.flaps.last_generation += 1;
+            let generation = self.env.flaps.last_generation;
+            self.env.flaps.links.insert((a, b), Flap { every, generation, down: true });
+            self.env.kernel.schedule_in(every, Event::Flap(a, b, generation));
         }
     }
 
     /// Toggles a flapping link.
-    pub(in crate::swarm::world) fn flap(&mut self, a: HostId, b: HostId, number: u64) {
-        let Some(flap) = self.env.flaps.links.get_mut(&(a, b)).filter(|flap| flap.number == number) else { return };
+    pub(in crate::swarm::world) fn flap(&mut self, a: HostId, b: HostId, generation: u64) {
+        let Some(flap) = self.env.flaps.links.get_mut(&(a, b)).filter(|flap| flap.generation == generation) else {
+            return;
+        };
         flap.down = !flap.down;
         let Flap { every, down, .. } = *flap;
         self.set_link_down(a, b, down);
-        let way = if down { "down" } else { "up" };
-        let text = format!("link {} {} {way}", self.env.name(a), self.env.name(b));
-        self.env.record(What::Fault { text: text.into(), fault: Arc::new(Fault::LinkDown { a, b, down }) });
-        self.env.kernel.schedule_in(every, Event::Flap(a, b, number));
+        let state = if down { "down" } else { "up" };
+        let text = format!("link {} {} {state}", self.env.name(a), self.env.name(b));
+        self.env.record(TraceEvent::Fault { text: text.into(), fault: Arc::new(Fault::LinkDown { a, b, down }) });
+        self.env.kernel.schedule_in(every, Event::Flap(a, b, generation));
     }
 }

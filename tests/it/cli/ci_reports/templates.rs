@@ -35,8 +35,8 @@ fn the_kubernetes_script_exits_with_the_verdict_of_the_merge() {
         sandbox.write("applied", "");
         let mut script = Command::new(root().join("ci-templates/kubernetes.sh"));
         script.current_dir(&sandbox.0).env("PATH", format!("{}:/usr/bin:/bin", sandbox.0.display()));
-        let ended = script.envs([("SWEEP", sweep), ("MERGE", merge), ("EXIT_CODE", exit_code)]).output().unwrap();
-        assert_eq!(ended.status.code(), Some(status), "{sweep}, {merge}, {exit_code}");
+        let result = script.envs([("SWEEP", sweep), ("MERGE", merge), ("EXIT_CODE", exit_code)]).output().unwrap();
+        assert_eq!(result.status.code(), Some(status), "{sweep}, {merge}, {exit_code}");
         assert_eq!(sandbox.read("applied").contains("stage=merge"), sweep == complete);
     }
 }

@@ -39,8 +39,8 @@ fn assert_csv_rows(sandbox: &Sandbox, count: usize) {
 
 fn assert_state(sandbox: &Sandbox, recording: &str, name: &str) {
     sandbox.write("lab.rec", recording);
-    let ended = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
-    assert_eq!(ended.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", ended.stderr);
+    let result = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
+    assert_eq!(result.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", result.stderr);
 }
 
 #[test]
@@ -117,17 +117,17 @@ fn a_killed_sweep_finishes_with_the_results_of_a_fresh_one() {
 #[test]
 fn a_shrunk_scenario_fails_the_same_check() {
     let sandbox = fixtures("shrunk");
-    let ended = sandbox.run("run shrunk/storm.min.toml --json run-storm.min.json", "");
-    assert_eq!(ended.status, Some(1), "{}", ended.stderr);
+    let result = sandbox.run("run shrunk/storm.min.toml --json run-storm.min.json", "");
+    assert_eq!(result.status, Some(1), "{}", result.stderr);
     assert_report(&sandbox, "run-storm.min.json", &|key| STABLE.contains(&key));
 }
 
 #[test]
 fn a_drill_keeps_its_findings_and_its_scenario_passes() {
     let sandbox = fixtures("drill");
-    let ended =
+    let result =
         sandbox.run("drill drill/stack.yml --seeds 1..2 --max-outage 5s --json drill.json --junit drill.xml", "");
-    assert_eq!(ended.status, Some(1), "{}", ended.stderr);
+    assert_eq!(result.status, Some(1), "{}", result.stderr);
     let stable = ["stack", "passed", "runs", "nodes", "id", "level", "service", "line", "key"];
     assert_report(&sandbox, "drill.json", &|key| stable.contains(&key));
     assert_test_cases(&sandbox, "drill.xml");

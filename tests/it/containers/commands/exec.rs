@@ -35,27 +35,27 @@ fn background_jobs_outlive_the_command() {
 
 #[test]
 fn output_arrives_while_the_command_runs() {
-    let mut lab = crate::support::lab::Lab::swarm(1, 1, 0);
+    let mut lab = crate::support::cluster::TestCluster::swarm(1, 1, 0);
     lab.run("m1", "docker run -q -d --name app alpine sleep 1d");
     assert_eq!(
-        lab.run("m1", "docker exec app sh -c 'for i in 1 2 3 4; do echo $i; sleep 0.4; done'").out,
+        lab.run("m1", "docker exec app sh -c 'for i in 1 2 3 4; do echo $i; sleep 0.4; done'").stdout,
         "1\n2\n3\n4\n"
     );
     lab.begin("m1", "docker exec -it app ping localhost");
     lab.pass(Duration::from_secs(5));
     lab.session.interrupt(lab.terminal("m1"));
-    let ran = lab.end("m1", Duration::from_secs(5)).unwrap();
-    assert_eq!((ran.out.matches("seq=").count(), ran.status), (5, 130));
+    let result = lab.wait_for_exit("m1", Duration::from_secs(5)).unwrap();
+    assert_eq!((result.stdout.matches("seq=").count(), result.status), (5, 130));
     assert_eq!(lab.run("m1", "wait 5s; docker exec app pidof ping").status, 1);
 }
 
 #[test]
 fn an_interactive_shell_keeps_functions_and_export_scope() {
-    let mut lab = crate::support::lab::Lab::swarm(1, 1, 0);
+    let mut lab = crate::support::cluster::TestCluster::swarm(1, 1, 0);
     lab.run("m1", "docker run -q -d --name app alpine sleep 1d");
     lab.begin("m1", "docker exec -it app sh");
     for line in ["f() { echo $A; }; A=1", "f; sh -c 'echo [$A]'", "exit"] {
         lab.answer("m1", line);
     }
-    assert_eq!(lab.end("m1", Duration::from_secs(5)).unwrap().out, "/ # / # 1\n[]\n/ # ");
+    assert_eq!(lab.wait_for_exit("m1", Duration::from_secs(5)).unwrap().stdout, "/ # / # 1\n[]\n/ # ");
 }

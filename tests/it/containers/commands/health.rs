@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn checked(test: &str, rest: &str) -> String {
+fn with_health_check(test: &str, rest: &str) -> String {
     format!("--health-cmd '{test}' --health-interval 1s --health-retries 2 --health-timeout 2s {rest}")
 }
 
@@ -43,7 +43,7 @@ fn a_check_agrees_with_exec() {
         ("pg_isready -p 1", "-e POSTGRES_PASSWORD=x postgres", 2),
         ("[ $A = 1 ] && echo yes", "-e A=1 nginx", 0),
     ] {
-        let mut lab = with_container(&checked(test, image));
+        let mut lab = with_container(&with_health_check(test, image));
         assert_eq!(status_after(&mut lab, ""), if status == 0 { "healthy" } else { "unhealthy" }, "{test}");
         assert_eq!(inspect(&mut lab, "(index .State.Health.Log 4).ExitCode"), status.to_string(), "{test}");
         assert_eq!(run(&mut lab, &format!("docker exec app sh -c '{test}' &>out; echo $?")).trim(), status.to_string());
@@ -66,7 +66,7 @@ fn a_check_notices_every_kind_of_change() {
         ("nc -z localhost 81", listen, ""),
         ("nc -z 172.17.0.3 80", "docker run -q -d --name peer nginx", "docker rm -f peer"),
     ] {
-        let mut lab = with_container(&checked(test, "-v /srv:/data nginx:alpine"));
+        let mut lab = with_container(&with_health_check(test, "-v /srv:/data nginx:alpine"));
         let seen = ["", fix, fault].map(|lines| status_after(&mut lab, lines));
         assert_eq!(seen, ["unhealthy", "healthy", "unhealthy"], "{test}");
     }
@@ -74,14 +74,14 @@ fn a_check_notices_every_kind_of_change() {
 
 #[test]
 fn a_success_resets_the_failing_streak() {
-    let mut lab = with_container(&checked("test ! -f /bad", "--health-retries 9 nginx"));
+    let mut lab = with_container(&with_health_check("test ! -f /bad", "--health-retries 9 nginx"));
     assert_eq!(status_after(&mut lab, "wait 3s; docker exec app sh -c 'touch /bad; sleep 3; rm /bad'"), "healthy");
     assert_eq!(inspect(&mut lab, ".State.Health.FailingStreak"), "0");
 }
 
 #[test]
 fn a_slow_check_times_out() {
-    let mut lab = with_container(&checked("cat /etc/hostname; sleep 5", "nginx"));
+    let mut lab = with_container(&with_health_check("cat /etc/hostname; sleep 5", "nginx"));
     assert_eq!(status_after(&mut lab, ""), "unhealthy");
     assert_eq!(inspect(&mut lab, "(index .State.Health.Log 0).ExitCode"), "-1");
 }
@@ -89,7 +89,7 @@ fn a_slow_check_times_out() {
 #[test]
 fn an_update_with_a_wrong_port_rolls_back() {
     let mut lab = Lab::new(1, 0);
-    run(&mut lab, &format!("docker service create -q --name web {}", checked("curl -f localhost", "nginx")));
+    run(&mut lab, &format!("docker service create -q --name web {}", with_health_check("curl -f localhost", "nginx")));
     run(
         &mut lab,
         "docker service update -d --update-failure-action rollback --health-cmd 'curl localhost:81' web; wait 1m",
@@ -100,8 +100,10 @@ fn an_update_with_a_wrong_port_rolls_back() {
 #[test]
 fn image_keys_take_precedence() {
     let mut lab = Lab::new(1, 0);
-    let start =
-        format!("image app:1 healthy_after=12s; docker run -q -d --name app {}", checked("cat /nosuch", "app:1"));
+    let start = format!(
+        "image app:1 healthy_after=12s; docker run -q -d --name app {}",
+        with_health_check("cat /nosuch", "app:1")
+    );
     assert_eq!([start.as_str(), ""].map(|lines| status_after(&mut lab, lines)), ["unhealthy", "healthy"]);
 }
 
@@ -112,7 +114,7 @@ fn a_check_with_an_unknown_result_passes_as_an_assumption() {
         ("curl -f localhost:3000", "3000"),
         ("curl localhost | grep UP", "grep UP"),
     ] {
-        let mut lab = with_container(&checked(test, "example/app"));
+        let mut lab = with_container(&with_health_check(test, "example/app"));
         assert_eq!(status_after(&mut lab, ""), "healthy", "{test}");
         assert_assumes(&lab, subject);
     }
@@ -124,13 +126,13 @@ fn an_unchanged_check_costs_no_events() {
     for (test, image) in
         [("curl -fo /dev/null localhost", "nginx"), ("cat /nosuch", "nginx"), ("redis-cli ping", "redis")]
     {
-        assert!(idle_events(&checked(test, image)) < plain + 10, "{test}");
+        assert!(idle_events(&with_health_check(test, image)) < plain + 10, "{test}");
     }
 }
 
 #[test]
 fn why_blames_the_check_after_old_containers_are_removed() {
-    let create = format!("docker service create -d --name web {}", checked("curl localhost:81", "nginx"));
+    let create = format!("docker service create -d --name web {}", with_health_check("curl localhost:81", "nginx"));
     let why = run(&mut Lab::new(1, 0), &format!("{create}; wait 90s; why web"));
     assert!(why.contains("(7)") && !why.contains("simulated image"), "{why}");
 }

@@ -52,7 +52,7 @@ fn merged_shards_give_the_same_reports_as_one_run() {
     let sandbox = sandbox("compare-shards");
     let compare = "compare s.toml --policy swarm --policy binpack --seeds 1..3";
     let whole = sandbox.ok(&format!("{compare} --jobs 3 --json a.json --csv a.csv --report a.html"), "");
-    crate::support::settings()
+    crate::support::snapshot_settings()
         .bind(|| insta::assert_snapshot!("compare", format!("{whole}\n{}", sandbox.read("a.csv"))));
     let shard = |index| sandbox.ok(&format!("{compare} --jobs 1 --shard {index}/2 --json {index}.json"), "");
     shard(1);
@@ -82,8 +82,8 @@ fn invalid_arguments_are_rejected_before_any_run() {
         ("--policy random --csv t.csv", "t.csv: is already an input"),
         ("--policy random --csv - --json -", "only one report"),
     ] {
-        let ended = sandbox.run(&format!("compare s.toml --policy swarm {arguments}"), "");
-        assert_eq!((ended.status, ended.stdout.as_str()), (Some(2), ""), "{arguments}");
-        assert!(ended.stderr.contains(expected), "{arguments}: {}", ended.stderr);
+        let result = sandbox.run(&format!("compare s.toml --policy swarm {arguments}"), "");
+        assert_eq!((result.status, result.stdout.as_str()), (Some(2), ""), "{arguments}");
+        assert!(result.stderr.contains(expected), "{arguments}: {}", result.stderr);
     }
 }

@@ -5,6 +5,7 @@ use swarmlab::scenario::compare::{Candidate, Sample};
 /// Two workers with 4 CPUs and 4 GiB, and two tasks that reserve 1 CPU and 2 GiB each.
 const TWO_TASKS: &str = r#"
 cluster.host = [{ name = "m1", role = "manager", availability = "drain" }, { name = "w", count = 2, cpus = 4, memory = "4g" }]
+ties = "natural"
 workload = [{ name = "web", replicas = 2, cpus = 1, memory = "2g", flags = ["--publish=80:80"] }]
 measure = [{ name = "recovery", from = "20s", until = 'tasks.filter(t, t.node == "w2" && t.state == "running").size() == 2' }]
 "#;

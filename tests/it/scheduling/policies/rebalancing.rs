@@ -1,7 +1,7 @@
 //! The rebalancer: when it moves tasks, when it stops, and its disruption budget.
 
 use super::Cluster;
-use swarmlab::observe::{Observed, View};
+use swarmlab::observe::{View, WorldView};
 
 /// Eight replicas on one node, with Swarm's policy back in force.
 fn packed(managers: usize) -> Cluster {
@@ -12,7 +12,7 @@ fn packed(managers: usize) -> Cluster {
 }
 
 fn stopped_tasks(cluster: &Cluster) -> usize {
-    Observed(cluster.session.world()).tasks().unwrap().iter().filter(|task| &*task.desired == "shutdown").count()
+    WorldView(cluster.session.world()).tasks().unwrap().iter().filter(|task| &*task.desired == "shutdown").count()
 }
 
 /// The fewest containers that run at any moment during `lines`.
@@ -40,7 +40,7 @@ fn the_budget_holds_and_no_move_is_wasted() {
 #[test]
 fn a_new_leader_continues_within_the_budget() {
     let mut cluster = packed(3);
-    let leader = Observed(cluster.session.world()).raft().leader.clone();
+    let leader = WorldView(cluster.session.world()).raft().leader.clone();
     assert_eq!(
         fewest_running(
             &mut cluster,

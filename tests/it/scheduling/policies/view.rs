@@ -1,6 +1,6 @@
 //! The Scheduler view and its rerun under another policy.
 
-use crate::support::settings;
+use crate::support::snapshot_settings;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use swarmlab::engine::Duration;
@@ -56,7 +56,7 @@ fn scores_pending_tasks_the_picker_and_a_rerun_fit_80x24() {
         press(&mut lab, "esc = enter");
         run(&mut lab, "kill w1", 35);
         screens += &screen(&mut lab);
-        settings().bind(|| insta::assert_snapshot!(format!("scheduler_view_{}", locale.code()), screens));
+        snapshot_settings().bind(|| insta::assert_snapshot!(format!("scheduler_view_{}", locale.code()), screens));
         for (width, height) in [(40, 12), (60, 18), (200, 60)] {
             for key in ["i", "esc", "=", "esc"] {
                 press(&mut lab, key);

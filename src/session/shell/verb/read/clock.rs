@@ -12,7 +12,7 @@ use crate::swarm::world::Clock;
 impl Reader<'_> {
     pub(super) fn clock(&mut self) -> Read<Verb> {
         let host = self.host()?;
-        let arg = self.need("`+DURATION`, `-DURATION` or `drift=Nppm`")?;
+        let arg = self.require("`+DURATION`, `-DURATION` or `drift=Nppm`")?;
         let change = if let Some(value) = arg.text.strip_prefix("drift=") {
             let (sign, number) = match value.strip_prefix('-') {
                 Some(number) => (-1, number),

@@ -40,7 +40,7 @@ impl Reader<'_> {
                 None => "define your own with `policy NAME = SCORE`; see `help policy`".to_owned(),
             })
         })?;
-        self.done(Some(strategy))
+        self.finish(Some(strategy))
     }
 
     fn rebalancing(&mut self) -> Read<Option<Rebalancing>> {
@@ -49,7 +49,7 @@ impl Reader<'_> {
             None => return Ok(None),
             Some("off") => {
                 self.next += 1;
-                return self.done(Some(config));
+                return self.finish(Some(config));
             }
             Some(_) => {}
         }

@@ -12,14 +12,14 @@ pub(super) struct Bench {
     description: NodeDescription,
     ids: Ids,
     now: Time,
-    alarms: Vec<(Time, usize, EngineAlarm)>,
+    timers: Vec<(Time, usize, EngineTimer)>,
     outcomes: Vec<(Time, Outcome)>,
-    answered: usize,
-    health_alarms: usize,
+    reply_count: usize,
+    health_timers: usize,
     task: Option<Arc<Task>>,
-    current: u32,
+    current_task: u32,
     operation: u32,
-    set: usize,
+    timer_sequence: usize,
 }
 
 impl Bench {
@@ -40,14 +40,14 @@ impl Bench {
             },
             ids: Ids::new(Seed(1)),
             now: Time::ZERO,
-            alarms: Vec::new(),
+            timers: Vec::new(),
             outcomes: Vec::new(),
-            answered: 0,
-            health_alarms: 0,
+            reply_count: 0,
+            health_timers: 0,
             task: None,
-            current: 1,
+            current_task: 1,
             operation: 0,
-            set: 0,
+            timer_sequence: 0,
         }
     }
 
@@ -66,11 +66,11 @@ impl Bench {
     }
 
     pub fn another_task(&mut self) {
-        self.current += 1;
+        self.current_task += 1;
     }
 
     pub fn first_task(&mut self) {
-        self.current = 1;
+        self.current_task = 1;
     }
 
     fn task(&self, spec: TaskSpec) -> Arc<Task> {
@@ -82,13 +82,13 @@ impl Bench {
         spec.task_template.container_spec.image = "app:1".into();
         let spec = service_spec(&spec).expect("a test writes specs well");
         Arc::new(Task {
-            key: TaskKey(self.current),
-            id: Id(u128::from(self.current)),
+            key: TaskKey(self.current_task),
+            id: Id(u128::from(self.current_task)),
             meta: Meta { version: 1, created_at: Time::ZERO, updated_at: Time::ZERO },
             service: ServiceKey(0),
             service_id: Id(7),
             service_name: "web".into(),
-            slot: self.current,
+            slot: self.current_task,
             node: None,
             spec: spec.task,
             spec_version: 1,
@@ -113,9 +113,9 @@ impl Bench {
         })
     }
 
-    fn act<T>(&mut self, act: impl FnOnce(&mut Engine, &mut Surroundings<'_>, &mut EngineOutbox) -> T) -> T {
+    fn act<T>(&mut self, act: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox) -> T) -> T {
         let mut out = EngineOutbox::default();
-        let mut around = Surroundings {
+        let mut cx = EngineContext {
             now: self.now,
             seed: Seed(1),
             ids: &mut self.ids,
@@ -129,38 +129,39 @@ impl Bench {
             daemon: true,
             asked: None,
         };
-        let result = act(&mut self.engine, &mut around, &mut out);
-        for (at, alarm) in out.alarms {
-            self.set += 1;
-            self.alarms.push((at, self.set, alarm));
+        let result = act(&mut self.engine, &mut cx, &mut out);
+        for (at, timer) in out.alarms {
+            self.timer_sequence += 1;
+            self.timers.push((at, self.timer_sequence, timer));
         }
         self.outcomes.extend(out.outcomes.into_iter().map(|(_, _, outcome)| (self.now, outcome)));
-        self.answered += out.answers.len();
+        self.reply_count += out.answers.len();
         result
     }
 
     /// Fires the next timer that is due by `until`. Returns whether there was one.
-    fn ring(&mut self, until: Time) -> bool {
-        let Some(next) = (0..self.alarms.len()).min_by_key(|place| (self.alarms[*place].0, self.alarms[*place].1))
+    fn fire_next_timer(&mut self, until: Time) -> bool {
+        let Some(next) = (0..self.timers.len()).min_by_key(|index| (self.timers[*index].0, self.timers[*index].1))
         else {
             return false;
         };
-        if self.alarms[next].0 > until {
+        if self.timers[next].0 > until {
             return false;
         }
-        let (at, _, alarm) = self.alarms.remove(next);
-        assert!(at >= self.now, "an alarm was set for the past: {alarm:?}");
+        let (at, _, timer) = self.timers.remove(next);
+        assert!(at >= self.now, "an alarm was set for the past: {timer:?}");
         self.now = at;
-        if let EngineAlarm::Health(id, stamp) = alarm {
-            self.health_alarms += usize::from(self.engine.containers.get(&id).is_some_and(|c| c.health_stamp == stamp));
+        if let EngineTimer::Health(id, stamp) = timer {
+            self.health_timers +=
+                usize::from(self.engine.containers.get(&id).is_some_and(|c| c.health_generation == stamp));
         }
-        self.act(|engine, around, out| engine.alarm(alarm, around, out));
+        self.act(|engine, cx, out| engine.alarm(timer, cx, out));
         true
     }
 
-    pub fn pass(&mut self, millis: i64) {
+    pub fn advance(&mut self, millis: i64) {
         let until = self.now + Duration::from_millis(millis);
-        while self.ring(until) {}
+        while self.fire_next_timer(until) {}
         self.now = until;
     }
 
@@ -168,7 +169,7 @@ impl Bench {
     pub fn next_outcome(&mut self) -> (i64, Outcome) {
         let from = self.now;
         while self.outcomes.is_empty() {
-            assert!(self.ring(Time::MAX), "nothing happens any more");
+            assert!(self.fire_next_timer(Time::MAX), "nothing happens any more");
         }
         let (at, outcome) = self.outcomes.remove(0);
         ((at - from).as_millis(), outcome)
@@ -182,15 +183,15 @@ impl Bench {
         self.outcomes.clear();
     }
 
-    pub fn answers(&self) -> usize {
-        self.answered
+    pub fn reply_count(&self) -> usize {
+        self.reply_count
     }
 
-    pub fn health_alarms(&self) -> usize {
-        self.health_alarms
+    pub fn health_timers(&self) -> usize {
+        self.health_timers
     }
 
-    fn known_task(&self) -> Arc<Task> {
+    fn prepared_task(&self) -> Arc<Task> {
         self.task.clone().expect("a task was prepared")
     }
 
@@ -199,23 +200,23 @@ impl Bench {
         self.task = Some(task.clone());
         self.operation += 1;
         let operation = self.operation;
-        self.act(|engine, around, out| engine.act(Action::Prepare { task, operation }, around, out));
+        self.act(|engine, cx, out| engine.act(Action::Prepare { task, operation }, cx, out));
     }
 
     pub fn start(&mut self) -> (i64, Outcome) {
-        let (task, operation) = (self.known_task(), self.operation);
-        self.act(|engine, around, out| engine.act(Action::Start { task, operation }, around, out));
+        let (task, operation) = (self.prepared_task(), self.operation);
+        self.act(|engine, cx, out| engine.act(Action::Start { task, operation }, cx, out));
         self.next_outcome()
     }
 
     pub fn wait(&mut self) {
-        let (task, operation) = (self.known_task().key, self.operation);
-        self.act(|engine, around, out| engine.act(Action::Wait { task, operation }, around, out));
+        let (task, operation) = (self.prepared_task().key, self.operation);
+        self.act(|engine, cx, out| engine.act(Action::Wait { task, operation }, cx, out));
     }
 
     pub fn begin_stop(&mut self) {
-        let (task, operation) = (self.known_task(), self.operation);
-        self.act(|engine, around, out| engine.act(Action::Stop { task, operation }, around, out));
+        let (task, operation) = (self.prepared_task(), self.operation);
+        self.act(|engine, cx, out| engine.act(Action::Stop { task, operation }, cx, out));
     }
 
     pub fn stop(&mut self) -> (i64, Outcome) {
@@ -224,13 +225,13 @@ impl Bench {
     }
 
     pub fn cancel(&mut self) {
-        let task = self.known_task().key;
-        self.act(|engine, around, out| engine.act(Action::Cancel { task }, around, out));
+        let task = self.prepared_task().key;
+        self.act(|engine, cx, out| engine.act(Action::Cancel { task }, cx, out));
     }
 
     pub fn remove_task(&mut self) {
-        let task = self.known_task();
-        self.act(|engine, around, out| engine.act(Action::Remove { task }, around, out));
+        let task = self.prepared_task();
+        self.act(|engine, cx, out| engine.act(Action::Remove { task }, cx, out));
     }
 
     pub fn registry(&mut self, change: RegistryChange) {
@@ -238,7 +239,7 @@ impl Bench {
     }
 
     pub fn container(&self) -> &Container {
-        self.engine.container_of(self.known_task().key).expect("the task has a container")
+        self.engine.container_of(self.prepared_task().key).expect("the task has a container")
     }
 
     pub fn only_container(&self) -> &Container {
@@ -251,33 +252,33 @@ impl Bench {
 
     pub fn freeze(&mut self) {
         let id = self.id();
-        self.act(|engine, around, out| engine.freeze(id, around, out));
+        self.act(|engine, cx, out| engine.freeze(id, cx, out));
     }
 
     pub fn unfreeze(&mut self) {
         let id = self.id();
-        self.act(|engine, around, out| engine.unfreeze(id, around, out));
+        self.act(|engine, cx, out| engine.unfreeze(id, cx, out));
     }
 
     pub fn kill(&mut self, signal: i32) {
         let id = self.id();
-        self.act(|engine, around, out| engine.signal(id, signal, around, out));
+        self.act(|engine, cx, out| engine.signal(id, signal, cx, out));
     }
 
     pub fn restart(&mut self, grace: i64) {
         let (id, grace) = (self.id(), Duration::from_millis(grace));
         let waiting = WaitingClient { client: ClientId(1), number: 1, restart: true };
-        self.act(|engine, around, out| engine.stop_for(id, grace, None, waiting, around, out));
+        self.act(|engine, cx, out| engine.stop_for(id, grace, None, waiting, cx, out));
     }
 
     pub fn rename(&mut self, name: &str) {
         let id = self.id();
-        self.act(|engine, around, out| engine.rename(id, "old", name, around, out));
+        self.act(|engine, cx, out| engine.rename(id, "old", name, cx, out));
     }
 
     pub fn make_unhealthy(&mut self) {
         let id = self.id();
-        assert!(self.act(|engine, around, out| engine.make_unhealthy(id, around, out)));
+        assert!(self.act(|engine, cx, out| engine.make_unhealthy(id, cx, out)));
     }
 
     pub fn daemon_dies(&mut self) {

@@ -6,14 +6,14 @@
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
-use super::measure::{Delays, NET, spread};
+use super::measure::{Delays, NET, propagation_delays};
 
 /// The median time until all nodes have an update, in milliseconds.
-fn until_all_know(hosts: u16, seeds: u64) -> i64 {
+fn median_convergence_ms(hosts: u16, seeds: u64) -> i64 {
     let mut delays = Delays::default();
     for seed in 0..seeds {
         let mut cluster = Cluster::standing(seed, hosts, NET, Fidelity::Packets);
-        delays.add(spread(&mut cluster, hosts, seed).into_iter().max());
+        delays.add(propagation_delays(&mut cluster, hosts, seed).into_iter().max());
     }
     println!(
         "{hosts} nodes: {} ms, 5 to 95 %: {} to {}",
@@ -28,7 +28,7 @@ fn until_all_know(hosts: u16, seeds: u64) -> i64 {
 fn grows_with_the_logarithm() {
     for (hosts, seeds) in [(10, 100), (25, 100), (100, 40), (1_000, 4)] {
         let theory = 200.0 * 2.0 / 3.0 * f64::from(hosts).ln();
-        let measured = until_all_know(hosts, seeds) as f64;
+        let measured = median_convergence_ms(hosts, seeds) as f64;
         println!("    theory: {theory:.0} ms");
         assert!((0.75..1.35).contains(&(measured / theory)), "{hosts} nodes: {measured} ms, expected {theory:.0}");
     }
@@ -40,8 +40,8 @@ fn one_tick_is_enough_for_four() {
     let mut delays = Delays::default();
     for seed in 0..100 {
         let mut cluster = Cluster::standing(seed, 4, NET, Fidelity::Packets);
-        delays.add(spread(&mut cluster, 4, seed));
+        delays.add(propagation_delays(&mut cluster, 4, seed));
     }
-    let (_, last) = delays.lowest_and_highest();
+    let (_, last) = delays.min_max();
     assert!(last <= 201 && (70..130).contains(&delays.percentile(50)), "{delays:?}");
 }

@@ -2,31 +2,31 @@
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
-use super::super::{Key, News};
-use super::measure::{Delays, NET, secs, spread, times, with_records};
+use super::super::{GossipEvent, Key};
+use super::measure::{Delays, NET, event_times, propagation_delays, secs, with_records};
 use crate::engine::Duration;
 
-/// Asserts that the quantiles of both fidelities differ by at most `share` percent plus `slack` milliseconds, which
+/// Asserts that the quantiles of both fidelities differ by at most `tolerance_percent` percent plus `slack` milliseconds, which
 /// allows for sampling noise.
-fn agree(what: &str, share: i64, slack: i64, measure: impl Fn(Fidelity) -> Delays) {
-    compare(what, share, slack, &measure(Fidelity::Packets), &measure(Fidelity::Quick));
+fn assert_fidelities_agree(label: &str, tolerance_percent: i64, slack: i64, measure: impl Fn(Fidelity) -> Delays) {
+    compare(label, tolerance_percent, slack, &measure(Fidelity::Packets), &measure(Fidelity::Quick));
 }
 
-fn compare(what: &str, share: i64, slack: i64, packets: &Delays, quick: &Delays) {
+fn compare(label: &str, tolerance_percent: i64, slack: i64, packets: &Delays, quick: &Delays) {
     for percent in [10, 25, 50, 75, 90] {
         let (a, b) = (packets.percentile(percent), quick.percentile(percent));
-        println!("{what}: {percent} %: {a} ms by packets, {b} ms quickly");
-        assert!((a - b).abs() <= slack + a * share / 100, "{what}: {percent} %: {a} and {b} ms");
+        println!("{label}: {percent} %: {a} ms by packets, {b} ms quickly");
+        assert!((a - b).abs() <= slack + a * tolerance_percent / 100, "{label}: {percent} %: {a} and {b} ms");
     }
 }
 
 #[test]
-fn news_takes_as_long() {
+fn update_delays_match() {
     for (hosts, seeds) in [(4, 200), (10, 150), (25, 100), (60, 60)] {
-        agree(&format!("news to {hosts}"), 10, 25, |fidelity| {
+        assert_fidelities_agree(&format!("news to {hosts}"), 10, 25, |fidelity| {
             let mut delays = Delays::default();
             for seed in 0..seeds {
-                delays.add(spread(&mut Cluster::standing(seed, hosts, NET, fidelity), hosts, seed));
+                delays.add(propagation_delays(&mut Cluster::standing(seed, hosts, NET, fidelity), hosts, seed));
             }
             delays
         });
@@ -35,8 +35,8 @@ fn news_takes_as_long() {
 
 /// Fifty simultaneous records do not fit in one packet, and queue in the same way in both fidelities.
 #[test]
-fn a_burst_takes_as_long() {
-    agree("a burst", 25, 100, |fidelity| {
+fn burst_delays_match() {
+    assert_fidelities_agree("a burst", 25, 100, |fidelity| {
         let mut delays = Delays::default();
         for seed in 0..40 {
             let mut cluster = Cluster::standing(seed, 8, NET, fidelity);
@@ -44,32 +44,32 @@ fn a_burst_takes_as_long() {
             let since = cluster.now();
             (0..50).for_each(|key| cluster.put(0, NET, Key(0, key), 1));
             cluster.run(secs(10));
-            delays.add(times(&mut cluster, since, |_, news| matches!(news, News::Appeared(..))));
+            delays.add(event_times(&mut cluster, since, |_, event| matches!(event, GossipEvent::Appeared(..))));
         }
         delays
     });
 }
 
 #[test]
-fn detection_and_return_take_as_long() {
+fn detection_and_recovery_times_match() {
     for hosts in [3, 4, 12] {
         let [packets, quick] = [Fidelity::Packets, Fidelity::Quick].map(|fidelity| {
             let (mut detection, mut recovery) = (Delays::default(), Delays::default());
             for seed in 0..120 {
                 let mut cluster = with_records(seed, hosts, fidelity);
                 let cut = cluster.now();
-                cluster.wires(|wires| wires.island[0] = 1);
+                cluster.wires(|network| network.island[0] = 1);
                 cluster.run(secs(15));
-                detection.add(times(&mut cluster, cut, |host, news| {
-                    host != 0 && matches!(news, News::Vanished(_, owner, _) if owner.host == 0)
+                detection.add(event_times(&mut cluster, cut, |host, event| {
+                    host != 0 && matches!(event, GossipEvent::Vanished(_, owner, _) if owner.host == 0)
                 }));
                 cluster.run(secs(5 + seed as i64 % 10));
                 cluster.take_news();
                 let healed = cluster.now();
-                cluster.wires(|wires| wires.island[0] = 0);
+                cluster.wires(|network| network.island[0] = 0);
                 cluster.run(secs(15));
-                recovery.add(times(&mut cluster, healed, |host, news| {
-                    host != 0 && matches!(news, News::Appeared(_, owner, ..) if owner.host == 0)
+                recovery.add(event_times(&mut cluster, healed, |host, event| {
+                    host != 0 && matches!(event, GossipEvent::Appeared(_, owner, ..) if owner.host == 0)
                 }));
             }
             assert_eq!([detection.len(), recovery.len()], [120 * (usize::from(hosts) - 1); 2]);
@@ -82,7 +82,7 @@ fn detection_and_return_take_as_long() {
 
 /// A cluster with continuous updates returns to sleep after a fault, without losing any update.
 #[test]
-fn news_under_way_keeps_nobody_awake() {
+fn updates_in_flight_do_not_prevent_sleep() {
     for seed in 0..20 {
         let mut cluster = with_records(seed, 12, Fidelity::Quick);
         cluster.kill(11);
@@ -104,7 +104,7 @@ fn news_under_way_keeps_nobody_awake() {
 
 /// An idle cluster generates no events, before or after a fault.
 #[test]
-fn no_event_when_nothing_happens() {
+fn idle_cluster_generates_no_events() {
     let mut cluster = with_records(1, 10, Fidelity::Quick);
     let quiet_hour = |cluster: &mut Cluster| {
         assert!(cluster.is_asleep());
@@ -121,7 +121,7 @@ fn no_event_when_nothing_happens() {
     cluster.run(secs(60));
     quiet_hour(&mut cluster);
     assert_eq!(cluster.gossip(3).expect("it runs").records(NET).count(), 9);
-    cluster.wires(|wires| wires.island[..5].fill(1));
+    cluster.wires(|network| network.island[..5].fill(1));
     cluster.run(secs(120));
     quiet_hour(&mut cluster);
 }

@@ -2,7 +2,7 @@
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
-use super::super::{Key, NetworkId, News};
+use super::super::{GossipEvent, Key, NetworkId};
 use crate::engine::{Duration, Time};
 
 pub(super) const NET: NetworkId = NetworkId(1);
@@ -18,7 +18,7 @@ pub(super) struct Delays(Vec<i64>);
 impl Delays {
     pub(super) fn add(&mut self, delays: impl IntoIterator<Item = i64>) {
         for delay in delays {
-            self.0.insert(self.0.partition_point(|known| *known < delay), delay);
+            self.0.insert(self.0.partition_point(|sample| *sample < delay), delay);
         }
     }
 
@@ -27,7 +27,7 @@ impl Delays {
         self.0[(self.0.len() - 1) * percent / 100]
     }
 
-    pub(super) fn lowest_and_highest(&self) -> (i64, i64) {
+    pub(super) fn min_max(&self) -> (i64, i64) {
         (self.percentile(0), self.percentile(100))
     }
 
@@ -43,29 +43,33 @@ pub(super) fn with_records(seed: u64, hosts: u16, fidelity: Fidelity) -> Cluster
         cluster.put(host, NET, Key(0, host.into()), 1);
     }
     cluster.run(secs(40) + Duration::from_millis((seed * 7_919 % 30_000) as i64));
-    assert!(everybody_sees(&cluster, 0..hosts, hosts.into()));
+    assert!(all_see(&cluster, 0..hosts, hosts.into()));
     cluster.take_news();
     cluster
 }
 
 /// Whether each of these hosts sees exactly `records` records.
-pub(super) fn everybody_sees(cluster: &Cluster, hosts: std::ops::Range<u16>, records: usize) -> bool {
-    hosts.into_iter().all(|host| seen(cluster, host) == records)
+pub(super) fn all_see(cluster: &Cluster, hosts: std::ops::Range<u16>, records: usize) -> bool {
+    hosts.into_iter().all(|host| visible_records(cluster, host) == records)
 }
 
 /// Number of records visible on a host.
-pub(super) fn seen(cluster: &Cluster, host: u16) -> usize {
+pub(super) fn visible_records(cluster: &Cluster, host: u16) -> usize {
     cluster.gossip(host).expect("its daemon runs").records(NET).count()
 }
 
 /// Takes the reported events and returns the times of the matching ones, in milliseconds after `since`.
-pub(super) fn times(cluster: &mut Cluster, since: Time, fits: impl Fn(u16, &News<u64>) -> bool) -> Vec<i64> {
-    let news = cluster.take_news().into_iter().filter(|(_, host, news)| fits(*host, news));
-    news.map(|(at, ..)| (at - since).as_millis()).collect()
+pub(super) fn event_times(
+    cluster: &mut Cluster,
+    since: Time,
+    fits: impl Fn(u16, &GossipEvent<u64>) -> bool,
+) -> Vec<i64> {
+    let event = cluster.take_news().into_iter().filter(|(_, host, event)| fits(*host, event));
+    event.map(|(at, ..)| (at - since).as_millis()).collect()
 }
 
 /// The delay with which a new record reaches each other host.
-pub(super) fn spread(cluster: &mut Cluster, hosts: u16, seed: u64) -> Vec<i64> {
+pub(super) fn propagation_delays(cluster: &mut Cluster, hosts: u16, seed: u64) -> Vec<i64> {
     cluster.run(Duration::from_millis((seed * 7_919 % 3_000) as i64 + 1));
     let since = cluster.now();
     cluster.put((seed % u64::from(hosts)) as u16, NET, Key(0, 7), 1);
@@ -73,7 +77,7 @@ pub(super) fn spread(cluster: &mut Cluster, hosts: u16, seed: u64) -> Vec<i64> {
     while all.len() < usize::from(hosts) - 1 {
         assert!(cluster.now() - since < secs(120), "seed {seed}: only {} of {hosts} know it", all.len());
         cluster.run(Duration::from_millis(100));
-        all.extend(times(cluster, since, |_, news| matches!(news, News::Appeared(..))));
+        all.extend(event_times(cluster, since, |_, event| matches!(event, GossipEvent::Appeared(..))));
     }
     all
 }

@@ -3,7 +3,7 @@
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
-use super::super::{Key, Peer, Standing};
+use super::super::{Key, MemberState, Peer};
 use super::measure::{NET, secs};
 use crate::engine::Duration;
 use proptest::prelude::*;
@@ -51,7 +51,7 @@ fn action() -> impl Strategy<Value = Action> {
 /// A cluster, and the values that its owners have written.
 struct Trial {
     cluster: Cluster,
-    said: BTreeMap<(u16, u8), u64>,
+    written: BTreeMap<(u16, u8), u64>,
     times: BTreeMap<(Peer, Peer, Key), u64>,
     values: u64,
 }
@@ -69,12 +69,12 @@ impl Trial {
                 if attends(cluster, host) {
                     self.values += 1;
                     cluster.put(host, NET, Key(0, key.into()), self.values);
-                    self.said.insert((host, key), self.values);
+                    self.written.insert((host, key), self.values);
                 }
             }
             Action::Delete(host, key) => {
                 cluster.delete(host, NET, Key(0, key.into()));
-                self.said.remove(&(host, key));
+                self.written.remove(&(host, key));
             }
             Action::Kill(host) | Action::Leave(host) | Action::Part(host) => {
                 match action {
@@ -85,7 +85,7 @@ impl Trial {
                         cluster.run(secs(2));
                     }
                 }
-                self.said.retain(|(owner, _), _| *owner != host);
+                self.written.retain(|(owner, _), _| *owner != host);
             }
             Action::Start(host) => {
                 if !self.runs(host) {
@@ -93,12 +93,12 @@ impl Trial {
                 }
             }
             Action::Join(host) => cluster.join(host, NET),
-            Action::Cut(hosts) => cluster.wires(|wires| {
-                wires.island.iter_mut().enumerate().for_each(|(host, island)| *island = (hosts >> host & 1).into());
+            Action::Cut(hosts) => cluster.wires(|network| {
+                network.island.iter_mut().enumerate().for_each(|(host, island)| *island = (hosts >> host & 1).into());
             }),
-            Action::Loss(loss) => cluster.wires(|wires| wires.loss_per_million = loss),
-            Action::NoDatagrams(host, on) => cluster.wires(|wires| wires.no_datagrams[usize::from(host)] = on),
-            Action::NoStreams(host, on) => cluster.wires(|wires| wires.no_streams[usize::from(host)] = on),
+            Action::Loss(loss) => cluster.wires(|network| network.loss_per_million = loss),
+            Action::NoDatagrams(host, on) => cluster.wires(|network| network.no_datagrams[usize::from(host)] = on),
+            Action::NoStreams(host, on) => cluster.wires(|network| network.no_streams[usize::from(host)] = on),
             Action::Wait(millis) => cluster.run(Duration::from_millis(millis.into())),
         }
     }
@@ -107,17 +107,17 @@ impl Trial {
     fn check(&mut self) -> Result<(), TestCaseError> {
         for gossip in (0..HOSTS).filter_map(|host| self.cluster.gossip(host)) {
             for (owner, key, _) in gossip.records(NET) {
-                let standing = gossip.member(owner).map(|member| member.standing);
+                let state = gossip.member(owner).map(|member| member.standing);
                 prop_assert!(
-                    matches!(standing, Some(Standing::Alive | Standing::Suspect)),
-                    "{owner:?} is {standing:?}"
+                    matches!(state, Some(MemberState::Alive | MemberState::Suspect)),
+                    "{owner:?} is {state:?}"
                 );
                 let time = gossip.record_time(NET, owner, key).expect("it is there");
                 let last = self.times.insert((gossip.me(), owner, key), time).unwrap_or(0);
                 prop_assert!(last <= time, "the time of {key:?} of {owner:?} fell from {last} to {time}");
                 let source = self.cluster.gossip(owner.host).filter(|source| source.me() == owner);
-                if let Some(own) = source.and_then(|source| source.record_time(NET, owner, key)) {
-                    prop_assert!(time <= own, "somebody else has raised the time of {key:?} of {owner:?}");
+                if let Some(owner_time) = source.and_then(|source| source.record_time(NET, owner, key)) {
+                    prop_assert!(time <= owner_time, "somebody else has raised the time of {key:?} of {owner:?}");
                 }
             }
         }
@@ -126,25 +126,26 @@ impl Trial {
 
     /// Heals all faults and checks that every member converges to the owners' values.
     fn converges(&mut self) -> Result<(), TestCaseError> {
-        self.cluster.wires(|wires| {
-            wires.loss_per_million = 0;
-            wires.island.fill(0);
-            wires.no_datagrams.fill(false);
-            wires.no_streams.fill(false);
+        self.cluster.wires(|network| {
+            network.loss_per_million = 0;
+            network.island.fill(0);
+            network.no_datagrams.fill(false);
+            network.no_streams.fill(false);
         });
         self.cluster.run(secs(300));
-        let said: Vec<_> = self.said.iter().map(|((host, key), value)| (*host, u128::from(*key), *value)).collect();
+        let expected: Vec<_> =
+            self.written.iter().map(|((host, key), value)| (*host, u128::from(*key), *value)).collect();
         for gossip in (0..HOSTS).filter_map(|host| self.cluster.gossip(host)).filter(|gossip| gossip.attends(NET)) {
             let seen: Vec<_> = gossip.records(NET).map(|(owner, key, value)| (owner.host, key.1, **value)).collect();
-            prop_assert_eq!(&seen, &said, "on {:?}", gossip.me());
+            prop_assert_eq!(&seen, &expected, "on {:?}", gossip.me());
         }
         Ok(())
     }
 }
 
-fn try_out(seed: u64, fidelity: Fidelity, actions: &[Action]) -> Result<(), TestCaseError> {
+fn run_trial(seed: u64, fidelity: Fidelity, actions: &[Action]) -> Result<(), TestCaseError> {
     let cluster = Cluster::standing(seed, HOSTS, NET, fidelity);
-    let mut trial = Trial { cluster, said: BTreeMap::new(), times: BTreeMap::new(), values: 0 };
+    let mut trial = Trial { cluster, written: BTreeMap::new(), times: BTreeMap::new(), values: 0 };
     for action in actions {
         trial.act(*action);
         trial.check()?;
@@ -161,12 +162,12 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn by_packets(seed in 0u64..1_000, actions in prop::collection::vec(action(), 1..40)) {
-        try_out(seed, Fidelity::Packets, &actions)?;
+    fn invariants_hold_at_packet_fidelity(seed in 0u64..1_000, actions in prop::collection::vec(action(), 1..40)) {
+        run_trial(seed, Fidelity::Packets, &actions)?;
     }
 
     #[test]
-    fn quickly(seed in 0u64..1_000, actions in prop::collection::vec(action(), 1..40)) {
-        try_out(seed, Fidelity::Quick, &actions)?;
+    fn invariants_hold_at_quick_fidelity(seed in 0u64..1_000, actions in prop::collection::vec(action(), 1..40)) {
+        run_trial(seed, Fidelity::Quick, &actions)?;
     }
 }

@@ -2,14 +2,14 @@
 
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
-use super::super::{Key, News};
-use super::measure::{Delays, NET, everybody_sees, secs, seen, times, with_records};
+use super::super::{GossipEvent, Key};
+use super::measure::{Delays, NET, all_see, event_times, secs, visible_records, with_records};
 use crate::engine::{Duration, Time};
 
 const SEEDS: u64 = 200;
 
 fn vanished(cluster: &mut Cluster, since: Time, on: impl Fn(u16) -> bool) -> Vec<i64> {
-    times(cluster, since, |host, news| on(host) && matches!(news, News::Vanished(..)))
+    event_times(cluster, since, |host, events| on(host) && matches!(events, GossipEvent::Vanished(..)))
 }
 
 /// Measured for a blocked port, a killed daemon, a killed manager and a link going down: the other nodes drop the
@@ -24,14 +24,14 @@ fn a_silent_node_is_dropped_after_six_seconds() {
             if killed {
                 cluster.kill(3);
             } else {
-                cluster.wires(|wires| wires.island[3] = 1);
+                cluster.wires(|network| network.island[3] = 1);
             }
             cluster.run(secs(10));
             let dropped = vanished(&mut cluster, since, |host| host != 3);
             assert_eq!(dropped.len(), 3, "seed {seed}");
             delays.add(dropped);
         }
-        let (first, last) = delays.lowest_and_highest();
+        let (first, last) = delays.min_max();
         assert!(first >= 5_000 && last < 8_000, "{first} to {last}");
         // The measured values must be typical ones.
         assert!(delays.percentile(20) <= 5_700 && delays.percentile(75) >= 6_000, "{delays:?}");
@@ -39,14 +39,14 @@ fn a_silent_node_is_dropped_after_six_seconds() {
 }
 
 /// The times within 50 s at which an isolated node drops the other nodes' records.
-fn lost_alone(seed: u64, by_own_rules: bool) -> Vec<i64> {
+fn isolated_drop_times(seed: u64, by_own_rules: bool) -> Vec<i64> {
     let mut cluster = with_records(seed, 4, Fidelity::Packets);
     let since = cluster.now();
-    cluster.wires(|wires| {
-        wires.island[3] = 1;
+    cluster.wires(|network| {
+        network.island[3] = 1;
         // The rules are added in sequence: inbound traffic is dropped first, and outbound traffic is rejected a second
         // later.
-        wires.refused[3] = by_own_rules.then_some(since + secs(1));
+        network.refused[3] = by_own_rules.then_some(since + secs(1));
     });
     cluster.run(secs(50));
     vanished(&mut cluster, since, |host| host == 3)
@@ -57,7 +57,7 @@ fn lost_alone(seed: u64, by_own_rules: bool) -> Vec<i64> {
 #[test]
 fn a_node_behind_its_own_firewall_keeps_its_view() {
     for seed in 0..SEEDS {
-        let lost = lost_alone(seed, true);
+        let lost = isolated_drop_times(seed, true);
         assert!(lost.len() == 1 && (25_000..26_100).contains(&lost[0]), "seed {seed}: {lost:?}");
     }
 }
@@ -67,7 +67,7 @@ fn a_node_behind_its_own_firewall_keeps_its_view() {
 fn an_isolated_node_is_slow_to_forget() {
     let mut last = Delays::default();
     for seed in 0..SEEDS {
-        let lost = lost_alone(seed, false);
+        let lost = isolated_drop_times(seed, false);
         assert!(lost.len() == 3 && (25_000..26_100).contains(&lost[0]), "seed {seed}: {lost:?}");
         last.add([lost[2]]);
     }
@@ -75,19 +75,19 @@ fn an_isolated_node_is_slow_to_forget() {
 }
 
 /// The delays until the others see an isolated node's record again, after a partition of `cut` milliseconds.
-fn back_after(cut: impl Fn(u64) -> i64) -> Delays {
+fn recovery_delays(cut: impl Fn(u64) -> i64) -> Delays {
     let mut delays = Delays::default();
     for seed in 0..SEEDS {
         let mut cluster = with_records(seed, 4, Fidelity::Packets);
-        cluster.wires(|wires| wires.island[3] = 1);
+        cluster.wires(|network| network.island[3] = 1);
         cluster.run(Duration::from_millis(cut(seed)));
         cluster.take_news();
         let since = cluster.now();
-        cluster.wires(|wires| wires.island[3] = 0);
+        cluster.wires(|network| network.island[3] = 0);
         cluster.run(secs(12));
-        assert!(everybody_sees(&cluster, 0..4, 4), "seed {seed}");
-        let back = times(&mut cluster, since, |host, news| match news {
-            News::Appeared(_, owner, ..) => host != 3 && owner.host == 3,
+        assert!(all_see(&cluster, 0..4, 4), "seed {seed}");
+        let back = event_times(&mut cluster, since, |host, events| match events {
+            GossipEvent::Appeared(_, owner, ..) => host != 3 && owner.host == 3,
             _ => false,
         });
         assert_eq!(back.len(), 3, "seed {seed}");
@@ -100,7 +100,7 @@ fn back_after(cut: impl Fn(u64) -> i64) -> Delays {
 /// peers' ten-second dials are between their third and fourth SYN.
 #[test]
 fn a_node_is_back_with_the_next_syn() {
-    let delays = back_after(|_| 50_000);
+    let delays = recovery_delays(|_| 50_000);
     assert!((2_000..3_600).contains(&delays.percentile(50)) && delays.percentile(100) < 4_000, "{delays:?}");
 }
 
@@ -108,48 +108,51 @@ fn a_node_is_back_with_the_next_syn() {
 /// often immediate.
 #[test]
 fn a_node_is_back_within_seconds() {
-    let delays = back_after(|seed| 20_000 + (seed * 977 % 30_000) as i64);
+    let delays = recovery_delays(|seed| 20_000 + (seed * 977 % 30_000) as i64);
     assert!(delays.percentile(60) <= 1_500 && delays.percentile(100) < 4_500, "{delays:?}");
 }
 
 /// networking.md §8: with only UDP blocked, the node stays alive through the TCP probe, and updates arrive with the
 /// bulk syncs.
 #[test]
-fn without_datagrams_news_is_late_but_nobody_fails() {
+fn blocked_udp_delays_updates_without_failures() {
     let mut delays = Delays::default();
     for seed in 0..60 {
         let mut cluster = with_records(seed, 4, Fidelity::Packets);
-        cluster.wires(|wires| wires.no_datagrams[3] = true);
+        cluster.wires(|network| network.no_datagrams[3] = true);
         cluster.run(secs(60));
         let since = cluster.now();
         cluster.take_news();
         cluster.put(0, NET, Key(0, 100), 1);
         cluster.run(secs(60));
-        let news = cluster.take_news();
-        assert!(!news.iter().any(|(.., news)| matches!(news, News::Failed(_) | News::Vanished(..))), "seed {seed}");
-        let late = news.iter().filter(|(_, host, news)| *host == 3 && matches!(news, News::Appeared(..)));
+        let events = cluster.take_news();
+        assert!(
+            !events.iter().any(|(.., events)| matches!(events, GossipEvent::Failed(_) | GossipEvent::Vanished(..))),
+            "seed {seed}"
+        );
+        let late = events.iter().filter(|(_, host, events)| *host == 3 && matches!(events, GossipEvent::Appeared(..)));
         delays.add(late.map(|(at, ..)| (*at - since).as_millis()));
     }
     assert_eq!(delays.len(), 60);
-    let (_, last) = delays.lowest_and_highest();
+    let (_, last) = delays.min_max();
     assert!(last <= 30_100 && delays.percentile(50) > 2_000, "{delays:?}");
 }
 
 /// networking.md §8: with only TCP blocked, gossip continues, but a restarted node cannot join.
 #[test]
-fn without_streams_nobody_can_join() {
+fn blocked_tcp_prevents_joining() {
     let mut cluster = with_records(1, 4, Fidelity::Packets);
-    cluster.wires(|wires| wires.no_streams[3] = true);
+    cluster.wires(|network| network.no_streams[3] = true);
     cluster.put(0, NET, Key(0, 100), 1);
     cluster.run(secs(60));
-    assert!(everybody_sees(&cluster, 0..4, 5));
+    assert!(all_see(&cluster, 0..4, 5));
     cluster.kill(3);
     cluster.run(secs(2));
     cluster.start(3);
     cluster.join(3, NET);
     cluster.run(secs(60));
-    assert_eq!(seen(&cluster, 3), 0);
-    cluster.wires(|wires| wires.no_streams[3] = false);
+    assert_eq!(visible_records(&cluster, 3), 0);
+    cluster.wires(|network| network.no_streams[3] = false);
     cluster.run(secs(90));
-    assert_eq!(seen(&cluster, 3), 4);
+    assert_eq!(visible_records(&cluster, 3), 4);
 }

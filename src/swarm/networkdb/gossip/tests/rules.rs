@@ -1,11 +1,14 @@
 //! Tests of individual protocol rules, including the acceptance cases 26 to 28 of networking.md §11.
 
-use super::super::attendance::Attendance;
 use super::super::cluster::Cluster;
+use super::super::network_membership::NetworkMembership;
 use super::super::plane::Fidelity;
 use super::super::records::{Entry, Record};
-use super::super::{Body, Gossip, Key, Known, NetworkId, News, Out, Packet, Peer, Rumour, Standing, Transport};
-use super::measure::{NET, everybody_sees, secs, seen, times, with_records};
+use super::super::{
+    Body, Gossip, GossipEvent, GossipOutput, Key, MemberState, MemberUpdate, MembershipState, NetworkId, Packet, Peer,
+    Transport,
+};
+use super::measure::{NET, all_see, event_times, secs, visible_records, with_records};
 use crate::engine::{Duration, Seed, Time};
 
 fn peer(host: u16) -> Peer {
@@ -14,95 +17,106 @@ fn peer(host: u16) -> Peer {
 
 /// An awake machine in a cluster of four.
 fn machine() -> Gossip<u64> {
-    let known = Known::standing(Time::ZERO, &[0, 1, 2, 3].map(peer), &[NET]);
-    let mut gossip = Gossip::standing(Time::ZERO, peer(0), [0, 1, 2].into(), Seed(1).stream("gossip", &0), &known);
+    let state = MembershipState::standing(Time::ZERO, &[0, 1, 2, 3].map(peer), &[NET]);
+    let mut gossip = Gossip::standing(Time::ZERO, peer(0), [0, 1, 2].into(), Seed(1).stream("gossip", &0), &state);
     gossip.rouse(Time::ZERO);
     gossip
 }
 
-fn says(gossip: &mut Gossip<u64>, now: Time, from: u16, rumours: Vec<Rumour>, body: Body<u64>) -> Out<u64> {
-    let mut out = Out::default();
-    gossip.receive(now, Transport::Datagram, &Packet { from: peer(from), direct: false, rumours, body }, &mut out);
+fn deliver(
+    gossip: &mut Gossip<u64>,
+    now: Time,
+    from: u16,
+    updates: Vec<MemberUpdate>,
+    body: Body<u64>,
+) -> GossipOutput<u64> {
+    let mut out = GossipOutput::default();
+    gossip.receive(
+        now,
+        Transport::Datagram,
+        &Packet { from: peer(from), direct: false, rumours: updates, body },
+        &mut out,
+    );
     out
 }
 
 #[test]
-fn a_living_suspect_contradicts() {
+fn live_suspect_refutes() {
     let mut gossip = machine();
-    says(&mut gossip, Time::ZERO, 1, vec![Rumour::Suspect(peer(0), 1, peer(1))], Body::Rumours);
-    assert_eq!(gossip.member(peer(0)).map(|me| (me.standing, me.incarnation)), Some((Standing::Alive, 2)));
+    deliver(&mut gossip, Time::ZERO, 1, vec![MemberUpdate::Suspect(peer(0), 1, peer(1))], Body::Rumours);
+    assert_eq!(gossip.member(peer(0)).map(|me| (me.standing, me.incarnation)), Some((MemberState::Alive, 2)));
     // The refutation is piggybacked on the next reply.
-    let out = says(&mut gossip, Time::ZERO, 1, vec![], Body::Ping { number: 7, target: peer(0) });
-    assert_eq!(out.sends[0].packet.rumours, [Rumour::Alive(peer(0), 2)]);
+    let out = deliver(&mut gossip, Time::ZERO, 1, vec![], Body::Ping { number: 7, target: peer(0) });
+    assert_eq!(out.sends[0].packet.rumours, [MemberUpdate::Alive(peer(0), 2)]);
     assert!(matches!(out.sends[0].packet.body, Body::Ack { number: 7 }));
 }
 
 #[test]
 fn only_the_higher_incarnation_clears_a_suspect() {
     let mut gossip = machine();
-    let standing = |gossip: &Gossip<u64>| gossip.member(peer(2)).map(|member| member.standing);
-    says(&mut gossip, Time::ZERO, 1, vec![Rumour::Suspect(peer(2), 1, peer(1))], Body::Rumours);
-    assert_eq!(standing(&gossip), Some(Standing::Suspect));
-    says(&mut gossip, Time::ZERO, 3, vec![Rumour::Alive(peer(2), 1)], Body::Rumours);
-    assert_eq!(standing(&gossip), Some(Standing::Suspect));
-    says(&mut gossip, Time::ZERO, 3, vec![Rumour::Alive(peer(2), 2)], Body::Rumours);
-    assert_eq!(standing(&gossip), Some(Standing::Alive));
-    says(&mut gossip, Time::ZERO, 1, vec![Rumour::Dead(peer(2), 1, peer(1))], Body::Rumours);
-    assert_eq!(standing(&gossip), Some(Standing::Alive));
+    let state = |gossip: &Gossip<u64>| gossip.member(peer(2)).map(|member| member.standing);
+    deliver(&mut gossip, Time::ZERO, 1, vec![MemberUpdate::Suspect(peer(2), 1, peer(1))], Body::Rumours);
+    assert_eq!(state(&gossip), Some(MemberState::Suspect));
+    deliver(&mut gossip, Time::ZERO, 3, vec![MemberUpdate::Alive(peer(2), 1)], Body::Rumours);
+    assert_eq!(state(&gossip), Some(MemberState::Suspect));
+    deliver(&mut gossip, Time::ZERO, 3, vec![MemberUpdate::Alive(peer(2), 2)], Body::Rumours);
+    assert_eq!(state(&gossip), Some(MemberState::Alive));
+    deliver(&mut gossip, Time::ZERO, 1, vec![MemberUpdate::Dead(peer(2), 1, peer(1))], Body::Rumours);
+    assert_eq!(state(&gossip), Some(MemberState::Alive));
 }
 
 #[test]
-fn only_who_is_meant_answers_a_ping() {
+fn only_the_target_answers_a_ping() {
     let mut gossip = machine();
     let other = Peer { host: 0, start: 0 };
-    assert!(says(&mut gossip, Time::ZERO, 1, vec![], Body::Ping { number: 1, target: other }).sends.is_empty());
+    assert!(deliver(&mut gossip, Time::ZERO, 1, vec![], Body::Ping { number: 1, target: other }).sends.is_empty());
 }
 
 #[test]
-fn a_farewell_takes_effect_at_once() {
+fn graceful_leave_takes_effect_at_once() {
     let mut cluster = with_records(1, 4, Fidelity::Packets);
     let since = cluster.now();
     cluster.leave(3);
     cluster.run(secs(2));
     assert!(cluster.gossip(3).is_none());
-    let gone = times(&mut cluster, since, |_, news| matches!(news, News::Vanished(..)));
+    let gone = event_times(&mut cluster, since, |_, event| matches!(event, GossipEvent::Vanished(..)));
     assert!(gone.len() == 3 && gone.iter().all(|after| *after < 600), "{gone:?}");
 }
 
 /// networking.md §11, case 26: a failed node's records are hidden, restored when it returns, and reaped after 30
 /// minutes.
 #[test]
-fn what_a_failed_node_said_is_remembered_for_half_an_hour() {
+fn failed_nodes_records_are_kept_for_30_minutes() {
     for (minutes, remembered) in [(10, true), (31, false)] {
         let mut cluster = with_records(2, 4, Fidelity::Quick);
-        cluster.wires(|wires| wires.island[3] = 1);
+        cluster.wires(|network| network.island[3] = 1);
         cluster.run(secs(60 * minutes));
-        assert_eq!(seen(&cluster, 0), 3);
+        assert_eq!(visible_records(&cluster, 0), 3);
         // Deliver only an alive message, without any records.
         let mut gossip = cluster.gossip(0).expect("it runs").clone();
         let incarnation = gossip.member(peer(3)).expect("it is remembered").incarnation;
-        let alive = vec![Rumour::Alive(peer(3), incarnation + 1)];
-        let out = says(&mut gossip, cluster.now(), 3, alive, Body::Rumours);
-        let back = out.news.iter().filter(|news| matches!(news, News::Appeared(..))).count();
+        let alive = vec![MemberUpdate::Alive(peer(3), incarnation + 1)];
+        let out = deliver(&mut gossip, cluster.now(), 3, alive, Body::Rumours);
+        let back = out.news.iter().filter(|event| matches!(event, GossipEvent::Appeared(..))).count();
         assert_eq!((back, gossip.records(NET).count()), if remembered { (1, 4) } else { (0, 3) });
         // A later sync restores the records in either case.
-        cluster.wires(|wires| wires.island[3] = 0);
+        cluster.wires(|network| network.island[3] = 0);
         cluster.run(secs(60));
-        assert!(everybody_sees(&cluster, 0..4, 4));
+        assert!(all_see(&cluster, 0..4, 4));
     }
 }
 
 /// networking.md §11, case 27: a failed node's hidden records are dropped when its leave message arrives.
 #[test]
-fn a_late_farewell_drops_what_was_remembered() {
+fn late_leave_drops_hidden_records() {
     let mut cluster = with_records(3, 4, Fidelity::Packets);
     cluster.kill(3);
     cluster.run(secs(20));
     let mut gossip = cluster.gossip(0).expect("it runs").clone();
     let now = cluster.now();
-    says(&mut gossip, now, 1, vec![Rumour::Dead(peer(3), 1, peer(3))], Body::Rumours);
-    assert_eq!(gossip.member(peer(3)).map(|member| member.standing), Some(Standing::Left));
-    let out = says(&mut gossip, now, 1, vec![Rumour::Alive(peer(3), 9)], Body::Rumours);
+    deliver(&mut gossip, now, 1, vec![MemberUpdate::Dead(peer(3), 1, peer(3))], Body::Rumours);
+    assert_eq!(gossip.member(peer(3)).map(|member| member.standing), Some(MemberState::Left));
+    let out = deliver(&mut gossip, now, 1, vec![MemberUpdate::Alive(peer(3), 9)], Body::Rumours);
     assert!(out.news.is_empty() && gossip.records(NET).count() == 3);
 }
 
@@ -119,7 +133,7 @@ fn a_cluster_survives_its_bootstrap_nodes() {
             cluster.put(host, NET, Key(0, 50), 2);
         }
         cluster.run(secs(90));
-        assert!(everybody_sees(&cluster, 0..5, 5), "{fidelity:?}");
+        assert!(all_see(&cluster, 0..5, 5), "{fidelity:?}");
     }
 }
 
@@ -131,7 +145,7 @@ fn a_restart_replaces_the_predecessor() {
     cluster.kill(3);
     cluster.start(3);
     cluster.run(secs(2));
-    let gone = times(&mut cluster, since, |_, news| matches!(news, News::Vanished(..)));
+    let gone = event_times(&mut cluster, since, |_, event| matches!(event, GossipEvent::Vanished(..)));
     assert!(gone.len() == 3 && gone.iter().all(|after| *after < 1_000), "{gone:?}");
 }
 
@@ -151,51 +165,51 @@ fn only_nodes_on_a_network_know_its_records() {
         cluster.part(0, other);
         cluster.run(secs(5));
         assert_eq!([0, 1, 2].map(|host| on_other(&cluster, host)), [0, 0, 0]);
-        assert!(everybody_sees(&cluster, 0..4, 4));
+        assert!(all_see(&cluster, 0..4, 4));
     }
 }
 
 /// A record deleted during a partition is not resurrected when the partition heals.
 #[test]
-fn a_deletion_is_not_undone_by_who_missed_it() {
+fn deletion_survives_a_partition() {
     let mut cluster = with_records(7, 6, Fidelity::Quick);
-    cluster.wires(|wires| wires.island[..3].fill(1));
+    cluster.wires(|network| network.island[..3].fill(1));
     cluster.run(secs(60));
     cluster.delete(5, NET, Key(0, 5));
     cluster.put(4, NET, Key(0, 4), 2);
     cluster.run(secs(60));
     cluster.take_news();
-    cluster.wires(|wires| wires.island.fill(0));
+    cluster.wires(|network| network.island.fill(0));
     cluster.run(secs(120));
-    assert!(everybody_sees(&cluster, 0..6, 5));
+    assert!(all_see(&cluster, 0..6, 5));
     let values = |host| cluster.gossip(host).expect("it runs").records(NET).map(|(.., value)| **value).sum::<u64>();
     assert_eq!((0..6).map(values).collect::<Vec<_>>(), [6; 6]);
 }
 
 /// With 10% of datagrams lost, no node is declared failed and updates still arrive.
 #[test]
-fn loss_delays_and_does_not_divide() {
+fn packet_loss_causes_no_failures() {
     let mut cluster = with_records(8, 10, Fidelity::Packets);
-    cluster.wires(|wires| wires.loss_per_million = 100_000);
+    cluster.wires(|network| network.loss_per_million = 100_000);
     for key in 100..120 {
         cluster.put(key as u16 % 10, NET, Key(0, key), 1);
         cluster.run(secs(5));
-        assert!(everybody_sees(&cluster, 0..10, (key - 100 + 11) as usize), "record {key}");
+        assert!(all_see(&cluster, 0..10, (key - 100 + 11) as usize), "record {key}");
     }
-    assert!(!cluster.take_news().iter().any(|(.., news)| matches!(news, News::Failed(_))));
+    assert!(!cluster.take_news().iter().any(|(.., event)| matches!(event, GossipEvent::Failed(_))));
 }
 
 #[test]
 fn a_record_is_accepted_again_after_a_late_leave_event() {
     let mut gossip = machine();
-    let attends = |time, here| vec![Rumour::Attends(NET, Attendance { peer: peer(1), time, here })];
+    let attends = |time, here| vec![MemberUpdate::Attends(NET, NetworkMembership { peer: peer(1), time, here })];
     let entry = Entry { time: 5, value: Some(7.into()), until: Time::MAX };
     let record = || Body::Records(NET, vec![Record { owner: peer(1), key: Key(1, 1), entry: entry.clone() }]);
     // The owner left, rejoined and wrote the record, which overtakes both events.
-    says(&mut gossip, Time::ZERO, 1, vec![], record());
-    says(&mut gossip, Time::ZERO, 2, attends(2, false), Body::Rumours);
+    deliver(&mut gossip, Time::ZERO, 1, vec![], record());
+    deliver(&mut gossip, Time::ZERO, 2, attends(2, false), Body::Rumours);
     assert_eq!(gossip.records(NET).count(), 0);
-    says(&mut gossip, Time::ZERO, 2, attends(3, true), record());
+    deliver(&mut gossip, Time::ZERO, 2, attends(3, true), record());
     assert_eq!(gossip.records(NET).count(), 1);
 }
 
@@ -203,15 +217,15 @@ fn a_record_is_accepted_again_after_a_late_leave_event() {
 fn a_deletion_just_before_a_leave_reaches_peers_that_miss_the_leave_event() {
     for fidelity in [Fidelity::Packets, Fidelity::Quick] {
         let mut cluster = Cluster::standing(1, 4, NET, fidelity);
-        let known = |cluster: &Cluster| [0, 2, 3].map(|host| cluster.gossip(host).unwrap().records(NET).count());
+        let visible = |cluster: &Cluster| [0, 2, 3].map(|host| cluster.gossip(host).unwrap().records(NET).count());
         cluster.put(1, NET, Key(1, 1), 7);
         cluster.run(Duration::from_secs(20));
-        assert_eq!(known(&cluster), [1; 3]);
+        assert_eq!(visible(&cluster), [1; 3]);
         // The join event replaces the leave event before it is sent.
         cluster.delete(1, NET, Key(1, 1));
         cluster.part(1, NET);
         cluster.join(1, NET);
         cluster.run(Duration::from_secs(5));
-        assert_eq!(known(&cluster), [0; 3]);
+        assert_eq!(visible(&cluster), [0; 3]);
     }
 }

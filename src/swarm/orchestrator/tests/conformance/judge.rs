@@ -1,7 +1,7 @@
 //! Compares replays with a recording.
 
 use super::read::{Recording, entries, int, text};
-use super::replay::Seen;
+use super::replay::Observations;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +23,7 @@ pub struct Judge<'a> {
 /// Forms that do not depend on random choices: any unrecorded value is a difference.
 const STRICT: [&str; 3] = ["sorted_running_per_node", "state_multiset", "update_state"];
 
-fn short(value: &Value) -> String {
+fn truncated(value: &Value) -> String {
     let text = value.to_string();
     if text.len() <= 700 { text } else { format!("{}...", text.chars().take(700).collect::<String>()) }
 }
@@ -43,60 +43,61 @@ impl<'a> Judge<'a> {
         }
     }
 
-    fn differs(&mut self, text: String) {
+    fn record_difference(&mut self, text: String) {
         *self.differences.entry(text).or_default() += 1;
     }
 
     /// Compares one replay with the recording.
-    pub fn hear(&mut self, seen: &Seen) {
+    pub fn hear(&mut self, seen: &Observations) {
         self.seeds += 1;
         for (label, forms) in &seen.checkpoints {
             for (form, found) in forms {
-                self.form(label, form, found);
+                self.compare_form(label, form, found);
             }
         }
         let results = values(&self.recording.metrics["step_results"]);
-        let own = if seen.step_results.is_empty() { Value::Null } else { Value::from(seen.step_results.clone()) };
-        if !results.contains(&&own) {
-            self.differs(format!("step results: {own}"));
+        let actual_results =
+            if seen.step_results.is_empty() { Value::Null } else { Value::from(seen.step_results.clone()) };
+        if !results.contains(&&actual_results) {
+            self.record_difference(format!("step results: {actual_results}"));
         }
         for (key, list) in entries(&self.recording.metrics) {
-            self.metric(key, &values(list), seen.metrics.get(key));
+            self.compare_metric(key, &values(list), seen.metrics.get(key));
         }
         for key in seen.metrics.keys().filter(|key| key.contains("sequence of")) {
             if self.recording.metrics.get(key).is_none() {
-                self.differs(format!("{key}: never seen: {}", seen.metrics[key]));
+                self.record_difference(format!("{key}: never seen: {}", seen.metrics[key]));
             }
         }
         for (name, &(low, high)) in &self.recording.times {
             // The cost of a real step is known only on average, so allow a margin.
             let (low, high) = (low - low / 20 - 30, high + 100);
             if let Some(found) = seen.times.get(name).filter(|found| !(low..=high).contains(*found)) {
-                self.differs(format!("{name}: at {found} ms, expected {low} to {high}"));
+                self.record_difference(format!("{name}: at {found} ms, expected {low} to {high}"));
             }
         }
         self.listen(seen);
     }
 
     /// Collects only the task timelines and messages of a replay.
-    pub fn listen(&mut self, seen: &Seen) {
+    pub fn listen(&mut self, seen: &Observations) {
         self.timelines.extend(seen.timelines.iter().cloned());
         self.messages.extend(seen.messages.iter().cloned());
     }
 
     /// Whether every timeline and message of the recording's first run has been reproduced by some seed.
     pub fn has_met_the_printed_run(&self) -> bool {
-        let (timelines, messages) = self.printed();
+        let (timelines, messages) = self.first_run();
         timelines.is_subset(&self.timelines) && messages.is_subset(&self.messages)
     }
 
-    fn form(&mut self, label: &str, form: &'static str, found: &Value) {
+    fn compare_form(&mut self, label: &str, form: &'static str, found: &Value) {
         if let Some(expected) = self.recording.invariants[label].get(form) {
             if expected != found {
-                self.differs(format!(
+                self.record_difference(format!(
                     "{label}: {form}:\n    expected {}\n    found    {}",
-                    short(expected),
-                    short(found)
+                    truncated(expected),
+                    truncated(found)
                 ));
             }
             return;
@@ -108,21 +109,25 @@ impl<'a> Judge<'a> {
             for (service, found) in entries(found) {
                 let seen: Vec<_> = list.iter().map(|value| &value[service.as_str()]).collect();
                 if !seen.contains(&found) {
-                    let seen: BTreeSet<_> = seen.iter().map(|value| format!("\n    seen  {}", short(value))).collect();
+                    let seen: BTreeSet<_> =
+                        seen.iter().map(|value| format!("\n    seen  {}", truncated(value))).collect();
                     let seen: String = seen.into_iter().collect();
-                    self.differs(format!("{label}: {form}: {service}:{seen}\n    found {}", short(found)));
+                    self.record_difference(format!(
+                        "{label}: {form}: {service}:{seen}\n    found {}",
+                        truncated(found)
+                    ));
                 }
             }
         }
     }
 
-    fn metric(&mut self, key: &str, list: &[&Value], found: Option<&Value>) {
+    fn compare_metric(&mut self, key: &str, list: &[&Value], found: Option<&Value>) {
         // Step results are compared separately. A replacement's node is random unless the forms fix it.
         if key == "step_results" || key.contains("replacement tasks on the same node") {
             return;
         }
         let Some(found) = found else {
-            return self.differs(format!("{key}: missing"));
+            return self.record_difference(format!("{key}: missing"));
         };
         let within = if key.contains("min..max") {
             let bounds = |value: &Value| -> (u64, u64) {
@@ -142,23 +147,23 @@ impl<'a> Judge<'a> {
             list.contains(&found)
         };
         if !within {
-            let seen: Vec<_> = list.iter().map(|value| short(value)).collect();
-            self.differs(format!("{key}: seen {}; found {}", seen.join(" | "), short(found)));
+            let seen: Vec<_> = list.iter().map(|value| truncated(value)).collect();
+            self.record_difference(format!("{key}: seen {}; found {}", seen.join(" | "), truncated(found)));
         }
     }
 
     /// The task timelines and messages of the recording's first run.
-    fn printed(&self) -> (Timelines, Messages) {
+    fn first_run(&self) -> (Timelines, Messages) {
         let (mut timelines, mut messages) = (Timelines::new(), Messages::new());
         // Events after the last step come from stopping the loops.
         let end = self.recording.steps.iter().map(|step| int(step, "at_ms")).max().unwrap_or_default();
         for task in self.recording.first_run["task_timelines"].as_array().into_iter().flatten() {
-            timelines.insert((in_order(&task["states"], end), in_order(&task["desired"], end)));
+            timelines.insert((state_sequence(&task["states"], end), state_sequence(&task["desired"], end)));
         }
         for event in self.recording.first_run["events"].as_array().into_iter().flatten() {
             if text(event, "kind") == "task_update" {
-                let said = (text(event, "state"), text(event, "message"), text(event, "err"));
-                messages.insert((said.0.to_owned(), said.1.to_owned(), said.2.to_owned()));
+                let message = (text(event, "state"), text(event, "message"), text(event, "err"));
+                messages.insert((message.0.to_owned(), message.1.to_owned(), message.2.to_owned()));
             }
         }
         (timelines, messages)
@@ -167,20 +172,20 @@ impl<'a> Judge<'a> {
     /// Final check: some seed reproduced each timeline and message of the first run, and no seed produced another
     /// message.
     pub fn conclude(&mut self) {
-        let (timelines, messages) = self.printed();
+        let (timelines, messages) = self.first_run();
         let mut different = Vec::new();
         for (states, desired) in timelines.difference(&self.timelines) {
             different.push(format!("no task went through {states}; desired {desired}"));
         }
-        for said in messages.difference(&self.messages) {
-            different.push(format!("never said: {said:?}"));
+        for message in messages.difference(&self.messages) {
+            different.push(format!("never said: {message:?}"));
         }
-        let explained: Vec<_> = messages.iter().filter_map(|said| Explanation::read(&said.2)).collect();
+        let explained: Vec<_> = messages.iter().filter_map(|message| Explanation::parse(&message.2)).collect();
         // After a partial success the scheduler counts only the nodes checked since, in arbitrary order.
         let in_part =
-            |err: &str| Explanation::read(err).is_some_and(|part| explained.iter().any(|whole| part.is_part_of(whole)));
-        for said in self.messages.difference(&messages).filter(|said| !in_part(&said.2)) {
-            different.push(format!("said only here: {said:?}"));
+            |err: &str| Explanation::parse(err).is_some_and(|part| explained.iter().any(|full| part.is_part_of(full)));
+        for message in self.messages.difference(&messages).filter(|message| !in_part(&message.2)) {
+            different.push(format!("said only here: {message:?}"));
         }
         self.differences.extend(different.into_iter().map(|text| (text, self.seeds)));
     }
@@ -192,7 +197,7 @@ struct Explanation(BTreeMap<String, u64>);
 
 impl Explanation {
     /// Returns `None` for any other error.
-    fn read(err: &str) -> Option<Self> {
+    fn parse(err: &str) -> Option<Self> {
         let reasons = err.strip_prefix("no suitable node (")?.strip_suffix(')')?.split("; ");
         let counted = reasons.map(|reason| {
             let count = reason.split(' ').find_map(|word| word.parse().ok()).unwrap_or(1);
@@ -202,29 +207,29 @@ impl Explanation {
         Some(Self(counted.collect()))
     }
 
-    /// Whether each reason also appears in `whole`, with at least the same count.
-    fn is_part_of(&self, whole: &Self) -> bool {
-        self.0.iter().all(|(reason, count)| whole.0.get(reason).is_some_and(|all| count <= all))
+    /// Whether each reason also appears in `full`, with at least the same count.
+    fn is_part_of(&self, full: &Self) -> bool {
+        self.0.iter().all(|(reason, count)| full.0.get(reason).is_some_and(|all| count <= all))
     }
 }
 
 #[test]
-fn an_explanation_in_part() {
-    let read = |err: &str| Explanation::read(err).expect("an explanation");
-    let whole =
+fn partial_explanation_matches_the_full_one() {
+    let read = |err: &str| Explanation::parse(err).expect("an explanation");
+    let full =
         read("no suitable node (scheduling constraints not satisfied on 3 nodes; insufficient resources on 2 nodes)");
-    assert!(read("no suitable node (insufficient resources on 1 node)").is_part_of(&whole));
+    assert!(read("no suitable node (insufficient resources on 1 node)").is_part_of(&full));
     assert!(
         read("no suitable node (insufficient resources on 2 nodes; scheduling constraints not satisfied on 1 node)")
-            .is_part_of(&whole)
+            .is_part_of(&full)
     );
-    assert!(!read("no suitable node (insufficient resources on 3 nodes)").is_part_of(&whole));
-    assert!(!read("no suitable node (1 node not available for new tasks)").is_part_of(&whole));
-    assert!(Explanation::read("task: non-zero exit (1)").is_none());
+    assert!(!read("no suitable node (insufficient resources on 3 nodes)").is_part_of(&full));
+    assert!(!read("no suitable node (1 node not available for new tasks)").is_part_of(&full));
+    assert!(Explanation::parse("task: non-zero exit (1)").is_none());
 }
 
 /// Takes a map from state to first timestamp and lists the states up to `end` in chronological order.
-fn in_order(times: &Value, end: i64) -> String {
+fn state_sequence(times: &Value, end: i64) -> String {
     const RANKS: [&str; 14] = [
         "new",
         "pending",
@@ -241,7 +246,7 @@ fn in_order(times: &Value, end: i64) -> String {
         "remove",
         "orphaned",
     ];
-    let rank = |name: &str| RANKS.iter().position(|known| *known == name).expect("a state of a task");
+    let rank = |name: &str| RANKS.iter().position(|state| *state == name).expect("a state of a task");
     let names = entries(times).map(|(name, _)| name.as_str()).filter(|name| int(times, name) <= end);
     let by_time: BTreeMap<_, _> = names.map(|name| ((int(times, name), rank(name)), name)).collect();
     by_time.into_values().collect::<Vec<_>>().join(" ")

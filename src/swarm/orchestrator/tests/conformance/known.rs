@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 /// An accepted difference.
 #[derive(Debug)]
-pub struct Known {
+pub struct KnownDifference {
     /// The recording's file stem.
     recording: &'static str,
     /// A substring of the difference's description.
@@ -18,23 +18,23 @@ pub struct Known {
 
 /// Maximum number of the 16 seeds that may show a known difference. Ten runs would miss a more frequent outcome with a
 /// probability below 1 %.
-pub const MOST_TIMES: u64 = 5;
+pub const MAX_OCCURRENCES: u64 = 5;
 
-const KNOWN: &[Known] = &[
-    Known {
+const KNOWN: &[KnownDifference] = &[
+    KnownDifference {
         recording: "30-update-fails-rollback",
         contains: "mid: state_multiset",
         evidence: "Two independent chances, each recorded on both sides: the rollback takes the slot in hand first (8 of \
                    10) or the one that has failed (2); the checkpoint, 56 ms after the failure, comes 1 to 5 ms after the \
                    placement (8) or before it (2). Both rarer ones together were met in none of the ten.",
     },
-    Known {
+    KnownDifference {
         recording: "33-max-failure-ratio",
         contains: " e",
         evidence: "Service e fails in slot 1 only, one of four. In none of the ten runs was that slot the first that the \
                    update took, which has a chance of 0.75^10 = 6 %; where it is, the update pauses one slot earlier.",
     },
-    Known {
+    KnownDifference {
         recording: "42-task-history",
         contains: "placement",
         evidence: "After five failures on each of its two nodes they tie at every other placement. A Go map of two entries \
@@ -49,6 +49,6 @@ pub fn find(recording: &str, difference: &str) -> Option<usize> {
 }
 
 /// The entries that matched no difference.
-pub fn unmet(met: &BTreeSet<usize>) -> impl Iterator<Item = &'static Known> {
-    KNOWN.iter().enumerate().filter(|(place, _)| !met.contains(place)).map(|(_, known)| known)
+pub fn unmatched(matched: &BTreeSet<usize>) -> impl Iterator<Item = &'static KnownDifference> {
+    KNOWN.iter().enumerate().filter(|(index, _)| !matched.contains(index)).map(|(_, known)| known)
 }

@@ -106,7 +106,8 @@ pub fn service_spec(spec: &Value, id_of: &dyn Fn(&str) -> Option<String>) -> api
         let (os, architecture) = text.split_once('/').expect("os/architecture");
         api::Platform { os: os.to_owned(), architecture: architecture.to_owned() }
     };
-    let over = |text: String| api::PlacementPreference { spread: api::SpreadOver { spread_descriptor: text } };
+    let spread_preference =
+        |text: String| api::PlacementPreference { spread: api::SpreadOver { spread_descriptor: text } };
     let reserved = api::Resources {
         nano_cpus: int(spec, "reserve_nano_cpus"),
         memory_bytes: int(spec, "reserve_memory"),
@@ -138,7 +139,7 @@ pub fn service_spec(spec: &Value, id_of: &dyn Fn(&str) -> Option<String>) -> api
             }),
             placement: Some(api::Placement {
                 constraints: texts(spec, "constraints").into_iter().map(constraint).collect(),
-                preferences: texts(spec, "spread_over").into_iter().map(over).collect(),
+                preferences: texts(spec, "spread_over").into_iter().map(spread_preference).collect(),
                 max_replicas: number("max_replicas_per_node").unwrap_or_default(),
                 platforms: texts(spec, "platforms").into_iter().map(platform).collect(),
             }),

@@ -1,6 +1,6 @@
 //! Runs a recording's steps on the test harness and collects the observations.
 
-use super::super::bench::{World, Written, node_name};
+use super::super::harness::{LoggedChange, World, node_name};
 use super::super::specs::Image;
 use super::read::{Recording, entries, int, service_spec, text};
 use crate::engine::{Duration, Seed};
@@ -14,14 +14,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Latency of a store write.
-const WRITE: Duration = Duration::from_micros(700);
+const WRITE_LATENCY: Duration = Duration::from_micros(700);
 /// Duration of preparing, starting or stopping a container: the recordings' 100 ms plus real timer overhead, so that
 /// crash loops are still in phase after ten seconds.
-const STEP: Duration = Duration::from_millis(101);
+const OPERATION_TIME: Duration = Duration::from_millis(101);
 
 /// The observations of one replay.
 #[derive(Debug, Default)]
-pub struct Seen {
+pub struct Observations {
     /// Forms by checkpoint, as in the recording.
     pub checkpoints: Vec<(String, BTreeMap<&'static str, Value>)>,
     pub step_results: Vec<String>,
@@ -40,22 +40,22 @@ pub struct Replay<'a> {
     recording: &'a Recording,
     world: World,
     /// Number of log lines already processed.
-    looked: usize,
+    log_cursor: usize,
     /// All services that the recording creates.
     service_names: BTreeSet<String>,
     /// Per service: the minimum and maximum running tasks, and the tasks created, since the last checkpoint.
     windows: BTreeMap<String, Window>,
     running: BTreeMap<String, BTreeSet<String>>,
-    seen: Seen,
+    observations: Observations,
     timelines: BTreeMap<String, Timeline>,
     sequences: BTreeMap<String, Vec<String>>,
 }
 
 #[derive(Clone, Copy, Default)]
 struct Window {
-    least: usize,
-    most: usize,
-    made: usize,
+    min_running: usize,
+    max_running: usize,
+    created: usize,
 }
 
 #[derive(Default)]
@@ -65,15 +65,15 @@ struct Timeline {
 }
 
 impl<'a> Replay<'a> {
-    pub fn run(recording: &'a Recording, seed: u64) -> Seen {
-        Self::run_at_pace(recording, seed, STEP)
+    pub fn run(recording: &'a Recording, seed: u64) -> Observations {
+        Self::run_at_pace(recording, seed, OPERATION_TIME)
     }
 
     /// Like `run`, with `pace` as the duration of each container operation.
-    pub fn run_at_pace(recording: &'a Recording, seed: u64, pace: Duration) -> Seen {
+    pub fn run_at_pace(recording: &'a Recording, seed: u64, pace: Duration) -> Observations {
         let mut world = World::new(0).by_chance(Seed(seed));
         // A real write takes under a millisecond. The latency keeps the loops from running in lockstep.
-        world.latency = WRITE;
+        world.latency = WRITE_LATENCY;
         for image in &recording.images {
             world = world.image(text(image, "image"), image_of(image, pace));
         }
@@ -81,7 +81,7 @@ impl<'a> Replay<'a> {
         let mut replay = Self {
             recording,
             world,
-            looked: 0,
+            log_cursor: 0,
             service_names: recording
                 .steps
                 .iter()
@@ -90,7 +90,7 @@ impl<'a> Replay<'a> {
                 .collect(),
             windows: BTreeMap::new(),
             running: BTreeMap::new(),
-            seen: Seen::default(),
+            observations: Observations::default(),
             timelines: BTreeMap::new(),
             sequences: BTreeMap::new(),
         };
@@ -102,11 +102,11 @@ impl<'a> Replay<'a> {
         replay.world.begin();
         for step in &recording.steps {
             replay.world.until(int(step, "at_ms"));
-            replay.look();
+            replay.process_log();
             replay.step(step);
-            replay.look();
+            replay.process_log();
         }
-        replay.conclude()
+        replay.finish()
     }
 
     fn set_history_limit(&mut self) {
@@ -158,7 +158,7 @@ impl<'a> Replay<'a> {
             "create_service" => {
                 let spec = service_spec(&step["service_spec"], &|name| self.node_id(name));
                 let result = self.request(|tx, ids| services::create(&spec, tx, ids, Seed(0)));
-                self.result(step, result);
+                self.record_result(step, result);
             }
             "update_service" => {
                 let spec = service_spec(&step["service_spec"], &|name| self.node_id(name));
@@ -175,7 +175,7 @@ impl<'a> Replay<'a> {
             }
             "remove_service" => {
                 let result = self.request(|tx, _| services::remove(&service, tx));
-                self.result(step, result);
+                self.record_result(step, result);
             }
             "task_exit" => {
                 let slot = step["slot"].as_u64();
@@ -221,7 +221,7 @@ impl<'a> Replay<'a> {
                 let id = self.world.state.nodes.get(key).expect("it is there").id.text();
                 self.world.agents.remove(&key);
                 let result = self.request(|tx, _| nodes::remove(&id, true, tx));
-                self.result(step, result);
+                self.record_result(step, result);
             }
             "leader_failover" => self.world.failover(),
             "checkpoint" => self.checkpoint(text(step, "label")),
@@ -232,18 +232,18 @@ impl<'a> Replay<'a> {
     fn update(&mut self, step: &Value, service: &str, spec: api::ServiceSpec, rollback: bool) {
         let version = self.world.service(service).meta.version;
         let result = self.request(|tx, _| services::update(service, version, &spec, rollback, tx));
-        self.result(step, result);
+        self.record_result(step, result);
     }
 
     /// Runs an API request and commits its changes if it succeeds.
     fn request(
         &mut self,
-        ask: impl FnOnce(&mut Transaction, &mut Ids) -> Result<api::Response, api::ApiError>,
+        handler: impl FnOnce(&mut Transaction, &mut Ids) -> Result<api::Response, api::ApiError>,
     ) -> Result<(), String> {
         self.world.wait_for_turn();
         let mut tx = Transaction::new(&self.world.state, self.world.now);
         let mut ids = self.world.ids.clone();
-        let result = ask(&mut tx, &mut ids);
+        let result = handler(&mut tx, &mut ids);
         let changes: Vec<(Change, Why)> = tx.into_changes();
         self.world.ids = ids;
         match result {
@@ -256,7 +256,7 @@ impl<'a> Replay<'a> {
         }
     }
 
-    fn result(&mut self, step: &Value, result: Result<(), String>) {
+    fn record_result(&mut self, step: &Value, result: Result<(), String>) {
         let Err(message) = result else { return };
         // The recordings omit the engine's gRPC error prefix and show names instead of IDs.
         let bare = message.strip_prefix("rpc error: code = Unknown desc = ").unwrap_or(&message);
@@ -264,33 +264,37 @@ impl<'a> Replay<'a> {
         for service in self.world.state.services.values() {
             bare = bare.replace(&service.id.text(), &format!("{{{}}}", service.name()));
         }
-        self.seen.step_results.push(format!("at_ms={} {}: error: {bare}", int(step, "at_ms"), text(step, "action")));
+        self.observations.step_results.push(format!(
+            "at_ms={} {}: error: {bare}",
+            int(step, "at_ms"),
+            text(step, "action")
+        ));
     }
 
     /// Processes the new log lines.
-    fn look(&mut self) {
-        for line in &self.world.log[self.looked..] {
-            let (task, new, gone) = match &line.what {
-                Written::Task { task, new, gone } => (task, *new, *gone),
-                Written::Made => continue,
-                Written::Service { version, state, message } => {
+    fn process_log(&mut self) {
+        for line in &self.world.log[self.log_cursor..] {
+            let (task, new, deleted) = match &line.what {
+                LoggedChange::Task { task, new, gone: deleted } => (task, *new, *deleted),
+                LoggedChange::Made => continue,
+                LoggedChange::Service { version, state, message } => {
                     let text = format!("v{version} {state} ({message})");
                     let sequence = self.sequences.entry(line.name.clone()).or_default();
                     if sequence.last() != Some(&text) {
                         sequence.push(text);
                     }
-                    self.seen.times.entry(format!("{} v{version} {state}", line.name)).or_insert(line.at);
+                    self.observations.times.entry(format!("{} v{version} {state}", line.name)).or_insert(line.at);
                     continue;
                 }
             };
             let service = line.name.split('.').next().expect("web.1#1").to_owned();
             let running = self.running.entry(service.clone()).or_default();
             let timeline = self.timelines.entry(line.name.clone()).or_default();
-            if gone {
+            if deleted {
                 running.remove(&line.name);
             } else {
                 if new {
-                    self.windows.entry(service.clone()).or_default().made += 1;
+                    self.windows.entry(service.clone()).or_default().created += 1;
                 }
                 let status = &task.status;
                 if status.state == TaskState::Running {
@@ -307,15 +311,15 @@ impl<'a> Replay<'a> {
                 }
                 if !new {
                     let err = status.err.as_deref().unwrap_or_default().to_owned();
-                    self.seen.messages.insert((state, status.message.to_owned(), err));
+                    self.observations.messages.insert((state, status.message.to_owned(), err));
                 }
             }
             let count = running.len();
             let window = self.windows.entry(service).or_default();
-            window.least = window.least.min(count);
-            window.most = window.most.max(count);
+            window.min_running = window.min_running.min(count);
+            window.max_running = window.max_running.max(count);
         }
-        self.looked = self.world.log.len();
+        self.log_cursor = self.world.log.len();
     }
 
     /// Records the forms of a checkpoint. A removed service is included while it has tasks.
@@ -369,12 +373,12 @@ impl<'a> Replay<'a> {
         // The metrics also cover services that are not created yet or already removed.
         for name in &self.service_names {
             let window = self.windows.entry(name.clone()).or_default();
-            let range = format!("{}..{}", window.least, window.most);
-            let key = |what| format!("{label}: {name}: {what} in the window ending here");
-            self.seen.metrics.insert(key("tasks created"), json!(window.made));
-            self.seen.metrics.insert(key("tasks in state RUNNING min..max"), json!(range));
+            let range = format!("{}..{}", window.min_running, window.max_running);
+            let key = |metric| format!("{label}: {name}: {metric} in the window ending here");
+            self.observations.metrics.insert(key("tasks created"), json!(window.created));
+            self.observations.metrics.insert(key("tasks in state RUNNING min..max"), json!(range));
             let count = self.running.get(name).map_or(0, BTreeSet::len);
-            *window = Window { least: count, most: count, made: 0 };
+            *window = Window { min_running: count, max_running: count, created: 0 };
         }
         let names = [
             "sorted_running_per_node",
@@ -385,26 +389,26 @@ impl<'a> Replay<'a> {
             "update_state",
         ];
         let forms = names.map(|form| (form, Value::Object(forms.remove(form).unwrap_or_default())));
-        self.seen.checkpoints.push((label.to_owned(), forms.into_iter().collect()));
+        self.observations.checkpoints.push((label.to_owned(), forms.into_iter().collect()));
     }
 
     fn describe(&self, task: &Task) -> String {
         let versions = &self.world.versions[&task.service];
-        let version = versions.iter().position(|version| *version == task.spec_version).map_or(0, |place| place + 1);
+        let version = versions.iter().position(|version| *version == task.spec_version).map_or(0, |index| index + 1);
         let err = task.status.err.as_ref().map_or(String::new(), |err| format!(" err={err}"));
         let (desired, state) = (task.desired.as_str(), task.status.state.as_str());
         format!("desired={desired} state={state} image={} v{version}{err}", task.spec.image)
     }
 
-    fn conclude(mut self) -> Seen {
+    fn finish(mut self) -> Observations {
         for timeline in self.timelines.values() {
-            self.seen.timelines.insert((timeline.states.join(" "), timeline.desired.join(" ")));
+            self.observations.timelines.insert((timeline.states.join(" "), timeline.desired.join(" ")));
         }
         for (name, sequence) in &self.sequences {
             let key = format!("{name}: sequence of (spec version, update state, message)");
-            self.seen.metrics.insert(key, json!(sequence));
+            self.observations.metrics.insert(key, json!(sequence));
         }
-        self.seen
+        self.observations
     }
 }
 

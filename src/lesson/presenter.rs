@@ -1,0 +1,586 @@
+//! The dialogue of a lesson: handles lesson commands, leaves other input to the lab, and returns wrapped text.
+//!
+//! Plain mode prints the text as it is. The terminal UI draws [`LessonPresenter::heading`] and [`LessonPresenter::footing`] in its frame.
+
+use super::evaluation::{StepEvaluator, StepView};
+use super::input::{command_alias, other_layout};
+use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionOutcome, PredictionText, StepText, seat};
+use crate::engine::Duration;
+use crate::i18n::{Locale, Text, t};
+use crate::session::{Input, Timeline, is_known_line, is_read_only_line};
+use std::sync::Arc;
+use unicode_width::UnicodeWidthStr;
+
+mod missing;
+mod predictions;
+
+pub(crate) use missing::field_labels;
+
+/// Default text width, in columns.
+const DEFAULT_WIDTH: usize = 78;
+
+/// Maximum time that an empty line advances the clock.
+pub const IDLE_ADVANCE: Duration = Duration::from_secs(10);
+
+/// The result of handling a typed line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum InputResult {
+    /// The line was a lesson command, with this response.
+    Told(String),
+    /// The line should be passed to the lab.
+    Lab,
+}
+
+/// How the student gets to the next lesson.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Next {
+    /// This is the last lesson.
+    None,
+    /// By quitting and running this command.
+    Command(String),
+    /// By pressing Enter after the summary.
+    Offered,
+    /// The student has pressed Enter.
+    Requested,
+}
+
+/// Presents a lesson to a student.
+#[derive(Clone, Debug)]
+pub struct LessonPresenter {
+    /// Drives the lesson.
+    pub guide: Guide,
+    words: Arc<LessonText>,
+    locale: Locale,
+    /// The lesson's number in the course.
+    number: usize,
+    /// The chosen option, while waiting for a confidence level.
+    answer: Option<usize>,
+    /// The step and phase that were last presented.
+    presented: (Option<usize>, Phase),
+    /// Text width, in columns.
+    width: usize,
+    /// Running in the terminal UI, where time advances continuously.
+    live: bool,
+    /// The lesson was restarted because it changed since the last attempt.
+    changed: bool,
+    next: Next,
+}
+
+impl LessonPresenter {
+    /// Creates a presenter for the lesson with this number.
+    pub fn new(guide: Guide, words: Arc<LessonText>, language: Language, number: usize) -> Self {
+        Self::localized(guide, words, language.into(), number)
+    }
+
+    /// Like [`LessonPresenter::new`], for any locale.
+    pub fn localized(guide: Guide, words: Arc<LessonText>, locale: Locale, number: usize) -> Self {
+        let presented = (guide.flow.place(), guide.flow.phase());
+        Self {
+            guide,
+            words,
+            locale,
+            number,
+            answer: None,
+            presented,
+            width: DEFAULT_WIDTH,
+            live: false,
+            changed: false,
+            next: Next::Command(format!("swarmlab learn {}", number + 1)),
+        }
+    }
+
+    /// Continues in another language.
+    pub(crate) fn translate(&mut self, words: Arc<LessonText>, locale: Locale) {
+        (self.words, self.locale) = (words, locale);
+    }
+
+    /// Marks this as the last lesson of its course.
+    pub fn ends_course(&mut self) {
+        self.next = Next::None;
+    }
+
+    /// Sets the command that the summary suggests for opening the next lesson.
+    pub fn suggest_next(&mut self, command: String) {
+        self.next = Next::Command(command);
+    }
+
+    /// Lets Enter after the summary request the next lesson. The front end must check [`LessonPresenter::next_requested`].
+    pub fn offer_next(&mut self) {
+        self.next = Next::Offered;
+    }
+
+    /// Whether the student has asked for the next lesson.
+    pub fn next_requested(&self) -> bool {
+        self.next == Next::Requested
+    }
+
+    /// Sets the text width. Returns whether it changed.
+    pub fn resize(&mut self, width: usize) -> bool {
+        std::mem::replace(&mut self.width, width.max(20)) != self.width
+    }
+
+    /// Selects terminal UI mode, in which an empty line does not advance the time.
+    pub fn live(&mut self) {
+        self.live = true;
+    }
+
+    /// Adds a notice to the greeting that the lesson has changed and restarts.
+    pub fn begins_anew(&mut self) {
+        self.changed = true;
+    }
+
+    /// Wraps text, keeping paragraph breaks.
+    fn wrapped(&self, text: &str) -> String {
+        wrap(text, self.width).join("\n")
+    }
+
+    /// Formats a list item with a hanging indent.
+    fn item(&self, mark: &str, text: &str) -> String {
+        let indent = mark.width();
+        let lines = wrap(text, self.width.saturating_sub(indent).max(10)).join(&format!("\n{}", " ".repeat(indent)));
+        format!("{mark}{lines}\n")
+    }
+
+    /// Formats suggested commands. Plain mode leaves them unwrapped so that they can be copied.
+    fn commands(&self, timeline: &Timeline, lines: &[Line]) -> String {
+        let shown = |text: String| match self.live {
+            // Indent continuation lines, so that they do not look like separate commands.
+            true => format!("  {}\n", wrap(&text, self.width.saturating_sub(5).max(10)).join("\n     ")),
+            false => format!("  {text}\n"),
+        };
+        self.render_commands(timeline, lines).into_iter().map(shown).collect()
+    }
+
+    /// Renders a step's commands, preceded by `on HOST` if the student is on the wrong host.
+    fn render_commands(&self, timeline: &Timeline, lines: &[Line]) -> Vec<String> {
+        let flow = &self.guide.flow;
+        let session = timeline.present();
+        let here =
+            session.terminals().get(self.guide.learner.0).map(|terminal| &session.world().host(terminal.host).name);
+        let host = flow.place().and_then(|index| seat::expected_host(&flow.lesson, index, lines));
+        let switch_host =
+            host.filter(|host| here.is_some_and(|here| **here != **host)).map(|host| format!("on {host}"));
+        switch_host.into_iter().chain(lines.iter().map(|line| self.filled(timeline, line))).collect()
+    }
+
+    /// Whether the text is shown in a frame with room for a heading and a footer.
+    pub fn is_framed(&self) -> bool {
+        self.live && self.width >= PAGE.0
+    }
+
+    /// The frame's heading: the step's title, or the lesson's outside the steps. Empty without a frame.
+    pub fn heading(&self) -> String {
+        let flow = &self.guide.flow;
+        match (flow.place(), self.step()) {
+            _ if !self.is_framed() => String::new(),
+            (Some(at), Some(step)) if flow.phase() != Phase::Intro => {
+                format!("{}/{} {}", at + 1, flow.lesson.steps.len(), step.title)
+            }
+            _ => format!("{}. {}", self.number, self.words.title),
+        }
+    }
+
+    /// The frame's footer, which says how to continue. Empty without a frame, or if there is nothing to add.
+    pub fn footing(&self) -> String {
+        let footer = match self.guide.flow.phase() {
+            _ if !self.is_framed() => return String::new(),
+            Phase::Intro => {
+                Text::join([t!(lesson_minutes, minutes = self.guide.flow.lesson.minutes), t!(lesson_begin)], ". ")
+            }
+            Phase::Asks(_) if self.answer.is_none() => t!(lesson_choose),
+            Phase::Works | Phase::Broken => t!(lesson_commands),
+            Phase::Done => t!(lesson_continue),
+            _ => return String::new(),
+        };
+        footer.render(self.locale)
+    }
+
+    /// A closing line, for when there is no frame to show it in.
+    fn plain_footer(&self, text: Text) -> String {
+        if self.is_framed() { String::new() } else { format!("\n{}\n", self.message(text)) }
+    }
+
+    /// Translates and wraps a message.
+    fn message(&self, text: Text) -> String {
+        self.wrapped(&text.render(self.locale))
+    }
+
+    /// The language of the lesson's messages.
+    pub fn locale(&self) -> Locale {
+        self.locale
+    }
+
+    /// The lesson's text.
+    pub fn words(&self) -> &LessonText {
+        &self.words
+    }
+
+    /// The current step's index and phase.
+    pub fn stands(&self) -> (Option<usize>, Phase) {
+        (self.guide.flow.place(), self.guide.flow.phase())
+    }
+
+    /// The introduction.
+    pub fn greeting(&self) -> String {
+        let words = &self.words;
+        let changed = if self.changed { format!("{}\n\n", self.message(t!(lesson_changed))) } else { String::new() };
+        if self.is_framed() {
+            return format!("{changed}{}\n\n{}\n", self.wrapped(&words.goal), self.wrapped(&words.intro));
+        }
+        let head = format!("{}. {}", t!(lesson_number, number = self.number).render(self.locale), words.title);
+        let time = t!(lesson_minutes, minutes = self.guide.flow.lesson.minutes).render(self.locale);
+        let head = self.wrapped(&format!("{head} ({time})"));
+        let text = format!("{head}\n\n{}\n\n{}", self.wrapped(&words.goal), self.wrapped(&words.intro));
+        format!("{changed}{text}\n\n{}\n\n{}\n", self.message(t!(lesson_help)), self.message(t!(lesson_begin)))
+    }
+
+    /// Renders the current step and phase in full.
+    pub fn standing(&mut self, timeline: &Timeline) -> String {
+        self.render_phase(timeline, true)
+    }
+
+    /// Like [`LessonPresenter::standing`], but at the viewed time, which may be in the past. Also returns the heading and
+    /// footer.
+    pub fn stood(&self, timeline: &Timeline) -> (String, [String; 2]) {
+        let (mut viewed, mut presenter) = (timeline.clone(), self.clone());
+        if viewed.is_past() {
+            viewed.fork();
+        }
+        presenter.guide.recall_to(viewed.present());
+        let text = presenter.standing(&viewed);
+        (text, [presenter.heading(), presenter.footing()])
+    }
+
+    fn render_phase(&mut self, timeline: &Timeline, full: bool) -> String {
+        let new = full || self.presented.0 != self.guide.flow.place() || self.presented.1 == Phase::Intro;
+        self.presented = self.stands();
+        let title = if new && !self.is_framed() { self.title() } else { String::new() };
+        let flow = &self.guide.flow;
+        match flow.phase() {
+            Phase::Intro => self.greeting(),
+            Phase::Asks(index) => title + &self.question(index),
+            Phase::Ready => {
+                let fault = self.step().map_or_else(String::new, |step| self.filled(timeline, &step.fault));
+                format!("{title}{}\n\n{}\n", self.wrapped(&fault), self.message(t!(lesson_release)))
+            }
+            Phase::Works => title + &self.task(timeline),
+            Phase::Broken => self.violation_text(timeline),
+            Phase::Done => self.completion_text(timeline),
+            Phase::Over => self.recap(),
+        }
+    }
+
+    /// Handles a line typed by the student.
+    pub fn hear(&mut self, timeline: &mut Timeline, line: &str) -> InputResult {
+        let typed = line.trim();
+        let latin = other_layout(typed);
+        let word = command_alias(typed).unwrap_or_else(|| latin.as_deref().unwrap_or(typed)).to_lowercase();
+        if timeline.is_past() {
+            return if typed.is_empty() {
+                InputResult::Told(format!("{}\n", self.message(t!(lesson_past))))
+            } else {
+                InputResult::Lab
+            };
+        }
+        if let Phase::Asks(index) = self.guide.flow.phase() {
+            if let Some(response) = self.handle_answer(timeline, index, typed) {
+                return InputResult::Told(response);
+            }
+            // No command is a single letter, so treat it as an invalid answer.
+            if typed.chars().count() == 1 && typed != "?" {
+                return InputResult::Told(format!(
+                    "{}\n\n{}",
+                    self.message(t!(lesson_no_option)),
+                    self.question(index)
+                ));
+            }
+        }
+        let awaiting_answer = matches!(self.guide.flow.phase(), Phase::Asks(_));
+        if awaiting_answer && matches!(word.as_str(), "goal" | "g" | "hint" | "h" | "solution" | "task" | "t") {
+            let first =
+                if word.starts_with('t') { String::new() } else { self.message(t!(lesson_predict_first)) + "\n\n" };
+            return InputResult::Told(first + &self.standing(timeline));
+        }
+        let response = match word.as_str() {
+            "" | "next" | "n" => self.advance(timeline),
+            // A completed step shows its result instead of a hint.
+            "hint" | "h" if self.guide.flow.phase() == Phase::Done => self.completion_text(timeline),
+            "solution" if self.guide.flow.phase() == Phase::Done => {
+                format!("{}\n{}", self.solution(timeline), self.completion_text(timeline))
+            }
+            "hint" | "h" => self.hint(timeline),
+            "goal" | "g" => self.goal(timeline),
+            "task" | "t" => self.standing(timeline),
+            "solution" => self.solution(timeline),
+            "again" => match self.guide.reset(timeline) {
+                // In the terminal UI the restart is visible without a message.
+                Ok(()) if self.is_framed() => self.standing(timeline),
+                Ok(()) => format!("{}\n\n{}", t!(lesson_restarted).render(self.locale), self.standing(timeline)),
+                Err(error) => format!("{error}\n"),
+            },
+            "?" => format!("{}\n", self.message(t!(lesson_help))),
+            _ => match latin.filter(|latin| is_known_line(latin)) {
+                Some(latin) => {
+                    format!("{}\n", self.wrapped(&format!("{} `{latin}`?", t!(lesson_layout).render(self.locale))))
+                }
+                // A mutating command would change the cluster that the prediction is about.
+                None if awaiting_answer && !is_read_only_line(typed) => {
+                    format!("{}\n\n{}", self.message(t!(lesson_predict_first)), self.standing(timeline))
+                }
+                None => return InputResult::Lab,
+            },
+        };
+        InputResult::Told(response)
+    }
+
+    /// Returns the lesson's response, if any, after a lab command has finished.
+    pub fn after(&mut self, timeline: &mut Timeline) -> String {
+        if timeline.is_past() {
+            return String::new();
+        }
+        self.guide.settle(timeline);
+        let printed = self.take_lesson_output(timeline);
+        let update = self.news(timeline).map_or_else(String::new, |update| format!("\n{update}"));
+        if printed.is_empty() { update } else { format!("\n{printed}{update}") }
+    }
+
+    /// Takes the output of the lesson's own commands, such as a load test's summary.
+    fn take_lesson_output(&self, timeline: &mut Timeline) -> String {
+        let output = timeline.take_output(self.guide.teacher);
+        output.into_iter().map(|chunk| chunk.text).filter(|text| !is_error_output(text)).collect()
+    }
+
+    /// Renders the current step and phase if they changed since they were last presented.
+    pub fn news(&mut self, timeline: &Timeline) -> Option<String> {
+        let current = self.stands();
+        (current != self.presented).then(|| self.render_phase(timeline, false))
+    }
+
+    /// Answers the current prediction with a classroom's vote and returns the next text.
+    pub fn answer(&mut self, timeline: &mut Timeline, option: usize) -> String {
+        self.answer = None;
+        self.guide.answer(timeline, option, 2);
+        self.render_phase(timeline, false)
+    }
+
+    /// The presenter's notes for the current step: discussion prompt, predictions with their answers, and solution.
+    pub fn note(&self) -> String {
+        let step = self.guide.flow.step().zip(self.step()).filter(|_| self.guide.flow.phase() != Phase::Intro);
+        let Some((step, words)) = step else { return self.words.goal.clone() };
+        let fill = |line: &Line| match self.guide.flow.judging().map(StepEvaluator::start) {
+            Some(start) => line.filled(&StepView::new(start, start)),
+            None => line.filled_with("?"),
+        };
+        let note = if words.note.is_empty() { fill(&words.text) } else { words.note.clone() };
+        let questions = match self.guide.flow.phase() {
+            Phase::Asks(index) => index..index + 1,
+            _ => 0..step.predictions.len(),
+        };
+        let answers: String = questions.filter_map(|index| self.answer_key(index)).collect();
+        let solution: String = step.solution.iter().map(|line| format!("  {}\n", fill(line))).collect();
+        format!("{}{}\n\n{answers}{}\n{solution}", self.title(), self.wrapped(&note), self.message(t!(lesson_solution)))
+    }
+
+    /// The next suggested command that has not been typed yet.
+    pub fn offer(&self, timeline: &Timeline) -> Option<String> {
+        let (step, judging) = (self.guide.flow.step()?, self.guide.flow.judging()?);
+        let inputs = timeline.present().inputs();
+        let inputs = &inputs[judging.start().inputs().len().min(inputs.len())..];
+        let same = |text: &str, line: &str| text.trim() == line || text.split(';').any(|part| part.trim() == line);
+        let typed = |line: &str| {
+            inputs.iter().any(|entry| matches!(&entry.input, Input::Typed { text, .. } if same(text, line.trim())))
+        };
+        let lines = self.render_commands(timeline, &step.suggested);
+        let again = || {
+            let early = self.command_to_repeat(timeline)?;
+            lines.iter().find(|line| line.contains(&early))
+        };
+        let next = lines.iter().find(|line| !typed(line)).or_else(again);
+        next.filter(|_| self.guide.flow.phase() == Phase::Works).cloned()
+    }
+
+    /// Handles Enter, which advances the lesson.
+    fn advance(&mut self, timeline: &mut Timeline) -> String {
+        match self.guide.flow.phase() {
+            Phase::Intro | Phase::Done => self.guide.next(timeline),
+            Phase::Ready => {
+                self.guide.release(timeline);
+                self.presented = self.stands();
+                return self.task(timeline);
+            }
+            // In the terminal UI, time already advances.
+            Phase::Works if self.live => {}
+            // In plain mode, advance the time so that the student need not type `wait`.
+            Phase::Works => {
+                let until = timeline.now() + IDLE_ADVANCE;
+                self.guide.work(timeline, until);
+                if self.guide.flow.phase() == Phase::Works {
+                    let passed = self.message(t!(lesson_time_advanced, seconds = IDLE_ADVANCE.as_secs()));
+                    return format!("{passed}\n\n{}", self.goal(timeline));
+                }
+            }
+            Phase::Over if self.next == Next::Offered => {
+                self.next = Next::Requested;
+                return String::new();
+            }
+            Phase::Asks(_) | Phase::Broken | Phase::Over => {}
+        }
+        self.render_phase(timeline, false)
+    }
+
+    fn step(&self) -> Option<&StepText> {
+        self.words.steps.get(&self.guide.flow.step()?.id)
+    }
+
+    fn filled(&self, timeline: &Timeline, line: &Line) -> String {
+        self.guide.text(timeline, line)
+    }
+
+    /// `Step 2 of 6: Cut the power of w2`
+    fn title(&self) -> String {
+        let flow = &self.guide.flow;
+        let number = flow.place().map_or(0, |at| at + 1);
+        let title = self.step().map_or("", |step| step.title.as_str());
+        let head = t!(lesson_step, number, count = flow.lesson.steps.len()).render(self.locale);
+        format!("{}\n\n", self.wrapped(&format!("{head}: {title}")))
+    }
+
+    /// The step's instructions and suggested commands.
+    fn task(&self, timeline: &Timeline) -> String {
+        let (Some(step), Some(words)) = (self.guide.flow.step(), self.step()) else { return String::new() };
+        let mut text = format!("{}\n", self.wrapped(&self.filled(timeline, &words.text)));
+        if step.challenge {
+            text += &format!("\n{}\n", self.message(t!(lesson_challenge)));
+        } else if !step.suggested.is_empty() {
+            text = format!("{text}\n{}", self.commands(timeline, &step.suggested));
+        }
+        text
+    }
+
+    fn hint(&mut self, timeline: &mut Timeline) -> String {
+        let opened = self.guide.flow.record().map_or(0, |record| record.hints + record.late);
+        let hints = self.step().map_or(&[][..], |step| &step.hints);
+        let hint = match hints.get(opened) {
+            Some(hint) => {
+                let head = t!(lesson_hint, number = opened + 1, count = hints.len()).render(self.locale);
+                let text = self.wrapped(&format!("{head}: {}", self.filled(timeline, hint)));
+                self.guide.hint(timeline);
+                text
+            }
+            None => self.message(t!(lesson_no_hint)),
+        };
+        // The pane shows one text at a time, so it repeats the instructions. The hint must be on its first page.
+        if !self.live || self.guide.flow.phase() != Phase::Works {
+            return format!("{hint}\n");
+        }
+        format!("{hint}\n\n{}", self.task(timeline))
+    }
+
+    fn solution(&mut self, timeline: &mut Timeline) -> String {
+        let Some(step) = self.guide.flow.step().cloned() else { return String::new() };
+        self.guide.solution(timeline);
+        // After the step is done, the solution is shown as an alternative.
+        let head =
+            if self.guide.flow.phase() == Phase::Done { t!(lesson_solution) } else { t!(lesson_solution_assisted) };
+        format!("{}\n{}", self.message(head), self.commands(timeline, &step.solution))
+    }
+
+    fn violation_text(&self, timeline: &Timeline) -> String {
+        let seen = self.guide.flow.judging().and_then(|judging| judging.broken.as_ref());
+        let seen = seen.map_or_else(String::new, |(at, rule, seen)| {
+            let words = self.step().and_then(|step| step.broken.get(*rule).or(step.broken.first()));
+            let words = words.map_or_else(String::new, |words| self.filled(timeline, words));
+            self.item("  ", &format!("{at}: {}", if words.is_empty() { seen } else { &words }))
+        });
+        format!("{}\n{seen}", self.message(t!(lesson_failed)))
+    }
+
+    /// The completion text and the results of the predictions.
+    fn completion_text(&self, timeline: &Timeline) -> String {
+        let done = self.step().map_or_else(String::new, |step| self.filled(timeline, &step.done));
+        let mut text = format!("{}\n", self.wrapped(&format!("{} {done}", t!(lesson_done).render(self.locale))));
+        text.extend(
+            outcomes(&self.guide.flow, &self.words).map(|(words, chosen, right)| self.outcome(&words, chosen, right)),
+        );
+        text + &self.plain_footer(t!(lesson_continue))
+    }
+
+    fn recap(&self) -> String {
+        let facts: String = self.words.recap.iter().map(|fact| self.item("- ", fact)).collect();
+        let number = self.number;
+        let closing = match &self.next {
+            Next::None => t!(lesson_complete_last, number),
+            Next::Command(command) => t!(lesson_complete, number, command),
+            Next::Offered | Next::Requested => t!(lesson_complete_enter, number),
+        };
+        format!("{}\n\n{facts}\n{}\n", self.message(t!(lesson_recap)), self.message(closing))
+    }
+}
+
+/// Whether output from a lesson's own command is an error, such as "host is already off". The student cannot act on
+/// those.
+pub fn is_error_output(text: &str) -> bool {
+    text.starts_with("swarmlab: ")
+}
+
+/// The step's answered and resolved predictions, as (text, chosen option, correct option).
+pub fn outcomes<'a>(
+    flow: &'a Flow,
+    words: &'a LessonText,
+) -> impl Iterator<Item = (PredictionText, &'a str, Option<&'a str>)> + 'a {
+    let (step, record) = (flow.step(), flow.record());
+    let all = step
+        .into_iter()
+        .zip(record)
+        .flat_map(|(step, record)| step.predictions.iter().zip(&record.answers).zip(&record.resolved));
+    all.filter_map(|((prediction, answer), resolved): (_, &Option<PredictionOutcome>)| {
+        let (answer, resolved) = (answer.as_ref()?, resolved.as_ref()?);
+        let right = match resolved.right.as_slice() {
+            [only] => Some(prediction.options[*only].id.as_str()),
+            _ => None,
+        };
+        let words = words.predictions.get(&prediction.id)?.clone();
+        Some((words, prediction.options.get(answer.option)?.id.as_str(), right))
+    })
+}
+
+/// The letter of an option: `a`.
+pub fn letter(index: usize) -> char {
+    (b'a'..=b'z').nth(index).map_or('?', char::from)
+}
+
+/// Wraps text to `width` columns.
+pub fn wrap(text: &str, width: usize) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for (number, paragraph) in text.trim().split("\n\n").enumerate() {
+        if number > 0 {
+            lines.push(String::new());
+        }
+        let mut line = String::new();
+        for word in paragraph.split_whitespace().flat_map(|word| split_word(word, width)) {
+            if !line.is_empty() && line.width() + 1 + word.width() > width {
+                lines.push(std::mem::take(&mut line));
+            }
+            if !line.is_empty() {
+                line.push(' ');
+            }
+            line.push_str(word);
+        }
+        lines.push(line);
+    }
+    lines
+}
+
+/// Splits a word that is wider than `width`.
+fn split_word(word: &str, width: usize) -> Vec<&str> {
+    let (mut split_word, mut rest) = (Vec::new(), word);
+    while rest.width() > width.max(1) {
+        let fits = |at: &usize| rest[..*at].width() <= width.max(1);
+        let end = rest.char_indices().map(|(at, _)| at).skip(1).take_while(fits).last().unwrap_or(rest.len());
+        let (piece, more) = rest.split_at(end);
+        split_word.push(piece);
+        rest = more;
+    }
+    split_word.push(rest);
+    split_word
+}

@@ -1,0 +1,126 @@
+//! Describes the unmet conditions of a step in the student's language.
+
+use super::LessonPresenter;
+use crate::i18n::{Text, ToText, t};
+use crate::lesson::Phase;
+use crate::predicate::{Relation, UnmetCondition};
+use crate::session::Timeline;
+
+impl LessonPresenter {
+    /// Lists the conditions that are still unmet.
+    pub fn goal(&self, timeline: &Timeline) -> String {
+        match self.guide.flow.phase() {
+            Phase::Broken => return self.violation_text(timeline),
+            Phase::Done => return self.completion_text(timeline),
+            _ => {}
+        }
+        let Some(judging) = self.guide.flow.judging().filter(|_| self.guide.flow.phase() == Phase::Works) else {
+            return format!("{}\n", self.wrapped(&self.words.goal));
+        };
+        let unmet = judging.lacks(timeline.present());
+        if unmet.is_empty() {
+            return format!("{}\n", self.message(t!(lesson_todo_stable)));
+        }
+        let missing: String =
+            unmet.iter().map(|condition| self.item("- ", &self.describe_unmet(timeline, condition))).collect();
+        format!("{}\n{missing}\n{}\n", t!(lesson_todo).render(self.locale), self.message(t!(lesson_todo_footer)))
+    }
+
+    /// Describes one unmet condition.
+    fn describe_unmet(&self, timeline: &Timeline, condition: &UnmetCondition) -> String {
+        let was_run = |command: &str, shows: &Option<String>, well: &Option<bool>| {
+            let judging = self.guide.flow.judging();
+            judging.is_some_and(|evaluator| evaluator.was_typed(timeline.present(), command, shows.as_deref(), *well))
+        };
+        let text = match condition {
+            UnmetCondition::Typed { command, shows, well } if was_run(command, shows, well) => {
+                t!(lesson_todo_repeat, command)
+            }
+            UnmetCondition::Typed { command, shows: Some(text), well: Some(false) } => {
+                t!(lesson_todo_error, command, text)
+            }
+            UnmetCondition::Typed { command, shows: Some(text), .. } => t!(lesson_todo_output, command, text),
+            UnmetCondition::Typed { command, well: Some(false), .. } => t!(lesson_todo_fail, command),
+            UnmetCondition::Typed { command, .. } if was_run(command, &None, &Some(false)) => {
+                t!(lesson_todo_retry, command)
+            }
+            UnmetCondition::Typed { command, .. } => t!(lesson_todo_run, command),
+            UnmetCondition::Value { of, seen, relation, wanted } => {
+                let actual = seen.as_deref().map(without_digests).filter(|seen| !seen.is_empty());
+                let actual = actual.map_or_else(|| t!(lesson_no_value), Text::Verbatim);
+                let requirement = requirement(*relation, &without_digests(wanted));
+                t!(lesson_todo_value, subject = subject(of), requirement, actual)
+            }
+            UnmetCondition::Time { passed, wanted } => t!(lesson_todo_wait, passed, wanted),
+            UnmetCondition::Other { place, shown } => match self.step().and_then(|step| step.missing.get(*place)) {
+                Some(words) => self.filled(timeline, words).to_text(),
+                None => shown.to_text(),
+            },
+        };
+        text.render(self.locale)
+    }
+
+    /// A command that was run too early and must be repeated.
+    pub(super) fn command_to_repeat(&self, timeline: &Timeline) -> Option<String> {
+        let (judging, session) = (self.guide.flow.judging()?, timeline.present());
+        judging.lacks(session).into_iter().find_map(|condition| match condition {
+            UnmetCondition::Typed { command, shows, well } => {
+                judging.was_typed(session, &command, shows.as_deref(), well).then_some(command)
+            }
+            _ => None,
+        })
+    }
+}
+
+fn requirement(relation: Relation, value: &str) -> Text {
+    match relation {
+        Relation::Is => t!(lesson_must_equal, value),
+        Relation::Not => t!(lesson_must_differ, value),
+        Relation::Any => t!(lesson_must_exist),
+        Relation::More => t!(lesson_must_exceed, value),
+        Relation::AtLeast => t!(lesson_must_be_at_least, value),
+        Relation::AtMost => t!(lesson_must_be_at_most, value),
+        Relation::Holds => t!(lesson_must_contain, value),
+        Relation::Nothing => t!(lesson_must_be_empty),
+    }
+}
+
+/// Labels an object's field, given as `web replicas`.
+fn subject(path: &str) -> Text {
+    let Some((name, field)) = path.split_once(' ') else { return path.to_text() };
+    match field_labels().into_iter().find(|(key, _)| *key == field) {
+        Some((_, label)) if name == "raft" => label,
+        Some((_, label)) => Text::join([name.to_text(), label], ", "),
+        None => path.to_text(),
+    }
+}
+
+/// The condition fields that have a translated label.
+pub(crate) fn field_labels() -> Vec<(&'static str, Text)> {
+    vec![
+        ("availability", t!(lesson_field_availability)),
+        ("commit", t!(lesson_field_commit)),
+        ("constraints", t!(lesson_field_constraints)),
+        ("driver", t!(lesson_field_driver)),
+        ("image", t!(lesson_field_image)),
+        ("leader", t!(lesson_field_leader)),
+        ("members", t!(lesson_field_members)),
+        ("mode", t!(lesson_field_mode)),
+        ("quorum", t!(lesson_field_quorum)),
+        ("reachability", t!(lesson_field_reachability)),
+        ("replicas", t!(lesson_field_replicas)),
+        ("running", t!(lesson_field_running)),
+        ("spread", t!(lesson_field_spread)),
+        ("status", t!(lesson_field_status)),
+        ("term", t!(lesson_field_term)),
+        ("update state", t!(lesson_field_update_state)),
+        ("vip", t!(lesson_field_vip)),
+    ]
+}
+
+/// Removes `@sha256:...` from image references.
+fn without_digests(text: &str) -> String {
+    let mut parts = text.split("@sha256:");
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| text + part.trim_start_matches(|c: char| c.is_ascii_hexdigit()))
+}

@@ -1,0 +1,80 @@
+//! Asks prediction questions, reads the answers and explains the results.
+
+use super::{LessonPresenter, letter};
+use crate::i18n::{Text, t};
+use crate::lesson::input::option_index;
+use crate::lesson::{OptionText, Prediction, PredictionText};
+use crate::session::Timeline;
+
+impl LessonPresenter {
+    fn prediction(&self, index: usize) -> Option<(&Prediction, &PredictionText)> {
+        let prediction = self.guide.flow.step()?.predictions.get(index)?;
+        Some((prediction, self.words.predictions.get(&prediction.id)?))
+    }
+
+    /// Handles an option letter or a confidence level. Returns `None` for any other input.
+    pub(super) fn handle_answer(&mut self, timeline: &mut Timeline, index: usize, typed: &str) -> Option<String> {
+        let option = match (self.answer, typed.as_bytes()) {
+            (Some(option), [] | [b'1'..=b'3']) => {
+                self.answer = None;
+                self.guide.answer(timeline, option, typed.parse().unwrap_or(2));
+                return Some(self.render_phase(timeline, false));
+            }
+            // A mistyped confidence level keeps the chosen option.
+            (Some(option), [b'0'..=b'9']) => option,
+            _ => option_index(typed)?,
+        };
+        let (prediction, words) = self.prediction(index)?;
+        let chosen = words.options.get(&prediction.options.get(option)?.id)?;
+        let chosen = self.labelled(t!(lesson_prediction), &chosen.text);
+        self.answer = Some(option);
+        Some(format!("{chosen}\n{}\n", self.message(t!(lesson_confidence))))
+    }
+
+    /// The question, its options and how to answer.
+    pub(super) fn question(&self, index: usize) -> String {
+        let question = self.prediction(index).map(|(prediction, words)| self.options(prediction, words));
+        question.unwrap_or_default() + &self.plain_footer(t!(lesson_choose))
+    }
+
+    fn options(&self, prediction: &Prediction, words: &PredictionText) -> String {
+        let mut text = format!("{}\n\n", self.wrapped(&words.ask));
+        for (index, option) in prediction.options.iter().enumerate() {
+            let label = words.options.get(&option.id).map_or("", |option| option.text.as_str());
+            text += &self.item(&format!("  {}  ", letter(index)), label);
+        }
+        text
+    }
+
+    /// The question with its expected answer, which is the only option without a misconception.
+    pub(super) fn answer_key(&self, index: usize) -> Option<String> {
+        let (prediction, words) = self.prediction(index)?;
+        let correct = prediction.options.iter().position(|option| option.misconception.is_none())?;
+        let explanation = &words.options.get(&prediction.options[correct].id)?.why;
+        let answer = self.message(t!(lesson_answer, letter = letter(correct), explanation));
+        Some(format!("{}\n{answer}\n\n", self.options(prediction, words)))
+    }
+
+    /// Compares the chosen option with the actual result. Each explanation follows the option that it is about.
+    pub(super) fn outcome(&self, words: &PredictionText, chosen: &str, actual: Option<&str>) -> String {
+        let explained = |label: Text, id: &str| match words.options.get(id) {
+            Some(OptionText { text, why }) => format!("{}{}\n", self.labelled(label, text), self.wrapped(why)),
+            None => String::new(),
+        };
+        let feedback = match actual {
+            Some(actual) if actual == chosen => explained(t!(lesson_prediction_correct), chosen),
+            Some(actual) => {
+                explained(t!(lesson_prediction_incorrect), chosen) + "\n" + &explained(t!(lesson_result), actual)
+            }
+            None => {
+                let result = self.labelled(t!(lesson_result), &t!(lesson_inconclusive).render(self.locale));
+                explained(t!(lesson_prediction), chosen) + "\n" + &result
+            }
+        };
+        format!("\n{}\n{feedback}", self.wrapped(&words.ask))
+    }
+
+    fn labelled(&self, label: Text, text: &str) -> String {
+        self.item("  ", &format!("{}: {text}", label.render(self.locale)))
+    }
+}

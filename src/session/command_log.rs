@@ -1,0 +1,224 @@
+//! The log of completed commands, which lessons query to check what the student has run.
+//!
+//! It belongs to the session rather than the world, and is rolled back when an input is undone.
+
+use super::{Entry, Input, Session, TerminalId};
+use crate::docker;
+use crate::i18n::{Locale, Text};
+use crate::net::HostId;
+use crate::shell::{Transcript, lossy};
+use std::sync::Arc;
+
+/// Maximum number of commands in the log. Beyond it, the older half is dropped.
+const MAX_COMMANDS: usize = 2_000;
+
+/// Maximum number of output bytes kept per command. The end of the output is kept.
+const MAX_OUTPUT_BYTES: usize = 16 << 10;
+
+/// A command with its exit status and output.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CompletedCommand {
+    /// The terminal in which the command was typed.
+    pub terminal: TerminalId,
+    /// The host on which the command ran.
+    pub host: Arc<str>,
+    /// The arguments after shell expansion, without `sudo`.
+    pub words: Vec<String>,
+    /// The exit status, which is 130 after Ctrl-C.
+    pub status: i32,
+    /// Combined stdout and stderr. Long output is truncated at the start.
+    pub text: String,
+    /// Whether a daemon made a change for the command, even if the command failed.
+    pub changed: bool,
+    /// The index of the input line that contains the command.
+    pub(super) input: usize,
+    /// The messages that `text` was rendered from.
+    messages: Vec<Arc<Text>>,
+}
+
+impl CompletedCommand {
+    /// Whether the output contains `phrase`, in the current English wording or that of release 0.1.0.
+    pub(crate) fn printed(&self, phrase: &str) -> bool {
+        let legacy = || self.messages.iter().map(|message| message.render(Locale::LEGACY)).collect::<String>();
+        self.text.contains(phrase) || legacy().contains(phrase)
+    }
+
+    /// Appends output.
+    pub(super) fn print(&mut self, text: &str, message: Option<Arc<Text>>) {
+        // The log keeps thousands of commands, so it must not hold on to huge messages.
+        self.messages.extend(message.filter(|_| text.len() <= 4 * MAX_OUTPUT_BYTES));
+        self.text.push_str(text);
+        if self.text.len() > MAX_OUTPUT_BYTES {
+            let mut from = self.text.len() - MAX_OUTPUT_BYTES / 2;
+            while !self.text.is_char_boundary(from) {
+                from += 1;
+            }
+            self.text.drain(..from);
+        }
+    }
+
+    /// Whether the command succeeded. Ctrl-C counts as success, because it is how commands that follow output end.
+    pub fn is_well(&self) -> bool {
+        matches!(self.status, 0 | 130)
+    }
+
+    /// Whether the command matches `words`: the same program and subcommand, with the remaining words in the same order
+    /// but not necessarily adjacent.
+    pub fn is(&self, words: &str) -> bool {
+        let expected = normalise_words(words.split_whitespace());
+        let actual = normalise_words(self.words.iter().map(String::as_str));
+        let ((program, expected), (actual_program, actual)) = match (expected.split_first(), actual.split_first()) {
+            (Some(expected), Some(actual)) => (expected, actual),
+            _ => return false,
+        };
+        if program != actual_program {
+            return false;
+        }
+        let (mut expected, mut actual) = (expected, actual);
+        if program == "docker" {
+            match (docker::command_named(expected), docker::command_named(actual)) {
+                (Some((name, a)), Some((actual_name, b))) if name == actual_name => {
+                    (expected, actual) = (&expected[a..], &actual[b..])
+                }
+                (None, None) => {}
+                _ => return false,
+            }
+        }
+        let mut actual = actual.iter();
+        expected.iter().all(|word| actual.any(|other| other == word))
+    }
+}
+
+/// Normalises words for matching: splits `--flag=value`, and strips `http://` and trailing slashes.
+fn normalise_words<'a>(words: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let parts = words.flat_map(|word| match word.split_once('=') {
+        Some((flag, value)) if flag.starts_with("--") => vec![flag, value],
+        _ => vec![word],
+    });
+    parts.map(|word| word.trim_start_matches("http://").trim_end_matches('/').to_owned()).collect()
+}
+
+/// Completed commands, oldest first.
+#[derive(Clone, Debug, Default)]
+pub(super) struct CommandLog {
+    commands: Arc<Vec<Arc<CompletedCommand>>>,
+    /// Number of commands dropped from the front.
+    dropped: usize,
+}
+
+impl Session {
+    /// The number of commands completed so far.
+    pub fn done(&self) -> usize {
+        self.command_log.dropped + self.command_log.commands.len()
+    }
+
+    /// The commands completed after the first `count`.
+    pub fn done_since(&self, count: usize) -> &[Arc<CompletedCommand>] {
+        &self.command_log.commands
+            [count.saturating_sub(self.command_log.dropped).min(self.command_log.commands.len())..]
+    }
+
+    /// Whether a terminal is running `load`.
+    pub fn is_loading(&self, id: TerminalId) -> bool {
+        self.terminal(id)
+            .running
+            .as_ref()
+            .is_some_and(|command| command.words.first().is_some_and(|word| word == "load"))
+    }
+
+    /// Records the start of a command.
+    pub(super) fn log_start(&mut self, id: TerminalId, words: Vec<String>) {
+        let running = self.new_entry(id, self.terminals[id.0].host, words);
+        self.terminals[id.0].running = Some(Box::new(running));
+    }
+
+    /// Logs a command that the shell has run itself.
+    pub(super) fn log_command(
+        &mut self,
+        id: TerminalId,
+        host: HostId,
+        words: &[String],
+        status: i32,
+        output: &Transcript,
+    ) {
+        // The log keeps thousands of commands, so it must not hold on to huge ones.
+        let mut bytes = 0;
+        let kept = words.iter().take_while(|word| {
+            bytes += word.len() + 1;
+            bytes <= MAX_OUTPUT_BYTES
+        });
+        let mut done = CompletedCommand { status, ..self.new_entry(id, host, kept.cloned().collect()) };
+        done.print(&lossy(&output.text), output.messages().next().cloned());
+        done.text.shrink_to_fit();
+        self.append(done);
+    }
+
+    fn new_entry(&self, id: TerminalId, host: HostId, words: Vec<String>) -> CompletedCommand {
+        let host = self.world.env.name(host).clone();
+        let is_from_terminal = |entry: &Entry| matches!(&entry.input, Input::Typed { terminal, .. } if *terminal == id);
+        let input = self.inputs.iter().rposition(is_from_terminal).unwrap_or(0);
+        CompletedCommand { terminal: id, host, words, input, ..CompletedCommand::default() }
+    }
+
+    /// Whether an input line had no effect: all its commands have finished and failed, and no daemon made a change for
+    /// them.
+    pub(crate) fn had_no_effect(&self, input: usize) -> bool {
+        let is_running = self
+            .terminals
+            .iter()
+            .filter_map(|terminal| terminal.running.as_ref())
+            .any(|commands| commands.input == input);
+        let mut commands = self.command_log.commands.iter().filter(|done| done.input == input).peekable();
+        !is_running && commands.peek().is_some() && commands.all(|done| !done.is_well() && !done.changed)
+    }
+
+    /// Logs the completion of the terminal's running command, if there is one.
+    pub(super) fn log_completion(&mut self, id: TerminalId) {
+        let terminal = &mut self.terminals[id.0];
+        let Some(mut done) = terminal.running.take() else { return };
+        done.status = terminal.status;
+        self.append(*done);
+    }
+
+    fn append(&mut self, done: CompletedCommand) {
+        let commands = Arc::make_mut(&mut self.command_log.commands);
+        commands.push(done.into());
+        if commands.len() > MAX_COMMANDS {
+            commands.drain(..MAX_COMMANDS / 2);
+            self.command_log.dropped += MAX_COMMANDS / 2;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn matches_equivalent_command_forms() {
+        let done = |line: &str| CompletedCommand {
+            words: line.split(' ').map(str::to_owned).collect(),
+            ..CompletedCommand::default()
+        };
+        for (typed, pattern) in [
+            ("docker service ps --no-trunc web", "docker service ps web"),
+            ("docker container ls -q", "docker ps"),
+            ("docker service list", "docker service ls"),
+            ("docker service create --replicas=3 --name web nginx", "docker service create --replicas 3 nginx"),
+            ("open http://w1:8080/", "open http://w1:8080"),
+            ("open w1:8080", "open http://w1:8080"),
+            ("look raft", "look raft"),
+        ] {
+            assert!(done(typed).is(pattern), "{typed}: {pattern}");
+        }
+        for (typed, other) in [
+            ("docker service ps web", "docker ps"),
+            ("docker service ps web", "docker service ps api"),
+            ("docker ps", "docker service ps"),
+            ("docker nonsense", "docker ps"),
+            ("hosts", "look raft"),
+        ] {
+            assert!(!done(typed).is(other), "{typed}: {other}");
+        }
+    }
+}

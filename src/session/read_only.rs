@@ -1,0 +1,189 @@
+//! Classifies lines as read-only or mutating, which decides what may run in the past and what `undo` reverts.
+//!
+//! The check is syntactic and conservative: an unrecognised command is mutating. Waiting is read-only.
+
+use super::shell::{FILTERS, NETWORK_CLIENTS, Verb, lab_verb, parse_script};
+use crate::shell::syntax::{Command, Kind, List, Mode, Redirect};
+
+/// Shell built-ins that do not modify the world.
+const BUILTINS: &[&str] = &[
+    "true", "false", ":", "clear", "hostname", "date", "pwd", "ls", "sleep", "exit", "test", "[", "[[", "read",
+    "break", "continue", "cd", "env", "printenv", "whoami",
+];
+
+/// Top-level docker commands that count as read-only with any arguments.
+const READ_ONLY_COMMANDS: &[&str] = &[
+    "ps", "logs", "info", "version", "inspect", "images", "search", "top", "port", "stats", "events", "history",
+    "diff", "exec", "wait",
+];
+
+/// Docker's management commands. Their read-only subcommands are in `READ_ONLY_SUBCOMMANDS`.
+const MANAGEMENT_COMMANDS: &[&str] =
+    &["service", "node", "stack", "container", "network", "volume", "config", "secret", "image", "context", "system"];
+const READ_ONLY_SUBCOMMANDS: &[&str] = &[
+    "ls", "list", "ps", "inspect", "logs", "services", "config", "top", "stats", "port", "history", "df", "info",
+    "events", "exec", "wait",
+];
+
+/// Whether a script leaves the world unchanged, apart from letting time pass.
+pub(super) fn is_reading_script(list: &List) -> bool {
+    list.commands().into_iter().all(|command| {
+        let in_redirects = command.redirects.iter().flat_map(|redirect| redirect.target.substitutions());
+        let reads = match command.kind {
+            Kind::Raw => lab_verb(command).is_some_and(|verb| is_reading_verb(&verb)),
+            Kind::Arithmetic => false,
+            _ => is_reading_program(&command.literal_words()),
+        };
+        reads
+            && !command.redirects.iter().any(writes_file)
+            && command.substitutions().into_iter().chain(in_redirects).all(is_reading_script)
+    })
+}
+
+/// Whether a line leaves the world unchanged, apart from letting time pass. A line with a syntax error does.
+pub fn is_read_only_line(text: &str) -> bool {
+    parse_script(text).map_or(true, |list| is_reading_script(&list))
+}
+
+/// Whether a line is valid and starts with a lab command, docker, or a read-only program.
+pub fn is_known_line(text: &str) -> bool {
+    let known = |command: &Command| match command.name() {
+        Some("docker" | "sudo" | "why" | "watch") => true,
+        Some(name) => [FILTERS, BUILTINS, NETWORK_CLIENTS].iter().any(|known| known.contains(&name)),
+        None => !matches!(command.kind, Kind::Simple | Kind::Arithmetic),
+    };
+    parse_script(text).is_ok_and(|list| list.top_level().next().is_some_and(known))
+}
+
+/// Whether these lines only inject faults or control the lab. They take no time, so they need not wait for a running
+/// command.
+pub fn is_immediate(text: &str) -> bool {
+    let immediate = |command: &Command| match lab_verb(command) {
+        Some(
+            Verb::Mark { .. } | Verb::Note { .. } | Verb::Save { .. } | Verb::Undo | Verb::Fork | Verb::Seek { .. },
+        ) => true,
+        Some(verb) => !is_reading_verb(&verb),
+        None => command.kind == Kind::Raw,
+    };
+    parse_script(text).is_ok_and(|list| list.commands().into_iter().all(immediate))
+}
+
+pub(crate) fn is_reading_verb(verb: &Verb) -> bool {
+    matches!(
+        verb,
+        Verb::On { .. }
+            | Verb::Wait(_)
+            | Verb::WaitUntil { .. }
+            | Verb::Open { .. }
+            | Verb::Load { .. }
+            | Verb::Hosts
+            | Verb::Look { .. }
+            | Verb::Why { .. }
+            | Verb::Mark { .. }
+            | Verb::Note { .. }
+            | Verb::Save { .. }
+            | Verb::Help { .. }
+            | Verb::Undo
+            | Verb::Fork
+            | Verb::Seek { .. }
+    )
+}
+
+fn writes_file(redirect: &Redirect) -> bool {
+    match (redirect.mode, redirect.target.literal()) {
+        (Mode::Read | Mode::Here, _) | (_, Some("/dev/null")) => false,
+        (Mode::Duplicate, Some(target)) => target != "-" && target.parse::<u8>().is_err(),
+        _ => true,
+    }
+}
+
+/// `words` has `None` for each word that needs expansion.
+pub(crate) fn is_reading_program(words: &[Option<&str>]) -> bool {
+    if words.is_empty() {
+        return true;
+    }
+    let words = &words[words.iter().take_while(|word| **word == Some("sudo")).count().min(words.len() - 1)..];
+    match words[0] {
+        Some("docker") => docker_is_read_only(&words[1..]),
+        Some("watch") => {
+            let rest = words[1..].iter().position(|word| *word == Some("docker"));
+            rest.is_some_and(|at| docker_is_read_only(&words[at + 2..]))
+        }
+        Some("tee") => false,
+        Some("sed") if words.iter().any(|word| word.is_some_and(|word| word.starts_with("-i"))) => false,
+        Some("docker-machine") => {
+            matches!(words.get(1), Some(Some("ls" | "ip" | "url" | "status" | "active" | "env")))
+        }
+        Some("why") => true,
+        Some(name) => [FILTERS, BUILTINS, NETWORK_CLIENTS].iter().any(|known| known.contains(&name)),
+        None => false,
+    }
+}
+
+fn docker_is_read_only(words: &[Option<&str>]) -> bool {
+    if words.iter().any(|word| matches!(word, Some("--help"))) {
+        return true;
+    }
+    match words {
+        [] | [Some("--version" | "-v" | "help"), ..] => true,
+        [Some("swarm"), Some("join-token" | "unlock-key"), rest @ ..] => {
+            rest.iter().all(|word| matches!(word, Some("manager" | "worker" | "-q" | "--quiet")))
+        }
+        [Some("swarm"), Some("ca"), rest @ ..] => rest.is_empty(),
+        [Some(group), Some(command), ..] if MANAGEMENT_COMMANDS.contains(group) => {
+            READ_ONLY_SUBCOMMANDS.contains(command)
+        }
+        [Some(top), ..] => READ_ONLY_COMMANDS.contains(top) || (words.len() == 1 && MANAGEMENT_COMMANDS.contains(top)),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read_only(line: &str) -> bool {
+        is_reading_script(&parse_script(line).expect("the line parses"))
+    }
+
+    #[test]
+    fn queries_and_waits_are_read_only() {
+        for line in [
+            "docker service ls",
+            "docker service ps web | grep -c Running",
+            "docker ps -q && docker node inspect $(docker node ls -q)",
+            "wait 30s; docker node ls; why web.1",
+            "on w1; look raft",
+            "docker swarm join-token worker",
+            "docker service create --help",
+            "sudo docker ps; docker-machine ls",
+            "X=$(docker service ps -q web); echo $X",
+            "for i in 1 2; do docker service ls 2>/dev/null; done",
+            "watch -n 1 docker service ls",
+        ] {
+            assert!(read_only(line), "{line}");
+        }
+    }
+
+    #[test]
+    fn faults_updates_and_file_writes_are_mutating() {
+        for line in [
+            "docker service create nginx",
+            "docker rm -f $(docker ps -q)",
+            "docker ps > f",
+            "echo $(docker service rm web)",
+            "kill m1",
+            "disk m1 $state",
+            "for s in $(docker service rm web); do echo $s; done",
+            "docker swarm join-token --rotate worker",
+            "docker $X ls",
+            "while true; do kill w1; done",
+            "docker ps | tee f",
+            "sed -i s/a/b/ f",
+            "docker service ls; put a as b",
+            "nonsense",
+        ] {
+            assert!(!read_only(line), "{line}");
+        }
+    }
+}

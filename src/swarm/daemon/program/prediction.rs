@@ -1,0 +1,300 @@
+//! Predicts what a command does by running it against an empty container, on a clock of its own.
+//!
+//! A command that only sleeps and exits is described completely by its prediction, and needs no process.
+
+use super::{NaturalExit, TERM};
+use crate::engine::{Duration, Time};
+use crate::shell::{self, Disposition, Effect, Environment, Flavor, Lookup, Metadata, Pid, Shell, Stream, System};
+use crate::swarm::daemon::exec::programs::{basename, follows_file};
+use crate::swarm::daemon::official::ROOT_DIRECTORIES;
+use crate::swarm::daemon::tree::{Change, Tree};
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// In a predicted line: the container's hostname.
+pub const HOSTNAME: char = '\u{f8f0}';
+/// In a predicted line: the date, in the `date +FORMAT` format that follows up to [`DATE_END`].
+pub const DATE: char = '\u{f8f1}';
+/// See [`DATE`].
+pub const DATE_END: char = '\u{f8f2}';
+
+/// Limit on sleeps, and on loop iterations between two sleeps, when predicting at container start.
+pub(super) const STARTUP_LIMIT: u32 = 8;
+/// The limit for a caller that wants a full prediction.
+pub(super) const FULL_LIMIT: u32 = 2_000;
+/// The limit for a query up to a given time.
+const QUERY_LIMIT: u32 = 100_000;
+/// How far ahead the next line or change is looked for.
+const HORIZON: Duration = Duration::from_hours(1);
+
+/// A line that a program writes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OutputLine {
+    /// The time since its start.
+    pub after: Duration,
+    /// Whether it goes to stderr.
+    pub errors: bool,
+    /// The line, without its newline.
+    pub text: Arc<str>,
+}
+
+/// The predicted behaviour of a command.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PredictedRun {
+    /// The shell before its first step, if it has output or changes files.
+    start: Option<Arc<Shell>>,
+    /// How it ends by itself.
+    pub ends: Option<NaturalExit>,
+    /// The signals that end it, as a bit set.
+    pub handled: u64,
+    /// The signals that it ignores.
+    pub ignored: u64,
+    /// The longest time from a handled signal to its exit, and the exit code.
+    pub stops: (Duration, i32),
+    exit_output: Vec<Arc<str>>,
+    /// `ends` holds in every container.
+    pub(super) certain: bool,
+}
+
+impl PredictedRun {
+    /// Predicts a script. Returns `None` if it runs a program that the shell does not provide.
+    pub fn of(script: &str, mut variables: BTreeMap<String, String>) -> Option<Self> {
+        variables.entry("HOSTNAME".into()).or_insert_with(|| HOSTNAME.into());
+        let words = ["sh", "-c", script].map(str::to_owned);
+        Self::predict(&words, Environment::new("/", variables), FULL_LIMIT, &|_| true)
+    }
+
+    /// `is_tool` tells whether a name refers to the shell's own tool in the container.
+    pub(super) fn predict(
+        words: &[String],
+        environment: Environment,
+        limit: u32,
+        is_tool: &dyn Fn(&str) -> bool,
+    ) -> Option<Self> {
+        let mut start = Shell::new(Flavor::Busybox, environment);
+        start.start_command(words);
+        let mut run = DryRun::new(is_tool);
+        let settled = run.run(start.clone(), Vec::new(), Duration::MAX, limit)?;
+        let certain = settled && !run.touched.get() && run.trapped.is_none();
+        let start = (!certain || !run.output.is_empty()).then(|| Arc::new(start));
+        let mut prediction = Self { start, ends: run.ends, certain, ..Self::default() };
+        let Some((waiting, sleeps)) = run.trapped else { return Some(prediction) };
+        for signal in (1..32).filter(|signal| waiting.disposition(*signal) != Disposition::Default) {
+            let (mut shell, mut handler) = (waiting.clone(), DryRun::new(is_tool));
+            let trapped = shell.signal(signal) == Disposition::Trapped;
+            handler.run(shell, sleeps.clone(), Duration::MAX, STARTUP_LIMIT);
+            match handler.ends.filter(|_| trapped) {
+                Some(ending) if prediction.handled == 0 || signal == TERM => {
+                    prediction.handled |= bit(signal);
+                    prediction.stops = (ending.after, ending.code);
+                    prediction.exit_output = handler.output.into_iter().map(|line| line.text).collect();
+                }
+                Some(_) => prediction.handled |= bit(signal),
+                None => prediction.ignored |= bit(signal),
+            }
+        }
+        Some(prediction)
+    }
+
+    /// Whether the command does nothing but wait and exit.
+    pub(super) fn only_waits(&self) -> bool {
+        self.start.is_none()
+    }
+
+    fn until(&self, until: Duration) -> DryRun<'static> {
+        let mut run = DryRun::new(&|_| true);
+        if let Some(start) = &self.start {
+            run.run(Shell::clone(start), Vec::new(), until, QUERY_LIMIT);
+        }
+        run
+    }
+
+    /// The last `max` lines written after running for `elapsed`.
+    pub fn lines(&self, elapsed: Duration, max: usize) -> Vec<OutputLine> {
+        let mut lines = self.until(elapsed).output;
+        lines.split_off(lines.len().saturating_sub(max))
+    }
+
+    /// When it writes its first line after `elapsed`, if that is within an hour.
+    pub fn next_line(&self, elapsed: Duration) -> Option<Duration> {
+        self.until(elapsed + HORIZON).output.iter().map(|line| line.after).find(|after| *after > elapsed)
+    }
+
+    /// Its changes to files after `since` and up to `elapsed`.
+    pub fn changes(&self, since: Option<Duration>, elapsed: Duration) -> Vec<(Duration, Change)> {
+        self.until(elapsed).changes.into_iter().filter(|(after, _)| Some(*after) > since).collect()
+    }
+
+    /// When it first changes a file after `since`, if that is within an hour.
+    pub fn next_change(&self, since: Option<Duration>) -> Option<Duration> {
+        self.changes(since, since.unwrap_or_default() + HORIZON).first().map(|(after, _)| *after)
+    }
+
+    /// The lines written when a signal terminates it.
+    #[deprecated(note = "the simulator does not use it")]
+    pub fn last_words(&self) -> &[Arc<str>] {
+        &self.exit_output
+    }
+}
+
+/// Whether a script starts no other program, and does not sleep, once the program `pid` has succeeded.
+pub(crate) fn is_last_command(shell: &Shell, pid: Pid) -> bool {
+    let (mut shell, mut run) = (shell.clone(), DryRun::new(&|_| true));
+    shell.finish(pid, 0);
+    run.run(shell, Vec::new(), Duration::ZERO, STARTUP_LIMIT).is_some()
+        && !run.slept
+        && !run.touched.get()
+        && run.output.is_empty()
+}
+
+/// A signal's bit in a set.
+pub(super) fn bit(signal: i32) -> u64 {
+    1 << (signal - 1).clamp(0, 63)
+}
+
+/// Sleeping processes, each with its remaining time.
+type Sleeps = Vec<(Duration, Pid)>;
+
+/// An empty container, and what a shell has done in it.
+struct DryRun<'a> {
+    is_tool: &'a dyn Fn(&str) -> bool,
+    now: Duration,
+    files: Tree,
+    output: Vec<OutputLine>,
+    changes: Vec<(Duration, Change)>,
+    ends: Option<NaturalExit>,
+    slept: bool,
+    /// The last state in which it waited with a trap set.
+    trapped: Option<(Shell, Sleeps)>,
+    /// It has used something that differs between containers.
+    touched: Cell<bool>,
+}
+
+impl<'a> DryRun<'a> {
+    fn new(is_tool: &'a dyn Fn(&str) -> bool) -> Self {
+        let (now, files, output, changes, touched) = Default::default();
+        Self { is_tool, now, files, output, changes, ends: None, slept: false, trapped: None, touched }
+    }
+
+    /// Returns whether the shell has exited or blocks forever, or `None` if it needs a real container.
+    fn run(&mut self, mut shell: Shell, mut sleeps: Sleeps, until: Duration, mut limit: u32) -> Option<bool> {
+        shell.set_iteration_limit(limit);
+        shell.refuel();
+        loop {
+            match shell.run(self) {
+                Effect::Output { stream, text, .. } => {
+                    let (after, stderr) = (self.now, stream == Stream::Err);
+                    self.output.extend(text.lines().map(|line| OutputLine {
+                        after,
+                        errors: stderr,
+                        text: line.into(),
+                    }));
+                }
+                Effect::Sleep { pid, duration } => {
+                    self.slept = true;
+                    if duration < Duration::from_hours(24 * 365 * 30) {
+                        sleeps.push((duration, pid));
+                    }
+                }
+                Effect::Cancel(pid) => sleeps.retain(|(_, sleeper)| *sleeper != pid),
+                Effect::Blocked => {
+                    if (1..32).any(|signal| shell.disposition(signal) != Disposition::Default) {
+                        self.trapped = Some((shell.clone(), sleeps.clone()));
+                    }
+                    let Some((wait, pid)) = sleeps.iter().copied().min() else { return Some(true) };
+                    if limit == 0 || wait > until - self.now {
+                        return Some(false);
+                    }
+                    sleeps.retain(|(_, sleeper)| *sleeper != pid);
+                    sleeps.iter_mut().for_each(|(rest, _)| *rest -= wait);
+                    (self.now, limit) = (self.now + wait, limit - 1);
+                    shell.finish(pid, 0);
+                    shell.refuel();
+                }
+                Effect::Done(code) => {
+                    self.ends = Some(NaturalExit { after: self.now, code });
+                    return Some(true);
+                }
+                Effect::OutOfFuel => return Some(false),
+                _ => return None,
+            }
+        }
+    }
+
+    fn touch<T>(&self, value: T) -> T {
+        self.touched.set(true);
+        value
+    }
+
+    fn change(&mut self, change: Change) -> Result<(), String> {
+        self.files.apply(&change, Time::ZERO);
+        self.changes.push((self.now, change));
+        self.touch(Ok(()))
+    }
+}
+
+impl System for DryRun<'_> {
+    fn metadata(&self, path: &str) -> Option<Metadata> {
+        let is_dir = path == "/" || ROOT_DIRECTORIES.contains(&&path[1..]) || self.files.has_folder(path);
+        let size = self.files.file(path).map(|file| file.content.len()).or(is_dir.then_some(0));
+        self.touch(size.map(|size| Metadata { is_dir, size, mode: 0o755, ..Metadata::default() }))
+    }
+
+    fn read(&self, path: &str) -> Result<Arc<[u8]>, String> {
+        self.touch(self.files.file(path).map(|file| file.content.clone()).ok_or_else(|| shell::NOT_FOUND.into()))
+    }
+
+    fn list(&self, path: &str) -> Vec<String> {
+        self.touch(self.files.names(path).into_keys().collect())
+    }
+
+    fn write(&mut self, path: &str, content: &[u8], append: bool) -> Result<(), String> {
+        self.change(Change::Write { path: path.to_owned(), content: content.into(), append })
+    }
+
+    fn create_dir(&mut self, path: &str) -> Result<(), String> {
+        self.change(Change::Folder(path.to_owned()))
+    }
+
+    fn remove(&mut self, path: &str) -> Result<(), String> {
+        self.change(Change::Remove(path.to_owned()))
+    }
+
+    fn set_mode(&mut self, _path: &str, _mode: u32) -> Result<(), String> {
+        self.touch(Ok(()))
+    }
+
+    fn hostname(&self) -> String {
+        self.touch(HOSTNAME.into())
+    }
+
+    fn addresses(&self) -> String {
+        self.touch(String::new())
+    }
+
+    fn user(&self) -> (String, u32) {
+        self.touch(("root".into(), 0))
+    }
+
+    fn now(&self) -> i64 {
+        self.touch(self.now.as_nanos())
+    }
+
+    fn format_time(&self, _nanos: i64, format: &str) -> String {
+        // No-break spaces survive word splitting.
+        self.touch(format!("{DATE}{}{DATE_END}", format.replace(' ', "\u{a0}")))
+    }
+
+    fn random(&mut self) -> u64 {
+        self.touch(0)
+    }
+
+    fn lookup(&self, argv: &[String]) -> Lookup {
+        let name = basename(&argv[0]);
+        match shell::provides(name) && !follows_file(name, argv) && (self.is_tool)(&argv[0]) {
+            true => Lookup::Default,
+            false => Lookup::External { reads_stdin: false },
+        }
+    }
+}

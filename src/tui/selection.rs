@@ -1,0 +1,140 @@
+//! Selecting items by arrow keys, search and mouse, and actions on the selection.
+
+use super::bars::tab_labels;
+use super::canvas::{Direction, DrawResult, Subject, nearest_item};
+use super::export;
+use super::input::{MouseButton, MouseEvent, MouseEventKind};
+use super::keymap::Action;
+use super::lab::{Focus, Lab};
+use super::popup::Popup;
+use crate::i18n::t;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Position;
+
+impl Lab {
+    /// Draws off-screen to find the positions of the items.
+    fn drawn(&self) -> DrawResult {
+        self.draw(&mut Buffer::empty(self.size))
+    }
+
+    pub(super) fn move_selection(&mut self, direction: Direction) {
+        let drawn = self.drawn();
+        // Without a selection, start from the view's default item.
+        let selected =
+            self.selected[self.view].as_ref().filter(|subject| drawn.hits.iter().any(|hit| hit.subject == **subject));
+        let subject = match (selected, drawn.here) {
+            (None, Some(here)) if !matches!(direction, Direction::First | Direction::Last) => Some(here),
+            (selected, _) => nearest_item(&drawn.hits, selected, direction),
+        };
+        if let Some(subject) = subject {
+            self.selected[self.view] = Some(subject);
+        }
+    }
+
+    /// Selects the next item whose name contains the search query.
+    pub(super) fn find(&mut self, back: bool) {
+        let mut hits = self.drawn().hits;
+        if back {
+            hits.reverse();
+        }
+        let selected = self.selected[self.view].as_ref();
+        let start = hits.iter().position(|hit| Some(&hit.subject) == selected).map_or(0, |at| at + 1);
+        let rest = hits.split_off(start);
+        hits.splice(0..0, rest);
+        let query = self.search_query.to_lowercase();
+        match hits.into_iter().find(|hit| hit.subject.name().to_lowercase().contains(&query)) {
+            Some(hit) => self.selected[self.view] = Some(hit.subject),
+            None => self.flash = Some(self.labels.render(&t!(ui_not_found, query = self.search_query))),
+        }
+    }
+
+    /// Opens the details of the selected item.
+    pub(super) fn open(&mut self) {
+        let subject = self.selected[self.view].clone().or_else(|| self.drawn().here);
+        let Some(subject) = subject else {
+            self.flash = Some(self.labels.nothing_selected.to_owned());
+            return;
+        };
+        let text = self.detail(&subject);
+        let title = match subject {
+            Subject::Event(event) => self.labels.render(&t!(ui_event_title, number = event.0)),
+            Subject::Entry(number) => self.labels.render(&t!(ui_entry_title, number)),
+            Subject::Request(number) => self.labels.render(&t!(ui_request_title, number)),
+            named => named.name(),
+        };
+        self.popup = Some(Popup::Text { title, text, first: 0 });
+    }
+
+    /// Copies the selected task's id, or any other item's name.
+    pub(super) fn copy(&mut self) {
+        let text = match &self.selected[self.view] {
+            None => {
+                self.flash = Some(self.labels.nothing_selected.to_owned());
+                return;
+            }
+            Some(Subject::Task(id, _)) => id.to_string(),
+            Some(subject) => subject.name(),
+        };
+        self.copy_text(text);
+    }
+
+    /// Queues text for the clipboard.
+    pub(super) fn copy_text(&mut self, text: String) {
+        let first = text.lines().next().unwrap_or_default().to_owned();
+        self.flash = Some(self.labels.render(&t!(ui_copied, text = first)));
+        self.copied = Some(text);
+    }
+
+    /// Saves the screen as an SVG file.
+    pub(super) fn save_screenshot(&mut self) {
+        let mut buffer = Buffer::empty(self.size);
+        self.draw(&mut buffer);
+        let name = format!("swarmlab-{}.svg", self.snapshot.at);
+        self.flash = Some(self.labels.render(&t!(ui_saved, file = name)));
+        self.files.push((name, export::svg(&buffer, false)));
+    }
+
+    /// Handles a mouse event. A click selects an item, or seeks on the time axis; a second click opens the item; the
+    /// wheel moves the selection.
+    pub fn mouse(&mut self, event: &MouseEvent) {
+        if matches!(event.kind, MouseEventKind::Moved | MouseEventKind::Drag(_) | MouseEventKind::Up(_)) {
+            return;
+        }
+        self.catch_up();
+        self.changed = true;
+        let at = Position { x: event.column, y: event.row };
+        match event.kind {
+            MouseEventKind::ScrollUp => self.move_selection(Direction::Up),
+            MouseEventKind::ScrollDown => self.move_selection(Direction::Down),
+            MouseEventKind::Down(MouseButton::Left) => {
+                (self.flash, self.popup) = (None, None);
+                let drawn = self.drawn();
+                if let Some(ruler) = drawn.ruler.filter(|ruler| ruler.area.contains(at)) {
+                    self.seek(ruler.moment(at.x - ruler.area.x));
+                    return;
+                }
+                let Some(areas) = self.areas(self.size) else { return };
+                if let Some(view) = tab_labels(self, areas.tabs).iter().position(|(_, tab)| tab.contains(at)) {
+                    self.act(Action::View(view));
+                    return;
+                }
+                if areas.prompt.contains(at) {
+                    self.focus = Focus::Prompt;
+                    return;
+                }
+                self.focus = Focus::View;
+                let covers = |hit: &&super::canvas::Hit| {
+                    let (dx, dy) = (i32::from(at.x) - hit.at.0, i32::from(at.y) - hit.at.1);
+                    (0..i32::from(hit.size.0)).contains(&dx) && (0..i32::from(hit.size.1)).contains(&dy)
+                };
+                let Some(hit) = drawn.hits.iter().rev().find(covers) else { return };
+                if self.selected[self.view].as_ref() == Some(&hit.subject) {
+                    self.open();
+                } else {
+                    self.selected[self.view] = Some(hit.subject.clone());
+                }
+            }
+            _ => {}
+        }
+    }
+}

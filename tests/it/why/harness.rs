@@ -1,0 +1,158 @@
+//! Runs shell scripts in a simulated cluster and collects the answers of their `why` commands.
+
+use super::pattern::Pattern;
+use crate::support::snapshot_settings;
+use swarmlab::engine::{Duration, Time};
+use swarmlab::i18n::Locale;
+use swarmlab::net::HostId;
+use swarmlab::observe::why::{Explanation, Fact};
+use swarmlab::scenario::run::built_in_images;
+use swarmlab::session::{Recording, Session, TerminalId, Timeline};
+use swarmlab::swarm::world::DataCentre;
+
+/// A cluster with a terminal on its first host.
+#[derive(Clone)]
+pub struct WhyHarness {
+    pub session: Session,
+    terminal: TerminalId,
+}
+
+impl WhyHarness {
+    pub fn swarm(seed: u64, managers: usize, workers: usize) -> Self {
+        Self::new(DataCentre::swarm(seed, managers, workers))
+    }
+
+    pub fn machines(hosts: usize) -> Self {
+        Self::new(DataCentre::machines(0, hosts))
+    }
+
+    fn new(mut cluster: DataCentre) -> Self {
+        cluster.catalogue = built_in_images();
+        let mut session = Session::new(&cluster);
+        let terminal = session.open(HostId(0), None);
+        Self { session, terminal }
+    }
+
+    /// Runs a script and returns what it printed.
+    pub fn run(&mut self, script: &str) -> String {
+        for line in script.lines().map(|line| line.trim_matches([' ', ';'])).filter(|line| !line.is_empty()) {
+            self.session.type_lines(self.terminal, line).expect("the line parses");
+            self.session.run_terminal(self.terminal, self.session.world().now() + Duration::from_hours(1));
+            assert!(self.session.is_idle(self.terminal), "did not finish: {line}");
+        }
+        assert_eq!(self.session.broken(), None);
+        self.session.take_output(self.terminal).into_iter().map(|chunk| chunk.text).collect()
+    }
+
+    /// Runs a script and returns the answers of all its `why` commands.
+    pub fn ask(&mut self, mut script: &str) -> Answers {
+        let mut all = Answers::default();
+        while let Some((before, rest)) = script.split_once("why ") {
+            let (subject, after) = rest.split_once([';', '\n']).unwrap_or((rest, ""));
+            self.run(before);
+            let answer = match self.session.explain(subject) {
+                Ok(explanation) => explanation.into(),
+                Err(error) => Answers { facts: error.facts(), text: format!("{error}\n") },
+            };
+            all.facts.extend(answer.facts);
+            all.text += &answer.text;
+            script = after;
+        }
+        all
+    }
+}
+
+/// The facts of one or more answers, and their English text.
+#[derive(Default)]
+pub struct Answers {
+    pub facts: Vec<Fact>,
+    text: String,
+}
+
+impl From<Explanation> for Answers {
+    /// Also checks that the answer fits a terminal in every language. Only commands and container names may overflow.
+    fn from(explanation: Explanation) -> Self {
+        for locale in Locale::all() {
+            for line in explanation.render(locale).lines().filter(|line| line.chars().count() > 80) {
+                assert!(line.contains('`') || !line.trim().contains(' '), "too wide: {line}");
+            }
+        }
+        Self { facts: explanation.facts(), text: explanation.to_string() }
+    }
+}
+
+impl Answers {
+    /// Each pattern matches some line. For `!pattern`, no line matches `pattern`.
+    #[track_caller]
+    pub fn assert(&self, expected: &[Pattern]) {
+        for pattern in expected {
+            let holds = match pattern {
+                Pattern::Not(absent) => absent.position(&self.facts).is_none(),
+                present => present.position(&self.facts).is_some(),
+            };
+            assert!(holds, "expected {pattern:?} in:\n{}", self.text);
+        }
+    }
+
+    /// Each pattern matches a later line than the one before it.
+    #[track_caller]
+    pub fn assert_in_order(&self, expected: &[Pattern]) {
+        let mut rest = &self.facts[..];
+        for pattern in expected {
+            let Some(index) = pattern.position(rest) else {
+                panic!("missing or out of order: {pattern:?}\n{}", self.text)
+            };
+            rest = &rest[index + 1..];
+        }
+    }
+}
+
+/// Checks a script's answers in a swarm of three managers and three workers.
+#[track_caller]
+pub fn check(script: &str, expected: &[Pattern]) {
+    check_in(3, 3, script, expected);
+}
+
+#[track_caller]
+pub fn check_in(managers: usize, workers: usize, script: &str, expected: &[Pattern]) {
+    WhyHarness::swarm(0, managers, workers).ask(script).assert(expected);
+}
+
+/// Answers `SUBJECT` or `SUBJECT --at TIME` from a recording.
+pub fn explain_recording(recording: &Recording, question: &str) -> Explanation {
+    let (mut timeline, _) = Timeline::replay(recording).expect("the recording replays");
+    let mut words = question.split(" --at ");
+    let subject = words.next().unwrap_or_default();
+    if let Some(at) = words.next() {
+        timeline.seek(Time::ZERO + Duration::parse(at).expect("a duration")).expect("the time is in the recording");
+    }
+    timeline.session().explain(subject).expect("the subject exists")
+}
+
+/// Records a script, checks the answers to questions about the recording, and compares them with a snapshot.
+#[track_caller]
+pub fn snapshot(name: &str, managers: usize, workers: usize, script: &str, questions: &[(&str, &[Pattern])]) {
+    let mut lab = WhyHarness::swarm(0, managers, workers);
+    lab.run(script);
+    let mut all = script.lines().map(str::trim).collect::<Vec<_>>().join("\n") + "\n";
+    for (question, expected) in questions {
+        let answer = Answers::from(explain_recording(&lab.session.recording(), question));
+        answer.assert(expected);
+        all += &format!("\n$ swarmlab why RECORDING {question}\n{}", answer.text);
+    }
+    snapshot_settings().bind(|| insta::assert_snapshot!(format!("asked_{name}"), all));
+}
+
+/// Runs a script, checks the root cause of each subject, and compares what the prompt prints with a snapshot.
+#[track_caller]
+pub fn snapshot_at_end(name: &str, managers: usize, workers: usize, script: &str, causes: &[(&str, Pattern)]) {
+    let mut lab = WhyHarness::swarm(7, managers, workers);
+    lab.run(script);
+    let mut all = format!("$ {}\n", script.trim());
+    for (subject, cause) in causes {
+        let question = format!("why {subject}");
+        lab.ask(&question).assert(std::slice::from_ref(cause));
+        all += &format!("\n$ {question}\n{}", lab.run(&question));
+    }
+    snapshot_settings().bind(|| insta::assert_snapshot!(format!("why_{name}"), all));
+}
