@@ -160,3 +160,27 @@ fn an_init_with_an_invalid_cert_expiry_fails_but_creates_the_swarm() {
     }
     lab.ok("m1", "docker swarm init --force-new-cluster");
 }
+
+/// Certificates are backdated by one hour, so a leader that is two hours ahead issues one that is not yet valid.
+#[test]
+fn a_join_fails_if_the_new_certificate_is_not_yet_valid() {
+    for role in ["worker", "manager"] {
+        let mut lab = TestCluster::swarm(1, 1, 1);
+        let token = lab.ok("m1", &format!("docker swarm join-token -q {role}"));
+        let join = format!("docker swarm join --token {} m1:2377", token.trim());
+        let state = "docker info --format '{{.Swarm.LocalNodeState}}'";
+        lab.ok("w1", "docker swarm leave");
+        lab.ok("m1", "clock m1 +2h");
+
+        let error = lab.stderr_of_failure("w1", &join);
+        assert!(error.starts_with("Error response from daemon: certificate (1 - "), "{error}");
+        assert!(error.contains(") not valid before "), "{error}");
+        assert_eq!(lab.ok("w1", state), "inactive\n");
+        let nodes = lab.ok("m1", "docker node ls --format '{{.Status}}/{{.ManagerStatus}}'");
+        assert!(nodes.lines().any(|node| node == "Unknown/"), "{nodes}");
+
+        lab.ok("m1", "clock m1 -2h");
+        lab.ok("w1", &join);
+        assert_eq!(lab.ok("w1", state), "active\n");
+    }
+}

@@ -144,16 +144,22 @@ impl fmt::Display for TlsError {
     }
 }
 
-impl fmt::Display for LoadError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "error while loading TLS certificate in {PATH}: certificate (1 - {}) not valid {} {}, and it is currently {}: x509: certificate has expired or is not yet valid: ",
+impl LoadError {
+    /// The error of SwarmKit's `ValidateCertChain`, which does not name a file.
+    pub(crate) fn reason(&self) -> String {
+        format!(
+            "certificate (1 - {}) not valid {} {}, and it is currently {}: x509: certificate has expired or is not yet valid: ",
             self.node,
             if self.after { "after" } else { "before" },
             rfc1123(self.bound.nanos()),
             rfc1123(self.wall.nanos())
         )
+    }
+}
+
+impl fmt::Display for LoadError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "error while loading TLS certificate in {PATH}: {}", self.reason())
     }
 }
 

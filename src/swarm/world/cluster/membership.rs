@@ -248,6 +248,7 @@ impl Host {
 
     /// Handles the response to a join request.
     pub fn join_done(&mut self, number: u64, result: Result<JoinGrant, JoinError>, env: &mut Env) {
+        let wall = self.wall(env.kernel.now());
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Join(join) = &mut call.kind else { return };
         if join.granted {
@@ -256,6 +257,11 @@ impl Host {
         }
         match result {
             Ok(grant) => {
+                // The node checks its certificate by its own clock and does not ask again
+                // (`RequestAndSaveNewCertificates` in ca/certificates.go). Its node object remains in the cluster.
+                if let Err(error) = grant.credentials.certificate.load(wall, false) {
+                    return self.join_failed(number, &error.reason(), env);
+                }
                 join.granted = true;
                 let remote = join.remote;
                 self.disk.node = Some(NodeIdentity {
@@ -278,7 +284,7 @@ impl Host {
         }
     }
 
-    /// Aborts a join whose node got a certificate but could not become a manager. The host leaves the swarm again.
+    /// Aborts a join whose node got an invalid certificate or could not become a manager. The host forgets the swarm.
     pub(super) fn join_failed(&mut self, number: u64, text: &str, env: &mut Env) {
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Join(join) = &call.kind else { return };
