@@ -17,7 +17,7 @@ use std::time::{Duration as RealDuration, Instant};
 use swarmlab::engine::{Duration, Time};
 use swarmlab::scenario::built_in_images;
 use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::Lab;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::keymap::Action;
@@ -35,7 +35,7 @@ fn main() {
 /// Prints the slowest and mean frame time over 100,000 random key presses in a small swarm.
 fn slowest_frame() {
     const KEYS: usize = 100_000;
-    let mut config = DataCentre::swarm(0, 3, 3);
+    let mut config = WorldConfig::swarm(0, 3, 3);
     config.catalogue = built_in_images();
     let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
     let (mut fuzzer, mut slowest, mut total) =
@@ -104,7 +104,7 @@ fn cpu_ticks(process: u32) -> Option<u64> {
 
 /// Runs a swarm of the given size for `minutes`, kills a worker, and runs for `minutes` again.
 fn timeline(nodes: usize, tasks: usize, minutes: i64) -> Timeline {
-    let mut config = DataCentre::swarm(1, 3, nodes - 3);
+    let mut config = WorldConfig::swarm(1, 3, nodes - 3);
     config.catalogue = built_in_images();
     let mut timeline = Timeline::new(Session::new(&config));
     let terminal = timeline.open(timeline.session().world().hosts()[0].id, None);
@@ -140,7 +140,7 @@ fn frame(bencher: Bencher, (nodes, tasks, width, height, view): (usize, usize, u
 fn first_frame(bencher: Bencher) {
     let area = Rect { x: 0, y: 0, width: 120, height: 40 };
     bencher.bench(|| {
-        let mut config = DataCentre::swarm(0, 3, 3);
+        let mut config = WorldConfig::swarm(0, 3, 3);
         config.catalogue = built_in_images();
         let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
         lab.resize(area.width, area.height);

@@ -8,7 +8,7 @@ use divan::Bencher;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 fn main() {
     divan::main();
@@ -17,7 +17,7 @@ fn main() {
 /// Returns a session and its terminal: 3 managers and 97 workers, one minute after creating ten services with 1,000
 /// tasks in total.
 fn cluster() -> (Session, TerminalId) {
-    let mut config = DataCentre::swarm(1, 3, 97);
+    let mut config = WorldConfig::swarm(1, 3, 97);
     config.catalogue = built_in_images();
     let mut session = Session::new(&config);
     let terminal = session.open(session.world().hosts()[0].id, None);

@@ -13,7 +13,7 @@ use swarmlab::swarm::daemon::image::{ImageBehaviour, ImageExit};
 use swarmlab::swarm::network::path::RequestSource;
 use swarmlab::swarm::world::event::ClientId;
 use swarmlab::swarm::world::load::LoadParameters;
-use swarmlab::swarm::world::{DataCentre, World};
+use swarmlab::swarm::world::{World, WorldConfig};
 
 fn main() {
     divan::main();
@@ -21,7 +21,7 @@ fn main() {
 
 /// Creates a swarm whose catalogue includes `crash:1`, an image that exits after five seconds.
 fn swarm(seed: u64, managers: usize, workers: usize) -> Session {
-    let mut config = DataCentre::swarm(seed, managers, workers);
+    let mut config = WorldConfig::swarm(seed, managers, workers);
     config.catalogue = built_in_images();
     let exit = Some(ImageExit { after: Duration::from_secs(5), code: 1 });
     config.catalogue.add("crash:1", ImageBehaviour { exit, ..ImageBehaviour::default() });

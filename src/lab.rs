@@ -7,7 +7,7 @@ use crate::observe::WorldView;
 use crate::predicate::{Condition, Verdict};
 use crate::scenario::{MAX_MANAGERS, built_in_images};
 use crate::session::{Session, Stop, TerminalId};
-use crate::swarm::world::DataCentre;
+use crate::swarm::world::WorldConfig;
 use std::fmt;
 
 /// The virtual time that a command may take by default.
@@ -59,7 +59,7 @@ impl Lab {
     pub fn with_seed(managers: usize, workers: usize, seed: u64) -> Self {
         assert!((1..=MAX_MANAGERS).contains(&managers), "a lab needs 1 to {MAX_MANAGERS} managers");
         assert!(workers <= HOSTS - managers, "a lab has at most {HOSTS} hosts");
-        let mut centre = DataCentre::swarm(seed, managers, workers);
+        let mut centre = WorldConfig::swarm(seed, managers, workers);
         centre.catalogue = built_in_images();
         let mut session = Session::new(&centre);
         let terminal = session.open(HostId(0), None);

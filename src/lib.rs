@@ -25,21 +25,7 @@
 //! terminals. It changes only through inputs applied at virtual times, so the seed and the inputs reproduce every event.
 //!
 //! Use [`session`] to drive a swarm with commands, [`scenario`] to run TOML scenarios, and [`observe`] or [`predicate`]
-//! to inspect the result. The design is described in docs/architecture.md (`swarmlab docs architecture`).
-//!
-//! # Modules
-//!
-//! Dependencies point from higher layers to lower ones.
-//!
-//! | Layer | Modules |
-//! | --- | --- |
-//! | 6 | [`tui`]: the terminal UI · [`drill`]: failure rehearsals for stack files |
-//! | 5 | [`Lab`] · [`lesson`]: the course engine and grading · [`report`]: text and JSON reports, traces |
-//! | 4 | [`scenario`]: parsing, running and checking scenarios; sweeps over seeds |
-//! | 3 | [`session`]: terminals, the lab shell, recordings and time travel |
-//! | 2 | [`docker`]: the Docker client · [`observe`]: read-only views of a world · [`predicate`]: CEL conditions |
-//! | 1 | [`swarm`]: the model of Docker Engine in Swarm mode, organised like SwarmKit |
-//! | 0 | [`engine`]: time, events, randomness · [`raft`]: consensus · [`net`]: the host network · [`i18n`]: translations |
+//! to inspect the result. The design and the layers of modules are described in docs/architecture.md (`swarmlab docs architecture`).
 
 mod compat;
 pub mod docker;

@@ -16,7 +16,7 @@ mod warnings;
 
 use crate::engine::Time;
 use crate::scenario::run::Run;
-use crate::scenario::{Judgement, Measured, Scenario};
+use crate::scenario::{ExpectationOutcome, Measured, Scenario};
 
 #[doc(hidden)]
 pub use self::{AbortCause as Blame, LogEntry as StoryLine};
@@ -107,7 +107,7 @@ pub struct ExpectationResult {
     /// The expectation's name.
     pub name: String,
     /// The verdict.
-    pub judgement: Judgement,
+    pub judgement: ExpectationOutcome,
 }
 
 /// A step whose output was checked.
@@ -192,9 +192,9 @@ impl Report {
     /// The overall result, which is the worst result of any check.
     pub fn outcome(&self) -> Outcome {
         let expectations = self.expectations.iter().map(|expectation| match expectation.judgement {
-            Judgement::Held => Outcome::Held,
-            Judgement::Failed { .. } => Outcome::Failed,
-            Judgement::Unknown { .. } => Outcome::Unknown,
+            ExpectationOutcome::Held => Outcome::Held,
+            ExpectationOutcome::Failed { .. } => Outcome::Failed,
+            ExpectationOutcome::Unknown { .. } => Outcome::Unknown,
         });
         let failed = |failed: bool| if failed { Outcome::Failed } else { Outcome::Held };
         let outputs = self.outputs.iter().map(|output| failed(!output.faults.is_empty()));

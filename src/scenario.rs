@@ -56,14 +56,14 @@ use crate::engine::Duration;
 use crate::session::shell::parse_script;
 
 #[doc(hidden)]
-pub use self::{EndCondition as Finish, MeasuredInterval as Of};
+pub use self::{EndCondition as Finish, ExpectationOutcome as Judgement, MeasuredInterval as Of};
 pub use crate::swarm::daemon::image::{Catalogue, ImageBehaviour, ImageExit};
 pub use chaos::Chaos;
 pub use cluster::{Cluster, DaemonSettings, HostRole, HostSpec, Network};
 pub use expect::{Expectation, OutputCheck, OutputRule, StepRef, When};
 pub use gauge::{Gauge, Measured, Side, StepRun};
 pub use image::{built_in_images, parse_images};
-pub use judge::{Judge, Judgement};
+pub use judge::{ExpectationOutcome, Judge};
 pub use limits::*;
 pub use measure::{EndCondition, Measure, MeasuredInterval, RunRule};
 pub use overrides::Override;

@@ -65,7 +65,7 @@ use crate::i18n::Locale;
 use crate::net::HostId;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{ClientEvent, DataCentre, World};
+use crate::swarm::world::{ClientEvent, World, WorldConfig};
 use shell::ShellError;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -81,7 +81,7 @@ pub struct Session {
     /// The terminal that started each client.
     clients: BTreeMap<ClientId, TerminalId>,
     next_client: u32,
-    start: Arc<DataCentre>,
+    start: Arc<WorldConfig>,
     inputs: Arc<Vec<Entry>>,
     marks: Arc<Vec<Mark>>,
     /// Real files to which `save` commands have asked to write the recording.
@@ -128,12 +128,12 @@ pub struct FileRequest {
 
 impl Session {
     /// Creates a session with a new world.
-    pub fn new(config: &DataCentre) -> Self {
+    pub fn new(config: &WorldConfig) -> Self {
         Self::with_trace(config, true)
     }
 
     /// Like [`Self::new`], but keeps a trace only if `trace` is set.
-    pub(crate) fn with_trace(config: &DataCentre, trace: bool) -> Self {
+    pub(crate) fn with_trace(config: &WorldConfig, trace: bool) -> Self {
         Self {
             world: World::with_trace(config, trace),
             terminals: Vec::new(),

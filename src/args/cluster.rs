@@ -4,7 +4,7 @@ use clap::Args;
 use swarmlab::engine::limits;
 use swarmlab::scenario::MAX_MANAGERS;
 use swarmlab::scenario::run::built_in_images;
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 /// The size and seed of a new cluster.
 #[derive(Debug, Args)]
@@ -24,7 +24,7 @@ pub struct ClusterArgs {
 }
 
 impl ClusterArgs {
-    pub fn world_config(&self) -> Result<DataCentre, String> {
+    pub fn world_config(&self) -> Result<WorldConfig, String> {
         let hosts = self.hosts.unwrap_or(self.managers.saturating_add(self.workers));
         if hosts == 0 || hosts > limits::HOSTS {
             return Err(format!("the number of hosts must be between 1 and {} (got {hosts})", limits::HOSTS));
@@ -34,8 +34,8 @@ impl ClusterArgs {
             return Err(format!("--managers must be between 1 and {MAX_MANAGERS}, but is {}{hint}", self.managers));
         }
         let mut config = match self.hosts {
-            Some(hosts) => DataCentre::machines(self.seed, hosts),
-            None => DataCentre::swarm(self.seed, self.managers, self.workers),
+            Some(hosts) => WorldConfig::machines(self.seed, hosts),
+            None => WorldConfig::swarm(self.seed, self.managers, self.workers),
         };
         config.catalogue = built_in_images();
         Ok(config)

@@ -26,7 +26,7 @@ use crate::engine::Time;
 use crate::net::HostId;
 use crate::swarm::object::{Availability, NodeKey, NodeState, Service, Task, TaskKey, TaskState, TaskStatus};
 use crate::swarm::scheduler::{Filter, NodeVerdict, Policy, Scheduler, Strategy, Verdict};
-use crate::swarm::store::{Decision, State, Why};
+use crate::swarm::store::{ChangeReason, Decision, State};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use std::sync::Arc;
@@ -106,7 +106,7 @@ pub fn newest(world: &World, named: &TaskSelector) -> Option<Placement> {
         return waits.then_some(Placement { task: task.key, made: None });
     }
     let placed = |what: &TraceEvent| match what {
-        TraceEvent::Task { task, node: Some(node), why: Why::Placed(decision), service, .. } => {
+        TraceEvent::Task { task, node: Some(node), why: ChangeReason::Placed(decision), service, .. } => {
             Some((*task, *decision, node.clone(), service.clone()))
         }
         _ => None,

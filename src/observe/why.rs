@@ -8,6 +8,7 @@
 mod addresses;
 mod blame;
 mod cause;
+mod containers;
 mod describe;
 mod election;
 pub mod event;
@@ -48,7 +49,7 @@ use crate::engine::{EventId, Record, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::swarm::object::{NodeState, TaskKey, TaskState};
 use crate::swarm::scheduler::Filter;
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use render::collapse_restarts;
@@ -342,7 +343,7 @@ impl<'a> History<'a> {
                 self.newest(|record_event| matches!(record_event, TraceEvent::Task { id, .. } if *id == is_subject))?;
             let TraceEvent::Task { task, .. } = self.event_at(newest) else { return None };
             let birth = self.birth(self.records.len(), *task)?;
-            let replaced = matches!(self.event_at(birth), TraceEvent::Task { why: Why::Restart(_), .. });
+            let replaced = matches!(self.event_at(birth), TraceEvent::Task { why: ChangeReason::Restart(_), .. });
             (replaced && !reported.contains(&birth)).then_some(newest)
         };
         let Some(TraceEvent::Task { task, .. }) = placed.or_else(newest).map(|placed| self.event_at(placed)) else {
@@ -351,8 +352,10 @@ impl<'a> History<'a> {
         let Some(birth) = self.birth(self.records.len(), *task) else { return };
         let chain = self.chain(birth);
         // Show which task it replaced, even if the underlying fault was already reported.
-        let replaced =
-            matches!(self.event_at(birth), TraceEvent::Task { why: Why::Restart(_) | Why::NodeInvalid(_), .. });
+        let replaced = matches!(
+            self.event_at(birth),
+            TraceEvent::Task { why: ChangeReason::Restart(_) | ChangeReason::NodeInvalid(_), .. }
+        );
         if (replaced && !reported.contains(&birth)) || !self.is_reported(&chain, reported) {
             out.note(t!(why_creation_heading));
             self.render_chain(&chain, out);
@@ -373,14 +376,14 @@ impl<'a> History<'a> {
                 task,
                 from: Some((_, wanted)),
                 desired,
-                why: Why::ScaleDown | Why::ServiceRemoved,
+                why: ChangeReason::ScaleDown | ChangeReason::ServiceRemoved,
                 ..
             } => task == key && desired != wanted,
             _ => false,
         });
         let Some(removal) = removal_request else { return };
         let request = match self.event_at(removal) {
-            TraceEvent::Task { why: Why::ScaleDown, .. } => self.last_scale_change(removal, service),
+            TraceEvent::Task { why: ChangeReason::ScaleDown, .. } => self.last_scale_change(removal, service),
             _ => self.before(
                 removal + 1,
                 |record_event| matches!(record_event, TraceEvent::ServiceRemoved { name } if **name == **service),
@@ -431,7 +434,10 @@ fn is_unassigned_start_request(record_event: &TraceEvent) -> bool {
 
 /// Whether a record says that no node is suitable for a task.
 fn waits_for_node(record_event: &TraceEvent) -> bool {
-    matches!(record_event, TraceEvent::Task { state: TaskState::Pending, err: Some(_), why: Why::Unplaceable, .. })
+    matches!(
+        record_event,
+        TraceEvent::Task { state: TaskState::Pending, err: Some(_), why: ChangeReason::Unplaceable, .. }
+    )
 }
 
 /// Whether a container (`web.1.ID`) belongs to this task.

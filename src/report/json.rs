@@ -5,7 +5,7 @@
 use serde_json::{Value, json};
 
 use super::{LogEntry, Outcome, Report};
-use crate::scenario::{Judgement, Measured};
+use crate::scenario::{ExpectationOutcome, Measured};
 
 /// The version of the JSON format.
 const FORMAT: u32 = 1;
@@ -19,11 +19,11 @@ pub(super) fn json(report: &Report) -> Value {
         .expectations
         .iter()
         .map(|expectation| match &expectation.judgement {
-            Judgement::Held => json!({"name": expectation.name, "verdict": "held"}),
-            Judgement::Failed { at, explanation } => json!({
+            ExpectationOutcome::Held => json!({"name": expectation.name, "verdict": "held"}),
+            ExpectationOutcome::Failed { at, explanation } => json!({
                 "name": expectation.name, "verdict": "failed", "at": at.nanos(), "explanation": explanation,
             }),
-            Judgement::Unknown { reason } => {
+            ExpectationOutcome::Unknown { reason } => {
                 json!({"name": expectation.name, "verdict": "unknown", "reason": reason})
             }
         })

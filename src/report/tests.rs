@@ -22,12 +22,12 @@ fn report() -> Report {
             line(71_250, "m3 is the new leader", Some("it heard nothing of m1 for 11s")),
         ],
         expectations: vec![
-            result("no quorum", Judgement::Held),
+            result("no quorum", ExpectationOutcome::Held),
             result(
                 "a leader again",
-                Judgement::Failed { at: at(210_000), explanation: "raft.leader != \"\": false".into() },
+                ExpectationOutcome::Failed { at: at(210_000), explanation: "raft.leader != \"\": false".into() },
             ),
-            result("it answers", Judgement::Unknown { reason: "answer() is not modelled yet".into() }),
+            result("it answers", ExpectationOutcome::Unknown { reason: "answer() is not modelled yet".into() }),
         ],
         outputs: vec![
             OutputResult { step: "create".into(), faults: Vec::new() },

@@ -7,7 +7,7 @@ use super::summary::{CheckResult, Summary};
 use super::sweep::number;
 use super::{LogEntry, Outcome, Report};
 use crate::engine::Duration;
-use crate::scenario::{Judgement, Measured};
+use crate::scenario::{ExpectationOutcome, Measured};
 use nu_ansi_term::{Color, Style};
 
 /// Escapes control characters other than newlines, so that the text cannot inject terminal sequences.
@@ -93,9 +93,9 @@ fn event_log(lines: &[LogEntry], tones: &[Tone], painter: Painter) -> String {
 fn verdict(report: &Report, plan_summary: Option<&Summary>, painter: Painter) -> String {
     let judgements = || report.expectations.iter().map(|expectation| &expectation.judgement);
     let total = report.expectations.len() + report.outputs.len();
-    let passed = judgements().filter(|judgement| **judgement == Judgement::Held).count()
+    let passed = judgements().filter(|judgement| **judgement == ExpectationOutcome::Held).count()
         + report.outputs.iter().filter(|output| output.faults.is_empty()).count();
-    let unknown = judgements().filter(|judgement| matches!(judgement, Judgement::Unknown { .. })).count();
+    let unknown = judgements().filter(|judgement| matches!(judgement, ExpectationOutcome::Unknown { .. })).count();
     let mut summary = match total {
         0 => "no checks defined".to_owned(),
         1 => format!("{passed} of 1 check passed"),
@@ -146,12 +146,12 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
     }
     for (index, expectation) in report.expectations.iter().enumerate() {
         match &expectation.judgement {
-            Judgement::Held => out += &check(Tone::Good, "  passed   ", &expectation.name),
-            Judgement::Failed { at, explanation } => {
+            ExpectationOutcome::Held => out += &check(Tone::Good, "  passed   ", &expectation.name),
+            ExpectationOutcome::Failed { at, explanation } => {
                 out += &check(Tone::Bad, "  FAILED   ", &format!("{} (at {at})", expectation.name));
                 out += &hanging_indent("           ", explanation);
             }
-            Judgement::Unknown { reason } => {
+            ExpectationOutcome::Unknown { reason } => {
                 out += &check(Tone::Warning, "  unknown  ", &expectation.name);
                 out += &hanging_indent("           ", reason);
             }

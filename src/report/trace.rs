@@ -11,7 +11,7 @@ use crate::scenario::run::Run;
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::object::Mode;
 use crate::swarm::scheduler::Policy;
-use crate::swarm::store::{Decision, Why};
+use crate::swarm::store::{ChangeReason, Decision};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use serde_json::{Value, json};
@@ -119,35 +119,35 @@ fn fields(world: &World, event: &TraceEvent) -> Value {
 }
 
 /// The value of the `why` key. These strings are part of the format, whatever the Rust items are called.
-fn reason(why: Why) -> String {
+fn reason(why: ChangeReason) -> String {
     let name = match why {
-        Why::Placed(decision) => return placement(decision),
-        Why::Restart(task) => return format!("Restart(TaskKey({}))", task.0),
-        Why::NodeInvalid(task) => return format!("NodeInvalid(TaskKey({}))", task.0),
-        Why::Setup => "Setup",
-        Why::Request => "Request",
-        Why::Allocated => "Allocated",
-        Why::Unplaceable => "Unplaceable",
-        Why::FillSlot => "FillSlot",
-        Why::FillNode => "FillNode",
-        Why::NodeUnfit => "NodeUnfit",
-        Why::Surplus => "Surplus",
-        Why::JobAgain => "JobAgain",
-        Why::NonCompliant => "NonCompliant",
-        Why::ScaleDown => "ScaleDown",
-        Why::ServiceRemoved => "ServiceRemoved",
-        Why::DelayOver => "DelayOver",
-        Why::Update => "Update",
-        Why::UpdateProgress => "UpdateProgress",
-        Why::Reported => "Reported",
-        Why::Heartbeats => "Heartbeats",
-        Why::History => "History",
-        Why::Gone => "Gone",
-        Why::Orphaned => "Orphaned",
-        Why::Joined => "Joined",
-        Why::Renewed => "Renewed",
-        Why::RootRotation => "RootRotation",
-        Why::Role => "Role",
+        ChangeReason::Placed(decision) => return placement(decision),
+        ChangeReason::Restart(task) => return format!("Restart(TaskKey({}))", task.0),
+        ChangeReason::NodeInvalid(task) => return format!("NodeInvalid(TaskKey({}))", task.0),
+        ChangeReason::Setup => "Setup",
+        ChangeReason::Request => "Request",
+        ChangeReason::Allocated => "Allocated",
+        ChangeReason::Unplaceable => "Unplaceable",
+        ChangeReason::FillSlot => "FillSlot",
+        ChangeReason::FillNode => "FillNode",
+        ChangeReason::NodeUnfit => "NodeUnfit",
+        ChangeReason::Surplus => "Surplus",
+        ChangeReason::JobAgain => "JobAgain",
+        ChangeReason::NonCompliant => "NonCompliant",
+        ChangeReason::ScaleDown => "ScaleDown",
+        ChangeReason::ServiceRemoved => "ServiceRemoved",
+        ChangeReason::DelayOver => "DelayOver",
+        ChangeReason::Update => "Update",
+        ChangeReason::UpdateProgress => "UpdateProgress",
+        ChangeReason::Reported => "Reported",
+        ChangeReason::Heartbeats => "Heartbeats",
+        ChangeReason::History => "History",
+        ChangeReason::Gone => "Gone",
+        ChangeReason::Orphaned => "Orphaned",
+        ChangeReason::Joined => "Joined",
+        ChangeReason::Renewed => "Renewed",
+        ChangeReason::RootRotation => "RootRotation",
+        ChangeReason::Role => "Role",
     };
     name.to_owned()
 }

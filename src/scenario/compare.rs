@@ -15,7 +15,7 @@ pub(crate) use statistics::{Estimate, Verdict};
 
 use super::run::Options;
 use super::sweep::{Seeds, Shard, digest, digest_of};
-use super::{Judgement, Plan, Ties, Warning};
+use super::{ExpectationOutcome, Plan, Ties, Warning};
 use crate::session::shell::{self, ShellError};
 use std::collections::BTreeMap;
 
@@ -64,8 +64,9 @@ impl Candidate {
         for (metric, value) in meter.values(run.session.world()) {
             sample.values[metric as usize] = value.map(rounded);
         }
-        let failed = run.judgements.iter().filter(|judgement| matches!(judgement, Judgement::Failed { .. })).count()
-            + run.outputs.iter().filter(|mismatches| !mismatches.is_empty()).count();
+        let failed =
+            run.judgements.iter().filter(|judgement| matches!(judgement, ExpectationOutcome::Failed { .. })).count()
+                + run.outputs.iter().filter(|mismatches| !mismatches.is_empty()).count();
         let checks = run.judgements.len() + run.outputs.len();
         sample.values[Metric::FailedExpectations as usize] = (checks > 0).then_some(failed as f64);
         Ok(sample)

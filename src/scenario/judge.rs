@@ -9,7 +9,7 @@ use crate::predicate::Verdict;
 
 /// The outcome of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Judgement {
+pub enum ExpectationOutcome {
     /// The expectation held.
     Held,
     /// The expectation failed.
@@ -35,7 +35,7 @@ pub struct Judge {
     seen_true: bool,
     seen_false: bool,
     unknown: Option<String>,
-    settled: Option<Judgement>,
+    settled: Option<ExpectationOutcome>,
     held_at: Option<Time>,
 }
 
@@ -53,7 +53,7 @@ impl Judge {
     }
 
     /// The outcome, if it is already certain. No further verdicts are needed then.
-    pub fn settled(&self) -> Option<&Judgement> {
+    pub fn settled(&self) -> Option<&ExpectationOutcome> {
         self.settled.as_ref()
     }
 
@@ -73,7 +73,7 @@ impl Judge {
         self.last = Some((now, verdict.clone(), details));
         // An `eventually` is settled by the first true verdict in its window.
         if matches!(self.when, When::Eventually(..)) && *verdict == Verdict::True && now >= self.span().0 {
-            self.settled = Some(Judgement::Held);
+            self.settled = Some(ExpectationOutcome::Held);
             self.held_at = Some(now);
         }
     }
@@ -115,30 +115,31 @@ impl Judge {
         match (self.when, verdict) {
             (When::Always(..), Verdict::False) => {
                 let at = (*since).max(from);
-                self.settled = Some(Judgement::Failed { at, explanation: explanation.clone() });
+                self.settled = Some(ExpectationOutcome::Failed { at, explanation: explanation.clone() });
             }
             (When::Eventually(..), Verdict::True) => {
                 self.held_at = Some((*since).max(from));
-                self.settled = Some(Judgement::Held);
+                self.settled = Some(ExpectationOutcome::Held);
             }
             _ => {}
         }
     }
 
     /// Returns the outcome once all events up to `end` have been handled. `explanation` describes the final state.
-    pub fn finish(mut self, end: Time, explanation: impl FnOnce() -> String) -> Judgement {
+    pub fn finish(mut self, end: Time, explanation: impl FnOnce() -> String) -> ExpectationOutcome {
         let (from, until) = self.span();
-        let cut_off = |until: Time| Judgement::Unknown { reason: format!("the run ended at {end}, before {until}") };
+        let cut_off =
+            |until: Time| ExpectationOutcome::Unknown { reason: format!("the run ended at {end}, before {until}") };
         if let When::At(at) = self.when {
             let at = Time::ZERO + at;
             if end < at {
                 return cut_off(at);
             }
             return match self.last {
-                Some((_, Verdict::True, _)) => Judgement::Held,
-                Some((_, Verdict::False, explanation)) => Judgement::Failed { at, explanation },
-                Some((_, Verdict::Unknown { reason }, _)) => Judgement::Unknown { reason },
-                None => Judgement::Unknown { reason: "the condition was never evaluated".into() },
+                Some((_, Verdict::True, _)) => ExpectationOutcome::Held,
+                Some((_, Verdict::False, explanation)) => ExpectationOutcome::Failed { at, explanation },
+                Some((_, Verdict::Unknown { reason }, _)) => ExpectationOutcome::Unknown { reason },
+                None => ExpectationOutcome::Unknown { reason: "the condition was never evaluated".into() },
             };
         }
         if end >= from {
@@ -151,9 +152,11 @@ impl Judge {
             return cut_off(until);
         }
         match self.when {
-            When::Always(..) if self.seen_true => Judgement::Held,
-            When::Eventually(..) if self.seen_false => Judgement::Failed { at: until, explanation: explanation() },
-            _ => Judgement::Unknown {
+            When::Always(..) if self.seen_true => ExpectationOutcome::Held,
+            When::Eventually(..) if self.seen_false => {
+                ExpectationOutcome::Failed { at: until, explanation: explanation() }
+            }
+            _ => ExpectationOutcome::Unknown {
                 reason: self.unknown.unwrap_or_else(|| "the condition was never evaluated".into()),
             },
         }
@@ -177,7 +180,7 @@ mod tests {
     }
 
     /// Feeds the judge (second, verdict) pairs and finishes at `end`.
-    fn run(when: When, observations: &[(i64, Verdict)], end: i64) -> Judgement {
+    fn run(when: When, observations: &[(i64, Verdict)], end: i64) -> ExpectationOutcome {
         let mut judge = Judge::new(when);
         for (seconds, verdict) in observations {
             judge.observe(at(*seconds), verdict, || format!("seen at {seconds}"));
@@ -185,50 +188,59 @@ mod tests {
         judge.finish(at(end), || "seen at the end".into())
     }
 
-    fn failed(seconds: i64, explanation: &str) -> Judgement {
-        Judgement::Failed { at: at(seconds), explanation: explanation.into() }
+    fn failed(seconds: i64, explanation: &str) -> ExpectationOutcome {
+        ExpectationOutcome::Failed { at: at(seconds), explanation: explanation.into() }
     }
 
     #[test]
     fn always_holds_at_every_instant() {
         let when = When::Always(Duration::from_secs(10), Duration::from_secs(20));
-        assert_eq!(run(when, &[(0, T)], 30), Judgement::Held);
-        assert_eq!(run(when, &[(0, F), (10, T)], 30), Judgement::Held);
-        assert_eq!(run(when, &[(0, F), (9, T), (21, F)], 30), Judgement::Held);
+        assert_eq!(run(when, &[(0, T)], 30), ExpectationOutcome::Held);
+        assert_eq!(run(when, &[(0, F), (10, T)], 30), ExpectationOutcome::Held);
+        assert_eq!(run(when, &[(0, F), (9, T), (21, F)], 30), ExpectationOutcome::Held);
         assert_eq!(run(when, &[(0, F), (11, T)], 30), failed(10, "seen at 0"));
         assert_eq!(run(when, &[(0, T), (15, F), (16, T)], 30), failed(15, "seen at 15"));
         assert_eq!(run(when, &[(0, T), (20, F)], 30), failed(20, "seen at 20"));
         // Only the last verdict of an instant counts.
-        assert_eq!(run(when, &[(0, T), (15, F), (15, T)], 30), Judgement::Held);
-        assert_eq!(run(when, &[(0, T), (12, unknown()), (13, T)], 30), Judgement::Held);
-        assert_eq!(run(when, &[(0, unknown())], 30), Judgement::Unknown { reason: "there is no leader".into() });
+        assert_eq!(run(when, &[(0, T), (15, F), (15, T)], 30), ExpectationOutcome::Held);
+        assert_eq!(run(when, &[(0, T), (12, unknown()), (13, T)], 30), ExpectationOutcome::Held);
+        assert_eq!(
+            run(when, &[(0, unknown())], 30),
+            ExpectationOutcome::Unknown { reason: "there is no leader".into() }
+        );
         assert_eq!(run(when, &[(0, unknown()), (18, F)], 30), failed(18, "seen at 18"));
-        let short = Judgement::Unknown { reason: "the run ended at 15.000s, before 20.000s".into() };
+        let short = ExpectationOutcome::Unknown { reason: "the run ended at 15.000s, before 20.000s".into() };
         assert_eq!(run(when, &[(0, T)], 15), short);
         assert_eq!(run(when, &[(0, F)], 15), failed(10, "seen at 0"));
-        assert_eq!(run(when, &[], 30), Judgement::Unknown { reason: "the condition was never evaluated".into() });
+        assert_eq!(
+            run(when, &[], 30),
+            ExpectationOutcome::Unknown { reason: "the condition was never evaluated".into() }
+        );
     }
 
     #[test]
     fn eventually_holds_at_some_instant() {
         let when = When::Eventually(Duration::from_secs(10), Duration::from_secs(20));
-        assert_eq!(run(when, &[(0, T)], 30), Judgement::Held);
-        assert_eq!(run(when, &[(0, F), (15, T), (16, F)], 30), Judgement::Held);
-        assert_eq!(run(when, &[(0, F), (20, T)], 30), Judgement::Held);
+        assert_eq!(run(when, &[(0, T)], 30), ExpectationOutcome::Held);
+        assert_eq!(run(when, &[(0, F), (15, T), (16, F)], 30), ExpectationOutcome::Held);
+        assert_eq!(run(when, &[(0, F), (20, T)], 30), ExpectationOutcome::Held);
         assert_eq!(run(when, &[(0, T), (5, F), (21, T)], 30), failed(20, "seen at the end"));
         assert_eq!(run(when, &[(0, unknown()), (15, F)], 30), failed(20, "seen at the end"));
-        assert_eq!(run(when, &[(0, unknown())], 30), Judgement::Unknown { reason: "there is no leader".into() });
-        assert_eq!(run(when, &[(0, T), (12, F)], 15), Judgement::Held);
+        assert_eq!(
+            run(when, &[(0, unknown())], 30),
+            ExpectationOutcome::Unknown { reason: "there is no leader".into() }
+        );
+        assert_eq!(run(when, &[(0, T), (12, F)], 15), ExpectationOutcome::Held);
     }
 
     #[test]
     fn check_uses_a_single_instant() {
         let when = When::At(Duration::from_secs(10));
-        assert_eq!(run(when, &[(0, F), (10, T), (11, F)], 30), Judgement::Held);
+        assert_eq!(run(when, &[(0, F), (10, T), (11, F)], 30), ExpectationOutcome::Held);
         assert_eq!(run(when, &[(0, T), (9, F)], 30), failed(10, "seen at 9"));
         assert_eq!(
             run(when, &[(0, T)], 5),
-            Judgement::Unknown { reason: "the run ended at 5.000s, before 10.000s".into() }
+            ExpectationOutcome::Unknown { reason: "the run ended at 5.000s, before 10.000s".into() }
         );
     }
 
@@ -238,12 +250,12 @@ mod tests {
         judge.observe(at(0), &T, String::new);
         assert_eq!(judge.settled(), None);
         judge.observe(at(2), &F, String::new);
-        assert_eq!(judge.settled(), Some(&Judgement::Held));
+        assert_eq!(judge.settled(), Some(&ExpectationOutcome::Held));
         let mut judge = Judge::new(When::Always(Duration::from_secs(1), Duration::from_secs(9)));
         judge.observe(at(2), &F, || "no".into());
         assert_eq!(judge.settled(), None);
         judge.observe(at(3), &T, String::new);
-        assert_eq!(judge.settled(), Some(&Judgement::Failed { at: at(2), explanation: "no".into() }));
+        assert_eq!(judge.settled(), Some(&ExpectationOutcome::Failed { at: at(2), explanation: "no".into() }));
     }
 
     proptest::proptest! {
@@ -264,13 +276,13 @@ mod tests {
             let (any_true, any_false) = (window.contains(&T), window.contains(&F));
             let span = (Duration::from_secs(from), Duration::from_secs(until));
             let always = run(When::Always(span.0, span.1), &observations, 40);
-            assert_eq!(matches!(always, Judgement::Failed { .. }), any_false);
-            assert_eq!(always == Judgement::Held, any_true && !any_false);
+            assert_eq!(matches!(always, ExpectationOutcome::Failed { .. }), any_false);
+            assert_eq!(always == ExpectationOutcome::Held, any_true && !any_false);
             let eventually = run(When::Eventually(span.0, span.1), &observations, 40);
-            assert_eq!(eventually == Judgement::Held, any_true);
-            assert_eq!(matches!(eventually, Judgement::Failed { .. }), any_false && !any_true);
+            assert_eq!(eventually == ExpectationOutcome::Held, any_true);
+            assert_eq!(matches!(eventually, ExpectationOutcome::Failed { .. }), any_false && !any_true);
             let first_false = (from..=until).find(|&second| value(second) == F);
-            if let Judgement::Failed { at: when, .. } = always {
+            if let ExpectationOutcome::Failed { at: when, .. } = always {
                 assert_eq!(Some(when), first_false.map(at));
             }
         }

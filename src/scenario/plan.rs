@@ -8,7 +8,7 @@ use super::{Expectation, Override, Scenario, ScenarioErrors, Step, Threshold, Va
 use crate::engine::Duration;
 use crate::session::Session;
 use crate::swarm::daemon::image::Contents;
-use crate::swarm::world::DataCentre;
+use crate::swarm::world::WorldConfig;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
@@ -138,17 +138,17 @@ impl Plan {
         run::Execution::new(self, options).finish(observer)
     }
 
-    fn data_centre(&self, seed: u64) -> DataCentre {
+    fn data_centre(&self, seed: u64) -> WorldConfig {
         run::data_centre(self, &Options { seed: Some(seed), ..Options::default() })
     }
 
-    pub(super) fn faults_in(&self, config: &DataCentre) -> Vec<Injection> {
+    pub(super) fn faults_in(&self, config: &WorldConfig) -> Vec<Injection> {
         let Some(chaos) = &self.chaos else { return Vec::new() };
         let hosts: Vec<&str> = self.cluster.hosts.iter().map(|host| host.name.as_str()).collect();
         chaos::draw(chaos, &self.chaos_options, config.seed, &hosts, config.link)
     }
 
-    pub(super) fn schedule_in(&self, config: &DataCentre, faults: &[Injection]) -> Vec<(Origin, Step)> {
+    pub(super) fn schedule_in(&self, config: &WorldConfig, faults: &[Injection]) -> Vec<(Origin, Step)> {
         let mut steps = self.steps.clone();
         for (number, step) in steps.iter_mut().enumerate().filter(|(_, step)| step.jitter != Duration::ZERO) {
             let delay = config.seed.stream("step", &number).between(Duration::ZERO, step.jitter);

@@ -9,13 +9,13 @@ mod runner;
 
 pub(super) use execution::Execution;
 
-use super::{HostRole, Judgement, Measured, Plan, Scenario, Step, Ties, Warning, chaos};
+use super::{ExpectationOutcome, HostRole, Measured, Plan, Scenario, Step, Ties, Warning, chaos};
 use crate::engine::{QueueKind, Time};
 use crate::net::LinkSpec;
 use crate::session::{Chunk, Session};
 use crate::swarm::api::Driver;
 use crate::swarm::object::{Availability, Role};
-use crate::swarm::world::{DataCentre, HostSpec};
+use crate::swarm::world::{HostSpec, WorldConfig};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -68,7 +68,7 @@ pub struct Run {
     /// The time and text of each repeated step whose output was the same as on its previous run.
     pub quiet: Vec<(Time, Arc<str>)>,
     /// The outcome of each expectation, in file order.
-    pub judgements: Vec<Judgement>,
+    pub judgements: Vec<ExpectationOutcome>,
     /// The result of each of [`Scenario::measures`].
     pub measured: Vec<Measured>,
     /// The mismatches of each output check, in file order.
@@ -130,8 +130,8 @@ pub struct Printed {
 }
 
 /// The cluster configuration that a scenario describes.
-pub fn data_centre(scenario: &Scenario, options: &Options) -> DataCentre {
-    let mut config = DataCentre::of(options.seed.unwrap_or(scenario.seed), hosts(scenario));
+pub fn data_centre(scenario: &Scenario, options: &Options) -> WorldConfig {
+    let mut config = WorldConfig::of(options.seed.unwrap_or(scenario.seed), hosts(scenario));
     let network = &scenario.cluster.network;
     config.link = LinkSpec {
         latency: network.latency.unwrap_or(config.link.latency),
@@ -199,7 +199,7 @@ fn hosts(scenario: &Scenario) -> Vec<HostSpec> {
 pub use super::built_in_images;
 
 /// The steps of a run with this seed: the file's, then the commands drawn by `[chaos]`.
-pub fn typed(scenario: &Scenario, config: &DataCentre) -> Vec<Step> {
+pub fn typed(scenario: &Scenario, config: &WorldConfig) -> Vec<Step> {
     let plan = Plan::from(scenario.clone());
     plan.schedule_in(config, &plan.faults_in(config)).into_iter().map(|(_, step)| step).collect()
 }
@@ -218,7 +218,7 @@ mod tests {
     /// Conditions are re-evaluated only when a stamp changes, so it must change whenever its view does.
     #[test]
     fn a_stamp_changes_whenever_its_view_does() {
-        let mut config = DataCentre::swarm(5, 3, 3);
+        let mut config = WorldConfig::swarm(5, 3, 3);
         config.catalogue = built_in_images();
         let mut session = Session::new(&config);
         let mut last: Vec<(Root, u64, String)> = Vec::new();

@@ -8,7 +8,7 @@ use super::{Scenario, built_in_images};
 use crate::engine::Time;
 use crate::session::{Input, JournalItem, Recording, Timeline};
 use crate::swarm::object::Role;
-use crate::swarm::world::{DataCentre, HostSpec};
+use crate::swarm::world::{HostSpec, WorldConfig};
 use std::fmt::Write;
 
 /// The line that identifies a scenario exported from a session.
@@ -110,10 +110,10 @@ fn format_offset(at: Time) -> String {
 }
 
 /// Whether the `managers`, `workers` and `hosts` counts fully describe the configuration.
-fn is_default_config(start: &DataCentre) -> bool {
+fn is_default_config(start: &WorldConfig) -> bool {
     let is_default_host =
         |host: &HostSpec| format!("{host:?}") == format!("{:?}", HostSpec::new(host.name.clone(), host.role));
-    let defaults = DataCentre::of(start.seed.0, start.hosts.clone());
+    let defaults = WorldConfig::of(start.seed.0, start.hosts.clone());
     let mut images = built_in_images();
     if start.catalogue.is_closed() {
         // A closed catalogue only matters if an image is missing from it.

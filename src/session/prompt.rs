@@ -76,11 +76,11 @@ mod tests {
     use super::*;
     use crate::engine::Duration;
     use crate::session::{EnterOutcome, Session};
-    use crate::swarm::world::DataCentre;
+    use crate::swarm::world::WorldConfig;
 
     #[test]
     fn prompt_shows_host_and_time() {
-        let mut timeline = Timeline::new(Session::new(&DataCentre::swarm(1, 1, 1)));
+        let mut timeline = Timeline::new(Session::new(&WorldConfig::swarm(1, 1, 1)));
         let id = timeline.open(HostId(0), None);
         assert_eq!(timeline.prompt(id).to_string(), "m1 0s$ ");
         assert!(matches!(timeline.enter(id, "on w1; wait 65s"), Ok(EnterOutcome::Begun)));
@@ -92,13 +92,13 @@ mod tests {
 
     #[test]
     fn greeting_suggests_a_first_command() {
-        let swarm = greeting(Session::new(&DataCentre::swarm(0, 3, 3)).world());
+        let swarm = greeting(Session::new(&WorldConfig::swarm(0, 3, 3)).world());
         assert_eq!(
             swarm,
             "A swarm: 3 managers, 3 workers (m1 to w3). Try:\n  docker service create --name web --replicas 5 nginx\n\
              Tab completes, `help` lists commands, Ctrl-D exits.\n"
         );
-        let bare = greeting(Session::new(&DataCentre::machines(0, 1)).world());
+        let bare = greeting(Session::new(&WorldConfig::machines(0, 1)).world());
         assert!(bare.starts_with("1 host (h1), no swarm yet. Try:\n  docker swarm init\n"), "{bare}");
         assert!(swarm.lines().all(|line| line.chars().count() <= 60));
     }

@@ -8,7 +8,7 @@ mod file;
 use super::TerminalId;
 use crate::engine::{Fingerprint, Time};
 use crate::net::HostId;
-use crate::swarm::world::DataCentre;
+use crate::swarm::world::WorldConfig;
 use std::sync::Arc;
 
 pub use file::{HEAD as RECORDING_HEAD, MAX_BYTES as MAX_RECORDING_BYTES, RecordingError};
@@ -97,7 +97,7 @@ pub struct Recording {
     /// The model version that produced the recording.
     pub model: String,
     /// The initial configuration, including the seed.
-    pub start: Arc<DataCentre>,
+    pub start: Arc<WorldConfig>,
     /// The inputs, in order.
     pub inputs: Arc<Vec<Entry>>,
     /// Named moments.

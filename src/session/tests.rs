@@ -27,10 +27,10 @@ pub(super) struct TestShell {
 
 impl TestShell {
     pub fn new() -> Self {
-        Self::of(&DataCentre::swarm(7, 1, 2))
+        Self::of(&WorldConfig::swarm(7, 1, 2))
     }
 
-    pub fn of(config: &DataCentre) -> Self {
+    pub fn of(config: &WorldConfig) -> Self {
         let mut session = Session::new(config);
         let terminal = session.open(HostId(0), None);
         Self { session, terminal }

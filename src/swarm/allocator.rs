@@ -23,7 +23,7 @@ use super::object::{
     Attachment, ContainerAttachment, Network, NetworkKey, Node, NodeKey, PortConfig, Service, ServiceKey, TaskKey,
     TaskState,
 };
-use super::store::{Event, State, Transaction, Why};
+use super::store::{ChangeReason, Event, State, Transaction};
 use crate::engine::{Duration, Time};
 use network::Networks;
 use node::NodeNetworkUsage;
@@ -355,7 +355,7 @@ impl Allocator {
             Ok(state) => {
                 tx.put_network(
                     Network { allocated: Some(Arc::new(state)), ..Network::clone(&network) },
-                    Why::Allocated,
+                    ChangeReason::Allocated,
                 );
             }
             Err(_) => {
@@ -372,7 +372,7 @@ impl Allocator {
         if attached.is_some() || containers.is_some() {
             let attachments = attached.unwrap_or_else(|| node.attachments.clone());
             let containers = containers.unwrap_or_else(|| node.guests.clone());
-            tx.put_node(Node { attachments, guests: containers, ..Node::clone(&node) }, Why::Allocated);
+            tx.put_node(Node { attachments, guests: containers, ..Node::clone(&node) }, ChangeReason::Allocated);
         }
     }
 
@@ -407,7 +407,7 @@ impl Allocator {
                 service.endpoint.ports = Some(ports);
                 service.endpoint.freed |= service.is_dnsrr() && !service.endpoint.vips.is_empty();
                 service.endpoint.vips = vips;
-                tx.put_service(service, Why::Allocated);
+                tx.put_service(service, ChangeReason::Allocated);
             }
             // SwarmKit logs the error and leaves the stored service unchanged. Its old ports stay reserved here;
             // SwarmKit frees them although the store still lists them.
@@ -444,7 +444,7 @@ impl Allocator {
         task.ports = ports;
         task.vips = vips;
         task.networks = networks;
-        tx.put_task(task, Why::Allocated);
+        tx.put_task(task, ChangeReason::Allocated);
         let next = self.unblock(key);
         self.tasks.extend(next);
     }

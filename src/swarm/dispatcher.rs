@@ -22,7 +22,7 @@ pub use self::{AttachmentRequest as GuestOrder, CertificateUpdate as Certificate
 use super::ca::{IssuanceState, RootCa, RootId};
 use super::component::{LeaderTimer, Outbox, Writer};
 use super::object::{FileKey, Node, NodeDescription, NodeKey, NodeState, Role, Task, TaskKey, TaskState};
-use super::store::{Event, State, Transaction, Why};
+use super::store::{ChangeReason, Event, State, Transaction};
 use crate::engine::{Duration, Key, Seed, Time};
 use crate::net::HostId;
 use dependencies::Dependencies;
@@ -421,7 +421,7 @@ impl Dispatcher {
                 let mut node = (*node).clone();
                 node.status.state = NodeState::Unknown;
                 node.status.message = MESSAGE_UNKNOWN;
-                tx.put_node(node, Why::Heartbeats);
+                tx.put_node(node, ChangeReason::Heartbeats);
             }
         }
         for (key, update) in std::mem::take(&mut self.node_updates) {
@@ -434,7 +434,7 @@ impl Dispatcher {
                 node.status.addr = addr;
                 node.description = description;
             }
-            tx.put_node(node, Why::Heartbeats);
+            tx.put_node(node, ChangeReason::Heartbeats);
         }
         let now = tx.now();
         let updates = std::mem::take(&mut self.task_updates);
@@ -448,7 +448,7 @@ impl Dispatcher {
             let mut task = (**task).clone();
             report.apply_to(&mut task.status);
             task.status.applied_at = now;
-            tx.put_task(task, Why::Reported);
+            tx.put_task(task, ChangeReason::Reported);
         }
         for node in std::mem::take(&mut self.orphaned) {
             let tasks: Vec<_> = tx.state().tasks_of_node(node).cloned().collect();
@@ -458,7 +458,7 @@ impl Dispatcher {
                     orphan.status.state = TaskState::Orphaned;
                     orphan.status.timestamp = now;
                     orphan.status.applied_at = now;
-                    tx.put_task(orphan, Why::Orphaned);
+                    tx.put_task(orphan, ChangeReason::Orphaned);
                 }
             }
         }

@@ -42,7 +42,7 @@ pub use ties::Ties;
 
 use super::component::{LeaderTimer, Outbox, Writer};
 use super::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
-use super::store::{Decision, Event, State, Transaction, Why};
+use super::store::{ChangeReason, Decision, Event, State, Transaction};
 use crate::engine::{Duration, Stream, Time};
 use filter::Pipeline;
 use mirror::Mirror;
@@ -337,7 +337,7 @@ impl Scheduler {
                     policy: Policy::Swarm,
                 };
                 self.mirror.hold(&confirmed);
-                tx.put_task(confirmed, Why::Placed(decision));
+                tx.put_task(confirmed, ChangeReason::Placed(decision));
             } else {
                 put_unplaceable(&task, &pipeline.explain().into(), tx);
             }
@@ -431,7 +431,7 @@ impl Scheduler {
                 let Some(task) = tx.state().tasks.get(key) else { continue };
                 if task.status.state == TaskState::Pending && task.desired >= TaskState::Shutdown {
                     let stopped = task.with_state(TaskState::Shutdown, task.status.message, tx.now());
-                    tx.put_task(stopped, Why::Unplaceable);
+                    tx.put_task(stopped, ChangeReason::Unplaceable);
                 }
             }
             return;
@@ -456,6 +456,6 @@ fn put_unplaceable(task: &Task, err: &Arc<str>, tx: &mut Transaction) {
         let mut unplaceable = task.clone();
         unplaceable.status.err = Some(err.clone());
         unplaceable.status.timestamp = tx.now();
-        tx.put_task(unplaceable, Why::Unplaceable);
+        tx.put_task(unplaceable, ChangeReason::Unplaceable);
     }
 }

@@ -12,7 +12,9 @@ mod state;
 mod table;
 mod transaction;
 
+#[doc(hidden)]
+pub use self::ChangeReason as Why;
 pub use lineage::{Lineage, LineageId};
 pub use state::{Change, Event, State};
 pub use table::{Key, Table};
-pub use transaction::{Decision, Proposal, ProposalKind, Transaction, Why};
+pub use transaction::{ChangeReason, Decision, Proposal, ProposalKind, Transaction};

@@ -41,12 +41,12 @@ pub use fault::Flaps;
 pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
 pub(crate) use requests::step_process;
-pub use setup::{DataCentre, HostSpec};
+pub use setup::{HostSpec, WorldConfig};
 
 #[doc(hidden)]
 pub use self::{
     ChangeCounters as Changes, ClientEvent as Told, InvariantViolation as Violation, RequestOrigin as Asker,
-    RequestTable as Asking, RequestTrace as Story,
+    RequestTable as Asking, RequestTrace as Story, WorldConfig as DataCentre,
 };
 use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace};
 use crate::i18n::Text;

@@ -2,7 +2,7 @@
 
 use crate::scenario::run::built_in_images;
 use crate::session::{Session, Timeline};
-use crate::swarm::world::DataCentre;
+use crate::swarm::world::WorldConfig;
 
 /// A cluster without services.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,7 +19,7 @@ pub enum Sandbox {
 impl Sandbox {
     /// Starts a session on this cluster.
     pub fn start(self) -> Timeline {
-        let mut config = if self == Self::Machines { DataCentre::machines(0, 5) } else { DataCentre::swarm(0, 3, 3) };
+        let mut config = if self == Self::Machines { WorldConfig::machines(0, 5) } else { WorldConfig::swarm(0, 3, 3) };
         if self == Self::Zones {
             for (host, zone) in config.hosts.iter_mut().zip(["a", "a", "b", "b", "c", "c"]) {
                 host.engine_labels.insert("zone".into(), zone.into());

@@ -5,7 +5,7 @@ use crate::i18n::{Text, ToText, t};
 use crate::observe::words::mention;
 use crate::swarm::object::{Availability, NodeState, TaskKey, TaskState};
 use crate::swarm::scheduler::Policy;
-use crate::swarm::store::{Decision, Why};
+use crate::swarm::store::{ChangeReason, Decision};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
@@ -41,9 +41,9 @@ impl TaskEvent {
         let TraceEvent::Task { from, state, desired, err, why, .. } = event_record else { return None };
         Some(match from {
             None => match why {
-                Why::Restart(_) | Why::NodeInvalid(_) => Self::Replacement,
+                ChangeReason::Restart(_) | ChangeReason::NodeInvalid(_) => Self::Replacement,
                 _ if event_record.is_migration() => Self::Replacement,
-                Why::Update => Self::Update,
+                ChangeReason::Update => Self::Update,
                 _ => Self::New,
             },
             Some((before, was_desired)) if before == state => match desired {
@@ -100,7 +100,7 @@ impl TaskEvent {
 
 /// The reason for a task event, where the label does not already give it.
 pub(crate) fn task_reason(world: &World, record: &Record<TraceEvent>) -> Option<Text> {
-    if let TraceEvent::Task { why: Why::Placed(decision), state: TaskState::Assigned, .. } = &record.what
+    if let TraceEvent::Task { why: ChangeReason::Placed(decision), state: TaskState::Assigned, .. } = &record.what
         && decision.policy != Policy::Swarm
         && let Some(strategy) = world.env.scheduling.decided_by(record.at)
     {
@@ -116,30 +116,30 @@ pub(crate) fn reason(event_record: &TraceEvent, node_problem: impl Fn(TaskKey) -
     let problem = |task: &TaskKey| node_problem(*task).unwrap_or_else(|| t!(event_node_unavailable));
     Some(match (Event::of(event_record)?, why) {
         _ if event_record.is_migration() => t!(rebalance_reason),
-        (Event::New, Why::FillSlot) => t!(event_reason_empty_slot),
-        (Event::New, Why::FillNode) => t!(event_reason_empty_node),
-        (Event::Replacement, Why::NodeInvalid(old)) => t!(event_reason_old_node, problem = problem(old)),
-        (Event::Replacement, Why::Restart(old)) => match node_problem(*old) {
+        (Event::New, ChangeReason::FillSlot) => t!(event_reason_empty_slot),
+        (Event::New, ChangeReason::FillNode) => t!(event_reason_empty_node),
+        (Event::Replacement, ChangeReason::NodeInvalid(old)) => t!(event_reason_old_node, problem = problem(old)),
+        (Event::Replacement, ChangeReason::Restart(old)) => match node_problem(*old) {
             Some(problem) => t!(event_reason_orphaned, problem),
             None => t!(event_reason_restart),
         },
         (Event::StartRequested(_), _) => t!(event_reason_delay_over),
-        (Event::ShutdownRequested, Why::NodeInvalid(_)) => t!(event_reason_node, problem = problem(task)),
-        (Event::ShutdownRequested, Why::NodeUnfit) => {
+        (Event::ShutdownRequested, ChangeReason::NodeInvalid(_)) => t!(event_reason_node, problem = problem(task)),
+        (Event::ShutdownRequested, ChangeReason::NodeUnfit) => {
             let problem = node_problem(*task).unwrap_or_else(|| t!(event_node_constraints));
             t!(event_reason_ineligible, problem)
         }
-        (Event::ShutdownRequested, Why::Update) => t!(event_reason_update),
-        (Event::ShutdownRequested, Why::Surplus) => t!(event_reason_surplus),
+        (Event::ShutdownRequested, ChangeReason::Update) => t!(event_reason_update),
+        (Event::ShutdownRequested, ChangeReason::Surplus) => t!(event_reason_surplus),
         (Event::ShutdownRequested, _) => t!(event_reason_unwanted),
-        (Event::RemovalRequested, Why::ScaleDown) => t!(event_reason_scale_down),
-        (Event::RemovalRequested, Why::JobAgain) => t!(event_reason_job),
+        (Event::RemovalRequested, ChangeReason::ScaleDown) => t!(event_reason_scale_down),
+        (Event::RemovalRequested, ChangeReason::JobAgain) => t!(event_reason_job),
         (Event::RemovalRequested, _) => t!(event_reason_service_removed),
-        (Event::Assigned, Why::Placed(Decision { policy: Policy::Swarm, .. })) if *by_node => {
+        (Event::Assigned, ChangeReason::Placed(Decision { policy: Policy::Swarm, .. })) if *by_node => {
             t!(event_reason_preassigned)
         }
-        (Event::Assigned, Why::Placed(Decision { policy: Policy::Swarm, .. })) => t!(event_reason_spread),
-        (Event::Assigned, Why::Placed(Decision { policy, .. })) => {
+        (Event::Assigned, ChangeReason::Placed(Decision { policy: Policy::Swarm, .. })) => t!(event_reason_spread),
+        (Event::Assigned, ChangeReason::Placed(Decision { policy, .. })) => {
             t!(event_reason_policy, policy = policy.description())
         }
         (Event::Pending | Event::Failed | Event::Rejected, _) => err.as_ref()?.to_text(),

@@ -11,7 +11,7 @@ use crate::i18n::{Text, ToText, t};
 use crate::observe::WorldView;
 use crate::observe::words::docker_name_of;
 use crate::swarm::object::{Network, NetworkKey, TaskState};
-use crate::swarm::store::{State, Why};
+use crate::swarm::store::{ChangeReason, State};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
@@ -180,7 +180,7 @@ impl History<'_> {
             matches!(
                 event,
                 TraceEvent::ServiceRemoved { .. }
-                    | TraceEvent::Task { desired: TaskState::Remove, why: Why::ScaleDown, .. }
+                    | TraceEvent::Task { desired: TaskState::Remove, why: ChangeReason::ScaleDown, .. }
             )
         })
     }

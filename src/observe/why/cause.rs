@@ -1,7 +1,7 @@
 //! Rules that find the direct cause of each kind of trace record.
 //!
 //! A write requested by a user is linked to its command ([`Env::remark`](crate::swarm::world::Env::remark)). A write by
-//! the leader's control loops is traced through its reason ([`Why`]): a replacement names its predecessor, and a node
+//! the leader's control loops is traced through its reason ([`ChangeReason`]): a replacement names its predecessor, and a node
 //! marked down leads to the fault that stopped its heartbeats. Among several candidates, the cause is the newest one
 //! that concerns the same node, task or service, never one that is merely simultaneous.
 
@@ -11,7 +11,7 @@ use crate::engine::{Duration, EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Id, Mode, NodeState, TaskKey, TaskState, UpdateState};
 use crate::swarm::scheduler::Filter;
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::{BTreeMap, BTreeSet};
@@ -54,7 +54,7 @@ impl History<'_> {
         self.command_from_event(at, self.records[at].landmark)
     }
 
-    /// Like `asked`, starting from the landmark `event`.
+    /// Like [`Self::originating_command`], starting from the landmark `event`.
     pub(super) fn command_from_event(&self, at: usize, event: EventId) -> Option<usize> {
         let (mut at, mut event) = (at, event);
         loop {
@@ -135,20 +135,20 @@ impl History<'_> {
                     && !waits_for_node(record_event)
                     && !is_unassigned_start_request(record_event)
             }),
-            (None, Why::Restart(old)) => self.termination(at, *old).or_else(|| self.uncommitted_exit(at, *old)),
+            (None, ChangeReason::Restart(old)) => self.termination(at, *old).or_else(|| self.uncommitted_exit(at, *old)),
             // If the node was lost while there was no leader, only the fault is in the trace.
-            (None, Why::NodeInvalid(old)) => self.node_of(at, *old).and_then(|node| {
+            (None, ChangeReason::NodeInvalid(old)) => self.node_of(at, *old).and_then(|node| {
                 let host = self.world.host_named(node)?;
                 let cut_off = || self.cut_off(at, host, Time::MAX);
                 self.node_became_ineligible(at, node).or_else(cut_off).or_else(|| self.cut_off_under_previous_leader(at, host))
             }),
-            (None, Why::FillNode) => {
+            (None, ChangeReason::FillNode) => {
                 let node = node.as_deref().and_then(|node| self.node_became_eligible(at, node));
                 self.last_template_change(at, service).max(node)
             }
             // A job refills the slot of a failed task. With limited concurrency, it also creates a task when another
             // completes.
-            (None, Why::FillSlot) => {
+            (None, ChangeReason::FillSlot) => {
                 let request = self.last_scale_change(at, service);
                 let slot_termination = self.slot_termination(at, service, *slot).filter(|slot_termination| request < Some(*slot_termination));
                 // An abandoned slot stays empty until the service is updated.
@@ -160,32 +160,32 @@ impl History<'_> {
             }
             (None, _) => self.update_resumption(at, service).or_else(|| self.last_template_change(at, service)),
             // Either the node or the service's constraints changed.
-            (Some((before, _)), Why::NodeUnfit) if *before == *state => {
+            (Some((before, _)), ChangeReason::NodeUnfit) if *before == *state => {
                 let birth = self.birth(at, key);
                 let request = self.last_template_change(at, service).filter(|request| birth < Some(*request));
                 request.max(node.as_deref().and_then(|node| self.node_became_ineligible(at, node)))
             }
-            (Some((before, _)), Why::NodeInvalid(_) | Why::NodeUnfit | Why::NonCompliant)
+            (Some((before, _)), ChangeReason::NodeInvalid(_) | ChangeReason::NodeUnfit | ChangeReason::NonCompliant)
                 if *before == *state || *state == TaskState::Rejected =>
             {
                 node.as_deref().and_then(|node| self.node_became_ineligible(at, node))
             }
             (Some((before, wanted)), _) if before == state && desired != wanted => match why {
-                Why::Update | Why::JobAgain => self.last_template_change(at, service),
-                Why::ScaleDown => self.last_scale_change(at, service),
-                Why::Surplus => self.last_spec_change(at, service),
-                Why::ServiceRemoved => self.service_removed(at, service),
+                ChangeReason::Update | ChangeReason::JobAgain => self.last_template_change(at, service),
+                ChangeReason::ScaleDown => self.last_scale_change(at, service),
+                ChangeReason::Surplus => self.last_spec_change(at, service),
+                ChangeReason::ServiceRemoved => self.service_removed(at, service),
                 // An orchestrator removes the tasks of a deleted service, whatever reason it records.
                 _ if *desired == TaskState::Remove => self.service_removed(at, service),
                 _ => None,
             },
-            (_, Why::Placed(_)) if *state == TaskState::Assigned => self.cause_of_placement(at),
+            (_, ChangeReason::Placed(_)) if *state == TaskState::Assigned => self.cause_of_placement(at),
             (Some(_), _) if *state == TaskState::Running => {
                 self.before(at, |record_event| matches!(record_event, TraceEvent::ContainerStarted { name, .. } if is_container_of(name, id)))
             }
             // Removing a node orphans its tasks.
-            (Some(_), Why::Orphaned) if self.is_direct_request(at) => self.originating_command(at),
-            (Some(_), Why::Orphaned) => node.as_deref().and_then(|node| self.node_became_ineligible(at, node)),
+            (Some(_), ChangeReason::Orphaned) if self.is_direct_request(at) => self.originating_command(at),
+            (Some(_), ChangeReason::Orphaned) => node.as_deref().and_then(|node| self.node_became_ineligible(at, node)),
             (Some((before, _)), _) if state.is_terminal() && state != before => {
                 let mut lifetime = (self.birth_or_start(at, key)..at).rev();
                 let is_container_exit =
@@ -437,114 +437,6 @@ impl History<'_> {
         exact.or_else(|| newest(&|word| err.contains(word))).or_else(|| newest(&|_| true))
     }
 
-    fn cause_of_container(&self, at: usize) -> Option<usize> {
-        let assigned = |container: &str| {
-            self.before(
-                at,
-                |record_event| matches!(record_event, TraceEvent::Task { id, state: TaskState::Assigned, .. } if is_container_of(container, *id)),
-            )
-        };
-        let started = |container: &str| {
-            self.before(at, |record_event| matches!(record_event, TraceEvent::ContainerStarted { name, .. } if **name == *container))
-        };
-        match self.event_at(at) {
-            TraceEvent::ContainerStarted { name, .. } => {
-                let assigned = assigned(name);
-                let released = |record_event: &TraceEvent| {
-                    is_start_request(record_event)
-                        && matches!(record_event, TraceEvent::Task { id, .. } if is_container_of(name, *id))
-                };
-                let since = assigned.unwrap_or(0)..at;
-                let released = since.rev().find(|index| released(self.event_at(*index)));
-                // A standalone container was started by a command.
-                released.or(assigned).or_else(|| self.originating_command(at))
-            }
-            TraceEvent::ContainerHealth { host, name, .. } => {
-                let start = started(name);
-                let is_unhealthy_fault = |index: &usize| match self.event_at(*index) {
-                    TraceEvent::Fault { text, fault } => {
-                        let target = text.strip_prefix("unhealthy ").map(str::trim);
-                        matches!(**fault, Fault::Unhealthy { host: other, .. } if other == *host)
-                            && target.is_some_and(|target| matches_target(name, target))
-                    }
-                    _ => false,
-                };
-                let fault = self.faults_before(at).iter().copied().rfind(is_unhealthy_fault);
-                fault.filter(|fault| start.is_none_or(|start| start < *fault)).or(start)
-            }
-            TraceEvent::ContainerEnded { host, name, oom, asked: originating_command, .. } => {
-                let record = self.records[at];
-                let of_event = |index: &usize| {
-                    let event = self.records[*index].event;
-                    event == record.event || event == record.cause
-                };
-                let fault = self.faults_before(at).iter().copied().rfind(of_event);
-                let start = started(name);
-                let lifetime = || (start.or_else(|| assigned(name)).unwrap_or(0)..at).rev();
-                // An unhealthy container is stopped, and may handle the signal and exit with 0.
-                let unhealthy = || {
-                    let health = lifetime().find(
-                        |index| matches!(self.event_at(*index), TraceEvent::ContainerHealth { name: other, .. } if other == name),
-                    )?;
-                    matches!(self.event_at(health), TraceEvent::ContainerHealth { healthy: false, .. })
-                        .then_some(health)
-                        .filter(|_| !oom)
-                };
-                let shutdown_request = || {
-                    lifetime().find(|index| {
-                        matches!(self.event_at(*index), TraceEvent::Task { id, desired, .. } if *desired > TaskState::Complete && is_container_of(name, *id))
-                    })
-                };
-                // Leaving the swarm stops the containers of the node's tasks.
-                let left = || {
-                    assigned(name)?;
-                    self.before(
-                        at,
-                        |record_event| matches!(record_event, TraceEvent::Left { host: other } if other == host),
-                    )
-                    .filter(|left| start.is_none_or(|start| start < *left))
-                };
-                let lost = || self.host_stop_fault(at, *host).filter(|fault| start.is_none_or(|start| start < *fault));
-                let by_command = || originating_command.and_then(|event| self.command_from_event(at, event));
-                fault
-                    .or_else(by_command)
-                    .or_else(left)
-                    .or_else(unhealthy)
-                    .or_else(shutdown_request)
-                    .or_else(lost)
-                    .or(start)
-                    .or_else(|| assigned(name))
-            }
-            _ => None,
-        }
-    }
-
-    /// For a task that ended with its host, the boot after which the managers learned of it.
-    pub(super) fn reporting_boot(&self, at: usize) -> Option<usize> {
-        let TraceEvent::Task { from: Some((before, _)), state, node: Some(node), .. } = self.event_at(at) else {
-            return None;
-        };
-        let took = self.cause(at).filter(|_| state.is_terminal() && before != state)?;
-        let host = self.world.host_named(node)?;
-        let is_own = matches!(self.fault(took), Some(Fault::PowerCut(cut) | Fault::StopHost(cut)) if *cut == host);
-        let back = self.newest_fault(at, |fault| matches!(fault, Fault::Boot(booted) if *booted == host))?;
-        (is_own && took < back).then_some(back)
-    }
-
-    /// The fault that stopped a host's containers, either immediately or when its daemon restarted.
-    pub(super) fn host_stop_fault(&self, at: usize, target: HostId) -> Option<usize> {
-        let index = self.newest_fault(at, |fault| match fault {
-            Fault::PowerCut(host) | Fault::StopHost(host) | Fault::StopDaemon(host) | Fault::Boot(host) => {
-                *host == target
-            }
-            _ => false,
-        })?;
-        match self.fault(index) {
-            Some(Fault::Boot(_)) => self.fault_cleared_by(index),
-            _ => Some(index),
-        }
-    }
-
     fn cause_of_service(&self, at: usize) -> Option<usize> {
         let TraceEvent::Service { name, created, spec_changed, update, .. } = self.event_at(at) else { return None };
         // "update paused due to failure or early termination of task ID"
@@ -584,13 +476,6 @@ impl History<'_> {
         };
         start.or_else(changed).or_else(|| self.last_spec_change(at, name))
     }
-}
-
-/// Whether `target` refers to a container (`web.1.ID`) by task name, task id or container name.
-fn matches_target(container: &str, target: &str) -> bool {
-    let (task, id) = container.rsplit_once('.').unwrap_or((container, ""));
-    // The container's id is not part of its name, so accept anything that could be one.
-    container == target || task == target || (!target.is_empty() && (id.starts_with(target) || !target.contains('.')))
 }
 
 /// Whether a line creates or changes this service.

@@ -14,7 +14,7 @@ use crate::observe::events::{TaskEvent, describe, service_spec, task_reason};
 use crate::observe::words::{docker_name, docker_name_of};
 use crate::swarm::object::{NodeState, Task, TaskKey, TaskState, UpdateFailures, UpdateState};
 use crate::swarm::scheduler::Policy;
-use crate::swarm::store::{Decision, Why};
+use crate::swarm::store::{ChangeReason, Decision};
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::TraceEvent;
 
@@ -189,8 +189,8 @@ impl History<'_> {
             TraceEvent::Dropped { from, to } => (t!(why_packet_dropped, from = host(from), to = host(to)), None),
             TraceEvent::TaskRemoved { service, slot, why } => {
                 let reason = match why {
-                    Why::History => t!(why_history_limit),
-                    Why::ServiceRemoved => t!(why_deleted_with_service),
+                    ChangeReason::History => t!(why_history_limit),
+                    ChangeReason::ServiceRemoved => t!(why_deleted_with_service),
                     _ => t!(why_deleted_after_stop),
                 };
                 because(t!(why_task_deleted, task = docker_name(self.world, service, *slot, None)), reason)
@@ -239,10 +239,12 @@ impl History<'_> {
         };
         let reason = task_reason(self.world, self.records[at]);
         match (event, why) {
-            (TaskEvent::New, Why::FillSlot) => (t!(why_task_created, task = name), Some(t!(why_empty_slot, slot))),
+            (TaskEvent::New, ChangeReason::FillSlot) => {
+                (t!(why_task_created, task = name), Some(t!(why_empty_slot, slot)))
+            }
             (TaskEvent::New, _) => (t!(why_task_created, task = name), reason),
             (TaskEvent::Update, _) => (t!(why_task_created_by, task = name, by = self.update_or_rollback(at)), reason),
-            (TaskEvent::Replacement, Why::NodeInvalid(old)) => {
+            (TaskEvent::Replacement, ChangeReason::NodeInvalid(old)) => {
                 // If the next link is a fault, the trace has no record of the node's state.
                 let by_fault = self.cause(at).is_some_and(|cause| self.fault(cause).is_some());
                 let desired = initial_state_note(*desired);
@@ -252,13 +254,13 @@ impl History<'_> {
                 };
                 (t!(why_task_rescheduled, task = name), Some(reason))
             }
-            (TaskEvent::Replacement, Why::Surplus) => (t!(why_task_rescheduled, task = name), reason),
+            (TaskEvent::Replacement, ChangeReason::Surplus) => (t!(why_task_rescheduled, task = name), reason),
             (TaskEvent::Replacement, _) => (t!(why_task_restarted, task = name), Some(initial_state_note(*desired))),
             (TaskEvent::Assigned, _) => {
                 let reason = match why {
                     // A global task is created for its node, so no nodes are ranked.
                     _ if *by_node => Some(t!(why_passed_filters)),
-                    Why::Placed(Decision { policy: Policy::Swarm, .. }) => Some(t!(why_best_node)),
+                    ChangeReason::Placed(Decision { policy: Policy::Swarm, .. }) => Some(t!(why_best_node)),
                     _ => reason,
                 };
                 (t!(why_task_assigned, task = name, node = node.unwrap_or_default()), reason)
@@ -272,7 +274,7 @@ impl History<'_> {
                 });
                 (became, Some(t!(why_orphaned_reason, removed)))
             }
-            (TaskEvent::Pending, Why::Unplaceable) if *by_node => (t!(why_task_node_ineligible, task), reason),
+            (TaskEvent::Pending, ChangeReason::Unplaceable) if *by_node => (t!(why_task_node_ineligible, task), reason),
             (TaskEvent::Pending, _) => (t!(why_task_unschedulable, task), reason),
             (TaskEvent::StartRequested(_), _) => {
                 (t!(why_task_start_allowed, task, label = event.label()), self.start_reason(at))
@@ -297,15 +299,15 @@ impl History<'_> {
         )?;
         let TraceEvent::Task { why, .. } = self.event_at(creation) else { return None };
         let reason = match why {
-            Why::Restart(_) => t!(why_delay_elapsed),
-            Why::NodeInvalid(old) => {
+            ChangeReason::Restart(_) => t!(why_delay_elapsed),
+            ChangeReason::NodeInvalid(old) => {
                 let ended = |record_event: &TraceEvent| matches!(record_event, TraceEvent::Task { task, state, .. } if task == old && state.is_terminal());
                 t!(why_old_task_released, stopped = self.before(at, ended).is_some())
             }
-            Why::Update if self.predecessor_timed_out(at, creation) => {
+            ChangeReason::Update if self.predecessor_timed_out(at, creation) => {
                 t!(why_old_task_timeout, by = self.update_or_rollback(creation))
             }
-            Why::Update => self.update_or_rollback(creation),
+            ChangeReason::Update => self.update_or_rollback(creation),
             _ => return None,
         };
         Some(reason)

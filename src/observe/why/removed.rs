@@ -8,7 +8,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::swarm::object::{Id, TaskState};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use crate::swarm::world::record::TraceEvent;
 
 impl Subject {
@@ -47,8 +47,10 @@ impl Subject {
             }
             None => {
                 let scale_down = history.newest(|event| {
-                    let scale_down =
-                        matches!(event, TraceEvent::Task { desired: TaskState::Remove, why: Why::ScaleDown, .. });
+                    let scale_down = matches!(
+                        event,
+                        TraceEvent::Task { desired: TaskState::Remove, why: ChangeReason::ScaleDown, .. }
+                    );
                     scale_down && Self::of_task(event).as_ref() == Some(self)
                 });
                 let removed = scale_down.map(|scale_down| history.records[scale_down].at);
@@ -73,7 +75,7 @@ impl Subject {
             history.before(at, |event| is_subject(event) && matches!(event, TraceEvent::Task { from: None, .. }));
         let scale_down = history.before(at, |event| {
             is_subject(event)
-                && matches!(event, TraceEvent::Task { desired: TaskState::Remove, why: Why::ScaleDown, .. })
+                && matches!(event, TraceEvent::Task { desired: TaskState::Remove, why: ChangeReason::ScaleDown, .. })
         });
         scale_down.is_some_and(|scale_down| created.is_none_or(|created| created < scale_down))
     }

@@ -7,14 +7,14 @@ use super::subject::Subject;
 use crate::engine::Record;
 use crate::i18n::t;
 use crate::swarm::object::TaskState;
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use crate::swarm::world::record::TraceEvent;
 
 impl History<'_> {
     /// The lost node that a failing task was moved from, if its slot had already failed there.
     fn moved_from(&self, mut older: impl Iterator<Item = usize>) -> Option<&str> {
         let moved = older.find_map(|at| match self.event_at(at) {
-            TraceEvent::Task { from: None, why: Why::NodeInvalid(old), .. } => Some((at, *old)),
+            TraceEvent::Task { from: None, why: ChangeReason::NodeInvalid(old), .. } => Some((at, *old)),
             _ => None,
         });
         let (moved, old) = moved?;
@@ -132,9 +132,9 @@ pub(super) type ChainSegment<'c> = (usize, &'c [usize]);
 /// Splits a chain into segments, omitting the middle of each run of similar restarts.
 pub(super) fn collapse_restarts<'c>(records: &[&Record<TraceEvent>], chain: &'c [usize]) -> Vec<ChainSegment<'c>> {
     let begins = |&link: &usize| match &records[chain[link]].what {
-        TraceEvent::Task { from: None, why: Why::Restart(_) | Why::NodeInvalid(_), .. } => true,
+        TraceEvent::Task { from: None, why: ChangeReason::Restart(_) | ChangeReason::NodeInvalid(_), .. } => true,
         // A job creates a new task after another has failed permanently or completed.
-        TraceEvent::Task { from: None, why: Why::FillSlot, .. } => {
+        TraceEvent::Task { from: None, why: ChangeReason::FillSlot, .. } => {
             chain.get(link + 1).is_some_and(|next| matches!(records[*next].what, TraceEvent::Task { .. }))
         }
         _ => false,

@@ -12,7 +12,7 @@ use crate::i18n::{Text, ToText, t};
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::swarm::object::{Mode, TaskKey, TaskState};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use crate::swarm::world::record::TraceEvent;
 
 /// With more slots than this, only those near the cut-off and near the requested slot are shown.
@@ -180,7 +180,7 @@ fn ordinal(number: u32) -> Text {
 
 /// Whether a record requests a task's removal because of a scale-down.
 fn is_scale_down_removal(event: &TraceEvent) -> bool {
-    matches!(event, TraceEvent::Task { why: Why::ScaleDown, desired: TaskState::Remove, from: Some((_, wanted)), .. }
+    matches!(event, TraceEvent::Task { why: ChangeReason::ScaleDown, desired: TaskState::Remove, from: Some((_, wanted)), .. }
         if *wanted != TaskState::Remove)
 }
 

@@ -13,7 +13,7 @@ use crate::i18n::{Text, ToText, t};
 use crate::observe::words::docker_name;
 use crate::observe::{Task, View, WorldView};
 use crate::swarm::object::{Id, Service, TaskState, UpdateState};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 
@@ -208,7 +208,7 @@ impl Subject {
         let Self::Service(service) = self else { return None };
         // A global task was created because a node joined or returned.
         let came_with_node = |index: usize| {
-            matches!(history.event_at(index), TraceEvent::Task { service: other, from: None, why: Why::FillNode, .. } if **other == **service)
+            matches!(history.event_at(index), TraceEvent::Task { service: other, from: None, why: ChangeReason::FillNode, .. } if **other == **service)
                 && history
                     .cause(index)
                     .is_some_and(|cause| !matches!(history.event_at(cause), TraceEvent::Service { .. }))
@@ -515,7 +515,8 @@ impl Subject {
                 **name == **service
             }
             (Self::Service(service), TraceEvent::Task { service: other, state, err, from, why, .. }) => {
-                let lost = matches!(why, Why::NodeInvalid(_) | Why::NodeUnfit | Why::NonCompliant);
+                let lost =
+                    matches!(why, ChangeReason::NodeInvalid(_) | ChangeReason::NodeUnfit | ChangeReason::NonCompliant);
                 let is_notable = state.is_terminal() || err.is_some() || lost || is_replacement(from.as_ref(), why);
                 **other == **service && is_notable
             }
@@ -536,8 +537,8 @@ impl Subject {
 }
 
 /// Whether a record creates a replacement for a task that ended or lost its node.
-fn is_replacement(from: Option<&(TaskState, TaskState)>, why: &Why) -> bool {
-    from.is_none() && matches!(why, Why::Restart(_) | Why::NodeInvalid(_))
+fn is_replacement(from: Option<&(TaskState, TaskState)>, why: &ChangeReason) -> bool {
+    from.is_none() && matches!(why, ChangeReason::Restart(_) | ChangeReason::NodeInvalid(_))
 }
 
 /// The id by which Docker names this node in task names, if known.

@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use crate::scenario::plan::Origin;
 use crate::scenario::warning::{Warning, WarningKind, Warnings};
-use crate::scenario::{EndCondition, Judgement, Measured, OutputRule, Plan, Step};
+use crate::scenario::{EndCondition, ExpectationOutcome, Measured, OutputRule, Plan, Step};
 use crate::session::{FailedCommand, Session, TerminalId};
 use std::collections::BTreeMap;
 
@@ -34,7 +34,7 @@ impl StepAudit {
 pub(super) struct Finished<'a> {
     pub(super) session: &'a Session,
     /// Those with `sometimes` come last.
-    pub(super) judgements: &'a [Judgement],
+    pub(super) judgements: &'a [ExpectationOutcome],
     pub(super) measured: &'a [Measured],
     pub(super) faults_fired: u64,
     /// False if a broken invariant or a limit stopped it early.

@@ -4,7 +4,7 @@ use super::audit::Finished;
 use super::runner::Runner;
 use super::{Observations, Options, Outcome, Run, data_centre};
 use crate::engine::Time;
-use crate::scenario::{Judgement, Plan, chaos};
+use crate::scenario::{ExpectationOutcome, Plan, chaos};
 use crate::session::Session;
 use std::collections::BTreeMap;
 
@@ -72,7 +72,7 @@ impl<'a> Execution<'a> {
             values: runner.values(&session),
             reached: judgements
                 .drain(plan.expectations.len()..)
-                .map(|judgement| judgement == Judgement::Held)
+                .map(|judgement| judgement == ExpectationOutcome::Held)
                 .collect(),
             faults: fired,
         };

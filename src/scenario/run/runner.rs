@@ -11,7 +11,7 @@ use crate::predicate::Watcher;
 use crate::scenario::plan::Origin;
 use crate::scenario::value::Sampler;
 use crate::scenario::{
-    EndCondition, Gauge, Judge, Judgement, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
+    EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
 };
 use crate::session::{Session, Stop, TerminalId, Transcript};
 use crate::swarm::world::ChangeCounters;
@@ -275,7 +275,7 @@ impl<'a> Runner<'a> {
     }
 
     /// Returns the final verdict of each expectation. Those with `sometimes` come last.
-    pub(super) fn finish_expectations(&mut self, session: &Session) -> Vec<Judgement> {
+    pub(super) fn finish_expectations(&mut self, session: &Session) -> Vec<ExpectationOutcome> {
         let now = session.world().now();
         let view = WorldView(session.world());
         let ended = self.judges.drain(..).zip(&self.watchers).zip(&mut self.final_explanations);
@@ -347,7 +347,7 @@ impl<'a> Runner<'a> {
             self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], run.session);
         }
         for (index, (evidence, watcher)) in self.evidence.iter().zip(&self.watchers).enumerate() {
-            if run.judgements[index] == Judgement::Held
+            if run.judgements[index] == ExpectationOutcome::Held
                 && let Some((at, reason)) = evidence.gap(watcher.condition())
             {
                 self.audit.vacuous(index, at, &reason);

@@ -5,7 +5,7 @@ use crate::engine::{Duration, Time};
 use crate::observe::{Root, View, WorldView};
 use crate::scenario::run::Options;
 use crate::scenario::sweep::{Trial, digest};
-use crate::scenario::{Expectation, Judgement, Outcome, Plan, When};
+use crate::scenario::{Expectation, ExpectationOutcome, Outcome, Plan, When};
 use crate::swarm::world::record::TraceEvent;
 use regex::Regex;
 use std::collections::BTreeMap;
@@ -164,7 +164,7 @@ impl<'a> Oracle<'a> {
             (Target::Expectation(_), _) => truth_values(&explanation),
             _ => explanation.clone(),
         };
-        let attainable = outcome.judgements.get(1) == Some(&Judgement::Held);
+        let attainable = outcome.judgements.get(1) == Some(&ExpectationOutcome::Held);
         Verdict::Fails(Symptom { at: finding.moment.unwrap_or(end) - Time::ZERO, explanation, reason, attainable })
     }
 }

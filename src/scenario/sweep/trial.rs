@@ -3,7 +3,7 @@
 use super::{Ending, Fault, SeedResult};
 use crate::engine::{Duration, Time};
 use crate::scenario::run::{Options, Run};
-use crate::scenario::{Judgement, Measured, Observations, Outcome, Plan, Scenario};
+use crate::scenario::{ExpectationOutcome, Measured, Observations, Outcome, Plan, Scenario};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -103,9 +103,9 @@ impl Trial {
     pub(super) fn of_run(scenario: &Scenario, run: &Run) -> Self {
         let (world, names) = (run.session.world(), check_names(scenario));
         let expectations = run.judgements.iter().map(|judgement| match judgement {
-            Judgement::Held => None,
-            Judgement::Failed { at, explanation } => Some((true, Some(*at), explanation.clone())),
-            Judgement::Unknown { reason } => Some((false, None, reason.clone())),
+            ExpectationOutcome::Held => None,
+            ExpectationOutcome::Failed { at, explanation } => Some((true, Some(*at), explanation.clone())),
+            ExpectationOutcome::Unknown { reason } => Some((false, None, reason.clone())),
         });
         let outputs =
             run.outputs.iter().map(|mismatches| (!mismatches.is_empty()).then(|| (true, None, mismatches.join("\n"))));

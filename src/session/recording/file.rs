@@ -10,7 +10,7 @@ use super::{Entry, Input, Mark, Moment, Recording};
 use crate::engine::{Duration, Seed, Time, limits};
 use crate::net::HostId;
 use crate::session::TerminalId;
-use crate::swarm::world::{DataCentre, HostSpec};
+use crate::swarm::world::{HostSpec, WorldConfig};
 use shape::{FileContent, FileInput, FileMark, FileRecording, Hosts};
 use std::sync::Arc;
 
@@ -143,7 +143,7 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
 
 /// Parser state for checking that inputs are in order and refer to open terminals.
 struct Reader<'a> {
-    parse_config: &'a DataCentre,
+    parse_config: &'a WorldConfig,
     last: Moment,
     terminals: usize,
 }
@@ -213,7 +213,7 @@ fn content(content: Option<FileContent>, location: &str) -> Result<Arc<[u8]>, Re
     }
 }
 
-fn parse_config(file: &FileRecording) -> Result<DataCentre, RecordingError> {
+fn parse_config(file: &FileRecording) -> Result<WorldConfig, RecordingError> {
     let seed = file.seed.value().ok_or_else(|| invalid("seed", "expected a number from 0 to 2^64 - 1"))?;
     let hosts = match &file.hosts {
         Some(hosts) => hosts.specs().map_err(|problem| invalid("hosts", problem))?,
@@ -233,7 +233,7 @@ fn parse_config(file: &FileRecording) -> Result<DataCentre, RecordingError> {
     if let Some(duplicate) = names.windows(2).find(|pair| pair[0] == pair[1]) {
         return Err(invalid("host", format!("two hosts are called {}", duplicate[0])));
     }
-    let mut config = DataCentre::of(seed, hosts);
+    let mut config = WorldConfig::of(seed, hosts);
     config.link = file.network.read().map_err(|problem| invalid("network", problem))?;
     config.settings = file.daemon.read(config.settings).map_err(|problem| invalid("daemon", problem))?;
     for image in &file.image {

@@ -130,7 +130,7 @@ mod tests {
     use super::*;
     use crate::docker::ApiCall;
     use crate::net::HostId;
-    use crate::swarm::world::DataCentre;
+    use crate::swarm::world::WorldConfig;
     use std::sync::Arc;
 
     const TERMINAL: TerminalId = TerminalId(0);
@@ -143,7 +143,7 @@ mod tests {
 
     impl Client {
         fn new(records_outcomes: bool) -> Self {
-            let mut session = Session::new(&DataCentre::swarm(1, 1, 1));
+            let mut session = Session::new(&WorldConfig::swarm(1, 1, 1));
             session.open(HostId(0), None);
             Self { session, records_outcomes }
         }

@@ -8,7 +8,7 @@ fn ok(text: &str) -> (String, String, i32) {
 
 #[test]
 fn ssh_and_docker_machine_reach_other_hosts() {
-    let mut lab = TestShell::of(&DataCentre::machines(1, 2));
+    let mut lab = TestShell::of(&WorldConfig::machines(1, 2));
     assert_eq!(lab.run("sudo docker info | grep Swarm"), ok(" Swarm: inactive\n"));
     assert_eq!(lab.run("docker-machine ip h1 h2"), ok("10.90.0.31\n10.90.0.32\n"));
     let (out, ..) = lab.run("docker-machine ls");

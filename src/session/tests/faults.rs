@@ -3,7 +3,7 @@
 use super::*;
 
 fn swarm(managers: usize, workers: usize) -> TestShell {
-    TestShell::of(&DataCentre::swarm(7, managers, workers))
+    TestShell::of(&WorldConfig::swarm(7, managers, workers))
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn full_disk_rejects_new_containers() {
 
 #[test]
 fn swarm_init_fails_on_a_full_disk() {
-    let mut lab = TestShell::of(&DataCentre::machines(7, 1));
+    let mut lab = TestShell::of(&WorldConfig::machines(7, 1));
     let (out, err, status) = lab.run("disk h1 full; docker swarm init");
     assert!(out.is_empty() && err.contains("no space left on device") && status == 1, "{out}{err}");
     assert_eq!(lab.out("docker info | grep Swarm"), " Swarm: inactive\n");

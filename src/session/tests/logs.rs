@@ -8,7 +8,7 @@ const TIMECHECK: &str = "docker service create -d --name web --replicas 4 timech
 
 /// A swarm with an image that logs the time every five seconds.
 fn lab(managers: usize, workers: usize) -> TestShell {
-    let mut config = DataCentre::swarm(7, managers, workers);
+    let mut config = WorldConfig::swarm(7, managers, workers);
     let line: Arc<str> = "time check: {time}".into();
     let image = ImageBehaviour {
         stop: None,

@@ -4,7 +4,7 @@ use super::*;
 use proptest::prelude::*;
 
 fn lab() -> TestShell {
-    let mut config = DataCentre::swarm(u64::MAX, 1, 2);
+    let mut config = WorldConfig::swarm(u64::MAX, 1, 2);
     config.catalogue.add("bad", crate::swarm::daemon::image::ImageBehaviour { missing: true, ..Default::default() });
     let mut lab = TestShell::of(&config);
     lab.session.put_file("stack.yml", b"services: {}\n");
@@ -61,7 +61,7 @@ fn replayed_session_continues_identically() {
 
 #[test]
 fn custom_hosts_and_settings_round_trip() {
-    let mut config = DataCentre::swarm(3, 1, 1);
+    let mut config = WorldConfig::swarm(3, 1, 1);
     config.hosts[1].labels.insert("disk".into(), "ssd".into());
     config.hosts[1].address = Some(std::net::Ipv4Addr::new(10, 9, 8, 7));
     config.hosts[0].nano_cpus = 500_000_000;
@@ -118,7 +118,7 @@ fn another_model_replays_by_time_and_warns() {
 
 /// Plays a short session of commands at two terminals, interrupts and waits.
 fn play(steps: &[(u8, u8, u32)]) -> Session {
-    let mut lab = TestShell::of(&DataCentre::swarm(11, 3, 2));
+    let mut lab = TestShell::of(&WorldConfig::swarm(11, 3, 2));
     let other = lab.session.open(HostId(3), Some(80));
     let lines = [
         "docker service create --name web --replicas 3 nginx",
@@ -156,7 +156,7 @@ proptest! {
 
 #[test]
 fn interrupts_and_resizes_are_replayed() {
-    let mut timeline = Timeline::new(Session::new(&DataCentre::swarm(3, 1, 2)));
+    let mut timeline = Timeline::new(Session::new(&WorldConfig::swarm(3, 1, 2)));
     let id = timeline.open(HostId(0), Some(120));
     // Use instants at which no event occurs, as a real user would.
     for (name, nanos, width) in

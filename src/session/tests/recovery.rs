@@ -3,7 +3,7 @@
 use super::*;
 
 fn swarm(managers: usize, workers: usize) -> TestShell {
-    TestShell::of(&DataCentre::swarm(7, managers, workers))
+    TestShell::of(&WorldConfig::swarm(7, managers, workers))
 }
 
 /// Runs a line at a terminal and returns (duration, stdout, stderr).
@@ -110,7 +110,7 @@ fn single_manager_resumes_from_its_backup() {
 
 #[test]
 fn node_that_joined_after_the_backup_is_unknown() {
-    let mut spec = DataCentre::swarm(7, 1, 1);
+    let mut spec = WorldConfig::swarm(7, 1, 1);
     spec.hosts.push(crate::swarm::world::HostSpec::new("late", None));
     let mut lab = TestShell::of(&spec);
     lab.out("stop m1 daemon; backup m1 as one; boot m1; wait 10s");
@@ -165,7 +165,7 @@ fn restoring_into_a_live_cluster_violates_no_invariant() {
 
 #[test]
 fn invalid_backups_and_restores_are_rejected() {
-    let mut spec = DataCentre::swarm(7, 1, 1);
+    let mut spec = WorldConfig::swarm(7, 1, 1);
     spec.hosts.push(crate::swarm::world::HostSpec::new("h1", None));
     let mut lab = TestShell::of(&spec);
     for (line, text) in [
@@ -205,7 +205,7 @@ fn clock_jump_expires_the_certificate_at_the_next_start() {
 
 #[test]
 fn renewal_with_a_wrong_clock_retries_with_backoff() {
-    let mut spec = DataCentre::swarm(7, 1, 2);
+    let mut spec = WorldConfig::swarm(7, 1, 2);
     spec.settings = crate::swarm::world::Settings { node_cert_expiry: Duration::from_hours(1), ..spec.settings };
     let mut lab = TestShell::of(&spec);
     let before = (not_after(&lab, 1), not_after(&lab, 2));

@@ -93,7 +93,7 @@ fn wait_until_succeeds_or_reports_observed_values() {
 #[test]
 fn wait_until_time_is_independent_of_the_run_slice() {
     let ended = |slice: i64| {
-        let mut lab = TestShell::of(&DataCentre::machines(1, 2));
+        let mut lab = TestShell::of(&WorldConfig::machines(1, 2));
         lab.session.type_lines(lab.terminal, "wait until time > 61").expect("it parses");
         while !lab.session.is_idle(lab.terminal) {
             let until = lab.session.world().now() + Duration::from_millis(slice);

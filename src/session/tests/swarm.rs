@@ -4,7 +4,7 @@
 use super::*;
 
 fn machine() -> TestShell {
-    TestShell::of(&DataCentre::machines(7, 1))
+    TestShell::of(&WorldConfig::machines(7, 1))
 }
 
 fn assert_daemon_error(lab: &mut TestShell, line: &str, text: &str) {
@@ -134,7 +134,7 @@ fn rotation_changes_only_that_roles_token() {
 
 #[test]
 fn info_warns_about_two_managers() {
-    let mut lab = TestShell::of(&DataCentre::swarm(7, 2, 0));
+    let mut lab = TestShell::of(&WorldConfig::swarm(7, 2, 0));
     lab.run("wait 5s");
     let (out, err, status) = lab.run("docker info");
     assert!(out.contains("  Managers: 2\n") && status == 0, "{out}");
@@ -187,7 +187,7 @@ fn a_removed_node_is_pending_once_its_daemon_starts_again() {
 
 #[test]
 fn join_honours_advertise_addr() {
-    let mut lab = TestShell::of(&DataCentre::machines(7, 5));
+    let mut lab = TestShell::of(&WorldConfig::machines(7, 5));
     lab.out("docker swarm init > /dev/null");
     let join = |lab: &mut TestShell, host: &str, flags: &str| {
         let token = lab.out("on h1; docker swarm join-token -q manager").trim().to_owned();
@@ -266,7 +266,7 @@ fn an_advertised_address_is_forgotten_on_leaving() {
 /// Recorded, docker-29/05: the Engine binds a host port for both IPv4 and IPv6, and the task reports both bindings.
 #[test]
 fn host_mode_port_is_listed_twice() {
-    let mut lab = TestShell::of(&DataCentre::swarm(7, 1, 0));
+    let mut lab = TestShell::of(&WorldConfig::swarm(7, 1, 0));
     lab.out("docker service create -q --name web --publish mode=host,published=8050,target=80 nginx:1.25; wait 1s");
     assert!(lab.out("docker service ps web").contains("*:8050->80/tcp,*:8050->80/tcp"));
 }

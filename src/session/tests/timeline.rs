@@ -9,7 +9,7 @@ struct Fixture {
 
 impl Fixture {
     fn new() -> Self {
-        let mut timeline = Timeline::new(Session::new(&DataCentre::swarm(5, 1, 2)));
+        let mut timeline = Timeline::new(Session::new(&WorldConfig::swarm(5, 1, 2)));
         let terminal = timeline.open(HostId(0), None);
         Self { timeline, terminal }
     }

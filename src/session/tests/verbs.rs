@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn look_prints_tables() {
-    let mut lab = TestShell::of(&DataCentre::swarm(7, 3, 1));
+    let mut lab = TestShell::of(&WorldConfig::swarm(7, 3, 1));
     lab.run("partition m1 m2 w1 | m3; block w1 7946; link m1 m2 latency=20ms loss=1%; wait 30s");
     let raft = lab.out("look raft");
     assert!(raft.starts_with("leader: m1   term: "), "{raft}");
@@ -17,7 +17,7 @@ fn look_prints_tables() {
     assert!(time.starts_with("Time: 30.") && time.contains("ELECTION TIMER"), "{time}");
     let all = lab.out("look");
     assert!(all.contains("raft      leader m1, term") && all.contains("1 port blocked"), "{all}");
-    assert!(TestShell::of(&DataCentre::machines(1, 1)).out("look raft").contains("No Raft members"));
+    assert!(TestShell::of(&WorldConfig::machines(1, 1)).out("look raft").contains("No Raft members"));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn replay_from_a_checkpoint_gives_the_same_answer() {
-    let mut timeline = Timeline::new(Session::new(&DataCentre::swarm(5, 1, 2)));
+    let mut timeline = Timeline::new(Session::new(&WorldConfig::swarm(5, 1, 2)));
     let terminal = timeline.open(HostId(0), None);
     let enter = |timeline: &mut Timeline, line: &str| {
         assert!(matches!(timeline.enter(terminal, line), Ok(EnterOutcome::Begun)), "{line}");

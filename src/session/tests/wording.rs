@@ -6,7 +6,7 @@ use super::*;
 const SCRIPT: &str = "(look) | grep nobody && kill w1";
 
 fn without_quorum() -> TestShell {
-    let mut lab = TestShell::of(&DataCentre::swarm(1, 3, 1));
+    let mut lab = TestShell::of(&WorldConfig::swarm(1, 3, 1));
     lab.out("kill m2; kill m3; wait 30s");
     lab
 }

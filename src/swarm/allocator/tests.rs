@@ -43,7 +43,7 @@ impl Bench {
         let state = State::default();
         let allocator = Allocator::start(&state, Time::ZERO, &mut Outbox::default());
         let mut bench = Self { state, allocator, now: Time::ZERO, proposals: 0 };
-        bench.write(|tx| tx.put_cluster(Cluster { id: Id(9), ..Cluster::default() }, Why::Setup));
+        bench.write(|tx| tx.put_cluster(Cluster { id: Id(9), ..Cluster::default() }, ChangeReason::Setup));
         bench.network(NetworkSpec { name: "ingress".into(), ingress: true, ..NetworkSpec::default() });
         bench.proposals = 0;
         bench
@@ -53,7 +53,7 @@ impl Bench {
         let key = self.state.networks.next_key();
         let id = Id(1000 + u128::from(key.0));
         let network = Network { key, id, meta: Meta::default(), spec: Arc::new(spec), allocated: None };
-        self.write(|tx| tx.put_network(network, Why::Request));
+        self.write(|tx| tx.put_network(network, ChangeReason::Request));
         key
     }
 
@@ -84,21 +84,21 @@ impl Bench {
     fn create(&mut self, ports: &[PortConfig]) -> ServiceKey {
         let key = self.state.services.next_key();
         let service = Service { id: Id(1), ..service_of(key, spec(ports)) };
-        self.write(|tx| tx.put_service(service, Why::Request));
+        self.write(|tx| tx.put_service(service, ChangeReason::Request));
         key
     }
 
     fn update(&mut self, key: ServiceKey, ports: &[PortConfig]) {
         let mut service = Service::clone(self.state.services.get(key).expect("made"));
         service.spec = spec(ports);
-        self.write(|tx| tx.put_service(service, Why::Request));
+        self.write(|tx| tx.put_service(service, ChangeReason::Request));
     }
 
     fn task(&mut self, service: ServiceKey) -> TaskKey {
         let key = self.state.tasks.next_key();
         let owner = self.state.services.get(service).expect("made").clone();
         let task = new_task(key, &owner, self.now);
-        self.write(|tx| tx.put_task(task, Why::FillSlot));
+        self.write(|tx| tx.put_task(task, ChangeReason::FillSlot));
         key
     }
 
@@ -201,12 +201,12 @@ fn failed_allocations_are_retried_after_a_release_or_five_minutes() {
     bench.now += Duration::from_minutes(1);
     let other = bench.create(&[]);
     assert_eq!(bench.state_of(task), TaskState::New);
-    bench.write(|tx| tx.remove_service(first, Why::Request));
+    bench.write(|tx| tx.remove_service(first, ChangeReason::Request));
     assert_eq!((bench.ports(second), bench.state_of(task)), (Some(vec![8080]), TaskState::Pending));
     // The retry after five minutes fails here.
     let third = bench.create(&[port(80, 8080)]);
     bench.now += Duration::from_minutes(6);
-    bench.write(|tx| tx.remove_service(other, Why::Request));
+    bench.write(|tx| tx.remove_service(other, ChangeReason::Request));
     assert_eq!(bench.ports(third), None);
 }
 
@@ -215,7 +215,7 @@ fn a_new_leader_restores_ports_and_resets_the_cursor() {
     let mut bench = Bench::new();
     let first = bench.create(&[port(80, 0)]);
     let second = bench.create(&[port(80, 0)]);
-    bench.write(|tx| tx.remove_service(first, Why::Request));
+    bench.write(|tx| tx.remove_service(first, ChangeReason::Request));
     let mut out = Outbox::default();
     bench.allocator = Allocator::start(&bench.state, bench.now, &mut out);
     assert!(out.turns.is_empty(), "nothing to do");
@@ -236,7 +236,7 @@ proptest! {
             match keys.get(index).copied() {
                 None => keys.push(bench.create(&ports)),
                 Some(key) if ports.is_empty() && bench.state.services.get(key).is_some() => {
-                    bench.write(|tx| tx.remove_service(key, Why::Request));
+                    bench.write(|tx| tx.remove_service(key, ChangeReason::Request));
                     keys.retain(|existing| *existing != key);
                 }
                 Some(key) => bench.update(key, &ports),

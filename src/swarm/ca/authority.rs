@@ -12,7 +12,7 @@ use crate::net::HostId;
 use crate::swarm::api::{ApiError, Code};
 use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
 use crate::swarm::object::Id;
-use crate::swarm::store::{Event, State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::sync::Arc;
 
 /// A node's certificate renewal request.
@@ -113,7 +113,7 @@ impl CaServer {
                     let Some(node) = tx.state().nodes.get(key) else { continue };
                     let mut node = (**node).clone();
                     node.certificate.state = IssuanceState::Rotate;
-                    tx.put_node(node, Why::RootRotation);
+                    tx.put_node(node, ChangeReason::RootRotation);
                 }
             }
             Reconciliation::Complete => {
@@ -123,7 +123,7 @@ impl CaServer {
                 cluster.root_rotation = None;
                 cluster.worker_secret = ids.secret("secret.worker", &owner);
                 cluster.manager_secret = ids.secret("secret.manager", &owner);
-                tx.put_cluster(cluster, Why::RootRotation);
+                tx.put_cluster(cluster, ChangeReason::RootRotation);
             }
         }
     }
@@ -169,7 +169,7 @@ fn renew(call: &RenewCall, tx: &mut Transaction) -> Result<(Certificate, Kek), A
     {
         let mut node = Arc::unwrap_or_clone(node);
         node.certificate.state = IssuanceState::Issued;
-        tx.put_node(node, Why::Renewed);
+        tx.put_node(node, ChangeReason::Renewed);
     }
     Ok((certificate, cluster.kek()))
 }

@@ -9,7 +9,7 @@ use crate::swarm::ca::{RootCa, RootId, RootRotation, UnlockKey};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{Cluster, Id};
 use crate::swarm::settings::Settings;
-use crate::swarm::store::{State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, State, Transaction};
 use std::sync::Arc;
 
 /// The minimum node certificate validity: one hour, in nanoseconds.
@@ -119,7 +119,7 @@ pub fn update(
         cluster.manager_secret = ids.secret("secret.manager", &owner);
     }
     set_autolock(&mut cluster, spec.auto_lock_managers, rotate.unlock_key, ids);
-    tx.put_cluster(cluster, Why::Request);
+    tx.put_cluster(cluster, ChangeReason::Request);
     Ok(Response::Done)
 }
 
@@ -178,7 +178,7 @@ pub fn blacklist(node: Id, tx: &mut Transaction) {
     let Some(cluster) = tx.state().cluster.clone() else { return };
     let mut cluster = (*cluster).clone();
     Arc::make_mut(&mut cluster.blacklist).add(node, cluster.node_cert_expiry, tx.wall());
-    tx.put_cluster(cluster, Why::Request);
+    tx.put_cluster(cluster, ChangeReason::Request);
 }
 
 /// The root rotation after an update with `spec`. A supplied certificate's text identifies its key pair, and it is

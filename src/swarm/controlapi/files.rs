@@ -6,7 +6,7 @@ use super::spec::invalid;
 use crate::swarm::api::{self, ApiError, Code, FileKind, Filters, Response};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{FileSpec, Service, StoredFile};
-use crate::swarm::store::{State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, State, Transaction};
 use std::sync::Arc;
 
 const BAD_NAME: &str =
@@ -59,7 +59,7 @@ pub fn create(kind: FileKind, spec: &api::FileSpec, tx: &mut Transaction, ids: &
         templating: spec.templating.as_ref().map(|driver| driver.name.as_str()).unwrap_or_default().into(),
     };
     let key = tx.state().files.next_key();
-    tx.put_file(StoredFile { key, id, meta: Default::default(), kind, spec: Arc::new(stored) }, Why::Request);
+    tx.put_file(StoredFile { key, id, meta: Default::default(), kind, spec: Arc::new(stored) }, ChangeReason::Request);
     Ok(Response::Created(id.text()))
 }
 
@@ -81,7 +81,7 @@ pub fn update(
     }
     let mut changed = StoredFile::clone(&file);
     changed.spec = Arc::new(FileSpec { labels: spec.labels.clone(), ..FileSpec::clone(&file.spec) });
-    tx.put_file(changed, Why::Request);
+    tx.put_file(changed, ChangeReason::Request);
     Ok(Response::Done)
 }
 
@@ -101,7 +101,7 @@ pub fn remove(kind: FileKind, name: &str, tx: &mut Transaction) -> Result<Respon
             names.join(", ")
         )));
     }
-    tx.remove_file(file.key, Why::Request);
+    tx.remove_file(file.key, ChangeReason::Request);
     Ok(Response::Done)
 }
 

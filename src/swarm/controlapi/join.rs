@@ -11,7 +11,7 @@ use crate::swarm::object::{
     token_digest,
 };
 use crate::swarm::rpc::{JoinGrant, JoinRequest};
-use crate::swarm::store::{LineageId, Transaction, Why};
+use crate::swarm::store::{ChangeReason, LineageId, Transaction};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -71,9 +71,9 @@ pub fn new_node(
 pub fn setup(tx: &mut Transaction, setup: Option<&Setup>, recovery: Option<&SwarmInitRequest>, ids: &mut Ids) {
     match (tx.state().cluster.clone(), setup) {
         (None, Some(setup)) => {
-            tx.put_cluster(setup.cluster.clone(), Why::Setup);
+            tx.put_cluster(setup.cluster.clone(), ChangeReason::Setup);
             for node in &setup.nodes {
-                tx.put_node(node.clone(), Why::Setup);
+                tx.put_node(node.clone(), ChangeReason::Setup);
             }
             networks::first_networks(tx, ids);
         }
@@ -83,7 +83,7 @@ pub fn setup(tx: &mut Transaction, setup: Option<&Setup>, recovery: Option<&Swar
             if let Some(init) = recovery {
                 super::cluster::at_init(&mut cluster, init, ids);
             }
-            tx.put_cluster(cluster, Why::Setup);
+            tx.put_cluster(cluster, ChangeReason::Setup);
         }
         _ => {}
     }
@@ -114,7 +114,7 @@ pub fn join(request: &JoinRequest, host: HostId, tx: &mut Transaction, ids: &mut
     let node =
         new_node(key, id, host, role, availability, Labels::new(), request.addr, Arc::new(NodeDescription::default()));
     let credentials = Credentials::issue(&cluster, id, role, tx.wall(), tx.version());
-    tx.put_node(node, Why::Joined);
+    tx.put_node(node, ChangeReason::Joined);
     let managers = tx.state().members.iter().map(|member| (member.node, member.host)).collect();
     Ok(JoinGrant { node: key, id, role, managers, lineage: LineageId(0), credentials })
 }

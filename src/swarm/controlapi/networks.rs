@@ -7,7 +7,7 @@ use super::{ipam, spec};
 use crate::swarm::api::{self, ApiError, Code, Filters, NetworkCreateRequest, Response};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{Attachment, Network, NetworkSpec, NetworkState, PREDEFINED, Service, Subnet, TaskState};
-use crate::swarm::store::{State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, State, Transaction};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -43,11 +43,11 @@ pub fn first_networks(tx: &mut Transaction, ids: &mut Ids) {
         allocated: None,
     };
     let ingress = NetworkSpec { name: "ingress".into(), ingress: true, ..NetworkSpec::default() };
-    tx.put_network(network(ingress, tx, ids), Why::Setup);
+    tx.put_network(network(ingress, tx, ids), ChangeReason::Setup);
     for name in ["bridge", "host"] {
         let labels = [(PREDEFINED.to_owned(), "true".to_owned())].into();
         let spec = NetworkSpec { name: name.into(), driver: name.into(), labels, ..NetworkSpec::default() };
-        tx.put_network(network(spec, tx, ids), Why::Setup);
+        tx.put_network(network(spec, tx, ids), ChangeReason::Setup);
     }
 }
 
@@ -94,7 +94,10 @@ pub fn create(request: &NetworkCreateRequest, tx: &mut Transaction, ids: &mut Id
         ipam,
     };
     let key = tx.state().networks.next_key();
-    tx.put_network(Network { key, id, meta: Default::default(), spec: Arc::new(spec), allocated: None }, Why::Request);
+    tx.put_network(
+        Network { key, id, meta: Default::default(), spec: Arc::new(spec), allocated: None },
+        ChangeReason::Request,
+    );
     Ok(Response::Created(id.text()))
 }
 
@@ -166,7 +169,7 @@ fn check_unused(network: &Network, state: &State) -> Result<(), ApiError> {
 pub fn remove(name: &str, tx: &mut Transaction) -> Result<Response, ApiError> {
     let network = find(tx.state(), name)?;
     check_unused(&network, tx.state())?;
-    tx.remove_network(network.key, Why::Request);
+    tx.remove_network(network.key, ChangeReason::Request);
     Ok(Response::Done)
 }
 
@@ -188,7 +191,7 @@ pub fn prune(filters: &Filters, tx: &mut Transaction) -> Result<Response, ApiErr
         .collect();
     unused.sort_by_key(|network| network.id.text());
     for network in &unused {
-        tx.remove_network(network.key, Why::Request);
+        tx.remove_network(network.key, ChangeReason::Request);
     }
     Ok(Response::Deleted(unused.iter().map(|network| network.name().to_string()).collect()))
 }

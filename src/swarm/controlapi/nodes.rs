@@ -3,7 +3,7 @@
 use super::MembersView;
 use crate::swarm::api::{self, ApiError, Code, Response};
 use crate::swarm::object::{Availability, Node, NodeSpec, NodeState, Role, TaskState};
-use crate::swarm::store::{State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, State, Transaction};
 use std::sync::Arc;
 
 /// Looks up a node by ID, then name, then unique ID prefix.
@@ -50,7 +50,7 @@ pub fn update(
     }
     let mut node = (*node).clone();
     node.spec = NodeSpec { name: spec.name.as_str().into(), labels: Arc::new(spec.labels.clone()), role, availability };
-    tx.put_node(node, Why::Request);
+    tx.put_node(node, ChangeReason::Request);
     Ok(Response::Done)
 }
 
@@ -112,10 +112,10 @@ pub fn remove(id: &str, force: bool, tx: &mut Transaction) -> Result<Response, A
             let mut orphan =
                 task.with_state(TaskState::Orphaned, "Task belonged to a node that has been deleted", tx.now());
             orphan.status.err = None;
-            tx.put_task(orphan, Why::Orphaned);
+            tx.put_task(orphan, ChangeReason::Orphaned);
         }
     }
-    tx.remove_node(node.key, Why::Request);
+    tx.remove_node(node.key, ChangeReason::Request);
     super::cluster::blacklist(node.id, tx);
     Ok(Response::Done)
 }

@@ -6,7 +6,7 @@ use crate::engine::limits::{MAX_SERVICES, MAX_TASKS};
 use crate::swarm::api::{self, ApiError, Code, Response};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{Endpoint, JobStatus, Mode, PortConfig, Service, ServiceKey, UpdateState, UpdateStatus};
-use crate::swarm::store::{State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, State, Transaction};
 use std::sync::Arc;
 
 /// Looks up a service by ID, then name, then unique ID prefix.
@@ -64,7 +64,7 @@ pub fn create(spec: &api::ServiceSpec, tx: &mut Transaction, ids: &mut Ids, seed
             update_status: None,
             job_status,
         },
-        Why::Request,
+        ChangeReason::Request,
     );
     Ok(Response::ServiceCreated { id: id.text(), warnings: Vec::new() })
 }
@@ -105,7 +105,7 @@ pub fn update(
     updated.spec_version = version;
     updated.update_status = None;
     next_job_iteration(&mut updated, tx);
-    tx.put_service(updated, Why::Request);
+    tx.put_service(updated, ChangeReason::Request);
     Ok(Response::ServiceUpdated { warnings: Vec::new() })
 }
 
@@ -159,14 +159,14 @@ fn roll_back(service: &Service, version: u64, tx: &mut Transaction) -> Result<Re
         failures: None,
     });
     next_job_iteration(&mut rolled_back, tx);
-    tx.put_service(rolled_back, Why::Request);
+    tx.put_service(rolled_back, ChangeReason::Request);
     Ok(Response::ServiceUpdated { warnings: Vec::new() })
 }
 
 /// Removes a service. The orchestrator removes its tasks afterwards.
 pub fn remove(id: &str, tx: &mut Transaction) -> Result<Response, ApiError> {
     let service = find(tx.state(), id)?;
-    tx.remove_service(service.key, Why::Request);
+    tx.remove_service(service.key, ChangeReason::Request);
     Ok(Response::Done)
 }
 
@@ -241,7 +241,7 @@ mod tests {
     ) -> Result<(), String> {
         let mut tx = Transaction::new(state, crate::engine::Time::ZERO);
         let answer = handler(&mut tx, &mut Ids::new(Seed(1)));
-        let changes: Vec<(Change, Why)> = tx.into_changes();
+        let changes: Vec<(Change, ChangeReason)> = tx.into_changes();
         let answer = answer.map(|_| ()).map_err(|error| error.message);
         if answer.is_ok() {
             state.index += 1;

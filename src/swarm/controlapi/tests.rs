@@ -4,7 +4,7 @@ use super::{files, networks, services};
 use crate::engine::Time;
 use crate::swarm::api::{self, ApiError, FileKind, NetworkCreateRequest, Response};
 use crate::swarm::store::{State, Transaction};
-use crate::swarm::world::{DataCentre, World};
+use crate::swarm::world::{World, WorldConfig};
 
 /// A store, and a simulation that supplies IDs.
 struct Fixture {
@@ -14,7 +14,7 @@ struct Fixture {
 
 impl Fixture {
     fn new() -> Self {
-        let mut fixture = Self { state: State::default(), world: World::new(&DataCentre::machines(0, 1)) };
+        let mut fixture = Self { state: State::default(), world: World::new(&WorldConfig::machines(0, 1)) };
         fixture
             .write(|tx, env| {
                 networks::first_networks(tx, &mut env.ids);

@@ -9,7 +9,7 @@ use super::{AttachmentRequest, Dispatcher, DispatcherError, Route, ToAgent};
 use crate::swarm::api::{ApiError, Code};
 use crate::swarm::component::{Outbox, Writer};
 use crate::swarm::object::{Attachment, ContainerAttachment, ContainerId, Id, Network, Node, NodeKey};
-use crate::swarm::store::{State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, State, Transaction};
 use std::sync::Arc;
 
 /// Looks up a network by name or ID, and checks that it is attachable.
@@ -82,7 +82,7 @@ impl Dispatcher {
                     }
                 }
             }
-            tx.put_node(Node { guests: containers.into(), ..Node::clone(&node) }, Why::Request);
+            tx.put_node(Node { guests: containers.into(), ..Node::clone(&node) }, ChangeReason::Request);
         }
     }
 }

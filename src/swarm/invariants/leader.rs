@@ -22,7 +22,7 @@ use crate::swarm::object::{
     TaskState, UpdateOrder, UpdateState,
 };
 use crate::swarm::orchestrator::Orchestrators;
-use crate::swarm::store::{Change, Event, State, Transaction, Why};
+use crate::swarm::store::{Change, ChangeReason, Event, State, Transaction};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -177,7 +177,7 @@ impl LeaderChecks {
     fn check_created(
         &mut self,
         new: &Task,
-        reason: Why,
+        reason: ChangeReason,
         before: &State,
         tx: &Transaction<'_>,
         created: &mut BTreeMap<SlotKey, TaskKey>,
@@ -186,10 +186,10 @@ impl LeaderChecks {
         let slot = slot_of(new, service);
         self.dirty_slots.insert(slot);
         match reason {
-            Why::Restart(old) | Why::NodeInvalid(old) => {
+            ChangeReason::Restart(old) | ChangeReason::NodeInvalid(old) => {
                 self.check_restart(before.tasks.get(old)?, new, service, before, tx)
             }
-            Why::Update => {
+            ChangeReason::Update => {
                 created.insert(slot, new.key);
                 let condition = StartCondition {
                     service: new.service,
@@ -288,7 +288,7 @@ impl LeaderChecks {
         &mut self,
         old: &Task,
         new: &Task,
-        reason: Why,
+        reason: ChangeReason,
         before: &State,
         tx: &Transaction<'_>,
         created: &BTreeMap<SlotKey, TaskKey>,
@@ -301,7 +301,7 @@ impl LeaderChecks {
         if old.desired == TaskState::Ready && matches!(new.desired, TaskState::Running | TaskState::Complete) {
             return self.check_started(new, before, tx.now());
         }
-        if reason == Why::Update && new.desired == TaskState::Shutdown && old.desired < TaskState::Shutdown {
+        if reason == ChangeReason::Update && new.desired == TaskState::Shutdown && old.desired < TaskState::Shutdown {
             return self.check_shutdown(new, tx, created);
         }
         None

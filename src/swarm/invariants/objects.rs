@@ -10,7 +10,7 @@ use crate::swarm::object::{
     Mode, Node, NodeKey, PortConfig, Protocol, Service, ServiceSpec, Task, TaskState, UpdateOrder, UpdateState,
     UpdateStatus,
 };
-use crate::swarm::store::{Event, State, Why};
+use crate::swarm::store::{ChangeReason, Event, State};
 use std::collections::BTreeSet;
 
 /// The range of automatically assigned ports.
@@ -20,7 +20,7 @@ const DYNAMIC_PORTS: std::ops::RangeInclusive<u16> = 30_000..=32_767;
 pub(super) type InvariantViolation = (&'static str, String);
 
 /// Checks one change. `state` includes the change.
-pub(in crate::swarm) fn check_change(event: &Event, reason: Why, state: &State) -> Option<InvariantViolation> {
+pub(in crate::swarm) fn check_change(event: &Event, reason: ChangeReason, state: &State) -> Option<InvariantViolation> {
     match event {
         Event::Task { old: None, new: Some(new) } => check_created(new, state),
         Event::Task { old: Some(old), new: Some(new) } => check_task_update(old, new, reason, state),
@@ -60,13 +60,16 @@ fn check_created(task: &Task, state: &State) -> Option<InvariantViolation> {
 }
 
 /// Checks a task update: a placement is valid (invariants 11 and 13), and an orchestrator's write changes something.
-fn check_task_update(old: &Task, new: &Task, reason: Why, state: &State) -> Option<InvariantViolation> {
-    if matches!(reason, Why::Placed(_)) && new.status.state == TaskState::Assigned {
+fn check_task_update(old: &Task, new: &Task, reason: ChangeReason, state: &State) -> Option<InvariantViolation> {
+    if matches!(reason, ChangeReason::Placed(_)) && new.status.state == TaskState::Assigned {
         let node = new.node.and_then(|node| state.nodes.get(node))?;
         return check_placement(new, node, state);
     }
     let unchanged = old.desired == new.desired && old.status == new.status && old.node == new.node;
-    let by_orchestrator = matches!(reason, Why::Restart(_) | Why::NodeInvalid(_) | Why::Update | Why::ScaleDown);
+    let by_orchestrator = matches!(
+        reason,
+        ChangeReason::Restart(_) | ChangeReason::NodeInvalid(_) | ChangeReason::Update | ChangeReason::ScaleDown
+    );
     if unchanged && by_orchestrator { violated("no write is redundant", task_label(new)) } else { None }
 }
 
@@ -115,13 +118,13 @@ fn host_ports(ports: &[PortConfig]) -> impl Iterator<Item = (Protocol, u16)> {
 }
 
 /// Invariants 17 and 18.
-fn check_service_update(old: &Service, new: &Service, reason: Why) -> Option<InvariantViolation> {
+fn check_service_update(old: &Service, new: &Service, reason: ChangeReason) -> Option<InvariantViolation> {
     let iteration = |service: &Service| service.job_status.map(|status| status.iteration);
     if iteration(new) < iteration(old) {
         return violated("a job's iteration never goes back", old.name().to_string());
     }
     let (from, to) = (state_of(&old.update_status), state_of(&new.update_status));
-    let rolled_back = to == Some(UpdateState::RollbackStarted) || reason == Why::Request;
+    let rolled_back = to == Some(UpdateState::RollbackStarted) || reason == ChangeReason::Request;
     if new.spec_version < old.spec_version && !rolled_back {
         return violated("a spec's version goes back by a rollback only", old.name().to_string());
     }
@@ -138,10 +141,10 @@ fn state_of(status: &Option<UpdateStatus>) -> Option<UpdateState> {
     status.as_ref().map(|status| status.state)
 }
 
-fn is_valid_transition(from: Option<UpdateState>, to: Option<UpdateState>, reason: Why) -> bool {
+fn is_valid_transition(from: Option<UpdateState>, to: Option<UpdateState>, reason: ChangeReason) -> bool {
     use UpdateState::{Completed, Paused, RollbackCompleted, RollbackPaused, RollbackStarted, Updating};
     match (from, to) {
-        _ if reason == Why::Request => matches!(to, None | Some(RollbackStarted)),
+        _ if reason == ChangeReason::Request => matches!(to, None | Some(RollbackStarted)),
         _ if from == to => true,
         (None, Some(Updating)) | (Some(Updating), Some(Completed | Paused | RollbackStarted)) => true,
         (Some(RollbackStarted), Some(RollbackCompleted | RollbackPaused)) => true,

@@ -33,7 +33,7 @@ use crate::swarm::object::{ServiceKey, TaskKey};
 use crate::swarm::orchestrator::{DelayedStartStatus, Orchestrators, Reaper, UpdatePause};
 use crate::swarm::rebalancer::{self, Rebalancer};
 use crate::swarm::scheduler::{Scheduler, Ties};
-use crate::swarm::store::{Change, Event as StoreEvent, Proposal, ProposalKind, State, Transaction, Why};
+use crate::swarm::store::{Change, ChangeReason, Event as StoreEvent, Proposal, ProposalKind, State, Transaction};
 use std::sync::Arc;
 
 /// The maximum number of changes per proposal for batching writers.
@@ -83,7 +83,7 @@ struct WriteTurn {
     /// For an API request, the trace event that caused it.
     cause: Option<EventId>,
     /// The batches still to be proposed.
-    remaining_batches: VecDeque<Vec<(Change, Why)>>,
+    remaining_batches: VecDeque<Vec<(Change, ChangeReason)>>,
 }
 
 impl Leader {
@@ -427,7 +427,7 @@ impl Manager {
             cx.report(violation);
         }
         let mut first_batch = tx.into_changes();
-        let mut rest: VecDeque<Vec<(Change, Why)>> = VecDeque::new();
+        let mut rest: VecDeque<Vec<(Change, ChangeReason)>> = VecDeque::new();
         if first_batch.len() > MAX_BATCH_CHANGES && !matches!(writer, Writer::Api(_) | Writer::Join(_) | Writer::Setup)
         {
             let mut changes = first_batch.split_off(MAX_BATCH_CHANGES).into_iter().peekable();
@@ -457,7 +457,7 @@ impl Manager {
         leader.calls.get(&call).map(|call| call.cause)
     }
 
-    fn leader_propose(&mut self, mut turn: WriteTurn, changes: Vec<(Change, Why)>, cx: &mut Context<'_>) {
+    fn leader_propose(&mut self, mut turn: WriteTurn, changes: Vec<(Change, ChangeReason)>, cx: &mut Context<'_>) {
         *cx.last_proposal += 1;
         let id = *cx.last_proposal;
         turn.proposal = id;

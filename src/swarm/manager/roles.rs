@@ -12,7 +12,7 @@ use crate::engine::{Duration, Time};
 use crate::raft::MemberId;
 use crate::swarm::component::{LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{NodeKey, Role};
-use crate::swarm::store::{Event, State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::collections::BTreeSet;
 
 /// Retry interval.
@@ -130,7 +130,7 @@ impl RoleManager {
             }
             let mut node = (*node).clone();
             node.role = node.spec.role;
-            tx.put_node(node, Why::Role);
+            tx.put_node(node, ChangeReason::Role);
         }
     }
 }

@@ -10,7 +10,7 @@ use super::MAX_CHANGES;
 use super::dirty::node_matches;
 use crate::swarm::component::{Outbox, Writer};
 use crate::swarm::object::{Availability, Node, NodeKey, Task, TaskKey, TaskState};
-use crate::swarm::store::{Event, State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -74,7 +74,7 @@ impl Enforcer {
             };
             let mut rejected = task.with_state(TaskState::Rejected, MESSAGE, tx.now());
             rejected.status.err = Some(ERR.into());
-            tx.put_task(rejected, Why::NonCompliant);
+            tx.put_task(rejected, ChangeReason::NonCompliant);
         }
         self.request_turn(out);
     }

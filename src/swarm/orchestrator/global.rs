@@ -19,7 +19,7 @@ use super::taskinit;
 use crate::engine::Time;
 use crate::swarm::component::{Ids, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{Availability, Mode, Node, NodeKey, Service, ServiceKey, Task, TaskKey, TaskState};
-use crate::swarm::store::{Event, State, Table, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Table, Transaction};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -154,7 +154,7 @@ impl Global {
             }
             GlobalEvent::NodeRemoved(key) => {
                 self.nodes.remove(key);
-                self.plan_for_node(key, tx.state(), |task| Some(Step::Delete(task.key, Why::NodeUnfit)));
+                self.plan_for_node(key, tx.state(), |task| Some(Step::Delete(task.key, ChangeReason::NodeUnfit)));
             }
             GlobalEvent::TaskEnded(task, service) => {
                 if self.services.contains_key(&service) {
@@ -179,7 +179,7 @@ impl Global {
         for task in tasks.iter().filter(|task| task.desired <= TaskState::Running) {
             let Some(service) = self.services.get(&task.service) else { continue };
             if task.node.is_none_or(|node| self.nodes.get(node).is_none()) {
-                let step = Step::SetDesired(task.key, TaskState::Shutdown, Why::NodeUnfit);
+                let step = Step::SetDesired(task.key, TaskState::Shutdown, ChangeReason::NodeUnfit);
                 self.plan.extend(service, [step]);
             } else if task.status.state.is_terminal() {
                 self.restarts.insert(task.key);
@@ -207,8 +207,11 @@ impl Global {
             };
             let unfit =
                 node.spec.availability == Availability::Pause || !node_matches(&service.spec.task.constraints, node);
-            let step =
-                if unfit { Step::SetDesired(key, TaskState::Shutdown, Why::NodeUnfit) } else { Step::Restart(key) };
+            let step = if unfit {
+                Step::SetDesired(key, TaskState::Shutdown, ChangeReason::NodeUnfit)
+            } else {
+                Step::Restart(key)
+            };
             self.plan.extend(service, [step]);
         }
     }
@@ -229,7 +232,7 @@ impl Global {
         for node in self.nodes.values() {
             let tasks = by_node.remove(&Some(node.key)).unwrap_or_default();
             if !node_matches(&service.spec.task.constraints, node) {
-                steps.extend(tasks.iter().map(stop(Why::NodeUnfit)));
+                steps.extend(tasks.iter().map(stop(ChangeReason::NodeUnfit)));
             } else if node.spec.availability == Availability::Pause {
                 // A paused node gets no new tasks and no updates.
             } else if tasks.is_empty() {
@@ -239,7 +242,7 @@ impl Global {
             }
         }
         // The remaining tasks are on invalid nodes.
-        steps.extend(by_node.values().flatten().map(stop(Why::NodeUnfit)));
+        steps.extend(by_node.values().flatten().map(stop(ChangeReason::NodeUnfit)));
         self.plan.extend(service, steps);
         // SwarmKit does not call the updater without slots, so a running update continues.
         if !slots.is_empty() {
@@ -252,7 +255,7 @@ impl Global {
     /// immediately, ignoring parallelism, and no update status is written.
     fn reconcile_node(&mut self, node: &Arc<Node>, state: &State) {
         if node.is_invalid() {
-            let stop = |task: &Task| Some(Step::SetDesired(task.key, TaskState::Shutdown, Why::NodeUnfit));
+            let stop = |task: &Task| Some(Step::SetDesired(task.key, TaskState::Shutdown, ChangeReason::NodeUnfit));
             return self.plan_for_node(node.key, state, stop);
         }
         if node.spec.availability == Availability::Pause || self.services.is_empty() {
@@ -275,7 +278,8 @@ impl Global {
                 self.plan.extend(service, [create(node.key)]);
             }
             surplus.extend(clean.into_iter().skip(1));
-            let stop = surplus.iter().map(|task| Step::SetDesired(task.key, TaskState::Shutdown, Why::Surplus));
+            let stop =
+                surplus.iter().map(|task| Step::SetDesired(task.key, TaskState::Shutdown, ChangeReason::Surplus));
             self.plan.extend(service, stop);
         }
     }
@@ -288,5 +292,5 @@ impl Global {
 }
 
 fn create(node: NodeKey) -> Step {
-    Step::Create { slot: SlotId::on(node), desired: TaskState::Running, why: Why::FillNode }
+    Step::Create { slot: SlotId::on(node), desired: TaskState::Running, why: ChangeReason::FillNode }
 }

@@ -17,7 +17,7 @@ use super::taskinit;
 use crate::engine::Time;
 use crate::swarm::component::{Ids, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{Mode, NodeKey, Service, ServiceKey, TaskKey, TaskState};
-use crate::swarm::store::{Event, State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::collections::{BTreeSet, VecDeque};
 
 /// The leader's jobs orchestrator, with its restart supervisor.
@@ -126,7 +126,7 @@ fn iteration(service: &Service) -> Option<u64> {
     service.job_status.map(|status| status.iteration)
 }
 
-fn create(slot: SlotId, why: Why) -> Step {
+fn create(slot: SlotId, why: ChangeReason) -> Step {
     Step::Create { slot, desired: TaskState::Complete, why }
 }
 
@@ -163,7 +163,7 @@ fn replicated(service: &Service, max_concurrent: u32, total: u32, state: &State)
     }
     let count = usize::try_from(missing).unwrap_or(usize::MAX);
     let free = (0u32..).filter(|slot| !taken.contains(slot)).take(count);
-    let mut steps: Vec<Step> = free.map(|slot| create(SlotId::numbered(slot), Why::FillSlot)).collect();
+    let mut steps: Vec<Step> = free.map(|slot| create(SlotId::numbered(slot), ChangeReason::FillSlot)).collect();
     steps.extend(restart.into_iter().map(Step::Restart));
     steps.extend(remove_outdated(remove));
     steps
@@ -189,7 +189,7 @@ fn global(service: &Service, state: &State) -> Vec<Step> {
         if node.is_invalid() {
             unfit.insert(node.key);
         } else if node.is_ready() && !has_task.contains(&node.key) {
-            steps.push(create(SlotId::on(node.key), Why::FillNode));
+            steps.push(create(SlotId::on(node.key), ChangeReason::FillNode));
         }
     }
     steps.extend(restart.into_iter().map(Step::Restart));
@@ -197,11 +197,11 @@ fn global(service: &Service, state: &State) -> Vec<Step> {
     let lost = state
         .tasks_of_service(service.key)
         .filter(|task| task.status.state <= TaskState::Running && task.node.is_some_and(|node| unfit.contains(&node)));
-    steps.extend(lost.map(|task| Step::SetDesired(task.key, TaskState::Shutdown, Why::NodeUnfit)));
+    steps.extend(lost.map(|task| Step::SetDesired(task.key, TaskState::Shutdown, ChangeReason::NodeUnfit)));
     steps
 }
 
 /// Removes the tasks of earlier job iterations.
 fn remove_outdated(tasks: Vec<TaskKey>) -> impl Iterator<Item = Step> {
-    tasks.into_iter().map(|task| Step::SetDesired(task, TaskState::Remove, Why::JobAgain))
+    tasks.into_iter().map(|task| Step::SetDesired(task, TaskState::Remove, ChangeReason::JobAgain))
 }

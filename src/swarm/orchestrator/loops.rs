@@ -15,7 +15,7 @@ use super::update::UpdatePause;
 use crate::engine::{Duration, Seed, Time};
 use crate::swarm::component::{Ids, LeaderTimer, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey, TaskState};
-use crate::swarm::store::{Event, State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::sync::Arc;
 
 /// The replicated, global and jobs orchestrators, and the constraint enforcer.
@@ -139,8 +139,8 @@ impl Orchestrators {
         ids: &mut Ids,
         out: &mut Outbox,
     ) -> Arc<Task> {
-        tx.put_task(old.with_desired(TaskState::Shutdown), Why::Surplus);
-        let key = task::create(service, SlotId::numbered(old.slot), TaskState::Ready, Why::Surplus, tx, ids);
+        tx.put_task(old.with_desired(TaskState::Shutdown), ChangeReason::Surplus);
+        let key = task::create(service, SlotId::numbered(old.slot), TaskState::Ready, ChangeReason::Surplus, tx, ids);
         let new = tx.state().tasks.get(key).expect("it was just created").clone();
         self.replicated.replacement.supervisor.delay_start(&new, Some(old), Duration::ZERO, tx.now(), out);
         new

@@ -9,7 +9,7 @@ use super::slot::SlotId;
 use super::task;
 use crate::swarm::component::{Ids, Outbox};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey, TaskState};
-use crate::swarm::store::{Transaction, Why};
+use crate::swarm::store::{ChangeReason, Transaction};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -17,11 +17,11 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Step {
     /// Create a task in this slot.
-    Create { slot: SlotId, desired: TaskState, why: Why },
+    Create { slot: SlotId, desired: TaskState, why: ChangeReason },
     /// Delete the task from the store.
-    Delete(TaskKey, Why),
+    Delete(TaskKey, ChangeReason),
     /// Advance the task's desired state to SHUTDOWN or REMOVE, unless it is already that far.
-    SetDesired(TaskKey, TaskState, Why),
+    SetDesired(TaskKey, TaskState, ChangeReason),
     /// Pass the task to the restart supervisor.
     Restart(TaskKey),
 }
@@ -86,7 +86,7 @@ pub(super) fn remove_tasks(service: ServiceKey, tx: &mut Transaction) -> bool {
         .cloned()
         .collect();
     for task in tasks.iter().take(MAX_CHANGES) {
-        tx.put_task(task.with_desired(TaskState::Remove), Why::ServiceRemoved);
+        tx.put_task(task.with_desired(TaskState::Remove), ChangeReason::ServiceRemoved);
     }
     tasks.len() > MAX_CHANGES
 }

@@ -18,7 +18,7 @@ use super::{MAX_CHANGES, taskinit};
 use crate::engine::Time;
 use crate::swarm::component::{Ids, OrchestratorKind, Outbox, Writer};
 use crate::swarm::object::{ServiceKey, TaskKey, TaskState};
-use crate::swarm::store::{Event, State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::collections::BTreeSet;
 
 /// The leader's replicated orchestrator, with its restart supervisor and updaters.
@@ -138,7 +138,7 @@ impl Replicated {
                 && let Some(key) = self.orphans.pop_first()
             {
                 if tx.state().tasks.get(key).is_some() {
-                    tx.remove_task(key, Why::ServiceRemoved);
+                    tx.remove_task(key, ChangeReason::ServiceRemoved);
                 }
             }
         } else if let Some(service) = self.removed.pop_first() {
@@ -180,7 +180,7 @@ impl Replicated {
                 // Reusing the slot number keeps the slot's task history.
                 slots.dead.remove(&slot);
                 let place = SlotId::numbered(slot);
-                steps.push(Step::Create { slot: place, desired: TaskState::Running, why: Why::FillSlot });
+                steps.push(Step::Create { slot: place, desired: TaskState::Running, why: ChangeReason::FillSlot });
             }
             retained = self.replacement.updaters.in_order(&service, slots.updatable.into_values().collect());
         } else {
@@ -188,10 +188,11 @@ impl Replicated {
             surplus = order.split_off(desired_count);
             retained = order;
         }
-        steps.extend(slots.dead.values().flatten().map(|task| Step::Delete(task.key, Why::History)));
+        steps.extend(slots.dead.values().flatten().map(|task| Step::Delete(task.key, ChangeReason::History)));
         // This includes a terminated, non-restartable task that alone keeps a surplus slot occupied.
-        steps
-            .extend(surplus.iter().flatten().map(|task| Step::SetDesired(task.key, TaskState::Remove, Why::ScaleDown)));
+        steps.extend(
+            surplus.iter().flatten().map(|task| Step::SetDesired(task.key, TaskState::Remove, ChangeReason::ScaleDown)),
+        );
         self.plan.extend(&service, steps);
         self.replacement.updaters.start(&service, retained, tx.state(), out);
     }

@@ -14,7 +14,7 @@ use crate::swarm::component::{Ids, LeaderTimer, OrchestratorKind, Outbox, Writer
 use crate::swarm::object::{
     Availability, NodeKey, NodeState, RestartCondition, Service, ServiceKey, Task, TaskKey, TaskState,
 };
-use crate::swarm::store::{Event, State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -120,7 +120,11 @@ impl Supervisor {
         if old.desired > TaskState::Complete {
             return;
         }
-        let reason = if old.status.state.is_terminal() { Why::Restart(old.key) } else { Why::NodeInvalid(old.key) };
+        let reason = if old.status.state.is_terminal() {
+            ChangeReason::Restart(old.key)
+        } else {
+            ChangeReason::NodeInvalid(old.key)
+        };
         tx.put_task(old.with_desired(TaskState::Shutdown), reason);
         if !self.should_restart(old) {
             return;
@@ -359,7 +363,7 @@ fn start_now(key: TaskKey, tx: &mut Transaction) {
     {
         let job = task.job_iteration.is_some();
         let task = task.with_desired(if job { TaskState::Complete } else { TaskState::Running });
-        tx.put_task(task, Why::DelayOver);
+        tx.put_task(task, ChangeReason::DelayOver);
     }
 }
 

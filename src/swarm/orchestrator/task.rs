@@ -4,7 +4,7 @@ use super::slot::SlotId;
 use crate::engine::Time;
 use crate::swarm::component::{Ids, OrchestratorKind};
 use crate::swarm::object::{Meta, Mode, Service, ServiceKey, Task, TaskKey, TaskState, TaskStatus};
-use crate::swarm::store::{State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, State, Transaction};
 use std::sync::Arc;
 
 /// The replica count of a replicated service, or `None` for other modes.
@@ -34,7 +34,7 @@ pub(super) fn create(
     service: &Service,
     slot: SlotId,
     desired: TaskState,
-    reason: Why,
+    reason: ChangeReason,
     tx: &mut Transaction,
     ids: &mut Ids,
 ) -> TaskKey {

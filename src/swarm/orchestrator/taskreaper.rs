@@ -10,7 +10,7 @@ use super::slot::SlotId;
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey, TaskState};
-use crate::swarm::store::{Event, State, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -137,9 +137,9 @@ impl Reaper {
         }
         while tx.len() < MAX_CHANGES {
             let (key, reason) = if let Some(key) = self.cleanup.pop_first() {
-                (key, Why::Gone)
+                (key, ChangeReason::Gone)
             } else if let Some(key) = self.expired_history.pop_first() {
-                (key, Why::History)
+                (key, ChangeReason::History)
             } else {
                 break;
             };

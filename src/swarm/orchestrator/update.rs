@@ -25,7 +25,7 @@ use crate::swarm::object::Mode;
 use crate::swarm::object::{
     FailureAction, Id, Service, Task, TaskKey, UpdateConfig, UpdateFailures, UpdateState, UpdateStatus,
 };
-use crate::swarm::store::{Transaction, Why};
+use crate::swarm::store::{ChangeReason, Transaction};
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -382,7 +382,7 @@ impl Updater {
                 message: "update in progress".into(),
                 failures: None,
             });
-            return tx.put_service(service, Why::UpdateProgress);
+            return tx.put_service(service, ChangeReason::UpdateProgress);
         }
         let Some(status) = &mut service.update_status else { return };
         let rolling_back = status.state == UpdateState::RollbackStarted;
@@ -416,6 +416,6 @@ impl Updater {
             }
             _ => {}
         }
-        tx.put_service(service, Why::UpdateProgress);
+        tx.put_service(service, ChangeReason::UpdateProgress);
     }
 }

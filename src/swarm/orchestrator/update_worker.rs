@@ -14,7 +14,7 @@ use super::update::{Context, Updater, Write};
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Ids, LeaderTimer, Outbox};
 use crate::swarm::object::{Task, TaskKey, TaskState, UpdateOrder};
-use crate::swarm::store::{Transaction, Why};
+use crate::swarm::store::{ChangeReason, Transaction};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -259,7 +259,7 @@ impl Updater {
             },
         };
         let slot_id = SlotId::of(&slot[0], self.service.spec.mode);
-        let new = task::create(&self.service, slot_id, TaskState::Ready, Why::Update, tx, ids);
+        let new = task::create(&self.service, slot_id, TaskState::Ready, ChangeReason::Update, tx, ids);
         self.workers.created.insert(new, None);
         let task = tx.state().tasks.get(new).expect("it was made just now").clone();
         let old = stopped.map(|(stop, last)| {
@@ -301,6 +301,6 @@ fn stoppable(tasks: &[Arc<Task>], tx: &Transaction, supervisor: &mut Supervisor)
 
 fn stop_tasks(tasks: &[Arc<Task>], tx: &mut Transaction) {
     for task in tasks {
-        tx.put_task(task.with_desired(TaskState::Shutdown), Why::Update);
+        tx.put_task(task.with_desired(TaskState::Shutdown), ChangeReason::Update);
     }
 }

@@ -14,7 +14,7 @@ use super::strategy::Selection;
 use super::{ASSIGNED, Strategy, Ties};
 use crate::engine::Stream;
 use crate::swarm::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
-use crate::swarm::store::{Decision, Key, Transaction, Why};
+use crate::swarm::store::{ChangeReason, Decision, Key, Transaction};
 use std::cmp::Reverse;
 use std::collections::binary_heap::PeekMut;
 use std::collections::{BTreeSet, BinaryHeap};
@@ -283,6 +283,6 @@ impl Placement<'_, '_, '_> {
             policy: self.ranking.strategy.released_policy(),
         };
         self.mirror.hold(&task);
-        self.tx.put_task(task, Why::Placed(decision));
+        self.tx.put_task(task, ChangeReason::Placed(decision));
     }
 }

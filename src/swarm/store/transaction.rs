@@ -25,7 +25,7 @@ pub struct Proposal {
 #[derive(Debug)]
 pub enum ProposalKind {
     /// Object changes in order, each with its reason for the trace.
-    Changes(Vec<(Change, Why)>),
+    Changes(Vec<(Change, ChangeReason)>),
 }
 
 impl Payload for Arc<Proposal> {
@@ -58,7 +58,7 @@ pub struct Decision {
 
 /// The reason for a change to an object. It appears in the trace for `why`, but is not stored in the object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Why {
+pub enum ChangeReason {
     /// Cluster creation, or a new leader creating missing defaults.
     Setup,
     /// A user's request.
@@ -125,7 +125,7 @@ pub struct Transaction<'a> {
     now: Time,
     wall: Time,
     version: u64,
-    changes: Vec<(Change, Why)>,
+    changes: Vec<(Change, ChangeReason)>,
 }
 
 impl<'a> Transaction<'a> {
@@ -171,22 +171,22 @@ impl<'a> Transaction<'a> {
     }
 
     /// The changes so far, in order.
-    pub fn changes(&self) -> &[(Change, Why)] {
+    pub fn changes(&self) -> &[(Change, ChangeReason)] {
         &self.changes
     }
 
     /// Consumes the transaction and returns the changes to propose.
-    pub fn into_changes(self) -> Vec<(Change, Why)> {
+    pub fn into_changes(self) -> Vec<(Change, ChangeReason)> {
         self.changes
     }
 
-    fn record(&mut self, change: Change, reason: Why) {
+    fn record(&mut self, change: Change, reason: ChangeReason) {
         self.after.get_or_insert_with(|| self.before.clone()).apply(&change);
         self.changes.push((change, reason));
     }
 
     /// Creates or replaces the cluster object.
-    pub fn put_cluster(&mut self, mut cluster: Cluster, reason: Why) {
+    pub fn put_cluster(&mut self, mut cluster: Cluster, reason: ChangeReason) {
         if self.state().cluster.is_none() {
             cluster.meta.created_at = self.wall;
         }
@@ -196,7 +196,7 @@ impl<'a> Transaction<'a> {
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a node.
-    pub fn put_node(&mut self, mut node: Node, reason: Why) {
+    pub fn put_node(&mut self, mut node: Node, reason: ChangeReason) {
         if self.state().nodes.get(node.key).is_none() {
             node.meta.created_at = self.wall;
         }
@@ -206,12 +206,12 @@ impl<'a> Transaction<'a> {
     }
 
     /// Deletes a node.
-    pub fn remove_node(&mut self, key: NodeKey, reason: Why) {
+    pub fn remove_node(&mut self, key: NodeKey, reason: ChangeReason) {
         self.record(Change::RemoveNode(key), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a service.
-    pub fn put_service(&mut self, mut service: Service, reason: Why) {
+    pub fn put_service(&mut self, mut service: Service, reason: ChangeReason) {
         if self.state().services.get(service.key).is_none() {
             service.meta.created_at = self.wall;
         }
@@ -221,12 +221,12 @@ impl<'a> Transaction<'a> {
     }
 
     /// Deletes a service.
-    pub fn remove_service(&mut self, key: ServiceKey, reason: Why) {
+    pub fn remove_service(&mut self, key: ServiceKey, reason: ChangeReason) {
         self.record(Change::RemoveService(key), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a task.
-    pub fn put_task(&mut self, mut task: Task, reason: Why) {
+    pub fn put_task(&mut self, mut task: Task, reason: ChangeReason) {
         if self.state().tasks.get(task.key).is_none() {
             task.meta.created_at = self.wall;
         }
@@ -241,12 +241,12 @@ impl<'a> Transaction<'a> {
     }
 
     /// Deletes a task.
-    pub fn remove_task(&mut self, key: TaskKey, reason: Why) {
+    pub fn remove_task(&mut self, key: TaskKey, reason: ChangeReason) {
         self.record(Change::RemoveTask(key), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a network.
-    pub fn put_network(&mut self, mut network: Network, reason: Why) {
+    pub fn put_network(&mut self, mut network: Network, reason: ChangeReason) {
         if self.state().networks.get(network.key).is_none() {
             network.meta.created_at = self.wall;
         }
@@ -256,12 +256,12 @@ impl<'a> Transaction<'a> {
     }
 
     /// Deletes a network.
-    pub fn remove_network(&mut self, key: NetworkKey, reason: Why) {
+    pub fn remove_network(&mut self, key: NetworkKey, reason: ChangeReason) {
         self.record(Change::RemoveNetwork(key), reason);
     }
 
     /// Creates (with [`super::Table::next_key`]) or replaces a secret or a config.
-    pub fn put_file(&mut self, mut file: StoredFile, reason: Why) {
+    pub fn put_file(&mut self, mut file: StoredFile, reason: ChangeReason) {
         if self.state().files.get(file.key).is_none() {
             file.meta.created_at = self.wall;
         }
@@ -271,7 +271,7 @@ impl<'a> Transaction<'a> {
     }
 
     /// Deletes a secret or a config.
-    pub fn remove_file(&mut self, key: FileKey, reason: Why) {
+    pub fn remove_file(&mut self, key: FileKey, reason: ChangeReason) {
         self.record(Change::RemoveFile(key), reason);
     }
 }

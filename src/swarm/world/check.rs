@@ -25,7 +25,7 @@ use super::record::TraceEvent;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Cluster, Mode, Network, Node, NodeState, Task, TaskState};
-use crate::swarm::store::{Event as StoreEvent, LineageId, State, Why};
+use crate::swarm::store::{ChangeReason, Event as StoreEvent, LineageId, State};
 use std::fmt;
 use std::sync::Arc;
 
@@ -103,7 +103,7 @@ impl Env {
     }
 
     /// Checks the task state machine's invariants for one change.
-    pub fn check_change(&mut self, host: HostId, event: &StoreEvent, reason: Why) {
+    pub fn check_change(&mut self, host: HostId, event: &StoreEvent, reason: ChangeReason) {
         let StoreEvent::Task { old, new: Some(new) } = event else { return };
         if let Some(invariant) = task_violation(old.as_deref(), new, reason) {
             let detail = format!(
@@ -130,9 +130,10 @@ impl Env {
     }
 
     /// Invariant 26: a control loop's proposal has at most [`MAX_CHANGES`] changes.
-    pub fn check_size(&mut self, changes: &[(crate::swarm::store::Change, Why)]) {
-        let from_control_loop =
-            !changes.iter().any(|(_, reason)| matches!(reason, Why::Request | Why::Setup | Why::Joined));
+    pub fn check_size(&mut self, changes: &[(crate::swarm::store::Change, ChangeReason)]) {
+        let from_control_loop = !changes
+            .iter()
+            .any(|(_, reason)| matches!(reason, ChangeReason::Request | ChangeReason::Setup | ChangeReason::Joined));
         if changes.len() > MAX_CHANGES && from_control_loop {
             self.violate("a batch has at most 200 changes", format!("{} changes at once", changes.len()));
         }
@@ -163,7 +164,7 @@ impl Env {
 
     /// Checks a committed change and records it in the trace.
     #[deprecated(note = "the simulator does not use it")]
-    pub fn record_change(&mut self, event: &StoreEvent, reason: Why, state: &State) {
+    pub fn record_change(&mut self, event: &StoreEvent, reason: ChangeReason, state: &State) {
         if let Some((invariant, detail)) = invariants::check_change(event, reason, state) {
             self.violate(invariant, detail);
         }
@@ -172,7 +173,13 @@ impl Env {
 
     /// Like [`Self::record_change`], without the checks that the leader has already made. `state` may include the rest
     /// of `proposal`.
-    pub(super) fn trace_change(&mut self, event: &StoreEvent, reason: Why, state: &State, proposal: &[StoreEvent]) {
+    pub(super) fn trace_change(
+        &mut self,
+        event: &StoreEvent,
+        reason: ChangeReason,
+        state: &State,
+        proposal: &[StoreEvent],
+    ) {
         match event {
             StoreEvent::Cluster(cluster) => {
                 self.check_root(cluster, state);
@@ -287,7 +294,7 @@ impl Env {
                         why: reason,
                     });
                 }
-                if let Why::Placed(_) = reason {
+                if let ChangeReason::Placed(_) = reason {
                     self.check_placement(new, state);
                 }
             }
@@ -354,7 +361,7 @@ pub(in crate::swarm) fn store_violation(state: &State) -> Option<String> {
 #[cfg(test)]
 pub(in crate::swarm) fn change_violation(
     event: &StoreEvent,
-    reason: Why,
+    reason: ChangeReason,
     state: &State,
 ) -> Option<(&'static str, String)> {
     let for_task = match event {
@@ -367,7 +374,7 @@ pub(in crate::swarm) fn change_violation(
 }
 
 /// The task invariant that a change violates, if any.
-fn task_violation(old: Option<&Task>, new: &Task, reason: Why) -> Option<&'static str> {
+fn task_violation(old: Option<&Task>, new: &Task, reason: ChangeReason) -> Option<&'static str> {
     if new.status.state == TaskState::Remove {
         return Some("\"remove\" is desired, never observed");
     }
@@ -394,12 +401,16 @@ fn task_violation(old: Option<&Task>, new: &Task, reason: Why) -> Option<&'stati
     }
     if old.status.state != new.status.state {
         let allowed = match reason {
-            Why::Allocated => old.status.state == TaskState::New && new.status.state == TaskState::Pending,
-            Why::Placed(_) => old.status.state == TaskState::Pending && new.status.state == TaskState::Assigned,
-            Why::Unplaceable => old.status.state == TaskState::Pending,
-            Why::NonCompliant => old.status.state < TaskState::Complete && new.status.state == TaskState::Rejected,
-            Why::Reported => old.status.state >= TaskState::Assigned,
-            Why::Orphaned => true,
+            ChangeReason::Allocated => old.status.state == TaskState::New && new.status.state == TaskState::Pending,
+            ChangeReason::Placed(_) => {
+                old.status.state == TaskState::Pending && new.status.state == TaskState::Assigned
+            }
+            ChangeReason::Unplaceable => old.status.state == TaskState::Pending,
+            ChangeReason::NonCompliant => {
+                old.status.state < TaskState::Complete && new.status.state == TaskState::Rejected
+            }
+            ChangeReason::Reported => old.status.state >= TaskState::Assigned,
+            ChangeReason::Orphaned => true,
             _ => false,
         };
         if !allowed {

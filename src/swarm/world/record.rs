@@ -9,7 +9,7 @@ use crate::swarm::api;
 use crate::swarm::object::{
     Id, Mode, NodeKey, NodeState, PortConfig, Role, ServiceKey, TaskKey, TaskState, UpdateFailures, UpdateState,
 };
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
@@ -207,7 +207,7 @@ pub enum TraceEvent {
         /// The task's error, if any.
         err: Option<Arc<str>>,
         /// The reason for the change.
-        why: Why,
+        why: ChangeReason,
     },
     /// A task was deleted from the store.
     TaskRemoved {
@@ -216,7 +216,7 @@ pub enum TraceEvent {
         /// Its slot.
         slot: u32,
         /// The reason for the deletion.
-        why: Why,
+        why: ChangeReason,
     },
     /// A container started.
     ContainerStarted {

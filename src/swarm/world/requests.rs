@@ -97,7 +97,7 @@ impl World {
         self.after_first_packet(number, connection, sent, self.env.kernel.now());
     }
 
-    /// Records a failed lookup as a request, so that `reason` can explain it. Returns its number.
+    /// Records a failed lookup as a request, so that `why` can explain it. Returns its number.
     pub fn nameless(&mut self, from: RequestSource, name: &str, for_another: bool) -> u64 {
         let (resolver, reason) = dns::lookup_failure(&self.hosts, &self.env, from, name);
         let step = Step::new(resolver, reason);

@@ -6,7 +6,7 @@ use crate::engine::Time;
 use crate::swarm::manager::Manager;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::{ScoreErrors, Strategy};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use std::sync::Arc;
 
 /// Scheduling settings and history that the public [`Env::policy`] cannot express.
@@ -67,6 +67,6 @@ impl World {
 impl TraceEvent {
     /// Whether this is the rebalancer stopping a task or creating its replacement.
     pub(crate) fn is_migration(&self) -> bool {
-        matches!(self, TraceEvent::Task { why: Why::Surplus, by_node: false, .. })
+        matches!(self, TraceEvent::Task { why: ChangeReason::Surplus, by_node: false, .. })
     }
 }

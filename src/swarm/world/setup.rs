@@ -68,7 +68,7 @@ impl HostSpec {
 
 /// The initial configuration of a world.
 #[derive(Clone, Debug)]
-pub struct DataCentre {
+pub struct WorldConfig {
     /// The seed for all randomness.
     pub seed: Seed,
     /// The hosts, indexed by `HostId`.
@@ -87,7 +87,7 @@ pub struct DataCentre {
     pub limits: Limits,
 }
 
-impl DataCentre {
+impl WorldConfig {
     /// A swarm with managers m1, m2, ... and workers w1, w2, ...
     pub fn swarm(seed: u64, managers: usize, workers: usize) -> Self {
         let named = |letter: char, count: usize, role: Role| {
@@ -127,12 +127,12 @@ const BOOT_LEAD_TIME: Duration = Duration::from_secs(30);
 
 impl World {
     /// Boots the hosts and runs the simulation up to time zero.
-    pub fn new(spec: &DataCentre) -> Self {
+    pub fn new(spec: &WorldConfig) -> Self {
         Self::with_trace(spec, true)
     }
 
     /// Like [`Self::new`], but keeps a trace only if `trace` is set.
-    pub(crate) fn with_trace(spec: &DataCentre, trace: bool) -> Self {
+    pub(crate) fn with_trace(spec: &WorldConfig, trace: bool) -> Self {
         let mut world = Self::at_boot(spec);
         world.env.trace.switch(trace);
         while world.next_time().is_some_and(|next| next <= Time::ZERO) {
@@ -146,7 +146,7 @@ impl World {
     }
 
     /// Builds the world as it is at boot time.
-    fn at_boot(spec: &DataCentre) -> Self {
+    fn at_boot(spec: &WorldConfig) -> Self {
         let mut net = Net::new(spec.seed, spec.hosts.len(), spec.link);
         let names: Arc<[Arc<str>]> = spec.hosts.iter().map(|host| Arc::from(host.name.as_str())).collect();
         let mut hosts = Vec::with_capacity(spec.hosts.len());
@@ -231,7 +231,7 @@ impl World {
     }
 
     /// Writes the on-disk state of an established swarm to each member: identity, certificate and Raft log.
-    fn bootstrap_swarm(&mut self, spec: &DataCentre, hosts: &mut [Arc<Host>]) {
+    fn bootstrap_swarm(&mut self, spec: &WorldConfig, hosts: &mut [Arc<Host>]) {
         let env = &mut self.env;
         let members: Vec<_> = spec.hosts.iter().zip(hosts.iter()).filter(|(spec, _)| spec.role.is_some()).collect();
         let Some((_, first)) = members.iter().find(|(spec, _)| spec.role == Some(Role::Manager)) else { return };

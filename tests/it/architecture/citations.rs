@@ -88,7 +88,7 @@ fn the_program_lists_and_prints_every_page_of_the_manual() {
     for page in pages(&["docs", "docs/model"]) {
         let name = page.strip_prefix(root().join("docs")).unwrap().with_extension("");
         let name = name.to_string_lossy().replace('\\', "/");
-        assert!(list.contains(&format!("swarmlab docs {name} ")), "{name} is new: touch src/command/docs.rs");
+        assert!(list.contains(&format!("swarmlab docs {name} ")), "{name} is not listed");
         assert_eq!(run_program(&["docs", &name]).stdout, std::fs::read_to_string(&page).unwrap());
     }
 }

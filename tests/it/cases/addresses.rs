@@ -5,7 +5,7 @@ use crate::support::{parse_scenario, root};
 use swarmlab::Lab;
 use swarmlab::engine::Duration;
 use swarmlab::scenario::run::{Options, run};
-use swarmlab::swarm::world::{DataCentre, World};
+use swarmlab::swarm::world::{World, WorldConfig};
 
 const WEB_ON_WORKER: &str = "docker service create -q --name web -p 8080:80 --constraint node.role==worker nginx";
 const READY: &str = r#"nodes["w1"].status == "ready""#;
@@ -122,7 +122,7 @@ fn impossible_hosts_and_timers_still_load_and_are_reported() {
 
 #[test]
 fn default_addresses_avoid_configured_ones() {
-    let mut config = DataCentre::machines(0, 3);
+    let mut config = WorldConfig::machines(0, 3);
     config.hosts[2].address = Some([10, 90, 0, 31].into());
     let last: Vec<u8> = World::new(&config).hosts().iter().map(|host| host.interface.octets()[3]).collect();
     assert_eq!(last, [32, 33, 31]);

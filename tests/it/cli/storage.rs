@@ -92,7 +92,7 @@ fn other_files_are_refused_or_backed_up() {
 fn replayed_lines_cannot_touch_real_files() {
     let sandbox = Sandbox::empty("replayed");
     sandbox.write("private.txt", "confidential\n");
-    let mut session = Session::new(&swarmlab::swarm::world::DataCentre::swarm(0, 1, 0));
+    let mut session = Session::new(&swarmlab::swarm::world::WorldConfig::swarm(0, 1, 0));
     let terminal = session.open(swarmlab::net::HostId(0), None);
     session.type_lines(terminal, "sleep 1; put private.txt as a; save stolen.rec").unwrap();
     sandbox.write("received.rec", &session.recording().to_text());

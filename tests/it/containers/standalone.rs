@@ -7,11 +7,11 @@ use crate::support::TIMECHECK;
 use crate::support::cluster::{LineResult, TestCluster};
 use swarmlab::engine::Duration;
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 /// One host that is not in a swarm.
 fn single_host() -> TestCluster {
-    TestCluster::of(DataCentre::of(0, vec![HostSpec::new("solo", None)]))
+    TestCluster::of(WorldConfig::of(0, vec![HostSpec::new("solo", None)]))
 }
 
 fn swarm() -> TestCluster {
@@ -19,7 +19,7 @@ fn swarm() -> TestCluster {
         address: Some([10, 90, 0, last].into()),
         ..HostSpec::new(name, Some(role))
     };
-    TestCluster::of(DataCentre::of(0, vec![host("solo", 31, Role::Manager), host("spare", 32, Role::Worker)]))
+    TestCluster::of(WorldConfig::of(0, vec![host("solo", 31, Role::Manager), host("spare", 32, Role::Worker)]))
 }
 
 #[track_caller]

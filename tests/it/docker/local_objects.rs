@@ -4,10 +4,10 @@
 use crate::support::cluster::TestCluster;
 use swarmlab::engine::Duration;
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 fn one_manager() -> TestCluster {
-    TestCluster::of(DataCentre::of(1, vec![HostSpec::new("m1", Some(Role::Manager))]))
+    TestCluster::of(WorldConfig::of(1, vec![HostSpec::new("m1", Some(Role::Manager))]))
 }
 
 fn ok(lab: &mut TestCluster, line: &str) -> String {

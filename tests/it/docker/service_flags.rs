@@ -8,7 +8,7 @@ use swarmlab::scenario::Scenario;
 use swarmlab::scenario::run::{Options, data_centre};
 use swarmlab::swarm::api::Driver;
 use swarmlab::swarm::object::{Generic, Role};
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 fn ok(lab: &mut TestCluster, line: &str) -> String {
     let result = lab.run("m1", line);
@@ -28,7 +28,7 @@ fn with_resources() -> TestCluster {
         worker("w1", &["gpu=uuid-b", "gpu=uuid-a"]),
         worker("w2", &["ssd=5"]),
     ];
-    TestCluster::of(DataCentre::of(1, hosts))
+    TestCluster::of(WorldConfig::of(1, hosts))
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn generic_resources_are_listed_reserved_and_passed_to_containers() {
 
 #[test]
 fn a_log_driver_must_exist_on_the_node_and_reaches_the_container() {
-    let mut config = DataCentre::swarm(2, 1, 0);
+    let mut config = WorldConfig::swarm(2, 1, 0);
     config.settings.task_log_driver = Some(Driver { name: "local".into(), ..Driver::default() });
     let mut lab = TestCluster::of(config);
     ok(&mut lab, "docker service create -d --name odd --log-driver loki nginx:1.25");

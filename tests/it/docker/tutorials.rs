@@ -4,7 +4,7 @@
 use crate::support::cluster::{LineResult, TestCluster};
 use swarmlab::engine::Duration;
 use swarmlab::session::Session;
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 fn ok(lab: &mut TestCluster, line: &str) -> String {
     let result = lab.run("m1", line);
@@ -198,7 +198,7 @@ fn watch_repeats_until_ctrl_c() {
 
 #[test]
 fn a_manager_listens_on_a_custom_port() {
-    let mut lab = TestCluster::of(DataCentre::machines(1, 3));
+    let mut lab = TestCluster::of(WorldConfig::machines(1, 3));
     let address = lab.session.world().hosts()[0].interface;
     let init = lab.run("h1", &format!("docker swarm init --advertise-addr {address}:7000 --listen-addr 0.0.0.0:7000"));
     let join =

@@ -21,7 +21,7 @@ use swarmlab::lesson::{
 };
 use swarmlab::net::HostId;
 use swarmlab::session::{Recording, Session, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::messages::Messages;
 use swarmlab::tui::{Lab, export};
@@ -336,7 +336,7 @@ fn lesson_errors_have_a_position_and_a_reason() {
 
 #[test]
 fn a_draft_can_be_played() {
-    let mut lab = Session::new(&DataCentre::swarm(3, 1, 2));
+    let mut lab = Session::new(&WorldConfig::swarm(3, 1, 2));
     let terminal = lab.open(HostId(0), None);
     for line in
         ["docker service create --detach --name web nginx", "docker service ls", "kill w1", "wait 40s; docker node ls"]

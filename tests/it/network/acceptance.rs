@@ -6,7 +6,7 @@ use crate::support::cluster::TestCluster;
 use swarmlab::engine::Duration;
 use swarmlab::observe::reach::resolve;
 use swarmlab::swarm::object::Attachment;
-use swarmlab::swarm::world::{DataCentre, Host};
+use swarmlab::swarm::world::{Host, WorldConfig};
 
 fn host<'a>(lab: &'a TestCluster, name: &str) -> &'a Host {
     let world = lab.session.world();
@@ -59,7 +59,7 @@ fn seconds(seconds: i64) -> Duration {
 
 #[test]
 fn subnets_come_from_the_default_address_pool() {
-    let mut lab = TestCluster::of(DataCentre::machines(1, 1));
+    let mut lab = TestCluster::of(WorldConfig::machines(1, 1));
     lab.ok("h1", "docker swarm init --default-addr-pool 20.20.0.0/16 --default-addr-pool-mask-length 24");
     lab.ok("h1", "docker network create -d overlay first");
     assert_eq!(subnet(&mut lab, "h1", "ingress"), "20.20.0.0/24 20.20.0.1");

@@ -20,7 +20,7 @@ use swarmlab::swarm::network::record::Endpoint;
 use swarmlab::swarm::object::{NodeState, TaskState};
 use swarmlab::swarm::world::event::ClientId;
 use swarmlab::swarm::world::load::{Load, LoadParameters};
-use swarmlab::swarm::world::{DataCentre, Fault, World};
+use swarmlab::swarm::world::{Fault, World, WorldConfig};
 
 const PROBES: [&str; 4] = ["MESH", "MESHF", "VIP", "VIPF"];
 
@@ -371,7 +371,7 @@ fn without_quorum_a_crash_fails_at_most_one_request() {
 /// Returns two times in milliseconds: for an update to spread from the first node to the last, and for all nodes to
 /// detect a dead one.
 fn gossip_delays(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
-    let mut config = DataCentre::swarm(seed, 1, 5);
+    let mut config = WorldConfig::swarm(seed, 1, 5);
     config.settings.gossip = fidelity;
     let mut lab = TestCluster::of(config);
     lab.run("m1", "docker service create -d --name web --replicas 1 --constraint node.hostname==w1 -p 8010:80 nginx");

@@ -8,7 +8,7 @@ use swarmlab::engine::Duration;
 use swarmlab::swarm::network::connection::Outcome;
 use swarmlab::swarm::network::path::RequestSource;
 use swarmlab::swarm::world::event::ClientId;
-use swarmlab::swarm::world::{ClientEvent, DataCentre, RequestOrigin};
+use swarmlab::swarm::world::{ClientEvent, RequestOrigin, WorldConfig};
 
 fn seconds(seconds: i64) -> Duration {
     Duration::from_secs(seconds)
@@ -169,7 +169,7 @@ fn ping_reflects_link_loss_latency_and_mtu() {
 
 #[test]
 fn an_ingress_subnet_that_overlaps_the_hosts_makes_them_unreachable() {
-    let mut config = DataCentre::swarm(1, 1, 1);
+    let mut config = WorldConfig::swarm(1, 1, 1);
     for (host, last) in config.hosts.iter_mut().zip([11, 12]) {
         host.address = Some([10, 0, 0, last].into());
     }
@@ -198,7 +198,7 @@ fn the_mesh_binds_its_ports_on_every_node() {
     lab.pass(seconds(15));
     assert_eq!(lab.run("w3", "docker run -d -p 8080:80 httpd").status, 0);
     // Without IPVS, the mesh binds no ports.
-    let mut config = DataCentre::swarm(1, 1, 1);
+    let mut config = WorldConfig::swarm(1, 1, 1);
     config.settings.ipvs = false;
     let mut lab = TestCluster::of(config);
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx");
@@ -348,7 +348,7 @@ fn an_idle_connection_expires_after_15_minutes() {
 /// After the last task stops, connections are dropped, then reset, then refused.
 #[test]
 fn a_removed_service_resets_and_then_refuses_connections() {
-    let mut config = DataCentre::swarm(2, 1, 1);
+    let mut config = WorldConfig::swarm(2, 1, 1);
     config.settings.port_teardown = seconds(2);
     let mut lab = TestCluster::of(config);
     lab.ok("m1", "docker service create -d --name web -p 8080:80 --constraint node.hostname==w1 nginx");

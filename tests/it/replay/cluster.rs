@@ -8,7 +8,7 @@ use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
 use swarmlab::swarm::daemon::image::{Catalogue, Hosts, ImageBehaviour, ImageExit};
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 /// The memory of the recording machine, in bytes.
 const MEMORY: i64 = 25_276_502_016;
@@ -57,7 +57,7 @@ impl ReplayCluster {
             memory_bytes: MEMORY,
             ..HostSpec::new(name, role)
         };
-        let mut config = DataCentre::of(seed, topic.hosts.iter().map(host).collect());
+        let mut config = WorldConfig::of(seed, topic.hosts.iter().map(host).collect());
         config.catalogue = images();
         // The recorded kernels lacked IPVS, so the routing mesh bound no ports.
         config.settings.ipvs = false;

@@ -9,7 +9,7 @@ use crate::support::{compiled, sample};
 use std::collections::BTreeMap;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 /// The permitted difference in a table's time or a command's duration, in seconds.
 const TOLERANCE: f64 = 0.75;
@@ -145,7 +145,7 @@ impl Replay {
         let mut hosts = vec![HostSpec::new("solo", Some(Role::Manager))];
         hosts.extend(workers.iter().map(|name| HostSpec::new(*name, Some(Role::Worker))));
         let names = hosts.iter().map(|host| host.name.clone()).collect::<Vec<_>>().join(",");
-        let mut lab = TestCluster::of(DataCentre::of(seed, hosts));
+        let mut lab = TestCluster::of(WorldConfig::of(seed, hosts));
         lab.control("registry down");
         for tag in ["1.0", "2.0"] {
             let result = lab.control(&format!("image diamol/ch12-timecheck:{tag} preloaded={names}"));

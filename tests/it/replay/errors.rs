@@ -13,7 +13,7 @@ use std::fmt::Write as _;
 use std::sync::LazyLock;
 use swarmlab::engine::Duration;
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 const NEWER: &str = include_str!("../../recordings/docker-29/ERRORS.md");
 const OLDER: &str = include_str!("../../recordings/docker/ERRORS.md");
@@ -270,7 +270,7 @@ fn prepare(setup: &Setup) -> Prepared {
         address: Some([10, 90, 0, last].into()),
         ..HostSpec::new(name, role)
     };
-    let mut lab = TestCluster::of(DataCentre::of(29, setup.hosts.iter().map(host).collect()));
+    let mut lab = TestCluster::of(WorldConfig::of(29, setup.hosts.iter().map(host).collect()));
     lab.session.put_file("/lab/log", b"");
     let first = setup.hosts[0].0;
     for (name, text) in FILES {

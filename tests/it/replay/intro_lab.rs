@@ -10,7 +10,7 @@ use crate::support::snapshot_settings;
 use std::num::NonZero;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 /// Each command, its spelling in the recording if different, and which occurrence to compare with. `None` means that it
 /// was not recorded.
@@ -76,7 +76,7 @@ impl Workstation {
     fn new() -> Self {
         let solo =
             HostSpec { address: Some([10, 90, 0, 31].into()), nano_cpus: 2_000_000_000, ..HostSpec::new("solo", None) };
-        let mut config = DataCentre::of(29, vec![solo]);
+        let mut config = WorldConfig::of(29, vec![solo]);
         config.catalogue = images();
         let mut session = Session::new(&config);
         let host = session.world().host_named("solo").expect("the host exists");

@@ -5,7 +5,7 @@ use crate::support::cluster::{LineResult, TestCluster};
 use serde_json::Value;
 use swarmlab::engine::Duration;
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 const SECRETS_AND_CONFIGS: &str = include_str!("../../recordings/docker-29-07-secrets-configs.txt");
 const ERRORS: &str = include_str!("../../recordings/docker-29-05-networks.txt");
@@ -132,7 +132,7 @@ fn play(recording: &str) -> Vec<String> {
     } else {
         vec![host("solo", 31, Role::Manager)]
     };
-    let mut lab = TestCluster::of(DataCentre::of(0, hosts));
+    let mut lab = TestCluster::of(WorldConfig::of(0, hosts));
     lab.session.put_file("/600000", &[b'x'; 600_000]);
     // This folder existed on the recorded hosts.
     lab.session.put_file("/var/lib/lab/log", b"");

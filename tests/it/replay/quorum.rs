@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use swarmlab::engine::Duration;
 use swarmlab::observe::{View, WorldView};
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 const RECORDING: &str = include_str!("../../recordings/docker-29-03-quorum.txt");
 
@@ -112,7 +112,7 @@ fn items() -> Vec<Item> {
 }
 
 /// The hosts and addresses of the recording.
-fn cluster_config(seed: u64) -> DataCentre {
+fn cluster_config(seed: u64) -> WorldConfig {
     let host = |(name, last, role): (&str, u8, Option<Role>)| HostSpec {
         address: Some([10, 90, 0, last].into()),
         ..HostSpec::new(name, role)
@@ -125,7 +125,7 @@ fn cluster_config(seed: u64) -> DataCentre {
         ("worker2", 22, Some(Role::Worker)),
         ("extra", 31, None),
     ];
-    DataCentre::of(seed, hosts.into_iter().map(host).collect())
+    WorldConfig::of(seed, hosts.into_iter().map(host).collect())
 }
 
 /// One replay of the recording.

@@ -11,7 +11,7 @@ use regex::Regex;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 use swarmlab::swarm::object::{Availability, Role};
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 const EXAMPLES: &str = include_str!("../../verbatim.txt");
 
@@ -79,7 +79,7 @@ fn lab(swarm: bool) -> TestCluster {
     };
     let (manager, worker) = (Some(Role::Manager), Some(Role::Worker));
     let hosts = [("node1", 3, manager), ("node2", 4, worker), ("node3", 5, worker), ("spare", 6, None)];
-    TestCluster::of(DataCentre::of(12, hosts.map(host).to_vec()))
+    TestCluster::of(WorldConfig::of(12, hosts.map(host).to_vec()))
 }
 
 /// Masks IDs and keys without changing their length, so that columns stay aligned.

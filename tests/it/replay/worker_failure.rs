@@ -5,7 +5,7 @@ use swarmlab::engine::{Duration, Time};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 /// A swarm with the hostnames of the recording.
 struct RecordedCluster {
@@ -19,7 +19,7 @@ impl RecordedCluster {
             |names: &[&str], role| names.iter().map(move |name| HostSpec::new(*name, Some(role))).collect::<Vec<_>>();
         let mut all = hosts(managers, Role::Manager);
         all.extend(hosts(workers, Role::Worker));
-        let mut config = DataCentre::of(seed, all);
+        let mut config = WorldConfig::of(seed, all);
         config.catalogue = built_in_images();
         let mut session = Session::new(&config);
         let first = session.world().host_named(managers[0]).expect("the first manager");

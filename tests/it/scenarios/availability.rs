@@ -6,7 +6,7 @@ mod plans;
 
 use crate::support::run_failures;
 use swarmlab::scenario::run::Options;
-use swarmlab::scenario::{Judgement, Plan};
+use swarmlab::scenario::{ExpectationOutcome, Plan};
 use swarmlab::{Lab, LabError};
 
 /// A file with one manager and two workers, and `rest` from line 5.
@@ -39,8 +39,10 @@ expect = [
     );
     let run = plan.run(&Options::default());
     let (held, rest) = run.judgements.split_at(4);
-    assert!(held.iter().all(|judgement| *judgement == Judgement::Held), "{:#?}", run_failures(&plan, &run));
-    let [Judgement::Unknown { .. }, Judgement::Unknown { .. }, Judgement::Failed { at, .. }] = rest else {
+    assert!(held.iter().all(|judgement| *judgement == ExpectationOutcome::Held), "{:#?}", run_failures(&plan, &run));
+    let [ExpectationOutcome::Unknown { .. }, ExpectationOutcome::Unknown { .. }, ExpectationOutcome::Failed { at, .. }] =
+        rest
+    else {
         panic!("{rest:?}")
     };
     assert_eq!(at.nanos() / 100_000_000, 210, "the sixth failure is seen at once");

@@ -6,11 +6,11 @@ use swarmlab::predicate::{Condition, Verdict, Watcher};
 use swarmlab::scenario::built_in_images;
 use swarmlab::session::Session;
 use swarmlab::swarm::object::TaskState;
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 /// Types each line on its host and observes every event of the next 25 seconds.
 fn play(lines: &[(&str, &str)], mut observe: impl FnMut(WorldView<'_>)) {
-    let mut config = DataCentre::swarm(5, 3, 2);
+    let mut config = WorldConfig::swarm(5, 3, 2);
     config.catalogue = built_in_images();
     let mut session = Session::new(&config);
     for (host, line) in lines {

@@ -12,7 +12,7 @@ use swarmlab::scenario::run::Options;
 use swarmlab::session::scheduling::{POLICIES, score_line};
 use swarmlab::session::shell::check_syntax;
 use swarmlab::session::{Recording, Session, Stop, TerminalId};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 #[derive(Clone)]
 struct Cluster {
@@ -23,7 +23,7 @@ struct Cluster {
 impl Cluster {
     /// Four nodes of different sizes. The last is alone in its zone.
     fn new(managers: usize) -> Self {
-        let mut centre = DataCentre::swarm(1, managers, 4 - managers);
+        let mut centre = WorldConfig::swarm(1, managers, 4 - managers);
         for (host, (cpus, gib, zone)) in
             centre.hosts.iter_mut().zip([(4, 8, "a"), (8, 8, "a"), (4, 16, "a"), (2, 4, "b")])
         {

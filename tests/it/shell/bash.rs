@@ -13,7 +13,7 @@ use serde_json::Value;
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
 use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 /// Each script with its stdout and status.
 fn snippets() -> impl Iterator<Item = (String, (String, i32))> {
@@ -34,7 +34,7 @@ struct Prompt {
 
 impl Prompt {
     fn new(seed: u64) -> Self {
-        let mut session = Session::new(&DataCentre::machines(seed, 2));
+        let mut session = Session::new(&WorldConfig::machines(seed, 2));
         Self { terminal: session.open(HostId(0), None), session, stderr: String::new() }
     }
 

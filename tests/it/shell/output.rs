@@ -6,12 +6,12 @@ use swarmlab::i18n::Locale;
 use swarmlab::net::HostId;
 use swarmlab::scenario::run::{Options, run};
 use swarmlab::session::{EnterOutcome, Session, TerminalId, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 const TERMINAL: TerminalId = TerminalId(0);
 
 fn lab(language: &str) -> Timeline {
-    let mut timeline = Timeline::new(Session::new(&DataCentre::swarm(1, 1, 1)));
+    let mut timeline = Timeline::new(Session::new(&WorldConfig::swarm(1, 1, 1)));
     timeline.open(HostId(0), Some(80));
     timeline.set_locale(Locale::find(language).unwrap());
     timeline

@@ -15,7 +15,7 @@ use swarmlab::engine::Duration;
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::shell::{Command, Dialect, List, PieceKind, verb};
 use swarmlab::session::{EnterOutcome, Session, Stop, TerminalId, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 /// The wall-clock limit per line, generous enough for a debug build on a busy machine.
 const WALL_CLOCK_LIMIT: std::time::Duration = std::time::Duration::from_secs(60);
@@ -335,7 +335,7 @@ const SHOP: &str = "services:\n  front:\n    image: nginx:1.25\n    deploy: {rep
 
 /// A small swarm with one object of each kind, after 40 s.
 static LAB: LazyLock<(Session, TerminalId)> = LazyLock::new(|| {
-    let mut centre = DataCentre::swarm(5, 1, 2);
+    let mut centre = WorldConfig::swarm(5, 1, 2);
     centre.catalogue = built_in_images();
     let mut session = Session::new(&centre);
     session.put_file("shop.yml", SHOP.as_bytes());

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use swarmlab::engine::Duration;
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 /// The result of a shell line.
 #[derive(Clone, Debug)]
@@ -30,7 +30,7 @@ pub struct TestCluster {
 
 impl TestCluster {
     /// Creates the cluster with the built-in image catalogue.
-    pub fn of(mut centre: DataCentre) -> Self {
+    pub fn of(mut centre: WorldConfig) -> Self {
         centre.catalogue = built_in_images();
         let mut session = Session::new(&centre);
         let hosts: Vec<_> = session.world().hosts().iter().map(|host| (host.name.to_string(), host.id)).collect();
@@ -41,7 +41,7 @@ impl TestCluster {
 
     /// A swarm of managers m1, m2, ... and workers w1, w2, ...
     pub fn swarm(seed: u64, managers: usize, workers: usize) -> Self {
-        Self::of(DataCentre::swarm(seed, managers, workers))
+        Self::of(WorldConfig::swarm(seed, managers, workers))
     }
 
     /// A host's terminal.

@@ -73,12 +73,14 @@ pub fn fingerprint(world: &World) -> String {
 
 /// Lists a run's failed and undecided expectations, output mismatches and invariant violations.
 pub fn run_failures(scenario: &Scenario, run: &Run) -> Vec<String> {
-    use swarmlab::scenario::Judgement;
+    use swarmlab::scenario::ExpectationOutcome;
     let expected =
         scenario.expectations.iter().zip(&run.judgements).filter_map(|(expectation, judgement)| match judgement {
-            Judgement::Held => None,
-            Judgement::Failed { at, explanation } => Some(format!("{} (at {at}): {explanation}", expectation.name)),
-            Judgement::Unknown { reason } => Some(format!("{}: {reason}", expectation.name)),
+            ExpectationOutcome::Held => None,
+            ExpectationOutcome::Failed { at, explanation } => {
+                Some(format!("{} (at {at}): {explanation}", expectation.name))
+            }
+            ExpectationOutcome::Unknown { reason } => Some(format!("{}: {reason}", expectation.name)),
         });
     let printed = scenario
         .outputs

@@ -6,7 +6,7 @@ use super::snapshot_settings;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 /// A session with one terminal, and the record of its commands.
 pub struct Transcript {
@@ -16,7 +16,7 @@ pub struct Transcript {
 }
 
 impl Transcript {
-    pub fn new(mut centre: DataCentre, host: &str) -> Self {
+    pub fn new(mut centre: WorldConfig, host: &str) -> Self {
         centre.catalogue = built_in_images();
         let mut session = Session::new(&centre);
         let host = session.world().host_named(host).expect("the host exists");
@@ -29,7 +29,7 @@ impl Transcript {
     }
 
     pub fn seeded(seed: u64, managers: usize, workers: usize) -> Self {
-        Self::new(DataCentre::swarm(seed, managers, workers), "m1")
+        Self::new(WorldConfig::swarm(seed, managers, workers), "m1")
     }
 
     fn seconds(time: Time) -> String {

@@ -2,13 +2,13 @@
 
 use crate::support::cluster::TestCluster;
 use swarmlab::engine::Duration;
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 const RESTART: &str = "kill h1 daemon; boot h1; wait 15s";
 
 /// Returns a single-node swarm that is locked after a restart, and its unlock key.
 fn locked_swarm(seed: u64) -> (TestCluster, String) {
-    let mut lab = TestCluster::of(DataCentre::machines(seed, 1));
+    let mut lab = TestCluster::of(WorldConfig::machines(seed, 1));
     lab.ok("h1", "docker swarm init --autolock");
     let key = lab.ok("h1", "docker swarm unlock-key -q").trim().to_owned();
     lab.control(RESTART);
@@ -79,7 +79,7 @@ fn a_cert_expiry_below_one_hour_is_rejected() {
 #[test]
 fn an_expired_manager_restarts_only_after_forcing_a_new_cluster() {
     for forced in [false, true] {
-        let mut config = DataCentre::swarm(5, 3, 0);
+        let mut config = WorldConfig::swarm(5, 3, 0);
         config.settings.node_cert_expiry = Duration::from_hours(1);
         let mut lab = TestCluster::of(config);
         lab.create_service("m1", "web");

@@ -7,7 +7,7 @@ use crate::support::{parse_scenario, run_failures};
 use swarmlab::observe::WorldView;
 use swarmlab::scenario::run::{Options, Run, run};
 use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 use swarmlab::swarm::world::record::TraceEvent;
 
 fn run_scenario(steps: &str) -> Run {
@@ -147,7 +147,7 @@ run = "docker node rm --force w1"
 
 #[test]
 fn an_init_with_an_invalid_cert_expiry_fails_but_creates_the_swarm() {
-    let mut lab = TestCluster::of(DataCentre::swarm(1, 1, 0));
+    let mut lab = TestCluster::of(WorldConfig::swarm(1, 1, 0));
     lab.ok("m1", "docker swarm leave --force");
     let text = "error updating cluster settings: rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s";
     assert_eq!(

@@ -11,7 +11,7 @@ use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Stop, TerminalId};
 use swarmlab::swarm::object::{Availability, TaskState};
 use swarmlab::swarm::store::State;
-use swarmlab::swarm::world::{DataCentre, World};
+use swarmlab::swarm::world::{World, WorldConfig};
 
 const REPLICAS: u32 = 6;
 
@@ -44,7 +44,7 @@ struct RunResult {
 /// Kills the leader at a random time during an update. With an odd seed the managers are drained, and with a multiple
 /// of three the killed manager reboots.
 fn run_seed(seed: u64) -> RunResult {
-    let mut config = DataCentre::swarm(seed, 3, 3);
+    let mut config = WorldConfig::swarm(seed, 3, 3);
     config.catalogue = built_in_images();
     config.trace_window = 1 << 10;
     if seed % 2 == 1 {
@@ -225,7 +225,7 @@ fn the_update_goes_on() {
 #[test]
 fn a_delayed_start_survives_its_leader() {
     for seed in 0..10 {
-        let mut config = DataCentre::swarm(seed, 3, 2);
+        let mut config = WorldConfig::swarm(seed, 3, 2);
         config.catalogue = built_in_images();
         for host in &mut config.hosts[..3] {
             host.availability = Availability::Drain;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::observe::WorldView;
 use swarmlab::swarm::object::{Node, NodeState};
-use swarmlab::swarm::world::{DataCentre, World};
+use swarmlab::swarm::world::{World, WorldConfig};
 
 fn node<'a>(world: &'a World, name: &str) -> Option<&'a Node> {
     let (_, manager) = WorldView(world).leader()?;
@@ -69,7 +69,7 @@ fn a_node_that_leaves_stays_ready_until_its_heartbeat_times_out() {
 /// Quirk 16 (control-plane.md §14).
 #[test]
 fn a_new_leader_marks_live_nodes_unknown_until_they_register() {
-    let mut lab = TestCluster::of(DataCentre::swarm(5, 3, 2));
+    let mut lab = TestCluster::of(WorldConfig::swarm(5, 3, 2));
     lab.ok("m1", "docker service create -d --name web --replicas 10 --restart-max-attempts 2 nginx:1.25");
     // A worker that is already Down stays Down.
     lab.control("kill w2 daemon; wait 30s");

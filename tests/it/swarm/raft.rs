@@ -9,7 +9,7 @@ mod stale_members;
 
 use crate::support::cluster::TestCluster;
 use swarmlab::engine::Duration;
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 /// The number of Raft members and of services in a manager's local store.
 fn store_counts(lab: &TestCluster, host: &str) -> (usize, usize) {
@@ -44,7 +44,7 @@ const WOULD_LOSE_QUORUM: &str =
 
 #[test]
 fn two_managers_join_a_new_swarm() {
-    let mut lab = TestCluster::of(DataCentre::machines(1, 3));
+    let mut lab = TestCluster::of(WorldConfig::machines(1, 3));
     lab.ok("h1", "docker swarm init");
     let token = lab.ok("h1", "docker swarm join-token -q manager");
     for host in ["h2", "h3"] {
@@ -164,7 +164,7 @@ fn state_survives_a_restart_of_all_managers() {
 /// A firewall blocks the leader's connection back to the joining manager.
 #[test]
 fn a_manager_cannot_join_with_an_unreachable_address() {
-    let mut config = DataCentre::swarm(9, 1, 0);
+    let mut config = WorldConfig::swarm(9, 1, 0);
     config.hosts.push(HostSpec::new("x1", None));
     let mut lab = TestCluster::of(config);
     let token = lab.ok("m1", "docker swarm join-token -q manager");
@@ -186,7 +186,7 @@ fn a_leader_with_a_stalled_disk_steps_down() {
 
 #[test]
 fn a_new_manager_catches_up_from_a_snapshot() {
-    let mut config = DataCentre::machines(11, 4);
+    let mut config = WorldConfig::machines(11, 4);
     config.settings.log_entries_for_slow_followers = 0;
     let mut lab = TestCluster::of(config);
     lab.ok("h1", "docker swarm init --snapshot-interval 9");

@@ -12,7 +12,7 @@ use proptest::prelude::*;
 use swarmlab::observe::{Task, View, WorldView};
 use swarmlab::scenario::run::{Options, run};
 use swarmlab::session::Session;
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 const HOSTS: [&str; 5] = ["m1", "m2", "m3", "w1", "w2"];
 
@@ -98,7 +98,7 @@ proptest! {
 /// The role manager's ticker uses the host's clock, and must not spin when that clock is more than a tick ahead.
 #[test]
 fn a_blocked_demotion_does_not_spin_on_a_fast_clock() {
-    let mut lab = TestCluster::of(DataCentre::swarm(7, 2, 1));
+    let mut lab = TestCluster::of(WorldConfig::swarm(7, 2, 1));
     for line in ["clock m1 drift=100000ppm", "wait 5m"] {
         assert_eq!(lab.run("m1", line).status, 0, "{line}");
     }
@@ -109,7 +109,7 @@ fn a_blocked_demotion_does_not_spin_on_a_fast_clock() {
 /// A slow disk can release an old vote after newer ones. That is valid, because each term still has one vote.
 #[test]
 fn delayed_votes_violate_no_invariant() {
-    let mut lab = TestCluster::of(DataCentre::swarm(0, 3, 3));
+    let mut lab = TestCluster::of(WorldConfig::swarm(0, 3, 3));
     let lines = "disk m3 slow=10m; docker service create --name a --detach nginx; kill m2";
     assert_eq!(lab.run("m1", lines).status, 0);
     lab.pass(swarmlab::engine::Duration::from_hours(1));
@@ -119,7 +119,7 @@ fn delayed_votes_violate_no_invariant() {
 /// A container that exited while its daemon was paused has an exit time in the past when the daemon stops.
 #[test]
 fn a_frozen_daemon_can_be_stopped() {
-    let mut lab = TestCluster::of(DataCentre::swarm(0, 1, 1));
+    let mut lab = TestCluster::of(WorldConfig::swarm(0, 1, 1));
     let lines = "docker service create --name leak --detach --limit-memory 64M --constraint node.role==worker swarmlab/leaks-memory; \
                  wait until truth.containers.exists(c, c.running); pause w1; wait 1m; stop w1 daemon; wait 10s; boot w1; wait 1m";
     assert_eq!(lab.run("m1", lines).status, 0);

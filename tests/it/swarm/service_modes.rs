@@ -5,7 +5,7 @@
 use crate::support::TIMECHECK;
 use crate::support::cluster::{TestCluster, cells};
 use swarmlab::engine::Duration;
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 fn lines(text: &str) -> Vec<&str> {
     text.lines().collect()
@@ -168,7 +168,7 @@ fn removing_a_node_label_evicts_constrained_tasks() {
 #[test]
 fn a_new_leader_continues_global_services_and_jobs() {
     for seed in 0..4 {
-        let mut lab = TestCluster::of(DataCentre::swarm(seed, 3, 3));
+        let mut lab = TestCluster::of(WorldConfig::swarm(seed, 3, 3));
         ok(&mut lab, "docker service create -d --name agent --mode global nginx:1.25");
         ok(&mut lab, "docker service create -d --name web --replicas 4 nginx:1.25");
         ok(

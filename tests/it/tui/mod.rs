@@ -16,7 +16,7 @@ use swarmlab::observe::Service;
 use swarmlab::scenario::run::{Options, built_in_images, run};
 use swarmlab::scenario::write;
 use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::history::{self, EventHistory};
 use swarmlab::tui::keymap;
@@ -28,7 +28,7 @@ const SIZES: [(u16, u16); 4] = [(80, 24), (120, 40), (60, 18), (40, 12)];
 
 /// A swarm with one service, shortly after its leader was killed.
 fn lab(size: (u16, u16)) -> Lab {
-    let mut config = DataCentre::swarm(6, 3, 3);
+    let mut config = WorldConfig::swarm(6, 3, 3);
     config.catalogue = built_in_images();
     let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
     lab.resize(size.0, size.1);

@@ -11,7 +11,7 @@ use swarmlab::i18n::Locale;
 use swarmlab::lesson::{Course, Guide, Language, LessonPresenter, LessonText};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::messages::{ENGLISH, Messages, RUSSIAN, fill};
 use swarmlab::tui::snapshot::ClusterSnapshot;
@@ -23,7 +23,7 @@ const NORMAL: (u16, u16) = (80, 24);
 const LARGE: (u16, u16) = (120, 40);
 const CREATE: &str = "docker service create -d --name web --replicas 6 nginx:1.25";
 
-fn open(mut centre: DataCentre, config: Config) -> Lab {
+fn open(mut centre: WorldConfig, config: Config) -> Lab {
     centre.catalogue = built_in_images();
     let mut lab = Lab::new(Timeline::new(Session::new(&centre)), config, Vec::new());
     lab.resize(NORMAL.0, NORMAL.1);
@@ -31,7 +31,7 @@ fn open(mut centre: DataCentre, config: Config) -> Lab {
 }
 
 fn swarm() -> Lab {
-    open(DataCentre::swarm(6, 3, 3), Config::default())
+    open(WorldConfig::swarm(6, 3, 3), Config::default())
 }
 
 fn run(lab: &mut Lab, line: &str, seconds: i64) {
@@ -60,7 +60,7 @@ fn position(buffer: &Buffer, part: &str) -> (u16, u16) {
 fn every_view_shows_the_quorum_of_one_to_seven_managers_in_plain_ascii() {
     for total in 1..=7 {
         let theme = Theme { palette: Palette::Mono, glyphs: &ASCII };
-        let mut lab = open(DataCentre::swarm(1, total, 1), Config { theme, ..Config::default() });
+        let mut lab = open(WorldConfig::swarm(1, total, 1), Config { theme, ..Config::default() });
         let needed = total / 2 + 1;
         for reachable in [needed, needed - 1] {
             let last = if reachable == needed { total } else { needed };
@@ -144,7 +144,7 @@ fn tasks_have_their_service_colour_and_show_tags_during_an_update() {
 
 #[test]
 fn a_standalone_container_is_marked_as_unmanaged() {
-    let mut lab = open(DataCentre::machines(0, 3), Config::default());
+    let mut lab = open(WorldConfig::machines(0, 3), Config::default());
     run(&mut lab, "docker run -d --name web -p 8010:80 nginx:1.25", 15);
     press(&mut lab, "esc");
     for size in [SMALL, LARGE, NORMAL] {
@@ -220,7 +220,7 @@ fn the_fault_menu_and_key_help_fit_a_normal_terminal() {
     press(&mut lab, "esc ?");
     shows(&mut lab, NORMAL, &["leader; down; reported", "state differs from actual"]);
     for words in Locale::all().map(Messages::for_locale) {
-        let mut lab = open(DataCentre::swarm(0, 1, 1), Config { words, ..Config::default() });
+        let mut lab = open(WorldConfig::swarm(0, 1, 1), Config { words, ..Config::default() });
         press(&mut lab, "esc f");
         shows(&mut lab, NORMAL, &words.fault_about);
         press(&mut lab, "esc ?");
@@ -246,7 +246,7 @@ fn the_start_menu_counts_the_items_out_of_view() {
 fn labels_and_messages_follow_the_locale() {
     assert!(Locale::all().all(|locale| Messages::for_locale(locale).locale() == locale));
     assert_eq!(fill(ENGLISH.tasks_of, &[&"w1", &3]), "w1: 3 tasks running");
-    let mut lab = open(DataCentre::swarm(6, 3, 3), Config { words: &RUSSIAN, ..Config::default() });
+    let mut lab = open(WorldConfig::swarm(6, 3, 3), Config { words: &RUSSIAN, ..Config::default() });
     press(&mut lab, "esc 2");
     shows(&mut lab, NORMAL, &["Кворум", "m1 остаётся лидером (term 2): heartbeat-сообщения приходят вовремя"]);
     assert_eq!(lab.timeline().locale().code(), "ru");

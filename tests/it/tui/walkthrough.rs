@@ -12,13 +12,13 @@ use swarmlab::predicate::{Condition, Verdict};
 use swarmlab::scenario::run::{Options, built_in_images, run};
 use swarmlab::scenario::write;
 use swarmlab::session::{Recording, Session, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::{Lab, export, keymap};
 
 /// The first item of the start menu.
 fn sandbox() -> Lab {
-    let mut config = DataCentre::swarm(0, 3, 3);
+    let mut config = WorldConfig::swarm(0, 3, 3);
     config.catalogue = built_in_images();
     let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
     lab.resize(120, 40);

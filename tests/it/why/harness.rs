@@ -8,7 +8,7 @@ use swarmlab::net::HostId;
 use swarmlab::observe::why::{Explanation, Fact};
 use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Recording, Session, TerminalId, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 
 /// A cluster with a terminal on its first host.
 #[derive(Clone)]
@@ -19,14 +19,14 @@ pub struct WhyHarness {
 
 impl WhyHarness {
     pub fn swarm(seed: u64, managers: usize, workers: usize) -> Self {
-        Self::new(DataCentre::swarm(seed, managers, workers))
+        Self::new(WorldConfig::swarm(seed, managers, workers))
     }
 
     pub fn machines(hosts: usize) -> Self {
-        Self::new(DataCentre::machines(0, hosts))
+        Self::new(WorldConfig::machines(0, hosts))
     }
 
-    fn new(mut cluster: DataCentre) -> Self {
+    fn new(mut cluster: WorldConfig) -> Self {
         cluster.catalogue = built_in_images();
         let mut session = Session::new(&cluster);
         let terminal = session.open(HostId(0), None);

@@ -10,7 +10,7 @@ use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
 use swarmlab::observe::why::{Explanation, Fact, SchedulingDetails};
 use swarmlab::session::{Session, TerminalId};
-use swarmlab::swarm::world::{DaemonState, DataCentre};
+use swarmlab::swarm::world::{DaemonState, WorldConfig};
 
 /// How long a fault may precede its effect, in seconds. A node is marked Down after 16 s, and a new leader waits up to
 /// three times as long.
@@ -158,7 +158,7 @@ proptest! {
 
     #[test]
     fn every_named_cause_was_active(seed in 0..1000u64, script in prop::collection::vec(line(), 4..14)) {
-        let mut session = Session::new(&DataCentre::swarm(seed, 3, 2));
+        let mut session = Session::new(&WorldConfig::swarm(seed, 3, 2));
         let terminal = session.open(HostId(0), None);
         let setup = "image bad:1 exits=1 after=3s; docker service create -d --name a --replicas 4 nginx";
         let mut samples = Vec::new();

@@ -7,7 +7,7 @@ use crate::swarm::api::Driver;
 use crate::swarm::network::gossip::plane::Fidelity;
 use crate::swarm::object::{Availability, Generic, Role};
 use crate::swarm::scheduler::Policy;
-use crate::swarm::world::{DataCentre, HostSpec, Settings};
+use crate::swarm::world::{HostSpec, Settings, WorldConfig};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -90,7 +90,7 @@ fn is_zero(number: &usize) -> bool {
 }
 
 impl Hosts {
-    pub fn of(config: &DataCentre) -> Option<Self> {
+    pub fn of(config: &WorldConfig) -> Option<Self> {
         let count = |role: Option<Role>| config.hosts.iter().filter(|host| host.role == role).count();
         let hosts =
             Self { managers: count(Some(Role::Manager)), workers: count(Some(Role::Worker)), machines: count(None) };
@@ -105,8 +105,8 @@ impl Hosts {
             return Err(format!("the number of hosts must be between 1 and {} (got {total})", limits::HOSTS));
         }
         match self.machines {
-            0 => Ok(DataCentre::swarm(0, self.managers, self.workers).hosts),
-            machines if self.managers + self.workers == 0 => Ok(DataCentre::machines(0, machines).hosts),
+            0 => Ok(WorldConfig::swarm(0, self.managers, self.workers).hosts),
+            machines if self.managers + self.workers == 0 => Ok(WorldConfig::machines(0, machines).hosts),
             _ => Err("expected either `managers` and `workers`, or `machines`".into()),
         }
     }

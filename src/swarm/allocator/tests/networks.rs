@@ -44,14 +44,14 @@ impl Bench {
     fn update_spec(&mut self, key: ServiceKey, networks: &[NetworkKey], ports: &[PortConfig], mode: &str) {
         let mut service = Service::clone(self.state.services.get(key).expect("made"));
         service.spec = spec_with(networks, ports, mode);
-        self.write(|tx| tx.put_service(service, Why::Request));
+        self.write(|tx| tx.put_service(service, ChangeReason::Request));
     }
 
     fn node(&mut self) -> NodeKey {
         let key = self.state.nodes.next_key();
         let description = Arc::new(NodeDescription::default());
         let node = Node { id: Id(u128::from(key.0) + 3000), description, ..plain_node(key, "") };
-        self.write(|tx| tx.put_node(node, Why::Joined));
+        self.write(|tx| tx.put_node(node, ChangeReason::Joined));
         key
     }
 
@@ -61,11 +61,11 @@ impl Bench {
         let first = self.state.tasks.next_key().0;
         let keys: Vec<TaskKey> = (0..count).map(|slot| TaskKey(first + slot)).collect();
         let tasks: Vec<Task> = keys.iter().map(|key| new_task(*key, &owner, self.now)).collect();
-        self.write(|tx| tasks.into_iter().for_each(|task| tx.put_task(task, Why::FillSlot)));
+        self.write(|tx| tasks.into_iter().for_each(|task| tx.put_task(task, ChangeReason::FillSlot)));
         keys
     }
 
-    fn change(&mut self, keys: &[TaskKey], why: Why, change: impl Fn(&mut Task)) {
+    fn change(&mut self, keys: &[TaskKey], why: ChangeReason, change: impl Fn(&mut Task)) {
         let changed = keys.iter().map(|key| {
             let mut task = Task::clone(self.state.tasks.get(*key).expect("made"));
             change(&mut task);
@@ -76,13 +76,13 @@ impl Bench {
     }
 
     fn assign(&mut self, task: TaskKey, node: NodeKey) {
-        self.change(&[task], Why::Reported, |task| {
+        self.change(&[task], ChangeReason::Reported, |task| {
             (task.node, task.status.state) = (Some(node), TaskState::Assigned);
         });
     }
 
     fn shut_down(&mut self, tasks: &[TaskKey]) {
-        self.change(tasks, Why::Reported, |task| task.status.state = TaskState::Shutdown);
+        self.change(tasks, ChangeReason::Reported, |task| task.status.state = TaskState::Shutdown);
     }
 
     fn vips(&self, key: ServiceKey) -> Vec<String> {
@@ -148,7 +148,7 @@ fn addresses_are_allocated_in_the_recorded_order() {
     let tasks = bench.tasks(c, 2);
     assert_eq!(bench.addresses(&tasks), ["10.0.1.19/24", "10.0.1.20/24"]);
     // A recreated service gets new VIPs.
-    bench.write(|tx| tx.remove_service(b, Why::Request));
+    bench.write(|tx| tx.remove_service(b, ChangeReason::Request));
     let b = bench.create_on(&[net1], &[port(80, 8011)]);
     assert_eq!(bench.vips(b), ["10.0.0.9/24", "10.0.1.21/24"]);
 }
@@ -161,7 +161,7 @@ fn subnets_and_vxlan_ids() {
     assert_eq!(bench.pools(two), ["10.77.0.0/24 10.77.0.1 4097", "10.78.0.0/24 10.78.0.1 4098"]);
     let a = bench.network(overlay("a"));
     assert_eq!(bench.pools(a), ["10.0.1.0/24 10.0.1.1 4099"]);
-    bench.write(|tx| tx.remove_network(a, Why::Request));
+    bench.write(|tx| tx.remove_network(a, ChangeReason::Request));
     let b = bench.network(overlay("b"));
     assert_eq!(bench.pools(b), ["10.0.1.0/24 10.0.1.1 4100"], "the subnet at once, the id not");
     let options = [(VXLAN_IDS.to_owned(), "5000,5001,5002".to_owned())].into();
@@ -177,7 +177,7 @@ fn the_clusters_own_pool_is_used() {
     let pool = ["20.20.0.0/16".to_owned()].into();
     let current = Cluster::clone(bench.state.cluster.as_ref().expect("made"));
     let cluster = Cluster { default_addr_pool: pool, subnet_size: 26, ..current };
-    bench.write(|tx| tx.put_cluster(cluster, Why::Request));
+    bench.write(|tx| tx.put_cluster(cluster, ChangeReason::Request));
     let (one, two) = (bench.network(overlay("one")), bench.network(overlay("two")));
     assert_eq!(bench.pools(one), ["20.20.0.0/26 20.20.0.1 4097"]);
     assert_eq!(bench.pools(two), ["20.20.0.64/26 20.20.0.65 4098"]);
@@ -194,7 +194,7 @@ fn an_overlapping_subnet_leaves_everything_waiting() {
     let service = bench.create_on(&[clash], &[]);
     let task = bench.tasks(service, 1)[0];
     assert_eq!((bench.vips(service).len(), bench.state_of(task)), (0, TaskState::New));
-    bench.write(|tx| tx.remove_network(net1, Why::Request));
+    bench.write(|tx| tx.remove_network(net1, ChangeReason::Request));
     assert_eq!(bench.pools(clash), ["10.0.1.0/25 10.0.1.1 4098"]);
     assert_eq!((bench.vips(service), bench.state_of(task)), (vec!["10.0.1.2/25".into()], TaskState::Pending));
 }
@@ -271,8 +271,8 @@ fn a_removed_network_releases_its_addresses() {
     let service = bench.create_on(&[net], &[]);
     let tasks = bench.tasks(service, 1);
     bench.assign(tasks[0], node);
-    bench.write(|tx| tx.remove_service(service, Why::Request));
-    bench.write(|tx| tx.remove_network(net, Why::Request));
+    bench.write(|tx| tx.remove_service(service, ChangeReason::Request));
+    bench.write(|tx| tx.remove_network(net, ChangeReason::Request));
     assert_eq!(bench.node_addresses(&[node]), ["10.0.0.2/24"]);
     let next = bench.network(overlay("next"));
     let other = bench.create_on(&[next], &[]);
@@ -368,7 +368,7 @@ impl RandomCluster {
             Step::RemoveNetwork(n) => {
                 let Some(key) = self.networks().get(*n).copied() else { return };
                 if !self.bench.state.services.values().any(|s| s.spec.task.uses.networks.contains(&key)) {
-                    self.bench.write(|tx| tx.remove_network(key, Why::Request));
+                    self.bench.write(|tx| tx.remove_network(key, ChangeReason::Request));
                 }
             }
             Step::Service(wanted, mesh) => {
@@ -382,7 +382,7 @@ impl RandomCluster {
             }
             Step::RemoveService(s) if *s < self.services.len() => {
                 let key = self.services.remove(*s);
-                self.bench.write(|tx| tx.remove_service(key, Why::Request));
+                self.bench.write(|tx| tx.remove_service(key, ChangeReason::Request));
             }
             Step::RemoveService(_) => {}
             Step::Tasks(s, count) => {

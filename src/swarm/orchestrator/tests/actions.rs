@@ -10,7 +10,7 @@ use crate::swarm::object::{
     Availability, JobStatus, Mode, Node, NodeKey, NodeState, Service, ServiceKey, Task, TaskState, UpdateState,
     UpdateStatus,
 };
-use crate::swarm::store::{Transaction, Why};
+use crate::swarm::store::{ChangeReason, Transaction};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -54,14 +54,14 @@ impl World {
         node.host = HostId(u16::try_from(number).expect("few nodes"));
         node.status.addr = Ipv4Addr::LOCALHOST;
         customize(&mut node);
-        self.write_now(|tx| tx.put_node(node, Why::Joined));
+        self.write_now(|tx| tx.put_node(node, ChangeReason::Joined));
         key
     }
 
     pub fn change_node(&mut self, key: NodeKey, change: impl FnOnce(&mut Node)) {
         let mut node = Node::clone(self.state.nodes.get(key).expect("a node of the test"));
         change(&mut node);
-        self.write_now(|tx| tx.put_node(node, Why::Request));
+        self.write_now(|tx| tx.put_node(node, ChangeReason::Request));
     }
 
     pub fn availability(&mut self, key: NodeKey, availability: Availability) {
@@ -90,9 +90,9 @@ impl World {
             let tasks: Vec<_> = tx.state().tasks_of_node(key).cloned().collect();
             for task in tasks.iter().filter(|task| task.status.state < TaskState::Complete) {
                 let message = "Task belonged to a node that has been deleted";
-                tx.put_task(task.with_state(TaskState::Orphaned, message, tx.now()), Why::Orphaned);
+                tx.put_task(task.with_state(TaskState::Orphaned, message, tx.now()), ChangeReason::Orphaned);
             }
-            tx.remove_node(key, Why::Request);
+            tx.remove_node(key, ChangeReason::Request);
         });
     }
 
@@ -103,7 +103,7 @@ impl World {
         if spec.mode.is_some_and(Mode::is_job) {
             service.job_status = Some(JobStatus { iteration: 0, last_execution: self.now });
         }
-        self.write_now(|tx| tx.put_service(service, Why::Request));
+        self.write_now(|tx| tx.put_service(service, ChangeReason::Request));
         key
     }
 
@@ -119,7 +119,7 @@ impl World {
         if let Some(status) = &mut service.job_status {
             status.iteration += 1;
         }
-        self.write_now(|tx| tx.put_service(service, Why::Request));
+        self.write_now(|tx| tx.put_service(service, ChangeReason::Request));
     }
 
     /// Rolls the service back. Returns false if it has no previous spec.
@@ -138,13 +138,13 @@ impl World {
             message: "manually requested rollback".into(),
             failures: None,
         });
-        self.write_now(|tx| tx.put_service(service, Why::Request));
+        self.write_now(|tx| tx.put_service(service, ChangeReason::Request));
         true
     }
 
     pub fn remove(&mut self, name: &str) {
         let key = self.service(name).key;
-        self.write_now(|tx| tx.remove_service(key, Why::Request));
+        self.write_now(|tx| tx.remove_service(key, ChangeReason::Request));
     }
 
     /// Makes the running container of a slot exit with `code`.

@@ -5,7 +5,7 @@ use super::specs::Image;
 use crate::engine::{Duration, Time};
 use crate::swarm::agent::{Action, AgentOutbox, AgentTask, AgentTimer, Outcome};
 use crate::swarm::object::{ContainerId, NodeKey, Task, TaskKey, TaskState};
-use crate::swarm::store::{Transaction, Why};
+use crate::swarm::store::{ChangeReason, Transaction};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -188,6 +188,6 @@ pub fn write_reports(reports: &[Output], tx: &mut Transaction) {
         let mut task = stored.with_state(*state, message, tx.now());
         task.status.err.clone_from(err);
         task.status.applied_at = tx.now();
-        tx.put_task(task, Why::Reported);
+        tx.put_task(task, ChangeReason::Reported);
     }
 }

@@ -15,7 +15,7 @@ use crate::swarm::object::{
     Availability, FailureAction, Generic, Id, Mode, Network, NetworkKey, NetworkSpec, Node, NodeKey, RestartCondition,
     UpdateConfig, UpdateOrder,
 };
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use crate::swarm::world::check;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -253,7 +253,7 @@ impl FuzzRun {
                 spec: Arc::new(overlay),
                 allocated: None,
             };
-            tx.put_network(object, Why::Request);
+            tx.put_network(object, ChangeReason::Request);
         });
         world.latency = Duration::from_millis(latency);
         let mut run = Self { world, network, specs: BTreeMap::new(), nodes_changed: BTreeMap::new() };

@@ -2,7 +2,7 @@
 
 use super::{World, spec};
 use crate::swarm::object::{Availability, Generic, Mode, NodeKey, TaskState};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use std::sync::Arc;
 
 fn label(world: &mut World, node: u32, value: Option<&str>) {
@@ -112,7 +112,7 @@ fn a_missing_generic_resource_stops_the_node_check() {
         let first = tx.state().tasks.values().next().expect("two were made");
         let mut task = (**first).clone();
         task.assigned_generic = [Generic::Named { kind: "GPU".into(), name: "a".into() }].into();
-        tx.put_task(task, Why::Request);
+        tx.put_task(task, ChangeReason::Request);
     });
     world.change_node(NodeKey(0), |node| Arc::make_mut(&mut node.description).nano_cpus = 5_000_000_000);
     let rejected =

@@ -2,7 +2,7 @@
 
 use super::{Image, World, global_spec};
 use crate::swarm::object::{Availability, NodeKey, RestartCondition, Task, TaskState};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use std::sync::Arc;
 
 const AGENT: &str = "agent";
@@ -90,7 +90,7 @@ fn test_task_failure() {
     let service_key = world.service(AGENT).key;
     world.write_now(|tx| {
         let service = (**tx.state().services.get(service_key).expect("it is there")).clone();
-        tx.put_service(service, Why::Request);
+        tx.put_service(service, ChangeReason::Request);
     });
     world.until(3000);
     assert_eq!(counts(&world, 0), (0, 1), "a service written unchanged revives nothing");
@@ -108,7 +108,7 @@ fn test_initialization_extra_task() {
     let duplicate = Task::clone(tasks(&world, 0)[0]);
     world.while_no_leader_looks(|tx| {
         let key = tx.state().tasks.next_key();
-        tx.put_task(Task { key, id: crate::swarm::object::Id(77), ..duplicate }, Why::Request);
+        tx.put_task(Task { key, id: crate::swarm::object::Id(77), ..duplicate }, ChangeReason::Request);
     });
     world.failover();
     world.until(4000);
@@ -125,8 +125,8 @@ fn test_initialization_task_on_drained_and_nonexistent_node() {
     world.while_no_leader_looks(|tx| {
         let mut node = (**tx.state().nodes.get(NodeKey(0)).expect("there")).clone();
         node.spec.availability = Availability::Drain;
-        tx.put_node(node, Why::Request);
-        tx.remove_node(NodeKey(1), Why::Request);
+        tx.put_node(node, ChangeReason::Request);
+        tx.remove_node(NodeKey(1), ChangeReason::Request);
     });
     world.failover();
     world.until(4000);
@@ -141,7 +141,7 @@ fn test_initialization_task_without_service() {
     let mut world = World::new(2);
     let key = world.create(&global_spec(AGENT, "app:v1"));
     world.until(1000);
-    world.while_no_leader_looks(|tx| tx.remove_service(key, Why::Request));
+    world.while_no_leader_looks(|tx| tx.remove_service(key, ChangeReason::Request));
     world.failover();
     world.until(2000);
     assert!(world.state.tasks.is_empty());
@@ -169,7 +169,7 @@ fn test_initialization_restart_history() {
     // The reaper keeps only `max_attempts + 1` tasks, so restore the old version's task directly.
     world.while_no_leader_looks(|tx| {
         let key = tx.state().tasks.next_key();
-        tx.put_task(Task { key, ..old }, Why::Request);
+        tx.put_task(Task { key, ..old }, ChangeReason::Request);
     });
     world.failover();
     let created = world.made(AGENT);

@@ -12,7 +12,7 @@ use crate::swarm::object::{
 };
 use crate::swarm::orchestrator::{Mutant, Orchestrators, Reaper};
 use crate::swarm::scheduler::{Scheduler, Ties};
-use crate::swarm::store::{Change, Event, State, Transaction, Why};
+use crate::swarm::store::{Change, ChangeReason, Event, State, Transaction};
 use crate::swarm::world::check::{LeaderChecks, change_violation};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -132,7 +132,7 @@ pub struct World {
     seed: Option<Seed>,
     pub versions: BTreeMap<ServiceKey, Vec<u64>>,
     pub turns: VecDeque<Writer>,
-    pub holding: Option<(Writer, Vec<(Change, Why)>)>,
+    pub holding: Option<(Writer, Vec<(Change, ChangeReason)>)>,
     pub queue: BTreeMap<(Time, u64), BenchEvent>,
     sequence: u64,
     reports: Vec<Output>,
@@ -393,7 +393,7 @@ impl World {
     }
 
     /// Applies the changes and notifies all loops.
-    pub fn commit(&mut self, writer: Writer, changes: Vec<(Change, Why)>) {
+    pub fn commit(&mut self, writer: Writer, changes: Vec<(Change, ChangeReason)>) {
         self.proposals += 1;
         self.proposals_at_instant =
             (self.now, if self.proposals_at_instant.0 == self.now { self.proposals_at_instant.1 + 1 } else { 1 });

@@ -5,8 +5,8 @@ use super::{Image, World, spec};
 use crate::net::HostId;
 use crate::swarm::invariants::check_steady_state;
 use crate::swarm::object::{Availability, Id, Network, NetworkSpec, Task, TaskState};
-use crate::swarm::store::{Change, State, Why};
-use crate::swarm::world::{DataCentre, World as WholeWorld};
+use crate::swarm::store::{Change, ChangeReason, State};
+use crate::swarm::world::{World as WholeWorld, WorldConfig};
 use std::sync::Arc;
 
 fn task(world: &World, name: &str) -> Task {
@@ -14,7 +14,7 @@ fn task(world: &World, name: &str) -> Task {
 }
 
 /// Writes `task` to the store and returns the name of the violated invariant, if any.
-fn violation_after(mut world: World, task: Task, why: Why) -> Option<&'static str> {
+fn violation_after(mut world: World, task: Task, why: ChangeReason) -> Option<&'static str> {
     assert_eq!(world.broken, None, "before");
     world.write_now(|tx| tx.put_task(task, why));
     world.broken.map(|violation| violation.0)
@@ -36,7 +36,7 @@ fn an_early_delayed_start_is_detected() {
     assert!(world.exit("web", 1, 1));
     world.until(3000);
     let early = task(&world, "web.1#2").with_desired(TaskState::Running);
-    assert_eq!(violation_after(world, early, Why::DelayOver), Some("a replacement waits out its delay"));
+    assert_eq!(violation_after(world, early, ChangeReason::DelayOver), Some("a replacement waits out its delay"));
 
     let mut world = World::new(2).forgiving().image("app:v1", Image::default().stop(30_000));
     world.create(&spec("web", 1, "app:v1"));
@@ -45,7 +45,7 @@ fn an_early_delayed_start_is_detected() {
     world.availability(node, Availability::Drain);
     world.until(3000);
     let early = task(&world, "web.1#2").with_desired(TaskState::Running);
-    assert_eq!(violation_after(world, early, Why::DelayOver), Some("a replacement waits for its predecessor"));
+    assert_eq!(violation_after(world, early, ChangeReason::DelayOver), Some("a replacement waits for its predecessor"));
 }
 
 #[test]
@@ -57,7 +57,10 @@ fn an_update_out_of_order_is_detected() {
     world.update(&service.image("app:v2"));
     world.until(3000);
     let early = task(&world, "web.1#2").with_desired(TaskState::Running);
-    assert_eq!(violation_after(world, early, Why::DelayOver), Some("stop-first: the new task waits for the old one"));
+    assert_eq!(
+        violation_after(world, early, ChangeReason::DelayOver),
+        Some("stop-first: the new task waits for the old one")
+    );
 
     let mut world = World::new(2).forgiving().image("app:v2", Image::default().start(30_000));
     let service = spec("web", 1, "app:v1").start_first();
@@ -67,7 +70,7 @@ fn an_update_out_of_order_is_detected() {
     world.until(3000);
     let early = task(&world, "web.1#1").with_desired(TaskState::Shutdown);
     assert_eq!(
-        violation_after(world, early, Why::Update),
+        violation_after(world, early, ChangeReason::Update),
         Some("start-first: the old task runs until the new one does")
     );
 }
@@ -81,7 +84,7 @@ fn exceeding_update_parallelism_is_detected() {
     world.update(&service.image("app:v2"));
     world.until(5000);
     let second = new_task_like(&world, &task(&world, "web.1#2"), 2, TaskState::Running);
-    assert_eq!(violation_after(world, second, Why::Update), Some("an update keeps its parallelism"));
+    assert_eq!(violation_after(world, second, ChangeReason::Update), Some("an update keeps its parallelism"));
 }
 
 #[test]
@@ -101,7 +104,7 @@ fn exceeding_max_attempts_is_detected() {
         let invariant = "a slot is restarted no more often than its policy allows";
         world.until(6000);
         assert_eq!(
-            violation_after(world, third, Why::Restart(first.key)),
+            violation_after(world, third, ChangeReason::Restart(first.key)),
             detected.then_some(invariant),
             "window {window}"
         );
@@ -114,7 +117,7 @@ fn a_ready_task_without_delayed_start_is_detected() {
     world.create(&spec("web", 1, "app:v1"));
     world.until(1000);
     let stuck = new_task_like(&world, &task(&world, "web.1#1"), 2, TaskState::Ready);
-    assert_eq!(violation_after(world, stuck, Why::FillSlot), Some("every delayed task has a pending start"));
+    assert_eq!(violation_after(world, stuck, ChangeReason::FillSlot), Some("every delayed task has a pending start"));
 }
 
 #[test]
@@ -126,7 +129,7 @@ fn invalid_address_allocations_are_detected() {
         let (id, meta) = (Id(77), Default::default());
         world.write_now(|tx| {
             let network = Network { key, id, meta, spec: Arc::new(overlay), allocated: None };
-            tx.put_network(network, Why::Request);
+            tx.put_network(network, ChangeReason::Request);
         });
         let mut service = spec("web", 2, "app:v1");
         service.networks = vec![key];
@@ -138,7 +141,7 @@ fn invalid_address_allocations_are_detected() {
     let world = networked();
     let duplicate = Task { networks: task(&world, "web.2#1").networks, ..task(&world, "web.1#1") };
     assert_eq!(
-        violation_after(world.clone(), duplicate.clone(), Why::Allocated),
+        violation_after(world.clone(), duplicate.clone(), ChangeReason::Allocated),
         Some("an IP address is allocated only once")
     );
     let mut state = world.state.clone();
@@ -151,7 +154,7 @@ fn invalid_address_allocations_are_detected() {
     attachment.address = attachment.network.allocated.as_ref().map(|allocated| allocated.pools[0].gateway);
     invalid.networks = [attachment].into();
     assert_eq!(
-        violation_after(world, invalid, Why::Allocated),
+        violation_after(world, invalid, ChangeReason::Allocated),
         Some("allocated addresses are in the subnet and exclude the gateway")
     );
 }
@@ -168,7 +171,7 @@ fn starting_a_task_against_its_desired_state_is_detected() {
         (TaskState::Shutdown, true),
         (TaskState::Remove, true),
     ] {
-        let mut simulation = WholeWorld::new(&DataCentre::swarm(1, 1, 0));
+        let mut simulation = WholeWorld::new(&WorldConfig::swarm(1, 1, 0));
         simulation.env.check_start(HostId(0), &task(&world, "web.1#1").with_desired(desired));
         assert_eq!(simulation.violation().is_some(), detected, "{desired:?}");
     }

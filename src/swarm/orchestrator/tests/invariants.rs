@@ -6,7 +6,7 @@ use crate::swarm::object::{
     Availability, Mode, NodeKey, NodeState, Service, ServiceKey, Task, TaskKey, TaskState, UpdateState, UpdateStatus,
 };
 use crate::swarm::orchestrator::Orchestrators;
-use crate::swarm::store::{Change, State, Why};
+use crate::swarm::store::{Change, ChangeReason, State};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A slot: its service, and its number or, for global services, its node.
@@ -40,7 +40,7 @@ impl Invariants {
         &mut self,
         before: &State,
         after: &State,
-        changes: &[(Change, Why)],
+        changes: &[(Change, ChangeReason)],
         writer: Writer,
         now: Time,
         orchestrators: &Orchestrators,
@@ -95,7 +95,7 @@ impl Invariants {
         }
     }
 
-    fn check_created(&mut self, before: &State, new: &Task, reason: Why, writer: Writer, now: Time) {
+    fn check_created(&mut self, before: &State, new: &Task, reason: ChangeReason, writer: Writer, now: Time) {
         assert!(self.ids.insert(new.id.0), "5: {new:?}");
         let mode = before.services.get(new.service).expect("6: a task belongs to a service").spec.mode;
         let slot_is_valid = match mode {
@@ -106,7 +106,7 @@ impl Invariants {
         assert!(slot_is_valid, "7: {new:?}");
         assert_eq!(new.status.state, TaskState::New, "2");
         assert!(matches!(writer, Writer::Orchestrator(_) | Writer::Restart(_) | Writer::Update(_)), "2: {writer:?}");
-        let (Why::Restart(old) | Why::NodeInvalid(old)) = reason else { return };
+        let (ChangeReason::Restart(old) | ChangeReason::NodeInvalid(old)) = reason else { return };
         let Some(old) = before.tasks.get(old) else { return };
         let node = old.node.and_then(|node| before.nodes.get(node));
         let drained = node.is_some_and(|node| node.spec.availability == Availability::Drain);

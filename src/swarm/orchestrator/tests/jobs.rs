@@ -3,7 +3,7 @@
 
 use super::{Image, World, spec};
 use crate::swarm::object::{Availability, Mode, NodeKey, NodeState, RestartCondition, Task, TaskState};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use std::sync::Arc;
 
 const JOB: &str = "job";
@@ -108,7 +108,7 @@ fn replicated_reconciler_leaves_a_job_with_too_many_tasks_alone() {
         for number in 0..20u32 {
             let key = tx.state().tasks.next_key();
             let id = crate::swarm::object::Id(1_000 + u128::from(number));
-            tx.put_task(Task { key, id, ..template.clone() }, Why::Request);
+            tx.put_task(Task { key, id, ..template.clone() }, ChangeReason::Request);
         }
     });
     assert_eq!(tasks(&world).len(), 30);

@@ -5,13 +5,13 @@ use crate::engine::{Duration, Time};
 use crate::swarm::component::{LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{Cluster, Task, TaskState};
 use crate::swarm::orchestrator::{Mutant, Reaper};
-use crate::swarm::store::{Change, Event, Transaction, Why};
+use crate::swarm::store::{Change, ChangeReason, Event, Transaction};
 use std::sync::Arc;
 
 fn set_history_limit(world: &mut World, set_history_limit: i64) {
     let mut cluster = Cluster::clone(world.state.cluster.as_ref().expect("made"));
     cluster.task_history_limit = set_history_limit;
-    world.write_now(|tx| tx.put_cluster(cluster, Why::Request));
+    world.write_now(|tx| tx.put_cluster(cluster, ChangeReason::Request));
 }
 
 /// Runs the reaper on one slot with tasks in the given (desired, observed) states. Returns the number of remaining

@@ -6,7 +6,7 @@ use crate::engine::{Duration, Time};
 use crate::swarm::component::{LeaderTimer, Outbox};
 use crate::swarm::object::{Availability, NodeKey, RestartCondition, TaskState};
 use crate::swarm::orchestrator::{Mutant, Orchestrators};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 
 const FAILED: &str = "task: non-zero exit (1)";
 
@@ -345,7 +345,7 @@ fn tasks_whose_service_vanished_while_no_leader_ran_are_deleted() {
     let mut world = World::new(1);
     let key = world.create(&spec("web", 2, "app:v1"));
     world.until(1000);
-    world.while_no_leader_looks(|tx| tx.remove_service(key, Why::Request));
+    world.while_no_leader_looks(|tx| tx.remove_service(key, ChangeReason::Request));
     world.failover();
     world.until(1001);
     assert_eq!(world.state.tasks.len(), 0);

@@ -3,7 +3,7 @@
 
 use super::{World, spec};
 use crate::swarm::object::{Availability, NodeKey, Task, TaskState};
-use crate::swarm::store::{Decision, Why};
+use crate::swarm::store::{ChangeReason, Decision};
 
 /// The sorted slot numbers of the service's live tasks.
 fn live_slots(world: &World, name: &str) -> Vec<u32> {
@@ -37,7 +37,7 @@ fn test_replicated_scale_down() {
             };
             // Slot 7 stays unassigned.
             if task.slot != 7 {
-                tx.put_task(task, Why::Placed(Decision::default()));
+                tx.put_task(task, ChangeReason::Placed(Decision::default()));
             }
         }
     });
@@ -57,7 +57,7 @@ fn test_replicated_orchestrator() {
     world.create(&spec("web", 3, "app:v1"));
     world.until(1000);
     let key = world.task("web.2#1").expect("made").key;
-    world.write_now(|tx| tx.remove_task(key, Why::Request));
+    world.write_now(|tx| tx.remove_task(key, ChangeReason::Request));
     assert_eq!(live_slots(&world, "web"), [1, 2, 3]);
     let new = world.task("web.2#2").expect("made again");
     assert_eq!((new.desired, new.status.message), (TaskState::Running, "pending task scheduling"));
@@ -91,7 +91,7 @@ fn test_drain() {
     world.while_no_leader_looks(|tx| {
         let mut node = crate::swarm::object::Node::clone(tx.state().nodes.get(NodeKey(0)).expect("a node"));
         node.spec.availability = Availability::Drain;
-        tx.put_node(node, Why::Request);
+        tx.put_node(node, ChangeReason::Request);
     });
     world.failover();
     world.until(5000);

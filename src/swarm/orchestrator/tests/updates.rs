@@ -5,7 +5,7 @@ use crate::engine::{Duration, Seed};
 use crate::swarm::api::Driver;
 use crate::swarm::object::{Availability, Cluster, FailureAction, Mode, NodeKey, Task, TaskState};
 use crate::swarm::orchestrator::Mutant;
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 use std::sync::Arc;
 
 const COMPLETED: &str = "completed (update completed)";
@@ -14,7 +14,7 @@ const COMPLETED: &str = "completed (update completed)";
 fn set_default_log_driver(world: &mut World, name: &str) {
     let mut cluster = Cluster::clone(world.state.cluster.as_ref().expect("made"));
     cluster.task_log_driver = Some(Arc::new(Driver { name: name.to_owned(), ..Driver::default() }));
-    world.write_now(|tx| tx.put_cluster(cluster, Why::Request));
+    world.write_now(|tx| tx.put_cluster(cluster, ChangeReason::Request));
 }
 
 /// Upstream: TestUpdater, log driver part. A service's driver overrides the cluster default. Changing the default

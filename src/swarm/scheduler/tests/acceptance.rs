@@ -4,7 +4,7 @@ use super::lab::*;
 use crate::engine::Duration;
 use crate::swarm::object::*;
 use crate::swarm::scheduler::{Mutant, Ties, Verdict};
-use crate::swarm::store::Why;
+use crate::swarm::store::ChangeReason;
 
 #[test]
 fn test_scheduler() {
@@ -31,8 +31,8 @@ fn test_scheduler() {
         // A node that was added and removed in one transaction is not used.
         lab.commit(|tx| {
             let key = tx.state().nodes.next_key();
-            tx.put_node(plain_node(key, "n4"), Why::Joined);
-            tx.remove_node(key, Why::Request);
+            tx.put_node(plain_node(key, "n4"), ChangeReason::Joined);
+            tx.remove_node(key, ChangeReason::Request);
         });
         let d = lab.add(services[4], 1)[0];
         lab.run();
@@ -117,7 +117,7 @@ fn test_scheduler_faulty_node() {
             lab.commit(|tx| {
                 let mut service = Service::clone(tx.state().services.get(service).unwrap());
                 service.spec_version = version;
-                tx.put_service(service, Why::Request);
+                tx.put_service(service, ChangeReason::Request);
             });
             lab.add_with(service, 1, |task| {
                 task.node = Some(n1);
@@ -271,7 +271,7 @@ fn test_unscheduleable_task() {
         lab.commit(|tx| {
             let mut service = Service::clone(tx.state().services.get(service).unwrap());
             service.spec_version = 5;
-            tx.put_service(service, Why::Request);
+            tx.put_service(service, ChangeReason::Request);
         });
         lab.change(&stuck, |task| task.desired = TaskState::Shutdown);
         lab.run();
@@ -286,7 +286,7 @@ fn test_scheduler_unassigned_map() {
     let mut lab = SchedulerFixture::new(Ties::Natural);
     let service = lab.service("web", |_| {});
     let task = lab.add(service, 1)[0];
-    lab.commit(|tx| tx.remove_service(service, Why::Request));
+    lab.commit(|tx| tx.remove_service(service, ChangeReason::Request));
     lab.run();
     assert_eq!(lab.err(task), "");
     assert!(lab.scheduler.unassigned.is_empty());

@@ -68,7 +68,7 @@ fn quirk_04_an_unschedulable_task_is_retried_only_once() {
     // Unrelated changes do not trigger a retry.
     lab.commit(|tx| {
         let service = Service::clone(tx.state().services.get(service).unwrap());
-        tx.put_service(service, crate::swarm::store::Why::Request);
+        tx.put_service(service, crate::swarm::store::ChangeReason::Request);
     });
     lab.run();
     assert_eq!(lab.writes, 1);
@@ -82,7 +82,7 @@ fn node_updates_trigger_a_tick_but_deletions_do_not() {
     let task = lab.add(service, 1)[0];
     lab.run();
     assert_eq!(lab.err(task), "no suitable node (scheduling constraints not satisfied on 2 nodes)");
-    lab.commit(|tx| tx.remove_node(n2, crate::swarm::store::Why::Request));
+    lab.commit(|tx| tx.remove_node(n2, crate::swarm::store::ChangeReason::Request));
     lab.run();
     assert_eq!(lab.err(task), "no suitable node (scheduling constraints not satisfied on 2 nodes)");
     lab.change_node(n1, |node| node.spec.availability = Availability::Pause);

@@ -8,7 +8,7 @@ pub(crate) use crate::swarm::object::testing::plain_node;
 pub(super) use crate::swarm::object::testing::{plain_service, plain_task, plain_task_spec};
 use crate::swarm::object::*;
 use crate::swarm::scheduler::Constraint;
-use crate::swarm::store::{Change, Event, State, Transaction, Why};
+use crate::swarm::store::{Change, ChangeReason, Event, State, Transaction};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -53,7 +53,7 @@ impl SchedulerFixture {
         result
     }
 
-    fn apply(&mut self, changes: Vec<(Change, Why)>) {
+    fn apply(&mut self, changes: Vec<(Change, ChangeReason)>) {
         if changes.is_empty() {
             return;
         }
@@ -105,7 +105,7 @@ impl SchedulerFixture {
             let key = tx.state().nodes.next_key();
             let mut node = plain_node(key, hostname);
             change(&mut node);
-            tx.put_node(node, Why::Joined);
+            tx.put_node(node, ChangeReason::Joined);
             key
         })
     }
@@ -118,7 +118,7 @@ impl SchedulerFixture {
         self.commit(|tx| {
             let mut node = Node::clone(tx.state().nodes.get(key).unwrap());
             change(&mut node);
-            tx.put_node(node, Why::Request);
+            tx.put_node(node, ChangeReason::Request);
         });
     }
 
@@ -127,7 +127,7 @@ impl SchedulerFixture {
             let key = tx.state().services.next_key();
             let mut task = plain_task_spec();
             change(&mut task);
-            tx.put_service(plain_service(key, name, task), Why::Request);
+            tx.put_service(plain_service(key, name, task), ChangeReason::Request);
             key
         })
     }
@@ -146,7 +146,7 @@ impl SchedulerFixture {
                     let mut task = plain_task(tx.state().tasks.next_key(), &service, slot);
                     change(&mut task);
                     let key = task.key;
-                    tx.put_task(task, Why::Allocated);
+                    tx.put_task(task, ChangeReason::Allocated);
                     key
                 })
                 .collect()
@@ -158,7 +158,7 @@ impl SchedulerFixture {
             for &key in tasks {
                 let mut task = Task::clone(tx.state().tasks.get(key).unwrap());
                 change(&mut task);
-                tx.put_task(task, Why::Reported);
+                tx.put_task(task, ChangeReason::Reported);
             }
         });
     }
@@ -169,7 +169,7 @@ impl SchedulerFixture {
     }
 
     pub(super) fn delete(&mut self, tasks: &[TaskKey]) {
-        self.commit(|tx| tasks.iter().for_each(|&key| tx.remove_task(key, Why::Gone)));
+        self.commit(|tx| tasks.iter().for_each(|&key| tx.remove_task(key, ChangeReason::Gone)));
     }
 
     pub(super) fn task(&self, key: TaskKey) -> &Task {
@@ -228,19 +228,19 @@ pub(super) fn host_port(published: u16) -> Arc<[PortConfig]> {
 }
 
 /// Checks each decision of a transaction against invariants 11 to 13, on the state left by the preceding decisions.
-pub(super) fn check_decisions(before: &State, changes: &[(Change, Why)]) {
+pub(super) fn check_decisions(before: &State, changes: &[(Change, ChangeReason)]) {
     let mut state = before.clone();
     for (change, reason) in changes {
         let Change::Task(task) = change else { panic!("the scheduler writes tasks only") };
         let old = state.tasks.get(task.key).expect("the scheduler creates no task").clone();
         let transition = (old.status.state, task.status.state, task.node.is_some());
         match reason {
-            Why::Placed(_) => {
+            ChangeReason::Placed(_) => {
                 assert_eq!(transition, (TaskState::Pending, TaskState::Assigned, true));
                 assert!(old.node.is_none() || old.node == task.node, "a task never moves");
                 check_placement(&state, task);
             }
-            Why::Unplaceable => {
+            ChangeReason::Unplaceable => {
                 assert_eq!(old.node, task.node);
                 assert_ne!(
                     (old.status.state, &old.status.err),

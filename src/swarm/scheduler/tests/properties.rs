@@ -111,7 +111,7 @@ fn apply_step(lab: &mut SchedulerFixture, step: &Step) {
         }
         Step::RemoveNode { node } => {
             if let Some(node) = pick(&nodes, node) {
-                lab.commit(|tx| tx.remove_node(node, crate::swarm::store::Why::Request));
+                lab.commit(|tx| tx.remove_node(node, crate::swarm::store::ChangeReason::Request));
             }
         }
         Step::Global { service, node } => {

@@ -87,11 +87,11 @@ impl Env {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::swarm::world::{DataCentre, World};
+    use crate::swarm::world::{World, WorldConfig};
 
     /// The invariant that is reported after `tamper` tampers with a fresh world.
     fn violated_invariant(tamper: impl FnOnce(&mut World, Cluster)) -> &'static str {
-        let mut world = World::new(&DataCentre::swarm(1, 1, 1));
+        let mut world = World::new(&WorldConfig::swarm(1, 1, 1));
         world.run_until(crate::engine::Time::ZERO);
         let manager = world.hosts()[0].manager.as_ref().expect("it is a manager");
         let cluster = manager.state.cluster.as_deref().expect("it is made").clone();

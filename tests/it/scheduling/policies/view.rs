@@ -6,7 +6,7 @@ use ratatui::layout::Rect;
 use swarmlab::engine::Duration;
 use swarmlab::i18n::Locale;
 use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::DataCentre;
+use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::keymap::{self, Action, Keymap};
 use swarmlab::tui::messages::Messages;
@@ -14,7 +14,7 @@ use swarmlab::tui::{Lab, export};
 
 fn policy_lab(locale: Locale) -> Lab {
     let config = Config { words: Messages::for_locale(locale), ..Config::default() };
-    let mut lab = Lab::new(Timeline::new(Session::new(&DataCentre::swarm(0, 1, 5))), config, Vec::new());
+    let mut lab = Lab::new(Timeline::new(Session::new(&WorldConfig::swarm(0, 1, 5))), config, Vec::new());
     lab.resize(80, 24);
     lab.start_policy_lab();
     lab

@@ -4,11 +4,11 @@ use super::{WOULD_LOSE_QUORUM, store_counts};
 use crate::support::cluster::TestCluster;
 use swarmlab::engine::Duration;
 use swarmlab::observe::{View, WorldView};
-use swarmlab::swarm::world::{DataCentre, HostSpec};
+use swarmlab::swarm::world::{HostSpec, WorldConfig};
 
 /// A swarm plus two hosts, x1 and x2, that have not joined it.
 fn with_spare_hosts(seed: u64, managers: usize, workers: usize) -> TestCluster {
-    let mut config = DataCentre::swarm(seed, managers, workers);
+    let mut config = WorldConfig::swarm(seed, managers, workers);
     config.hosts.extend(["x1", "x2"].map(|name| HostSpec::new(name, None)));
     TestCluster::of(config)
 }

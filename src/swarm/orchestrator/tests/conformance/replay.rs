@@ -8,7 +8,7 @@ use crate::swarm::api;
 use crate::swarm::component::{Ids, Writer};
 use crate::swarm::controlapi::{nodes, services};
 use crate::swarm::object::{Availability, Labels, NodeDescription, NodeKey, Role, Task, TaskState};
-use crate::swarm::store::{Change, Transaction, Why};
+use crate::swarm::store::{Change, ChangeReason, Transaction};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -114,7 +114,7 @@ impl<'a> Replay<'a> {
         self.world.write_now(|tx| {
             let mut cluster = (**tx.state().cluster.as_ref().expect("the bench has one")).clone();
             cluster.task_history_limit = limit;
-            tx.put_cluster(cluster, Why::Request);
+            tx.put_cluster(cluster, ChangeReason::Request);
         });
     }
 
@@ -244,7 +244,7 @@ impl<'a> Replay<'a> {
         let mut tx = Transaction::new(&self.world.state, self.world.now);
         let mut ids = self.world.ids.clone();
         let result = handler(&mut tx, &mut ids);
-        let changes: Vec<(Change, Why)> = tx.into_changes();
+        let changes: Vec<(Change, ChangeReason)> = tx.into_changes();
         self.world.ids = ids;
         match result {
             Ok(_) => {
