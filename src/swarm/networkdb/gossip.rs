@@ -42,7 +42,9 @@ mod wave;
 mod tests;
 
 #[doc(hidden)]
-pub use self::{GossipEvent as News, MemberState as Standing, MemberUpdate as Rumour, MembershipState as Known};
+pub use self::{
+    GossipEvent as News, GossipOutput as Out, MemberState as Standing, MemberUpdate as Rumour, MembershipState as Known,
+};
 pub use members::{Member, MemberState};
 pub use message::{Body, MemberUpdate, MembershipState, Packet, Send, Transport};
 pub use node::Gossip;
