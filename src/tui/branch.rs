@@ -56,12 +56,12 @@ impl ComparedBranch {
         self.timeline.present().world().now()
     }
 
-    /// Its timeline.
+    /// The branch's timeline.
     pub fn timeline(&self) -> &Timeline {
         &self.timeline
     }
 
-    /// The branch's reported and actual state.
+    /// The branch's snapshot: its reported and actual state.
     pub fn picture(&self) -> &ClusterSnapshot {
         &self.snapshot
     }

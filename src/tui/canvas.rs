@@ -79,7 +79,7 @@ impl Ruler {
         u16::try_from(column).unwrap_or(u16::MAX).min(self.area.width.saturating_sub(1))
     }
 
-    /// The last instant of a column.
+    /// The last instant that a column covers.
     pub fn moment(&self, column: u16) -> Time {
         let total = i128::from((self.end - self.start).as_nanos());
         let nanos = total * (i128::from(column) + 1) / i128::from(self.area.width.max(1)) - 1;

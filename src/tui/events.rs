@@ -139,7 +139,8 @@ pub fn describe_record(world: &World, record: &Record<TraceEvent>, labels: &Mess
     (labels.render(&text), reason.map(|reason| labels.render(&reason)))
 }
 
-/// The most records of a kind described for one event. The rest are only counted, because this runs for every frame.
+/// Maximum number of task records, and of other records, described per event. The rest are only counted, because this
+/// runs for every frame.
 const MAX_RECORDS: usize = 64;
 
 /// All records of an event as one line, and the first reason among them. `None` if the trace no longer has the event.

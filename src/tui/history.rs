@@ -40,7 +40,7 @@ pub struct TaskCounts {
 /// The state of a rolling update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rollout {
-    /// Tasks are being replaced.
+    /// In progress: tasks are being replaced.
     Goes,
     /// Paused.
     Halted,
@@ -59,7 +59,7 @@ pub struct Election {
     pub host: HostId,
     /// Its term.
     pub term: u64,
-    /// When it became a candidate.
+    /// When the winner became a candidate.
     pub asked: Option<Time>,
 }
 
@@ -80,7 +80,7 @@ pub struct EventHistory {
     pub elections: Vec<Election>,
     /// The latest candidacy: its time, host and term.
     last_candidacy: Option<(Time, HostId, u64)>,
-    /// Task counts over time.
+    /// Running and desired task counts over time.
     pub levels: Vec<(Time, TaskCounts)>,
     /// The leader over time.
     pub reigns: Vec<(Time, Option<Arc<str>>)>,
@@ -150,7 +150,7 @@ impl EventHistory {
         self.chosen.as_ref().map_or(self.events.len(), Vec::len)
     }
 
-    /// The matching event at this index.
+    /// The event at this index among those that match the filter.
     pub fn shown(&self, index: usize) -> Option<&HistoryEntry> {
         match &self.chosen {
             Some(chosen) => self.events.get(*chosen.get(index)? as usize),

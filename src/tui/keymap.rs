@@ -21,7 +21,7 @@ pub enum Action {
     Zoom(bool),
     /// Moves the selection.
     Move(Direction),
-    /// Opens what is selected.
+    /// Opens the details of the selected item.
     Open,
     /// Closes the current mode or clears the selection.
     Back,
@@ -31,23 +31,23 @@ pub enum Action {
     Help,
     /// Pauses or resumes time.
     Pause,
-    /// Time passes more slowly.
+    /// Decreases the simulation speed.
     Slower,
-    /// Time passes faster.
+    /// Increases the simulation speed.
     Faster,
-    /// One event back.
+    /// Steps back one event.
     StepBack,
-    /// One event forward.
+    /// Steps forward one event.
     StepOn,
-    /// To the previous key event.
+    /// Seeks to the previous key event.
     TurnBack,
-    /// To the next key event.
+    /// Seeks to the next key event.
     TurnOn,
-    /// Ten seconds back.
+    /// Seeks back ten seconds.
     Earlier,
-    /// Ten seconds forward.
+    /// Seeks forward ten seconds.
     Later,
-    /// Back to the present.
+    /// Returns to the present.
     Now,
     /// Seeks to the time of the selected item.
     Go,
@@ -105,7 +105,7 @@ pub struct Binding {
     pub group: Group,
     /// The actions.
     pub actions: &'static [ActionEntry],
-    /// Returns their description.
+    /// Returns the description of the actions.
     pub about: fn(&Messages) -> &'static str,
 }
 
