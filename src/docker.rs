@@ -175,7 +175,7 @@ pub struct Client {
     /// Number of Ctrl-C presses so far.
     interrupts: u32,
     state: State,
-    /// Assumptions that the session has not collected yet.
+    /// Modelling assumptions that the session has not collected yet.
     pub(crate) assumptions: Vec<Text>,
     /// What the latest step of an API call has added to its response.
     pub(crate) response: Option<ResponsePart>,
@@ -316,8 +316,8 @@ impl Client {
         }
     }
 
-    /// Drops the previous piece of a stream when the next arrives. Otherwise each rerun of the body would format every
-    /// earlier piece again.
+    /// Drops the previous chunk of a stream when the next arrives. Otherwise each rerun of the body would format every
+    /// earlier chunk again.
     fn forget_streamed(&mut self, next: &Answer) {
         let Some(RecordedInput { input: CommandInput::Answer(Ok(last)), .. }) = self.history.last() else { return };
         let outputs = match (last, next) {

@@ -26,7 +26,7 @@ pub fn forward_credentials(context: &mut Context) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Validates a name that is given to an image, and returns its familiar form with a tag.
+/// Validates a target image name, and returns its familiar form with a tag.
 pub fn image_name(text: &str) -> Result<String, String> {
     match Reference::parse(text).map_err(|error| error.to_string())? {
         Reference { digest: Some(_), .. } => Err("refusing to create a tag with a digest reference".into()),
@@ -41,7 +41,8 @@ pub fn prompt(context: &mut Context, question: &str) -> Result<String, Stop> {
     Ok(String::from_utf8_lossy(&line).lines().next().unwrap_or_default().trim().to_owned())
 }
 
-/// Completes a build request from the Dockerfile at `path`, unless it has one, and from `--build-arg`; then runs it.
+/// Runs a build after adding the `--build-arg` values. Reads the Dockerfile from `path` unless the request has an
+/// inline one.
 pub fn build_image(context: &mut Context, mut build: Build, path: &str) -> Result<String, Stop> {
     for tag in &mut build.tags {
         *tag = image_name(tag)

@@ -1,5 +1,5 @@
 //! The object behind `docker info --format`, with fields in Docker's order. Unmodelled fields are constants that
-//! describe a Debian host with cgroup v2. cli.md §5.7; recording docker-29/14.
+//! describe a Debian host with cgroup v2. cli.md §5.7.
 
 use crate::swarm::api::Info;
 use crate::swarm::api::time::rfc3339;
