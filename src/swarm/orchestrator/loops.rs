@@ -105,7 +105,7 @@ impl Orchestrators {
         self.global.watch(event, state, now, out);
     }
 
-    /// Handles a timer. Each loop ignores timers for tasks and services that it does not own.
+    /// Handles a timer. Each loop ignores timers for tasks and services that it does not manage.
     pub fn alarm(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
         self.replicated.replacement.on_timer(alarm, now, out);
         self.jobs.supervisor.on_timer(alarm, now, out);

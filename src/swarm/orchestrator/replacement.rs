@@ -29,7 +29,7 @@ impl Replacement {
     }
 
     /// Makes updates shuffle dirty slots using `seed`, like SwarmKit's random map order. The default order is by slot
-    /// number or node. After a scale-down, its order is used in both cases.
+    /// number or node. A scale-down always uses the retention order.
     pub(super) fn shuffle_slots(&mut self, seed: Seed) {
         self.updaters.shuffle_slots(seed);
     }
