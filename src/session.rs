@@ -96,7 +96,7 @@ pub struct Session {
     locale: Locale,
     /// Scheduling settings that commands cannot change. Set only in a rerun.
     pinned: rerun::Pinned,
-    /// For each terminal, how many of the world's assumptions it has shown or was opened after.
+    /// For each terminal, the number of model assumptions that it has already displayed or that predate it.
     announced: Vec<usize>,
 }
 
@@ -278,7 +278,7 @@ impl Session {
         self.run_terminals();
     }
 
-    /// The real files that terminals wait for.
+    /// The pending requests for real files or terminal input.
     pub fn wants(&self) -> Vec<FileRequest> {
         let request = |id: &TerminalId| match self.terminals[id.0].process.as_ref()? {
             Process::Put { local, .. } => Some(FileRequest { terminal: *id, local: local.clone() }),

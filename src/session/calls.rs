@@ -41,7 +41,7 @@ impl Session {
         Ok(())
     }
 
-    /// Takes what has been added to the response of the terminal's call. The part with an exit status ends the call.
+    /// Takes the unread part of the response to the terminal's call. The part with an exit status is the last.
     pub fn take_response(&mut self, id: TerminalId) -> ResponsePart {
         let printed = self.take_output(id);
         let terminal = &mut self.terminals[id.0];

@@ -70,7 +70,7 @@ impl Session {
         }
     }
 
-    /// Expands an offer into its object names, followed by its fixed words.
+    /// Expands a completion set into its object names, followed by its fixed words.
     fn expand_offer(&self, host: HostId, offer: CompletionSet) -> Vec<Completion> {
         let mut found: Vec<Completion> = Vec::new();
         for objects in offer.objects {

@@ -33,7 +33,7 @@ impl Session {
         why::explanation::rendered(self.explain(subject), Locale::ENGLISH)
     }
 
-    /// The answer as text for a terminal, which chooses the locale.
+    /// The explanation as unrendered text, so that the terminal can choose the locale.
     pub(crate) fn why_text(&self, subject: &str) -> Result<Text, Text> {
         let explanation = self.explain(subject).map_err(|error| error.0)?;
         Ok(Text::deferred(move |locale| explanation.render(locale)))

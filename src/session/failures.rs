@@ -68,7 +68,7 @@ impl Session {
         self.recent_commands(terminal).next().is_some_and(is_completed_load)
     }
 
-    /// Whether a terminal runs a `load` of which no request has completed.
+    /// Whether a terminal is running a `load` that has not completed any request yet.
     pub(crate) fn runs_idle_load(&self, terminal: TerminalId) -> bool {
         let Some(Process::Load { load, .. }) = &self.terminals[terminal.0].process else { return false };
         self.world.env.asking.loads.get(load).is_some_and(|load| load.served() + load.failed() == 0)

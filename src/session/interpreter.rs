@@ -205,7 +205,7 @@ impl Session {
             "clear" => {}
             // Released scenarios match on this format.
             "date" => terminal.print(&(rfc3339(self.world.host(terminal.host).wall(self.world.now()).nanos()) + "\n")),
-            // The lab's user may already do everything.
+            // The simulated user already has full privileges.
             "sudo" => match args.first() {
                 None => terminal.fail("usage: sudo COMMAND\n"),
                 Some(option) if option.starts_with('-') => {
@@ -252,7 +252,7 @@ impl Session {
         }
     }
 
-    /// Ctrl-C: abandons the running line. Lines that were typed ahead go on.
+    /// Handles Ctrl-C: aborts the running line. Lines that were typed ahead still run.
     pub(super) fn interrupt_terminal(&mut self, id: TerminalId) {
         if !self.is_idle(id) && self.interrupt_process(id) {
             self.finish_command(id);

@@ -8,7 +8,7 @@ use super::{Chunk, Input, Session, TerminalId};
 use crate::i18n::{Locale, Text, t};
 use std::sync::Arc;
 
-/// A comment that denies a stored script the wording of release 0.1.0.
+/// A marker comment that disables matching against the 0.1.0 wording for a stored script.
 const CURRENT_WORDING: &str = "# swarmlab: current wording";
 
 /// A piece of terminal output.
@@ -32,8 +32,8 @@ impl Output {
 impl Session {
     /// Whether the running line may use the result of a filter that succeeds only on the wording of release 0.1.0.
     ///
-    /// Stored lines may, so that they take the same branch as they did then. A live line may not, and its recorded text
-    /// gets [`CURRENT_WORDING`] so that a replay agrees.
+    /// Stored lines may, so that they take the same branch as in that release. An interactive line may not;
+    /// [`CURRENT_WORDING`] is appended to its recorded text so that a replay behaves the same.
     pub(super) fn accept_legacy_match(&mut self, id: TerminalId) -> bool {
         let terminal = &self.terminals[id.0];
         let is_stored = !terminal.may_access_real_files();
@@ -69,7 +69,7 @@ impl Session {
         chunks.filter(|chunk| !chunk.text.is_empty()).collect()
     }
 
-    /// Records what the terminal's docker client has assumed.
+    /// Moves the model assumptions of the terminal's docker client to the world.
     pub(super) fn take_client_assumptions(&mut self, id: TerminalId) {
         if let Some(Process::Docker { machine, .. }) = self.terminals[id.0].process.as_mut() {
             machine.assumptions.drain(..).for_each(|message| self.world.env.assume(message));

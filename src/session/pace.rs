@@ -52,8 +52,8 @@ impl Pace {
         }
     }
 
-    /// The virtual time that corresponds to `watched` real time, or `None` if there is no pacing. Streaming commands
-    /// such as `docker events` are not `urgent` and do not accelerate.
+    /// The virtual time that corresponds to `elapsed` real time, or `None` if there is no pacing. Streaming commands
+    /// such as `docker events` do not `accelerate`.
     pub fn passed(self, watched: Duration, urgent: bool) -> Option<Duration> {
         let watched = watched.as_nanos();
         let passed = match self {

@@ -9,7 +9,7 @@ use crate::shell::{quote, sleep_duration};
 const DATE_WIDTH: usize = 24;
 
 impl Session {
-    /// Repeats a command until Ctrl-C. Without a terminal nobody could press that, so it runs once.
+    /// Repeats a command until Ctrl-C. If stdout is not a terminal, the command runs once.
     pub(super) fn watch(&mut self, id: TerminalId, mut words: &[String]) {
         let terminal = &mut self.terminals[id.0];
         let mut interval = Duration::from_secs(2);
