@@ -75,7 +75,7 @@ pub type StreamKey = (HostId, HostId, bool);
 /// The number of the next retransmission, and the segments that wait for it.
 type Segments = (u32, Arc<Vec<Arc<Packet>>>);
 
-/// A simulated data centre at one moment.
+/// The complete state of a simulated data centre.
 #[derive(Clone, Debug)]
 pub struct World {
     /// The state shared by all hosts.
@@ -112,7 +112,7 @@ pub struct Env {
     /// Lost segments awaiting retransmission on each stream, and the segments queued behind them.
     stalled: BTreeMap<StreamKey, Segments>,
     gossip: gossip::NetworkPlane,
-    /// The table of requests between programs.
+    /// The table of network requests between programs.
     pub asking: RequestTable,
     /// Copies of hosts' swarm directories, by name.
     pub backups: BTreeMap<String, Backup>,
@@ -146,7 +146,7 @@ pub struct Env {
 /// Counters that increase whenever part of the world may have changed, so that observers can skip unchanged parts.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ChangeCounters {
-    /// The leader's store, its identity, or its view of manager reachability.
+    /// Changes to the reported cluster state: the leader's store, its identity, or its view of manager reachability.
     pub belief: u64,
     /// Terms, roles, commit indexes, reachability of managers.
     pub raft: u64,

@@ -9,7 +9,7 @@ use crate::swarm::dispatcher::{Route, ToAgent, ToDispatcher};
 use crate::swarm::manager::context::no_leader;
 
 impl Host {
-    /// Tells an agent that this manager has no leader to relay to.
+    /// Notifies an agent that this manager has no leader to relay to.
     pub fn refuse_agent(&mut self, agent: HostId, env: &mut Env) {
         env.send(self.id, self.boot, agent, None, no_leader(agent));
     }

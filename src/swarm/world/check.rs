@@ -146,7 +146,7 @@ impl Env {
         }
     }
 
-    /// Reports a violation that the leader's own checks found, if any.
+    /// Reports a violation found by the leader's checks, if any.
     pub fn check_found(&mut self, found: Option<(&'static str, String)>) {
         if let Some((invariant, detail)) = found {
             self.violate(invariant, detail);

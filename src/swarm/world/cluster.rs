@@ -116,7 +116,7 @@ impl Host {
         self.start_call(request_id, ControlRequest::Api(Request::NetworkRemove(id)), Vec::new(), env);
     }
 
-    /// Answers a network request from the leader's answer and this host's networks.
+    /// Replies to a network request by combining the leader's response with this host's networks.
     fn network_reply(&mut self, request_id: RequestId, request: &Request, leader: Answer, env: &mut Env) {
         let answer = self.with_daemon(env, |daemon| daemon.network_answer(request, leader));
         if matches!(&answer, Err(Failure::Api(error)) if error.message.starts_with("plugin ")) {

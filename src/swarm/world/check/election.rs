@@ -22,14 +22,14 @@ pub(super) struct Mismatch {
 }
 
 impl World {
-    /// Starts the period again, because a fault may have changed the quorum between two checks.
+    /// Resets the mismatch period, because a fault may have changed the quorum between two checks.
     pub(in crate::swarm::world) fn quorum_disturbed(&mut self) {
         if self.env.checks.mismatch.is_some() {
             Arc::make_mut(&mut self.env.checks).mismatch = None;
         }
     }
 
-    /// Compares `reported` with what Raft does.
+    /// Checks that the `reported` quorum matches the presence of a Raft leader.
     pub(in crate::swarm::world) fn check_quorum(&mut self, reported: Quorum) {
         let all = self.raft_members();
         let up: Vec<_> = all.iter().copied().filter(|member| member.is_up()).collect();
@@ -56,8 +56,8 @@ impl World {
         }
     }
 
-    /// Whether nothing but their number can keep these members from electing a leader. Raft promises no progress with
-    /// partial connectivity, slow links or disks, failing TLS handshakes, or members that disagree on the configuration.
+    /// Whether these members must elect a leader if they form a majority. Raft guarantees no progress with partial
+    /// connectivity, slow links or disks, failing TLS handshakes, or members that disagree on the configuration.
     fn can_hold_election(&self, up: &[RaftMember<'_>]) -> bool {
         let (net, fast) = (&self.env.net, self.env.settings.tick / 10);
         let healthy = |member: &RaftMember<'_>| {

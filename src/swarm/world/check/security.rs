@@ -89,7 +89,7 @@ mod tests {
     use super::*;
     use crate::swarm::world::{World, WorldConfig};
 
-    /// The invariant that is reported after `tamper` tampers with a fresh world.
+    /// The invariant that is violated after `tamper` modifies a new world.
     fn violated_invariant(tamper: impl FnOnce(&mut World, Cluster)) -> &'static str {
         let mut world = World::new(&WorldConfig::swarm(1, 1, 1));
         world.run_until(crate::engine::Time::ZERO);

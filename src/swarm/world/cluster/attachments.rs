@@ -1,5 +1,5 @@
-//! Attaches standalone containers to overlay networks: asks the managers for addresses, and holds the request until
-//! they arrive.
+//! Attaches standalone containers to overlay networks: requests addresses from the managers, and holds the API request
+//! until they arrive.
 //!
 //! An attachment lasts until the container exits and its restart policy does not restart it. Docker requests a new one
 //! after each restart, whereas the model keeps the address.
@@ -20,7 +20,7 @@ use crate::swarm::world::{Env, Host};
 const ATTACH_TIMEOUT: Duration = Duration::from_secs(20);
 
 impl Host {
-    /// Asks the managers for a container's overlay addresses. The request fails if the host is in no swarm.
+    /// Requests a container's overlay addresses from the managers. Fails if the host is not in a swarm.
     pub(in crate::swarm::world) fn attach(&mut self, request_id: RequestId, attach: AttachCall, env: &mut Env) {
         if self.agent.is_none() {
             if attach.starts {
@@ -66,14 +66,15 @@ impl Host {
         })
     }
 
-    /// A standalone container has exited or failed to start.
+    /// Releases the attachments of a standalone container that has exited or failed to start, unless it is restarting.
     pub(in crate::swarm) fn standalone_exited(&mut self, id: ContainerId, env: &mut Env) {
         if !self.needs_attachments(id) {
             self.detach(id, None, env);
         }
     }
 
-    /// The node has a new session. `first` is set for the first one since the daemon started.
+    /// Restores attachments when the node gets a new session. `first` is set for the first session since the daemon
+    /// started.
     pub(in crate::swarm) fn restore_attachments(&mut self, first: bool, env: &mut Env) {
         if first {
             self.engine_do(env, |engine, cx, out| engine.resume_own(true, cx, out));
@@ -82,7 +83,8 @@ impl Host {
         self.attachments_changed(true, env);
     }
 
-    /// The node's attachments have changed. Resumes the requests that now have theirs. `new_session` is set for a new session.
+    /// Resumes the requests whose attachments have arrived. In a new session, also repeats the outstanding attachment
+    /// requests.
     pub(in crate::swarm) fn attachments_changed(&mut self, new_session: bool, env: &mut Env) {
         let waiting: Vec<(u64, AttachCall)> = self
             .calls
@@ -115,7 +117,7 @@ impl Host {
         }
     }
 
-    /// The managers have refused an attachment.
+    /// Fails the request whose attachment the managers rejected.
     pub(in crate::swarm) fn attachment_refused(
         &mut self,
         container: ContainerId,
@@ -127,7 +129,7 @@ impl Host {
         self.end_attach_call(|attach| attach.container == container, error.status, &text, env);
     }
 
-    /// An attachment request has timed out.
+    /// Fails an attachment request that has timed out.
     pub(super) fn attachment_timed_out(&mut self, call: u64, env: &mut Env) {
         let Some(Call { kind: CallKind::Attach(attach), .. }) = self.calls.get(&call) else { return };
         let container = attach.container;

@@ -1,4 +1,4 @@
-//! API requests that a daemon cannot answer immediately, chiefly those forwarded to the Raft leader
+//! API requests that a daemon cannot complete immediately, chiefly those forwarded to the Raft leader
 //! (raft-and-security.md §1.5, §4.2).
 
 use super::membership::{JoinCall, LeaveCall};
@@ -68,7 +68,7 @@ pub enum CallTimer {
     Retry,
     /// The operation's simulated duration has elapsed.
     Finish,
-    /// Resume the requests queued behind finished calls. Not tied to one call.
+    /// Resume the requests queued for the swarm lock. Not tied to one call.
     Line,
 }
 

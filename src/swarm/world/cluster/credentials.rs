@@ -98,7 +98,7 @@ impl Host {
         self.apply_renewer_outputs(out, granted.map(|(_, kek)| kek).unwrap_or_default(), env);
     }
 
-    /// Tells the renewer that its connection to a manager was lost.
+    /// Notifies the renewer that its connection to a manager was lost.
     fn renewer_disconnected(&mut self, env: &mut Env) {
         let wall = self.wall(env.kernel.now());
         let mut out = RenewerOutbox::default();
@@ -117,7 +117,7 @@ impl Host {
         if let Some((number, skip_self)) = out.ask {
             let Some(credentials) = &self.disk.credentials else { return };
             let shown = credentials.certificate;
-            // If there is no manager to ask, the attempt times out.
+            // If no manager is known, the attempt times out.
             if let Some(manager) = self.choose_ca(number, skip_self, env) {
                 let body = Body::Renew { number, host: self.id, shown, via: None };
                 env.send(self.id, self.boot, manager, None, body);

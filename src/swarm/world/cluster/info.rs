@@ -12,7 +12,7 @@ const TWO_MANAGERS: &str = "WARNING: Running Swarm in a two-manager configuratio
          Swarm for fault-tolerance.";
 
 impl Host {
-    /// The answer to `GET /info`. On a manager, `cluster` is the leader's part of it.
+    /// The response to `GET /info`. On a manager, `cluster` is the leader's part of it.
     pub(super) fn info(&mut self, cluster: Option<Answer>, env: &mut Env) -> Answer {
         let swarm = self.swarm_info(cluster, env);
         Ok(Response::Info(Arc::new(self.with_daemon(env, |daemon| daemon.info(swarm)))))
