@@ -79,7 +79,7 @@ pub(super) struct Daemon<'a> {
 pub(super) struct Context<'a> {
     pub now: Time,
     pub clock: &'a Clock,
-    /// The notable event that led to this step.
+    /// The trace event that caused this step.
     pub cause: EventId,
     /// False while dockerd is down. Its containers keep running.
     pub running: bool,
@@ -105,13 +105,13 @@ pub(super) enum Output {
     Reply(RequestId, Answer),
     /// The outputs of a step of the container engine.
     Engine(Box<EngineOutbox>),
-    /// Remove a container in a step of its own, so that readers of events see each removal separately.
+    /// Remove a container in a separate step, so that event subscribers see each removal separately.
     Remove(ContainerId),
     /// Get a container's overlay addresses from the managers, and then repeat the request.
     Attach(RequestId, AttachCall),
     /// Release a container's address on an overlay network.
     Detach(ContainerId, NetworkKey),
-    /// Wake the readers of events at this time.
+    /// Wake the event subscribers at this time.
     EventTimer(Time),
     /// Report the node's changed description to the managers.
     Describe,
@@ -150,7 +150,7 @@ impl Daemon<'_> {
         self.outputs.push(Output::Engine(out));
     }
 
-    /// Like [`Self::engine_do`], and names the current request as the cause if a container exits.
+    /// Like [`Self::engine_do`], but records the current request as the cause of any container exit.
     fn engine_do_for_client(&mut self, step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox)) {
         let cause = self.cx.cause;
         self.engine_do(|engine, engine_cx, out| {

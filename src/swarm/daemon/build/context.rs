@@ -33,7 +33,7 @@ pub(crate) fn load(disk: &Tree, folder: &str) -> Result<Tree, String> {
     Ok(context)
 }
 
-/// What copying `source` to `target` creates. A folder contributes its contents, not itself.
+/// The entries that copying `source` to `target` creates. For a directory, only its contents are copied.
 pub(super) fn select(
     from: &Tree,
     source: &str,

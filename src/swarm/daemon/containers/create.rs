@@ -72,7 +72,7 @@ impl Daemon<'_> {
         }
     }
 
-    /// Creates a container. The answer follows when it exists.
+    /// Creates a container. The response is sent once it exists.
     pub fn container_create(
         &mut self,
         request: &ContainerCreate,

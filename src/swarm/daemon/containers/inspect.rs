@@ -112,7 +112,7 @@ fn options(container: &Container) -> HostOptions {
     }
 }
 
-/// The requested port bindings. A port that the host chooses has no number here.
+/// The requested port bindings. The host port is empty if it is assigned dynamically.
 fn bindings(ports: &[PortRequest]) -> BTreeMap<String, Vec<HostPort>> {
     let mut bindings: BTreeMap<String, Vec<HostPort>> = BTreeMap::new();
     for port in ports {
@@ -307,7 +307,7 @@ impl Daemon<'_> {
             ContainerState::Exited { code, .. } if container.is_restarting() => ("restarting", code),
             ContainerState::Exited { code, .. } => ("exited", code),
         };
-        // Timestamps are by the host's clock.
+        // Timestamps use the host's clock.
         let format_time = |stamp: Option<Time>| {
             stamp.map_or_else(|| "0001-01-01T00:00:00Z".to_owned(), |stamp| rfc3339(stamp.nanos()))
         };

@@ -13,7 +13,7 @@ fn invalid_signal(text: &str) -> ApiError {
 }
 
 impl Daemon<'_> {
-    /// Removes a container, killing it first if forced. The answer follows when it is gone.
+    /// Removes a container, killing it first if forced. The response is sent once it is removed.
     pub fn container_remove(
         &mut self,
         name: &str,
@@ -40,7 +40,7 @@ impl Daemon<'_> {
         Ok(())
     }
 
-    /// Stops or restarts a container. The answer follows when that is done.
+    /// Stops or restarts a container. The response is sent on completion.
     pub fn container_stop(
         &mut self,
         name: &str,
@@ -54,7 +54,7 @@ impl Daemon<'_> {
             None => None,
             Some(text) => Some(signal(text).ok_or_else(|| invalid_signal(text))?),
         };
-        // A negative timeout means no limit, and a day outlasts any lab.
+        // A negative timeout means no limit, which is approximated by one day.
         let grace = match timeout.unwrap_or(10) {
             seconds if seconds < 0 => Duration::from_hours(24),
             seconds => Duration::from_secs(seconds.min(86_400)),
