@@ -1,7 +1,7 @@
 //! `docker run` and `docker create`.
 //!
 //! Requests follow Docker's order: create; if the image is missing, pull and create again; attach and start; wait for
-//! the exit code. Messages and exit codes: cli.md §3.1, §5.8; recordings docker-29/03, 05 and 14.
+//! the exit code. Messages and exit codes: cli.md §3.1, §5.8.
 
 use super::service_create::{environment, name_of};
 use super::{health, host_options, image, service_carried};
