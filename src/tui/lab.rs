@@ -42,7 +42,7 @@ const COMMAND_SPEED: usize = 4;
 /// Index of the Time view, where the arrow keys seek.
 const TIME_VIEW: usize = 3;
 
-/// The least height of a view beside a lesson: enough for the Raft diagram, or for six hosts and a service.
+/// Minimum height of a view beside a lesson: enough for the Raft diagram, or for six hosts and a service.
 const MIN_VIEW_ROWS: u16 = 8;
 
 /// A request to the front end that owns the real terminal.
@@ -183,7 +183,7 @@ impl Lab {
         &mut self.timeline
     }
 
-    /// Takes the new history entries.
+    /// Takes the command history entries that have not been saved.
     pub fn take_typed(&mut self) -> Vec<String> {
         std::mem::take(&mut self.console.new_history)
     }

@@ -13,7 +13,7 @@ const MIN_SPLIT_SIZE: (u16, u16) = (60, 18);
 /// From this height, the prompt's size does not depend on the focus.
 pub(super) const TALL_HEIGHT: u16 = 30;
 
-/// From this height on the quorum banner has three rows.
+/// Minimum terminal height for a three-row quorum banner.
 const TALL_BANNER: u16 = 36;
 
 /// The areas of the screen. Hidden ones have zero height.

@@ -116,7 +116,7 @@ impl Lab {
         self.act(Action::Faster);
     }
 
-    /// Replays a lesson recording, showing the lesson text of each moment.
+    /// Replays a lesson recording, showing the lesson text for the viewed time.
     pub fn watch(&mut self, presenter: LessonPresenter) {
         self.teach(presenter);
         self.reprint_journal();

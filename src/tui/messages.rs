@@ -258,7 +258,8 @@ impl Messages {
 
     /// The locale in which a UI with these labels shows all other text.
     pub fn locale(&self) -> Locale {
-        // Callers can construct this struct, so it cannot gain a field: our own tables are recognised by address.
+        // Callers can construct this struct, so it cannot gain a field. The built-in tables are recognised by address
+        // instead.
         let known = LOCALES.iter().find(|(_, labels)| std::ptr::eq(labels, self)).map(|(locale, _)| *locale);
         known.or_else(|| Locale::find(self.language.code())).unwrap_or_default()
     }
@@ -268,7 +269,7 @@ impl Messages {
         text.render(self.locale())
     }
 
-    /// Returns the text unchanged: finished sentences are no longer translated.
+    /// Returns the text unchanged. Kept for compatibility.
     #[deprecated(note = "use `tui::events::told` or `tui::events::sentence`, which render events in any locale")]
     pub fn says(&self, text: &str) -> String {
         text.to_owned()

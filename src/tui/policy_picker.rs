@@ -1,4 +1,5 @@
-//! The dialog that picks or edits the policy of a rerun. Every entry is a lab command, so that it can be learned.
+//! The dialog that picks or edits the policy of a rerun. Each entry is shown as a lab command, so that students learn
+//! the syntax.
 
 use super::canvas::{Canvas, columns};
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
@@ -52,7 +53,7 @@ impl Picker {
         self.line = self.entries[self.chosen].0.as_str().into();
     }
 
-    /// Handles a key, and puts the dialog back unless the key closes it.
+    /// Handles a key, and keeps the dialog open unless the key closes it.
     pub(super) fn key(mut self, lab: &mut Lab, key: &KeyEvent) {
         self.error = None;
         match (key.code, key.modifiers == KeyModifiers::CONTROL) {

@@ -242,7 +242,7 @@ fn draw_help(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: usize) {
     }
 }
 
-/// From this width on the help has two columns.
+/// Minimum width for a two-column help.
 const TWO_COLUMNS: u16 = 76;
 
 /// Minimum width for showing descriptions beside the commands. Otherwise only the selected one is shown, below the

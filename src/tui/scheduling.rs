@@ -25,7 +25,7 @@ const SAMPLE_SERVICES: [&str; 3] = [
 
 #[derive(Default)]
 pub(super) struct Scheduling {
-    /// The task whose scores are shown. It stays while the selection moves on to a node.
+    /// The task whose scores are shown. It is kept when the selection moves to a node.
     pub(super) task: Option<Arc<str>>,
     /// Its scores in this run and in the rerun.
     pub(super) scores: [Option<NodeScores>; 2],
@@ -45,14 +45,14 @@ impl Scheduling {
     }
 }
 
-/// Both runs at one moment, with their metrics so far.
+/// Both runs at the same virtual time, with their metrics so far.
 #[derive(Clone)]
 pub(super) struct Metered {
     pub(super) runs: Rerun,
     pub(super) meters: [Meter; 2],
 }
 
-/// A rerun that follows the displayed moment.
+/// A rerun that is kept in sync with the viewed time.
 pub(super) struct Comparison {
     /// The commands that define it.
     pub(super) line: String,
@@ -106,7 +106,8 @@ impl Lab {
         self.say(self.labels.render(&t!(scheduler_welcome, key = self.keymap.key_of(Action::Compare))));
     }
 
-    /// Brings the rerun and the scores to the displayed moment. Both cost time, so it happens only while they are visible.
+    /// Updates the rerun and the scores to the viewed time. This is expensive, so it runs only while the Scheduler view
+    /// is open.
     pub(super) fn update_scheduling(&mut self) {
         if self.view != SCHEDULER {
             return;

@@ -120,7 +120,7 @@ impl ClusterSnapshot {
         let stamps = stamps(&view);
         let [store, raft, hosts, containers] = std::array::from_fn(|part| stamps[part] != self.stamps[part]);
         self.stamps = stamps;
-        // A change of leader changes whose store is reported.
+        // The reported state comes from the leader's store, so it also changes with the leader.
         if store || raft {
             (self.nodes, self.services, self.tasks) = (view.nodes(), view.services(), view.tasks());
         }

@@ -28,7 +28,7 @@ pub enum Lane {
     Faults,
     /// The leader.
     Leader,
-    /// How many task containers actually ran.
+    /// The number of task containers actually running.
     Running,
     /// Rolling updates.
     Update,
