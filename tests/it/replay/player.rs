@@ -189,7 +189,7 @@ impl Player {
         self.cluster.reseed(seed);
     }
 
-    /// Advances by at most one step towards `moment`, and returns whether it was reached.
+    /// Advances by at most one step towards `target`, in milliseconds, and returns whether it was reached.
     fn wait(&mut self, moment: i64) -> bool {
         self.cluster.advance_to(moment.min(self.cluster.now() + STEP));
         self.cluster.now() >= moment
