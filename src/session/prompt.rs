@@ -15,7 +15,7 @@ pub struct Prompt {
     pub host: String,
     /// Virtual time, in whole seconds.
     pub at: String,
-    /// The past is being viewed.
+    /// Whether a past state is being viewed.
     pub past: bool,
 }
 

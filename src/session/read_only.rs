@@ -40,7 +40,8 @@ pub(super) fn is_reading_script(list: &List) -> bool {
     })
 }
 
-/// Whether a line leaves the world unchanged, apart from letting time pass. A line with a syntax error does.
+/// Whether a line leaves the world unchanged, apart from letting time pass. A line with a syntax error counts as
+/// read-only.
 pub fn is_read_only_line(text: &str) -> bool {
     parse_script(text).map_or(true, |list| is_reading_script(&list))
 }
@@ -97,7 +98,7 @@ fn writes_file(redirect: &Redirect) -> bool {
     }
 }
 
-/// `words` has `None` for each word that needs expansion.
+/// Whether a simple command is read-only. `words` has `None` for each word that needs expansion.
 pub(crate) fn is_reading_program(words: &[Option<&str>]) -> bool {
     if words.is_empty() {
         return true;

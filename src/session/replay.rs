@@ -1,6 +1,7 @@
 //! Rebuilds a session from its recording.
 //!
-//! A recording of the current model must replay exactly. One of another model is converted first: see [`pacer`].
+//! A recording of the current model version must replay exactly. A recording of another version is converted first: see
+//! [`pacer`].
 
 pub(crate) mod pacer;
 pub(super) mod versions;
@@ -32,7 +33,7 @@ pub enum ReplayError {
         /// The reason.
         problem: String,
     },
-    /// The replay ends in another state than the recording.
+    /// The final state differs from the recorded one.
     #[error("the recording is damaged: {0}")]
     End(String),
 }

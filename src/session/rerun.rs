@@ -10,7 +10,7 @@ use crate::engine::Time;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::Strategy;
 
-/// Settings that hold for a whole rerun, whatever its `policy` and `rebalance` lines say.
+/// Scheduling settings that are fixed for a whole rerun and override its `policy` and `rebalance` commands.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Pinned {
     pub(super) strategy: Option<Strategy>,

@@ -8,7 +8,7 @@ use super::versions::Versions;
 use crate::engine::{Duration, Time};
 use crate::session::{Entry, Input, Recording, Session, Stop};
 
-/// The longest that an input waits for the command before it.
+/// Maximum time that an input waits for the previous command to finish.
 pub(super) const MAX_WAIT: Duration = Duration::from_minutes(2);
 
 /// Maps recorded times to the times of a replay.
@@ -22,12 +22,13 @@ impl Pacer {
         Self { delay: Duration::ZERO, max_events }
     }
 
-    /// Makes the session's current time stand for the time `recorded`.
+    /// Maps the time `recorded` to the session's current time.
     pub(crate) fn align(&mut self, session: &Session, recorded: Time) {
         self.delay = session.world().now() - recorded;
     }
 
-    /// Runs for `span`, or until `proceed` returns false. It is called first, after every event, and last.
+    /// Runs for `span`, or until `proceed` returns false. `proceed` is called before the run, after every event, and
+    /// after the run.
     pub(crate) fn run_while(
         &self,
         session: &mut Session,
@@ -53,7 +54,7 @@ impl Pacer {
         }
     }
 
-    /// Runs to the time that stands for `recorded`.
+    /// Runs until the replay time that corresponds to `recorded`.
     pub(crate) fn run_to(
         &self,
         session: &mut Session,
@@ -67,7 +68,7 @@ impl Pacer {
         })
     }
 
-    /// Applies an input once its time has come and its terminal is ready for it.
+    /// Applies an input once it is due and its terminal is ready.
     pub(crate) fn apply(
         &mut self,
         session: &mut Session,
@@ -86,7 +87,7 @@ impl Pacer {
             self.run_while(session, MAX_WAIT, &mut |session| {
                 each(session);
                 let asks = session.wants().iter().any(|want| want.terminal == terminal);
-                // A lesson's load runs in the background while the lesson records its remarks.
+                // A lesson's `load` runs in the background while the lesson records its notes.
                 !(session.is_idle(terminal) || asks || session.is_loading(terminal))
             })?;
         }

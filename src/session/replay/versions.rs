@@ -60,7 +60,7 @@ fn inspect(session: &Session, terminal: TerminalId, path: &str) -> Option<(Strin
     returned_objects(&copy, terminal).pop()
 }
 
-/// What the API clients of a replay know about versions, by object id.
+/// The object versions seen by the API clients of a replay, by object ID.
 #[derive(Default)]
 pub(super) struct Versions {
     last_read: BTreeMap<String, u64>,

@@ -1,11 +1,12 @@
-//! Reruns a session with a subset of its faults, so that `why` can verify its answer.
+//! Reruns a session with a subset of its faults, so that `why` can verify its explanation.
 
 use super::{Pinned, Rerun, Script, Session};
 use crate::net::HostId;
 use crate::observe::why::verify::Injection;
 use crate::swarm::world::World;
 
-/// How many events and inputs may be rerun for one answer. Counting them, not seconds, keeps the answer deterministic.
+/// Maximum number of events and inputs to rerun for one explanation. A count, unlike a time limit, keeps the result
+/// deterministic.
 const BUDGET: u64 = 300_000;
 
 impl Session {

@@ -32,7 +32,7 @@ pub(crate) enum LabCommand {
     Scheduling(SchedulingCommand),
 }
 
-/// A parsed lab command, as far as this enum can express it.
+/// A parsed lab command. The arguments of `policy` and `rebalance` are only partly represented.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Verb {
     /// The commands that follow run on this host.
