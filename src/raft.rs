@@ -1,8 +1,8 @@
-//! Raft: one consensus member as a pure machine.
+//! Raft: one consensus member as a deterministic state machine.
 //!
-//! A [`Raft`] is one member's whole state. It is told of ticks, of messages and of proposals, and it answers with a
-//! [`Ready`]: what to write to the disk, what to send, what to apply. It has no clock, no network, no disk and no
-//! dice of its own; its owner supplies all four. Given the same calls it gives the same answers.
+//! A [`Raft`] holds one member's state. It takes ticks, messages and proposals, and returns a [`Ready`]: what to
+//! persist, send and apply. Its owner supplies the clock, network, disk and randomness, so the same calls produce the
+//! same output.
 //!
 //! # The owner's loop
 //!
@@ -12,14 +12,14 @@
 //!    flush); send its messages; restore from its snapshot; apply its committed entries, giving every configuration
 //!    change among them to [`Raft::apply_conf_change`]. If one of them removes the leader that it follows, it may call
 //!    [`Raft::campaign`] at once, as SwarmKit does.
-//! 3. Call [`Raft::advance`]. Only now do the member's own vote and its own copy of an entry count, because only now
-//!    are they known to be on the disk.
+//! 3. Call [`Raft::advance`]. The member's own vote and its copy of an entry count only now that they are durable.
 //! 4. Now and then, make a snapshot of what is applied: [`Raft::create_snapshot`] and [`Stored::put_snapshot`], then
 //!    [`Raft::compact`] and [`Stored::compact`].
 //!
-//! A leader that was removed leads on without a vote, takes no proposals and sends heartbeats, until its owner stops it.
-//! The owner may do so once the Ready that removed it is worked off: what tells the others left with it. If that is
-//! lost in a group of two, the one that stays cannot go on, as in etcd; SwarmKit hands the leadership over first.
+//! A removed leader keeps sending heartbeats until its owner stops it, but has no vote and rejects proposals. The owner
+//! may stop it after processing the Ready that removed it, which also carries the commit to the followers. If that
+//! message is lost in a two-member group, the remaining member is stuck, as in etcd; SwarmKit transfers leadership
+//! first.
 //!
 //! # Where to look
 //!
@@ -40,9 +40,9 @@
 //! | `ready`         | the contract with the owner                                                     |
 //! | `mutant`        | deliberate faults that prove that the tests bite                                |
 //!
-//! It follows the Raft paper ("In Search of an Understandable Consensus Algorithm") and, where the paper leaves
-//! freedom, the behaviour of etcd's raft library in the configuration that SwarmKit gives it: CheckQuorum on, no
-//! PreVote, no learners, no joint consensus, no read index. This room uses no other room and no library.
+//! It follows the Raft paper ("In Search of an Understandable Consensus Algorithm") and, where the paper leaves a
+//! choice, etcd/raft as SwarmKit configures it: CheckQuorum on, no PreVote, no learners, no joint consensus, no read
+//! index. This module has no dependencies.
 
 mod election;
 mod entry;
@@ -72,10 +72,10 @@ pub use ready::Ready;
 pub use replication::ProposeError;
 pub use stored::{HardState, Snapshot, Stored};
 
-/// The name of a member. It is never reused; [`NONE`] names nobody.
+/// A member's ID. IDs are never reused, and [`NONE`] is reserved.
 pub type MemberId = u64;
 
-/// The place of an entry in the log. The first entry has index 1.
+/// A log index. The first entry has index 1.
 pub type Index = u64;
 
 /// A term: the logical time of elections. At most one leader exists in each.
@@ -84,7 +84,7 @@ pub type Term = u64;
 /// The [`MemberId`] that stands for "no member".
 pub const NONE: MemberId = 0;
 
-/// What a log entry carries. The machine asks its size and otherwise never looks inside.
+/// The application data in a log entry. Opaque to Raft, except for its size.
 pub trait Payload: Clone {
     /// What a snapshot carries: usually a handle to the whole state of the owner's state machine.
     type State: Clone + std::fmt::Debug;
@@ -93,7 +93,7 @@ pub trait Payload: Clone {
     fn size(&self) -> usize;
 }
 
-/// Where randomised election timeouts come from: the owner supplies the draws.
+/// The source of randomised election timeouts, supplied by the owner.
 pub trait Timeouts: Clone {
     /// A number of ticks in `low..=high`.
     fn draw(&mut self, low: u32, high: u32) -> u32;
@@ -102,18 +102,18 @@ pub trait Timeouts: Clone {
 /// How a member is set up. [`Config::swarm`] is what Docker Swarm uses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// The member's own name; never [`NONE`].
+    /// This member's ID; never [`NONE`].
     pub id: MemberId,
-    /// Ticks without a word from a leader before an election: the lower end of the random range, the length of the
-    /// vote lease and of the leader's CheckQuorum window.
+    /// Election timeout in ticks: the lower bound of the randomised timeout, and the length of the leader lease and the
+    /// CheckQuorum window.
     pub election_tick: u32,
     /// Ticks between two heartbeats of a leader.
     pub heartbeat_tick: u32,
     /// Whether a leader that hears from no majority steps down, and whether followers of a live leader refuse to vote.
     pub check_quorum: bool,
-    /// The most bytes of entries in one append message, and in one batch of committed entries; one entry always fits.
+    /// Maximum bytes of entries per append message and per batch of committed entries; one entry always fits.
     pub max_message_size: usize,
-    /// The most append messages on their way to one follower without an answer.
+    /// Maximum number of unacknowledged append messages per follower.
     pub max_inflight: usize,
 }
 

@@ -7,7 +7,7 @@ use super::mutant::Mutant;
 use super::{EntryKind, MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Timeouts};
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
-    /// One tick of time passes.
+    /// Advances the logical clock by one tick.
     pub fn tick(&mut self) {
         if self.role == Role::Leader {
             self.tick_heartbeat();
@@ -44,8 +44,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
 
     /// Campaigns now, without waiting for the timeout (etcd's "Hup").
     ///
-    /// May be called while a Ready is being worked on, so also by an owner that applies the removal of its leader: if
-    /// a configuration change is not known to be applied yet, the campaign begins with [`Raft::advance`].
+    /// May be called while a Ready is outstanding, for example when applying the leader's removal. If a configuration
+    /// change is still unapplied, the campaign is deferred to [`Raft::advance`].
     pub fn campaign(&mut self) {
         self.campaign_wanted = self.outstanding.is_some() && self.has_unapplied_conf_change();
         if !self.campaign_wanted {
@@ -79,8 +79,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         entries.any(|entry| matches!(entry.kind, EntryKind::ConfChange(_)))
     }
 
-    /// Whether a vote request of a higher term is to be ignored, because a leader was heard from within the shortest
-    /// election timeout. A campaign that the leader itself asked for is exempt.
+    /// Whether to ignore a higher-term vote request because the leader was heard from within the minimum election
+    /// timeout. Leadership transfers are exempt.
     pub(super) fn is_leased_against(&self, message: &Message<D>) -> bool {
         message.kind == MessageKind::Vote
             && !message.campaign_transfer
@@ -90,7 +90,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             && !self.has(Mutant::IgnoreLease)
     }
 
-    /// Answers a vote request of the current term.
+    /// Handles a vote request of the current term.
     #[inline(never)]
     pub(super) fn handle_vote(&mut self, message: &Message<D>) {
         let free =
@@ -106,7 +106,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    /// Counts an answer to the running campaign; the first of each member counts.
+    /// Tallies a vote. Only each member's first response counts.
     #[inline(never)]
     pub(super) fn handle_vote_response(&mut self, from: MemberId, granted: bool) {
         if self.votes.iter().all(|&(voter, _)| voter != from) {

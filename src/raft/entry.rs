@@ -1,7 +1,6 @@
 //! Log entries and the configuration changes that some of them carry.
 //!
-//! Not the log itself, which is in `log`. Follows the Raft paper, sections 5.3 and 6 (changes of one member at a
-//! time, as in the dissertation's section 4.1).
+//! Follows the Raft paper, sections 5.3 and 6, with single-server changes as in section 4.1 of the dissertation.
 
 use super::{Index, MemberId, Payload, Term};
 
@@ -10,13 +9,13 @@ use super::{Index, MemberId, Payload, Term};
 pub struct Entry<D> {
     /// The term of the leader that created the entry.
     pub term: Term,
-    /// Its place in the log.
+    /// The entry's log index.
     pub index: Index,
-    /// What it says.
+    /// The entry's content.
     pub kind: EntryKind<D>,
 }
 
-/// What an entry says.
+/// The content of an entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EntryKind<D> {
     /// Nothing: a new leader's first entry, or a configuration change that was refused.
@@ -32,9 +31,9 @@ pub enum EntryKind<D> {
 pub struct ConfChange {
     /// What happens to the member.
     pub kind: ConfChangeKind,
-    /// Who it happens to.
+    /// The affected member.
     pub member: MemberId,
-    /// A value for the owner's own use; the machine hands it on unread.
+    /// Application data, opaque to Raft.
     pub context: u64,
 }
 
@@ -45,7 +44,7 @@ pub enum ConfChangeKind {
     AddMember,
     /// The member leaves.
     RemoveMember,
-    /// Something the owner knows of the member changes (its address); the set of members stays.
+    /// The member's metadata (its address) changes; the set of members does not.
     UpdateMember,
 }
 

@@ -1,9 +1,8 @@
 //! The replicated log, held in chunks that clones share.
 //!
-//! Used twice: as the log in a member's memory, and by the owner as the log on the member's disk. Not a store of
-//! snapshots: after compaction it remembers only the index and term of the last entry that it dropped. Follows the
-//! Raft paper, sections 5.3 and 7. Cloning copies one pointer per chunk; the first change after a clone copies only
-//! the chunk that it touches.
+//! Serves as both the in-memory and the on-disk log. After compaction it keeps only the index and term of the last
+//! dropped entry. Follows the Raft paper, sections 5.3 and 7. Cloning copies one pointer per chunk, and chunks are
+//! copy-on-write.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -129,12 +128,12 @@ impl<D> Log<D> {
         }
     }
 
-    /// Forgets every entry and begins anew after a snapshot of this index and term.
+    /// Discards all entries and restarts the log after a snapshot with this index and term.
     pub fn restore(&mut self, index: Index, term: Term) {
         *self = Log::after_snapshot(index, term);
     }
 
-    /// The place of the chunk that holds an index of the log.
+    /// The position in `chunks` of the chunk that holds `index`.
     #[inline]
     fn chunk_of(&self, index: Index) -> usize {
         (index / CHUNK - self.chunks[0][0].index / CHUNK) as usize

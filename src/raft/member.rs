@@ -1,7 +1,6 @@
-//! The machine's state, its roles, and the read access to both.
+//! A member's state, role transitions and accessors.
 //!
-//! Not its behaviour: that is in `step`, `election`, `replication`, `snapshot`, `membership` and `transfer`. Follows
-//! the Raft paper, figures 2 and 4, and etcd's raft for what is reset when.
+//! Follows the Raft paper, figures 2 and 4, and etcd/raft for what each transition resets.
 
 use std::sync::Arc;
 
@@ -17,13 +16,13 @@ use super::{
 pub enum Role {
     /// Follows a leader, or waits for one.
     Follower,
-    /// Asks for votes.
+    /// Requests votes.
     Candidate,
-    /// Leads.
+    /// Accepts proposals and replicates the log.
     Leader,
 }
 
-/// One member of a Raft group. See the room's own documentation for how its owner drives it.
+/// One member of a Raft group. The module documentation describes how to drive it.
 #[derive(Clone, Debug)]
 pub struct Raft<D: Payload, T> {
     pub(super) config: Config,
@@ -49,21 +48,21 @@ pub struct Raft<D: Payload, T> {
     pub(super) lead_transferee: MemberId,
     /// No configuration change may be proposed until this index is applied.
     pub(super) pending_conf_index: Index,
-    /// The answers to the running campaign, the first of each member.
+    /// The first vote response from each member in the current campaign.
     pub(super) votes: Vec<(MemberId, bool)>,
     /// All voters in ascending order of their ids. It has this member itself once it has joined.
     pub(super) members: Vec<Progress>,
 
     /// Messages that may leave with the next Ready.
     pub(super) messages: Vec<Message<D>>,
-    /// Messages that attest what must be on the disk first, some of them to this member itself.
+    /// Responses that must wait for the disk write, including those addressed to this member.
     pub(super) messages_after_append: Vec<Message<D>>,
     /// Empty lists from earlier Readies, kept for their capacity.
     pub(super) spare_lists: Vec<Vec<Message<D>>>,
-    /// The hard state and the role last told to the owner.
+    /// The hard and soft state reported in the previous Ready.
     pub(super) told_hard_state: HardState,
     pub(super) told_soft_state: (Role, MemberId),
-    /// A campaign was asked for while the owner applied a configuration change: it begins once that is done.
+    /// A campaign was requested during a configuration change and starts once that is applied.
     pub(super) campaign_wanted: bool,
     /// The Ready that the owner is working on.
     pub(super) outstanding: Option<Outstanding<D>>,
@@ -73,7 +72,7 @@ pub struct Raft<D: Payload, T> {
 }
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
-    /// Draws its election timeout again, and the ones to come from this; one that has run out stays.
+    /// Replaces the timeout source and resamples the election timeout, unless the new value has already elapsed.
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw(&mut self, timeouts: T) {
         self.timeouts = timeouts;
@@ -84,8 +83,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    /// A member that starts, for the first time or again, with what its disk holds. Entries after the snapshot are
-    /// delivered again up to the commit index; the configuration changes among them rebuild the set of members.
+    /// Starts or restarts a member from its persisted state. Committed entries after the snapshot are delivered again,
+    /// and their configuration changes rebuild the membership.
     pub fn new(config: Config, timeouts: T, stored: Stored<D>) -> Self {
         let Stored { hard_state, log, snapshot, voters } = stored;
         assert!(config.id != NONE, "a member has a name other than {NONE}");
@@ -168,7 +167,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         self.append_entry(super::EntryKind::Empty);
     }
 
-    /// Enters a term (or the same one again) with nothing left of what belonged to the former role.
+    /// Enters `term`, which may be the current one, and clears all role-specific state.
     fn reset(&mut self, term: Term) {
         if self.term != term {
             self.term = term;
@@ -191,7 +190,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
 }
 
 impl<D: Payload, T> Raft<D, T> {
-    /// Puts a message into the queue for the next Ready. Answers that attest something go behind the disk write.
+    /// Queues a message for the next Ready. Append and vote responses wait for the disk write.
     pub(super) fn send(&mut self, mut message: Message<D>) {
         if message.from == NONE {
             message.from = self.config.id;
@@ -205,7 +204,7 @@ impl<D: Payload, T> Raft<D, T> {
         }
     }
 
-    /// The place of a member in the list.
+    /// A member's position in `members`.
     #[inline]
     pub(super) fn position(&self, id: MemberId) -> Option<usize> {
         self.members.iter().position(|progress| progress.id == id)
@@ -226,7 +225,7 @@ impl<D: Payload, T> Raft<D, T> {
         &self.config
     }
 
-    /// The member's own name.
+    /// This member's ID.
     pub fn id(&self) -> MemberId {
         self.config.id
     }
@@ -307,12 +306,12 @@ impl<D: Payload, T> Raft<D, T> {
         self.members.iter().map(|progress| progress.id)
     }
 
-    /// The votes of the running campaign: who answered, and whether it was a yes.
+    /// The votes received in the current campaign, as `(voter, granted)`.
     pub fn votes(&self) -> &[(MemberId, bool)] {
         &self.votes
     }
 
-    /// Ticks since the last word from a leader; on a leader, since its CheckQuorum window began.
+    /// Ticks since the last message from the leader; on a leader, since its CheckQuorum window began.
     pub fn election_elapsed(&self) -> u32 {
         self.election_elapsed
     }

@@ -1,7 +1,7 @@
-//! Configuration changes: one member at a time, in force once applied.
+//! Single-server configuration changes.
 //!
-//! Not the proposing, which is in `replication`. Follows the dissertation's chapter 4 (single-server changes) as
-//! etcd's raft does them: in force when the entry is applied, not already when it is appended as in the paper.
+//! Follows chapter 4 of the dissertation, except that, as in etcd/raft, a change takes effect when it is applied rather
+//! than when it is appended.
 
 use super::{ConfChange, ConfChangeKind, MemberId, NONE, Payload, Progress, Raft, Role, Timeouts};
 
@@ -29,7 +29,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     fn add_member(&mut self, id: MemberId) {
         if let Err(at) = self.members.binary_search_by_key(&id, |progress| progress.id) {
             let mut progress = Progress::new(id, self.log.last_index().max(1));
-            // It counts as active at first: it has had no time yet to answer.
+            // A new member starts as active, so that CheckQuorum gives it time to respond.
             progress.recent_active = true;
             self.members.insert(at, progress);
         }
@@ -42,15 +42,14 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    /// Does what a new set of members asks of a leader.
+    /// Updates a leader's commit index, replication and transfer after a membership change.
     fn switch_to_config(&mut self) {
         if self.role != Role::Leader || self.position(self.config.id).is_none() {
-            // A leader that was removed goes on leading without a copy of its own that counts, until its owner
-            // stops it or the others elect another.
+            // A removed leader no longer counts towards the quorum, but leads until it is stopped or replaced.
             return;
         }
         if self.maybe_commit() {
-            // The smaller majority holds more than the larger one did.
+            // The smaller quorum committed more entries.
             self.bcast_append();
         } else {
             // A new member need not wait for the next heartbeat.

@@ -1,32 +1,31 @@
-//! What members say to each other.
+//! Messages between members.
 //!
-//! Not the local events (a tick, a proposal, a report from the network): those are methods of the machine. Follows
-//! the Raft paper's RPCs, taken apart into requests and responses as etcd's raft does. One flat record serves all
-//! kinds; each kind says below which fields it uses, the others are zero.
+//! The Raft paper's RPCs, split into requests and responses as in etcd/raft. All kinds share one struct; fields that a
+//! kind does not use are zero.
 
 use std::sync::Arc;
 
 use super::{Entry, Index, MemberId, NONE, Payload, Snapshot, Term};
 
-/// The kind of a message. A PreVote pair would stand beside `Vote` if this configuration used it.
+/// The message type. There is no PreVote, because SwarmKit disables it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MessageKind {
     /// Entries to append. `index` and `log_term` name the entry before them; `commit` is the leader's.
     Append,
-    /// The answer. `index` is the last index now known to match or, with `reject`, the index that did not; then
-    /// `reject_hint` and `log_term` name a place where the logs may agree.
+    /// Response to `Append`. `index` is the last matching index or, with `reject`, the rejected one; `reject_hint` and
+    /// `log_term` then identify an entry where the logs may match.
     AppendResponse,
-    /// A candidate asks for a vote. `index` and `log_term` name its last entry.
+    /// A candidate's vote request. `index` and `log_term` identify its last entry.
     Vote,
-    /// The answer: granted, or not if `reject`.
+    /// Response to `Vote`: granted unless `reject` is set.
     VoteResponse,
     /// The leader is alive. `commit` is capped at what the receiver is known to hold.
     Heartbeat,
-    /// The answer.
+    /// Response to `Heartbeat`.
     HeartbeatResponse,
     /// A snapshot, in place of entries that the leader no longer has.
     Snapshot,
-    /// The leader asks for its leadership to pass to the receiver: campaign now.
+    /// Leadership transfer: the receiver must campaign immediately.
     TimeoutNow,
     /// A follower hands a transfer request on to its leader; `from` is the member that should lead.
     TransferLeader,
@@ -35,7 +34,7 @@ pub enum MessageKind {
 /// A message from one member to another.
 #[derive(Clone, Debug)]
 pub struct Message<D: Payload> {
-    /// What it is.
+    /// The message type.
     pub kind: MessageKind,
     /// The receiver.
     pub to: MemberId,
@@ -45,17 +44,17 @@ pub struct Message<D: Payload> {
     pub term: Term,
     /// The term of the entry at `index`, or at `reject_hint` in a rejection.
     pub log_term: Term,
-    /// A place in the log; its meaning depends on the kind.
+    /// A log index; its meaning depends on the kind.
     pub index: Index,
     /// The entries of an append, consecutive from `index + 1`.
     pub entries: Vec<Entry<D>>,
     /// A commit index.
     pub commit: Index,
-    /// Whether the answer is no.
+    /// Whether the request was rejected.
     pub reject: bool,
     /// In a rejected append: where to try next.
     pub reject_hint: Index,
-    /// In a vote request: the campaign was asked for by the old leader, so the lease does not apply.
+    /// In a vote request: the campaign is a leadership transfer, so the lease does not apply.
     pub campaign_transfer: bool,
     /// The snapshot of a snapshot message.
     pub snapshot: Option<Arc<Snapshot<D>>>,
@@ -80,7 +79,7 @@ impl<D: Payload> Message<D> {
         }
     }
 
-    /// Whether this answers something that the receiver said.
+    /// Whether this is a response to a request.
     pub fn is_response(&self) -> bool {
         matches!(self.kind, MessageKind::AppendResponse | MessageKind::VoteResponse | MessageKind::HeartbeatResponse)
     }

@@ -12,11 +12,11 @@ use super::{Payload, Raft};
 pub enum Mutant {
     /// A leader commits with one copy less than a majority.
     CommitWithMinority,
-    /// A member votes for whoever asks, even a second time in one term.
+    /// A member grants a second vote in the same term.
     VoteTwice,
     /// A leader commits entries of former terms by counting their copies (the paper's figure 8).
     CommitOldTerm,
-    /// A follower votes although it heard from its leader a moment ago.
+    /// A follower votes while its leader's lease is still valid.
     IgnoreLease,
     /// The vote is not written to the disk.
     ForgetVote,
@@ -34,7 +34,7 @@ pub enum Mutant {
     IgnoreQuorumLoss,
     /// A leader takes a configuration change while another is under way.
     TwoChangesAtOnce,
-    /// A heartbeat tells the leader's commit index to members that may not hold so much.
+    /// A heartbeat carries the leader's commit index without capping it at the follower's match index.
     UncappedHeartbeat,
     /// A member restores from a snapshot that is older than what it has committed.
     RestoreOldSnapshot,

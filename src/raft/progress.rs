@@ -1,8 +1,8 @@
-//! What a leader knows of one follower, and how fast it may send to it.
+//! The leader's per-follower replication progress and flow control.
 //!
-//! Not the sending, which is in `replication`. Follows the Raft paper's `nextIndex` and `matchIndex` (section 5.3)
-//! and etcd's raft, which adds three states: *Probe* finds where the logs agree, one message at a time; *Replicate*
-//! streams without waiting for answers; *Snapshot* waits for a snapshot to arrive.
+//! Follows the Raft paper's `nextIndex` and `matchIndex` (section 5.3) and etcd/raft, which adds three states: *Probe*
+//! finds where the logs match, one message at a time; *Replicate* pipelines appends; *Snapshot* waits for a snapshot to
+//! arrive.
 
 use std::collections::VecDeque;
 
@@ -45,11 +45,11 @@ pub struct Progress {
     pub pending_snapshot: Index,
     /// Whether the member was heard from in the current CheckQuorum window.
     pub recent_active: bool,
-    /// Whether appends wait for the next answer.
+    /// Whether appends are paused until the next response.
     pub paused: bool,
     /// The highest commit index that was sent to it.
     sent_commit: Index,
-    /// The last index of each append that was sent and not yet answered, oldest first.
+    /// The last index of each unacknowledged append, oldest first.
     inflight: VecDeque<Index>,
 }
 
@@ -69,12 +69,12 @@ impl Progress {
         }
     }
 
-    /// The number of appends sent and not yet answered.
+    /// The number of unacknowledged appends.
     pub fn inflight(&self) -> usize {
         self.inflight.len()
     }
 
-    /// Forgets everything at a change of term or role, keeping the memory of the window.
+    /// Resets the progress on a change of term or role, keeping the in-flight buffer's allocation.
     pub(super) fn reset(&mut self, matched: Index, next: Index) {
         self.reset_state(ProgressState::Probe);
         self.matched = matched;
@@ -117,12 +117,12 @@ impl Progress {
         self.paused || self.state == ProgressState::Snapshot
     }
 
-    /// Whether as many appends are on their way as are allowed.
+    /// Whether the in-flight window is full.
     pub(super) fn is_full(&self, max_inflight: usize) -> bool {
         self.inflight.len() >= max_inflight
     }
 
-    /// An append with so many entries was sent.
+    /// Records that an append with `count` entries was sent.
     pub(super) fn sent_entries(&mut self, count: usize, max_inflight: usize) {
         match self.state {
             ProgressState::Probe => self.paused |= count > 0,
@@ -142,12 +142,12 @@ impl Progress {
         self.sent_commit = commit;
     }
 
-    /// Whether sending this commit index could tell the member anything new.
+    /// Whether sending `commit` could advance the member's commit index.
     pub(super) fn can_bump_commit(&self, commit: Index) -> bool {
         commit > self.sent_commit && self.sent_commit < self.next - 1
     }
 
-    /// The member holds everything up to this index. Whether that is news.
+    /// Records an acknowledgement up to `index`. Returns whether the match index advanced.
     pub(super) fn maybe_update(&mut self, index: Index) -> bool {
         if index <= self.matched {
             return false;
@@ -158,18 +158,18 @@ impl Progress {
         true
     }
 
-    /// The appends up to this index were answered.
+    /// Frees the in-flight appends up to `index`.
     pub(super) fn free_inflight(&mut self, index: Index) {
         while self.inflight.front().is_some_and(|&last| last <= index) {
             self.inflight.pop_front();
         }
     }
 
-    /// The member refused an append after `rejected` and the logs may agree at `hint`. Moves `next` back, unless the
-    /// answer is an old one; returns whether it moved.
+    /// Handles the rejection of an append after `rejected`, where the logs may match at `hint`. Moves `next` back
+    /// unless the rejection is stale, and returns whether it moved.
     pub(super) fn maybe_decrement(&mut self, rejected: Index, hint: Index) -> bool {
         match self.state {
-            // An answer to an append from before the snapshot: what follows the snapshot decides.
+            // Stale: the append was sent before the snapshot.
             ProgressState::Snapshot => return false,
             ProgressState::Replicate => {
                 if rejected <= self.matched {

@@ -1,7 +1,7 @@
-//! The contract with the owner: what to write, send and apply, and that it is done.
+//! The Ready/advance interface: what the owner must persist, send and apply.
 //!
-//! Not the doing. Follows etcd's raft (its synchronous mode): everything in a Ready is done before the next one, and
-//! what a member says of itself counts only after that.
+//! Follows etcd/raft's synchronous mode: each Ready is fully processed before the next, and a member's self-addressed
+//! responses are delivered only afterwards.
 
 use std::sync::Arc;
 use std::vec::Drain;
@@ -21,9 +21,9 @@ pub struct Ready<D: Payload> {
     pub entries: Vec<Entry<D>>,
     /// A snapshot from the leader: to write to the disk in place of the whole log, and to restore from.
     pub snapshot: Option<Arc<Snapshot<D>>>,
-    /// To send, once all of the above is on the disk. A snapshot among them names the voters that this member knows
-    /// now, not those of the snapshot's index, as SwarmKit has it: a member that joined after the snapshot was made
-    /// would refuse one that does not name it. This asks that no id is ever used twice.
+    /// To send once all of the above is durable. As in SwarmKit, a snapshot lists the current voters rather than those
+    /// at its index, because a member that joined later would reject a snapshot that omits it. This requires that IDs
+    /// are never reused.
     pub messages: Vec<Message<D>>,
     /// To apply, in order.
     pub committed: Vec<Entry<D>>,
@@ -32,13 +32,13 @@ pub struct Ready<D: Payload> {
     pub must_sync: bool,
 }
 
-/// What will be true once the owner has done what the Ready asked for.
+/// State to update when the owner calls `advance`.
 #[derive(Clone, Debug)]
 pub(super) struct Outstanding<D: Payload> {
     last_entry: Option<(Index, Term)>,
     snapshot: Option<Index>,
     applied: Index,
-    /// What this member says to itself: its vote, its copies of its own entries.
+    /// Self-addressed responses: this member's vote and acknowledgements of its own entries.
     own_answers: Vec<Message<D>>,
 }
 
@@ -132,7 +132,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         self.spare_lists.push(messages);
     }
 
-    /// The owner has done all that the last Ready asked for.
+    /// Signals that the owner has processed the last Ready.
     pub fn advance(&mut self) {
         let done = self.outstanding.take().expect("advance follows a Ready");
         for answer in &done.own_answers {

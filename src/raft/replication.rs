@@ -36,15 +36,15 @@ impl fmt::Display for ProposeError {
 impl std::error::Error for ProposeError {}
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
-    /// Proposes a command. Says where in the log it stands if nothing goes wrong: it is committed when an entry of
-    /// this term is delivered at this index, and lost when another is.
+    /// Proposes a command and returns its term and index. The command is committed if an entry of that term is
+    /// delivered at that index, and lost if another is.
     pub fn propose(&mut self, data: D) -> Result<(Term, Index), ProposeError> {
         self.may_propose()?;
         Ok(self.append_and_send(EntryKind::Normal(data)))
     }
 
-    /// Proposes a configuration change. While an earlier one may still be unapplied, an empty entry takes its place
-    /// in the log: the place returned is then that of the empty entry.
+    /// Proposes a configuration change. If an earlier one may still be unapplied, appends an empty entry instead and
+    /// returns that entry's term and index.
     pub fn propose_conf_change(&mut self, change: ConfChange) -> Result<(Term, Index), ProposeError> {
         self.may_propose()?;
         if self.pending_conf_index > self.applied && !self.has(Mutant::TwoChangesAtOnce) {
@@ -72,7 +72,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         (self.term, index)
     }
 
-    /// Appends an entry of the leader's own. Its own copy counts once it is on the disk.
+    /// Appends an entry to the leader's log. The leader's copy counts towards the quorum once it is durable.
     pub(super) fn append_entry(&mut self, kind: EntryKind<D>) -> Index {
         let index = self.log.last_index() + 1;
         self.log.append(&[Entry { term: self.term, index, kind }]);
@@ -114,7 +114,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
         let next = progress.next;
         let Some(log_term) = self.log.term(next - 1) else { return self.maybe_send_snapshot(at) };
-        // With a full window only an empty append goes out: if all that filled it was lost, its answer says so.
+        // With a full window, send an empty append: its response reveals whether the in-flight appends were lost.
         let full = progress.state == ProgressState::Replicate && progress.is_full(max_inflight);
         let entries = if full || next > self.log.last_index() {
             Vec::new()
@@ -161,7 +161,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         matches.filter(|&index| held_by(index) >= quorum).max().unwrap_or(0)
     }
 
-    /// Commits up to an index that the leader has told.
+    /// Advances the commit index to one received from the leader.
     pub(super) fn commit_to(&mut self, index: Index) {
         if index > self.commit {
             assert!(
@@ -173,7 +173,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    /// A follower takes entries, or says where its log differs.
+    /// Appends the leader's entries, or rejects them with a conflict hint.
     #[inline(never)]
     pub(super) fn handle_append_entries(&mut self, message: &Message<D>) {
         let answer = Message::new(MessageKind::AppendResponse, message.from);
@@ -210,13 +210,13 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         self.send(Message { index: last_new, ..answer });
     }
 
-    /// A follower hears that its leader lives, and how far it may commit.
+    /// Advances a follower's commit index and acknowledges the heartbeat.
     pub(super) fn handle_heartbeat(&mut self, from: MemberId, commit: Index) {
         self.commit_to(commit);
         self.send(Message::new(MessageKind::HeartbeatResponse, from));
     }
 
-    /// The leader hears how a member took an append.
+    /// Updates a member's progress from its append response.
     #[inline(never)]
     pub(super) fn handle_append_response(&mut self, message: &Message<D>) {
         let Some(at) = self.position(message.from) else { return };
@@ -233,7 +233,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         match progress.state {
             ProgressState::Probe => progress.become_replicate(),
             ProgressState::Replicate => progress.free_inflight(message.index),
-            // It holds enough to go on from the log, whatever became of the snapshot.
+            // The member can catch up from the log, whether or not the snapshot arrived.
             ProgressState::Snapshot if progress.matched + 1 >= self.log.first_index() => progress.become_replicate(),
             ProgressState::Snapshot => {}
         }
@@ -266,14 +266,14 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    /// The leader hears that a member lives: it may send to it again.
+    /// Marks a member as active and resumes replication to it.
     pub(super) fn handle_heartbeat_response(&mut self, from: MemberId) {
         let Some(at) = self.position(from) else { return };
         let last = self.log.last_index();
         let progress = &mut self.members[at];
         progress.recent_active = true;
         progress.paused = false;
-        // A member that has everything but is being probed gets an empty append: its answer ends the probing.
+        // An up-to-date member in the Probe state gets an empty append, whose response ends the probing.
         if progress.matched < last || progress.state == ProgressState::Probe {
             self.maybe_send_append(at, true);
         }

@@ -1,7 +1,7 @@
-//! Snapshots: made, sent, received; and the compaction of the log that they allow.
+//! Creating, sending and restoring snapshots, and log compaction.
 //!
-//! Not what is in them: the owner makes and restores that. Follows the Raft paper, section 7 (in one message), and
-//! etcd's raft.
+//! The owner creates and restores the snapshot data. Follows the Raft paper, section 7 (without chunking), and
+//! etcd/raft.
 
 use std::sync::Arc;
 
@@ -31,8 +31,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         self.log.compact(through);
     }
 
-    /// Sends the newest snapshot to a member that needs entries the log no longer has. Only to one that answers:
-    /// to a silent one it would be sent again and again.
+    /// Sends the newest snapshot to a member that needs compacted entries. Skips inactive members, to avoid resending
+    /// it repeatedly.
     pub(super) fn maybe_send_snapshot(&mut self, at: usize) -> bool {
         let progress = &mut self.members[at];
         if !progress.recent_active {
@@ -47,8 +47,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         true
     }
 
-    /// The owner delivered a snapshot to a member, or failed to. Either way the leader probes for what it holds now,
-    /// after the next sign of life.
+    /// Reports whether a snapshot was delivered. Either way, the leader probes the member after its next response.
     pub fn report_snapshot(&mut self, id: MemberId, ok: bool) {
         if self.role != Role::Leader {
             return;

@@ -1,7 +1,7 @@
-//! A message arrives: its term is compared first, then the role decides.
+//! Message dispatch: by term first, then by role.
 //!
-//! Not the handling itself, only the choice of it. Follows the Raft paper's "rules for servers" (figure 2) and
-//! etcd's raft: the lease, and the answer by which a member with a higher term makes an old leader notice.
+//! Follows the Raft paper's "rules for servers" (figure 2), and etcd/raft for the leader lease and the response that
+//! makes a stale leader step down.
 
 use super::mutant::Mutant;
 use super::{MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Timeouts};
@@ -26,9 +26,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         } else if message.term < self.term && !self.counts_anyway(message) {
             let late_leader = matches!(message.kind, MessageKind::Append | MessageKind::Heartbeat);
             if late_leader && self.config.check_quorum {
-                // The sender leads an older term. It hears of the newer one by this answer and steps down; without
-                // it, a member whose lonely campaigns have raised its term could never rejoin a group that holds
-                // its lease against it.
+                // Respond with the newer term so that the stale leader steps down. Otherwise a member that raised its
+                // term while partitioned could never rejoin, because the lease blocks its vote requests.
                 self.send(Message::new(MessageKind::AppendResponse, message.from));
             }
             return;

@@ -1,8 +1,7 @@
-//! What a member has on its disk, and so what it knows after a restart.
+//! A member's persistent state.
 //!
-//! Not the disk: how long a write takes and what a crash loses is the owner's. Follows the Raft paper, figure 2
-//! ("persistent state"), section 7 on snapshots, and SwarmKit for what is read from a disk before a start and for the
-//! forced new cluster.
+//! The owner models write latency and data loss. Follows the Raft paper, figure 2 ("persistent state") and section 7,
+//! and SwarmKit for startup and `--force-new-cluster`.
 
 use std::sync::Arc;
 
@@ -29,7 +28,7 @@ pub struct Snapshot<D: Payload> {
     /// The members at that index. In a snapshot that was received: the members that its sender knew, perhaps newer;
     /// applying the entries after it once more changes nothing then.
     pub voters: Vec<MemberId>,
-    /// The state itself; the machine hands it on unread.
+    /// The application state, opaque to Raft.
     pub data: D::State,
 }
 
@@ -42,7 +41,7 @@ pub struct Stored<D: Payload> {
     pub log: Log<D>,
     /// The newest snapshot, if there is one. The log may still hold some entries from before it.
     pub snapshot: Option<Arc<Snapshot<D>>>,
-    /// The members before the first entry that will be delivered again. A snapshot's own list goes first.
+    /// The members before the first entry to replay. A snapshot's voters take precedence.
     pub voters: Vec<MemberId>,
 }
 
@@ -58,8 +57,7 @@ impl<D: Payload> Stored<D> {
         Stored::default()
     }
 
-    /// The disk of the first members of a new cluster: one committed configuration change of term 1 for each of
-    /// them. The context of each is the owner's own.
+    /// The initial state of a new cluster: one committed configuration change of term 1 for each `(member, context)`.
     pub fn bootstrap(members: &[(MemberId, u64)]) -> Self {
         let entries: Vec<Entry<D>> = members
             .iter()
@@ -75,7 +73,7 @@ impl<D: Payload> Stored<D> {
         Stored { hard_state, log, snapshot: None, voters: members.iter().map(|&(member, _)| member).collect() }
     }
 
-    /// Writes all that a [`Ready`] asks for: its snapshot in place of the whole log, its entries, its hard state.
+    /// Persists a [`Ready`]: its snapshot, which replaces the log, then its entries and hard state.
     pub fn write(&mut self, ready: &Ready<D>) {
         if let Some(snapshot) = &ready.snapshot {
             self.log.restore(snapshot.index, snapshot.term);
@@ -144,12 +142,12 @@ impl<D: Payload> Stored<D> {
         removed
     }
 
-    /// Makes this disk that of the only member of a cluster, as `--force-new-cluster` does: entries that are not
-    /// committed are gone, and committed entries that nobody voted for remove all others. Returns whom they remove.
-    /// A member that was no voter is added first, with this context, because a group is never empty.
+    /// Rewrites the state as a single-member cluster, as `--force-new-cluster` does: discards uncommitted entries and
+    /// appends committed entries that remove all other members, whose IDs it returns. A non-voter is first added with
+    /// `context`, so that the group is never empty.
     ///
-    /// The members left behind know nothing of this: from here on the two histories are different ones. The member
-    /// leads as soon as it is asked to campaign after it has worked off the Readys of its start.
+    /// The removed members are not notified, so the logs diverge from here. After processing its initial Readys, the
+    /// member wins its first campaign.
     pub fn force_new_cluster(&mut self, own: MemberId, context: u64) -> Vec<MemberId> {
         let commit = self.commit();
         let voters = self.voters_at_commit();

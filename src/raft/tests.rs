@@ -1,4 +1,4 @@
-//! The room's tests, for reading as much as for running.
+//! Tests of the Raft module.
 //!
 //! | part            | what it does                                                                     |
 //! |-----------------|----------------------------------------------------------------------------------|

@@ -1,10 +1,10 @@
-//! Scripted conversations with their exact outcome.
+//! Data-driven interaction tests.
 //!
-//! Each file in `conversations/` is one story, checked whole: the commands are run again and the file is written anew
-//! in memory; it must come out as it is. Not a place for chance: timeouts are fixed and every message is moved by
-//! hand. The manner is that of the interaction tests of etcd's raft; format and stories are this room's own.
+//! Each file in `conversations/` is one scenario: its commands are run, and the output must match the file. Timeouts
+//! are fixed and the script delivers every message. Modelled on etcd/raft's interaction tests, with a different format
+//! and scenarios.
 //!
-//! A block is a command, a line `----`, and what it showed (`ok` if nothing). Lines with `#` are for the reader.
+//! A block is a command, a line `----`, and the expected output (`ok` if none). Lines that start with `#` are comments.
 //!
 //! | command                          | what it does                                                            |
 //! |----------------------------------|-------------------------------------------------------------------------|
@@ -29,7 +29,7 @@
 //! | `compact I N`                    | makes a snapshot of all that is applied, drops entries up to N          |
 //! | `status I` / `log I`             | shows the role and, of a leader, what it knows of the others / the log  |
 //!
-//! The situations that etcd's own suite plays, where they apply to this configuration, are all among them:
+//! Every etcd/raft scenario that applies to this configuration is covered:
 //!
 //! | etcd's file                            | here                                     |
 //! |----------------------------------------|------------------------------------------|
@@ -54,13 +54,13 @@ use crate::raft::{
     Ready, Role, Stored, Term,
 };
 
-/// Runs one file and compares it with what its commands show.
+/// Runs one file and compares it with the actual output.
 fn converse(text: &str) {
     let told = retell(text);
     assert!(told == text, "the conversation went differently:\n{}", difference(text, &told));
 }
 
-/// The file as it must be: the same commands, and what they show.
+/// Runs a file's commands and returns the file with their actual output.
 fn retell(text: &str) -> String {
     let mut group = Group::default();
     let mut told = String::new();
@@ -223,7 +223,7 @@ fn disk(words: &[&str]) -> Stored<Text> {
     Stored { hard_state: HardState { term, vote: NONE, commit }, log, ..Stored::default() }
 }
 
-/// Takes messages to a member off the wire: all, those of one sender, those of one kind, or the first.
+/// Removes pending messages to a member: all, those of one sender, those of one kind, or the first.
 fn pick(group: &mut Group, to: &str, which: &[&str]) -> Vec<Message<Text>> {
     let all = group.take(&[number(to)]);
     let mut nth = 0;
@@ -348,7 +348,7 @@ fn show_status(group: &mut Group, id: MemberId, shown: &mut String) {
     }
 }
 
-/// One test for each file, so that a failure names its story.
+/// Generates one test per file, so that a failure names its scenario.
 macro_rules! conversations {
     ($($name:ident)*) => {
         $(
@@ -358,7 +358,7 @@ macro_rules! conversations {
             }
         )*
 
-        /// Writes the outcomes anew. For use by hand after a change of format, and to be read before it is kept.
+        /// Regenerates the expected output after a format change. Review the diff before committing it.
         #[test]
         #[ignore = "it rewrites the conversations"]
         fn rewrite() {
@@ -369,7 +369,7 @@ macro_rules! conversations {
             }
         }
 
-        /// No file is forgotten above.
+        /// Every file is listed in the macro invocation.
         #[test]
         fn every_file_is_a_test() {
             let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/src/raft/tests/conversations");

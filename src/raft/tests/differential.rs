@@ -1,9 +1,9 @@
-//! The same schedules for our members and for members of another library, compared after every step.
+//! Differential tests against another Raft library, compared after every step.
 //!
-//! What is compared, and how the two libraries differ, is in [`Shadows`](super::shadow::Shadows). A schedule is a
-//! [`History`] of one to seven members: ticks, messages lost, doubled and out of order, partitions, crashes at any
-//! point of a Ready, power cuts, proposals, members that come and go, transfers, compaction and snapshots. Everything
-//! follows from the number of the schedule; one that fails is told by its number, shrunk, step by step.
+//! [`Shadows`](super::shadow::Shadows) describes what is compared and how the libraries differ. A schedule is a
+//! [`History`] of one to seven members: ticks, lost, duplicated and reordered messages, partitions, crashes at any
+//! point of a Ready, power cuts, proposals, membership changes, transfers, compaction and snapshots. The seed
+//! determines the schedule; a failure reports the seed and the shrunk steps.
 //!
 //! `SWARMLAB_CASES` raises (or lowers) the number of schedules.
 
@@ -25,7 +25,7 @@ const CASES: u64 = 10_000;
 /// One schedule in so many is a long one.
 const LONG: u64 = 250;
 
-/// Members, voters at first, and what happens.
+/// Member count, initial voter count and actions.
 type Schedule = (MemberId, MemberId, Vec<Action>);
 
 /// Groups of three to five members most of the time.
@@ -35,7 +35,7 @@ fn schedules(episodes: Range<usize>) -> impl Strategy<Value = Schedule> {
     members.prop_flat_map(move |members: MemberId| (Just(members), 1..=members, actions(members, episodes.clone())))
 }
 
-/// Plays a schedule and tells the first difference, with the step at which it showed.
+/// Runs a schedule and reports the first difference with its step.
 fn play(seed: u64, (members, voters, actions): &Schedule, mutant: Option<Mutant>) -> Result<(), String> {
     let mut history = History::new(*members, *voters, seed, Some(Box::new(Shadows::default())));
     for (step, action) in actions.iter().enumerate() {
@@ -57,7 +57,7 @@ fn play(seed: u64, (members, voters, actions): &Schedule, mutant: Option<Mutant>
     Ok(())
 }
 
-/// As [`play`]; a panic is told like a difference.
+/// Like [`play`], but reports a panic as a difference.
 fn watch(seed: u64, schedule: &Schedule, mutant: Option<Mutant>) -> Result<(), String> {
     let played = catch_unwind(AssertUnwindSafe(|| play(seed, schedule, mutant)));
     played.unwrap_or_else(|panic| {
@@ -98,7 +98,7 @@ fn shrunk(seed: u64, mut tree: impl ValueTree<Value = Schedule>, mutant: Option<
     format!("schedule {seed}{more}: {members} members, the first {voters} voters at first\n{steps}{how}")
 }
 
-/// Only how many schedules are played comes from the environment.
+/// The number of schedules, which `SWARMLAB_CASES` overrides.
 #[expect(clippy::disallowed_methods)]
 fn cases() -> u64 {
     let cases = std::env::var("SWARMLAB_CASES").ok().map(|cases| cases.parse().expect("SWARMLAB_CASES is a number"));
@@ -124,7 +124,7 @@ fn both_libraries_agree_in_odd_schedules() {
     agree((1..cases()).step_by(2));
 }
 
-/// Agreement is worth what the schedules are worth: they lead to every corner, and not only once.
+/// The generated schedules reach each edge case several times.
 #[test]
 fn the_schedules_lead_to_every_corner() {
     let mut reached = BTreeMap::from([
@@ -170,7 +170,7 @@ fn the_schedules_lead_to_every_corner() {
     assert!(reached.values().all(|&count| count >= 5), "of 400 schedules: {reached:?}");
 }
 
-/// A difference is told so that a person can follow it.
+/// A failure report is short enough to read.
 #[test]
 fn a_failing_schedule_is_shrunk_and_told_step_by_step() {
     let fails = |seed: &u64| watch(*seed, &tree(*seed).current(), Some(Mutant::VoteTwice)).is_err();
@@ -180,7 +180,7 @@ fn a_failing_schedule_is_shrunk_and_told_step_by_step() {
     assert!(told.lines().count() <= 20 && told.contains("the shadow has"), "{told}");
 }
 
-/// The comparison bites: it notices every deliberate fault, and not by a panic.
+/// The comparison detects every mutant as a difference, not as a panic.
 #[test]
 fn the_other_library_notices_every_mutant() {
     for mutant in Mutant::ALL {

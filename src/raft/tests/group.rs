@@ -1,8 +1,7 @@
-//! A group of members with disks and one wire, driven by hand.
+//! Test harness: a group of members with disks and a shared message queue.
 //!
-//! Not a simulator: there is no time and no chance here. The caller says who ticks, which message arrives and whose
-//! Ready is worked on; after each such step the [`Ledger`] checks the invariants, and the shadows follow if there
-//! are any.
+//! There is no clock or randomness: the test chooses each tick, delivery and Ready. After each step the [`Ledger`]
+//! checks the invariants, and the reference implementation, if any, takes the same step.
 
 use std::collections::BTreeMap;
 
@@ -24,10 +23,10 @@ impl Payload for Text {
     }
 }
 
-/// Draws of election timeouts that a test can foresee.
+/// Deterministic election timeouts.
 #[derive(Clone, Debug)]
 pub enum Draws {
-    /// Always so many ticks above the lowest.
+    /// A fixed offset from the minimum timeout.
     Fixed(u32),
     /// From a small generator with this state.
     Spread(u64),
@@ -48,7 +47,7 @@ impl Timeouts for Draws {
 /// The machine under test.
 pub type Machine = Raft<Text, Draws>;
 
-/// One member with what surrounds it.
+/// One member with its disk and state machine.
 #[derive(Clone, Debug)]
 pub struct Node {
     pub config: Config,
@@ -60,11 +59,11 @@ pub struct Node {
     pub flushed: HardState,
     /// The state machine: the texts applied.
     pub state: Vec<String>,
-    /// Ticks this member has lived through.
+    /// Ticks received so far.
     pub ticks: u64,
 }
 
-/// What a member is told, other than by its own Ready.
+/// An input to a member.
 #[derive(Clone, Debug)]
 pub enum Input {
     Tick,
@@ -101,9 +100,9 @@ pub struct Group {
     pub nodes: BTreeMap<MemberId, Node>,
     pub wire: Vec<Message<Text>>,
     pub ledger: Ledger,
-    /// Nobody tells the sender of a snapshot what became of it.
+    /// Disables snapshot status reports to the sender.
     pub no_reports: bool,
-    /// The members of the other library that follow these, if a test wants them.
+    /// The reference implementation, in differential tests.
     pub shadows: Option<Box<dyn Reference>>,
 }
 
@@ -162,7 +161,7 @@ impl Group {
         self.nodes.get_mut(&id).expect("the test names a member of the group")
     }
 
-    /// A living member's machine; a test that asks for a crashed one is wrong.
+    /// A member's Raft state. Panics if the member has crashed.
     pub fn raft(&mut self, id: MemberId) -> &mut Machine {
         self.node(id).raft.as_mut().expect("the member is up")
     }
@@ -182,7 +181,7 @@ impl Group {
         self.ledger.check(&self.nodes, id);
     }
 
-    /// Tells a living member something, and its shadow the same.
+    /// Feeds an input to a running member and its shadow.
     pub fn give(&mut self, id: MemberId, input: Input) -> Result<(), ProposeError> {
         let Some(raft) = self.nodes.get(&id).and_then(|node| node.raft.as_ref()) else { return Ok(()) };
         let before = self.shadows.is_some().then(|| (raft.role(), raft.promotable(), input.clone()));
@@ -245,7 +244,7 @@ impl Group {
         }
     }
 
-    /// Takes the messages to these members off the wire.
+    /// Removes and returns the pending messages to these members.
     pub fn take(&mut self, to: &[MemberId]) -> Vec<Message<Text>> {
         let all = std::mem::take(&mut self.wire);
         let (taken, left) = all.into_iter().partition(|message| to.contains(&message.to));
@@ -253,7 +252,7 @@ impl Group {
         taken
     }
 
-    /// Works on one Ready of a member, if it has one, as the owner's contract says. Returns what it was.
+    /// Processes and returns a member's next Ready, if there is one.
     pub fn ready(&mut self, id: MemberId, crash: Crash) -> Option<Ready<Text>> {
         let ready = self.work(id, crash)?;
         if let Some(shadows) = &mut self.shadows
@@ -298,7 +297,8 @@ impl Group {
         Some(ready)
     }
 
-    /// Applies what a Ready brings. As SwarmKit wants it, nobody waits for a leader that has left.
+    /// Applies a Ready's snapshot and committed entries. As in SwarmKit, followers campaign as soon as their leader is
+    /// removed.
     fn apply(&mut self, id: MemberId, ready: &Ready<Text>) {
         if let Some(snapshot) = &ready.snapshot {
             self.node(id).state = snapshot.data.clone();
@@ -342,8 +342,8 @@ impl Group {
         self.check(id);
     }
 
-    /// Lets these members work and talk to each other until nothing is left to do. Messages to others stay on the
-    /// wire. Everything done is told to `see`.
+    /// Processes Readys and delivers messages among `ids` until they are idle, calling `see` for each Ready. Messages
+    /// to other members stay queued.
     pub fn stabilize(&mut self, ids: &[MemberId], see: &mut dyn FnMut(MemberId, &Ready<Text>)) {
         for _ in 0..1000 {
             let mut quiet = true;
@@ -364,7 +364,7 @@ impl Group {
         panic!("the members talk without end: {:?}", self.wire);
     }
 
-    /// Lets everybody work and talk, unseen.
+    /// Stabilizes all members.
     pub fn settle(&mut self) {
         let ids: Vec<MemberId> = self.nodes.keys().copied().collect();
         self.stabilize(&ids, &mut |_, _| {});
