@@ -1,7 +1,7 @@
 //! Tab completion for `docker`, driven by the command table: commands, flags, flag values and object names.
 //!
-//! Completion is a pure function. For object names, an [`CompletionSet`] lists the kinds of [`Objects`] that fit, and the
-//! session queries the daemon for them.
+//! Completion is a pure function. For object names, a [`CompletionSet`] lists the kinds of [`Objects`] that fit, and
+//! the session queries the daemon for them.
 
 mod objects;
 mod values;

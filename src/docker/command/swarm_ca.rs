@@ -8,7 +8,7 @@ use crate::docker::script::{Context, Finish, Stop, Wait};
 use crate::docker::value;
 use crate::swarm::api::{ClusterSpec, ExternalCa, Request, RotateFlags};
 
-/// Reports a usage error for a flag whose file turned out to be missing or invalid.
+/// Reports a usage error for a flag whose file is missing or invalid.
 fn bad_value(context: &mut Context, flag: &str, text: &str, problem: &str) -> Stop {
     let problem = format!("invalid argument {} for {} flag: {problem}", quote(text), quote(&format!("--{flag}")));
     let text = usage_error(context.command, &problem);

@@ -28,7 +28,7 @@ fn other_options(prefix: &str, options: Option<&Value>, modelled: &[&str]) -> Ve
 }
 
 impl Project {
-    /// One message for each key in use that has no effect.
+    /// Returns one message for each key in use that has no effect.
     pub fn assumptions(&self) -> Vec<Text> {
         let (mut inert, mut messages) = (Vec::new(), Vec::new());
         for service in self.services.values() {
