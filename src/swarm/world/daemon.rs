@@ -64,7 +64,8 @@ impl Host {
         match self.daemon {
             DaemonState::Running if self.serves => match ApiCall::decode(request) {
                 ApiCall::Engine(_) => self.dispatch(request_id, request, false, env),
-                // It was held while the daemon was starting or paused. Only the world can carry it out.
+                // The request was queued while the daemon was starting or paused. Reschedule it, because `World`
+                // handles image distribution.
                 ApiCall::Distribution(_) => {
                     let event = Event::Request { client, number, host: self.id, body: request.clone() };
                     env.kernel.schedule_in(env.settings.api_latency, event);
@@ -92,7 +93,7 @@ impl Host {
         }
     }
 
-    /// Adds events to the daemon's log, and answers the clients that wait for them.
+    /// Appends events to the daemon's log, and sends them to waiting `docker events` clients.
     pub fn events_happened(&mut self, events: Vec<EngineEvent>, env: &mut Env) {
         self.with_daemon(env, |daemon| daemon.events_happened(events));
     }
@@ -102,7 +103,7 @@ impl Host {
         self.with_daemon(env, |daemon| daemon.log_store_changes(changes));
     }
 
-    /// Handles a timer of the clients that wait for events.
+    /// Handles the timer that ends a client's wait for events.
     pub fn events_over(&mut self, env: &mut Env) {
         self.with_daemon(env, |daemon| daemon.events_over());
     }

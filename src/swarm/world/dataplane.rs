@@ -1,8 +1,8 @@
 //! Follows a packet across the hosts, from its source to the program that accepts it or the hop that drops it.
 //!
-//! Each node forwards by its own [`View`](crate::swarm::network::view::View), however stale. A walk changes nothing: it
-//! returns the load balancer's choice, which the caller commits with [`IpvsEntry::take`] or discards. The same walk therefore
-//! serves requests, conditions and `why`.
+//! Each node forwards according to its local [`View`](crate::swarm::network::view::View), which may be stale. A walk
+//! has no side effects: it returns the load balancer's choice, which the caller commits with [`IpvsEntry::take`] or
+//! discards. The same walk therefore serves requests, conditions and `why`.
 //!
 //! Source: networking.md §4, §5.3, §7.
 

@@ -65,7 +65,7 @@ impl JoinCall {
     }
 }
 
-/// A `swarm leave` in progress. If `refusing`, it is waiting for manager statistics to word its error.
+/// A `swarm leave` in progress. If `refusing`, it is waiting for the manager statistics that its error message needs.
 #[derive(Clone, Debug)]
 pub(super) struct LeaveCall {
     refusing: bool,
@@ -257,7 +257,7 @@ impl Host {
         }
         match result {
             Ok(grant) => {
-                // The node checks its certificate by its own clock and does not ask again
+                // The node validates the certificate against its local clock and does not retry
                 // (`RequestAndSaveNewCertificates` in ca/certificates.go). Its node object remains in the cluster.
                 if let Err(error) = grant.credentials.certificate.load(wall, false) {
                     return self.join_failed(number, &error.reason(), env);
@@ -284,7 +284,8 @@ impl Host {
         }
     }
 
-    /// Aborts a join whose node got an invalid certificate or could not become a manager. The host forgets the swarm.
+    /// Aborts a join whose node got an invalid certificate or could not become a manager, and wipes the host's swarm
+    /// state.
     pub(super) fn join_failed(&mut self, number: u64, text: &str, env: &mut Env) {
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Join(join) = &call.kind else { return };

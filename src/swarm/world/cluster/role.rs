@@ -200,7 +200,7 @@ impl Host {
                     self.agent_do(env, |agent, now, out| agent.set_own_manager(Some(self_id), now, out));
                 } else {
                     // Other nodes see a promoted manager before it serves requests. In recordings it is reachable after
-                    // 0.5 s and answers `docker node ls` after 1 to 2 s.
+                    // 0.5 s and responds to `docker node ls` after 1 to 2 s.
                     self.role.preparing = true;
                     self.own_manager_later(env);
                 }

@@ -1,7 +1,7 @@
 //! The readers-writer lock on a swarm node. `swarm leave` and `--force-new-cluster` take it exclusively.
 //!
-//! Control requests share the lock until they are answered, even if their client has gone. A writer waits for the last of
-//! them, and later requests queue behind it in [`Host::line`].
+//! Control requests share the lock until they complete, even if their client has disconnected. A writer waits for the
+//! last of them, and later requests queue behind it in [`Host::line`].
 //!
 //! Source: raft-and-security.md §3.6.
 

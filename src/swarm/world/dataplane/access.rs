@@ -1,4 +1,4 @@
-//! Gives client programs their view of the network.
+//! The implementation of the `Network` trait that client programs use for DNS lookups and pings.
 
 use super::dns;
 use super::transit::send_first_packet;

@@ -1,7 +1,7 @@
 //! Docker's embedded DNS server, which runs in each node's daemon and serves containers on user-defined networks.
 //!
-//! It answers from that node's gossip records. A service name resolves from when its first container is discoverable
-//! until its last one is gone. Unknown names are forwarded to the host's resolver, which knows no services.
+//! It resolves names from that node's gossip records. A service name resolves as long as at least one of its containers
+//! is discoverable. Unknown names are forwarded to the host's resolver, which cannot resolve services.
 //!
 //! Source: networking.md §3; recording docker-29/01.
 
@@ -76,8 +76,8 @@ pub fn lookup(host: &Host, container: &Container, name: &str, rng_key: Key, env:
     query_upstream(host, &container.dns().nameservers, env)
 }
 
-/// Queries the upstream servers in order. Public servers know no lab names; the lab's hosts run no DNS server and are
-/// skipped.
+/// Queries the upstream servers in order. Public servers cannot resolve lab names; the lab's hosts run no DNS server
+/// and are skipped.
 fn query_upstream(host: &Host, servers: &[String], env: &Env) -> Answer {
     let listens = |server: &String| match server.parse::<Ipv4Addr>() {
         Ok(address) => !address.is_loopback() && env.net.host_at(address).is_none(),

@@ -1,7 +1,7 @@
 //! Latency and packet loss along a packet's path.
 //!
-//! [`follow`] computes the path. Random draws use the caller's key, so the same packet has the same outcome for every
-//! caller.
+//! [`follow`] computes the path. Random values derive from the caller's key, so the same packet has the same outcome
+//! for every caller.
 
 use super::follow;
 use crate::engine::{Duration, Key};
@@ -16,9 +16,9 @@ use std::sync::Arc;
 const RETRANSMIT_TIMEOUT: Duration = Duration::from_millis(200);
 /// Link latency from which an explanation mentions it.
 const SLOW_LINK_LATENCY: Duration = Duration::from_millis(100);
-/// Number of random draws reserved for each attempt.
+/// Number of random values reserved for each attempt.
 const DRAWS_PER_ATTEMPT: u64 = 64;
-/// Number of those draws reserved for each link.
+/// Number of those values reserved for each link.
 const DRAWS_PER_LINK: u64 = 16;
 
 /// The outcome of sending a connection's first packet.
@@ -86,7 +86,7 @@ fn annotate_slow_link(hops: &mut Vec<Step>, leg: usize, link: LinkSpec, (a, b): 
     }
 }
 
-/// Draws the round-trip time over one link. `Err` means a loss, and is `true` if the reply was lost.
+/// Samples the round-trip time over one link. `Err` means a loss, and is `true` if the reply was lost.
 fn round_trip(link: LinkSpec, rng_key: Key, first: u64) -> Result<Duration, bool> {
     let jitter = link.jitter.as_nanos().unsigned_abs();
     if link.loss_per_million > 0 {
