@@ -347,7 +347,7 @@ fn may_have_two_live_tasks(world: &World, service: &Service) -> bool {
         || (state.is_none() && service.spec.update.order == UpdateOrder::StartFirst)
 }
 
-/// The number of scaled-down slots whose restart policy could have been exhausted.
+/// The number of scaled-down slots with a restart policy that can be exhausted.
 fn scaled_away(world: &World, service: &Service) -> usize {
     let ends = |task: &Task| {
         let policy = &task.spec.restart;
