@@ -8,7 +8,7 @@ use std::sync::Arc;
 /// What the daemon did with a request.
 pub(in crate::swarm) enum Handling<'r> {
     Answered(Answer),
-    /// Unless it was refused, the answer is an output of this step or a later one.
+    /// Unless the request failed, its response is an output of this step or a later one.
     Started(Result<(), ApiError>),
     Swarm(SwarmRequest<'r>),
 }
@@ -24,7 +24,7 @@ pub(in crate::swarm) enum SwarmRequest<'r> {
     Leave {
         force: bool,
     },
-    /// Its answer combines the leader's networks with this host's.
+    /// A network request, whose response combines the leader's networks with this host's.
     Network,
     RemoveNetwork(&'r str),
     OpenLogs,
@@ -34,7 +34,7 @@ pub(in crate::swarm) enum SwarmRequest<'r> {
     CloseLogs {
         stream: u64,
     },
-    /// Only the leader's control API can serve it.
+    /// A request for the leader's control API.
     Control,
 }
 

@@ -87,9 +87,9 @@ pub enum EngineTimer {
     Gone(ContainerId),
     /// A standalone container has been created.
     Made(u32),
-    /// A container writes its next line.
+    /// A container's next log line is due.
     Writes(ContainerId),
-    /// Run the next step of a command in a container. Handled by the host, because it needs the whole world.
+    /// Run the next step of a command in a container. Handled by the host, because a command can reach other hosts.
     Exec(u32),
     /// A command in a container has finished.
     ExecDone(u32),
@@ -97,7 +97,7 @@ pub enum EngineTimer {
     EventsOver,
     /// Apply the file changes of a command in a container.
     ExecWrites(u32),
-    /// No longer set: a container's command runs on [`Self::Exec`].
+    /// Unused; kept for compatibility. A container's command runs on [`Self::Exec`].
     Changes(ContainerId, u32),
 }
 
@@ -211,7 +211,7 @@ pub enum ContainerEvent {
 pub struct EngineContext<'a> {
     /// Virtual time.
     pub now: Time,
-    /// Seed for random draws.
+    /// Random seed.
     pub seed: Seed,
     /// ID generator.
     pub ids: &'a mut Ids,
@@ -272,7 +272,7 @@ impl Engine {
         }
     }
 
-    /// Handles a timer.
+    /// Handles an expired timer.
     pub fn alarm(&mut self, timer: EngineTimer, cx: &mut EngineContext<'_>, out: &mut EngineOutbox) {
         match timer {
             EngineTimer::Attached(task, operation) => match self.provision.poll_waiting(task, operation, cx.now) {
@@ -461,8 +461,8 @@ impl Engine {
         self.containers.values().filter(uses).max_by_key(|container| (container.created_at, container.id))
     }
 
-    /// Drops the operations of an agent that has stopped. The daemon's own work goes on: health checks, restart policies,
-    /// stops in progress and clients' requests.
+    /// Drops the operations of an agent that has stopped. Health checks, restart policies, stops in progress and client
+    /// requests are unaffected.
     pub(crate) fn forget_agent(&mut self) {
         self.provision.forget_agent();
         self.preparing.clear();

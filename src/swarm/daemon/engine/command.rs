@@ -16,7 +16,7 @@ use std::sync::Arc;
 /// What a container's processes have set up since it started.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Runtime {
-    /// The command line of process 1 is these words, from this index on.
+    /// The arguments of PID 1: a shared list, and the index at which they start.
     argv: (Arc<[String]>, usize),
     /// Standard input for the next start, from `docker run -i`.
     pub input: Option<Arc<str>>,
@@ -29,18 +29,18 @@ pub(crate) struct Runtime {
     pub assumed_ports: Vec<u16>,
     /// A package manager has run, so any program may exist.
     pub installed: bool,
-    /// The sockets of `nc -l`: the number of the command, the port and whether it is UDP.
+    /// The sockets of `nc -l`: the exec number, the port and whether it is UDP.
     pub(super) sockets: Vec<(u32, (u16, bool))>,
-    /// The number of the script that is process 1.
+    /// The exec number of the script that is PID 1.
     pub(super) main: Option<u32>,
     /// The health check's result comes from running its command.
     pub(super) runs_check: bool,
-    /// The number of the health check that is running or scheduled.
+    /// The exec number of the health check that is running or scheduled.
     pub(super) check: Option<u32>,
 }
 
 impl Runtime {
-    /// The command line of process 1.
+    /// The command line of PID 1.
     pub fn argv(&self) -> &[String] {
         &self.argv.0[self.argv.1..]
     }
@@ -55,7 +55,7 @@ impl Runtime {
 }
 
 impl Engine {
-    /// Decides what a starting container runs, now that its files are in place.
+    /// Resolves the command of a starting container, once its files are mounted.
     pub(super) fn resolve_command(&mut self, id: ContainerId, now: Time) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         let current: &Container = container;
@@ -159,8 +159,8 @@ impl Engine {
         self.schedule_output(id, cx, out);
     }
 
-    /// Sends a signal to process 1 at a given time. Returns how long after it the container exits, and with which code, if
-    /// that is known beforehand: a script decides when the signal arrives.
+    /// Sends a signal to PID 1 at time `at`. Returns the delay until the container exits and its exit code, if they are
+    /// predictable. A script handles the signal only when it arrives.
     pub(super) fn send_signal(
         &mut self,
         id: ContainerId,

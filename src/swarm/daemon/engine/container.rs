@@ -35,7 +35,7 @@ pub struct Container {
     pub program: Arc<Program>,
     /// Whether the command runs in the simulated shell. Decided at start.
     pub script: bool,
-    /// The last output lines of that command after it has exited, each flagged if it went to stderr.
+    /// The last output lines of the command after it has exited, each flagged if it went to stderr.
     pub said: Arc<[(bool, Arc<str>)]>,
     /// The access log of the current run, oldest first.
     pub visits: Arc<VecDeque<AccessLogEntry>>,
@@ -82,7 +82,7 @@ pub struct Container {
     pub(super) generation: u32,
     /// Incremented to invalidate earlier health timers.
     pub(super) health_generation: u32,
-    /// How the process would exit if left alone.
+    /// How the process would exit without a signal.
     pub(super) natural_exit: Option<ProcessExit>,
     /// How the process will exit, given the signals sent so far.
     pub(super) scheduled_exit: Option<ProcessExit>,

@@ -20,7 +20,7 @@ use std::sync::Arc;
 const STARTUP_DELAY: Duration = Duration::from_millis(60);
 /// Minimum interval between two chunks of streamed output.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(500);
-/// Maximum size of the output that waits for a client, in MiB.
+/// Maximum size of unread output, in MiB.
 const MAX_UNREAD_MIB: usize = 16;
 
 /// A command that runs inside a container.
@@ -37,7 +37,7 @@ pub struct RunningExec {
     /// Responses that have arrived since its last step.
     pub told: Vec<JournalEntry>,
     pub(crate) role: Role,
-    /// Absent during a step.
+    /// The process, or `None` while one of its steps is running.
     pub(crate) process: Option<Arc<Process>>,
     /// Output that no client has received yet.
     pub(crate) unread: ExecResult,
@@ -64,7 +64,7 @@ impl RunningExec {
         self.process.as_mut().map(Arc::make_mut)
     }
 
-    /// Ensures a step no later than `at`.
+    /// Schedules a step no later than `at`.
     pub(super) fn wake(&mut self, number: u32, at: Time, out: &mut EngineOutbox) {
         if at < self.next_timer {
             self.next_timer = at;
@@ -135,7 +135,7 @@ impl Engine {
                 exec.client = Some(client);
                 return exec.wake(number, at, out);
             }
-            // The previous line was interrupted. A new shell takes over its variables.
+            // The previous command line was interrupted. A new shell inherits its variables.
             self.drop_command(number, cx.now, out);
         }
         if continues {
@@ -145,7 +145,7 @@ impl Engine {
         let number = self.spawn(id, request, Role::Exec, at, out);
         let Some(exec) = self.executing.get_mut(&number) else { return };
         exec.client = Some(client);
-        // The lines of an interactive shell are not commands of their own.
+        // Command lines in an interactive shell emit no exec events.
         if let Some(container) = self.containers.get(&id).filter(|_| !interactive) {
             let (exec_id, line) = (exec.id(number, cx), events::exec_line(&exec.request.command));
             for action in ["exec_create", "exec_start"] {
@@ -157,17 +157,17 @@ impl Engine {
         }
     }
 
-    /// A command that has not ended.
+    /// Returns the command with this number, unless it has finished.
     pub fn executing(&self, number: u32) -> Option<&RunningExec> {
         self.executing.get(&number).filter(|exec| exec.result.is_none())
     }
 
-    /// The processes of a container, except one that is in a step.
+    /// The processes of a container, except one whose step is currently running.
     pub(crate) fn processes(&self, id: ContainerId) -> impl Iterator<Item = &Process> {
         self.executing.values().filter(move |exec| exec.container == id).filter_map(|exec| exec.process.as_deref())
     }
 
-    /// Passes responses to a command.
+    /// Delivers network responses to a command.
     pub fn told(&mut self, number: u32, new: impl IntoIterator<Item = JournalEntry>) {
         if let Some(exec) = self.executing.get_mut(&number) {
             exec.told.extend(new);
@@ -253,7 +253,7 @@ impl Engine {
         let Some(exec) = self.executing.get_mut(&number) else { return };
         let Some(process) = exec.process.clone() else { return };
         let (interactive, due) = (exec.request.shell.is_some(), exec.last_flush + FLUSH_INTERVAL);
-        // A client that has received output asks for more at once, unless it was interrupted.
+        // A client requests more output immediately after each chunk, unless it was interrupted.
         let unattended = exec.client.is_none() && !(interactive && exec.reported);
         let abandoned = unattended && (exec.request.detach || exec.reported || cx.now >= due);
         if !abandoned {
@@ -331,7 +331,7 @@ impl Engine {
         self.executing.retain(|_, exec| exec.container != id);
     }
 
-    /// Gives the commands of a container a step, after it was paused or unpaused.
+    /// Schedules a step for each command of a container that was paused or unpaused.
     pub(super) fn wake_commands(&mut self, id: ContainerId, now: Time, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         for (number, exec) in self.executing.iter_mut().filter(|(_, exec)| exec.container == id) {
@@ -340,7 +340,7 @@ impl Engine {
         }
     }
 
-    /// Files or sockets of a container have changed, so results that were being reused are out of date.
+    /// Invalidates cached results after a container's files or sockets have changed.
     fn container_changed(&mut self, id: ContainerId, now: Time, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         for (number, exec) in self.executing.iter_mut().filter(|(_, exec)| exec.container == id) {
@@ -355,7 +355,7 @@ impl Engine {
         self.recheck(id, now, out);
     }
 
-    /// Files on the host have changed, which affects every container with a mount.
+    /// Invalidates the cached results of every container with a mount, after the host's files have changed.
     pub(crate) fn disk_changed(&mut self, now: Time, out: &mut EngineOutbox) {
         let affected = self.containers.values().filter(|container| container.runs() && !container.mounts.is_empty());
         for id in affected.map(|container| container.id).collect::<Vec<_>>() {
@@ -414,7 +414,7 @@ impl Engine {
     }
 }
 
-/// Brings a repeating script and its log up to date.
+/// Advances a looping script and its log to `now`.
 fn resume(exec: &mut RunningExec, container: &mut Container, now: Time) {
     if let Some(process) = exec.process_mut() {
         if process.is_repeating() {

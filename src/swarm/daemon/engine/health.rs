@@ -21,11 +21,11 @@ use crate::swarm::object::ContainerId;
 /// A century in nanoseconds, used as an endless start period.
 const CENTURY: i64 = 3_153_600_000_000_000_000;
 
-/// What the engine adds to the running time of a check.
+/// The engine's overhead, added to the duration of each probe.
 const OVERHEAD: Duration = Duration::from_millis(60);
-/// The engine keeps this many characters of a check's output.
+/// Maximum number of characters kept from a probe's output.
 const OUTPUT_LIMIT: usize = 4096;
-/// The test of an image whose `healthcheck` key names none.
+/// The default test for an image whose `healthcheck` key does not specify one.
 const PLACEHOLDER_TEST: &str = "curl -f http://localhost/ || exit 1";
 
 impl Container {
@@ -87,7 +87,7 @@ impl Engine {
         true
     }
 
-    /// Applies a step of a health check, which has ended if there is a `status`.
+    /// Applies a step of a health check. `status` is set once the check has exited.
     pub(super) fn check_progress(
         &mut self,
         number: u32,
@@ -204,7 +204,7 @@ pub(super) fn stop_probing(container: &mut Container, now: Time, host_time: Time
     }
 }
 
-/// The health of a container that starts now, and whether its check has to be run.
+/// The initial health of a container, and whether its check must be executed rather than predicted.
 fn initial_health(container: &Container, disk: &HostFileSystem, check: HealthCheck, now: Time) -> (Health, bool) {
     let image = &container.behaviour;
     let never = image.never_ready || image.never_healthy;

@@ -32,7 +32,8 @@ impl Engine {
         overlays.ingress().and_then(|_| self.bridges.mesh_entry())
     }
 
-    /// The interfaces of a container. At its start they are numbered overlay networks first, then local ones, then ingress.
+    /// The interfaces of a container. At startup, overlay networks are numbered first, then local networks, then
+    /// ingress.
     pub(crate) fn interfaces(&self, container: &Container) -> Vec<Interface> {
         let mut all = Vec::new();
         let attachments: Vec<&Attachment> = self.places(container).collect();

@@ -17,7 +17,7 @@ pub(crate) type Line = (Time, bool, Arc<str>);
 pub(crate) struct Repeat {
     pub from: Time,
     pub period: Duration,
-    /// Each with its offset into the period, which is greater than zero.
+    /// The lines, each with its positive offset into the period.
     pub lines: Vec<(Duration, bool, Arc<str>)>,
 }
 
@@ -51,7 +51,7 @@ impl Output {
         if !pieces.is_empty() {
             self.lines.drain(..self.lines.len().saturating_sub(MAX_LINES));
         }
-        // Readers remember their position as a time, so two steps must not share one.
+        // Readers use timestamps as cursors, so each step needs a distinct one.
         let at = self.lines.back().map_or(now, |(at, ..)| now.max(*at + Duration::from_nanos(1)));
         for (stderr, text) in pieces {
             let partial = &mut self.partial[usize::from(*stderr)];
