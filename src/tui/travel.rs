@@ -80,7 +80,7 @@ impl Lab {
         }
     }
 
-    /// The selected event, or the latest event about the selected object as of the viewed moment.
+    /// The selected event, or the latest event about the selected object as of the viewed time.
     fn event_of_selected(&self) -> Option<EventId> {
         let world = self.timeline.session().world();
         match self.selected[self.view].as_ref()? {
@@ -146,7 +146,7 @@ impl Lab {
     /// Seeks to the cause of the last visited event, or else of the selection.
     pub(super) fn seek_cause(&mut self) {
         let from: Option<EventId> = self.followed.or_else(|| self.event_of_selected());
-        // The selected event may be later than the viewed moment.
+        // The selected event may be later than the viewed time.
         let world = self.timeline.present().world();
         let trace = &world.env.trace;
         let cause = from.and_then(|from| {

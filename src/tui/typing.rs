@@ -50,7 +50,7 @@ impl Lab {
         }
     }
 
-    /// Reprints the output up to the viewed moment.
+    /// Reprints the output up to the viewed time.
     pub(super) fn reprint_journal(&mut self) {
         self.console.clear();
         self.deferred_output.clear();
@@ -142,7 +142,7 @@ impl Lab {
                 }
             }
             Ok(EnterOutcome::Told(output)) => {
-                // The command may have moved to another moment or branch.
+                // The command may have moved to another time or branch.
                 self.rebuild_history();
                 self.after_seek(Ok(()));
                 self.console.print(&(echo + &output));

@@ -17,7 +17,7 @@ use ratatui::style::Style;
 
 /// Minimum width of a host box, including its border.
 const MIN_BOX_WIDTH: u16 = 25;
-/// From this width on there are two columns.
+/// Minimum width for showing the event list on the right.
 const WIDE: u16 = 110;
 /// Minimum height of a host box: the border, the status line and one task.
 const MIN_BOX_HEIGHT: u16 = 4;
@@ -53,7 +53,7 @@ impl Cell {
             .then(|| (tag(image), if image == target { StyleRole::Strong } else { StyleRole::Ghost }))
     }
 
-    /// Draws it in one column: a healthy task in its service's colour, any other in that of its state.
+    /// Draws the state letter: in the service's colour if the task is healthy, otherwise in the state's colour.
     fn draw_letter(&self, cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, x: u16, line: Rect) -> u16 {
         let letter = if self.actual.is_some() { canvas.theme.glyphs.differs } else { self.letter };
         let style = if self.ink == StyleRole::Good {
@@ -64,14 +64,14 @@ impl Cell {
         canvas.styled(x, line.y, line.right(), letter, style)
     }
 
-    /// Draws its state and name, and returns the next column.
+    /// Draws the state letter and the name, and returns the next column.
     fn draw_name(&self, cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, x: u16, line: Rect, gap: &str) -> u16 {
         let x = canvas.text(x, line.y, line.right(), &format!("{}{gap}", self.letter), self.ink);
         canvas.styled(x, line.y, line.right(), &self.name, service_style(cx, canvas, &self.service))
     }
 }
 
-/// Names a global task after its host: Docker's node ID would leave no room for the image.
+/// Names a global task after its host, because Docker's node ID would leave no space for the image.
 fn display_name(task: &Text, service: &str, host: &Host) -> Text {
     match task.strip_prefix(service).and_then(|rest| rest.strip_prefix('.')) {
         Some(slot) if slot.parse::<u64>().is_err() => format!("{service}.{}", host.name).into(),
@@ -88,7 +88,7 @@ fn service_style(cx: &ViewContext<'_>, canvas: &Canvas<'_>, service: &str) -> St
     cx.chronicle.service_numbers.get(service).map_or_else(Style::new, |number| canvas.theme.service_style(*number))
 }
 
-/// A host's role according to its own disk, which is known even without a leader. `None` outside a swarm.
+/// A host's role as stored on its disk, which is available even without a leader. `None` outside a swarm.
 fn role(cx: &ViewContext<'_>, host: &Host) -> Option<Role> {
     Some(cx.world.host(cx.world.host_named(&host.name)?).disk.node.as_ref()?.role)
 }
@@ -313,7 +313,8 @@ fn cells(cx: &ViewContext<'_>, number: usize, host_fault: bool) -> Vec<Cell> {
             actual,
         });
     }
-    // Containers that no reported task accounts for: standalone ones, those of moved tasks, and all without a leader.
+    // Add the containers that no reported task accounts for: standalone ones, those of moved tasks, and all of them if
+    // there is no leader.
     for (container, _) in containers.iter().zip(matched).filter(|(container, matched)| container.running && !matched) {
         let stray = snapshot.tasks.is_some() && !container.service.is_empty();
         if host_fault || !stray {
@@ -405,7 +406,7 @@ fn draw_services(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     });
 }
 
-/// Says why there is no table of services, and counts the containers that keep running.
+/// Explains why the service table is unavailable, and counts the containers that are still running.
 fn draw_without_leader(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let labels = cx.words;
     if cx.picture.raft.members.is_empty() {

@@ -18,7 +18,7 @@ use ratatui::layout::Rect;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// From this width on there are two columns.
+/// Minimum width for the two-column layout.
 const WIDE: u16 = 100;
 
 /// Below this width there is a single column.
@@ -101,7 +101,7 @@ fn target(cx: &ViewContext<'_>, trace: &RequestTrace) -> String {
     host.map_or_else(|| trace.to.to_string(), |host| format!("{}:{port}", host.name))
 }
 
-/// The last requests, the newest first.
+/// Draws the recent requests, newest first.
 fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, traces: &[&Arc<RequestTrace>]) {
     let (labels, glyphs, world) = (cx.words, canvas.theme.glyphs, cx.world);
     let inside = indented(canvas.pane(area, &[(labels.requests, StyleRole::Plain)], cx.focused));
@@ -177,13 +177,13 @@ fn draw_path(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trace: O
     }
 }
 
-/// The hops of a request's last attempt: each place, and what happened there.
+/// The hops of a request's last attempt, as (location, description).
 fn last_path(cx: &ViewContext<'_>, trace: &RequestTrace) -> Vec<(String, String)> {
     let steps = cx.world.env.asking.paths(trace.number).last().into_iter().flatten();
     steps.map(|step| (cx.words.render(&step.location), cx.words.render(&step.description))).collect()
 }
 
-/// Lays out the last attempt's hops in two wrapped columns: the place and the action.
+/// Lays out the last attempt's hops in two wrapped columns: the location and the action.
 fn path_rows(cx: &ViewContext<'_>, trace: &RequestTrace, width: u16) -> Vec<(String, String)> {
     let hops = last_path(cx, trace);
     let width = usize::from(width);

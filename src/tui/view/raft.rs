@@ -20,7 +20,7 @@ use diagram::Diagram;
 use ratatui::layout::Rect;
 use std::sync::Arc;
 
-/// From this width on, the messages in flight are drawn beside the log.
+/// Minimum width for drawing the messages in flight beside the log.
 const WIDE: u16 = 100;
 
 /// The height of the smallest useful pane, with its border.
@@ -35,12 +35,12 @@ struct MemberRow<'a> {
 }
 
 impl<'a> MemberRow<'a> {
-    /// Its running manager.
+    /// The member's running manager, if any.
     fn manager(&self) -> Option<&'a Manager> {
         self.member.manager()
     }
 
-    /// Its host, if that still has this member's log.
+    /// The member's host, if it still holds this member's log.
     fn log_holder(&self) -> Option<&'a Host> {
         (!self.member.stale).then_some(self.host)
     }
@@ -49,7 +49,7 @@ impl<'a> MemberRow<'a> {
         !self.member.stale && &*self.name == name
     }
 
-    /// Its role; `None` while it is stopped or paused.
+    /// The Raft role; `None` while the member is stopped or paused.
     fn role(&self) -> Option<Role> {
         self.manager().filter(|_| self.up).map(|manager| manager.raft.role())
     }
@@ -94,7 +94,7 @@ impl<'a> MemberRow<'a> {
         }
     }
 
-    /// Its Raft member id.
+    /// The Raft member id.
     fn id(&self) -> MemberId {
         self.member.id
     }
@@ -226,7 +226,7 @@ fn summary(cx: &ViewContext<'_>, member_rows: &[MemberRow<'_>]) -> Text {
     }
 }
 
-/// Lists the managers where the diagram does not fit.
+/// Draws the managers as a table. Used when the diagram does not fit.
 fn draw_table(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, member_rows: &[MemberRow<'_>]) {
     let (labels, glyphs) = (cx.words, canvas.theme.glyphs);
     let cells = |member: &MemberRow<'_>| {

@@ -1,7 +1,7 @@
-//! The managers as a diagram: a card each, a wall between network partitions, and a line from each partition's leader
-//! or candidate to its peers, labelled with the latest heartbeat or vote.
+//! The managers as a diagram: one card each, a divider between network partitions, and a line from each partition's
+//! leader or candidate to its peers, labelled with the latest heartbeat or vote.
 //!
-//! Everything is derived from the displayed moment, so the diagram also works when time is rewound.
+//! Everything is derived from the state at the viewed time, so the diagram also works after a rewind.
 
 use super::{MemberRow, ViewContext, member_name};
 use crate::engine::Duration;
@@ -71,7 +71,7 @@ impl<'a> Diagram<'a> {
         area.height >= self.height() && self.slot(area.width) >= CARD_WIDTH.0
     }
 
-    /// The broken links that no wall accounts for, such as a one-way cut.
+    /// The broken links within a partition, such as a one-way cut.
     pub fn broken_links(&self, arrow: &str) -> Vec<String> {
         let pairs =
             self.partitions.iter().flat_map(|all| all.iter().flat_map(move |a| all.iter().map(move |b| (a, b))));
@@ -153,7 +153,7 @@ impl<'a> Diagram<'a> {
         }
     }
 
-    /// What last passed between a partition's leader or candidate and one manager.
+    /// The label of the link from a partition's leader or candidate to one manager: its vote or heartbeat state.
     fn link_label(
         &self,
         canvas: &Canvas<'_>,
