@@ -72,14 +72,14 @@ pub struct Terminal {
     pub(super) blocked: bool,
     /// The shell process whose program or lab command is running. Only one runs at a time.
     pub(super) foreground: Option<Pid>,
-    /// The state of that command, while it takes time.
+    /// The state of the foreground command, if it spans virtual time.
     pub(super) process: Option<Process>,
-    /// That command has written to a pipe with no reader.
+    /// The foreground command has written to a pipe with no reader.
     pub(super) broken_pipe: bool,
     /// Commands waiting to become the foreground command.
     pub(super) queued: VecDeque<(Pid, Effect)>,
     pub(super) sleepers: Vec<(ClientId, Pid)>,
-    /// A running `watch` counts as one client, whatever it shows.
+    /// The client ID of a running `watch`, which is stable across its iterations.
     pub(super) watch: Option<ClientId>,
     pub(super) client_events: VecDeque<ClientEvent>,
     /// When the shell's step limits were last reset.
@@ -288,7 +288,7 @@ impl Terminal {
         self.status = 1;
     }
 
-    /// Prints a [`notice`] that no redirection can hide.
+    /// Prints a [`notice`] directly to the terminal, bypassing redirections.
     pub(super) fn announce(&mut self, message: Text) {
         let message = notice(message);
         self.display(Stream::Err, message.to_string(), Some(message.into()));

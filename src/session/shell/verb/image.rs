@@ -53,20 +53,20 @@ pub enum ImageChange {
     NeverReady,
     /// The duration of one health check.
     Probe(Duration),
-    /// Ports that it listens on.
+    /// The ports that a container listens on.
     Listen(Vec<u16>),
-    /// The time taken to answer a request.
+    /// The response latency.
     AnswersAfter(Duration),
-    /// URLs that it requests before it responds.
+    /// Upstream URLs that a container requests before it responds.
     Calls(Vec<Arc<str>>),
-    /// URLs that it requests after those.
+    /// Further upstream URLs, requested after those in `Calls`.
     Tells(Vec<Arc<str>>),
-    /// It closes the client's connection if an upstream request fails.
+    /// A container closes the client's connection if an upstream request fails.
     Breaks,
 }
 
 impl ImageChange {
-    /// The hosts that it names.
+    /// The hosts named in the change.
     pub fn hosts(&self) -> &[Arc<str>] {
         match self {
             Self::Preloaded(hosts) | Self::ReachableFrom(hosts) => hosts.names(),

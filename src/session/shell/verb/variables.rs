@@ -35,8 +35,8 @@ pub fn expand_variables(line: &str, value: impl Fn(&str) -> Option<String>) -> O
 
 /// Parses a lab command before it runs. Only an error in its literal text is reported.
 ///
-/// A variable that the parser rejects is replaced with sample values until one fits, so the result has the right kind
-/// and the right literal arguments, but the others mean nothing. It is `None` if no sample fits.
+/// A variable that the parser rejects is replaced with sample values until one fits. The result has the right variant
+/// and literal arguments; the other arguments are placeholders. It is `None` if no sample fits.
 pub(crate) fn parse_unexpanded(line: &str) -> Result<Option<LabCommand>, ShellError> {
     let written: Vec<Span> = variables(line).map(|(span, _)| span).collect();
     let mut rejections = vec![0; written.len()];
