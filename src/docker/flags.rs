@@ -20,7 +20,7 @@ pub enum Kind {
     Int,
     Float,
     Duration,
-    /// A duration that may not be negative.
+    /// A health check duration, which must not be negative.
     Health,
     Cpus,
     Bytes,

@@ -27,7 +27,7 @@ fn not_modelled(feature: &str) -> ApiError {
     ApiError::new(501, format!("swarmlab: {feature} is not modelled; see `swarmlab docs serve`"))
 }
 
-/// An addition to the response, and the next request to the daemon.
+/// The next part of the response, and the next request to the daemon.
 pub(super) type Step = (ResponsePart, Option<Effect>);
 
 fn error_response(error: &ApiError) -> Step {
@@ -41,9 +41,9 @@ pub(super) struct Exchange {
     query: Query,
     host: String,
     clock_offset: i64,
-    /// The number of the latest request to the daemon.
+    /// ID of the latest request to the daemon.
     sent: u64,
-    /// The head of the response has been produced.
+    /// Whether the response head has been produced and the body is being streamed.
     streaming: bool,
     tty: bool,
     /// The service log subscription to cancel if the caller disconnects.
@@ -51,7 +51,7 @@ pub(super) struct Exchange {
 }
 
 impl Exchange {
-    /// Starts a call. There is no exchange if the request is invalid.
+    /// Starts a call. Returns no exchange if the request is invalid.
     pub(super) fn start(words: &[String], environment: &Environment) -> (Option<Self>, Step) {
         let shift = environment.variables.get(SHIFT_VARIABLE).and_then(|text| text.parse::<i32>().ok());
         let shift = i64::from(shift.unwrap_or(0)) * SECOND;

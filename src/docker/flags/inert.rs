@@ -44,7 +44,7 @@ fn inert_parts<'a>(command: &str, flag: &str, value: &'a str) -> Vec<&'a str> {
         "log-driver" if is_inert_log_driver(value) => vec![value],
         "log-opt" if !LOG_OPTIONS.contains(&key(value)) => vec![key(value)],
         "opt" if command == "network create" && !NETWORK_OPTIONS.contains(&key(value)) => vec![key(value)],
-        // Only the port counts: a manager always listens on all addresses.
+        // Only the port has an effect: a manager always listens on all addresses.
         "listen-addr" => options(0).filter(|address| !matches!(*address, "0.0.0.0" | "eth0")).collect(),
         _ => Vec::new(),
     }
