@@ -125,27 +125,27 @@ pub enum Event {
     Flap(HostId, HostId, u64),
     /// A timer of a node's networks.
     Network(HostId, Boot, NetworkTimer),
-    /// One node's gossip updates reach another.
+    /// Gossip delivery: one node's updates reach another.
     News {
         /// The node that owns the records.
         from: HostId,
         /// The recipient.
         to: HostId,
     },
-    /// A node's failure detector times out for a peer.
+    /// Suspicion timeout: a node's failure detector declares a peer dead.
     Silent {
         /// The node that detects the failure.
         host: HostId,
         /// The suspected node.
         peer: HostId,
-        /// The event is ignored if the peer has been heard from since this time.
+        /// The event is ignored if the peer has responded since this time.
         since: Time,
     },
-    /// The next step of a request between programs is due.
+    /// Request timer: the next step of a request between programs is due.
     Asking(u64),
-    /// The next request of a load is due.
+    /// Load timer: the next request of a load is due.
     Client(u32),
-    /// The validity of the nodes' gossip keys may have changed.
+    /// Key check: the validity of the nodes' gossip keys may have changed.
     Keys,
     /// A packet-level gossip event or, if `None`, delivery of the updates that nodes have received.
     Gossip(Option<Arc<plane::Event<Record>>>),
@@ -156,7 +156,7 @@ pub enum Event {
 pub struct TlsFailure {
     /// The error message.
     pub text: String,
-    /// The peer's root CA, if the caller does not trust the peer's certificate.
+    /// The untrusted root CA, if the caller does not trust the peer's certificate.
     pub stranger: Option<RootCa>,
 }
 

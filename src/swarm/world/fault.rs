@@ -366,7 +366,7 @@ impl World {
         if self.host(host).disk.node.is_none() {
             new.advertised = new.addresses.first().map(|(address, _)| *address);
         }
-        // The trace gets the fault with the same effect on the control plane, so that `why` finds this command.
+        // Trace the fault that has the same effect on the control plane, so that `why` finds this command.
         let (old, port) = (self.env.net.interface(host), self.env.swarm_port(host));
         let others = || self.hosts.iter().map(|other| other.id).filter(|other| *other != host).collect();
         let fault = match (old.unplugged, new.unplugged) {

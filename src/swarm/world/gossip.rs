@@ -20,7 +20,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub(super) struct NetworkPlane {
     spread: Spread,
-    /// Replaces `spread` if the settings ask for the packet-level model.
+    /// Replaces `spread` if the settings select the packet-level model.
     packets: Option<Box<Packets>>,
     key_checks: KeyChecks,
     /// The time of the last update or fault, until the convergence check has run.
@@ -131,7 +131,7 @@ impl Env {
 }
 
 impl Host {
-    /// The generation of the node's gossip keys: the number of rotations before a manager last answered it.
+    /// The generation of the node's gossip keys: the number of rotations before its last contact with a manager.
     pub fn keys(&self) -> i64 {
         let last_contact = self.agent.as_ref().map(|agent| agent.heard);
         generation(last_contact.unwrap_or_default().max(self.engine.provision.keys_of))

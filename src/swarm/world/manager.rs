@@ -62,7 +62,8 @@ impl Host {
         Some((manager, context))
     }
 
-    /// An output can make the daemon step the manager again. Both steps share one queue, which preserves the order.
+    /// Executes the manager's outputs in order. An output may step the manager again; the nested step appends to the
+    /// same queue.
     fn manager_outputs(&mut self, env: &mut Env) {
         while let Some(output) = env.manager_outputs.pop_front() {
             match output {
@@ -136,7 +137,7 @@ impl Host {
         self.manager.as_ref().is_some_and(|manager| manager.is_unreachable(host))
     }
 
-    /// Answers another manager's health check.
+    /// Responds to another manager's health check.
     pub fn health_checked(&mut self, from: HostId, number: u64, env: &mut Env) {
         if self.serves_raft() {
             env.send(self.id, self.boot, from, None, Body::Healthy { number });
@@ -231,7 +232,7 @@ impl Host {
         self.with_manager(env, |manager, cx| manager.leader_logs(subscriber, request, cx));
     }
 
-    /// Tells the log broker that a connection was reset.
+    /// Notifies the log broker that a connection was reset.
     pub fn leader_log_reset(&mut self, peer: HostId, env: &mut Env) {
         self.with_manager(env, |manager, cx| manager.leader_log_reset(peer, cx));
     }
@@ -315,7 +316,7 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
 
 #[cfg(any(test, feature = "mutants"))]
 impl super::World {
-    /// Makes all further random draws from `seed`. Conformance tests use it to follow a recording of a real swarm.
+    /// Reseeds all randomness from `seed`. Conformance tests use it to follow a recording of a real swarm.
     pub fn redraw(&mut self, seed: crate::engine::Seed) {
         self.env.seed = seed;
         self.each_host(|host, env| {

@@ -29,8 +29,8 @@ impl<'a> RaftMember<'a> {
         self.manager().is_some() && !self.host.is_paused()
     }
 
-    /// Whether this member would answer a vote request from `other`. SwarmKit ignores those of unknown members, and a
-    /// manager that restarts before it has received the log knows none.
+    /// Whether this member would respond to a vote request from `other`. SwarmKit ignores requests from unknown
+    /// members, and a manager that restarts before it has received the log has no known peers.
     pub(crate) fn knows(self, other: RaftMember<'_>) -> bool {
         self.id == other.id || self.manager().is_some_and(|manager| manager.peers.get(other.id).is_some())
     }
@@ -83,7 +83,7 @@ impl World {
         self.swarm_managers().filter(|(_, manager)| manager.leads()).max_by_key(|(_, manager)| manager.raft.term())
     }
 
-    /// The members in the newest store, by host name. A stale member follows its host's current one.
+    /// The members in the newest store, sorted by host name, with a host's stale members last.
     pub(crate) fn raft_members(&self) -> Vec<RaftMember<'_>> {
         let disks = || self.manager_hosts().filter_map(|host| Some((host, host.disk.raft.as_ref()?)));
         // After `--force-new-cluster`, the old cluster may have the longer log.
